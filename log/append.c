@@ -31,7 +31,7 @@ static uint64_t size_of_cache(const struct kz_log *log)
     return size_of_batch(log->wal_cache.entries) + log->wal_cache.result_count;
 }
 
-/* Updates the term index after WRITE has become durable. */
+/* Updates the in-memory index of Raft terms and memberships after WRITE has become durable. */
 static void update_term_index(struct kz_log *log, const struct kz_log_write *write)
 {
     if (write->drop_from != 0) kz_term_index_drop_from(&log->term_index, write->drop_from);
@@ -39,7 +39,8 @@ static void update_term_index(struct kz_log *log, const struct kz_log_write *wri
         kz_term_index_add(&log->term_index, write->batches[i]);
 }
 
-/* Updates the high-water mark after a write became durable. */
+/* Records in DIR/reached how far the ledger has been written (the high-water mark), after a write
+ * became durable. A failure only counts as a warning. */
 static void update_high_water_mark(struct kz_log *log)
 {
     const struct kz_high_water_mark mark = {log->transaction, log->wal.count};
@@ -137,8 +138,9 @@ static enum kz_status append_to_lmdb(struct kz_log *log, const struct kz_log_wri
     struct kz_log_change change;
     enum kz_status status = kz_log_begin_change(log, size_of_write(log, write), error, &change);
     if (status != KZ_OK) return status;
-    /* An empty write only checks for free space, and that check has passed. The transaction is not
-     * committed, because each commit uses new pages while a reader holds the old ones. */
+    /* The only purpose of an empty write is to check for free space, and that check has passed. The
+     * transaction is aborted, because even an empty commit uses disk pages, and makes the file grow
+     * while a reader holds the old pages. */
     if (is_empty(write) && kz_wal_cache_is_empty(&log->wal_cache)) {
         kz_transaction_abort(&change.transaction);
         return KZ_OK;
@@ -180,11 +182,12 @@ void kz_log_add_to_cache(struct kz_log *log, const struct kz_log_write *write)
     kz_wal_cache_add(&log->wal_cache, write);
 }
 
-/* Returns true if WRITE may be appended to the WAL. On a full disk it may not, because only an LMDB
- * transaction finds out whether space is available again.
+/* Returns true if WRITE may be appended to the WAL. While the disk is full, every write goes to
+ * LMDB instead, because only an LMDB transaction can detect that space is available again.
  *
- * Moving the WAL's records to LMDB may take twice their size from the space reserve. The WAL is
- * therefore limited to a quarter of the reserve, which leaves half for the entries in flight.
+ * Some disk space is reserved for use when the disk is full. Moving the WAL's records to LMDB may
+ * take twice their size from that reserve. The WAL is therefore limited to a quarter of the
+ * reserve, which leaves half of it for entries that the node has already accepted.
  */
 static bool may_use_wal(const struct kz_log *log, const struct kz_log_write *write)
 {

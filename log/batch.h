@@ -39,8 +39,8 @@ struct kz_batch {
 };
 
 /* Returns an empty batch with one reference. It can hold COUNT_MAX entries with a total of CAPACITY
- * bytes, including their prefixes. If memory runs out, the process exits; a restart loses
- * nothing. */
+ * bytes, including the 12-byte prefix of each entry. If memory runs out, the process exits, which
+ * loses no acknowledged data. */
 struct kz_batch *kz_batch_create(uint64_t first_index, uint32_t count_max, size_t capacity);
 struct kz_batch *kz_batch_retain(struct kz_batch *batch);
 void kz_batch_release(struct kz_batch *batch); /* BATCH may be NULL. */
@@ -72,8 +72,8 @@ enum kz_status kz_batch_parse(uint64_t first_index, uint32_t count, const uint8_
  * capacity. */
 void kz_batch_copy(struct kz_batch *batch, const struct kz_batch *from, uint32_t i, uint32_t end);
 
-/* Returns a new batch with a copy of the entries of BATCH whose ledger indexes are FIRST … END −
- * 1. */
+/* Returns a new batch with a copy of those entries of BATCH whose ledger index is at least FIRST
+ * and less than END. */
 struct kz_batch *kz_batch_slice(const struct kz_batch *batch, uint64_t first, uint64_t end);
 
 /* Returns the offset of entry I in the batch's bytes, or the batch's size if I equals the number of

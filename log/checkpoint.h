@@ -3,10 +3,12 @@
  * follows the C2SP tlog-checkpoint format, so that other tools can verify it.
  *
  *   kezek/<the cluster's id, 32 hex digits>
- *   <at>
- *   <root, base64>
- *   state <version> <state, 32 hex digits> <results, 64 hex digits>
- *   positions <queues> <positions, base64>              only if queues > 0
+ *   <index of the last entry that the checkpoint covers>
+ *   <Merkle root of the entries, base64>
+ *   state <rules version> <state hash, 32 hex digits> <hash of results, 64 hex digits>
+ *   positions <number of queues> <Merkle root of all queue positions, base64>
+ *
+ * The last line is left out if the number of queues is 0.
  */
 #ifndef KZ_LOG_CHECKPOINT_H
 #define KZ_LOG_CHECKPOINT_H

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The digest tracker. It keeps the results and the points since the last digest in two arrays, and
- * hashes the results on demand. */
+/* The digest tracker, which computes and checks the hashes in `digest` and `checkpoint` entries.
+ * One array holds the results of the entries that no digest covers yet, which are hashed on demand.
+ * Another holds the *points*, which are those of these entries that a digest may refer to. */
 #include "log/digest_points.h"
 
 #include "log/merkle/sha256.h"
@@ -10,19 +11,21 @@
 #include <string.h>
 
 #define RESULTS_MIN 4096 /* The minimum capacity of the result buffer, in bytes. */
-/* The size of a stored point in bytes: index (8), version (4) and state hash (16). */
+/* The size in bytes of a stored point (an entry that a later digest may refer to): its index (8),
+ * the version of the rules (4) and the hash of the state (16). */
 #define POINT_SIZE 28
 
 struct kz_digests {
     uint64_t interval;
-    uint64_t last;  /* The index of the last digest's point. */
+    uint64_t last;  /* The index of the entry that the last digest refers to. */
     uint64_t noted; /* The index of the last recorded entry. */
     enum kz_entry_type noted_type;
-    uint64_t moved; /* The index of the last accepted `publish` or `morning`. */
+    uint64_t moved; /* The index of the last accepted entry of type `publish` or `morning`. */
     uint8_t *results;
     size_t capacity;
     uint32_t count;
-    /* The points in the order of their indexes, encoded as in a state image. */
+    /* The entries that a later digest may refer to, in the order of their indexes. Each takes
+     * POINT_SIZE bytes, and is encoded as in a state image. */
     uint8_t points[KZ_DIGEST_POINTS_MAX * POINT_SIZE];
 };
 
@@ -95,7 +98,7 @@ bool kz_digests_has_positions(const struct kz_digests *digests, uint64_t waiting
     return kz_digests_has_moved(digests) || waiting <= KZ_DIGEST_WAITING_MAX;
 }
 
-/* Removes the oldest COUNT points. */
+/* Forgets the oldest COUNT points (entries that a later digest may refer to). */
 static void drop_points(struct kz_digests *digests, uint32_t count)
 {
     digests->count -= count;
@@ -132,8 +135,8 @@ bool kz_digests_next(const struct kz_digests *digests, struct kz_digest_value *o
     return true;
 }
 
-/* Makes AT the last digest's point, and discards the points and results that no later digest
- * needs. */
+/* Records that the last digest refers to entry AT. What is stored about the entries up to AT is
+ * discarded, because no later digest needs it. */
 static void move_to(struct kz_digests *digests, uint64_t at)
 {
     KZ_ASSERT(at > digests->last && at <= digests->noted);

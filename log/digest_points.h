@@ -1,15 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The digest tracker, which determines the entries that a `digest` or `checkpoint` entry may refer
- * to, and checks the values in such entries. Nodes use it to write them, and auditors to verify
- * them. In this module, "digest" means an entry of either type.
+/* The digest tracker. A *digest* is a `digest` or `checkpoint` entry, which records the hash of the
+ * state after an earlier entry, so that every replay can be compared with it. Nodes use the tracker
+ * to write digests, and auditors use it to verify them.
  *
  * A *point* is an entry that a digest may refer to. Before version 3 of the rules, the points are
- * the entries whose index is a multiple of the interval, and every accepted `publish` or `morning`.
- * From version 3 on, checkpoints replace `digest` entries, and the points are exactly the `barrier`
- * entries. Not every point gets a digest, but digests appear in the order of their points.
+ * the entries whose index is a multiple of the interval, and every accepted `publish` or `morning`
+ * entry. From version 3 on, checkpoints replace `digest` entries, and the points are exactly the
+ * `barrier` entries. Not every point gets a digest, but digests appear in the order of their
+ * points.
  *
- * The value of a point has three parts: the hash of the state after that entry, the version of the
- * rules, and the SHA-256 of the results from after the previous digest's point up to this point.
+ * A digest records three values about its point: the hash of the state after that entry, the
+ * version of the rules, and the SHA-256 of the results of the entries since the previous digest's
+ * point.
  *
  * Invariants:
  * 1. Entries are recorded in the order of their indexes, without gaps.
@@ -32,19 +34,21 @@
 #define KZ_RULES_WITH_CHECKPOINTS 3
 
 #define KZ_DIGEST_INTERVAL 100000
-/* The most points that are kept. This exceeds the number of scheduled entries that can be in
- * flight. */
+/* The maximum number of points (entries that a later digest may refer to) that the tracker
+ * remembers. It exceeds the number of scheduled entries that a leader can have in flight. */
 #define KZ_DIGEST_POINTS_MAX 8192
-/* If at most this many applications are waiting, every checkpoint includes their positions. */
+/* If at most this many applications are waiting, every checkpoint includes the Merkle root of their
+ * queue positions. */
 #define KZ_DIGEST_WAITING_MAX 10000
 
 struct kz_digests;
 
-/* The value of a point. This module leaves `root`, `queues` and `positions` zero; a node fills them
- * in for a checkpoint. */
+/* The values that a digest records about the entry with the index `at`. This module leaves `root`,
+ * `queues` and `positions` zero; a node fills them in for a checkpoint. */
 struct kz_digest_value {
     uint64_t at;
-    /* The previous digest's point, or 0 if there is none. `results` covers the entries after it. */
+    /* The index that the previous digest refers to, or 0 if there is none. `results` is the hash of
+     * the results of the entries after that index, up to `at`. */
     uint64_t since;
     uint32_t version; /* The version of the rules. */
     uint8_t state[KZ_ID_SIZE];
@@ -56,8 +60,9 @@ struct kz_digest_value {
 
 enum kz_digest_outcome {
     KZ_DIGEST_MATCH,
-    KZ_DIGEST_MISMATCH, /* The replay computed a different value. */
-    /* The claimed index is not a point, is too old, or is not after the previous digest's point. */
+    KZ_DIGEST_MISMATCH, /* The local replay computed different values. */
+    /* The digest cannot be checked. The entry that it refers to is not eligible for a digest, is
+     * too old to be remembered, or is not later than the entry of the previous digest. */
     KZ_DIGEST_UNKNOWN,
 };
 
@@ -68,61 +73,66 @@ void kz_digests_destroy(struct kz_digests *digests);     /* DIGESTS may be NULL.
 void kz_digests_record(struct kz_digests *digests, uint64_t index, enum kz_entry_type type,
                        enum kz_result result);
 
-/* Returns true if the last recorded entry is a point. RULES is the version of the rules in force
- * after that entry. */
+/* Returns true if the last recorded entry is a point, which means that a later digest may refer to
+ * it. RULES is the version of the rules in force after that entry. */
 bool kz_digests_is_point(const struct kz_digests *digests, uint32_t rules);
 
-/* Returns true if at least one full interval of entries was recorded after the last digest's
- * point. */
+/* Returns true if a new digest is due, because at least `interval` entries (see
+ * kz_digests_create()) were recorded after the entry that the last digest refers to. */
 bool kz_digests_is_due(const struct kz_digests *digests);
 
-/* Returns true if a `publish` or `morning` was accepted after the last digest's point. */
+/* Returns true if an entry of type `publish` or `morning` (a territory's daily scheduled entries)
+ * was accepted after the entry that the last digest refers to. */
 bool kz_digests_has_moved(const struct kz_digests *digests);
 
-/* Returns true if a checkpoint of the last recorded entry must include the positions. That is the
- * case if a `publish` or `morning` was accepted after the previous checkpoint's point, or if
- * WAITING, the number of waiting applications, is at most KZ_DIGEST_WAITING_MAX. */
+/* Returns true if a checkpoint of the last recorded entry must include the Merkle root of all queue
+ * positions. That is the case if kz_digests_has_moved() is true, or if WAITING, the number of
+ * waiting applications, is at most KZ_DIGEST_WAITING_MAX. */
 bool kz_digests_has_positions(const struct kz_digests *digests, uint64_t waiting);
 
-/* Marks the last recorded entry as a point. VERSION is the version of the rules, and STATE the hash
- * of the state, after that entry. */
+/* Remembers the last recorded entry as a point, so that a later digest can refer to it. VERSION is
+ * the version of the rules after that entry, and STATE is the hash of the state after it. */
 void kz_digests_record_point(struct kz_digests *digests, uint32_t version,
                              const uint8_t state[static KZ_ID_SIZE]);
 
-/* Computes the value of the newest point, which the next checkpoint refers to. Returns false if
- * there is no point after the last digest's. O(entries since the last digest's point). */
+/* Computes the values for the next digest, which refers to the newest point (entry that is eligible
+ * for a digest). Returns false if no point is waiting for a digest. The cost is linear in the
+ * number of entries that no digest covers yet. */
 bool kz_digests_next(const struct kz_digests *digests, struct kz_digest_value *out_value);
 
-/* Returns the values that a `digest` or `checkpoint` ENTRY claims for the state and the results.
- * For any other type of entry, `at` is 0. */
+/* Returns the index, the rules version and the hashes of the state and the results that ENTRY
+ * contains, if it is a `digest` or `checkpoint` entry. For any other type of entry, the returned
+ * `at` is 0. */
 struct kz_digest_fields kz_digests_claim(const struct kz_entry *entry);
 
-/* Checks the values that a digest entry has CLAIMED. Call this before the digest entry itself is
- * recorded. If the claimed index has been recorded and is after the previous digest's point, it
- * becomes the last digest's point, even if the values are wrong.
+/* Compares CLAIMED, the values in a `digest` or `checkpoint` entry, with those of the local replay.
+ * Call this before that entry itself is recorded.
  *
- * OUT_OWN receives the locally computed value of the point, unless the function returns
- * KZ_DIGEST_UNKNOWN. O(entries since the last digest's point).
+ * If the index `at` in CLAIMED has been recorded and is higher than that of the previous digest,
+ * the next digest must refer to a later entry. This holds even if the values are wrong.
+ *
+ * OUT_OWN receives the locally computed values, unless the function returns KZ_DIGEST_UNKNOWN. The
+ * cost is linear in the number of entries that no digest covers yet.
  */
 enum kz_digest_outcome kz_digests_check(struct kz_digests *digests,
                                         const struct kz_digest_fields *claimed,
                                         struct kz_digest_value *out_own);
 
-/* kz_digest_values_match() returns true if A and B refer to the same point and the same range of
- * results, so that they ought to be equal. kz_digest_values_equal() returns true if they are
- * equal. */
+/* kz_digest_values_match() returns true if A and B cover the same range of entries, so that they
+ * can be compared. kz_digest_values_equal() returns true if all their fields are equal. */
 bool kz_digest_values_match(const struct kz_digest_value *a, const struct kz_digest_value *b);
 bool kz_digest_values_equal(const struct kz_digest_value *a, const struct kz_digest_value *b);
 
 /* Returns the index of the last recorded entry. */
 uint64_t kz_digests_recorded_index(const struct kz_digests *digests);
-/* Returns the index of the last digest's point, or 0 if there is no digest yet. */
+/* Returns the index of the entry that the last digest refers to, or 0 if there is no digest yet. */
 uint64_t kz_digests_last(const struct kz_digests *digests);
-/* Returns the number of points after the last digest's point. */
+/* Returns the number of points (entries that are eligible for a digest) that no digest covers
+ * yet. */
 uint32_t kz_digests_points(const struct kz_digests *digests);
 
-/* Writes the tracker to a state image, as three blocks with TAG: the counters, the points and the
- * results. */
+/* Writes the tracker to a state image, as three blocks with TAG. They hold its counters, the
+ * entries that are eligible for a digest, and the results that no digest covers yet. */
 void kz_digests_save(const struct kz_digests *digests, uint32_t tag,
                      struct kz_image_writer *writer);
 

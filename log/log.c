@@ -12,7 +12,8 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-/* The number of bytes that the test write at opening adds to each table. */
+/* Opening a ledger for writing tests each table by adding this many bytes and deleting them
+ * again. */
 #define TEST_WRITE_SIZE UINT64_C(16384)
 
 uint64_t kz_log_last_index(const struct kz_log *log)
@@ -82,8 +83,9 @@ static enum kz_status report_lost_records(const struct kz_log *log, const char *
                        : "");
 }
 
-/* Loads the WAL's records that follow the head into the WAL cache. DURABLE_COUNT is the number of
- * records that are known to have been durable. */
+/* Loads the WAL's records that LMDB does not have yet into memory (the WAL cache). DURABLE_COUNT is
+ * the number of records that are known to have been durable; it is an error if the WAL has
+ * fewer. */
 static enum kz_status read_wal(struct kz_log *log, const char *directory, uint64_t durable_count,
                                struct kz_error *error)
 {
@@ -113,13 +115,15 @@ static enum kz_status read_wal(struct kz_log *log, const char *directory, uint64
     if (status != KZ_NOT_FOUND) return status;
     if (log->wal.count < durable_count)
         return report_lost_records(log, directory, durable_count, error);
-    /* A killed process may have left a record that is only in the page cache. A writer is about to
-     * treat it as durable, and a full disk can prevent the commit that would make it so. */
+    /* A killed process may have written its last record without syncing it. The node is about to
+     * treat that record as durable, so the WAL is synced now. The next LMDB commit is not a
+     * substitute, because it can fail on a full disk. */
     if (log->read_only || log->wal.count == 0) return KZ_OK;
     return kz_wal_file_sync(&log->wal.file, error);
 }
 
-/* Adds advice to the message of a failed read of the WAL or the high-water mark. */
+/* Adds advice for the operator to ERROR, which says that the WAL or the file DIR/reached cannot be
+ * read. */
 static enum kz_status refuse_unreadable(struct kz_error *error)
 {
     if (error == NULL) return KZ_IO;
@@ -131,7 +135,8 @@ static enum kz_status refuse_unreadable(struct kz_error *error)
                         reason.text);
 }
 
-/* Adds the WAL's records to the ledger, and checks the result against the high-water mark. */
+/* Adds the WAL's records to the ledger. It then checks that no durable write is missing, by
+ * comparing with the high-water mark, which records how far the ledger had been written. */
 static enum kz_status recover(struct kz_log *log, const char *directory, struct kz_error *error)
 {
     struct kz_high_water_mark mark = {0};
@@ -149,7 +154,9 @@ static enum kz_status recover(struct kz_log *log, const char *directory, struct 
                         directory, log->transaction, mark.transaction);
 }
 
-/* Reads and checks the head and the term index, recovers the WAL, and opens the high-water mark. */
+/* Reads and checks the ledger's summary row (the head) and its index of Raft terms. It then
+ * recovers the WAL and, for a writer, opens the file that records how far the ledger was
+ * written. */
 static enum kz_status load(struct kz_log *log, const char *directory, struct kz_error *error)
 {
     struct kz_transaction transaction;
@@ -181,10 +188,14 @@ static enum kz_status test_table_write(struct kz_transaction *transaction,
     return status == KZ_OK ? kz_store_table_drop_from(transaction, table, last.key + 1) : status;
 }
 
-/* Performs a test write that modifies the same pages as later writes will, but leaves all rows
- * unchanged. LMDB trusts the pages that it writes to, so a corrupted page can crash the process.
- * The test write makes such a crash happen during opening, which a node first tries in a child
- * process. A full disk is not corruption, so it is not an error here. */
+/* Performs a test write that touches the same pages as later writes will, but leaves all rows
+ * unchanged.
+ *
+ * LMDB does not validate the pages that it writes to, so a corrupted page can crash the process.
+ * With the test write, such a crash happens while the ledger is being opened. A node first opens
+ * its ledger in a child process, so it survives the crash and can report it. A full disk is not
+ * corruption, so it is not an error here.
+ */
 static enum kz_status try_to_write(struct kz_log *log, struct kz_error *error)
 {
     struct kz_log_change change;
@@ -263,7 +274,8 @@ enum kz_status kz_log_enable_wal(struct kz_log *log, const char *directory, stru
     return status;
 }
 
-/* The final commit marks the head as complete, so that the ledger can be opened without the WAL. */
+/* The final commit stores in the ledger that no WAL records follow, so that the ledger can be
+ * opened without the WAL's file. */
 enum kz_status kz_log_disable_wal(struct kz_log *log, struct kz_error *error)
 {
     struct kz_log_change change;

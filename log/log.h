@@ -43,8 +43,8 @@ void kz_log_close(struct kz_log *log);
 uint64_t kz_log_last_index(const struct kz_log *log); /* Returns 0 if the ledger is empty. */
 uint64_t kz_log_last_term(const struct kz_log *log);
 
-/* Returns the last index that has a stored result. All entries up to it are committed and applied.
- * Later entries may be committed too. */
+/* Returns the index of the last entry whose result (the outcome of applying it) is stored. All
+ * entries up to it are committed and applied. Later entries may be committed too. */
 uint64_t kz_log_applied_index(const struct kz_log *log);
 
 /* A run of consecutive entries with the same term. Terms never decrease, so the list of runs gives
@@ -65,9 +65,9 @@ const struct kz_term_run *kz_log_term_runs(const struct kz_log *log, uint32_t *o
  * next append. */
 const uint64_t *kz_log_memberships(const struct kz_log *log, uint32_t *out_count);
 
-/* Reads the members and the index of the last `membership` entry that is not corrupted. The
- * members' texts point into OUT_BATCH, which the caller must release. OUT_BATCH is NULL if there is
- * no such entry.
+/* Reads the cluster members from the last `membership` entry that is not corrupted, and returns
+ * that entry's index in OUT_INDEX. The members' addresses point into OUT_BATCH, which the caller
+ * must release. OUT_BATCH is NULL if there is no such entry.
  * Errors: KZ_IO, KZ_NO_MEMORY. */
 enum kz_status kz_log_read_members(struct kz_log *log, struct kz_membership_fields *out_members,
                                    uint64_t *out_index, struct kz_batch **out_batch,
@@ -76,8 +76,9 @@ enum kz_status kz_log_read_members(struct kz_log *log, struct kz_membership_fiel
 /* One atomic write to the ledger. Its steps are performed in this order:
  * 1. Drop all entries from DROP_FROM on, unless DROP_FROM is 0. Applied entries are never dropped.
  * 2. Append the batches, which must follow the last entry and each other without gaps.
- * 3. Store RESULT_COUNT result bytes for the entries from RESULT_FIRST on. RESULT_FIRST must be the
- *    index after the applied index. */
+ * 3. Store RESULT_COUNT results for the entries from RESULT_FIRST on. A result is one byte that
+ *    gives the outcome of applying an entry. RESULT_FIRST must be the first entry that has no
+ *    stored result yet. */
 struct kz_log_write {
     uint64_t drop_from;
     const struct kz_batch *const *batches;
@@ -87,20 +88,21 @@ struct kz_log_write {
     uint32_t result_count;
 };
 
-/* Performs WRITE atomically. When the function returns KZ_OK, the write is durable (fdatasync). An
- * empty write only checks for free space.
+/* Performs WRITE atomically. When the function returns KZ_OK, the write is durable (fdatasync). A
+ * write with nothing to store only checks for free space.
  * Errors:
- * - KZ_NO_SPACE (the disk or the map is full), KZ_NO_MEMORY: nothing has changed, and the log
- *   remains usable.
- * - KZ_CORRUPT, KZ_IO: the log is now poisoned.
+ * - KZ_NO_SPACE (the disk or LMDB's memory map is full), KZ_NO_MEMORY: nothing has changed, and the
+ *   log remains usable.
+ * - KZ_CORRUPT, KZ_IO: the log is now poisoned, which means that it refuses all later writes.
  * - KZ_POISONED: an earlier write poisoned the log. */
 enum kz_status kz_log_append(struct kz_log *log, const struct kz_log_write *write,
                              struct kz_error *error);
 
 /* Enables the write-ahead log in DIRECTORY (log/ledger/wal.h), so that a small write needs only one
  * sync. The WAL's records move to LMDB with the next large write, in kz_log_flush_wal(), and when
- * the log is closed. ERROR must not be NULL, because a warning is copied from it. Errors: KZ_IO,
- * KZ_NO_SPACE, KZ_NO_MEMORY. The log then counts a warning and continues without a WAL. */
+ * the log is closed. ERROR must not be NULL.
+ * Errors: KZ_IO, KZ_NO_SPACE, KZ_NO_MEMORY. The log then records ERROR as a warning, and continues
+ * without a WAL. */
 enum kz_status kz_log_enable_wal(struct kz_log *log, const char *directory, struct kz_error *error);
 
 /* Moves the WAL's records to LMDB. Errors: the same as for kz_log_append(). The records remain
@@ -112,8 +114,9 @@ enum kz_status kz_log_flush_wal(struct kz_log *log, struct kz_error *error);
  * Errors: the same as for kz_log_append(). The records then stay in the WAL. */
 enum kz_status kz_log_disable_wal(struct kz_log *log, struct kz_error *error);
 
-/* Failed writes and syncs that lost no data but indicate a failing disk. They are failures of the
- * WAL, whose records went to LMDB instead, and failures of the high-water mark. */
+/* Failed writes and syncs that lost no data but indicate a failing disk. There are two kinds: a
+ * write to the WAL failed and went to LMDB instead, or the file DIR/reached, which records how far
+ * the ledger was written, could not be updated. */
 struct kz_log_warnings {
     uint64_t count;
     struct kz_error last;
@@ -131,8 +134,9 @@ void kz_log_take_warnings(struct kz_log *log, struct kz_log_warnings *out_warnin
 enum kz_status kz_log_read(struct kz_log *log, uint64_t first, uint32_t count_max, size_t size_max,
                            struct kz_batch **out_batch, struct kz_error *error);
 
-/* Copies the result bytes of COUNT entries from FIRST on to OUT.
- * Errors: KZ_NOT_FOUND (the range extends beyond the applied index), KZ_CORRUPT, KZ_IO. */
+/* Copies the results of COUNT entries from FIRST on to OUT. A result is one byte that gives the
+ * outcome of applying the entry.
+ * Errors: KZ_NOT_FOUND (one of the entries has no stored result yet), KZ_CORRUPT, KZ_IO. */
 enum kz_status kz_log_read_results(struct kz_log *log, uint64_t first, uint32_t count, uint8_t *out,
                                    struct kz_error *error);
 
@@ -141,13 +145,14 @@ enum kz_status kz_log_read_results(struct kz_log *log, uint64_t first, uint32_t 
 enum kz_status kz_log_read_leaves(struct kz_log *log, uint64_t first, uint32_t count,
                                   uint8_t (*out)[KZ_HASH_SIZE], struct kz_error *error);
 
-/* Reserves SIZE bytes of disk space, but at most an eighth of the map, for the writes that must
- * continue on a full disk: entries in flight, barriers and results. An append uses the reserve if
- * there is no other space. Call this before the first append, or nothing is reserved. */
+/* Reserves SIZE bytes of disk space, but at most an eighth of the ledger's maximum size. An append
+ * uses this reserve if there is no other space. On a full disk, the node can therefore still store
+ * the entries that it has already accepted, `barrier` entries and results. Call this before the
+ * first append, or nothing is reserved. */
 void kz_log_set_reserve(struct kz_log *log, uint64_t size);
 
-/* Returns true if the whole reserve was free at the last append. If it was not, the caller should
- * accept no new commands. */
+/* Returns true if all the disk space set aside by kz_log_set_reserve() was still free at the last
+ * append. Otherwise the disk is nearly full, and the caller should accept no new commands. */
 bool kz_log_has_reserve(const struct kz_log *log);
 
 /* These return the number of bytes in use in the ledger's file, and the number of synced writes
@@ -164,7 +169,8 @@ enum kz_damage {
     KZ_DAMAGE_NONE = 0,
     KZ_DAMAGE_ENTRY,
     KZ_DAMAGE_RESULTS,
-    /* Corruption of LMDB's own pages, the head or the table of terms, which cannot be repaired. */
+    /* Corruption that cannot be repaired: in LMDB's own pages, in the ledger's summary row
+     * (log/ledger/head.h), or in the table of Raft terms. */
     KZ_DAMAGE_PAGES,
 };
 
@@ -176,9 +182,10 @@ struct kz_fault {
     uint32_t count;
 };
 
-/* Finds the first corruption among those of the entries FIRST … FIRST + COUNT − 1 that exist. With
- * WITH_RESULTS, their results are checked too. An entry is intact if its row has the correct
- * checksum and the term that the table `runs` specifies. Any thread may call this.
+/* Checks up to COUNT entries from FIRST on, and describes the first corruption in OUT_FAULT.
+ * Indexes after the last entry are ignored. With WITH_RESULTS, the entries' stored results are
+ * checked too. An entry is intact if its checksum is correct and its Raft term agrees with the
+ * ledger's table of terms. Any thread may call this.
  * Errors: KZ_IO, KZ_NO_MEMORY. */
 enum kz_status kz_log_examine(struct kz_log *log, uint64_t first, uint32_t count, bool with_results,
                               struct kz_fault *out_fault, struct kz_error *error);
@@ -192,11 +199,11 @@ struct kz_log_repair {
     const uint8_t *results; /* To repair a block, all of its results; otherwise NULL. */
 };
 
-/* Performs REPAIR in one transaction. An intact row is not changed. Only the appending thread may
- * call this.
+/* Performs REPAIR in one transaction. Data that turns out to be intact is not changed. Only the
+ * appending thread may call this.
  * Errors that change nothing: KZ_NOT_FOUND (the entry has been dropped in the meantime), KZ_CORRUPT
  * (the corruption cannot be repaired), KZ_NO_SPACE, KZ_NO_MEMORY.
- * Other errors: KZ_IO (which can poison the log), KZ_POISONED. */
+ * Other errors: KZ_IO (the log may then refuse all later writes), KZ_POISONED. */
 enum kz_status kz_log_repair(struct kz_log *log, const struct kz_log_repair *repair,
                              struct kz_error *error);
 

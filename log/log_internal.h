@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The internal definitions that log.c, append.c, read.c and repair.c share.
  *
- * Invariant: the head, the term index and the WAL cache change only after a write is durable. A
- * failed write therefore has nothing to undo in memory.
+ * Invariant: the fields `head`, `term_index` and `wal_cache` of a log change only after a write is
+ * durable. A failed write therefore has nothing to undo in memory.
  */
 #ifndef KZ_LOG_LOG_INTERNAL_H
 #define KZ_LOG_LOG_INTERNAL_H
@@ -14,20 +14,21 @@
 
 struct kz_log {
     struct kz_store *store;
-    struct kz_head head; /* The head as of the last LMDB commit. */
-    /* The terms and memberships of all entries, both in LMDB and in the WAL cache. */
+    struct kz_head head; /* The ledger's summary row, as of the last LMDB commit. */
+    /* The Raft terms of all entries and the indexes of the `membership` entries. It covers the
+     * entries in LMDB and those that are only in the WAL. */
     struct kz_term_index term_index;
     struct kz_wal wal;
-    struct kz_wal_cache
-        wal_cache; /* The entries and results that are in the WAL and not yet in LMDB. */
+    /* The entries and results that are in the WAL and not yet in LMDB. */
+    struct kz_wal_cache wal_cache;
     struct kz_append_file mark_file;
     /* The warnings since the last call of kz_log_take_warnings(). */
     struct kz_log_warnings warnings;
     uint64_t transaction; /* The transaction number of the last LMDB commit. */
     uint64_t sync_count;
     bool read_only;
-    /* True if the WAL is enabled. Each commit then marks the head as possibly followed by WAL
-     * records. */
+    /* True if the WAL is enabled. Each LMDB commit then stores a flag in the ledger, which says
+     * that the WAL may hold later writes. */
     bool uses_wal;
     bool poisoned;
     /* True if LMDB had no space for the last write. The WAL then accepts no writes either. */
@@ -47,7 +48,7 @@ void kz_log_add_to_cache(struct kz_log *log, const struct kz_log_write *write);
 struct kz_log_change {
     struct kz_log *log;
     struct kz_transaction transaction;
-    struct kz_head head; /* The head that the commit will store. */
+    struct kz_head head; /* The ledger's summary row, as the commit will store it. */
 };
 
 /* Begins a write of about SIZE bytes, and stores the content of the WAL cache in it. After an
@@ -57,8 +58,8 @@ enum kz_status kz_log_begin_change(struct kz_log *log, uint64_t size, struct kz_
                                    struct kz_log_change *out_change);
 
 /* Commits the write if STATUS, the outcome of its operations, is KZ_OK, and aborts it otherwise.
- * Returns STATUS, or the error of the commit. A failed commit poisons the log, unless the error is
- * KZ_NO_SPACE or KZ_NO_MEMORY. */
+ * Returns STATUS, or the error of the commit. After a failed commit the log refuses all later
+ * writes, unless the error is KZ_NO_SPACE or KZ_NO_MEMORY. */
 enum kz_status kz_log_end_change(struct kz_log_change *change, enum kz_status status);
 
 #endif

@@ -13,8 +13,8 @@
 
 #include <inttypes.h>
 
-/* The number of entries that are checked on each side of a repair, which is more than a page
- * holds. */
+/* A repair checks this many entries before and after the repaired one. That is more than one LMDB
+ * page holds. */
 #define NEIGHBOURS 64
 #define WRITE_SIZE (UINT64_C(64) << 10) /* An upper bound on the bytes that one repair writes. */
 

@@ -54,8 +54,9 @@ static enum kz_status read_entry(struct kz_log *log, uint64_t index, struct kz_b
     return status == KZ_CORRUPT ? KZ_NOT_FOUND : status;
 }
 
-/* Checks that entry INDEX of LOG is the membership of BOOTSTRAP: it must begin a term and have the
- * same bytes. Errors: the same as for kz_cluster_bootstrap_find(). */
+/* Checks that entry INDEX of LOG is the `membership` entry that BOOTSTRAP would append. It must be
+ * the first entry of a Raft term and have the same bytes.
+ * Errors: the same as for kz_cluster_bootstrap_find(). */
 static enum kz_status find_membership(const struct kz_cluster_bootstrap *bootstrap,
                                       struct kz_log *log, uint64_t index, struct kz_error *error)
 {
@@ -86,7 +87,7 @@ static struct kz_entry administrator_of(const struct kz_cluster_bootstrap *boots
     return entry;
 }
 
-/* Returns the number of entries that BOOTSTRAP appends after its membership. */
+/* Returns the number of entries that BOOTSTRAP appends after its `membership` entry. */
 static uint64_t extra_entry_count(const struct kz_cluster_bootstrap *bootstrap)
 {
     return bootstrap->administrator != NULL ? 1 : 0;
@@ -112,7 +113,7 @@ enum kz_status kz_cluster_bootstrap_find(const struct kz_cluster_bootstrap *boot
 }
 
 /* Derives the id of a cluster that is bootstrapped after entry INDEX of LOG. The id is a hash of
- * that entry, its index and term, the new members and the new administrator. */
+ * that entry, its index and term, the new cluster's nodes and the new administrator's key. */
 static enum kz_status derive_cluster_id(struct kz_cluster_bootstrap *bootstrap, struct kz_log *log,
                                         uint64_t index, struct kz_error *error)
 {

@@ -2,14 +2,16 @@
 /* Bootstraps a new cluster from an existing ledger: an import, a copy, or the ledger of a surviving
  * node.
  *
- * The bootstrap appends one `membership` entry with the next term and the last entry's time. The
- * same bootstrap therefore produces the same ledger on every copy. If all administrator keys were
- * lost, it can also create a new administrator, because rule R41 allows an `actor` entry directly
- * after that membership. kezekd is then started on each copy, and writes its own node id to the
+ * The bootstrap appends one `membership` entry, which lists the new cluster's nodes. The entry gets
+ * the next Raft term and the timestamp of the last entry, so the same bootstrap produces the same
+ * ledger on every copy. kezekd is then started on each copy, and writes its own node id to the
  * directory.
  *
- * A bootstrap can be repeated after a crash: the identity is written last, and the entries are
- * appended only once.
+ * If all administrator keys were lost, the bootstrap can also create a new administrator. The rules
+ * allow one such `actor` entry directly after the new membership (R41).
+ *
+ * A bootstrap can be repeated after a crash, because the identity file is written last, and the
+ * entries are appended only once.
  */
 #ifndef KZ_BACKUP_CLUSTER_BOOTSTRAP_H
 #define KZ_BACKUP_CLUSTER_BOOTSTRAP_H
@@ -18,12 +20,12 @@
 
 struct kz_cluster_bootstrap {
     /* The new cluster's id. If it is all zero, it is derived from the ledger's last entry and the
-     * members, so that equal bootstraps get the same id and different ones get different ids. */
+     * new cluster's nodes, so that the same bootstrap gets the same id on every machine. */
     uint8_t cluster[KZ_ID_SIZE];
     struct kz_membership_fields members;
     /* The KZ_HASH_SIZE bytes of the new administrator's key hash, or NULL to create none. */
     const uint8_t *administrator;
-    uint32_t actor; /* The new administrator's actor number. */
+    uint32_t actor; /* The numeric ID that the new administrator gets in the ledger. */
     uint64_t index; /* The index of the new `membership` entry. */
     uint64_t term;
 };

@@ -36,8 +36,8 @@ static enum kz_status compare(struct kz_log *one, struct kz_log *other, uint64_t
     return status;
 }
 
-/* Two ledgers that have diverged never have an equal entry again, because each entry has a
- * timestamp. A binary search therefore finds the point. */
+/* After two ledgers have diverged, they never again have equal entries at the same index, because
+ * each entry has a timestamp. A binary search can therefore find the last shared entry. */
 enum kz_status kz_divergence_point_find(struct kz_log *one, struct kz_log *other, uint64_t last,
                                         uint64_t *out_shared, struct kz_error *error)
 {

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds the point at which two ledgers diverge, and counts the commands that each received
+/* Finds the index at which two ledgers diverge, and counts the client commands that each received
  * afterwards.
  *
- * Terms do not show which ledger should be kept. Nodes that were restored from old backups elect a
- * leader, so their term is higher than that of a copy that still has the lost entries.
+ * Comparing Raft terms does not show which ledger should be kept. Nodes that were restored from old
+ * backups hold a new election, so their term is higher than that of a copy that still has the lost
+ * entries.
  */
 #ifndef KZ_BACKUP_DIVERGENCE_H
 #define KZ_BACKUP_DIVERGENCE_H

@@ -15,8 +15,8 @@ enum kz_status kz_file_owner_become(const char *directory, struct kz_error *erro
     if (getuid() != 0) return KZ_OK;
     if (stat(directory, &info) != 0)
         return errno == ENOENT ? KZ_OK : kz_file_fail("read", directory, error);
-    /* The switch can fail in a container that does not map that user. The files then belong to
-     * root, which is acceptable there. */
+    /* The switch can fail in a container in which the directory's owner has no user id. The failure
+     * is ignored, and new files then belong to root. */
     if (setegid(info.st_gid) == 0 && seteuid(info.st_uid) != 0) kz_file_owner_end();
     return KZ_OK;
 }

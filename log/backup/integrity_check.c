@@ -45,8 +45,8 @@ static enum kz_status check(struct kz_ledger_end *end, const struct kz_copied_en
                         kz_status_text(status));
 }
 
-/* Reads the results of COUNT entries from FIRST on. Entries after the applied index get
- * KZ_RESULT_NONE. */
+/* Reads the stored results of COUNT entries from FIRST on. Entries that have not been applied yet
+ * get KZ_RESULT_NONE. */
 static enum kz_status read_results(struct scan *scan, uint64_t first, uint32_t count,
                                    struct kz_error *error)
 {

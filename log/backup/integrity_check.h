@@ -13,7 +13,9 @@ struct kz_ledger_end {
     int64_t time;
     /* The highest version of the rules in any `version` entry, or 0 if there is none. */
     uint32_t rules;
-    uint32_t actor; /* The highest actor number in any `actor` entry, or 0 if there is none. */
+    /* The highest ID that any `actor` entry gives to an actor (an authenticated user or program),
+     * or 0 if there is no such entry. */
+    uint32_t actor;
 };
 
 /* Reads and checks all of LOG. The entries are also added to COPY, unless it is NULL. VERB, such as

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Builds a new ledger from entries that arrive one by one. Each entry is validated: its index must
- * be the next one, its term must not decrease, its record must decode, and its result must be a
- * known one. Only the last entries may lack a result. */
+ * be the next one, its term must not decrease, its record must decode, and its result (the outcome
+ * of applying it) must be a valid code. Only the last entries may lack a result, because they may
+ * not have been applied yet. */
 #ifndef KZ_BACKUP_LEDGER_COPY_H
 #define KZ_BACKUP_LEDGER_COPY_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Moves a directory's ledger files to DIR/before-restore-N. The identity is first replaced by a
- * blank one, so that no node can start on a partly moved directory. */
+/* Moves a directory's ledger files to DIR/before-restore-N. The node's identity file is first
+ * replaced by a blank one, so that no node can start on a partly moved directory. */
 #include "log/backup/move_aside.h"
 
 #include "log/files/node_files.h"
@@ -13,7 +13,7 @@
 
 #define FOLDERS_MAX 1000
 
-/* The files and folders that are moved, in addition to the identity. */
+/* The files and folders that are moved, in addition to the file `identity`. */
 static const char *const parts[] = {"ledger", "journal", "reached", "state", "trail"};
 
 #define PART_COUNT (sizeof parts / sizeof parts[0])

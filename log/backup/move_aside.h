@@ -7,7 +7,8 @@
 
 #include "log/files/directory.h"
 
-/* Returns true if a file called NAME shows that its directory belongs to a node or a mirror. */
+/* Returns true if a file called NAME shows that its directory is the data directory of a node or of
+ * a mirror (a verified copy of the ledger outside the cluster). */
 bool kz_move_aside_is_data_file(const char *name);
 
 /* Moves the ledger, the identity and all related files out of DIRECTORY, which this process must

@@ -15,7 +15,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-/* The version of the rules from which a bootstrap may create an administrator (R41). */
+/* The first version of the rules that lets a restore create a new administrator, for the case that
+ * all administrator keys were lost (rule R41). */
 #define RULES_WITH_RECOVERY 4
 
 /* ---- Defining the new cluster ---- */
@@ -38,8 +39,8 @@ static void copy_voters(struct kz_membership_fields *members,
     }
 }
 
-/* Records the last entry of the source ledger LOG. The entries of this bootstrap are ignored if LOG
- * already has them. */
+/* Stores the index, term and time of the source ledger's last entry in RESTORE. If an earlier run
+ * of the same restore has already appended entries to LOG, they are ignored. */
 static enum kz_status read_end(struct kz_restore *restore, struct kz_log *log,
                                struct kz_error *error)
 {
@@ -85,8 +86,9 @@ void kz_restore_finish(struct kz_restore *restore)
     restore->former_batch = NULL;
 }
 
-/* Assigns an unused actor number to the new administrator. Errors: KZ_USAGE (the ledger's version
- * of the rules does not allow a bootstrap to create an administrator). */
+/* Assigns an unused actor ID to the new administrator.
+ * Errors: KZ_USAGE (the ledger's version of the rules does not allow a bootstrap to create an
+ * administrator). */
 static enum kz_status number_administrator(struct kz_cluster_bootstrap *bootstrap,
                                            const struct kz_ledger_end *end, struct kz_error *error)
 {
@@ -130,8 +132,8 @@ static bool is_same_single_node(const struct kz_restore *restore,
            existing->id == wanted->id && is_same_text(existing->peer, wanted->peer);
 }
 
-/* Appends the new membership to the ledger in DATA. The identity is blank in the meantime, so that
- * no node can start there. */
+/* Appends the new cluster's `membership` entry to the ledger in DATA. The identity file is blank in
+ * the meantime, so that no node can start there. */
 static enum kz_status bootstrap_in_place(struct kz_restore *restore, struct kz_source *source,
                                          struct kz_error *error)
 {
@@ -154,8 +156,8 @@ static enum kz_status bootstrap_in_place(struct kz_restore *restore, struct kz_s
     }
     kz_log_close(source->log);
     source->log = NULL;
-    /* The high-water mark is removed, because an older copy of the ledger is acceptable when
-     * nothing newer is left. */
+    /* The high-water mark (DIR/reached) would prevent an older copy of the ledger from being
+     * opened. It is removed, because the operator has chosen to restore this copy. */
     status = kz_high_water_mark_remove(data, error);
     if (status == KZ_OK) status = kz_log_open(data, KZ_LOG_EXISTING, 0, &source->log, error);
     if (status == KZ_OK) status = kz_identity_write(data, &blank, &no_vote, error);
@@ -170,9 +172,13 @@ static enum kz_status bootstrap_in_place(struct kz_restore *restore, struct kz_s
 
 /* ---- Restoring from another directory ---- */
 
-/* Returns the index of the last entry in EXISTING whose loss would matter. The entries that an
- * earlier restore appended do not count until a node has opened the ledger, which gives IDENTITY a
- * node id. */
+/* Returns the index of the last entry in EXISTING that a restore must not discard silently.
+ * Normally that is the ledger's last entry.
+ *
+ * The ledger may end with entries that an earlier restore appended. If IDENTITY has no node id, no
+ * node has started on the ledger since then. Nobody depends on those entries, so they are
+ * excluded.
+ */
 static uint64_t find_last(const struct kz_log *existing, const struct kz_identity *identity)
 {
     uint32_t run_count = 0;
@@ -186,10 +192,13 @@ static uint64_t find_last(const struct kz_log *existing, const struct kz_identit
     return ends_with_bootstrap ? memberships[membership_count - 1] - 1 : last;
 }
 
-/* Checks that SOURCE may replace the EXISTING ledger in DATA. A command that may have been
- * acknowledged is never discarded without the operator's decision. Entries that the nodes wrote by
- * themselves are discarded in favour of commands that only SOURCE has, because the new cluster
- * writes the scheduled entries again. */
+/* Checks that SOURCE may replace the EXISTING ledger in DATA.
+ *
+ * It may not if EXISTING has client commands that SOURCE lacks, because they may have been
+ * acknowledged. Only the operator can decide to discard them. If EXISTING has only additional
+ * entries that the nodes generated, such as scheduled entries, the new cluster can generate them
+ * again. SOURCE may then replace it, if SOURCE has additional commands or is at least as recent.
+ */
 static enum kz_status check_replaceable(const struct kz_restore *restore, struct kz_log *source,
                                         struct kz_log *existing, const struct kz_identity *identity,
                                         struct kz_error *error)
@@ -201,8 +210,8 @@ static enum kz_status check_replaceable(const struct kz_restore *restore, struct
     uint64_t last = find_last(existing, identity);
     uint64_t term = kz_terms_find(runs, count, last);
     bool is_newer = term > end->term || (term == end->term && last > end->index);
-    /* If SOURCE has a later term, its leader may have replaced the entries without a result, so
-     * they are not counted. */
+    /* If SOURCE has a later Raft term, the leader of that term may have overwritten the unapplied
+     * entries of EXISTING. In that case, only the applied entries of EXISTING are counted. */
     uint64_t counted = term < end->term ? kz_log_applied_index(existing) : last;
     uint64_t shared = 0;
     uint64_t existing_count = 0;
@@ -234,8 +243,8 @@ static enum kz_status check_replaceable(const struct kz_restore *restore, struct
                         data, last, term, restore->source, end->index, end->term, data, data, data);
 }
 
-/* Checks whether the ledger in DATA may be replaced, or already has the result of this restore. A
- * missing or corrupted ledger may always be replaced. */
+/* Checks whether the ledger in DATA may be replaced, or whether this restore was already completed
+ * there. A missing or corrupted ledger may always be replaced. */
 static enum kz_status check_existing(struct kz_restore *restore, struct kz_log *source,
                                      struct kz_error *error)
 {
@@ -270,8 +279,8 @@ static enum kz_status check_existing(struct kz_restore *restore, struct kz_log *
     return status;
 }
 
-/* Copies all of LOG into the draft, bootstraps the cluster there, and replaces DATA's ledger with
- * the draft. */
+/* Copies all of LOG into the temporary directory DRAFT, bootstraps the new cluster there, and
+ * replaces DATA's ledger with that copy. */
 static enum kz_status build_and_install(struct kz_restore *restore, const struct kz_staging *draft,
                                         struct kz_log *log, struct kz_error *error)
 {

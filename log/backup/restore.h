@@ -2,18 +2,19 @@
 /* Restores any ledger as the data directory of a node in a new cluster. The source can be a
  * snapshot, or the ledger of a mirror or of a lost cluster's node.
  *
- * The source's last entries may have no results, and it is unknown whether they were committed.
- * They are kept, because some may have been acknowledged and none of them was reported as refused.
+ * The source's last entries may not have been applied, so it is unknown whether they were
+ * committed. They are kept, because a client may have been told that they succeeded, and no client
+ * was told that they failed.
  *
- * If SOURCE and DATA are different directories, the ledger is copied into a draft, DATA's old
- * content is moved aside (move_aside.h), and the draft replaces it. If they are the same, the new
- * membership is appended to the existing ledger.
+ * If SOURCE and DATA are different directories, the ledger is copied into a temporary directory.
+ * DATA's old content is then moved aside (move_aside.h), and the copy replaces it. If they are the
+ * same directory, the new cluster's `membership` entry is appended to the existing ledger.
  *
  * Invariants:
  * 1. All of SOURCE is read and checked before anything in DATA changes.
- * 2. Nothing is deleted. After an interruption, the same call completes the restore, and kezekd
- *    does not start on DATA until then.
- * 3. The same call on other machines produces the same ledger. Repeating a completed restore
+ * 2. Nothing is deleted. After an interruption, running the same restore again completes it, and
+ *    kezekd does not start on DATA until then.
+ * 3. The same restore on other machines produces the same ledger. Repeating a completed restore
  *    changes nothing.
  */
 #ifndef KZ_BACKUP_RESTORE_H
@@ -27,25 +28,28 @@
 struct kz_restore {
     const char *source;
     const char *data;
-    /* The new cluster. If it has no members, the voters of the ledger's last membership are
+    /* The new cluster. If it lists no nodes, the voters of the ledger's last `membership` entry are
      * used. */
     struct kz_cluster_bootstrap bootstrap;
 
-    /* The remaining members are outputs, which the caller can report to the user. */
+    /* The restore sets the remaining fields, so that the caller can report them to the user. */
     struct kz_ledger_end end; /* The last entry of SOURCE. */
-    /* The number of entries at the end of SOURCE that have no result. */
+    /* The number of entries at the end of SOURCE that have not been applied. */
     uint64_t unapplied_count;
     bool was_done; /* True if DATA already belongs to the new cluster. */
     /* The folder to which DATA's old content was moved, or an empty string if there was none. */
     char moved_to[KZ_PATH_SIZE];
-    /* The last membership in SOURCE. Its count is 0 if the ledger names no members. */
+    /* The nodes of the old cluster, from the last `membership` entry in SOURCE. The count is 0 if
+     * there is no such entry. */
     struct kz_membership_fields former;
     uint64_t former_index;
-    struct kz_batch *former_batch; /* The batch that holds the texts of `former`. */
+    /* The batch that owns the address strings that `former` points to. */
+    struct kz_batch *former_batch;
 };
 
-/* Opens the source ledger, reads its last membership, and prepares the bootstrap.
- * Errors: KZ_USAGE (neither the caller nor the ledger names any members), and those of
+/* Opens the source ledger, reads the old cluster's nodes from it, and prepares the bootstrap of the
+ * new cluster.
+ * Errors: KZ_USAGE (neither the caller nor the ledger lists any nodes), and those of
  * kz_source_open() and kz_cluster_bootstrap_prepare(). */
 enum kz_status kz_restore_begin(struct kz_restore *restore, struct kz_source *out_source,
                                 struct kz_error *error);

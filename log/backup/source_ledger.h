@@ -18,7 +18,8 @@ enum kz_status kz_source_open(const char *path, enum kz_log_mode mode, struct kz
                               struct kz_error *error);
 
 /* Opens the ledger in PATH for reading, without locking the directory, while another process
- * appends to it. The getters describe the ledger as it was at opening.
+ * appends to it. kz_log_last_index() and similar functions describe the ledger as it was at
+ * opening.
  * Errors: KZ_LOCKED (this user may not write to LMDB's lock file), and those of kz_log_open(). */
 enum kz_status kz_source_open_live(const char *path, struct kz_source *out_source,
                                    struct kz_error *error);

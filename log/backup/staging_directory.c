@@ -69,7 +69,8 @@ enum kz_status kz_staging_open(const char *path, bool may_be_node, struct kz_sta
     if (size < 0 || (size_t)size >= sizeof directory.draft_path) {
         return kz_error_set(error, KZ_IO, "the path %.64s… is too long", path);
     }
-    /* The check also precedes locking, which would leave a lock file in an unrelated directory. */
+    /* The directory is checked twice. The first check comes before locking, because locking would
+     * leave a lock file in an unrelated directory. */
     enum kz_status status = check_free(path, may_be_node, error);
     if (status == KZ_OK) status = kz_directory_lock(path, true, &directory.lock, error);
     if (status != KZ_OK) return status;

@@ -14,21 +14,23 @@
 struct kz_staging {
     const char *path;
     int lock;
-    char draft_path[KZ_STAGING_PATH_SIZE]; /* The path of the draft, DIR/ledger.draft. */
+    /* The path of DIR/ledger.draft, the temporary directory in which the new ledger is built. */
+    char draft_path[KZ_STAGING_PATH_SIZE];
 };
 
-/* Locks PATH, creating it if necessary, and creates an empty draft. A draft left by an interrupted
- * run is removed. PATH must be empty or, with MAY_BE_NODE, the directory of a node.
+/* Locks the directory PATH, creating it if necessary, and creates an empty subdirectory (the draft)
+ * in which to build a ledger. A draft left by an interrupted run is removed. PATH must be empty or,
+ * with MAY_BE_NODE, the directory of a node.
  * Errors: KZ_EXISTS (PATH holds something else), KZ_LOCKED, KZ_IO. */
 enum kz_status kz_staging_open(const char *path, bool may_be_node, struct kz_staging *out_directory,
                                struct kz_error *error);
 
-/* Moves the draft's ledger to DIR/ledger, which must not exist, and writes an identity file without
- * a node id or a cluster id next to it. */
+/* Moves the newly built ledger from the temporary subdirectory to DIR/ledger, which must not exist.
+ * It also writes DIR/identity, without a node id or a cluster id. */
 enum kz_status kz_staging_commit(const struct kz_staging *directory, struct kz_error *error);
 
-/* Removes the draft and unlocks the directory. The lock file is removed too if the directory has no
- * ledger. */
+/* Removes the temporary subdirectory and unlocks the directory. The lock file is removed too if the
+ * directory has no ledger. */
 void kz_staging_close(struct kz_staging *directory);
 
 #endif

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The system calls on the write-ahead log's file and on the high-water mark's file. */
+/* The system calls on DIR/journal, which holds the write-ahead log, and on DIR/reached, which
+ * records how far the ledger has been written. */
 #include "log/files/append_files.h"
 
 #include "log/files/file_io.h"
@@ -35,8 +36,9 @@ void kz_append_file_close(struct kz_append_file *file)
 
 /* ---- The write-ahead log ---- */
 
-/* Fills FILE with zeros. Space that is only reserved would need a metadata update at its first use.
- * If the whole file does not fit on the disk, its space is released. */
+/* Fills FILE with zeros. Merely reserving its blocks would not be enough, because the first write
+ * to each of them would then also have to sync metadata. After a failure, the file is truncated to
+ * release its space. */
 static enum kz_status clear(const struct kz_append_file *file, struct kz_error *error)
 {
     static const uint8_t zeros[ZERO_SIZE];

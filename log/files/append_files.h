@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* I/O on the two files that are written with each append to a ledger. The simulator replaces this
- * module.
+/* I/O on the two files that are written with each append to a ledger. The test simulator replaces
+ * this module.
  *
  * DIR/journal holds the write-ahead log (WAL). It has a fixed size and is allocated in full when it
  * is opened for writing, so an append changes no metadata and needs one sync.
  *
- * DIR/reached is the ledger's high-water mark. An older copy of the ledger's file has only valid
- * checksums, yet it lacks entries that this node acknowledged. The number of the last transaction
- * is therefore stored outside the ledger, as the first copy of a small file
- * (log/files/small_file.h). The mark is written after each transaction and each WAL record, and it
- * is not synced. It may lag behind the ledger after a power cut, but it is never ahead.
+ * DIR/reached holds the *high-water mark*, which records how far the ledger has been written. It
+ * reveals that the ledger's file was replaced by an older copy. Such a copy has valid checksums,
+ * but lacks entries that this node acknowledged. The mark is written after each LMDB transaction
+ * and each WAL record, in the format of log/files/small_file.h but with only one copy. It is not
+ * synced, so it may lag behind the ledger after a power cut, but it is never ahead.
  */
 #ifndef KZ_FILES_APPEND_FILES_H
 #define KZ_FILES_APPEND_FILES_H
@@ -20,7 +20,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* A handle for the WAL's file or for the high-water mark's file. */
+/* A handle for one of the two files that each append writes: DIR/journal or DIR/reached. */
 struct kz_append_file {
     int descriptor; /* The file descriptor, or -1 if the file is closed. */
     size_t size;    /* The file's size in bytes. It is set only for the WAL. */
@@ -44,7 +44,8 @@ enum kz_status kz_wal_file_sync(const struct kz_append_file *file, struct kz_err
 enum kz_status kz_wal_file_read(const struct kz_append_file *file, size_t offset, size_t size,
                                 void *out, struct kz_error *error);
 
-/* The high-water mark. DIR/reached stores each member in 8 bytes. */
+/* The high-water mark, which records how far the ledger has been written. The file DIR/reached
+ * stores each field in 8 bytes. */
 struct kz_high_water_mark {
     uint64_t transaction; /* The number of the last LMDB transaction. */
     uint64_t records;     /* The number of WAL records written after that transaction. */
@@ -60,11 +61,12 @@ enum kz_status kz_high_water_mark_read(const char *directory, struct kz_high_wat
 enum kz_status kz_high_water_mark_open(struct kz_append_file *file, const char *directory,
                                        struct kz_error *error);
 
-/* Removes DIRECTORY/reached. Call this before a new ledger is created in DIRECTORY. */
+/* Removes DIRECTORY/reached. Call this before a new ledger is created in DIRECTORY, which would
+ * otherwise look like an outdated copy of the previous ledger. */
 enum kz_status kz_high_water_mark_remove(const char *directory, struct kz_error *error);
 
-/* Writes a new high-water mark, without a sync. Errors: KZ_IO, KZ_NO_SPACE. After an error, the
- * file lags behind the ledger. */
+/* Records in FILE how far the ledger has been written, without a sync.
+ * Errors: KZ_IO, KZ_NO_SPACE. After an error, the file lags behind the ledger. */
 enum kz_status kz_high_water_mark_write(const struct kz_append_file *file,
                                         struct kz_high_water_mark mark, struct kz_error *error);
 

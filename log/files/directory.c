@@ -79,7 +79,8 @@ enum kz_status kz_directory_make(const char *path, struct kz_error *error)
     }
     enum kz_status status = kz_path_join(path, "..", parent, error);
     if (status == KZ_OK) status = kz_directory_sync_entry(parent, path, error);
-    /* Otherwise the next attempt would find the directory and assume that it is durable. */
+    /* If the sync failed, the directory is removed again. Otherwise the next attempt would find it
+     * and assume that it is durable. */
     if (status != KZ_OK) (void)rmdir(path);
     return status;
 }
@@ -133,12 +134,13 @@ static void write_pid(int file)
     char text[PID_TEXT_SIZE];
     int size = snprintf(text, sizeof text, "%ld\n", (long)getpid());
     if (ftruncate(file, 0) != 0 || pwrite(file, text, (size_t)size, 0) != size) {
-        /* The failure is ignored, because the lock works without the id. */
+        /* The failure is ignored, because the lock works without the process id. */
     }
 }
 
-/* Opens the lock file. A reader may also lock a file that it cannot write to. Returns a descriptor,
- * or -1 with errno set. EROFS means that there is no lock file and that none can be created. */
+/* Opens the lock file at PATH. With IS_READER, a file without write permission is opened read-only,
+ * which is enough to lock it. Returns a descriptor, or -1 with errno set. EROFS means that there is
+ * no lock file and that none can be created. */
 static int open_lock(const char *path, bool is_reader)
 {
     int file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, FILE_MODE);

@@ -18,9 +18,10 @@
 /* The most images that are listed. Kezek itself never keeps this many in one directory. */
 #define KZ_IMAGE_FILES_MAX 64
 
-/* Lists the indexes of the existing images, newest first, and returns their number. A failed
- * listing sets ERROR, which may be NULL. An image only shortens a replay of the ledger, so one that
- * cannot be listed is left out, and a caller must not conclude anything from its absence. */
+/* Lists the ledger indexes of the existing state images, newest first, and returns how many there
+ * are. If the directory cannot be read, this sets ERROR (which may be NULL) and returns the images
+ * found so far. That is harmless, because an image only shortens the replay of the ledger. A caller
+ * must therefore not assume that the list is complete. */
 unsigned kz_image_files_list(const char *directory, uint64_t out_indexes[static KZ_IMAGE_FILES_MAX],
                              struct kz_error *error);
 
@@ -31,8 +32,8 @@ struct kz_image_file {
     double time_seconds;
 };
 
-/* Reads the image of entry INDEX into memory from ARENA. The file is not mapped, because a file
- * mapping would have small pages (see statemachine/base/arena.h), and a later disk error would
+/* Reads the state image of entry INDEX into memory from ARENA. The file is not mapped, because a
+ * file mapping cannot use huge pages (see statemachine/base/arena.h), and a later disk error would
  * crash the process.
  * Errors: KZ_NOT_FOUND, KZ_IO, KZ_CORRUPT, KZ_NO_MEMORY. ERROR holds only the reason, such as "it
  * is damaged", so the caller must name the image. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads and writes small files, overwriting their two copies one after the other so that one of
- * them is always intact. */
+/* Reads and writes a node's small files, such as DIR/identity. Each file holds two copies of its
+ * content, which are overwritten one after the other so that one of them is always intact. */
 #include "log/files/node_files.h"
 
 #include "log/files/atomic_file.h"
@@ -14,8 +14,8 @@
 
 #define FILE_MODE 0600
 
-/* Reads the open FILE into OUT. A short file is padded with zeros, which never form a valid
- * copy. */
+/* Reads the open FILE into OUT. A file that is too short is padded with zeros, which the later
+ * validation rejects. */
 static enum kz_status read_bytes(int file, const char *path, uint8_t out[static KZ_SMALL_FILE_SIZE],
                                  struct kz_error *error)
 {
@@ -49,7 +49,8 @@ enum kz_status kz_node_file_read(const char *directory, const char *name,
     return KZ_OK;
 }
 
-/* Writes COPY to the slot WHICH, 0 or 1, and waits until it is durable. */
+/* Writes COPY to the first half of the file if WHICH is 0, or to the second half if it is 1, and
+ * waits until it is durable. */
 static enum kz_status write_copy(int file, const char *path, int which,
                                  const uint8_t copy[static KZ_COPY_SIZE], struct kz_error *error)
 {
@@ -66,7 +67,7 @@ static enum kz_status write_both(int file, const char *path,
     return status == KZ_OK ? write_copy(file, path, 1, copy, error) : status;
 }
 
-/* Creates the file at PATH with COPY in both slots. */
+/* Creates the file at PATH, with COPY in each of its two halves. */
 static enum kz_status create(const char *path, const uint8_t copy[static KZ_COPY_SIZE],
                              struct kz_error *error)
 {
@@ -78,9 +79,9 @@ static enum kz_status create(const char *path, const uint8_t copy[static KZ_COPY
     return kz_atomic_file_write(path, &file, error);
 }
 
-/* Writes COPY over both copies of the open FILE, whose current bytes are OLD. If an earlier write
- * was interrupted, only the first copy may be intact. It is then saved to the second slot before it
- * is overwritten. */
+/* Writes COPY over both halves of the open FILE, whose current bytes are OLD. If an earlier write
+ * was interrupted, the first half may be the only intact one. It is then copied to the second half
+ * before it is overwritten, so that a crash cannot destroy both. */
 static enum kz_status rewrite(int file, const char *path, const char *name,
                               const uint8_t old[static KZ_SMALL_FILE_SIZE],
                               const uint8_t copy[static KZ_COPY_SIZE], struct kz_error *error)

@@ -6,7 +6,8 @@
  * They share one file, so that neither can exist without the other. If the file is missing or
  * corrupted, the node does not open the ledger next to it, because it might vote twice in one term.
  *
- * A file is overwritten in place, so that the write needs no free space.
+ * A file holds two copies of its content. They are overwritten in place, so that a write needs no
+ * free space.
  *
  * Invariants:
  * 1. The first copy is durable before the second one is written. If the first copy is intact, it is

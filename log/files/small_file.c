@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Encodes and validates the copies of a small file, and the content of the identity file. */
+/* Encodes and validates the checksummed format of a node's small files, and the content of the file
+ * DIR/identity. */
 #include "log/files/small_file.h"
 
 #include "statemachine/base/assert.h"

@@ -17,7 +17,7 @@
  *       24   16 incarnation, a random id of this data directory
  *       40    8 term
  *       48    8 Raft id that the node voted for in this term; 0 if it has not voted
- *       56    8 number of pinned peers, n ≤ 16
+ *       56    8 number of peers whose incarnation and key are remembered, n ≤ 16
  *       64 24·n for each peer: Raft id (8), incarnation (16)
  *      448 32·n for each peer: public key; all zero if it is unknown
  *
@@ -38,11 +38,13 @@
 #define KZ_CONTENT_OFFSET  16
 #define KZ_CONTENT_SIZE    (KZ_COPY_SIZE - KZ_CONTENT_OFFSET - 8)
 
-/* Encodes CONTENT as one copy of the file NAME. NAME has at most 8 characters. */
+/* Encodes CONTENT, with a header and a checksum, as one of the two copies that the file NAME
+ * consists of. NAME has at most 8 characters. */
 void kz_small_file_encode(const char *name, const uint8_t content[static KZ_CONTENT_SIZE],
                           uint8_t out_copy[static KZ_COPY_SIZE]);
 
-/* Validates one copy of the file NAME. Errors: KZ_CORRUPT, KZ_NEWER (a newer format). */
+/* Validates the header and the checksum of one of the two copies in the file NAME.
+ * Errors: KZ_CORRUPT, KZ_NEWER (a newer format). */
 enum kz_status kz_small_file_check(const char *name, const uint8_t copy[static KZ_COPY_SIZE]);
 
 /* Finds the content in the BYTES of the file NAME. It comes from the first copy, or from the second

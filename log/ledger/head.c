@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Encodes, decodes and validates the ledger's head row. */
+/* Encodes, decodes and validates the ledger's head, the row that summarizes what its tables
+ * contain. */
 #include "log/ledger/head.h"
 
 #include "statemachine/base/assert.h"
@@ -14,7 +15,8 @@
 
 static const uint8_t magic[MAGIC_SIZE] = "KZLEDGER";
 
-/* Returns the number of results that HEAD holds. */
+/* Returns the number of entries whose results are stored in HEAD rather than in the table
+ * `results`. */
 static size_t result_count(const struct kz_head *head)
 {
     return head->applied_index % KZ_RESULTS_PER_BLOCK;

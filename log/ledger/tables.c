@@ -35,7 +35,7 @@ static enum kz_status past_the_end(const struct kz_transaction *transaction, uin
                         last);
 }
 
-/* ---- Rows that end with a checksum: blocks, runs and memberships ---- */
+/* ---- Rows that end with a checksum: all tables except `entries` ---- */
 
 static enum kz_status write_with_checksum(struct kz_transaction *transaction,
                                           enum kz_store_table_id table, uint64_t key,
@@ -59,7 +59,8 @@ static bool has_valid_checksum(const struct kz_row *row, size_t size)
 
 /* ---- All tables ---- */
 
-/* Returns true if ROW is a valid term run that can follow the runs in TERM_INDEX. */
+/* Returns true if ROW, which gives the first index of a Raft term, is intact and can follow the
+ * terms that are already in TERM_INDEX. */
 static bool is_next_run(const struct kz_term_index *term_index, const struct kz_row *row)
 {
     if (!has_valid_checksum(row, TERM_SIZE)) return false;
@@ -207,8 +208,8 @@ enum kz_status kz_entries_drop_from(struct kz_transaction *transaction, struct k
 }
 
 /* Finds and validates the row of entry INDEX. If FOLLOWS is true, the cursor is on the previous
- * entry's row, and the next row is tried first. A row between the two has a corrupted key and is
- * skipped. */
+ * entry's row, so the next row is tried first. If that row has another key, which may be corrupted,
+ * the entry is looked up by its index instead. */
 static enum kz_status find_row(struct kz_transaction *transaction, uint64_t index, bool follows,
                                struct kz_row *out_row)
 {
@@ -244,9 +245,9 @@ static enum kz_status fill(struct kz_transaction *transaction, struct kz_batch *
     return KZ_OK;
 }
 
-/* Compares the terms of BATCH with the table `runs`. If the disk lost a page write, the page can
- * still hold an entry that was dropped. Such an entry has a valid checksum, so only its term
- * reveals it. */
+/* Compares the Raft terms of BATCH with the table `runs`, which gives the first index of each term.
+ * If the disk lost a page write, the page can still hold an old entry that a later leader replaced.
+ * Such an entry has a valid checksum, so only its term reveals it. */
 static enum kz_status check_terms(struct kz_transaction *transaction, const struct kz_batch *batch)
 {
     for (uint32_t left = batch->count; left > 0;) {
@@ -276,8 +277,9 @@ enum kz_status kz_entries_read(struct kz_transaction *transaction, const struct 
     size_t capacity = size_max > ENTRY_SIZE_MAX ? size_max : ENTRY_SIZE_MAX;
     if (count > capacity / ENTRY_SIZE_MIN) count = (uint32_t)(capacity / ENTRY_SIZE_MIN);
 
-    /* The size is not known before the rows are read. A batch may be kept for a long time, so one
-     * that is less than half full is copied into a smaller one. */
+    /* The size of the entries is not known before they are read, so the batch gets the largest
+     * capacity that may be needed. The caller may keep it for a long time, so a batch that is less
+     * than half full is copied into a smaller one. */
     struct kz_batch *batch = kz_batch_create(first, count, capacity);
     enum kz_status status = fill(transaction, batch, size_max);
     if (status == KZ_OK) status = check_terms(transaction, batch);

@@ -7,15 +7,16 @@
  *   runs          first index of a term    the term (8), checksum (8)
  *   memberships   index of the entry       checksum of no bytes (8)
  *
- * A result is one byte. The latest results, fewer than 1,024, are stored in the head, which each
- * transaction writes anyway. As soon as there are 1,024 of them, they become a *block*, which is a
- * row of `results`.
+ * A result is one byte that gives the outcome of applying an entry. The latest results, fewer than
+ * 1,024, are stored in the ledger's summary row (the head), which each transaction writes anyway.
+ * As soon as there are 1,024 of them, they become a *block*, which is a row of `results`.
  *
  * Invariant: a function that adds or drops rows updates HEAD accordingly. The caller writes the
  * head.
  *
- * Errors: every function can return KZ_CORRUPT (LMDB's own pages are corrupted, or a row that the
- * transaction's error names) and KZ_IO. Those that write can also return KZ_NO_SPACE.
+ * Errors: every function can return KZ_IO, and KZ_CORRUPT if LMDB's own pages or a row are
+ * corrupted. The transaction's error message then names the row. Functions that write can also
+ * return KZ_NO_SPACE.
  */
 #ifndef KZ_LEDGER_TABLES_H
 #define KZ_LEDGER_TABLES_H
@@ -23,23 +24,25 @@
 #include "log/ledger/head.h"
 #include "log/ledger/term_index.h"
 
-/* Reads the tables `runs` and `memberships` into TERM_INDEX, which must be zero-initialized. */
+/* Reads the tables `runs` (the first index of each Raft term) and `memberships` (the indexes of the
+ * `membership` entries) into TERM_INDEX, which must be zero-initialized. */
 enum kz_status kz_tables_read_term_index(struct kz_transaction *transaction,
                                          struct kz_term_index *term_index);
 
-/* Checks that the tables end where HEAD says they do. TERM_INDEX must have been read from the same
- * tables. */
+/* Checks that the tables end where the summary row HEAD says they do. TERM_INDEX must have been
+ * read from the same tables. */
 enum kz_status kz_tables_check(struct kz_transaction *transaction, const struct kz_head *head,
                                const struct kz_term_index *term_index);
 
 /* ---- Entries ---- */
 
-/* Appends the entries of BATCH, and their rows in `runs` and `memberships`. */
+/* Appends the entries of BATCH. An entry that begins a Raft term also gets a row in the table
+ * `runs`, and a `membership` entry gets one in the table `memberships`. */
 enum kz_status kz_entries_append(struct kz_transaction *transaction, struct kz_head *head,
                                  const struct kz_batch *batch);
 
-/* Drops the entries from INDEX on, and their rows in `runs` and `memberships`. TERM_INDEX must
- * cover all entries, and is not changed. */
+/* Drops the entries from INDEX on, and their rows in the tables `runs` and `memberships`.
+ * TERM_INDEX must cover all entries, and is not changed. */
 enum kz_status kz_entries_drop_from(struct kz_transaction *transaction, struct kz_head *head,
                                     const struct kz_term_index *term_index, uint64_t index);
 
@@ -54,8 +57,8 @@ enum kz_status kz_entries_read(struct kz_transaction *transaction, const struct 
 enum kz_status kz_entries_find(struct kz_transaction *transaction,
                                const struct kz_term_index *term_index, uint64_t index);
 
-/* Writes the single entry in the batch ENTRY. Its existing row may be corrupted, missing, or intact
- * but from another term.
+/* Repairs one entry by writing the only entry of the batch ENTRY. The existing row may be
+ * corrupted, missing, or intact but from another term.
  * Errors: KZ_CORRUPT if a corrupted row has a different size. LMDB's own pages are then corrupted,
  * and must not be written to. */
 enum kz_status kz_entries_restore(struct kz_transaction *transaction, const struct kz_batch *entry);
@@ -66,15 +69,17 @@ enum kz_status kz_entries_restore(struct kz_transaction *transaction, const stru
 enum kz_status kz_blocks_append(struct kz_transaction *transaction, struct kz_head *head,
                                 const uint8_t *results, uint32_t count);
 
-/* Copies COUNT results from FIRST_INDEX on to OUT. Errors: KZ_NOT_FOUND (the range extends beyond
- * the applied index). */
+/* Copies the results of COUNT entries from FIRST_INDEX on to OUT.
+ * Errors: KZ_NOT_FOUND (one of the entries has no stored result yet). */
 enum kz_status kz_blocks_read(struct kz_transaction *transaction, const struct kz_head *head,
                               uint64_t first_index, uint32_t count, uint8_t *out);
 
-/* Returns the first index of the block that contains the result of entry INDEX. */
+/* Results are stored in blocks of 1,024. Returns the index of the first entry in the block that
+ * contains the result of entry INDEX. */
 uint64_t kz_blocks_first(uint64_t index);
 
-/* Finds the block that begins at FIRST_INDEX. Errors: KZ_NOT_FOUND (it is missing or corrupted). */
+/* Finds the block of results that begins with entry FIRST_INDEX.
+ * Errors: KZ_NOT_FOUND (it is missing or corrupted). */
 enum kz_status kz_blocks_find(struct kz_transaction *transaction, uint64_t first_index,
                               struct kz_row *out_row);
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An in-memory index of the whole ledger's terms and `membership` entries, so that a node can look
- * them up without reading the disk. If memory runs out, the process exits; a restart loses
- * nothing. */
+/* An in-memory index of the whole ledger's Raft terms and `membership` entries, so that a node can
+ * look them up without reading the disk. If memory runs out, the process exits, which loses no
+ * acknowledged data. */
 #ifndef KZ_LEDGER_TERM_INDEX_H
 #define KZ_LEDGER_TERM_INDEX_H
 
@@ -19,12 +19,14 @@ struct kz_term_index {
 
 void kz_term_index_finish(struct kz_term_index *term_index);
 
-/* These append one term run, one membership, or all runs and memberships in BATCH. */
+/* These add to the index, respectively: a Raft term that begins at FIRST_INDEX, a `membership`
+ * entry at INDEX, and all new terms and `membership` entries in BATCH. */
 void kz_term_index_add_run(struct kz_term_index *term_index, uint64_t first_index, uint64_t term);
 void kz_term_index_add_membership(struct kz_term_index *term_index, uint64_t index);
 void kz_term_index_add(struct kz_term_index *term_index, const struct kz_batch *batch);
 
-/* Removes the runs and memberships from INDEX on. Only the counts change, not the arrays. */
+/* Forgets the terms that begin at or after INDEX, and the `membership` entries from INDEX on. Only
+ * the counts change, not the arrays. */
 void kz_term_index_drop_from(struct kz_term_index *term_index, uint64_t index);
 
 /* Returns the term of entry INDEX, or 0 for index 0. For an index after the last entry, it returns

@@ -70,8 +70,8 @@ enum kz_status kz_wal_append(struct kz_wal *wal, uint64_t head, const struct kz_
     return KZ_OK;
 }
 
-/* Reads the record at OFFSET into the WAL's buffer. Errors: KZ_NOT_FOUND (the bytes there are not a
- * valid record for the head checksum HEAD), KZ_IO. */
+/* Reads the record at OFFSET into the WAL's buffer. HEAD is the seed of its checksum.
+ * Errors: KZ_NOT_FOUND (the bytes there are not a valid record), KZ_IO. */
 static enum kz_status read_at(struct kz_wal *wal, uint64_t head, size_t offset, size_t *out_size,
                               struct kz_error *error)
 {

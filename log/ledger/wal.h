@@ -4,9 +4,9 @@
  * later move to LMDB in one commit.
  *
  * The records are stored in DIR/journal from offset 0 on, each at a multiple of 4096 bytes. Their
- * checksums are seeded with the checksum of the ledger's head at the time of writing. The next
- * commit stores their content and changes the head, which invalidates them all. The WAL then starts
- * again at offset 0.
+ * checksums are seeded with the checksum of the ledger's head, a summary row that every LMDB commit
+ * rewrites. The commit that stores the records' content therefore invalidates them all. The WAL
+ * then starts again at offset 0.
  *
  *   OFFSET SIZE FIELD
  *        0    8 XXH3-64 of the rest, seeded with the checksum of the ledger's head
@@ -18,10 +18,10 @@
  *       32    … the entries (log/batch.h), then the results: one byte each, for the entries
  *               after the applied index
  *
- * An invalid record is a torn write, which was never acknowledged, and marks the end. An invalid
- * record that is followed by a valid one means corruption. A corrupted last record looks like a
- * torn write; only the count in DIR/reached reveals it (log/files/append_files.h). A failed read is
- * an error, and never the end.
+ * An invalid record marks the end of the WAL. It may be a torn write, which was never acknowledged.
+ * If a valid record follows it, however, the WAL is corrupted. A corrupted last record looks like a
+ * torn write, and only the record count in DIR/reached reveals it (log/files/append_files.h). A
+ * failed read is an error, and is never treated as the end.
  */
 #ifndef KZ_LEDGER_WAL_H
 #define KZ_LEDGER_WAL_H
@@ -49,7 +49,8 @@ void kz_wal_close(struct kz_wal *wal); /* WAL may already be closed. */
 void kz_wal_rewind(struct kz_wal *wal);
 
 /* Appends WRITE as one record and syncs it. WRITE must not drop entries. HEAD is the checksum of
- * the ledger's current head.
+ * the ledger's summary row (log/ledger/head.h). It seeds the record's checksum, so that the record
+ * is valid only until the next LMDB commit.
  * Errors: KZ_TOO_LARGE (the record does not fit; ERROR is not set), KZ_IO, KZ_NO_SPACE. */
 enum kz_status kz_wal_append(struct kz_wal *wal, uint64_t head, const struct kz_log_write *write,
                              struct kz_error *error);
@@ -58,12 +59,14 @@ enum kz_status kz_wal_append(struct kz_wal *wal, uint64_t head, const struct kz_
 struct kz_wal_record {
     /* The entries, which the caller must release, or NULL if there are none. */
     struct kz_batch *entries;
-    /* The results, which are valid until the next call of kz_wal_next(). */
+    /* The results of applied entries, one byte each. They are valid until the next call of
+     * kz_wal_next(). */
     const uint8_t *results;
     uint32_t result_count;
 };
 
-/* Reads the next record. HEAD is the checksum of the ledger's current head.
+/* Reads the next record. HEAD is the checksum of the ledger's summary row (log/ledger/head.h). Only
+ * records that were written with the same HEAD are valid.
  * Errors: KZ_NOT_FOUND (there are no more records), KZ_CORRUPT (the record is malformed, or it is
  * invalid and a valid one follows it), KZ_NEWER (only a newer version can read its entries),
  * KZ_IO. */

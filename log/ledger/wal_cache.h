@@ -9,13 +9,13 @@
 
 #include <pthread.h>
 
-/* The maximum number of entries in the cache, and also the maximum number of results. */
+/* The maximum number of entries in the cache, and also the maximum number of entries' results. */
 #define KZ_WAL_CACHE_ITEMS_MAX UINT32_C(65536)
 
 struct kz_wal_cache {
     pthread_mutex_t mutex;
     struct kz_batch *entries; /* The entries that follow the last entry in LMDB. */
-    uint64_t result_first;    /* The index that follows the last result in LMDB. */
+    uint64_t result_first;    /* The index of the first entry whose result is not in LMDB. */
     uint32_t result_count;
     uint8_t results[KZ_WAL_CACHE_ITEMS_MAX];
 };
@@ -24,7 +24,8 @@ struct kz_wal_cache {
 void kz_wal_cache_init(struct kz_wal_cache *cache);
 void kz_wal_cache_finish(struct kz_wal_cache *cache);
 
-/* Empties the cache, which then continues after the last entry and the last result of HEAD. */
+/* Empties the cache. HEAD describes what LMDB holds, so the cache continues with the next entry and
+ * the next result. */
 void kz_wal_cache_reset(struct kz_wal_cache *cache, const struct kz_head *head);
 
 /* Adds the entries and results of WRITE, which must fit into the cache and must not drop
@@ -39,8 +40,9 @@ bool kz_wal_cache_is_empty(const struct kz_wal_cache *cache);
 struct kz_batch *kz_wal_cache_read(struct kz_wal_cache *cache, uint64_t first, uint32_t count_max,
                                    size_t size_max);
 
-/* Copies the cached part of the COUNT results from FIRST on to the corresponding offsets in OUT.
- * Returns the number of results copied, which are always the last ones of the range. */
+/* Copies the results of COUNT entries from FIRST on, as far as they are cached, to the
+ * corresponding offsets in OUT. Returns how many were copied. The cache holds the newest results,
+ * so the copied ones are always at the end of the range. */
 uint32_t kz_wal_cache_read_results(struct kz_wal_cache *cache, uint64_t first, uint32_t count,
                                    uint8_t *out);
 

@@ -12,8 +12,8 @@
 
 enum kz_hash_prefix { KZ_HASH_LEAF, KZ_HASH_NODE };
 
-/* The bytes to hash, without the prefix: a leaf's record, or the hashes of a node's two
- * children. */
+/* The bytes to hash, without the one-byte prefix that distinguishes a leaf from an inner node. They
+ * are a leaf's record, or the hashes of an inner node's two children. */
 struct kz_hash_input {
     const uint8_t *bytes;
     uint32_t size;
@@ -26,8 +26,8 @@ void kz_hash_node(const uint8_t left[static KZ_LEAF_HASH_SIZE],
                   const uint8_t right[static KZ_LEAF_HASH_SIZE],
                   uint8_t out_hash[static KZ_LEAF_HASH_SIZE]);
 
-/* Hashes COUNT ≤ KZ_HASH_GROUP leaves or nodes. A full group can be hashed faster than its inputs
- * one by one. OUT_HASHES may overlap the inputs. */
+/* Hashes COUNT ≤ KZ_HASH_GROUP leaves or inner nodes of a Merkle tree. Hashing KZ_HASH_GROUP inputs
+ * at once can be faster than hashing them one by one. OUT_HASHES may overlap the inputs. */
 void kz_hash_group(enum kz_hash_prefix prefix, const struct kz_hash_input *inputs, uint32_t count,
                    uint8_t (*out_hashes)[KZ_LEAF_HASH_SIZE]);
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Hashes the position tree, and builds and verifies proofs of positions. */
+/* Hashes the Merkle tree of the waiting applications' queue positions, and builds and verifies
+ * proofs of single positions. */
 #include "log/merkle/positions.h"
 
 #include "log/merkle/tree.h"
@@ -9,7 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* For each queue's list, only the roots of subtrees with at least 2^7 applications are cached. */
+/* In the Merkle tree of one queue, only the roots of subtrees with at least 2^7 applications are
+ * cached. */
 #define CHUNK_LEVEL 7
 #define CHUNK_COUNT (1U << CHUNK_LEVEL)
 
@@ -20,7 +22,7 @@ static void hash_application(uint64_t application, uint8_t out_hash[static KZ_LE
     kz_hash_leaf(leaf, sizeof leaf, out_hash);
 }
 
-/* Computes the Merkle root of COUNT applications, which are a queue's list or a part of it. */
+/* Computes the Merkle root of COUNT application IDs, which are a whole queue or a part of one. */
 static void hash_list(const uint64_t *applications, uint64_t count,
                       uint8_t out_root[static KZ_LEAF_HASH_SIZE])
 {
@@ -33,7 +35,8 @@ static void hash_list(const uint64_t *applications, uint64_t count,
     kz_tree_root(&tree, out_root);
 }
 
-/* Encodes and hashes the leaf of QUEUE, whose list has this ROOT. */
+/* Encodes and hashes the leaf that represents QUEUE in the tree of all queues. ROOT is the Merkle
+ * root of the queue's application IDs. */
 static void hash_queue(const struct kz_positions_queue *queue,
                        const uint8_t root[static KZ_LEAF_HASH_SIZE],
                        uint8_t out_leaf[static KZ_POSITIONS_LEAF_SIZE],

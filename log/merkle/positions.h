@@ -29,7 +29,8 @@
 
 #define KZ_POSITIONS_LEAF_SIZE 48
 
-/* A queue with COUNT > 0 waiting applications, listed in calling order. */
+/* A queue with COUNT > 0 waiting applications. `applications` holds their IDs, in the order of
+ * their positions. */
 struct kz_positions_queue {
     uint32_t territory;
     uint16_t birth_year;
@@ -38,30 +39,30 @@ struct kz_positions_queue {
     const uint64_t *applications;
 };
 
-/* Computes the hash of QUEUE's leaf, which includes the root of its list. Costs two hashes per
- * application. */
+/* Computes the hash of QUEUE's leaf in the Merkle tree of all queues. The leaf includes the Merkle
+ * root of the queue's applications. Costs two hashes per application. */
 void kz_positions_hash(const struct kz_positions_queue *queue,
                        uint8_t out_hash[static KZ_LEAF_HASH_SIZE]);
 
-/* Computes the root of the position tree for COUNT QUEUES. They must be sorted by territory, birth
- * year and kind (correctional before ordinary), and queues without waiting applications must be
- * left out. If COUNT is 0, the root is the SHA-256 of the empty string. Costs two hashes per
- * application. */
+/* Computes the Merkle root of the positions in COUNT QUEUES. They must be sorted by territory,
+ * birth year and kind (KZ_CORRECTIONAL before KZ_ORDINARY), and queues without waiting applications
+ * must be left out. If COUNT is 0, the root is the SHA-256 of the empty string. Costs two hashes
+ * per application. */
 void kz_positions_root(const struct kz_positions_queue *queues, uint32_t count,
                        uint8_t out_root[static KZ_LEAF_HASH_SIZE]);
 
 struct kz_position_proof {
     uint64_t application;
     uint64_t position; /* The application's position in its queue, starting at 1. */
-    /* The number of the queue's leaf in the tree of all queues, starting at 0. */
+    /* The index of the queue's leaf in the Merkle tree of all queues, starting at 0. */
     uint64_t queue;
     uint8_t leaf[KZ_POSITIONS_LEAF_SIZE];
     struct kz_proof in_list;
     struct kz_proof in_queues;
 };
 
-/* A position tree whose hashes are cached, for building many proofs. It takes up to one byte per
- * application and 200 bytes per queue. It is not thread-safe. */
+/* The Merkle tree of all queue positions, with cached hashes for building many proofs. It takes up
+ * to one byte per application and 200 bytes per queue. It is not thread-safe. */
 struct kz_position_tree;
 
 /* Builds the cached tree for COUNT > 0 QUEUES, sorted as for kz_positions_root(). QUEUES must
@@ -74,8 +75,8 @@ void kz_position_tree_destroy(struct kz_position_tree *kept); /* KEPT may be NUL
 void kz_position_tree_root(struct kz_position_tree *kept,
                            uint8_t out_root[static KZ_LEAF_HASH_SIZE]);
 
-/* Builds the proof for the application at POSITION (starting at 1) in the queue NUMBER (starting at
- * 0). Costs up to 500 hashes. */
+/* Builds the proof for the application at POSITION (starting at 1) in one queue. NUMBER is that
+ * queue's index in the array from which the tree was built. Costs up to 500 hashes. */
 void kz_position_tree_prove(struct kz_position_tree *kept, uint32_t number, uint64_t position,
                             struct kz_position_proof *out_proof);
 

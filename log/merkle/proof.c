@@ -68,8 +68,9 @@ enum kz_status kz_proof_include(const struct kz_subtrees *subtrees, uint64_t lea
 
 /* ---- Verifying proofs ---- */
 
-/* Follows the same path as kz_proof_include(). On each level, NODE is the number of the leaf's
- * ancestor, and LAST is the number of the level's last node. */
+/* Recomputes the root from the leaf upwards, along the same path as kz_proof_include(). On each
+ * level, NODE is the index of the leaf's ancestor, and LAST is the index of the level's last
+ * node. */
 bool kz_proof_includes(const struct kz_proof *proof, uint64_t leaf, uint64_t size,
                        const uint8_t hash[static KZ_LEAF_HASH_SIZE],
                        const uint8_t root[static KZ_LEAF_HASH_SIZE])

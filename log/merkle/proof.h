@@ -27,8 +27,9 @@ struct kz_proof {
 };
 
 struct kz_subtrees {
-    /* Reads the root of the complete subtree NUMBER of 2^LEVEL leaves. An error is passed on to the
-     * caller of the proof function. */
+    /* Reads the root of a complete subtree of 2^LEVEL leaves. NUMBER is its index among the
+     * subtrees of that size, counted from 0 on the left. An error is passed on to the caller of the
+     * proof function. */
     enum kz_status (*read)(void *data, unsigned level, uint64_t number,
                            uint8_t out_hash[static KZ_LEAF_HASH_SIZE]);
     void *data;
@@ -38,9 +39,9 @@ struct kz_subtrees {
 enum kz_status kz_proof_root(const struct kz_subtrees *subtrees, uint64_t size,
                              uint8_t out_root[static KZ_LEAF_HASH_SIZE]);
 
-/* Builds the proof that the leaf number LEAF, counted from 0, is in the tree of the first SIZE
- * leaves. LEAF must be less than SIZE. The subtrees that are read cover each of the other leaves
- * exactly once. */
+/* Builds the proof that the leaf with the index LEAF, counted from 0, is in the tree of the first
+ * SIZE leaves. LEAF must be less than SIZE. The subtrees that are read cover each of the other
+ * leaves exactly once. */
 enum kz_status kz_proof_include(const struct kz_subtrees *subtrees, uint64_t leaf, uint64_t size,
                                 struct kz_proof *out_proof);
 
@@ -74,8 +75,9 @@ void kz_cached_tree_finish(struct kz_cached_tree *tree);
 
 void kz_cached_tree_add(struct kz_cached_tree *tree, const uint8_t leaf[static KZ_LEAF_HASH_SIZE]);
 
-/* Returns the root of the complete subtree NUMBER of 2^LEVEL leaves. TREE must have all of these
- * leaves. The pointer is valid until the next leaf is added. */
+/* Returns the root of a complete subtree of 2^LEVEL leaves. NUMBER is its index among the subtrees
+ * of that size, counted from 0 on the left. TREE must have all of its leaves. The pointer is valid
+ * until the next leaf is added. */
 const uint8_t *kz_cached_tree_at(const struct kz_cached_tree *tree, unsigned level,
                                  uint64_t number);
 

@@ -29,8 +29,9 @@ static const uint32_t constants[64] = {
     0x19a4c116, 0x1e376c08, 0x2748774c, 0x34b0bcb5, 0x391c0cb3, 0x4ed8aa4a, 0x5b9cca4f, 0x682e6ff3,
     0x748f82ee, 0x78a5636f, 0x84c87814, 0x8cc70208, 0x90befffa, 0xa4506ceb, 0xbef9a3f7, 0xc67178f2};
 
-/* The compression function, with the names of FIPS 180-4, section 6.2.2. The block W is overwritten
- * by the message schedule, of which it holds sixteen words at a time. */
+/* The SHA-256 compression function, with the variable names of FIPS 180-4, section 6.2.2. W is the
+ * message block. It is overwritten, because it is reused for the last sixteen words of the message
+ * schedule. */
 WITH_VECTORS static void compress(words state[static 8], words w[static 16])
 {
     words a = state[0], b = state[1], c = state[2], d = state[3];

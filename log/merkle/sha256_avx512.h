@@ -9,8 +9,8 @@
 
 #include <stdbool.h>
 
-/* The largest input, in bytes, that fits into two SHA-256 blocks together with its prefix and
- * padding. The record of an application is within this limit. */
+/* The largest input, in bytes, that fits into two SHA-256 blocks together with its one-byte prefix
+ * and the padding. The ledger record of an `application` entry is within this limit. */
 #define KZ_SHA256_AVX512_SIZE_MAX 118
 
 /* Hashes PREFIX followed by the bytes of each of INPUTS. The output for an input longer than

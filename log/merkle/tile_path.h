@@ -11,8 +11,8 @@
 
 /* Identifies one tile of hashes, or one bundle of entries. */
 struct kz_tile {
-    /* True for an entry bundle, which holds the records of the level-0 tile with the same
-     * number. */
+    /* True for an entry bundle, which holds ledger records instead of their hashes. It covers the
+     * same entries as the level-0 tile with the same number. */
     bool is_bundle;
     unsigned level;  /* The tile level. It is 0 for a bundle. */
     uint64_t number; /* The tile's number within its level, starting at 0. */

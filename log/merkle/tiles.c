@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Merkle tiles, implemented as a cached tree over the roots of all full tiles, and a running root
- * of the remaining leaves. */
+/* The hashes of a Merkle tree, in tiles of 256. A cached tree holds the root of each complete group
+ * of 256 leaves, and the remaining leaves are hashed incrementally. */
 #include "log/merkle/tiles.h"
 
 #include "log/merkle/tree.h"
@@ -9,13 +9,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TILE_LEVEL 8 /* The level of the tree on which the root of a full tile of leaves lies. */
+#define TILE_LEVEL 8 /* The height of a subtree with 256 leaves, which fill one tile. */
 
 struct kz_tiles {
     kz_tiles_read_leaves *read_leaves;
     void *data;
-    struct kz_cached_tree
-        full;            /* The tree whose leaves are the roots of all full tiles of leaves. */
+    /* A tree with one leaf for each complete tile, which is the root of that tile's 256 leaves. */
+    struct kz_cached_tree full;
     struct kz_tree last; /* The leaves after the last full tile. */
 };
 

@@ -34,8 +34,8 @@ void kz_tiles_destroy(struct kz_tiles *tiles); /* TILES may be NULL. */
 /* Adds the next leaf. The callback must be able to read it before a tile or proof needs it. */
 void kz_tiles_add(struct kz_tiles *tiles, const uint8_t leaf[static KZ_LEAF_HASH_SIZE]);
 
-/* Adds a full tile of 256 leaves, given only its ROOT, as kz_tiles_read() returns it for tile level
- * 1. The tree's size must be a multiple of 256. */
+/* Adds 256 leaves at once, given only the ROOT of their subtree. kz_tiles_read() returns such roots
+ * for tile level 1. The tree's size must be a multiple of 256. */
 void kz_tiles_add_full(struct kz_tiles *tiles, const uint8_t root[static KZ_LEAF_HASH_SIZE]);
 
 uint64_t kz_tiles_size(const struct kz_tiles *tiles); /* Returns the number of leaves. */

@@ -49,9 +49,10 @@ static void check_disk(const void *address)
     kz_bus_error_exit(&error);
 }
 
-/* Handles SIGSEGV and SIGBUS. Outside a guarded read, it restores the previous handler and returns,
- * so that the access faults again and reaches that handler. A signal that was sent by a process
- * says nothing about the pages, and is also passed on to the previous handler. */
+/* Handles SIGSEGV and SIGBUS. A fault during a guarded LMDB read abandons that read. After any
+ * other fault, this restores the previous handler and returns, so that the access faults again and
+ * reaches that handler. A signal that a process sent with kill() does not indicate corruption, so
+ * it also goes to the previous handler. */
 static void on_signal(int number, siginfo_t *info, void *context)
 {
     const struct sigaction *previous = number == SIGSEGV ? &previous_segv : &previous_bus;
@@ -84,9 +85,10 @@ void kz_guard_install(MDB_env *environment)
     (void)mdb_env_set_assert(environment, on_assertion);
 }
 
-/* Reads a byte from each page of VALUE, so that a fault happens while the guard is active. A
- * corrupted page can specify a value that extends beyond the page, which AddressSanitizer must not
- * report. A row that is too large is skipped, because callers reject it without reading it. */
+/* Reads a byte from each memory page of VALUE, so that any fault happens now, while it can still be
+ * turned into an error. AddressSanitizer is disabled here, because a corrupted LMDB page can
+ * describe a value that is out of bounds. A value larger than any valid row is skipped, because
+ * callers reject it without reading it. */
 __attribute__((no_sanitize("address"))) static void touch(const MDB_val *value)
 {
     const volatile uint8_t *bytes = value->mv_data;

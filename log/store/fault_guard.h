@@ -11,17 +11,22 @@
 
 #include <lmdb.h>
 
-/* Installs the handlers that the two functions below need for ENVIRONMENT. Outside those functions,
- * an assertion or an invalid address has its usual effect. If the disk fails or is full during any
- * other access to a mapped file, the process prints a message and exits with code 1. LMDB may hold
- * a lock then, so the access cannot be abandoned. */
+/* Installs the handlers that kz_guarded_get() and kz_guarded_open() need for ENVIRONMENT. Outside
+ * those functions, an assertion or an invalid address has its usual effect.
+ *
+ * If the disk fails or is full during any other access to a mapped file, the process prints a
+ * message and exits with code 1. It cannot continue, because LMDB may hold a lock at that
+ * moment.
+ */
 void kz_guard_install(MDB_env *environment);
 
-/* A guarded mdb_cursor_get(). It also verifies that the value's bytes are readable, unless the
- * value is larger than any valid row. */
+/* Calls mdb_cursor_get(), but returns an error instead of crashing on a corrupted or unreadable
+ * page. It also verifies that the value's bytes are readable, unless the value is larger than any
+ * valid row. */
 int kz_guarded_get(MDB_cursor *cursor, MDB_val *key, MDB_val *value, MDB_cursor_op operation);
 
-/* A guarded mdb_dbi_open(). */
+/* Calls mdb_dbi_open(), but returns an error instead of crashing on a corrupted or unreadable
+ * page. */
 int kz_guarded_open(MDB_txn *txn, const char *name, unsigned flags, MDB_dbi *out_table);
 
 #endif

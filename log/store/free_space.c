@@ -98,7 +98,7 @@ static int count_free(MDB_txn *txn, size_t first, uint64_t end, uint64_t count_m
 
 struct oldest {
     int64_t process;
-    /* The transaction that the reader sees, or UINT64_MAX if there is no reader. */
+    /* The id of the LMDB transaction that the reader sees, or UINT64_MAX if there is no reader. */
     uint64_t transaction;
 };
 
@@ -164,7 +164,7 @@ static int extend(const struct kz_store *store, uint64_t old_size, uint64_t size
 }
 
 /* Grows the data file from HAVE bytes to at least NEED bytes, and by STEP more if there is space.
- * Returns 0 or an errno, which is also ENOSPC if NEED exceeds the map. */
+ * Returns 0 or an errno. The errno is ENOSPC also if NEED exceeds the size of LMDB's memory map. */
 static int grow(const struct kz_store *store, uint64_t have, uint64_t need, uint64_t step)
 {
     if (need > store->map_size) return ENOSPC;
@@ -181,7 +181,8 @@ static int count_free_bytes(const struct kz_store *store, uint64_t size, uint64_
     uint64_t count = 0;
     int code = kz_lmdb_begin_read(store, &txn);
     if (code != MDB_SUCCESS) return code;
-    /* TXN itself is a reader, so this is its number unless there is an older reader. */
+    /* Only pages that were freed before the oldest reader began can be reused. TXN itself is a
+     * reader, so there always is one. */
     uint64_t end = oldest_reader(store).transaction;
     code = count_free(txn, 0, end, size / store->page_size + 1, &count);
     mdb_txn_abort(txn);
@@ -189,8 +190,9 @@ static int count_free_bytes(const struct kz_store *store, uint64_t size, uint64_
     return code;
 }
 
-/* Finds NEED bytes of space when the file cannot grow enough to hold the full reserve as well.
- * Returns an LMDB code. */
+/* Finds NEED bytes for a write when the disk is too full to keep the usual reserve of space as
+ * well. It uses LMDB's free pages if there are enough, and otherwise grows the file. Returns an
+ * LMDB code. */
 static int take_from_reserve(struct kz_store *store, uint64_t have, uint64_t used, uint64_t need)
 {
     uint64_t free = 0;
@@ -217,7 +219,7 @@ enum kz_status kz_free_space_reserve(struct kz_store *store, uint64_t size, stru
     }
     store->used_before = used;
 
-    /* The factor allows for LMDB's copy of each page that it changes. */
+    /* The size is doubled, because LMDB writes a new copy of each page that it changes. */
     uint64_t need = 2 * size + 32 * store->page_size;
     uint64_t step = smaller(used / 8 > FILE_STEP_MIN ? used / 8 : FILE_STEP_MIN, FILE_STEP_MAX);
     int code = grow(store, have, used + need + store->reserve, step);

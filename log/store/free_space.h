@@ -14,13 +14,15 @@
 
 #include "log/store/store.h"
 
-/* Counting the pages that readers hold stops at this many bytes, so that the check stays fast. */
+/* An open read transaction keeps LMDB from reusing free pages. kz_readers_inspect() counts such
+ * pages only up to this many bytes, so that it stays fast. */
 #define KZ_HELD_BYTES_MAX (UINT64_C(1) << 30)
 
 struct kz_readers {
-    /* The process id of the oldest reader that holds pages, or 0 if there is none. */
+    /* The process id of the oldest reader that keeps LMDB from reusing free pages, or 0 if there is
+     * none. */
     int64_t process;
-    /* The size of the free pages that cannot be reused because of that reader. */
+    /* The total size of the free pages that LMDB cannot reuse while that process is reading. */
     uint64_t held_bytes;
 };
 
@@ -36,9 +38,9 @@ enum kz_status kz_readers_inspect(struct kz_store *store, struct kz_readers *out
  * one that does not exist. */
 int kz_free_pages_check(const struct kz_store *store, struct MDB_txn *txn);
 
-/* Ensures that there is space for a write of SIZE bytes and, if possible, for the store's reserve
- * as well. kz_store_has_reserve() then reports whether the reserve is available. If the disk or the
- * map is full, reusable free pages count as space.
+/* Ensures that there is space for a write of SIZE bytes and, if possible, for the reserve that is
+ * kept for a full disk. kz_store_has_reserve() then reports whether that reserve is available. If
+ * the file cannot grow, the reusable free pages inside it count as space.
  * Errors: KZ_NO_SPACE, KZ_CORRUPT (the file's meta pages are corrupted), KZ_IO. */
 enum kz_status kz_free_space_reserve(struct kz_store *store, uint64_t size, struct kz_error *error);
 

@@ -21,9 +21,10 @@ enum kz_status kz_lmdb_status(int code)
     case MDB_VERSION_MISMATCH: return KZ_NEWER;
     case MDB_PANIC: return KZ_POISONED;
     case MDB_CORRUPTED:
-    case MDB_NOTFOUND: /* An internal row is missing; callers handle this code for ledger rows. */
+    /* Callers handle a missing ledger row themselves, so here one of LMDB's own rows is missing. */
+    case MDB_NOTFOUND:
     case MDB_PAGE_NOTFOUND:
-    case MDB_PAGE_FULL: /* A page states a wrong size. */
+    case MDB_PAGE_FULL: /* A corrupted page has a wrong size field. */
     case MDB_CURSOR_FULL:
     case MDB_KEYEXIST:
     case MDB_BAD_TXN:
@@ -55,14 +56,14 @@ uint64_t kz_store_used_bytes(const struct kz_store *store)
     return ((uint64_t)info_of(store).me_last_pgno + 1) * store->page_size;
 }
 
-/* LMDB first reads the number of the last commit, and then copies the tables' roots from one of the
- * two meta pages. Two commits later, that page belongs to another transaction. A reader that is
- * preempted between these steps can therefore get roots that are half written or do not match its
- * number.
+/* Works around a race in LMDB. A new read transaction first reads the id of the last commit, and
+ * then copies the tables' roots from one of the two meta pages. Every second commit overwrites that
+ * page. A reader that is preempted between the two steps can therefore get roots that are half
+ * written or belong to another commit.
  *
  * This function retries until no commit has happened during the attempt, which is the case if the
- * transaction's number is still the last one. A corrupted meta page could prevent that for ever, so
- * an attempt is also accepted if the last number has not changed since the previous attempt.
+ * transaction's id is still the latest. With a corrupted meta page that might never be true, so an
+ * attempt is also accepted if the latest id has not changed since the previous attempt.
  */
 int kz_lmdb_begin_read(const struct kz_store *store, MDB_txn **out_txn)
 {

@@ -15,9 +15,11 @@ struct kz_store {
     int lock_file; /* The descriptor from kz_lock_file_open(), or -1 if there is none. */
     uint64_t page_size;
     uint64_t map_size;
-    /* The reserve: the number of bytes to keep free in addition to what the next write needs. */
+    /* The number of bytes to keep free for use on a full disk, in addition to what the next write
+     * needs. */
     uint64_t reserve;
-    /* The value of kz_store_used_bytes() at the last write. That value must never decrease. */
+    /* The value of kz_store_used_bytes() at the last write. A decrease means that the file is
+     * corrupted. */
     uint64_t used_before;
     bool has_reserve;
     char path[];

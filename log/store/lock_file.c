@@ -18,10 +18,10 @@
 #define FILE_SIZE       8192 /* The size in bytes, enough for more than a hundred readers. */
 #define STAT_BLOCK_SIZE 512
 
-/* Turns copy-on-write off. btrfs allows that only for an empty file, so the file is emptied first,
- * unless another process is using it. The fcntl() lock is the one that LMDB takes to initialize the
- * file, and LMDB takes it over in mdb_env_open(). A failure is harmless until the disk is full, and
- * is reported then (bus_error.h). */
+/* Turns copy-on-write off for FILE. btrfs allows that only for an empty file, so the file is
+ * truncated first. To make sure that no other process is using it, this takes the fcntl() lock that
+ * LMDB uses to initialize the file; mdb_env_open() later takes that lock over. A failure is
+ * ignored. It is harmless until the disk is full, and is reported then (bus_error.h). */
 static void disable_copy_on_write(int file)
 {
     struct statfs disk;

@@ -38,9 +38,9 @@ static bool meta_is_valid(const uint8_t *meta, uint64_t number, uint32_t page_si
            kz_get_u64(meta + 144) % 2 == number;
 }
 
-/* Returns the meta page of the last transaction, or NULL if the two transaction numbers are not
- * consecutive. Only this page's trees are checked, because a failed write can leave new trees under
- * an old number in the other page. */
+/* Returns the meta page that the last transaction wrote, or NULL if the transaction ids of the two
+ * pages are not consecutive. The caller checks the B-tree roots only in this page, because a failed
+ * write can leave the other page half updated. */
 static const uint8_t *last_of(const uint8_t *even, const uint8_t *odd)
 {
     uint64_t even_transaction = kz_get_u64(even + 144);

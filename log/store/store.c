@@ -23,13 +23,15 @@
  * little-endian. */
 static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "a ledger is little-endian");
 
-/* The default size of the map. It is reduced, down to MAP_SIZE_MIN, if a resource limit or a
- * sanitizer denies the process that much address space. */
+/* The default size of LMDB's memory map, which limits the size of the ledger. It is reduced, down
+ * to MAP_SIZE_MIN, if a resource limit or a sanitizer denies the process that much address
+ * space. */
 #define MAP_SIZE_DEFAULT (UINT64_C(1) << 40)
 #define MAP_SIZE_MIN     (UINT64_C(1) << 30)
 #define PATH_SIZE        4096
 #define FILE_MODE        0600
-/* The space reserve is at most the map's size divided by this number. */
+/* The space that is set aside for a full disk is at most the size of LMDB's memory map divided by
+ * this number. */
 #define RESERVE_DIVISOR 8
 
 static const char *const table_names[KZ_STORE_TABLE_END] = {
@@ -109,8 +111,9 @@ enum kz_status kz_transaction_commit(struct kz_transaction *transaction)
     const struct kz_store *store = transaction->store;
     enum kz_status status = kz_lmdb_fail(store, code, transaction->error);
     if (status == KZ_NO_SPACE && is_usable(store)) return status;
-    /* On a full copy-on-write file system, even the meta page cannot be overwritten. LMDB reports a
-     * short write as EIO. */
+    /* A full disk can also cause other failures. A copy-on-write file system then cannot even
+     * overwrite LMDB's meta page, and LMDB reports a short write as EIO. In these cases the message
+     * says that the disk is full. */
     if (status != KZ_NO_SPACE && (code != EIO || !kz_disk_is_full(store->path))) return status;
     return kz_error_set(transaction->error, KZ_IO,
                         "ledger %s: a commit failed (%s), and the disk is full: free some space",
@@ -254,8 +257,9 @@ void kz_store_close(struct kz_store *store)
 static int open_with_map(struct kz_store *store, unsigned flags, uint64_t map_size)
 {
     int code = kz_lock_file_open(store->path, &store->lock_file);
-    /* A copy on which this user has no write access is opened without LMDB's lock. That is safe,
-     * because no process writes to it while the caller holds the directory's lock. */
+    /* If this user may not write LMDB's lock file, as in a read-only copy of a ledger, the ledger
+     * is read without LMDB's locking. That is safe, because the caller has locked the whole
+     * directory, so no process writes to it. */
     if ((code == EACCES || code == EROFS) && (flags & MDB_RDONLY) != 0) {
         flags |= MDB_NOLOCK;
         code = 0;

@@ -14,8 +14,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* The tables. Their names are stored in LMDB's unnamed table. The head is stored there too, because
- * every commit writes that table anyway. */
+/* The tables. LMDB stores their names in its unnamed main table. The ledger's summary row
+ * (KZ_STORE_TABLE_HEAD) is stored there too, because every commit writes that table anyway. */
 enum kz_store_table_id {
     KZ_STORE_TABLE_HEAD,
     KZ_STORE_TABLE_ENTRIES,
@@ -44,15 +44,18 @@ void kz_store_close(struct kz_store *store); /* STORE may be NULL. */
 /* Returns the size of the data file up to the end of the last page in use, in bytes. */
 uint64_t kz_store_used_bytes(const struct kz_store *store);
 
-/* Sets the space reserve to SIZE bytes, as kz_log_set_reserve() describes. */
+/* Sets aside SIZE bytes for writes on a full disk, as kz_log_set_reserve() describes. */
 void kz_store_set_reserve(struct kz_store *store, uint64_t size);
-/* Returns the size of the reserve in bytes, which is less than requested if the map is small. */
+/* Returns the number of bytes that are set aside for writes on a full disk. It is less than
+ * requested if the ledger's maximum size is small. */
 uint64_t kz_store_reserve(const struct kz_store *store);
-/* Returns true if the whole reserve was free at the last write. */
+/* Returns true if all the space that is set aside for a full disk was still free at the last
+ * write. */
 bool kz_store_has_reserve(const struct kz_store *store);
 
-/* A transaction, which the caller allocates and only one thread may use. A function that fails sets
- * `error`, except for KZ_NOT_FOUND, because only the caller can say what is missing. */
+/* A transaction, which the caller allocates and only one thread may use. A function that fails
+ * writes a message to `error`. KZ_NOT_FOUND is the exception, because only the caller can say what
+ * is missing. */
 struct kz_transaction {
     struct kz_store *store;
     struct MDB_txn *txn;
@@ -77,8 +80,8 @@ enum kz_status kz_transaction_begin_write(struct kz_store *store, uint64_t size,
                                           struct kz_error *error,
                                           struct kz_transaction *out_transaction);
 
-/* Returns the transaction's number. A write transaction has the number that its commit will have,
- * and a read transaction has the number of the last commit. */
+/* Returns LMDB's sequential id of the transaction. A write transaction has the id that its commit
+ * will have, and a read transaction has the id of the last commit. */
 uint64_t kz_transaction_number(const struct kz_transaction *transaction);
 
 /* Commits the transaction, which ends even if the commit fails. After KZ_NO_SPACE, nothing has

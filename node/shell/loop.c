@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The node's event loop on libuv. It starts the shell's components, passes their events to the
- * core, executes the core's updates, and shuts everything down. */
+/* The node's event loop on libuv. It starts the components that perform I/O, and passes their
+ * events to the core, which makes all decisions. It then performs the I/O that the core requests,
+ * and finally shuts everything down. */
 #include "node/shell/loop.h"
 
 #include "client/common/process/logger.h"
@@ -24,8 +25,9 @@
 
 enum loop_phase {
     PHASE_RUNNING,
-    PHASE_STOPPING, /* The core transfers its leadership and completes the pending requests. */
-    PHASE_EXITING,  /* The core runs no more steps, and the connections are being closed. */
+    /* The node hands over its Raft leadership and completes the pending requests. */
+    PHASE_STOPPING,
+    PHASE_EXITING, /* The core is no longer called, and the connections are being closed. */
 };
 
 struct node {
@@ -47,7 +49,8 @@ struct node {
     /* Runs the core after the loop has polled for I/O, if there are events. */
     uv_check_t check;
     uv_timer_t wake;
-    uv_idle_t idle; /* Active while the core wants its next step immediately. */
+    /* Active while the core wants to run again at once, so that the loop does not block. */
+    uv_idle_t idle;
     uv_signal_t terminate;
     uv_signal_t interrupt;
     bool was_ready;
@@ -67,8 +70,8 @@ static void unref_unless_tcp(uv_handle_t *handle, void *context)
     if (handle->type != UV_TCP) uv_unref(handle);
 }
 
-/* Begins the last phase, in which the loop runs only until the last connection is closed. STATUS
- * becomes the result of kz_loop_run(). */
+/* Begins the last phase of the shutdown, in which the loop runs only until the last connection is
+ * closed. STATUS becomes the return value of kz_loop_run(). */
 static void begin_exit(struct node *node, enum kz_status status)
 {
     if (node->phase == PHASE_EXITING) return;
@@ -94,8 +97,9 @@ static void on_signal(uv_signal_t *handle, int number)
 
 /* ---- One loop iteration ---- */
 
-/* Makes the identity and the vote of UPDATE durable (Raft thesis, section 3.8). Returns false if
- * the write failed. The node then exits, and the rest of UPDATE must not be executed. */
+/* Makes the node's identity and its Raft vote durable, if UPDATE changes them (Raft thesis, section
+ * 3.8). Returns false if the write failed. The node then exits, and the rest of UPDATE must not be
+ * executed. */
 static bool persist_vote(struct node *node, const struct kz_update *update)
 {
     struct kz_directory *directory = node->directory;
@@ -193,8 +197,9 @@ static void on_idle(uv_idle_t *idle)
     (void)idle; /* An active idle handle keeps the loop from blocking. */
 }
 
-/* Schedules the next step for the monotonic time WAKE_MS. A step that is already due runs after the
- * next poll for I/O, because a timer of 0 ms would starve the sockets. */
+/* Schedules the core to run again at the monotonic time WAKE_MS. If that time has already come, the
+ * core runs after the next poll for I/O. A timer of 0 ms is not used for this, because it would
+ * keep the loop from serving the sockets. */
 static void wake_at(struct node *node, uint64_t wake_ms)
 {
     uint64_t now_ms = uv_now(&node->loop);
@@ -208,8 +213,8 @@ static void wake_at(struct node *node, uint64_t wake_ms)
     }
 }
 
-/* Runs steps of the core until the inbox is empty. Executing an update can add events, for example
- * when a send finds that its connection is closed. */
+/* Runs the core, and performs the I/O that it requests, until no events are left in the inbox. That
+ * I/O can add new events, for example when a send finds that its connection is closed. */
 static void run_steps(struct node *node)
 {
     struct kz_update update;
@@ -340,7 +345,8 @@ static void start_workers(struct node *node)
 {
     struct kz_log *log = node->directory->log;
     uint32_t cores = uv_available_parallelism();
-    uint32_t spare_cores = cores > 3 ? cores - 2 : 1; /* Two are for the loop and the disk. */
+    /* The signature threads leave two CPU cores for the event loop and the disk thread. */
+    uint32_t spare_cores = cores > 3 ? cores - 2 : 1;
 
     kz_ledger_writer_start(&node->writer, &node->loop, log, &node->inbox, &node->metrics.disk);
     kz_loader_start(&node->loader, &node->loop, log, &node->inbox);
@@ -417,8 +423,8 @@ static void finish(struct node *node)
     uv_run(&node->loop, UV_RUN_DEFAULT);
     int busy = uv_loop_close(&node->loop);
     KZ_ASSERT(busy == 0);
-    /* By now another node is the leader and all connections are closed, so saving the state image
-     * delays no client. */
+    /* The state image (the saved state machine, for a fast restart) is written last. By now the
+     * node has handed over any leadership and closed all connections, so this delays no client. */
     if (node->status == KZ_OK && node->options->image_every != 0)
         kz_images_save(node->options->data, node->directory->log, node->core, &node->metrics.image);
     if (node->core != NULL) kz_core_destroy(node->core);

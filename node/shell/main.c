@@ -18,7 +18,7 @@ static int exit_code_of(enum kz_status status, bool has_run)
 {
     switch (status) {
     case KZ_USAGE: return has_run ? EXIT_FAILED : EXIT_USAGE;
-    case KZ_CORRUPT: /* The next start repairs corruption found while running. */
+    case KZ_CORRUPT: /* If the node found it while running, a restart can repair it. */
     case KZ_MALFORMED: return has_run ? EXIT_FAILED : EXIT_REFUSED;
     case KZ_MISMATCH:
     case KZ_NEWER: return EXIT_REFUSED;
@@ -73,7 +73,7 @@ static void ignore_signals(void)
 {
     (void)signal(SIGPIPE, SIG_IGN);
     (void)signal(SIGXFSZ, SIG_IGN);
-    (void)signal(SIGHUP, SIG_IGN); /* The node outlives its terminal. */
+    (void)signal(SIGHUP, SIG_IGN); /* Keep running when the terminal is closed. */
 }
 
 int main(int argc, char **argv)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The signature verification pool. It copies each signed SUBMIT message into a job, and returns the
- * completed jobs to the inbox in their original order. */
+/* The thread pool that verifies signatures. It copies each SUBMIT message with signed commands into
+ * a job, and returns the completed jobs to the core's event inbox in their original order. */
 #include "node/shell/signature_pool.h"
 
 #include "client/common/crypto/signature.h"
@@ -8,11 +8,12 @@
 #include "node/shell/base/system_info.h"
 #include "statemachine/base/memory.h"
 
-/* A verification job. One allocation holds this struct, the results and a copy of the SUBMIT. */
+/* A job that verifies the signatures in one SUBMIT message. One allocation holds this struct, the
+ * verification results and a copy of the message. */
 struct signature_job {
     struct kz_job job;
     kz_link link;
-    struct kz_frame frame; /* The SUBMIT message. Its body is stored after the results. */
+    struct kz_frame frame; /* The message. Its body is stored after `verdicts`. */
     STAILQ_ENTRY(signature_job) queue_entry;
     bool is_done;
     uint8_t verdicts[]; /* The verification results: one enum kz_check for each command. */
@@ -55,8 +56,9 @@ enum kz_check kz_signature_pool_verify(const uint8_t *record, size_t size,
     return is_fresh ? KZ_CHECK_VALID : KZ_CHECK_STALE;
 }
 
-/* Verifies each command of a job. Signing times are real times, so this uses the system clock and
- * not the clock that stamps entries, which may be a demonstration clock. */
+/* Verifies the signature of each command in a job. Clients sign with the real time, so this uses
+ * the system clock. The clock that timestamps entries is not suitable, because it runs faster in a
+ * demonstration. */
 static void verify_commands(void *context, struct kz_job *job)
 {
     const struct kz_signature_pool *pool = context;
@@ -120,8 +122,9 @@ static void enqueue(struct kz_signature_pool *pool, const struct kz_event *event
     pool->next = (pool->next + 1) % pool->count;
 }
 
-/* Returns true if EVENT is a SUBMIT that the pool takes for verification. A malformed SUBMIT is
- * left for the core to reject. If the pool is full, the event's status becomes KZ_UNAVAILABLE. */
+/* Returns true if EVENT is a SUBMIT message (a client's commands) that the pool takes to verify its
+ * signatures. A malformed message is left for the core to reject. If the pool is full, the event's
+ * status becomes KZ_UNAVAILABLE. */
 static bool take_event(struct kz_signature_pool *pool, const struct kz_core *core,
                        struct kz_event *event)
 {
@@ -131,7 +134,7 @@ static bool take_event(struct kz_signature_pool *pool, const struct kz_core *cor
     if (event->type == KZ_EVENT_CLOSED)
         atomic_store(&pool->closed[event->link % KZ_SIGNATURE_LINK_SLOTS], event->link);
     if (event->type != KZ_EVENT_FRAME) return false;
-    if (event->signature_checks != NULL) { /* The SUBMIT has returned from the pool. */
+    if (event->signature_checks != NULL) { /* The pool has already verified it. */
         pool->size -= size_of(&event->frame);
         *size -= size_of(&event->frame);
         return false;

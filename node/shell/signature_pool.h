@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The thread pool that verifies the signatures of commands before the core receives them. One
- * verification takes about 0.1 ms.
+/* The thread pool that verifies the signatures of commands before the node's core receives them.
+ * Clients send commands in SUBMIT messages. One verification takes about 0.1 ms.
  *
- * Invariant: the core receives the SUBMIT messages of a link in the order in which they arrived. A
- * SUBMIT that follows one that is still being verified therefore also passes through the pool.
- * SUBMITs are assigned to the threads round-robin, and return to the inbox oldest first.
+ * Invariant: the core receives the SUBMIT messages of a connection in the order in which they
+ * arrived. A SUBMIT that follows one that is still being verified therefore also passes through the
+ * pool. The messages are assigned to the threads round-robin, and return to the core's event inbox
+ * oldest first.
  */
 #ifndef KZ_SHELL_SIGNATURE_POOL_H
 #define KZ_SHELL_SIGNATURE_POOL_H
@@ -18,17 +19,19 @@
 struct kz_signature_pool {
     struct kz_worker workers[KZ_SIGNATURE_THREADS_MAX];
     uint32_t count;
-    uint32_t next; /* The index of the worker that gets the next SUBMIT. */
-    /* The SUBMITs that have not returned to the inbox yet, oldest first. */
+    uint32_t next; /* The index of the worker that gets the next message to verify. */
+    /* The messages that have not been passed on to the core yet, oldest first. */
     STAILQ_HEAD(checks, signature_job) pending;
     struct kz_inbox *inbox;
     uint8_t cluster[KZ_ID_SIZE];
-    uint32_t size; /* The total size in bytes of the SUBMITs in the pool. */
-    /* The size in bytes of each link's SUBMITs in the pool, indexed by the link number modulo the
-     * array's length. Links that share a slot wait for each other, which is harmless. */
+    uint32_t size; /* The total size in bytes of the messages in the pool. */
+    /* The size in bytes of each connection's messages in the pool, indexed by the connection's id
+     * modulo the array's length. Connections that share a slot wait for each other, which is
+     * harmless. */
     uint32_t sizes[KZ_SIGNATURE_LINK_SLOTS];
-    /* For each slot, the link that closed most recently. Its remaining commands are not verified: a
-     * client that reconnects sends them again, and would otherwise wait for both copies. */
+    /* The id of the most recently closed connection in each slot, indexed like `sizes`. The pool
+     * skips the remaining commands of such a connection. Its client sends them again after it
+     * reconnects, and would otherwise wait for both copies to be verified. */
     _Atomic kz_link closed[KZ_SIGNATURE_LINK_SLOTS];
 };
 
@@ -39,8 +42,8 @@ void kz_signature_pool_start(struct kz_signature_pool *pool, uv_loop_t *loop,
                              uint32_t threads);
 void kz_signature_pool_finish(struct kz_signature_pool *pool);
 
-/* Removes the SUBMITs that need verification from the inbox. They return to it later with their
- * verification results. Call this before each step of CORE. */
+/* Takes the SUBMIT messages whose signatures must be verified out of the core's event inbox. They
+ * return to it later with their verification results. Call this each time before CORE runs. */
 void kz_signature_pool_take(struct kz_signature_pool *pool, const struct kz_core *core);
 
 /* Returns the CPU time, in seconds, that the pool's threads have used. */

@@ -88,11 +88,13 @@ void kz_images_open(const char *directory, struct kz_log *log, struct kz_core_op
 
 /* ---- Saving ---- */
 
-/* The time limit for saving an image. systemd kills a node that takes too long to stop
- * (TimeoutStopSec). The ledger is closed only after the image is saved, and the previous version of
- * Kezek cannot open a ledger that was not closed. */
-#define SAVE_NS   ((uint64_t)60 * 1000000000)
-#define SYNC_SIZE ((size_t)64 << 20) /* Bytes between two syncs and deadline checks. */
+/* The time limit for saving a state image, because systemd kills a node that takes too long to stop
+ * (TimeoutStopSec). The ledger is closed only after the image is saved, so a kill would leave it
+ * unclosed. That would prevent a downgrade, because the previous version of Kezek cannot open such
+ * a ledger. */
+#define SAVE_NS ((uint64_t)60 * 1000000000)
+/* After each SYNC_SIZE bytes of a state image, the file is synced and the time limit is checked. */
+#define SYNC_SIZE ((size_t)64 << 20)
 
 struct image_output {
     FILE *file;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state image in a node's data directory. The node saves it at shutdown and opens it at
- * startup.
+/* The state image in a node's data directory. It is a saved copy of the state machine, which spares
+ * the node a replay of the whole ledger. The node saves it at shutdown and opens it at startup.
  *
  *   DIR/state/image-N   The durable state after entry N. Only the newest image is kept.
  *   DIR/state/new       An image that is being written. The next start removes a leftover one.
@@ -20,16 +20,18 @@ struct kz_images_opened {
     double time_seconds; /* The time at which the image was saved, in seconds since 1970 UTC. */
 };
 
-/* Removes any unfinished image, and then opens the newest intact image that belongs to LOG. The
- * image is read into ARENA and stored as the `image` member of OPTIONS. Each image that is refused
- * is logged with the reason. */
+/* Removes any unfinished state image, and then opens the newest intact image that belongs to LOG.
+ * The image is read into ARENA and stored in OPTIONS->image. Each image that is refused is logged
+ * with the reason. */
 void kz_images_open(const char *directory, struct kz_log *log, struct kz_core_options *options,
                     struct kz_arena *arena, struct kz_images_opened *out_opened);
 
-/* Saves the state of CORE, which must have stopped, and logs the outcome. It saves nothing if the
- * state is still that of the image OPENED, or if the node stopped before it had replayed LOG or
- * stored all results. A failure is harmless, because without an image the next start replays the
- * ledger. */
+/* Saves the state machine of CORE, which must have stopped, as a state image, and logs the outcome.
+ * A failure is harmless, because without an image the next start replays the ledger.
+ *
+ * Nothing is saved if no entry was applied since the image OPENED, if the node stopped before it
+ * had replayed LOG, or if LOG lacks the results of some applied entries.
+ */
 void kz_images_save(const char *directory, struct kz_log *log, const struct kz_core *core,
                     const struct kz_images_opened *opened);
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The HTTP server of the admin port, on libuv. Each connection has a timer that limits first its
- * request and then its response. */
+/* The HTTP server of the admin port, on libuv. Each connection has a timer, which first limits the
+ * time to receive the request, and then the time to send the response. */
 #include "node/shell/admin/admin.h"
 
 #include "node/core/limits.h"

@@ -13,12 +13,14 @@ struct kz_systemd {
 };
 
 /* Sends the text of HEALTH as the service's status line if it has changed. Call this once a second;
- * a message that could not be sent is retried by the next call.
+ * a message that could not be sent is retried by the next call. HAS_APPLIED is true once the node
+ * has replayed its ledger.
  *
  * The message includes READY=1 when the node accepts writes, so that `systemctl restart` returns
- * when it is safe to restart the next node. A new node also reports READY=1, and so does a node
- * that is still not ready some seconds after it has replayed its ledger (HAS_APPLIED). Such nodes
- * are waiting for other machines or for an operator, who may in turn be waiting for systemctl.
+ * when it is safe to restart the next node. A node that started with an empty ledger reports
+ * READY=1 at once, and any other node does so at the latest some seconds after its replay. Such
+ * nodes may be waiting for an operator to start other nodes, while the operator is waiting for
+ * systemctl.
  */
 void kz_systemd_notify(struct kz_systemd *systemd, const struct kz_health *health,
                        bool has_applied);

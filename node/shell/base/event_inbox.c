@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The event inbox, implemented as two growing arrays that are reused for every step. */
+/* The inbox of events for the node's core, implemented as two growing arrays whose memory is
+ * reused. */
 #include "node/shell/base/event_inbox.h"
 
 #include "statemachine/base/memory.h"
@@ -29,7 +30,7 @@ void kz_inbox_clear(struct kz_inbox *inbox)
 void kz_inbox_finish(struct kz_inbox *inbox)
 {
     for (uint32_t i = 0; i < inbox->count; i++)
-        kz_batch_release(inbox->events[i].batch); /* Normally a step takes ownership of it. */
+        kz_batch_release(inbox->events[i].batch); /* The core never took over this batch. */
     kz_inbox_clear(inbox);
     free(inbox->kept);
     free(inbox->events);

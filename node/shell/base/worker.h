@@ -23,12 +23,12 @@ struct kz_job;
 /* A job's callback. CONTEXT is the pointer that was passed to kz_worker_start(). */
 typedef void kz_job_callback(void *context, struct kz_job *job);
 
-/* The header of a job. It must be the first member of every job struct. */
+/* The header of a job. It must be the first field of every job struct. */
 struct kz_job {
     STAILQ_ENTRY(kz_job) queue_entry;
     kz_job_callback *work; /* Runs on the worker thread. */
-    kz_job_callback
-        *on_done; /* Runs afterwards on the loop thread, which then owns the job again. */
+    /* Runs after `work` on the loop thread, which then owns the job again. */
+    kz_job_callback *on_done;
 };
 
 STAILQ_HEAD(kz_jobs, kz_job);
@@ -41,8 +41,8 @@ struct kz_worker {
     uv_cond_t wanted;
     uv_async_t async;
     struct kz_jobs waiting;
-    /* The jobs that the thread runs next. A running job may remove some of them to merge them with
-     * itself, and must then free them. */
+    /* The jobs that the thread has taken from `waiting` and will run next. A running job may remove
+     * some of them to do their work together with its own, and must then free them. */
     struct kz_jobs taken;
     struct kz_jobs done;
     atomic_bool is_stopping;

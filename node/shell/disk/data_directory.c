@@ -39,8 +39,8 @@ static enum kz_status make_identity(const struct kz_node_options *options,
     return KZ_OK;
 }
 
-/* Assigns the id from --id to a ledger that `kezek-audit found` bootstrapped. This happens on the
- * node's first start. */
+/* Gives IDENTITY the node id from --id. This happens when a node first starts on a ledger that a
+ * tool has prepared for a new cluster (`kezek-audit found` or a restore). */
 static enum kz_status assign_id(const struct kz_node_options *options, struct kz_identity *identity,
                                 struct kz_error *error)
 {
@@ -85,9 +85,9 @@ static enum kz_status check_cluster(const struct kz_node_options *options, bool 
                         options->data, stored, given);
 }
 
-/* Writes the instructions for replacing this node. The suggested new id is one more than the
- * highest id among this node and all nodes that it knows. The options supply the values that
- * IDENTITY lacks. */
+/* Writes the instructions for replacing this node with a new one to OUT. The suggested id is one
+ * more than the highest node id that is known. If IDENTITY lacks the node id or the cluster id, it
+ * is taken from OPTIONS. */
 static void make_hint(const struct kz_node_options *options, const struct kz_identity *identity,
                       char out[static KZ_REPLACEMENT_HINT_SIZE])
 {
@@ -180,7 +180,7 @@ static enum kz_status open_parts(const struct kz_node_options *options,
     status = has_ledger ? KZ_OK : kz_node_options_check_cluster(options, error);
     if (status == KZ_OK) status = open_identity(options, has_ledger, directory, error);
     /* The identity file is rewritten at every start. This allocates its space before the disk can
-     * fill up, and ensures that both of its copies are intact. */
+     * fill up. It also repairs the file if one of the two copies that it holds is corrupted. */
     if (status == KZ_OK) {
         status = kz_identity_write(options->data, &directory->identity, &directory->vote, error);
         if (status != KZ_OK) kz_failure_marker_create(options->data);

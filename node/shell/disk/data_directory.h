@@ -23,8 +23,8 @@ struct kz_directory {
 enum kz_status kz_directory_find_key(const char *data, struct kz_key **out_key,
                                      struct kz_error *error);
 
-/* Opens or creates the directory OPTIONS->data. The first start generates a random incarnation,
- * which is durable when this function returns.
+/* Opens or creates the directory OPTIONS->data. The first start generates a random id for the
+ * directory (its incarnation), which is durable when this function returns.
  *
  * Errors, with a message that says what to do:
  * - KZ_USAGE if an option that the first start requires is missing.

@@ -2,8 +2,9 @@
 /* The failure marker: the empty file DIR/disk-failed, which reports a disk failure to the node's
  * next start.
  *
- * A node exits when it cannot write its vote or its ledger, and it saves its state image only while
- * it exits. No metric of that process can report these failures, so the next process does.
+ * Some disk failures happen just before the process exits: a failed write of the vote or the ledger
+ * stops the node, and the state image is saved only during shutdown. Monitoring can no longer
+ * scrape that process, so the next process reports the failure in its metrics.
  */
 #ifndef KZ_DISK_FAILURE_MARKER_H
 #define KZ_DISK_FAILURE_MARKER_H

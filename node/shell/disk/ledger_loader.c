@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Executes the core's load and hash requests on worker threads, and turns their results into
- * events. */
+/* Executes the core's requests to read or hash ledger entries on worker threads, and reports each
+ * outcome as an event. */
 #include "node/shell/disk/ledger_loader.h"
 
 #include "client/common/process/logger.h"
@@ -16,12 +16,13 @@ struct load_job {
     struct kz_fault fault; /* The location of the corruption, if `status` is KZ_CORRUPT. */
     struct kz_error error;
     struct kz_batch *batch;
-    /* One result for each entry. Space is allocated only if results are requested. */
+    /* The stored result (the outcome of applying it) of each entry that is read. Space is allocated
+     * only if results are requested. */
     uint8_t results[];
 };
 
-/* Locates the corruption that made LOAD fail. It examines only as many entries as could have fit
- * into the load's size limit. */
+/* Locates the corruption that made the ledger read LOAD fail. It examines only as many entries as
+ * could have fit into the read's size limit. */
 static void examine(struct kz_log *log, struct load_job *load)
 {
     const struct kz_load_request *request = &load->request;

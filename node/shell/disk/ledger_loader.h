@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The threads that read the ledger for the core. One thread loads entries and their results. The
- * other hashes the ledger and the positions for checkpoints. It reads the whole ledger for the
- * first checkpoint after a start, and afterwards only the new entries. */
+/* The two threads that read the ledger for the node's core. One reads entries and their stored
+ * results. The other computes the Merkle roots for checkpoints, of the ledger and of the queue
+ * positions. That thread reads the whole ledger for the first checkpoint after a start, and
+ * afterwards only the new entries. */
 #ifndef KZ_DISK_LEDGER_LOADER_H
 #define KZ_DISK_LEDGER_LOADER_H
 
@@ -10,7 +11,8 @@
 #include "node/shell/base/worker.h"
 
 struct kz_loader {
-    /* The thread that loads entries. The caller must finish both this worker and `hasher`. */
+    /* The thread that reads entries. The caller must call kz_worker_finish() for both this worker
+     * and `hasher`. */
     struct kz_worker worker;
     struct kz_worker hasher;
     struct kz_tree tree; /* The ledger's Merkle tree. Only the hasher thread uses it. */
@@ -24,8 +26,8 @@ void kz_loader_start(struct kz_loader *loader, uv_loop_t *loop, struct kz_log *l
 
 void kz_loader_submit(struct kz_loader *loader, const struct kz_load_request *request);
 
-/* Computes the hashes of REQUEST on the hasher thread, and takes ownership of the memory that
- * REQUEST points to. KZ_EVENT_HASHED delivers the result. */
+/* Computes the Merkle roots for a checkpoint on the hasher thread, and takes ownership of the
+ * memory that REQUEST points to. The event KZ_EVENT_HASHED delivers the roots. */
 void kz_loader_hash(struct kz_loader *loader, const struct kz_hash_request *request);
 
 #endif

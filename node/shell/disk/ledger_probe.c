@@ -21,8 +21,9 @@ static const int crash_signals[] = {SIGSEGV, SIGBUS, SIGABRT};
 
 /* ---- The child ---- */
 
-/* Handles a crash signal. If another process sent the signal, it does not indicate a corrupted
- * ledger, so the child raises SIGKILL instead. */
+/* Handles a crash signal by raising it again. The parent takes such a signal to mean that the
+ * ledger is corrupted. If another process sent the signal, that would be wrong, so the child raises
+ * SIGKILL instead. */
 static void on_crash(int number, siginfo_t *info, void *context)
 {
     (void)context;
@@ -69,7 +70,7 @@ static enum kz_status interpret(const char *directory, int result, const char *m
         int status = WEXITSTATUS(result) - EXIT_STATUS_BASE;
         if (status == KZ_OK) return KZ_OK;
         if (status > KZ_OK) return kz_error_set(error, (enum kz_status)status, "%s", message);
-        return cannot_check(directory, KZ_IO, message, error); /* See log/store/bus_error.h. */
+        return cannot_check(directory, KZ_IO, message, error); /* The disk failed (SIGBUS). */
     }
     /* Both a failed allocation and a corrupted LMDB page abort the process. Only the former prints
      * this message (statemachine/base/memory.h). */
@@ -109,7 +110,7 @@ enum kz_status kz_probe_ledger(const char *directory, uint64_t map_size, struct 
 {
     int ends[2];
 
-    /* If SIGCHLD were ignored, a setting that can be inherited, waitpid() would fail. */
+    /* The process may have inherited SIG_IGN for SIGCHLD, which would make waitpid() fail. */
     (void)signal(SIGCHLD, SIG_DFL);
     if (pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0)
         return cannot_check(directory, KZ_IO, strerror(errno), error);

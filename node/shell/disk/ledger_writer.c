@@ -10,16 +10,18 @@
 
 #define GROUP_MAX 1024
 
-/* A write job. On the disk thread, it absorbs the following writes that join its transaction. */
+/* A write job. The disk thread merges the queued writes that follow it into this job, and commits
+ * them as one group. */
 struct write {
     struct kz_job job;
-    /* The first write of the group, extended with the results of all its writes. */
+    /* The first write of the group. The result bytes of the other writes are appended to its
+     * `results`. */
     struct kz_write_request request;
-    uint64_t ticket; /* The ticket of the last write in the group. */
+    uint64_t ticket; /* The sequence number of the last write in the group. */
     uint32_t count;
     uint64_t entries;
 
-    /* The following members describe the outcome of the transaction. */
+    /* The disk thread stores the outcome of the transaction in the following fields. */
     enum kz_status status;
     /* The error message. It is empty if the write was skipped because of an earlier failure. */
     struct kz_error error;
@@ -36,7 +38,7 @@ struct maintenance {
     struct kz_repair_request request;
     enum kz_status status;
     struct kz_error error;
-    /* The failures that the ledger survived since the previous flush. */
+    /* The disk errors since the previous flush that lost no data. */
     struct kz_log_warnings warnings;
 };
 
@@ -96,7 +98,8 @@ static bool fits(const struct write *write, size_t size, const struct kz_job *ne
     return request->batch == NULL || size + request->batch->size <= KZ_WRITE_GROUP_SIZE;
 }
 
-/* Appends the results of NEXT to those of REQUEST. They must follow without a gap. */
+/* Appends the result bytes of NEXT (one for each applied entry) to those of REQUEST. Their entries
+ * must follow without a gap. */
 static void add_results(struct kz_write_request *request, const struct kz_write_request *next)
 {
     uint32_t count = request->result_count + next->result_count;

@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The disk thread, which makes the core's writes durable.
+/* The disk thread, which makes the writes that the node's core requests durable.
  *
  * Invariants:
- * 1. Writes reach the ledger in the order of their tickets.
+ * 1. Writes reach the ledger in the order of their sequence numbers (tickets).
  * 2. Waiting writes are combined into one group commit of up to KZ_WRITE_GROUP_SIZE bytes. A larger
  *    group would delay its clients. A write that truncates the ledger starts a new group.
  * 3. Small groups go to the write-ahead log first (log/ledger/wal.h).
  * 4. Each repair is a separate transaction. If it fails without changing anything, writes continue.
  * 5. A write that finds the disk full is reported once and retried every KZ_SPACE_RETRY_MS. No
  *    later write overtakes it. After any other failure, all later writes fail too.
- * 6. The thread checks for other readers of the ledger file every KZ_READERS_CHECK_MS while it
- *    writes, and whenever the disk is full. The check frees the pages that exited processes
- *    held.
+ * 6. The thread checks for other processes that read the ledger file every KZ_READERS_CHECK_MS
+ *    while it writes, and whenever the disk is full. If such a process has exited, the check lets
+ *    LMDB reuse the pages that it was reading.
  */
 #ifndef KZ_DISK_LEDGER_WRITER_H
 #define KZ_DISK_LEDGER_WRITER_H
@@ -30,10 +30,11 @@ struct kz_ledger_writer {
      * disk is full. */
     bool is_flushing;
 
-    /* Only the disk thread uses the following members. */
+    /* Only the disk thread accesses the following fields. */
     enum kz_status broken; /* The status of the first write that failed permanently, or KZ_OK. */
     struct kz_readers readers;
-    uint64_t readers_checked_ms; /* The monotonic time of the last check for readers. */
+    /* The monotonic time of the last check for other processes that read the ledger file. */
+    uint64_t readers_checked_ms;
 };
 
 void kz_ledger_writer_start(struct kz_ledger_writer *writer, uv_loop_t *loop, struct kz_log *log,
@@ -48,12 +49,12 @@ bool kz_ledger_writer_finish(struct kz_ledger_writer *writer);
 void kz_ledger_writer_repair(struct kz_ledger_writer *writer,
                              const struct kz_repair_request *request);
 
-/* Moves the write-ahead log's records to LMDB after the queued writes. Logs and counts the failures
- * that the ledger survived since the previous call. */
+/* Moves the write-ahead log's records to LMDB after the queued writes. It also logs and counts the
+ * disk errors since the previous call that lost no data. */
 void kz_ledger_writer_flush_wal(struct kz_ledger_writer *writer);
 
-/* Queues a write, and takes ownership of the results in REQUEST. The core still owns the batch, and
- * must keep it until KZ_EVENT_STORED. */
+/* Queues a write, and takes ownership of the array REQUEST->results. The core still owns the batch
+ * of entries, and must keep it until KZ_EVENT_STORED. */
 void kz_ledger_writer_submit(struct kz_ledger_writer *writer,
                              const struct kz_write_request *request);
 

@@ -19,30 +19,33 @@ struct kz_disk_metrics {
     uint64_t syncs;
     uint64_t used_bytes; /* The number of bytes in use in the ledger file. */
     uint64_t waiting;    /* The number of writes that are queued and not yet complete. */
-    /* The bytes that readers of the ledger file kept from being reused at the last check. */
+    /* The size of the free pages in the ledger file that LMDB could not reuse at the last check,
+     * because another process was still reading them. */
     uint64_t held_bytes;
 
-    /* The following members control when warnings are logged. */
+    /* The following fields control when warnings are logged. */
     uint64_t election_timeout_ms;
     /* The monotonic time of the last `slow_sync` warning, or 0 if there was none. */
     uint64_t slow_logged_ms;
-    /* The process id in the last `pages_held` warning, or 0 if no pages are held. */
+    /* The id of the process that the last `pages_held` warning blamed for keeping LMDB from reusing
+     * pages, or 0 if no process does so now. */
     int64_t holder;
     uint64_t holder_logged_ms;
 };
 
-/* Counts a sync, and logs a warning, if it took at least half the election timeout. A vote must be
- * durable before it is sent, so no leader can be elected if a quorum of the disks need a whole
- * election timeout to sync. WHAT names the data that was synced: "vote" or "ledger". */
+/* Counts a sync as slow, and logs a warning, if it took at least half the election timeout. Slow
+ * syncs can prevent elections, because a vote must be durable before it is sent. WHAT names the
+ * data that was synced: "vote" or "ledger". */
 void kz_disk_metrics_note_sync(struct kz_disk_metrics *metrics, const char *what, uint64_t took_ns);
 
-/* Logs and counts the failed writes and syncs that the ledger survived. */
+/* Logs and counts the failed writes and syncs that lost no data. */
 void kz_disk_metrics_note_warnings(struct kz_disk_metrics *metrics,
                                    const struct kz_log_warnings *warnings);
 
-/* Records FOUND, the result of a check for readers. If a process keeps at least KZ_HELD_PAGES_SIZE
- * bytes from being reused, which makes the ledger file grow, this logs its id and repeats the
- * warning every KZ_HELD_PAGES_AGAIN_MS. */
+/* Records FOUND, the outcome of a check for other processes that read the ledger file. Such a
+ * process keeps LMDB from reusing pages, which makes the file grow. If it holds at least
+ * KZ_HELD_PAGES_SIZE bytes, this logs its process id, and repeats the warning every
+ * KZ_HELD_PAGES_AGAIN_MS. */
 void kz_disk_metrics_note_readers(struct kz_disk_metrics *metrics, const struct kz_readers *found);
 
 #endif

@@ -27,7 +27,7 @@ static const char *parse_instant(const char *text, int64_t *out_ms)
     int day = parts.tm_mday;
     long offset_s = parts.tm_gmtoff; /* timegm() overwrites the offset. */
     *out_ms = ((int64_t)timegm(&parts) - offset_s) * 1000 + milliseconds;
-    return parts.tm_mday == day ? text : NULL; /* timegm() turns 31 June into 1 July. */
+    return parts.tm_mday == day ? text : NULL; /* Reject a day such as 31 June. */
 }
 
 /* Returns true for an instant in the range of dates that the rules allow. This prevents overflow in

@@ -158,7 +158,7 @@ struct reading {
     struct kz_option_parser parser;
     struct kz_node_options *options;
     struct kz_roster section; /* The nodes in the [cluster] section. */
-    unsigned section_line;    /* The line of the first of them. */
+    unsigned section_line;    /* The line number of the section's first node. */
 };
 
 static enum kz_status add_node(struct reading *reading, const struct kz_config_setting *setting,
@@ -178,7 +178,8 @@ static enum kz_status add_node(struct reading *reading, const struct kz_config_s
     return kz_option_prefix_error(setting->key, error);
 }
 
-/* Options are also accepted in the [cluster] section, because people append lines to the file. */
+/* Handles one line of the configuration file. Ordinary options are also accepted inside the
+ * [cluster] section, because a line that an operator appends to the file may end up there. */
 static enum kz_status on_setting(void *context, const struct kz_config_setting *setting,
                                  struct kz_error *error)
 {
@@ -219,8 +220,9 @@ enum kz_status kz_node_options_parse_file(FILE *file, const char *path,
     return status == KZ_OK ? finish_file(&reading, path, error) : status;
 }
 
-/* Starts again from the defaults and reads the file that --config names. The caller then reads the
- * command line a second time, so a wrong value in the file is reported even if it is overridden. */
+/* Resets the options to their defaults, and reads the file that --config names. The caller then
+ * reads the command line a second time, so that it overrides the file. A wrong value in the file is
+ * reported even if it would be overridden. */
 static enum kz_status read_file(struct reading *reading, struct kz_error *error)
 {
     char path[KZ_PATH_SIZE];

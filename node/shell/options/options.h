@@ -36,7 +36,8 @@ struct kz_node_options {
     struct kz_address admin;
     uint8_t cluster_id[KZ_ID_SIZE];
     struct kz_roster cluster;
-    unsigned cluster_line; /* The line of the file that set `cluster`, or 0 if no line did. */
+    /* The line number in the configuration file that set `cluster`, or 0 if none did. */
+    unsigned cluster_line;
     struct kz_demo_clock clock;
     enum kz_lead lead;
     uint64_t election_timeout_ms;
@@ -46,9 +47,11 @@ struct kz_node_options {
     uint64_t connections_per_address;
     uint64_t refusals_per_minute;
     uint64_t scrub_days;
-    uint64_t scrub_rate;   /* The minimum speed of the scrub, in MiB per second. */
-    uint64_t image_every;  /* If it is 0, the node saves no state image. */
-    uint64_t state_memory; /* The state machine's share of the memory, in percent. */
+    /* The minimum speed of the background check for corruption, in MiB per second. */
+    uint64_t scrub_rate;
+    uint64_t image_every; /* The node saves a state image when it stops, unless this is 0. */
+    /* The maximum share of the machine's memory for the state machine, in percent. */
+    uint64_t state_memory;
     char config[KZ_PATH_SIZE];
     bool key; /* True for the subcommand `kezekd key`. */
     bool join;
@@ -87,7 +90,8 @@ void kz_node_options_print_help(FILE *out);
 enum kz_status kz_node_options_validate(const struct kz_node_options *options,
                                         struct kz_error *error);
 
-/* Checks the list of nodes against this node's ID and addresses, with errors of the same form. */
+/* Checks the list of nodes against this node's ID and addresses. The errors have the same form as
+ * those of kz_node_options_validate(). */
 enum kz_status kz_node_options_validate_cluster(const struct kz_node_options *options,
                                                 struct kz_error *error);
 

@@ -16,10 +16,10 @@ static void refuse(struct link *link, const char *message)
     kz_link_drop(link);
 }
 
-/* Keeps unidentified connections from locking out the real peers. A connection is silent until it
- * has sent a complete frame. If too many silent connections come from the address of the new LINK,
- * the oldest of them is closed. Otherwise, if the peer port is full, its oldest silent connection
- * is closed. */
+/* Closes an unidentified connection on the peer port if necessary, so that such connections cannot
+ * lock out the real peers. A connection is unidentified until it has sent a complete message. If
+ * too many of them come from the address of the new LINK, the oldest of those is closed. Otherwise,
+ * if the peer port is at its connection limit, the oldest one from any address is closed. */
 static void evict_silent_peer(struct kz_sockets *sockets, const struct link *link)
 {
     bool is_full = sockets->metrics.open[KZ_SOCKET_PEER] >= KZ_PEER_CONNECTIONS_MAX;
@@ -49,9 +49,13 @@ static uint32_t count_from(const struct kz_sockets *sockets, uint64_t origin)
     return count;
 }
 
-/* Returns a message that names the limit that the new LINK exceeds, or NULL if it can be accepted.
- * Unlike peers, new clients never evict others: if thousands reconnected at once, none would stay
- * connected long enough to complete its handshake. */
+/* Returns a message that names the limit that the new connection LINK exceeds, or NULL if it can be
+ * accepted.
+ *
+ * A new peer may replace an unidentified connection, but a new client never does. If thousands of
+ * clients reconnected at once, they would otherwise evict each other before any completed its
+ * handshake.
+ */
 static const char *check_limits(struct kz_sockets *sockets, const struct link *link)
 {
     const uint32_t *open = sockets->metrics.open;

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Maintains one outgoing connection to each peer, at the address that the ledger records. If
- * --cluster gives a different address, the attempts alternate between the two. This lets a cluster
- * recover when all addresses change at once, and no leader exists to record the change. At either
- * address, the other side must have the peer's key. */
+/* Maintains one outgoing connection to each peer, at the address that the ledger records.
+ *
+ * If --cluster gives a different address, the attempts alternate between the two. This lets a
+ * cluster recover when all addresses change at once, because then no leader can be elected to
+ * record the new ones. At either address, the other side must have the peer's key.
+ */
 #include "node/shell/sockets/link.h"
 
 #include "client/common/process/logger.h"
@@ -182,7 +184,8 @@ static void on_lost(struct link *link)
     link->dialed = NULL;
     peer->link = NULL;
     if (lasted) peer->wait_ms = KZ_DIAL_AGAIN_MS;
-    /* A server that is not the peer may accept and then stay silent. */
+    /* Try the next address unless this connection completed its handshake and stayed open. A server
+     * that is not the peer may accept a connection and then never respond. */
     if (!lasted || link->tls == NULL) peer->tries++;
     dial_later(peer, was_connected ? KZ_DIAL_DISMISSED_MS : KZ_DIAL_REFUSED_MS);
 }
@@ -232,7 +235,7 @@ static void add_peer(struct kz_sockets *sockets, const struct kz_member *member)
     struct target target = {.lookup = NULL};
     struct kz_error error;
 
-    if (peer == NULL) return; /* Unreachable: there are as many slots as possible members. */
+    if (peer == NULL) return; /* Unreachable: every possible peer has a slot. */
     if (kz_address_parse(member->peer.bytes, member->peer.size, &target.address, &error) != KZ_OK) {
         kz_logger_write(KZ_LEVEL_WARNING, "peer_not_dialed id=%llu reason=\"%s\"",
                         (unsigned long long)member->id, error.text);

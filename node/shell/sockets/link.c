@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The table of links and their life cycle: creation, lookup, timeouts and closing. */
+/* The table of links (TCP connections) and their life cycle: creation, lookup, timeouts and
+ * closing. */
 #include "node/shell/sockets/link.h"
 
 #include "statemachine/base/memory.h"

@@ -16,11 +16,13 @@
 
 #include <sys/queue.h>
 
-/* The size of the handshake's input buffer. One side's messages need less than half of it. */
+/* The size of the input buffer for a TLS handshake. The handshake messages that one side sends need
+ * less than half of it. */
 #define KZ_HANDSHAKE_READ_SIZE 4096
 
-/* The TLS handshake of one connection. It is computed on the handshake thread. The link owns it
- * while it waits for input, and the thread owns it while it is being computed. */
+/* The TLS handshake of one connection. Its cryptography runs on a separate thread. The connection
+ * owns this struct while it waits for input, and that thread owns it while it processes the
+ * input. */
 struct kz_handshake {
     struct kz_job job;
     kz_link link;
@@ -39,7 +41,7 @@ struct kz_handshake {
 
 enum link_state {
     LINK_CONNECTING, /* The TCP connection is not established yet. */
-    LINK_HANDSHAKE,  /* The TLS handshake is in progress. The core does not know the link yet. */
+    LINK_HANDSHAKE,  /* The TLS handshake is in progress. The core has not been notified yet. */
     LINK_OPEN,
     LINK_ENDING, /* The last queued bytes are being sent, and input is discarded. */
     LINK_CLOSED, /* The link is closed, and is freed when libuv releases the handle. */
@@ -52,11 +54,15 @@ struct link {
         uv_shutdown_t shutdown;
     } request;
     struct kz_sockets *sockets;
-    kz_link number; /* The link's id: twice its serial number, plus 1 for a link to a peer. */
-    uint32_t slot;  /* The index in `slots`: the serial number modulo the number of slots. */
+    /* The connection's id. It is twice its serial number, plus 1 if it connects to a peer. */
+    kz_link number;
+    /* The index in `sockets->slots`, which is the connection's serial number modulo the number of
+     * slots. */
+    uint32_t slot;
     enum kz_socket_kind kind;
     enum link_state state;
-    /* For KZ_SOCKET_DIALED, the peer that owns this link, or NULL once the peer has released it. */
+    /* For an outgoing connection, the peer that it belongs to. It is NULL once the connection is
+     * lost or that peer is removed. */
     struct dialed_peer *dialed;
     /* For KZ_SOCKET_PEER, the element of the list `sockets->accepted`. */
     LIST_ENTRY(link) accepted;
@@ -75,9 +81,10 @@ struct link {
     bool has_first_frame; /* True once a complete frame has arrived. */
     /* True after a malformed frame. Input is ignored until the core closes the link. */
     bool ignores_input;
-    bool reports_drained; /* True if the core is waiting for KZ_EVENT_DRAINED. */
+    /* True if the core wants a KZ_EVENT_DRAINED when the send queue has become short again. */
+    bool reports_drained;
     /* True from when the send queue exceeds its high-water mark until it falls to its low-water
-     * mark. The link is not read during that time. */
+     * mark. The node does not read from the connection during that time. */
     bool is_full;
     uint64_t opened_ms; /* The time at which TCP connected, or 0 before that. */
     uint64_t state_ms;  /* The time at which the link entered LINK_CONNECTING or LINK_ENDING. */
@@ -124,7 +131,8 @@ struct kz_sockets {
     struct kz_sockets_options options;
     struct kz_sockets_metrics metrics;
     struct link **slots;
-    /* For each slot, the address key of its client link, or 0 if it holds no client. */
+    /* For each slot, the `origin` (a value derived from the remote IP address) of the client
+     * connection in it, or 0 if it holds none. */
     uint64_t *origins;
     uint32_t slot_count;
     uint32_t link_count;
@@ -140,21 +148,22 @@ struct kz_sockets {
     struct kz_worker handshake_worker; /* The thread that computes TLS handshakes. */
     uv_timer_t sweep;
     uv_tcp_t listeners[2]; /* The listeners, indexed by KZ_SOCKET_CLIENT and KZ_SOCKET_PEER. */
-    /* For each listener, true if a connection is waiting for a free slot. libuv accepts no further
-     * connection until that one is accepted. */
+    /* For each listener, true if an incoming connection is waiting because all `slots` are in use.
+     * libuv delivers no further connection until that one is accepted. */
     bool is_accept_pending[2];
     struct dialed_peer peers[KZ_MEMBERS_MAX];
 };
 
-/* The number of slots reserved for peer links: accepted ones, dialed ones, and dialed ones that are
- * still closing. */
+/* The number of slots in the connection table that are reserved for peers. They hold the incoming
+ * connections, the outgoing ones, and outgoing ones that are still closing. */
 #define PEER_SLOTS (KZ_PEER_CONNECTIONS_MAX + 4 * KZ_MEMBERS_MAX)
 
-/* The functions below are grouped by source file. Each file calls only the files listed before
- * it. */
+/* The functions below are grouped by source file. To avoid cycles, each file calls only functions
+ * of the files listed before it. */
 
 /* ---- remote_address.c ---- */
-/* Returns the key of LINK's remote address for the per-address limits. It is never 0. */
+/* Returns a value that identifies LINK's remote IP address, for counting the connections from one
+ * address. It is never 0. */
 uint64_t kz_remote_address_of(const struct link *link);
 /* Returns true if the other side is on this machine, which means that its address is a loopback
  * address or equals the local address of the connection. */
@@ -171,16 +180,17 @@ struct link *kz_link_create(struct kz_sockets *sockets, enum kz_socket_kind kind
 struct link *kz_link_find(struct kz_sockets *sockets, kz_link number);
 /* Frees HANDSHAKE, which may be NULL. */
 void kz_link_destroy_handshake(struct kz_handshake *handshake);
-/* Removes a connected LINK from the counts and lists when either side closes it. If the core knows
- * the link, this adds a KZ_EVENT_CLOSED to the inbox. */
+/* Removes a connected LINK from the connection counts and lists when either side closes it. If the
+ * link was open, this also notifies the core with KZ_EVENT_CLOSED. */
 void kz_link_unregister(struct link *link);
 /* Closes LINK immediately, and discards its queued output. */
 void kz_link_drop(struct link *link);
 /* Returns a message that names the timeout that the connected LINK has exceeded at the time NOW, or
  * NULL if it has exceeded none. This function has no side effects. */
 const char *kz_link_overdue(const struct link *link, uint64_t now);
-/* Marks LINK as no longer full. The time for which it was not read does not count towards the
- * timeout of an incomplete frame. This function performs no I/O. */
+/* Records that LINK's send queue is no longer full, so that the node may read from it again. The
+ * pause in reading does not count towards the timeout for an incomplete frame. This function
+ * performs no I/O. */
 void kz_link_drained(struct link *link, uint64_t now);
 
 /* ---- receive.c ---- */
@@ -196,8 +206,8 @@ void kz_link_send(struct link *link, const uint8_t *bytes, size_t size);
 void kz_link_send_raw(struct link *link, uint8_t *bytes, size_t size);
 /* Closes LINK after its queued output has been sent. */
 void kz_link_end(struct link *link);
-/* Sends a GOODBYE with the text MESSAGE. It is sent in plaintext if the handshake is not
- * complete. */
+/* Sends a GOODBYE message, which tells the other side why the connection is closed, with the text
+ * MESSAGE. It is sent in plaintext if the TLS handshake is not complete. */
 void kz_link_send_goodbye(struct link *link, const char *message);
 
 /* ---- tls_handshakes.c ---- */

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decrypts a link's input and splits it into frames. Each read allocates a new buffer for the
- * link's incomplete frame followed by the newly decrypted bytes. The frame events point into this
- * buffer, and the inbox frees it after the step. An idle connection therefore has no buffer. */
+/* Decrypts a connection's input and splits it into frames (protocol messages).
+ *
+ * Each read allocates a new buffer, which holds any incomplete frame from the previous read and
+ * then the newly decrypted bytes. The events for the frames point into this buffer, which is freed
+ * after the core has processed them. An idle connection therefore has no buffer.
+ */
 #include "node/shell/sockets/link.h"
 
 #include "client/common/process/logger.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The remote address of a connection: its key for the per-address limits, whether it is local, and
- * its text for log messages. */
+/* The remote address of a connection. This file derives a value from it for counting connections
+ * per IP address, checks whether it is local, and formats it for log messages. */
 #include "node/shell/sockets/link.h"
 
 #include <netinet/in.h>
@@ -35,7 +35,7 @@ uint64_t kz_remote_address_of(const struct link *link)
     uint64_t origin;
 
     memcpy(&origin, &host.s6_addr[IN6_IS_ADDR_V4MAPPED(&host) ? 8 : 0], sizeof origin);
-    return ~origin; /* Inverted so that [::1], which begins with zeros, does not give 0. */
+    return ~origin; /* Inverted, because [::1] would give 0, which means "no client". */
 }
 
 bool kz_remote_address_is_local(const struct link *link)

@@ -7,7 +7,8 @@
 #include "statemachine/base/memory.h"
 
 #define GOODBYE_SIZE_MAX 512
-#define CHUNK_SIZE       (256u * 1024) /* Small enough to stay in the CPU cache. */
+/* The number of bytes that are encrypted at once, small enough to stay in the CPU cache. */
+#define CHUNK_SIZE (256u * 1024)
 
 struct queued_write {
     uv_write_t request;
@@ -82,7 +83,8 @@ static void queue(struct link *link, const uint8_t *bytes, size_t size)
     if (queued(link) > marks.limit || (is_over && !kz_link_is_peer(link))) {
         kz_link_drop(link);
     } else if (queued(link) > marks.high && !link->is_full) {
-        /* A client that does not read its responses cannot send further requests. */
+        /* Stop reading, so that a client that does not read its responses cannot send further
+         * requests. */
         link->is_full = true;
         link->full_ms = uv_now(link->sockets->options.loop);
         uv_read_stop((uv_stream_t *)&link->tcp);

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The socket layer, which manages the connections of clients and peers. It accepts and dials
- * connections, performs TLS, receives frames, sends bytes and enforces limits.
+/* The socket layer, which manages the connections (links) of clients and peers. It accepts and
+ * dials connections, performs TLS, receives frames, sends bytes and enforces limits.
  *
  * Invariants:
- * 1. The core learns of a link only after its TLS handshake. It receives the link's events in this
- *    order: DIALED or ACCEPTED, then FRAME and DRAINED events as they occur, at most one BAD_FRAME,
- *    and exactly one CLOSED, whichever side closed the link.
+ * 1. The node's core learns of a link only after its TLS handshake. It receives the link's events
+ *    in this order: DIALED or ACCEPTED, then FRAME and DRAINED events as they occur, at most one
+ *    BAD_FRAME, and exactly one CLOSED, whichever side closed the link.
  * 2. A link's output is sent in the order in which it was submitted. kz_sockets_close() sends all
  *    of it before it closes the link.
- * 3. A link's number is never reused. Client links have even numbers, and peer links odd ones.
+ * 3. A link's id is never reused. Client links have even ids, and peer links odd ones.
  */
 #ifndef KZ_SOCKETS_SOCKETS_H
 #define KZ_SOCKETS_SOCKETS_H
@@ -36,8 +36,8 @@ struct kz_sockets_options {
     uint32_t connections_max;
     uint32_t connections_per_address_max;
     void *context;
-    /* Called when the inbox holds KZ_TURN_SIZE bytes of frames, so that the core runs a step
-     * now. */
+    /* Called when the received messages in the inbox reach KZ_TURN_SIZE bytes, so that the core
+     * processes them at once. */
     void (*on_inbox_full)(void *context);
 };
 

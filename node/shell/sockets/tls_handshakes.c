@@ -8,7 +8,9 @@
 
 #include <sys/resource.h>
 
-#define TLS_HANDSHAKE  22 /* The first byte of a TLS connection, but never of a plaintext HELLO. */
+/* The first byte of every TLS connection. A client that uses Kezek's protocol without TLS never
+ * begins with this byte. */
+#define TLS_HANDSHAKE  22
 #define HANDSHAKE_NICE 10
 
 /* ---- On the handshake thread ---- */
@@ -29,8 +31,8 @@ static void compute(void *context, struct kz_job *job)
 {
     const struct kz_sockets *sockets = context;
 
-    (void)setpriority(PRIO_PROCESS, 0,
-                      HANDSHAKE_NICE); /* On Linux, this affects only this thread. */
+    /* On Linux, this lowers the priority of only the calling thread. */
+    (void)setpriority(PRIO_PROCESS, 0, HANDSHAKE_NICE);
     if (!sockets->handshake_worker.is_stopping)
         kz_tls_handshake_compute((struct kz_handshake *)job, sockets->tls);
 }
@@ -115,8 +117,8 @@ static void open_link(struct link *link, struct kz_tls *tls)
                                     .is_local = link->is_local});
 }
 
-/* Sends the output of a computed handshake step, and opens LINK if the handshake is complete.
- * Returns true if the handshake needs more input. */
+/* Sends the bytes that the handshake thread has produced, and opens LINK if the TLS handshake is
+ * complete. Returns true if the handshake needs more input. */
 static bool continue_handshake(struct link *link, struct kz_handshake *handshake)
 {
     link->computed = NULL;
