@@ -31,7 +31,7 @@ struct kz_state_comparison {
     bool is_signed; /* True if this node has signed `own`. */
 };
 
-/* Returns a new tracker of state hashes (log/digests.h) for a node that has not applied any
+/* Returns a new tracker of state hashes (log/digest_points.h) for a node that has not applied any
  * entry. */
 struct kz_digests *kz_state_comparison_digests(const struct kz_core_options *options);
 /* Records that entry INDEX was applied with RESULT, and verifies it if it is a `digest` or
