@@ -58,10 +58,11 @@ void *kz_arena_map(struct kz_arena *arena, size_t size);
 /* Releases all blocks and chunks. The caller must not use any of them afterwards. */
 void kz_arena_reset(struct kz_arena *arena);
 
-/* The progress of kz_arena_touch() through the chunks. Initialize it with zeros. */
+/* The progress of kz_arena_touch(), which pre-faults the arena's memory chunk by chunk. Initialize
+ * it with zeros. */
 struct kz_arena_touched {
-    unsigned chunks; /* The number of chunks that have been touched completely. */
-    size_t size;     /* The number of bytes touched in the following chunk. */
+    unsigned chunks; /* The number of chunks that have been pre-faulted completely. */
+    size_t size;     /* The number of bytes pre-faulted in the following chunk. */
 };
 
 /* Pre-faults the next huge page, so that the thread that uses the page later does not have to wait

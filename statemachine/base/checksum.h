@@ -18,10 +18,12 @@ uint64_t kz_checksum(const void *bytes, size_t size);
 /* Returns the seeded XXH3-64 hash of SIZE bytes. Hash tables use it for their keys. */
 uint64_t kz_hash64(const void *bytes, size_t size, uint64_t seed);
 
-/* Returns the XXH3-128 hash of SIZE bytes. The state digest uses it. */
+/* Returns the XXH3-128 hash of SIZE bytes. The state digest, which nodes compare to detect
+ * diverging states, is built from these hashes. */
 struct kz_hash128 kz_hash128(const void *bytes, size_t size);
 
-/* Returns the seeded XXH3-128 hash of SIZE bytes. It is used for fingerprints. */
+/* Returns the seeded XXH3-128 hash of SIZE bytes. The state machine uses it to check whether a
+ * retried command has the same content as the original. */
 struct kz_hash128 kz_hash128_seeded(const void *bytes, size_t size, uint64_t seed);
 
 #endif

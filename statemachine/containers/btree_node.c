@@ -138,7 +138,7 @@ uint32_t kz_btree_node_refill(struct kz_ranked_pool *pool, unsigned level,
     uint32_t right = parent->entries[at + 1].slot;
     rebalance(pool, level, parent, at, total);
     parent->weights[at + 1] = parent->weights[at];
-    /* The merged node takes the right sibling's bound, which covers the keys of both. */
+    /* The merged node takes the right sibling's upper bound, which covers the keys of both. */
     parent->entries[at + 1].slot = left;
     remove_entry(parent, at);
     if (level == 0)

@@ -30,12 +30,13 @@
 #define KZ_BTREE_NODE_MIN 16
 #define KZ_LEAF_CLASSES   5 /* The size classes hold 4, 8, 16, 32 and 64 keys. */
 #define KZ_LEAF_LARGEST   (KZ_LEAF_CLASSES - 1)
-#define KZ_CLASS_BITS     3 /* A leaf's id is its slot, followed by this many bits of class. */
+#define KZ_CLASS_BITS     3 /* A leaf's id is (slot << KZ_CLASS_BITS) | size class. */
 
 struct kz_btree_inner {
     uint32_t count;
     uint32_t weights[KZ_BTREE_NODE_MAX];
-    /* The `slot` of each entry is the child's node id. */
+    /* One entry for each child. Its key is an upper bound for the child's keys, and its `slot`
+     * field holds the child's node id. */
     struct kz_rank_key entries[KZ_BTREE_NODE_MAX];
 };
 
@@ -101,7 +102,8 @@ static inline uint32_t kz_btree_node_child_count(const struct kz_ranked_pool *po
                       : kz_btree_node_inner(pool, parent->entries[at].slot)->count;
 }
 
-/* Returns the sum of the first COUNT weights. */
+/* Returns the sum of the first COUNT weights. A weight is the number of keys in a child's
+ * subtree. */
 uint32_t kz_btree_node_sum(const uint32_t *weights, uint32_t count);
 
 /* Returns the smallest size class whose leaves can hold COUNT keys. */
@@ -111,9 +113,12 @@ uint32_t kz_btree_node_class_for(uint32_t count);
 uint32_t kz_btree_node_create_leaf(struct kz_ranked_pool *pool, uint32_t leaf_class);
 void kz_btree_node_release_leaf(struct kz_ranked_pool *pool, uint32_t leaf);
 
-/* Splits child AT of PARENT into two nodes. The child must be full, and PARENT must not be full. If
- * KEY is greater than all keys in the set, the left node stays nearly full, because applications
- * mostly arrive in date order. Returns the index of the child into which KEY must be inserted. */
+/* Splits child AT of PARENT into two nodes, to make space for KEY. The child must be full, and
+ * PARENT must not be full. Returns the index of the child into which KEY must be inserted.
+ *
+ * If KEY is greater than all keys in the set, the left node stays nearly full. Keys mostly arrive
+ * in ascending order, so free space on the left would stay unused.
+ */
 uint32_t kz_btree_node_split(struct kz_ranked_pool *pool, unsigned level,
                              struct kz_btree_inner *parent, uint32_t at,
                              const struct kz_rank_key *key);

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The hash index, implemented as linear hashing with linear probing inside each page.
+/* The hash index, implemented as linear hashing with linear probing inside each page. hash_index.h
+ * explains pages, lines, tags and home lines.
  *
- * A cell holds the tag in its upper 32 bits and slot + 1 in its lower 32 bits. An empty cell is 0.
+ * A cell holds the tag (32 bits of the hash) in its upper half, and the record's slot + 1 in its
+ * lower half. An empty cell is 0.
  *
  * Invariants:
  * 1. There are 2^level + split pages, where split < 2^level. On average, a page holds at most
@@ -9,7 +11,7 @@
  * 2. The empty cells of a line are at its end. A cell is in its home line or in a later line, and
  *    there is no empty cell between the start of the home line and that cell.
  * 3. The last line of a page is empty, so every search terminates.
- * 4. A page holds at most LINE_LOAD_MAX cells per home line.
+ * 4. On average, a page holds at most LINE_LOAD_MAX cells per home line.
  */
 #include "statemachine/containers/hash_index.h"
 
@@ -18,7 +20,7 @@
 #include <stdbool.h>
 
 #define PAGES_SEGMENT_SHIFT 6
-#define PAGE_LOAD_MAX       3072 /* This keeps pages at 28 to 84 KiB, so copies are fast. */
+#define PAGE_LOAD_MAX       3072 /* Keeps pages at 28 to 84 KiB, so copying one is fast. */
 #define LINE                8    /* The number of cells in one cache line. */
 #define LINE_LOAD_MAX       7
 #define INDEX_TAG           UINT32_C(0x58444e49) /* "INDX" */
@@ -27,10 +29,12 @@
 
 struct page {
     uint64_t *cells;
-    /* The number of home lines. A few more lines follow for cells that overflow the last ones. */
+    /* The number of home lines, which are the cache lines that a hash can map to directly. A few
+     * more lines follow them, for cells that overflow the last home lines. */
     uint32_t homes;
     uint32_t count;
-    bool is_mapped; /* True if the cells are part of a state image, and must not be released. */
+    /* True if the cells are used in place in a loaded state image, and so must not be freed. */
+    bool is_mapped;
 };
 
 static uint64_t cell_of(uint32_t tag, uint32_t slot)
@@ -60,8 +64,9 @@ static uint32_t used_of(const uint64_t *line)
     return used;
 }
 
-/* Returns a bit mask of the cells in LINE that have TAG. The code is branchless. Empty cells match
- * tag 0, which is harmless because their slot decodes to KZ_NO_SLOT. */
+/* Returns a bit mask of the cells in LINE that have TAG. The code is branchless. If TAG is 0, empty
+ * cells match too. This is harmless, because an empty cell decodes to KZ_NO_SLOT, which ends the
+ * search. */
 static uint32_t matches_of(const uint64_t *line, uint32_t tag)
 {
     uint32_t matches = 0;
@@ -73,7 +78,8 @@ static uint32_t matches_of(const uint64_t *line, uint32_t tag)
 
 /* ---- Pages ---- */
 
-/* Returns the total number of lines in a page that has HOMES home lines. */
+/* Returns the total number of cache lines in a page: the HOMES lines that a hash can map to, and
+ * the overflow lines after them. */
 static uint32_t lines_of(uint32_t homes)
 {
     return homes + homes / 64 + 3;
@@ -136,7 +142,7 @@ static void add_page(struct kz_index *index, struct page page)
     *page_at(index, kz_table_add(&index->pages)) = page;
 }
 
-/* Returns the first line with an empty cell, searching from the home line of TAG. */
+/* Returns the first cache line with an empty cell, starting at the line that TAG maps to. */
 static uint64_t *find_free_line(const struct page *page, uint32_t tag)
 {
     uint64_t *line = home_of(page, tag);
@@ -168,9 +174,9 @@ static bool rehash_cells(const struct page *from, uint32_t bit, struct page to[2
     return true;
 }
 
-/* Rehashes the cells of FROM into new pages of at least HOMES home lines, and releases FROM. If BIT
- * is 0, one page is created. Otherwise two pages are created, and that bit of the tag selects the
- * page. */
+/* Moves the cells of FROM into new pages, and frees FROM. If BIT is 0, one page is created.
+ * Otherwise two pages are created, and that bit of a cell's tag selects its page. A new page has
+ * HOMES home lines (lines that a hash can map to), or more if the cells do not fit. */
 static void rehash_page(struct kz_index *index, const struct page *from, uint32_t bit,
                         uint32_t homes, struct page out_pages[2])
 {
@@ -190,8 +196,8 @@ static void rehash_page(struct kz_index *index, const struct page *from, uint32_
     release_page(index, from);
 }
 
-/* Returns the number of home lines for a page that holds COUNT cells and can take SPARE sixteenths
- * of that number more before it must grow. */
+/* Returns how many home lines (lines that a hash can map to) a page needs for COUNT cells, with
+ * spare capacity for another COUNT × SPARE / 16 cells. */
 static uint32_t homes_for(uint32_t count, uint32_t spare)
 {
     return (uint32_t)((uint64_t)count * (16 + spare) / (16 * LINE_LOAD_MAX)) + 1;
@@ -226,8 +232,8 @@ static void split_page(struct kz_index *index)
     }
 }
 
-/* Returns the first cell after LINE that was displaced because LINE was full, or NULL if there is
- * none. */
+/* Returns the first cell that had to be stored after LINE because LINE was full, or NULL if there
+ * is none. */
 static uint64_t *find_displaced(const struct page *page, uint64_t *line)
 {
     uint64_t *cell = line + LINE;
@@ -238,9 +244,9 @@ static uint64_t *find_displaced(const struct page *page, uint64_t *line)
     return *cell == 0 ? NULL : cell;
 }
 
-/* Removes the cell at HOLE. A displaced cell moves back into the hole and leaves a new hole, and
- * this repeats. When no displaced cell remains, the last used cell of the hole's line fills the
- * hole. */
+/* Removes the cell at HOLE without leaving a gap, which would end a search too early. A cell that
+ * overflowed into a later line moves back into the hole and leaves a new hole there, and this
+ * repeats. The final hole is filled with the last used cell of its line. */
 static void remove_cell(const struct page *page, uint64_t *hole)
 {
     uint64_t *line = line_of(page, hole);

@@ -26,28 +26,34 @@
 struct kz_index {
     struct kz_table pages;
     uint64_t cell_bytes; /* The number of bytes allocated for cells. */
-    uint32_t level;      /* The current round of splits began with 2^level pages. */
-    uint32_t split;      /* The number of the next page to split. */
+    /* The index grows in rounds, each of which splits every page once. The current round began with
+     * 2^level pages. */
+    uint32_t level;
+    uint32_t split; /* The number of the next page to split. */
     uint32_t count;
 };
 
-/* The state of a search. Each call of kz_index_next() returns another candidate slot. */
+/* The state of a search for one hash. Each call of kz_index_next() returns the slot of another
+ * record that may have this hash. */
 struct kz_index_search {
     const uint64_t *line;
     uint32_t tag;
-    /* A bit mask of the matching cells in LINE that have not been returned yet. */
+    /* A bit mask of the cells in the current cache line, LINE, that match the tag and have not been
+     * returned yet. */
     uint32_t matches;
 };
 
 void kz_index_init(struct kz_index *index, const struct kz_allocator *allocator);
 void kz_index_finish(struct kz_index *index);
 
-/* Adds SLOT under HASH. SLOT must not be in the index already. Takes O(1) time. One call in several
- * hundred copies a page, which takes on the order of ten microseconds. */
+/* Adds the record at SLOT to the index, under HASH. SLOT must not be in the index already. Takes
+ * O(1) time, but one call in several hundred copies a page of the index, which takes about ten
+ * microseconds. */
 void kz_index_add(struct kz_index *index, uint64_t hash, uint32_t slot);
 
-/* Adds SLOT like kz_index_add(), but reuses a finished SEARCH for the same hash. kz_index_next()
- * must have returned KZ_NO_SLOT for SEARCH, and the index must not have changed since then. */
+/* Adds SLOT like kz_index_add(), but inserts it where a SEARCH for the same hash ended, which saves
+ * a second lookup. kz_index_next() must have returned KZ_NO_SLOT for SEARCH, and the index must not
+ * have changed since then. */
 void kz_index_add_at(struct kz_index *index, const struct kz_index_search *search, uint32_t slot);
 
 /* Removes SLOT, which must have been added under HASH. */
@@ -67,8 +73,8 @@ void kz_index_prefetch(const struct kz_index *index, uint64_t hash);
 /* Starts a search for HASH. The search is valid until the index is modified. */
 struct kz_index_search kz_index_begin_search(const struct kz_index *index, uint64_t hash);
 
-/* Returns the next slot whose tag matches, or KZ_NO_SLOT if there are no more. Different keys can
- * have the same tag, so the caller must compare the keys. */
+/* Returns the slot of the next candidate record, or KZ_NO_SLOT if there are no more. The index
+ * compares only 32 bits of the hash, so the caller must compare the record's key. */
 uint32_t kz_index_next(struct kz_index_search *search);
 
 /* Writes the index to a state image. Takes O(count) time. */
@@ -79,7 +85,8 @@ void kz_index_save(const struct kz_index *index, struct kz_image_writer *writer)
  * valid operation on INDEX is kz_index_finish(). */
 enum kz_status kz_index_open(struct kz_index *index, struct kz_image_reader *reader);
 
-/* Returns the number of bytes allocated, excluding pages that are part of a state image. */
+/* Returns the number of bytes allocated. Pages that are used in place in a loaded state image are
+ * not counted. */
 uint64_t kz_index_bytes(const struct kz_index *index);
 
 #endif

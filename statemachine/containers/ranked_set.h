@@ -27,7 +27,8 @@ struct kz_rank_key {
     int64_t applied_at;
     /* The secondary sort key. In a queue, the application's number (its ledger index). */
     uint32_t number;
-    /* The slot of the key's record. It is stored with the key but never compared. */
+    /* The slot (table index) of the record that this key belongs to. It is stored with the key but
+     * never compared. */
     uint32_t slot;
 };
 
@@ -72,7 +73,8 @@ void kz_ranked_pool_save(const struct kz_ranked_pool *pool, struct kz_image_writ
  * valid operation on POOL is kz_ranked_pool_destroy(). */
 enum kz_status kz_ranked_pool_open(struct kz_ranked_pool *pool, struct kz_image_reader *reader);
 
-/* Returns the number of bytes allocated, excluding nodes that are part of a state image. */
+/* Returns the number of bytes allocated. Tree nodes that are used in place in a loaded state image
+ * are not counted. */
 uint64_t kz_ranked_pool_bytes(const struct kz_ranked_pool *pool);
 
 #endif

@@ -28,7 +28,8 @@ struct kz_table {
     uint8_t **segments;
     uint32_t segment_count;    /* The number of segments in the table. */
     uint32_t segment_capacity; /* The number of pointers that `segments` can hold. */
-    /* The number of leading segments that are part of a state image, and must not be released. */
+    /* The number of leading segments that are used in place in a loaded state image, and so must
+     * not be freed. */
     uint32_t mapped_count;
     uint32_t record_size;  /* The size of a record in bytes, a positive multiple of 4. */
     uint8_t segment_shift; /* Each segment holds 2^segment_shift records. */
@@ -47,7 +48,8 @@ uint32_t kz_table_add(struct kz_table *table);
 /* Removes the record at SLOT. A later record may reuse the slot. */
 void kz_table_remove(struct kz_table *table, uint32_t slot);
 
-/* Returns the number of bytes allocated, excluding segments that are part of a state image. */
+/* Returns the number of bytes allocated. Segments that are used in place in a loaded state image
+ * are not counted. */
 uint64_t kz_table_bytes(const struct kz_table *table);
 
 /* Writes the table to a state image: one block with `used`, `count` and `free_slot`, followed by

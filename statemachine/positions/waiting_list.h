@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A copy of the waiting applications of all queues, in calling order. Another thread can hash the
- * copy for a checkpoint while the state machine continues. */
+/* A copy of the waiting applications of all queues, each queue in order of position. A signed
+ * checkpoint can include a hash of all positions. The copy lets another thread compute that hash
+ * while the state machine continues. */
 #ifndef KZ_POSITIONS_WAITING_LIST_H
 #define KZ_POSITIONS_WAITING_LIST_H
 

@@ -16,7 +16,7 @@
 #define KZ_DATE_MAX       84005     /* 2199-12-31, the last date that the rules accept. */
 #define KZ_DATE_FIRST     (-719162) /* 0001-01-01, the first date that can be parsed. */
 #define KZ_DATE_LAST      2932896   /* 9999-12-31, the last date that can be parsed. */
-#define KZ_HOUR_LAST      5999      /* 99:59, the last hour that can be parsed. */
+#define KZ_HOUR_LAST      5999      /* 99:59, the last time of day that can be parsed. */
 #define KZ_DATE_TEXT_SIZE 16
 #define KZ_HOUR_TEXT_SIZE 16
 

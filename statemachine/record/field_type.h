@@ -18,8 +18,9 @@ enum kz_field_type_id {
     KZ_FIELD_TYPE_ENUM, /* A u8 that holds an enum value. In JSON, the value's name. */
     KZ_FIELD_TYPE_DATE, /* An i32 of days since 1970. In JSON, "2026-11-23". */
     KZ_FIELD_TYPE_HOUR, /* An i32 of minutes since midnight. In JSON, "18:00". */
-    /* An i64 of milliseconds since 1970 UTC. In JSON, a number. If the field is optional, bit 0 of
-     * the record's flags says whether it is present. */
+    /* An i64 of milliseconds since 1970 UTC. In JSON, a number. The only optional time field is an
+     * application's `applied_at`, and bit 0 of the flags in the record's header says whether it is
+     * present. */
     KZ_FIELD_TYPE_TIME,
     KZ_FIELD_TYPE_ID,      /* 16 bytes. In JSON, 32 hexadecimal digits. */
     KZ_FIELD_TYPE_HASH,    /* 32 bytes. In JSON, 64 hexadecimal digits. */
@@ -48,19 +49,19 @@ struct kz_field_type {
 
 extern const struct kz_field_type kz_field_types[KZ_FIELD_TYPE_END];
 
-/* These functions get and set the value at MEMBER as an integer. TYPE must have a fixed size of at
- * most 8 bytes. */
+/* These functions get and set the field at the address MEMBER as an integer. TYPE must have a fixed
+ * size of at most 8 bytes. */
 int64_t kz_field_type_get(enum kz_field_type_id type, const void *member);
 void kz_field_type_set(enum kz_field_type_id type, void *member, int64_t value);
 
-/* Returns true if the value at MEMBER is valid for TYPE. NAMES lists the valid values of an enum
- * field, and is ignored for other types. */
+/* Returns true if the field at the address MEMBER has a valid value for TYPE. NAMES lists the valid
+ * values of an enum field, and is ignored for other types. */
 bool kz_field_type_is_valid(enum kz_field_type_id type, const struct kz_enum_names *names,
                             const void *member);
 
-/* These functions encode and decode the value at MEMBER in the little-endian binary format. A
- * decoded text points into the reader's buffer. They do not handle the lists (MEMBERS and
- * SIGNATURES), which are encoded in record.c. */
+/* These functions encode and decode the field at the address MEMBER in the little-endian binary
+ * format. A decoded text points into the reader's buffer. They do not handle the two list types,
+ * KZ_FIELD_TYPE_MEMBERS and KZ_FIELD_TYPE_SIGNATURES, which are encoded in record.c. */
 void kz_field_type_write(enum kz_field_type_id type, const void *member, struct kz_writer *writer);
 void kz_field_type_read(enum kz_field_type_id type, struct kz_reader *reader, void *member);
 

@@ -72,9 +72,9 @@ static bool has_keys(const struct kz_membership_fields *membership)
     return false;
 }
 
-/* Returns the lowest record version that can represent ENTRY. The loop relies on the schema listing
- * fields that were added in later versions last. The only exception is the cluster id of a
- * `membership`, which is checked separately. */
+/* Returns the lowest record version that can represent ENTRY. The loop examines only the last
+ * fields of the schema, because fields that later versions added are listed last. The only
+ * exception is the cluster id of a `membership` entry, which is checked separately. */
 static uint8_t version_of(const struct kz_entry *entry)
 {
     const struct kz_schema *schema = kz_schema_of(entry->type);
@@ -251,7 +251,8 @@ enum kz_status kz_record_decode(const uint8_t *record, size_t size, struct kz_en
     const struct kz_schema *schema = kz_schema_of(type);
     if (size < schema->record_size) return KZ_MALFORMED;
 
-    /* The record is long enough for all fixed-size fields, so from here on only `tail` can fail. */
+    /* The record is long enough for all fixed-size fields, so only the reader of the variable-size
+     * fields, `tail`, can run out of bytes. */
     struct kz_reader fixed =
         kz_reader_init(record + KZ_RECORD_HEADER_SIZE, schema->record_size - KZ_RECORD_HEADER_SIZE);
     struct kz_reader tail =

@@ -46,22 +46,22 @@
 #define KZ_RECORD_VERSION     3 /* The highest record version that this build supports. */
 #define KZ_RECORD_HEADER_SIZE 32
 #define KZ_APPLICATION_SIZE   112
-#define KZ_ID_SIZE            16 /* A request id, a pseudonym, evidence or a state digest. */
+#define KZ_ID_SIZE            16 /* A request id, a child's pseudonym or a 128-bit hash. */
 #define KZ_HASH_SIZE          32 /* A SHA-256 hash. */
 #define KZ_PUBLIC_KEY_SIZE    32 /* A node's Ed25519 public key. */
 #define KZ_SIGNATURE_SIZE     64 /* An Ed25519 signature, or r and s of a P-256 signature. */
 #define KZ_BIRTH_YEAR_MIN     2000
 #define KZ_BIRTH_YEAR_MAX     2199
 #define KZ_WISHES_MAX         5
-#define KZ_NAME_SIZE_MAX      120 /* The rules' limit. Records allow KZ_TEXT_SIZE_MAX bytes. */
+#define KZ_NAME_SIZE_MAX      120 /* The rules refuse longer names. */
 #define KZ_TEXT_SIZE_MAX      1024
 #define KZ_MEMBERS_MAX        16
 #define KZ_ADDRESS_SIZE_MAX   64
 #define KZ_RECORD_SIZE_MAX    4096
 #define KZ_TRAILER_SIZE_MAX   (8 + 1 + 255 + KZ_SIGNATURE_SIZE)
 
-/* The prefix of a signed message. It is followed by the cluster id and by the record without its
- * signature. */
+/* The prefix of the bytes that a command's signature covers. It is followed by the cluster id and
+ * by the command's record without the signature. */
 #define KZ_SIGNED_LINE          "kezek command v1\n"
 #define KZ_SIGNED_TEXT_SIZE_MAX (sizeof KZ_SIGNED_LINE - 1 + KZ_ID_SIZE + KZ_RECORD_SIZE_MAX)
 
@@ -190,13 +190,15 @@ struct kz_secret_fields {
 
 struct kz_wish_fields {
     uint64_t application;
-    /* The wished kindergartens, best first. Unused elements are 0. */
+    /* The IDs of the kindergartens that the family wants, most preferred first. Unused elements are
+     * 0. */
     uint32_t kindergartens[KZ_WISHES_MAX];
 };
 
 struct kz_twin_fields {
     uint64_t application;
-    uint64_t twin; /* The twin's application number, or 0 to remove the link. */
+    /* The ID of the sibling's application, or 0 to remove the link between the siblings. */
+    uint64_t twin;
     uint8_t evidence[KZ_ID_SIZE];
 };
 
@@ -237,9 +239,11 @@ struct kz_checkpoint_fields {
     uint8_t state[KZ_ID_SIZE];
     uint8_t results[KZ_HASH_SIZE];
     uint8_t root[KZ_HASH_SIZE];
-    /* The number of queues in the position tree, or 0 if the checkpoint has no positions. */
+    /* The number of queues whose positions the checkpoint covers, or 0 if it covers no
+     * positions. */
     uint32_t queues;
-    /* The root of the position tree, or all zeros if the checkpoint has no positions. */
+    /* The root hash of the Merkle tree over the positions of all waiting applications, or all zeros
+     * if the checkpoint covers no positions. */
     uint8_t positions[KZ_HASH_SIZE];
     uint8_t count;
     struct kz_node_signature signatures[KZ_MEMBERS_MAX];
@@ -265,8 +269,8 @@ struct kz_entry {
     uint8_t request[KZ_ID_SIZE];
     uint32_t actor;
     uint32_t record_size;
-    /* The record that this entry was decoded from, or NULL if the entry was built directly. It has
-     * the same lifetime as the entry's texts. */
+    /* The encoded bytes that this entry was decoded from, or NULL if the entry was built directly.
+     * The entry's strings point into these bytes, so the bytes must outlive the entry. */
     const uint8_t *record;
     struct kz_signature signature;
     union {
@@ -318,9 +322,10 @@ enum kz_status kz_record_decode(const uint8_t *record, size_t size, struct kz_en
 size_t kz_record_signature_size(const struct kz_entry *entry);
 
 /* Builds the message that a command's signature covers, and returns its size. The message consists
- * of KZ_SIGNED_LINE, the CLUSTER id, and the SIZE bytes at RECORD, marked as signed and with
- * SIGNED_AT in place of their time. If RECORD is already signed, SIZE must exclude the signature
- * (see kz_record_signature_size()). */
+ * of KZ_SIGNED_LINE, the CLUSTER id, and a copy of the SIZE bytes at RECORD. In the copy, the flag
+ * for a signed record is set, and the time is replaced by SIGNED_AT, because the leader assigns the
+ * real time later. If RECORD is already signed, SIZE must exclude the signature (see
+ * kz_record_signature_size()). */
 size_t kz_record_signed_text(const uint8_t *record, size_t size,
                              const uint8_t cluster[static KZ_ID_SIZE], int64_t signed_at,
                              uint8_t out[static KZ_SIGNED_TEXT_SIZE_MAX]);
@@ -339,24 +344,27 @@ uint32_t kz_record_actor(const uint8_t *record);
 void kz_record_set_actor(uint8_t *record, uint32_t actor);
 bool kz_record_is_signed(const uint8_t *record);
 
-/* Returns the version of the rules that a node must support in order to decode ENTRY's record. This
- * is 4 for a version 3 record, and 1 for any other. */
+/* Returns the version of the queue rules that a node must support in order to decode ENTRY's
+ * record. Record format 3 was introduced with version 4 of the rules, so the result is 4 for that
+ * format, and 1 for older formats. */
 uint32_t kz_record_rules(const struct kz_entry *entry);
 
 /* Returns true if REQUEST holds a request id, which means that it is not all zeros. */
 bool kz_has_request(const uint8_t request[static KZ_ID_SIZE]);
 
 /* Returns true if ACTOR has a role but no key, so that nobody can authenticate as that actor. The
- * rules accept such an entry, but it locks out the previous holder of the actor's number. */
+ * rules accept such an `actor` entry. If it redefines an existing actor, it removes that actor's
+ * key and so locks its owner out. */
 bool kz_actor_lacks_key(const struct kz_actor_fields *actor);
 
-/* These functions return true if TYPE is a clock entry (publish, morning or grant) or a cluster
- * entry (membership, barrier, digest, version or checkpoint), respectively. */
+/* kz_type_is_clock() returns true for the entries that the leader appends when they become due:
+ * `publish`, `morning` and `grant`. kz_type_is_cluster() returns true for the entries about the
+ * cluster itself: `membership`, `barrier`, `digest`, `version` and `checkpoint`. */
 bool kz_type_is_clock(enum kz_entry_type type);
 bool kz_type_is_cluster(enum kz_entry_type type);
 
-/* Returns the number of the application that ENTRY refers to, or 0 if entries of its type do not
- * refer to one. */
+/* Returns the ID of the application that ENTRY refers to, or 0 if entries of its type do not refer
+ * to one. */
 uint64_t kz_record_application(const struct kz_entry *entry);
 
 #endif

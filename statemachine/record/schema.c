@@ -232,7 +232,8 @@ const struct kz_schema *kz_schema_of(enum kz_entry_type type)
 
 uint64_t kz_record_application(const struct kz_entry *entry)
 {
-    /* An entry of type 0 has an empty schema, whereas kz_schema_of() would assert. */
+    /* The table is indexed directly, because kz_schema_of() would assert on a zeroed entry (type
+     * 0). The schema of that type is empty. */
     const struct kz_schema *schema = &schemas[entry->type];
     if (schema->count == 0 || !schema->fields[0].is_application) return 0;
     return entry->application_only.application;

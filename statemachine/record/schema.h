@@ -14,18 +14,18 @@
 struct kz_field {
     const char *name; /* The field's name, as in docs/reference/rules.md. */
     enum kz_field_type_id type;
-    uint16_t offset; /* The offset of the field's member in struct kz_entry. */
+    uint16_t offset; /* The offset of the field's value in struct kz_entry. */
     const struct kz_enum_names *names;
     /* The lowest value that the rules accept. For a text, the limits apply to its size in bytes. */
     int64_t min;
     int64_t max;   /* The highest value that the rules accept, or 0 if any value is accepted. */
     bool optional; /* True if a command may omit the field, which is then zero. */
-    /* The record version that added this field to an existing entry type, or 0 for an original
-     * field. An added field is encoded among the variable-size fields, and zero means that it is
-     * omitted. */
+    /* The record version that added this field to an existing entry type, or 0 if the type has
+     * always had the field. An added field is encoded after the fixed-size fields. If its value is
+     * zero, it counts as omitted. */
     uint8_t since;
-    /* True if the field is the number of the application that the entry refers to. Such a field is
-     * always the first member. */
+    /* True if the field is the ID of the application that the entry refers to. Such a field is
+     * always the first field of its entry type. */
     bool is_application;
 };
 

@@ -21,55 +21,69 @@ struct kz_application_view {
     uint8_t state;
     bool owed;
     int64_t applied_at;
-    uint32_t position; /* The position in the queue (R8), or 0 if the application is not waiting. */
-    uint8_t unused;    /* The number of unused grants, capped at 255. */
+    /* The position in the queue, counted from 1, or 0 if the application is not waiting. */
+    uint32_t position;
+    /* How many times the family was offered a place and did not use it, capped at 255. */
+    uint8_t unused;
     uint8_t child[KZ_ID_SIZE];
-    /* The index of the bulletin if the application is called, and otherwise 0. */
+    /* In the state `called`, the ledger index of the bulletin (the published batch of places) from
+     * which the family may choose. Otherwise 0. */
     uint64_t bulletin;
-    /* The index of the claim or grant that gave the referral, or 0 if the application is not
-     * referred. */
+    /* In the state `referred`, the index of the `claim` or `grant` entry that reserved a place for
+     * the child. Otherwise 0. */
     uint64_t referral;
-    /* The number of the kindergarten if the application is referred, and otherwise 0. */
+    /* In the state `referred`, the ID of the kindergarten in which a place is reserved for the
+     * child. Otherwise 0. */
     uint32_t kindergarten;
-    /* True if the application is referred and obtained its place by a grant. */
+    /* True if the application is `referred` and got its place when its turn came, instead of taking
+     * a place that was open to anybody. */
     bool by_grant;
-    /* The last date of the grant, referral or pause, or 0 in any other state. */
+    /* The date on which the state `called`, `referred` or `paused` expires, or 0 in any other
+     * state. The date itself is still included. */
     int32_t last_day;
-    /* True if the application is referred and its last day was extended (R36). */
+    /* True if the application is `referred` and its deadline for enrolling was extended (R36). */
     bool extended;
-    /* The wished kindergartens, best first (R31). Unused elements are 0. */
+    /* The IDs of the kindergartens that the family wants, most preferred first (R31). Unused
+     * elements are 0. */
     uint32_t wishes[KZ_WISHES_MAX];
-    /* The number of the application that this one names as its twin (R35), or 0 if it names
-     * none. */
+    /* The ID of the sibling's application with which this one is to be placed (R35), or 0 if there
+     * is none. */
     uint64_t twin;
 };
 
 struct kz_queue_view {
     struct kz_queue_id id;
-    /* The number of waiting applications that are owed a call. The next three members count the
-     * other waiting applications by category. */
+    /* The number of waiting applications that are owed a call, which puts them ahead of all
+     * categories. The next three fields count the other waiting applications by category. */
     uint32_t owed;
     uint32_t out_of_turn;
     uint32_t first_priority;
     uint32_t general;
-    uint32_t cycle;       /* The queue's position in the ratio cycle, called c in R7. */
-    uint32_t calls_due;   /* The total number of calls due in the queue's bulletins. */
-    uint32_t open_places; /* The number of open places for this queue in all kindergartens. */
+    /* The progress through the repeating cycle in which `first_priority` and `general` applications
+     * take turns (R7). */
+    uint32_t cycle;
+    /* How many more applications are to be offered the places in the queue's bulletins. */
+    uint32_t calls_due;
+    /* The number of places for this queue that anybody may claim, in all kindergartens. */
+    uint32_t open_places;
 };
 
 struct kz_bulletin_view {
     uint64_t index; /* The index of the `publish` entry that created the bulletin. */
     struct kz_queue_id queue;
-    bool in_priority; /* True if the bulletin is in priority, false if it is only published. */
-    int32_t last_day; /* The last date on which it is in priority, or 0 if it is only published. */
+    /* True if the places are now reserved for the applications whose turn has come. False if they
+     * are published but cannot be taken until the morning. */
+    bool in_priority;
+    /* The last date on which the places are reserved, or 0 if `in_priority` is false. */
+    int32_t last_day;
     uint32_t free_places;
     uint32_t calls_due;
     uint32_t grants;
 };
 
 /* A group of free places in one kindergarten. If BULLETIN is not 0, the places belong to the
- * bulletin with that index. Otherwise they are reported places if REPORTED is true, and open places
- * if it is false. */
+ * published batch with that index. Otherwise they are not yet published if REPORTED is true, and
+ * anybody may claim them if it is false. */
 struct kz_places_view {
     uint32_t kindergarten;
     uint16_t birth_year;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The `actor` entry (R30a), and the lookup of actors by number or by key. */
+/* The `actor` entry, which defines a client identity with its role and key (R30a), and the lookup
+ * of actors by ID or by key. */
 #include "statemachine/base/bytes.h"
 #include "statemachine/rules/internal.h"
 
@@ -11,7 +12,8 @@ struct kz_rank_key kz_actor_key(const struct kz_machine *machine, uint32_t slot)
     return (struct kz_rank_key){(int64_t)kz_get_u64(actor->key_hash), actor->number, slot};
 }
 
-/* Returns true if an actor whose number is not EXCEPT is an administrator of all territories. */
+/* Returns true if some actor, other than the one with the ID EXCEPT, is an administrator of all
+ * territories. */
 static bool has_administrator(const struct kz_machine *machine, uint32_t except)
 {
     for (uint32_t slot = 0; slot < machine->actors.used; slot++) {

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The mapping from application numbers to slots.
+/* The mapping from an application's number (its ID) to its slot in the table of applications.
  *
- * An application's number is its ledger index, and its slot is the number of applications that
- * precede it. A bitmap marks the indexes that are applications. Each 64-bit word of the bitmap is
- * stored with the number of applications before that word, so a lookup takes O(1) time. The mapping
- * uses 12 bytes per 64 entries.
+ * An application's number is the index of the ledger entry that created it. Its slot equals the
+ * count of earlier applications. A bitmap marks the ledger indexes that are applications. Each
+ * 64-bit word of the bitmap is stored with the count of applications before that word, so a lookup
+ * takes O(1) time. The mapping uses 12 bytes per 64 entries.
  *
  *   indexes  0 … 63             64 … 127           128 …
  *   word     {bits, before 0}   {bits, before 17}  {bits, before 40} …
- *   slot     = before + the number of set bits below the index's own bit
+ *   slot     = before + the count of set bits below the index's own bit
  */
 #include "statemachine/rules/internal.h"
 

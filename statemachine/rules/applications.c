@@ -1,25 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state transitions of applications, and the entries that create, change or withdraw an
- * application (R14 to R16a, R18a, R18b, R27, R38). Claims and referrals are in claims.c.
+ * application (R14 to R16a, R18a, R18b, R27, R38). The entries that reserve a place are in
+ * claims.c.
  *
- * An application's state determines which ranked sets contain it:
+ * An application's state determines which sorted sets (state.h) contain it:
  *
  *   state         sets
- *   waiting       the sets of its queue and of each place that it wishes (preferences.c)
- *   called        the grants of its bulletin
- *   referred      the referrals of its territory
- *   paused        the pauses of its territory
+ *   waiting       the sets of its queue and of each kindergarten that it wants (preferences.c)
+ *   called        `grants` of the bulletin from which it may choose a place
+ *   referred      `referrals` of its territory
+ *   paused        `pauses` of its territory
  *   other states  none
  *
  * Code that changes a field by which these sets are sorted must call kz_application_unlink() before
- * the change and kz_application_link() after it. The child index contains all applications that are
- * neither enrolled nor withdrawn.
+ * the change and kz_application_link() after it. The hash index by child contains all applications
+ * that are neither enrolled nor withdrawn.
  */
 #include "statemachine/rules/internal.h"
 
 #include <string.h>
 
-/* The states in which an application can be corrected (R15a) or redated (R38). */
+/* The states in which an application's birth year, kind or date can be corrected (R15a, R38). */
 #define CORRECTABLE_STATES (KZ_IN(KZ_WAITING) | KZ_IN(KZ_RESTING) | KZ_IN(KZ_PAUSED))
 
 /* For each state, the set of states from which an application may enter it. */
@@ -34,8 +35,8 @@ static const uint8_t entered_from[KZ_APPLICATION_STATE_END] = {
 };
 #define OWED_FROM (KZ_IN(KZ_WAITING) | KZ_IN(KZ_CALLED) | KZ_IN(KZ_REFERRED))
 
-/* Inserts the application into the sets that belong to its state if ENTERS is true, and otherwise
- * removes it from them. */
+/* Inserts the application into the sorted sets that hold the applications in its current state if
+ * ENTERS is true, and otherwise removes it from them. */
 static void update_sets(struct kz_machine *machine, uint32_t slot, bool enters)
 {
     const struct kz_application *application = kz_application_at(machine, slot);
@@ -103,7 +104,7 @@ void kz_application_end(struct kz_machine *machine, uint32_t slot, uint8_t state
     kz_index_remove(&machine->child_index, kz_id_hash(machine, application->child), slot);
 }
 
-/* Counts one more unused grant (R27). */
+/* Counts one more occasion on which the family was offered a place and did not use it (R27). */
 void kz_application_count_unused(struct kz_machine *machine, uint32_t slot)
 {
     struct kz_application *application = kz_application_at(machine, slot);
@@ -119,9 +120,9 @@ void kz_application_wait_or_rest(struct kz_machine *machine, uint32_t slot)
     kz_application_enter(machine, slot, rests ? KZ_RESTING : KZ_WAITING);
 }
 
-/* Returns true if CHILD already has a live application of this KIND in TERRITORY, other than the
- * application that the entry refers to (R14). If it returns false, CONTEXT holds the finished
- * search of the child index, which can be used to insert the child. */
+/* Returns true if CHILD already has an active application of this KIND in TERRITORY, other than the
+ * application that the entry refers to (R14). If it returns false, CONTEXT records where the search
+ * of the child index ended, so that the child can be inserted without a second search. */
 static bool is_duplicate(const struct kz_machine *machine, struct kz_rule_context *context,
                          const uint8_t child[static KZ_ID_SIZE], uint32_t territory, uint8_t kind)
 {
@@ -136,8 +137,9 @@ static bool is_duplicate(const struct kz_machine *machine, struct kz_rule_contex
     return false;
 }
 
-/* Returns true if APPLIED_AT is in a local year before BIRTH_YEAR. The rules forbid this from
- * version 4 on, so in earlier versions the function always returns false. */
+/* Returns true if the application time APPLIED_AT is, in the territory's time zone, in a year
+ * before BIRTH_YEAR. The rules forbid this only from version 4 on, so in earlier versions the
+ * function always returns false. */
 static bool is_before_birth(const struct kz_machine *machine, uint32_t territory,
                             int64_t applied_at, uint16_t birth_year)
 {
@@ -219,8 +221,8 @@ void kz_execute_correct(struct kz_machine *machine, const struct kz_rule_context
     kz_application_link(machine, context->application);
 }
 
-/* A `withdraw` entry ends an application, and returns the place of its referral if it has one
- * (R16). */
+/* A `withdraw` entry ends an application. If a kindergarten place is reserved for it, that place
+ * becomes free again (R16). */
 void kz_execute_withdraw(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
@@ -247,14 +249,16 @@ void kz_execute_reinstate(struct kz_machine *machine, const struct kz_rule_conte
     kz_application_enter(machine, context->application, KZ_WAITING);
 }
 
-/* A `ready` entry ends an application's rest and resets its count of unused grants (R18a). */
+/* A `ready` entry returns a suspended (`resting`) application to the queue, and resets its count of
+ * unused offers (R18a). */
 void kz_execute_ready(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     kz_application_enter(machine, context->application, KZ_WAITING);
     kz_application_at(machine, context->application)->unused = 0;
 }
 
-/* A `secret` entry replaces the hash of an application's family code (R15b). */
+/* A `secret` entry replaces the hash of the secret code with which a family accesses its
+ * application (R15b). */
 void kz_execute_secret(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     struct kz_application *application = kz_application_at(machine, context->application);
@@ -262,7 +266,8 @@ void kz_execute_secret(struct kz_machine *machine, const struct kz_rule_context 
     memcpy(application->secret, context->entry->secret.secret_hash, sizeof application->secret);
 }
 
-/* A `redate` entry changes an application's date, and requires evidence (R38). */
+/* A `redate` entry changes an application's date, and must include the hash of a document that
+ * proves the new date (R38). */
 enum kz_result kz_validate_redate(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_redate_fields *fields = &context->entry->redate;
@@ -284,7 +289,8 @@ void kz_execute_redate(struct kz_machine *machine, const struct kz_rule_context 
     kz_application_link(machine, context->application);
 }
 
-/* A `rest` entry suspends calls to an application until the family is ready (R18b). */
+/* A `rest` entry suspends an application, so that it is offered no places until the family sends
+ * `ready` (R18b). */
 void kz_execute_rest(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     kz_application_enter(machine, context->application, KZ_RESTING);

@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The life cycle of a bulletin, from its publication (R22) through its time in priority to its end
- * (R23, R25a).
+/* The life cycle of a bulletin, which is a batch of one queue's free places that were published on
+ * the same evening (R22, R23, R25a). Its stages are:
  *
- *   KZ_PUBLISHED  from the `publish` entry until the next morning
- *   KZ_PRIORITY   until its last day has passed, or it has neither grants nor calls due
- *   KZ_ENDED      until the current entry has been applied
+ *   KZ_PUBLISHED  The places are visible but cannot be taken until the next morning.
+ *   KZ_PRIORITY   The places are reserved for the applications whose turn has come. This lasts
+ *                 until the last day has passed, or nobody holds or is due an offer.
+ *   KZ_ENDED      The remaining places are open to anybody.
  *
- * A bulletin that ends is removed from its queue and its places immediately. Its slot is freed only
- * at the end of the entry, after the digest has been updated.
+ * A bulletin that ends is removed from its queue and from its place records immediately. Its own
+ * record is freed only after the current entry has been applied, because the update of the state
+ * digest still reads it.
  */
 #include "statemachine/rules/internal.h"
 
@@ -48,8 +50,8 @@ static uint32_t bulletin_add(struct kz_machine *machine, uint32_t queue_slot,
     return slot;
 }
 
-/* Returns the share's sort key, which is used in the share sets of both its place and its
- * bulletin. */
+/* Returns the sort key of a share, which is one kindergarten's part of a bulletin. The place record
+ * and the bulletin both use this key in their sets `shares`. */
 static struct kz_rank_key share_key(const struct kz_machine *machine, uint32_t slot)
 {
     const struct kz_share *share = kz_share_at(machine, slot);
@@ -57,7 +59,8 @@ static struct kz_rank_key share_key(const struct kz_machine *machine, uint32_t s
                                 slot};
 }
 
-/* Moves the reported places of PLACE_SLOT into a new share of the bulletin. */
+/* Moves the unpublished free places of the place record at PLACE_SLOT into the bulletin. They form
+ * a new share, which is one kindergarten's part of a bulletin. */
 static void share_add(struct kz_machine *machine, uint32_t bulletin_slot, uint32_t place_slot)
 {
     struct kz_bulletin *bulletin = kz_bulletin_at(machine, bulletin_slot);
@@ -137,8 +140,8 @@ void kz_bulletin_move_last_days(struct kz_machine *machine, const struct kz_terr
     }
 }
 
-/* Turns the share's remaining free places into open places, and removes the share from its place
- * record. */
+/* Opens the remaining free places of a share (one kindergarten's part of a bulletin) to anybody,
+ * and removes the share from the kindergarten's place record. */
 static void open_share(struct kz_machine *machine, uint32_t slot)
 {
     struct kz_share *share = kz_share_at(machine, slot);
@@ -169,8 +172,9 @@ void kz_bulletin_end(struct kz_machine *machine, uint32_t slot)
     *ended = slot;
 }
 
-/* Applies R25a to one queue: cancels the calls for which nobody can be called, and ends the
- * bulletins in priority that have neither grants nor calls due. */
+/* Rechecks the bulletins of one queue after a change (R25a). It cancels a bulletin's pending offers
+ * (`calls_due`) if no waiting application could receive them. It then ends each bulletin whose
+ * places are no longer reserved for anybody. */
 static void settle_queue(struct kz_machine *machine, struct kz_queue *queue)
 {
     uint64_t calls_due = 0;

@@ -1,17 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The selection of the next applications to call in a queue (R7, R25), without changing the state.
+ * To call an application is to offer it a kindergarten place.
  *
- * Without `by_wishes`, R7 selects among all waiting applications. With `by_wishes`, it selects
- * among those that wish an offered place and those that have no wishes, and open places are granted
- * before bulletins. This needs no scan of the queue. Each place record stores the first application
- * that wishes it, and the first application without wishes is at the rank where the sets `waiting`
- * and `wishing` first differ.
+ * Normally all waiting applications are candidates. If the policy sets `by_wishes`, the candidates
+ * are those that want a kindergarten with a free place, and those that have no wishes. Places that
+ * are open to anybody are then assigned before the places in bulletins (published batches).
+ *
+ * The selection does not scan the queue. Each place record stores the first application that wants
+ * it. The first application without wishes is at the first rank where the queue's sets `waiting`
+ * and `wishing` differ.
  *
  * The leader asks for several calls at once, so this file simulates the effect of each call on the
  * next. A simulated call skips its application in the sets, and removes its place from a copy of
- * the offered places. The simulation stops after two kinds of call, because their effects are known
- * only once the entry has been applied: the call of an application that names a twin (R35) and,
- * with `by_wishes`, the last call of a bulletin (R25a).
+ * the free places. The simulation stops after a call whose effects are known only once its entry
+ * has been applied. There are two such cases:
+ * - The application is linked to a sibling's application (R35).
+ * - `by_wishes` is set, and the call is the last one for its bulletin (R25a).
  */
 #include "statemachine/rules/internal.h"
 
@@ -28,10 +32,11 @@ static struct kz_rank_key key_at(const struct kz_machine *machine, const struct 
     return rank < set->count ? kz_ranked_at(machine->ranks, set, rank) : kz_no_key;
 }
 
-/* ---- Offers: the places that an application may choose ---- */
+/* ---- Offers: the free places of each kindergarten that an application may choose ---- */
 
-/* Returns the offer for SLOT, which is a place record while open places are being granted, and
- * otherwise a share of the current bulletin. */
+/* Describes the free places of one kindergarten as an offer. While places that are open to anybody
+ * are being assigned, SLOT refers to a place record. Otherwise it refers to the kindergarten's
+ * share of the current bulletin. */
 static struct kz_offer offer_of(const struct kz_turns *turns, uint32_t slot)
 {
     if (turns->bulletin == KZ_NO_SLOT)
@@ -41,8 +46,9 @@ static struct kz_offer offer_of(const struct kz_turns *turns, uint32_t slot)
     return (struct kz_offer){share->free, share->place, .share = slot};
 }
 
-/* Copies the offers that have free places into the scratch space, where the simulated calls can
- * modify them. */
+/* Copies the offers (the free places of each kindergarten) into scratch space, so that the
+ * simulation can take places from them without changing the state. Kindergartens without free
+ * places are skipped. */
 static void copy_offers(const struct kz_turns *turns)
 {
     const struct kz_machine *machine = turns->machine;
@@ -64,8 +70,9 @@ static void copy_offers(const struct kz_turns *turns)
     machine->scratch->offers.count = copied;
 }
 
-/* Returns an array that holds, for each offer, the first application of SET that wishes it and has
- * not been called yet. The keys are cached in one array because every call scans all of them. */
+/* Returns an array with one key for each kindergarten on offer. The key identifies the first
+ * application in the waiting set SET that wants this kindergarten and has not been selected yet.
+ * The keys are cached in one array, because each selection scans all of them. */
 static struct kz_rank_key *firsts_of(const struct kz_turns *turns, unsigned set)
 {
     const struct kz_machine *machine = turns->machine;
@@ -83,8 +90,8 @@ static struct kz_rank_key *firsts_of(const struct kz_turns *turns, unsigned set)
 
 /* ---- Finding the next application ---- */
 
-/* Returns how many of the first RANK applications of SET have no wishes. SET must contain more than
- * RANK applications. */
+/* Returns how many of the first RANK applications in the waiting set SET have no list of preferred
+ * kindergartens. SET must contain more than RANK applications. */
 static uint32_t count_without_wishes(const struct kz_machine *machine, const struct kz_queue *queue,
                                      unsigned set, uint32_t rank)
 {
@@ -92,9 +99,9 @@ static uint32_t count_without_wishes(const struct kz_machine *machine, const str
     return rank - kz_ranked_rank(machine->ranks, &queue->wishing[set], key);
 }
 
-/* Returns the Nth application, counted from 0, among those in SET that have no wishes. It is
- * usually near the front, so the function uses an exponential search followed by a binary
- * search. */
+/* Returns the Nth application, counted from 0, among those in the waiting set SET that have no list
+ * of preferred kindergartens. It is usually near the front, so the function uses an exponential
+ * search followed by a binary search. */
 static struct kz_rank_key nth_without_wishes(const struct kz_machine *machine,
                                              const struct kz_queue *queue, unsigned set, uint32_t n)
 {
@@ -117,7 +124,8 @@ static struct kz_rank_key nth_without_wishes(const struct kz_machine *machine,
     return kz_ranked_at(machine->ranks, waiting, low);
 }
 
-/* Returns the first application of SET that can be called, or kz_no_key if there is none. */
+/* Returns the first application in the waiting set SET that can be offered a place, or kz_no_key if
+ * there is none. */
 static struct kz_rank_key first_of(const struct kz_turns *turns, unsigned set)
 {
     const struct kz_queue *queue = turns->queue;
@@ -134,8 +142,9 @@ static struct kz_rank_key first_of(const struct kz_turns *turns, unsigned set)
     return first;
 }
 
-/* Returns the next application to call (R7), or kz_no_key if there is none. Stores its set in
- * OUT_SET, and the cycle position after the call in OUT_CYCLE. */
+/* Returns the next application to be offered a place (R7), or kz_no_key if there is none. OUT_SET
+ * receives the waiting set that contains it. OUT_CYCLE receives the new progress through the cycle
+ * in which `first_priority` and `general` applications take turns. */
 static struct kz_rank_key find_next(const struct kz_turns *turns, unsigned *out_set,
                                     uint32_t *out_cycle)
 {
@@ -150,8 +159,8 @@ static struct kz_rank_key find_next(const struct kz_turns *turns, unsigned *out_
     for (unsigned i = 0; i < KZ_WAITING_SETS; i++) {
         struct kz_rank_key first = first_of(turns, sets[i]);
         if (first.slot == KZ_NO_SLOT) continue;
-        /* The category whose turn it was has nobody to call, so the cycle skips to the first turn
-         * of the other category. */
+        /* The category whose turn it was has no candidate, so the cycle skips to the first turn of
+         * the other category. */
         if (i == KZ_WAITING_SETS - 1) c = c < f ? f : 0;
         bool takes_turns = sets[i] == KZ_FIRST_PRIORITY || sets[i] == KZ_GENERAL;
         *out_set = sets[i];
@@ -161,9 +170,10 @@ static struct kz_rank_key find_next(const struct kz_turns *turns, unsigned *out_
     return kz_no_key;
 }
 
-/* ---- Simulating successive calls ---- */
+/* ---- Simulating a sequence of selections ---- */
 
-/* Takes one free place from offer I. An offer without free places has no candidates any more. */
+/* Takes one free place from the kindergarten of offer I. If that was its last place, the cached
+ * keys of the applications that want it are cleared, so that none of them is selected for it. */
 static void take_place(const struct kz_turns *turns, struct kz_offer *offers, uint32_t i)
 {
     struct kz_calling_scratch *scratch = turns->machine->scratch;
@@ -174,8 +184,9 @@ static void take_place(const struct kz_turns *turns, struct kz_offer *offers, ui
     }
 }
 
-/* Assigns a place to the application KEY, which is the first of SET, and records the place in TURN.
- * The application is removed as a candidate from all offers that it wishes. */
+/* Chooses a kindergarten for the selected application KEY from its wishes, and records the choice
+ * in TURN. SET is the waiting set that contains the application. For each kindergarten that it
+ * wanted, the next application that wants it becomes the first candidate. */
 static void choose(const struct kz_turns *turns, unsigned set, struct kz_rank_key key,
                    const struct kz_preferences *preferences, struct kz_turn *turn)
 {
@@ -201,8 +212,8 @@ static void choose(const struct kz_turns *turns, unsigned set, struct kz_rank_ke
     take_place(turns, offers, chosen);
 }
 
-/* Advances to the next bulletin that has calls due. No bulletin is selected while calls are left
- * for open places. */
+/* Advances to the next bulletin (published batch of places) for which applications are still to be
+ * selected. While places that are open to anybody are being assigned, no bulletin is selected. */
 static void begin_bulletin(struct kz_turns *turns)
 {
     const struct kz_ranked *bulletins = &turns->queue->bulletins;
@@ -225,7 +236,7 @@ bool kz_turns_begin(struct kz_turns *turns, const struct kz_machine *machine,
     machine->scratch->offers.count = 0;
     for (int set = 0; set < KZ_WAITING_SETS; set++)
         machine->scratch->firsts[set].count = 0;
-    /* Open places are granted before any bulletin (R25b). */
+    /* Places that are open to anybody are assigned before the places in bulletins (R25b). */
     if (kz_queue_has_sought_places(machine, queue)) turns->left = UINT32_MAX;
     begin_bulletin(turns);
     if (turns->by_wishes && turns->left > 0) copy_offers(turns);

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The entries that create, extend or end a referral: `claim`, `decline`, `enrol`, `extend` and
- * `revoke` (R17, R18, R21, R36, R37). */
+/* The entries that create, extend or end a referral, which is a kindergarten place that is reserved
+ * for a child until it enrols. They are `claim`, `decline`, `enrol`, `extend` and `revoke` (R17,
+ * R18, R21, R36, R37). */
 #include "statemachine/rules/internal.h"
 
-#define EXTENDED_DAYS_MAX 30 /* Counted from the local date of the `extend` entry. */
+#define EXTENDED_DAYS_MAX 30 /* The new deadline is at most this many days from today. */
 
-/* Returns the share of PLACE that the application's grant gives access to. Returns KZ_NO_SLOT if
- * the application has no grant, or if its bulletin has no free place there. */
+/* A `called` application may take a place from one bulletin (a published batch of places). Returns
+ * the slot of that bulletin's share for the kindergarten of PLACE. Returns KZ_NO_SLOT if the
+ * application is not `called`, or if the bulletin has no free place in that kindergarten. */
 static uint32_t granted_share(const struct kz_machine *machine,
                               const struct kz_application *application,
                               const struct kz_place *place)
@@ -20,8 +22,8 @@ static uint32_t granted_share(const struct kz_machine *machine,
     return KZ_NO_SLOT;
 }
 
-/* A `claim` entry takes a place, either by the application's grant or from the open places
- * (R17). */
+/* A `claim` entry reserves a kindergarten place for an application. The place is either one that
+ * was offered to the application in its turn, or one that is open to anybody (R17). */
 enum kz_result kz_validate_claim(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
@@ -47,8 +49,7 @@ void kz_claim_take(struct kz_machine *machine, const struct kz_rule_context *con
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
     const struct kz_territory *territory = kz_queue_territory(machine, application->queue);
-    /* The referral lasts until the referral_days-th working day after the claim's local date
-     * (R26). */
+    /* The place stays reserved for `referral_days` working days after today's local date (R26). */
     int32_t claimed = kz_local_date(context->entry->time, territory->utc_offset_minutes);
     int32_t last_day =
         kz_calendar_working_day(machine, claimed + 1, territory->policy.referral_days);
@@ -68,7 +69,7 @@ void kz_execute_claim(struct kz_machine *machine, const struct kz_rule_context *
     kz_claim_take(machine, context, context->place, context->share);
 }
 
-/* A `decline` entry returns the place of a referral (R18). */
+/* A `decline` entry gives up the kindergarten place that is reserved for an application (R18). */
 void kz_execute_decline(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
@@ -83,7 +84,8 @@ void kz_execute_decline(struct kz_machine *machine, const struct kz_rule_context
     }
 }
 
-/* An `extend` entry moves the last day of a referral to a later date, at most once (R36). */
+/* An `extend` entry postpones the deadline for enrolling at a reserved place, at most once
+ * (R36). */
 enum kz_result kz_validate_extend(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
@@ -105,8 +107,8 @@ void kz_execute_extend(struct kz_machine *machine, const struct kz_rule_context 
     kz_application_link(machine, context->application);
 }
 
-/* A `revoke` entry cancels a referral whose place does not exist, so the place is not returned
- * (R37). */
+/* A `revoke` entry cancels the reservation of a kindergarten place that turned out not to exist.
+ * The place therefore does not become free again (R37). */
 void kz_execute_revoke(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     uint8_t flags = kz_application_at(machine, context->application)->flags;

@@ -16,9 +16,10 @@
 #define RETENTION_MS          (400 * KZ_MS_PER_DAY)
 #define EXPIRED_PER_ENTRY_MAX 2
 
-/* Computes a fingerprint of ENTRY's type and fields, in which an omitted applied_at differs from
- * every given value. The hash is seeded with the first four bytes that the record would have in
- * record version 1. */
+/* Computes a hash of ENTRY's type and fields, which distinguishes a retry from a different command
+ * with the same request id. The seed encodes the type and whether `applied_at` is present, so an
+ * omitted `applied_at` differs from every given value. The seed has the layout of the first four
+ * bytes of a version 1 record. */
 static void fingerprint(const struct kz_entry *entry, uint8_t out[static KZ_FINGERPRINT_SIZE])
 {
     uint8_t encoded[KZ_RECORD_SIZE_MAX];
@@ -43,7 +44,8 @@ static bool is_unexpired(const struct kz_request *request, int64_t now)
 }
 
 /* Returns the slot of the request with this ID that has not expired at time NOW. If there is none,
- * returns KZ_NO_SLOT, and OUT_SEARCH is a finished search that can be used to insert the id. */
+ * returns KZ_NO_SLOT. OUT_SEARCH then records where the search of the index ended, so that the ID
+ * can be inserted without a second search. */
 static uint32_t find(const struct kz_machine *machine, const uint8_t id[static KZ_ID_SIZE],
                      int64_t now, struct kz_index_search *out_search)
 {

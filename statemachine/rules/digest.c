@@ -68,8 +68,9 @@ static void write_queue_id(struct kz_writer *writer, struct kz_queue_id id)
     kz_write_u8(writer, id.kind);
 }
 
-/* Each of the following write_ functions that takes a slot encodes one type of object. It returns
- * false if the object is equivalent to an absent one, and so does not contribute to the digest. */
+/* Each of the following write_ functions that takes a slot encodes one type of object, for hashing
+ * into the state digest. It returns false if the object must not be hashed, because it is in its
+ * initial, empty state or has been removed. */
 static bool write_territory(struct kz_writer *writer, const struct kz_machine *machine,
                             uint32_t slot)
 {
@@ -98,8 +99,9 @@ static bool write_territory(struct kz_writer *writer, const struct kz_machine *m
 }
 
 /* Encodes the fields that later record versions added to entries of TYPE. FIELDS points to the
- * type's field struct. For each such field that is given, it writes the field's index in the schema
- * and its value. */
+ * type's field struct. For each such field that is not zero, it writes the field's index in the
+ * schema and its value. Zero fields are skipped, so that adding a field does not change the hash of
+ * existing objects. */
 static void write_added_fields(struct kz_writer *writer, enum kz_entry_type type,
                                const void *fields)
 {
@@ -144,8 +146,8 @@ static bool write_actor(struct kz_writer *writer, const struct kz_machine *machi
     return true;
 }
 
-/* Returns the bulletin index of a called application, the kindergarten number of a referred
- * application, or 0 in any other state. */
+/* Returns the ID of what the application currently holds: its bulletin in the state `called`, or
+ * its kindergarten in the state `referred`. Returns 0 in any other state. */
 static uint32_t held_number(const struct kz_machine *machine,
                             const struct kz_application *application)
 {

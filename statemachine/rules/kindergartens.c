@@ -5,16 +5,17 @@
 
 #include <string.h>
 
-/* Returns the number of free places that can be retracted (R20): the reported ones, the open ones,
- * and those in bulletins. */
+/* Returns how many free places a kindergarten can take back (R20). This includes the unpublished
+ * ones, those that are open to anybody, and those in published bulletins. */
 static uint64_t count_free(const struct kz_machine *machine, const struct kz_place *place)
 {
     return place->reported + place->open + kz_place_free(machine, place, KZ_PUBLISHED) +
            kz_place_free(machine, place, KZ_PRIORITY);
 }
 
-/* Retracts up to COUNT places from the shares of PLACE in bulletins at STAGE, starting with the
- * newest bulletin. Returns the number of places that remain to be retracted. */
+/* Takes back up to COUNT of a kindergarten's free places from the bulletins (published batches)
+ * that are at STAGE, starting with the newest bulletin. Returns how many places remain to be taken
+ * back. */
 static uint64_t take_back_published(struct kz_machine *machine, const struct kz_place *place,
                                     enum kz_stage stage, uint64_t count)
 {
@@ -31,7 +32,8 @@ static uint64_t take_back_published(struct kz_machine *machine, const struct kz_
     return count;
 }
 
-/* Retracts COUNT places in the order that R20 specifies. At least that many must be free. */
+/* Takes back COUNT free places of a kindergarten. At least that many must be free. Places that are
+ * already reserved for selected applications are taken last (R20). */
 static void take_back(struct kz_machine *machine, uint32_t slot, uint64_t count)
 {
     const struct kz_place *place = kz_place_at(machine, slot);
@@ -48,8 +50,8 @@ static void take_back(struct kz_machine *machine, uint32_t slot, uint64_t count)
     KZ_ASSERT(count == 0);
 }
 
-/* Retracts all free places of the kindergarten, for every birth year and kind, in the same way as
- * R20. */
+/* Takes back all free places of the kindergarten, for every birth year and kind, as `retract`
+ * entries would (R20). */
 static void take_back_all(struct kz_machine *machine, uint32_t slot)
 {
     const struct kz_kindergarten *kindergarten = kz_kindergarten_at(machine, slot);
@@ -99,7 +101,7 @@ void kz_execute_kindergarten(struct kz_machine *machine, const struct kz_rule_co
     if (!fields->open) take_back_all(machine, slot);
 }
 
-/* A `vacancy` entry reports free places (R19). */
+/* With a `vacancy` entry, a kindergarten reports free places (R19). */
 enum kz_result kz_validate_vacancy(const struct kz_machine *machine,
                                    struct kz_rule_context *context)
 {
@@ -115,7 +117,7 @@ void kz_execute_vacancy(struct kz_machine *machine, const struct kz_rule_context
     kz_place_add_reported(machine, slot, fields->places);
 }
 
-/* A `retract` entry takes free places back (R20). */
+/* With a `retract` entry, a kindergarten takes back free places that it reported earlier (R20). */
 enum kz_result kz_validate_retract(const struct kz_machine *machine,
                                    struct kz_rule_context *context)
 {

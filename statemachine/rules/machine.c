@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The table of rules, and the steps that apply one entry to the state machine:
  *
- * 1. Expired request ids are removed. Cluster entries skip the remaining steps.
+ * 1. Expired request ids are removed. Entries about the cluster itself, such as `membership`, skip
+ *    the remaining steps.
  * 2. A duplicate request gets the result `repeated` or `conflict` (R29), and skips the remaining
  *    steps.
  * 3. The actor is authorized, and the objects that the entry refers to are looked up
  *    (permission.c).
  * 4. The rule for the entry's type validates the entry and, if it is accepted, executes it.
- * 5. The bulletins of the changed queues are rechecked (R25a), the digest is updated, and the
- *    bulletins that ended are freed.
+ * 5. The bulletins (published batches of places) of the changed queues are rechecked (R25a), the
+ *    state digest is updated, and the bulletins that ended are freed.
  * 6. The request id is remembered with the result.
  */
 #include "statemachine/record/schema.h"
@@ -90,7 +91,8 @@ static enum kz_result validate(const struct kz_machine *machine, const struct kz
     return rule->validate == NULL ? KZ_RESULT_OK : rule->validate(machine, out_context);
 }
 
-/* Executes an accepted entry, and then updates the bulletins and the digest (step 5 above). */
+/* Executes an accepted entry. It then rechecks the bulletins of the changed queues, updates the
+ * state digest, and frees the bulletins that ended. */
 static void execute(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     rules[context->entry->type].execute(machine, context);
@@ -106,8 +108,9 @@ enum kz_result kz_machine_validate(const struct kz_machine *machine, const struc
     return validate(machine, entry, &context);
 }
 
-/* Stores the cluster id of ENTRY, which is a `membership`. Returns true if it names a different
- * cluster than the previous `membership` did (R41). */
+/* Stores the cluster id of ENTRY, which is a `membership` entry. Returns true if the id differs
+ * from that of the previous `membership` entry, which means that a new cluster was bootstrapped
+ * from this ledger (R41). */
 static bool update_cluster_id(struct kz_machine *machine, const struct kz_entry *entry)
 {
     const uint8_t *cluster = entry->membership.cluster;

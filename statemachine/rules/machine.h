@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The deterministic state machine, which applies ledger entries according to
- * docs/reference/rules.md and returns a result for each. It uses no clock, randomness, floating
- * point or I/O, and does not depend on memory addresses. Two machines that have applied the same
- * entries therefore have the same state.
+/* The deterministic state machine, which applies ledger entries according to the rules R1 to R41 in
+ * docs/reference/rules.md, and returns a result for each. It uses no clock, randomness, floating
+ * point or I/O, and does not depend on memory addresses. Two state machines that have applied the
+ * same entries therefore have the same state.
  *
  * Invariants:
  * 1. `applied` is the index of the last applied entry. Entries are applied in index order, without
  *    gaps.
  * 2. `time` never decreases (R1).
- * 3. A refused entry changes nothing except the remembered request ids (R29).
- * 4. The digest is the sum, modulo 2^128, of the hashes of all objects that affect the rules, and
- *    every change updates it. It depends only on the content of these objects, not on their slots
- *    or their history.
+ * 3. A refused entry changes only `applied`, `time` and the remembered request ids (R29).
+ * 4. The state digest is the sum, modulo 2^128, of the hashes of all objects that affect the rules,
+ *    and every change updates it. It depends only on the content of these objects, not on where
+ *    they are stored or how they got that content.
  */
 #ifndef KZ_RULES_MACHINE_H
 #define KZ_RULES_MACHINE_H
@@ -39,9 +39,10 @@ struct kz_outcome {
     uint64_t first_index;
 };
 
-/* Applies ENTRY, whose INDEX must be one greater than that of the last applied entry. Takes O(log
- * n) time, except for a `morning`, a `publish` and the closing of a kindergarten, whose cost is
- * proportional to what they change. After an error, the machine is unchanged.
+/* Applies ENTRY, whose INDEX must be one greater than that of the last applied entry. Most entries
+ * take O(log n) time. Some take time proportional to the many objects that they change, such as a
+ * `morning`, a `publish` or the closing of a kindergarten. After an error, the state machine is
+ * unchanged.
  *
  * Errors:
  *   KZ_CORRUPT  INDEX is not the next index or exceeds 2^32 − 2, or the entry's time is earlier
@@ -94,8 +95,9 @@ enum kz_status kz_machine_open(const struct kz_allocator *allocator, uint64_t se
 /* ---- Checks that a node makes before it appends an entry ---- */
 
 /* Returns the result that ENTRY would have if it were applied next, without changing the state.
- * ENTRY must not be a cluster entry, and its time must not be earlier than the last entry's.
- * Duplicate requests (R29) are not detected; use kz_machine_is_duplicate() for that. */
+ * ENTRY must not be an entry about the cluster itself (kz_type_is_cluster()), and its time must not
+ * be earlier than the last entry's. Duplicate requests (R29) are not detected; use
+ * kz_machine_is_duplicate() for that. */
 enum kz_result kz_machine_validate(const struct kz_machine *machine, const struct kz_entry *entry);
 
 /* Returns true if the request id of ENTRY is still remembered at time NOW (R29). The result in
@@ -110,42 +112,44 @@ bool kz_machine_is_duplicate(const struct kz_machine *machine, const struct kz_e
 bool kz_machine_request(const struct kz_machine *machine, const uint8_t request[static KZ_ID_SIZE],
                         int64_t now, uint64_t *out_index, enum kz_result *out_result);
 
-/* ---- Clock entries that are due (R4, R22, R23, R25) ---- */
+/* ---- Clock entries, which the leader appends when they are due (R4, R22, R23, R25) ---- */
 
-/* Stores up to CAPACITY clock entries that are due at time NOW in OUT_ENTRIES, in the order in
- * which they must be appended, and returns their number. Only the type, time and fields of each
- * entry are set. Each entry will be `ok` unless another entry is applied in between.
+/* Computes the entries that the leader must append at time NOW. Stores up to CAPACITY of them in
+ * OUT_ENTRIES, in the order in which they must be appended, and returns their count. Only the type,
+ * time and fields of each entry are set. Each entry will be `ok` unless another entry is applied in
+ * between.
  *
- * If a `morning` or a `publish` is due in any territory, only these entries are returned. Otherwise
- * the grants are returned, in calling order (R6, R7). Successive grants in one queue take the
- * effects of the earlier ones into account: the cycle position and, when places go by wishes, the
- * remaining places. Grants that cannot be predicted yet are returned when the function is called
- * again, after these entries have been applied.
+ * If one of the daily entries `morning` or `publish` is due in any territory, only these are
+ * returned. Otherwise `grant` entries are returned, each of which offers a place to the next
+ * application in a queue (R6, R7). Each `grant` takes the effects of the preceding ones into
+ * account. Some effects cannot be predicted, so call the function again after the returned entries
+ * have been applied.
  */
 uint32_t kz_machine_due(const struct kz_machine *machine, int64_t now, struct kz_entry *out_entries,
                         uint32_t capacity);
 
-/* Returns true if a grant is due in at least one queue. Takes O(1) time. */
+/* Returns true if a `grant` entry, which offers a place to the next application, is due in at least
+ * one queue. Takes O(1) time. */
 bool kz_machine_is_calling(const struct kz_machine *machine);
 
-/* Returns the earliest time, not before NOW, at which a `publish` or a `morning` may be due, or
- * INT64_MAX if none will ever be due. */
+/* Returns the earliest time, not before NOW, at which one of the daily entries `publish` or
+ * `morning` may be due, or INT64_MAX if none will ever be due. */
 int64_t kz_machine_next_due(const struct kz_machine *machine, int64_t now);
 
 /* ---- Queries ---- */
 
-/* Looks up application NUMBER, including its position. Returns false if there is no such
- * application. Takes O(log n) time. */
+/* Looks up the application with the ID NUMBER, and computes its position in the queue. Returns
+ * false if there is no such application. Takes O(log n) time. */
 bool kz_machine_application(const struct kz_machine *machine, uint64_t number,
                             struct kz_application_view *out_view);
 
-/* Stores the first 16 bytes of the hash of the application's family code in OUT_SECRET. Returns
- * false if there is no such application. Takes O(1) time. */
+/* Stores in OUT_SECRET the first 16 bytes of the hash of the secret code with which the family
+ * accesses its application. Returns false if there is no such application. Takes O(1) time. */
 bool kz_machine_secret(const struct kz_machine *machine, uint64_t number,
                        uint8_t out_secret[static KZ_ID_SIZE]);
 
-/* Returns the smallest application number greater than AFTER, or 0 if there is none. Use it to
- * iterate over all applications that were ever accepted. */
+/* Returns the smallest application ID greater than AFTER, or 0 if there is none. Use it to iterate
+ * over all applications that were ever accepted. */
 uint64_t kz_machine_next_application(const struct kz_machine *machine, uint64_t after);
 
 bool kz_machine_queue(const struct kz_machine *machine, struct kz_queue_id id,
@@ -157,44 +161,51 @@ bool kz_machine_queue(const struct kz_machine *machine, struct kz_queue_id id,
 bool kz_machine_queue_at(const struct kz_machine *machine, uint32_t ordinal,
                          struct kz_queue_view *out_view);
 
-/* A queue keeps its waiting applications in four sets: one for each category, and a separate one,
- * KZ_OWED, for the applications that are owed a call. */
+/* A queue keeps its waiting applications in four sets. Three are for the categories. The fourth,
+ * KZ_OWED, holds the applications that are owed an offer, for example because their place was taken
+ * back. These come before all others. */
 #define KZ_OWED         KZ_CATEGORY_END
 #define KZ_WAITING_SETS (KZ_CATEGORY_END + 1)
 
-/* The values that determine the positions in a queue, together with the order within each set. */
+/* The state of a queue from which an application's position can be computed, given its rank within
+ * its own waiting set. */
 struct kz_calling {
     uint32_t waiting[KZ_WAITING_SETS]; /* The number of applications in each set. */
-    uint32_t cycle;                    /* The position in the ratio cycle, called c in R7. */
-    uint32_t first_priority;           /* FIRST_PRIORITY and GENERAL are the ratio of calls (R6). */
+    /* The progress through the repeating cycle in which `first_priority` and `general` applications
+     * take turns (R7). */
+    uint32_t cycle;
+    /* FIRST_PRIORITY and GENERAL are the numbers of turns that these two categories get in each
+     * cycle (R6). */
+    uint32_t first_priority;
     uint32_t general;
 };
 
-/* Returns the position (R8), counted from 1, of the application that has RANK, counted from 0, in
- * SET. */
+/* Returns an application's position in the whole queue, counted from 1 (R8). SET is the waiting set
+ * that contains the application, and RANK is its rank within that set, counted from 0. */
 uint32_t kz_calling_position(const struct kz_calling *calling, unsigned set, uint32_t rank);
 
-/* Stores the values that determine the positions in queue ID. Returns false if there is no such
- * queue. */
+/* Stores in OUT_CALLING the counts from which positions in the queue ID are computed. Returns false
+ * if there is no such queue. */
 bool kz_machine_calling(const struct kz_machine *machine, struct kz_queue_id id,
                         struct kz_calling *out_calling);
 
-/* Stores the numbers of up to CAPACITY waiting applications in OUT_NUMBERS, in calling order,
+/* Stores the IDs of up to CAPACITY waiting applications in OUT_NUMBERS, in order of position,
  * starting at position FIRST (counted from 1). Returns how many it stored. Takes O(log n +
  * CAPACITY) time. */
 uint32_t kz_machine_queue_order(const struct kz_machine *machine, struct kz_queue_id id,
                                 uint32_t first, uint64_t *out_numbers, uint32_t capacity);
 
-/* Returns the number of bulletins and place records in TERRITORY, including those without free
- * places. This is the number of records that the two iterators below examine. */
+/* Returns how many records kz_machine_next_bulletin() and kz_machine_next_places() together examine
+ * for TERRITORY. This includes records that currently have no free places. */
 uint32_t kz_machine_inventory(const struct kz_machine *machine, uint32_t territory);
 
 /* These functions iterate over a territory. CURSOR must start at 0, and both return false at the
  * end.
  *
- * The first returns the bulletins that have not ended, ordered by index and queue. The second
- * returns the free places, ordered by kindergarten, birth year and kind. Within each such group,
- * open places come first, then places in bulletins, and then reported places.
+ * The first returns the bulletins (published batches of places) that have not ended, ordered by
+ * ledger index and queue. The second returns the groups of free places, ordered by kindergarten,
+ * birth year and kind. Places that are open to anybody come first, then places in bulletins, and
+ * then unpublished places.
  */
 bool kz_machine_next_bulletin(const struct kz_machine *machine, uint32_t territory,
                               uint64_t *cursor, struct kz_bulletin_view *out_view);
@@ -220,11 +231,12 @@ bool kz_machine_kindergarten_at(const struct kz_machine *machine, uint32_t ordin
 bool kz_machine_actor_at(const struct kz_machine *machine, uint32_t ordinal,
                          struct kz_actor_fields *out_actor);
 
-/* Returns true if at least one actor exists. Until then, R30 allows every entry. */
+/* Returns true if at least one actor (client identity) exists. Until one does, anybody may write
+ * any entry (R30a). */
 bool kz_machine_has_actors(const struct kz_machine *machine);
 
-/* Finds the actor with the lowest number greater than AFTER whose key has the hash KEY_HASH.
- * Returns false if there is none. Takes O(log n) time. */
+/* Finds the actor with the lowest ID greater than AFTER whose key has the hash KEY_HASH. Returns
+ * false if there is none. Takes O(log n) time. */
 bool kz_machine_next_actor_of_key(const struct kz_machine *machine,
                                   const uint8_t key_hash[static KZ_HASH_SIZE], uint32_t after,
                                   struct kz_actor_fields *out_actor);
@@ -233,7 +245,7 @@ bool kz_machine_next_actor_of_key(const struct kz_machine *machine,
 
 /* An application's queue and state, either before or after an entry. */
 struct kz_machine_standing {
-    /* The territory is 0 if the application did not exist before the entry. */
+    /* The application's queue. Its territory is 0 if the application did not exist yet. */
     struct kz_queue_id queue;
     uint8_t state;
     uint8_t category;
@@ -244,14 +256,15 @@ struct kz_machine_standing {
 struct kz_machine_change {
     uint64_t application;
     int64_t applied_at;
-    int64_t applied_at_before; /* This differs from APPLIED_AT only after a `redate`. */
+    /* The application's date before the entry. Only a `redate` entry changes it. */
+    int64_t applied_at_before;
     struct kz_machine_standing before;
     struct kz_machine_standing after;
 };
 
 /* Iterates over the applications that the last applied entry changed. Each is returned once, in no
- * particular order. CURSOR must start at 0, and the function returns false at the end. No change
- * can be missing, because the digest is updated from the same list. */
+ * particular order. CURSOR must start at 0, and the function returns false at the end. The list is
+ * complete, because it is the same one that the state machine uses to update its state digest. */
 bool kz_machine_next_change(const struct kz_machine *machine, uint32_t *cursor,
                             struct kz_machine_change *out_change);
 
@@ -262,8 +275,8 @@ struct kz_machine_metrics {
     uint64_t waiting;
     uint64_t requests; /* The number of remembered request ids. */
     uint64_t bytes;    /* The total number of bytes allocated. */
-    /* The bytes allocated for applications: their records, preferences, child index, ranked sets
-     * and number mapping. */
+    /* The bytes allocated for applications: their records, their preferences, and the indexes and
+     * sorted sets that refer to them. */
     uint64_t application_bytes;
     uint64_t request_bytes;
 };

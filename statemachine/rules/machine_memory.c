@@ -2,9 +2,9 @@
 /* The memory management of the state machine: creating it, destroying it, saving it to a state
  * image (statemachine/image) and loading it from one.
  *
- * An image holds the machine's "registers", which are the members of struct kz_machine from
- * `layout` on, followed by the tables, the indexes and the pool of ranked sets. The work lists are
- * not saved, because no work is pending between two entries.
+ * An image begins with the fields of struct kz_machine from `layout` on, which this file calls the
+ * registers. The tables, the hash indexes and the pool of ranked sets follow. The temporary lists
+ * of changed objects are not saved, because each entry starts them anew.
  */
 #include "statemachine/image/image.h"
 #include "statemachine/rules/internal.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The authorization of entries (R30), and the lookup of the objects that an entry refers to. The
- * checks follow the order of "Results" in docs/reference/rules.md: first the actor's role, then
- * unknown objects, and then the actor's scope. */
+ * checks follow the order of "Results" in docs/reference/rules.md. The actor's role must allow the
+ * type of entry, the objects must exist, and they must be in the actor's scope, which is its own
+ * territory or kindergarten. */
 #include "statemachine/rules/internal.h"
 
 #include <string.h>
@@ -14,9 +15,9 @@ static uint32_t number_at(const struct kz_entry *entry, uint16_t offset)
     return number;
 }
 
-/* Returns true if an actor with the role `portal` may submit APPLICATION. It may never set
- * applied_at. From version 2 of the rules on, it may use only the category `general`, because a
- * privilege counts only after a clerk has seen the document. */
+/* Returns true if the families' web portal (an actor with the role `portal`) may submit
+ * APPLICATION. It may never set the application's date. From version 2 of the rules on, it may use
+ * only the category `general`, because a higher category requires a clerk to check a document. */
 static bool portal_may_apply(const struct kz_machine *machine,
                              const struct kz_application_fields *application)
 {
@@ -24,8 +25,9 @@ static bool portal_may_apply(const struct kz_machine *machine,
     return machine->rules < 2 || application->category == KZ_GENERAL;
 }
 
-/* Returns true if ENTRY creates the first administrator of a newly bootstrapped cluster (R41).
- * Actor 0 may write this entry, because the keys of all earlier administrators may be lost. */
+/* Returns true if ENTRY creates the first administrator after a new cluster was bootstrapped from
+ * an existing ledger (R41). This entry needs no existing actor as its author, because the keys of
+ * all earlier administrators may be lost. */
 static bool is_bootstrap_administrator(const struct kz_machine *machine,
                                        const struct kz_entry *entry)
 {
@@ -48,7 +50,8 @@ static bool role_allows(const struct kz_machine *machine, const struct kz_rule *
     return true;
 }
 
-/* Looks up the twin that a `twin` entry names, or the kindergartens that a `wish` entry names. */
+/* Looks up the sibling's application that a `twin` entry names, or the kindergartens that a `wish`
+ * entry names. */
 static enum kz_result find_twin_and_wishes(const struct kz_machine *machine,
                                            const struct kz_entry *entry,
                                            struct kz_rule_context *context)
@@ -67,8 +70,8 @@ static enum kz_result find_twin_and_wishes(const struct kz_machine *machine,
     return KZ_RESULT_OK;
 }
 
-/* Looks up the objects that ENTRY refers to, in the order of its fields. A `claim` names its
- * application before its kindergarten, and an `actor` names its territory before its
+/* Looks up the objects that ENTRY refers to. The result must report the first unknown object in the
+ * order of the entry's fields. For every entry type, that order is territory, application,
  * kindergarten. */
 static enum kz_result find_named(const struct kz_machine *machine, const struct kz_rule *rule,
                                  const struct kz_entry *entry, struct kz_rule_context *context)
@@ -92,9 +95,9 @@ static enum kz_result find_named(const struct kz_machine *machine, const struct 
     return find_twin_and_wishes(machine, entry, context);
 }
 
-/* Returns the number of the territory that the scope check considers, or 0 if there is none. This
- * is the application's territory if the entry names an application, otherwise the entry's
- * territory, and otherwise the kindergarten's. */
+/* Returns the ID of the territory that the entry concerns, for comparison with the actor's own
+ * territory, or 0 if there is none. This is the application's territory if the entry names an
+ * application, otherwise the entry's territory, and otherwise the kindergarten's. */
 static uint32_t scope_of(const struct kz_machine *machine, const struct kz_rule_context *context)
 {
     if (context->application != KZ_NO_SLOT)
@@ -106,8 +109,9 @@ static uint32_t scope_of(const struct kz_machine *machine, const struct kz_rule_
     return kz_kindergarten_at(machine, context->kindergarten)->fields.territory;
 }
 
-/* Returns true if the entry concerns the kindergarten that ACTOR belongs to. An `enrol` of a child
- * that is not referred passes this check, and is refused later as `wrong_state`. */
+/* Returns true if the entry concerns the kindergarten that ACTOR belongs to. An `enrol` entry
+ * concerns the kindergarten that has reserved a place for the child. If none has, the entry passes
+ * this check and is refused later as `wrong_state`. */
 static bool is_own_kindergarten(const struct kz_machine *machine,
                                 const struct kz_actor_fields *actor,
                                 const struct kz_rule_context *context)
@@ -127,7 +131,8 @@ static bool is_local_role(uint8_t role)
 }
 
 /* Returns true if ACTOR, the administrator of a single territory, may write this `actor` entry.
- * Such an administrator manages only the devices of its own territory (R30b). */
+ * Such an administrator manages only the clerk and kindergarten accounts of its own territory
+ * (R30b). */
 static bool may_appoint(const struct kz_machine *machine, const struct kz_actor_fields *actor,
                         const struct kz_rule_context *context)
 {
@@ -153,8 +158,9 @@ static bool scope_allows(const struct kz_machine *machine, const struct kz_actor
     return actor->territory == scope_of(machine, context);
 }
 
-/* Returns false if the entry imports an application from an older register after the territory's
- * register has been closed (R14). */
+/* Returns false if the entry is a backdated application and the territory no longer accepts those.
+ * Backdating serves to import an older waiting list, and the policy `register_closed` ends that
+ * import (R14). */
 static bool register_allows(const struct kz_machine *machine, const struct kz_rule_context *context)
 {
     if (context->entry->type != KZ_APPLICATION || !context->entry->application.has_applied_at)

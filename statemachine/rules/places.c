@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The place records. Each one counts the reported, published and open places of one kindergarten
- * for one queue, and tracks whether waiting applications wish them. */
+/* The place records. Each one counts the free places of one kindergarten for one queue: unpublished
+ * (`reported`), in published bulletins (`shares`), and available to anybody (`open`). It also
+ * tracks the waiting applications that want this kindergarten. */
 #include "statemachine/rules/internal.h"
 
 uint64_t kz_place_free(const struct kz_machine *machine, const struct kz_place *place,

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The preferences of an application: the kindergartens that the family wishes (R31, R32), and its
- * twins (R35).
+/* The preferences of an application. These are its wishes, which are the kindergartens that the
+ * family wants (R31, R32), and its twins, which are siblings to be placed together with it (R35).
  *
  * A waiting application with wishes is in two sets of its queue, `waiting` and `wishing`. It is
- * also in the set `wanted` of each place that it wishes.
+ * also in the set `wanted` of the place record of each kindergarten that it wants.
  */
 #include "statemachine/rules/internal.h"
 
@@ -92,10 +92,13 @@ unsigned kz_preferences_twins(const struct kz_machine *machine, uint32_t applica
     return count;
 }
 
-/* ---- Choosing a wish ---- */
+/* ---- Choosing one of the wanted kindergartens ---- */
 
-/* The order of preference is a wish to which a twin is referred, then a wish with two free places
- * if a twin is waiting, and then the first wish with a free place (R32). */
+/* Among the wanted kindergartens that have a free place, the application chooses the first of these
+ * (R32):
+ * 1. The one that has reserved a place for a linked sibling.
+ * 2. If a linked sibling is still waiting, the first one with two free places.
+ * 3. The first one in the list. */
 unsigned kz_preferences_choose(const struct kz_machine *machine, uint32_t application,
                                const uint64_t free[static KZ_WISHES_MAX])
 {

@@ -2,12 +2,14 @@
 /* Prefetching of the memory that upcoming entries will read.
  *
  * With millions of applications and requests, applying an entry consists mostly of cache misses.
- * This file prefetches for a group of entries at once, in three passes:
+ * This file prefetches for a group of entries at once. It makes three passes, because each pass
+ * needs the data that the previous one loaded:
  *
- * 1. The index lines for each entry's request id and child, and the bitmap word for the application
- *    number that the entry refers to.
+ * 1. The parts of the hash indexes for each entry's request id and child, and the bitmap word that
+ *    maps the entry's application ID to its table slot.
  * 2. The record of that application.
- * 3. The index line for that application's child, if the entry may end the application.
+ * 3. The part of the hash index for that application's child, if the entry may end the application
+ *    and so remove the child from the index.
  */
 #include "statemachine/rules/internal.h"
 

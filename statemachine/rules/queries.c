@@ -110,7 +110,7 @@ bool kz_machine_territory(const struct kz_machine *machine, uint32_t number,
            kz_machine_territory_at(machine, slot + 1, out_territory, out_policy);
 }
 
-/* ---- Lookup by ordinal, which is the slot + 1 because these tables never free a slot ---- */
+/* ---- Lookup by ordinal. Nothing is removed from these tables, so ordinal = slot + 1. ---- */
 
 bool kz_machine_territory_at(const struct kz_machine *machine, uint32_t ordinal,
                              struct kz_territory_fields *out_territory,
@@ -153,7 +153,7 @@ uint32_t kz_machine_inventory(const struct kz_machine *machine, uint32_t territo
     return found->bulletins.count + found->places.count;
 }
 
-/* The cursor is a rank in the territory's set of bulletins. */
+/* The cursor is the rank of the next bulletin in the territory's sorted set of bulletins. */
 bool kz_machine_next_bulletin(const struct kz_machine *machine, uint32_t territory,
                               uint64_t *cursor, struct kz_bulletin_view *out_view)
 {
@@ -175,8 +175,9 @@ bool kz_machine_next_bulletin(const struct kz_machine *machine, uint32_t territo
     return true;
 }
 
-/* Returns one part of the free places of PLACE. Part 0 is the open places, the following parts are
- * its shares in bulletins, and the last part is the reported places. */
+/* Returns one group of the free places of a kindergarten. PART 0 selects the places that are open
+ * to anybody. The following parts select the places in each published bulletin, and the last part
+ * selects the unpublished places. */
 static struct kz_places_view view_of_part(const struct kz_machine *machine,
                                           const struct kz_place *place, uint32_t part)
 {
@@ -198,8 +199,8 @@ static struct kz_places_view view_of_part(const struct kz_machine *machine,
     return view;
 }
 
-/* The cursor's upper 32 bits are a rank in the territory's set of places, and its lower 32 bits are
- * the part (see view_of_part()). */
+/* The cursor's upper 32 bits select one of the territory's place records, by rank. Its lower 32
+ * bits select a group of free places in that record (see view_of_part()). */
 bool kz_machine_next_places(const struct kz_machine *machine, uint32_t territory, uint64_t *cursor,
                             struct kz_places_view *out_view)
 {

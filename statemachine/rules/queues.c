@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The order of a queue (R5 to R8): its waiting sets, its ratio cycle, and the arithmetic that
- * computes positions from them. */
+/* The order of a queue, and the computation of positions in it (R5 to R8). Applications that are
+ * owed an offer come first, followed by the category `out_of_turn`. The categories `first_priority`
+ * and `general` then take turns in a repeating cycle, by default in the ratio 1:3. */
 #include "statemachine/rules/internal.h"
 
 #define BATCH 64
@@ -47,10 +48,12 @@ void kz_queue_unsettle(struct kz_machine *machine, uint32_t slot)
     *unsettled = slot;
 }
 
-/* The variables of R8 for first_priority and general, the two categories that take turns. */
+/* The inputs for merging the categories `first_priority` and `general` into one order. They take
+ * turns in a repeating cycle: f applications of the former, then g of the latter. The names follow
+ * rule R8 in docs/reference/rules.md. */
 struct turns {
-    uint64_t f, g;   /* The ratio of first_priority calls to general calls. */
-    uint64_t f0, g0; /* The calls of each category that are left in the first round. */
+    uint64_t f, g;   /* The turns of `first_priority` and of `general` in a full cycle. */
+    uint64_t f0, g0; /* The turns that each category has left in the current cycle. */
     uint64_t F, G;   /* The number of waiting applications in each category. */
 };
 
@@ -132,8 +135,9 @@ uint32_t kz_queue_position(const struct kz_machine *machine, uint32_t slot)
     return kz_calling_position(&calling, set, rank);
 }
 
-/* Returns the number of first_priority applications whose offset is less than OFFSET. Offsets
- * increase with the rank, so a binary search finds it. */
+/* Returns how many of the first OFFSET applications in the merged order of `first_priority` and
+ * `general` belong to `first_priority`. It uses a binary search, because an application's offset in
+ * the merged order increases with its rank in its category. */
 static uint64_t first_priority_before(const struct turns *turns, uint64_t offset)
 {
     uint64_t low = 0;
@@ -168,8 +172,8 @@ static uint32_t next_number(const struct kz_ranked_pool *pool, struct reader *re
     return reader->keys[reader->used++].number;
 }
 
-/* Applications that are owed a call come first, then out_of_turn, and then the two categories that
- * take turns (R8). */
+/* Applications that are owed an offer come first, and then the category `out_of_turn`. After them,
+ * the categories `first_priority` and `general` take turns (R8). */
 uint32_t kz_machine_queue_order(const struct kz_machine *machine, struct kz_queue_id id,
                                 uint32_t first, uint64_t *out_numbers, uint32_t capacity)
 {
@@ -180,7 +184,7 @@ uint32_t kz_machine_queue_order(const struct kz_machine *machine, struct kz_queu
     struct kz_calling calling = calling_of(machine, queue);
     struct turns turns = turns_of(&calling);
     uint32_t owed = calling.waiting[KZ_OWED];
-    /* The number of applications ahead of the two categories that take turns. */
+    /* The number of applications that come before all of `first_priority` and `general`. */
     uint32_t ahead = owed + calling.waiting[KZ_OUT_OF_TURN];
     uint32_t offset = first - 1;
     uint32_t turn = offset > ahead ? offset - ahead : 0;

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The clock entries: `publish` in the evening (R22), `morning` (R23) and `grant` (R25). This file
- * validates and executes them, and computes which of them are due, so that the leader can append
- * them (R4). */
+/* The clock entries, which the leader appends when they become due (R4):
+ * - `publish` publishes a territory's free places in the evening (R22).
+ * - `morning` enforces deadlines and makes the published places available (R23).
+ * - `grant` offers a place to the next application in a queue (R25).
+ * This file validates and executes them, and computes which of them are due. */
 #include "statemachine/rules/internal.h"
 
-/* Returns true if a `publish` or a `morning` for DATE is due at TIME. This requires that the local
- * date is DATE, that the entry's hour has been reached, and that the last accepted entry of this
- * type was for an earlier date. */
+/* Returns true if the daily entry of TYPE (`publish` or `morning`) for DATE is due at TIME. The
+ * local date must be DATE, and the time of day that the policy sets for this type must have been
+ * reached. The last accepted entry of this type must have been for an earlier date. */
 static bool is_due(const struct kz_territory *territory, enum kz_entry_type type, int64_t time,
                    int32_t date)
 {
@@ -17,7 +19,7 @@ static bool is_due(const struct kz_territory *territory, enum kz_entry_type type
     return now >= territory->policy.morning && territory->last_morning < date;
 }
 
-/* A `publish` or a `morning` is accepted only if it is due (R22, R23). */
+/* The daily entries `publish` and `morning` are accepted only if their time has come (R22, R23). */
 enum kz_result kz_validate_clock(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_territory *territory = kz_territory_at(machine, context->territory);
@@ -28,8 +30,8 @@ enum kz_result kz_validate_clock(const struct kz_machine *machine, struct kz_rul
 
 /* ---- The evening publication ---- */
 
-/* A `publish` entry moves the territory's reported places into bulletins, unless publication is
- * halted (R22). */
+/* A `publish` entry collects the free places that the territory's kindergartens have reported into
+ * bulletins, one for each queue. It publishes nothing if the policy sets `halted` (R22). */
 void kz_execute_publish(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     struct kz_territory *territory = kz_territory_at(machine, context->territory);
@@ -63,8 +65,8 @@ static void lapse(struct kz_machine *machine, const struct kz_territory *territo
         kz_application_enter(machine, slot, KZ_WAITING);
 }
 
-/* Lapses the referrals whose last day is before DATE (R23 a). They are processed oldest first, but
- * the order does not affect the outcome. */
+/* Cancels the referrals (reserved places) whose deadline for enrolling is before DATE (R23 a). They
+ * are processed in order of deadline, but the order does not affect the outcome. */
 static void lapse_referrals(struct kz_machine *machine, const struct kz_territory *territory,
                             int32_t date)
 {
@@ -75,8 +77,8 @@ static void lapse_referrals(struct kz_machine *machine, const struct kz_territor
     }
 }
 
-/* Ends the pauses whose last day is before DATE (R23 b). A pause that began this same morning has a
- * later last day, so it is not affected. */
+/* Ends the state `paused` of the applications whose last paused day is before DATE (R23 b). An
+ * application that was paused this same morning has a later last day, so it is not affected. */
 static void end_pauses(struct kz_machine *machine, const struct kz_territory *territory,
                        int32_t date)
 {
@@ -88,7 +90,8 @@ static void end_pauses(struct kz_machine *machine, const struct kz_territory *te
     }
 }
 
-/* Ends the queue's bulletins in priority whose last day is before DATE (R23 c). */
+/* Ends the queue's bulletins whose places were reserved for selected applications until a day
+ * before DATE. Their remaining places become open to anybody (R23 c). */
 static void end_bulletins(struct kz_machine *machine, const struct kz_queue *queue, int32_t date)
 {
     for (uint32_t rank = queue->bulletins.count; rank > 0; rank--) {
@@ -99,12 +102,13 @@ static void end_bulletins(struct kz_machine *machine, const struct kz_queue *que
     }
 }
 
-/* Brings the queue's bulletins that were published before the time MORNING into priority, oldest
- * first, and sets their calls due (R23 d). */
+/* Starts offering the places of the queue's bulletins that were published before the time MORNING,
+ * oldest bulletin first (R23 d). Each bulletin is due to make one offer for each free place, as
+ * long as enough applications are waiting. */
 static void open_bulletins(struct kz_machine *machine, const struct kz_queue *queue,
                            int64_t morning, int32_t last_day)
 {
-    uint64_t callable = kz_waiting_count(queue); /* Reduced by each call due this morning. */
+    uint64_t callable = kz_waiting_count(queue); /* Applications left to receive an offer. */
     for (uint32_t rank = 0; rank < queue->bulletins.count; rank++) {
         uint32_t slot = kz_slot_at(machine, &queue->bulletins, rank);
         struct kz_bulletin *bulletin = kz_bulletin_at(machine, slot);
@@ -118,7 +122,8 @@ static void open_bulletins(struct kz_machine *machine, const struct kz_queue *qu
     }
 }
 
-/* Returns the last day of a bulletin that comes into priority on DATE (R26). */
+/* Returns the last day on which a bulletin's places are reserved for selected applications, if that
+ * period starts on DATE (R26). */
 static int32_t access_last_day(const struct kz_machine *machine,
                                const struct kz_policy_fields *policy, int32_t date)
 {
@@ -126,7 +131,8 @@ static int32_t access_last_day(const struct kz_machine *machine,
     return kz_calendar_working_day(machine, date, policy->access_days);
 }
 
-/* A `morning` entry performs the four stages of R23 for its territory. */
+/* A `morning` entry starts the day in a territory (R23). It ends the expired referrals, pauses and
+ * bulletins, and then starts offering the places that were published the evening before. */
 void kz_execute_morning(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     int32_t date = context->entry->clock.date;
@@ -150,7 +156,8 @@ void kz_execute_morning(struct kz_machine *machine, const struct kz_rule_context
 
 /* ---- Grants ---- */
 
-/* A `grant` entry must name the bulletin and the application of the queue's next call (R25). */
+/* A `grant` entry offers a place to an application. It is valid only if it names the application
+ * whose turn is next, and the bulletin (batch of places) that is being offered (R25). */
 enum kz_result kz_validate_grant(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
@@ -199,9 +206,9 @@ static int64_t stamp(const struct kz_machine *machine, int64_t now)
     return now > machine->time ? now : machine->time;
 }
 
-/* Stores the territory's due `morning` and `publish` entries, and returns their number. Both can be
- * due after hours without a leader. The `morning` then comes first, because its hour is earlier,
- * and so the places that lapse in it are published on the same evening. */
+/* Stores the territory's due `morning` and `publish` entries, and returns their count. Both are due
+ * at once if the cluster had no leader for hours. The `morning` then comes first, so that the
+ * places that it frees are included in the evening's `publish`. */
 static uint32_t due_in_territory(const struct kz_territory *territory, int64_t time,
                                  struct kz_entry *out_entries, uint32_t capacity)
 {

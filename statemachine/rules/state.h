@@ -1,31 +1,32 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The data structures of the state machine. This header is private to statemachine/rules and its
- * tests.
+ * tests. docs/reference/rules.md defines the terms and the rules R1 to R41.
  *
- * The state consists of flat records, which are stored in tables and identified by their slots, and
- * of ranked sets that keep the records in order:
+ * The state consists of flat records, which are stored in tables and identified by their slots
+ * (indexes in the table). Sorted sets keep the records in order:
  *
  *   territory ─┬─ places      by (kindergarten, year, kind)
- *              ├─ bulletins   by (index, year, kind)
- *              ├─ referrals   referred applications, by (last day, number)
- *              └─ pauses      paused applications, by (last day, number)
- *   queue ─────┬─ waiting     waiting applications, by (applied_at, number), in four sets:
- *              │              those that are owed a call, and the three categories
+ *              ├─ bulletins   published batches of places, by (index, year, kind)
+ *              ├─ referrals   applications with a reserved place, by (last day, ID)
+ *              └─ pauses      paused applications, by (last day, ID)
+ *   queue ─────┬─ waiting     waiting applications, by (applied_at, ID), in four sets:
+ *              │              those that are owed an offer, and the three categories
  *              ├─ wishing     the waiting applications that have wishes, in the same four sets
- *              ├─ sought      the places that are open and that a waiting application wishes
+ *              ├─ sought      the places that are open to anybody and that somebody wants
  *              └─ bulletins   oldest first
  *   bulletin ──┬─ shares      its free places in each kindergarten
- *              └─ grants      called applications, by (index of the grant, number)
+ *              └─ grants      applications that may choose from it, by (index of the grant, ID)
  *   place ─────┬─ shares      its free places in each bulletin, oldest bulletin first
- *              └─ wanted      the waiting applications that wish it, in the same four sets
+ *              └─ wanted      the waiting applications that want it, in the same four sets
  *
  * Invariants:
- * 1. Applications are never removed, so their slots are in the same order as their numbers
+ * 1. Applications are never removed, so their slots are in the same order as their IDs
  *    (application_numbers.c).
  * 2. Code that changes a record calls kz_digest_touch() first (digest.c).
  * 3. An application is in exactly the sets that belong to its state. Only a `waiting` application
- *    can be owed a call.
- * 4. In every bulletin in priority, grants + calls due ≤ free places.
+ *    can be owed an offer.
+ * 4. A bulletin in the stage KZ_PRIORITY has a free place for each offer that it has made
+ *    (`grants`) or is still to make (`calls_due`).
  * 5. An application has a struct kz_preferences if and only if KZ_FLAG_HAS_PREFERENCES is set.
  */
 #ifndef KZ_RULES_STATE_H
@@ -44,10 +45,11 @@
 #define KZ_MS_PER_MINUTE INT64_C(60000)
 #define KZ_MS_PER_DAY    INT64_C(86400000)
 #define KZ_DATE_NEVER    INT32_MIN
-#define KZ_UNUSED_MAX    255 /* Unused grants are counted up to the largest unused_limit. */
+#define KZ_UNUSED_MAX    255 /* The cap on an application's count of unused offers. */
 
-/* The bits of a record's `marks`, which flag work to be done at the end of the current entry. */
-#define KZ_MARK_TOUCHED   1 /* The record's new hash must be added to the digest. */
+/* The bits of a record's `marks` field. Each flags work that must be done for the record once the
+ * current entry has been executed. */
+#define KZ_MARK_TOUCHED   1 /* The record's new hash must be added to the state digest. */
 #define KZ_MARK_UNSETTLED 2 /* The queue's bulletins must be rechecked (R25a). */
 
 struct kz_name {
@@ -81,7 +83,7 @@ struct kz_kindergarten {
 };
 
 struct kz_actor {
-    /* The fields of the last accepted `actor` entry for this number. */
+    /* The fields of the last accepted `actor` entry with this actor's ID. */
     struct kz_actor_fields fields;
     uint8_t marks;
 };
@@ -89,15 +91,22 @@ struct kz_actor {
 struct kz_queue {
     struct kz_queue_id id;
     uint32_t territory; /* The slot of the queue's territory. */
-    uint32_t cycle;     /* The position in the cycle of the calling ratio (c in R7). */
-    uint32_t calls_due; /* The total number of calls due in the queue's bulletins. */
+    /* The progress through the repeating cycle in which `first_priority` and `general` applications
+     * take turns (R7). */
+    uint32_t cycle;
+    /* How many more applications are to be offered the places in the queue's bulletins. */
+    uint32_t calls_due;
     struct kz_ranked bulletins;
-    /* The queue's places that are open and that a waiting application wishes. */
+    /* The place records that have places open to anybody, in a kindergarten that a waiting
+     * application wants. */
     struct kz_ranked sought;
-    uint64_t open;                             /* The total number of open places. */
+    /* The total number of kindergarten places that anybody in the queue may claim. */
+    uint64_t open;
     struct kz_ranked waiting[KZ_WAITING_SETS]; /* The waiting applications. */
-    struct kz_ranked wishing[KZ_WAITING_SETS]; /* The waiting applications that have wishes. */
-    /* True if the queue is in the machine's set `calling`. */
+    /* The waiting applications that list preferred kindergartens. */
+    struct kz_ranked wishing[KZ_WAITING_SETS];
+    /* True if the queue is in the state machine's set `calling`, because an application is due to
+     * be offered a place. */
     bool is_calling;
     uint8_t marks;
 };
@@ -109,10 +118,12 @@ struct kz_place {
     struct kz_ranked shares;
     uint64_t reported;
     uint64_t open;
-    struct kz_ranked wanted[KZ_WAITING_SETS]; /* The waiting applications that wish this place. */
+    /* The waiting applications that list this kindergarten among their wishes. */
+    struct kz_ranked wanted[KZ_WAITING_SETS];
     /* The first key of each set in WANTED, or kz_no_key if the set is empty. */
     struct kz_rank_key first[KZ_WAITING_SETS];
-    /* True if there are open places here and a waiting application wishes them. */
+    /* True if the kindergarten has places that are open to anybody, and a waiting application wants
+     * it. */
     bool is_sought;
     uint8_t marks;
 };
@@ -123,16 +134,19 @@ struct kz_bulletin {
     uint32_t index; /* The index of the `publish` entry that created the bulletin. */
     uint32_t queue;
     int64_t published_at;
-    int32_t last_day; /* The last date in priority, set when the bulletin comes into priority. */
+    /* The last date on which the places are reserved for selected applications. It is set when the
+     * stage becomes KZ_PRIORITY. */
+    int32_t last_day;
     uint32_t calls_due;
-    uint64_t free; /* The total number of free places in the bulletin's shares. */
+    uint64_t free; /* The total number of free places in the bulletin, in all kindergartens. */
     struct kz_ranked shares;
     struct kz_ranked grants;
     uint8_t stage;
     uint8_t marks;
 };
 
-/* A share: the free places of one kindergarten in one bulletin. */
+/* A share holds the free places of one kindergarten in one bulletin (a published batch of
+ * places). */
 struct kz_share {
     uint32_t bulletin;
     uint32_t place;
@@ -140,42 +154,51 @@ struct kz_share {
     uint8_t marks;
 };
 
-/* An attribute for records that exist by the million. It removes the padding that would align their
- * 8-byte members. */
+/* An attribute for the records of which there can be millions. It saves memory by removing the
+ * padding that would align their 8-byte fields. */
 #define KZ_DENSE __attribute__((packed, aligned(4)))
 
 #define KZ_FLAG_OWED            1
-#define KZ_FLAG_BY_GRANT        2 /* The application's referral was obtained by a grant. */
-#define KZ_FLAG_EXTENDED        4 /* The application's referral has been extended (R36). */
-#define KZ_FLAG_HAS_PREFERENCES 8 /* The application has wishes or names a twin. */
+#define KZ_FLAG_BY_GRANT        2 /* The reserved place was offered in the family's turn. */
+#define KZ_FLAG_EXTENDED        4 /* The deadline for enrolling was extended (R36). */
+#define KZ_FLAG_HAS_PREFERENCES 8 /* The application has wishes or a linked sibling. */
 
 struct KZ_DENSE kz_application {
     uint8_t child[KZ_ID_SIZE];
-    uint8_t secret[KZ_ID_SIZE]; /* The first 16 bytes of the hash of the family code. */
+    /* The first 16 bytes of the hash of the secret code with which the family accesses the
+     * application. */
+    uint8_t secret[KZ_ID_SIZE];
     int64_t applied_at;
     uint32_t number;
     uint32_t queue; /* The slot of the application's queue. */
-    /* The slot of the bulletin if the application is called, or of the place if it is referred. */
+    /* In the state `called`, the slot of the bulletin from which the family may choose a place. In
+     * the state `referred`, the slot of the place record of the kindergarten that has reserved a
+     * place. */
     uint32_t held;
-    /* The index of the grant or claim that made the application called or referred. */
+    /* The ledger index of the `grant` or `claim` entry that put the application into its current
+     * state, if that state is `called` or `referred`. */
     uint32_t since;
-    int32_t last_day;  /* The last date of the referral or the pause. */
+    /* The last date of the state `referred` or `paused`, after which that state expires. */
+    int32_t last_day;
     uint8_t state : 4; /* An enum kz_application_state. */
     uint8_t category : 4;
     uint8_t flags;
-    uint8_t unused; /* The number of unused grants, capped at KZ_UNUSED_MAX. */
+    /* How many times the family was offered a place and did not use it, capped at KZ_UNUSED_MAX. */
+    uint8_t unused;
     uint8_t marks;
 };
 
 _Static_assert(sizeof(struct kz_application) == 64, "an application must fill one cache line");
 
-/* The preferences of an application: its wishes (R31) and its twin (R35). */
+/* The preferences of an application: the kindergartens that the family wants (R31), and a sibling
+ * to be placed together with the child (R35). */
 struct kz_preferences {
     uint32_t application; /* The slot of the application. */
-    /* The application number of the named twin, or 0 if there is none. */
+    /* The ID of the linked sibling's application, or 0 if there is none. */
     uint32_t twin;
-    uint32_t count; /* The number of wishes. */
-    /* The wishes, best first, as slots of place records in the application's queue. */
+    uint32_t count; /* The number of wanted kindergartens in PLACES. */
+    /* The wanted kindergartens, most preferred first. Each is given as the slot of its place record
+     * for the application's queue. */
     uint32_t places[KZ_WISHES_MAX];
 };
 
@@ -201,14 +224,14 @@ struct KZ_DENSE kz_number_word {
     uint32_t before;
 };
 
-/* An object that the current entry changes. Its new hash is added to the digest at the end of the
- * entry. */
+/* An object that the current entry changes. Its new hash is added to the state digest once the
+ * entry has been executed. */
 struct kz_touched {
     uint8_t *marks;
     uint32_t slot;
     uint32_t object;
-    /* For an application, this member and the next five hold its values from before the entry.
-     * QUEUE is KZ_NO_SLOT if the entry created the application. */
+    /* If the object is an application, the fields from here on hold its values from before the
+     * entry. QUEUE is KZ_NO_SLOT if the entry created the application. */
     uint32_t queue;
     int64_t applied_at;
     uint8_t state;
@@ -227,7 +250,8 @@ struct kz_vector {
 /* Scratch space for calling_order.c. It is not part of the replicated state. */
 struct kz_calling_scratch {
     struct kz_vector offers; /* An array of struct kz_offer. */
-    /* For each waiting set, an array with one struct kz_rank_key per offer. */
+    /* For each of a queue's waiting sets, an array with one struct kz_rank_key for each element of
+     * OFFERS. The key identifies the first application that wants that offer's kindergarten. */
     struct kz_vector firsts[KZ_WAITING_SETS];
 };
 
@@ -249,7 +273,8 @@ struct kz_machine {
     struct kz_table requests;
     struct kz_table numbers;
 
-    struct kz_index territory_index; /* This index and the next two are keyed by number. */
+    /* This hash index and the next two are keyed by the object's ID. */
+    struct kz_index territory_index;
     struct kz_index kindergarten_index;
     struct kz_index actor_index;
     struct kz_index queue_index; /* Keyed by struct kz_queue_id. */
@@ -258,17 +283,18 @@ struct kz_machine {
     struct kz_index preferences_index; /* Keyed by the application's slot. */
     struct kz_index request_index;
 
-    struct kz_ranked_pool *ranks; /* The node pool that all ranked sets share. */
+    struct kz_ranked_pool *ranks; /* The pool of B+ tree nodes that all ranked sets share. */
 
     /* The objects that the last entry changed (struct kz_touched). The list is kept until the next
      * entry is applied. */
     struct kz_vector touched;
-    struct kz_vector
-        unsettled; /* The u32 slots of the queues whose bulletins must be rechecked (R25a). */
+    /* The u32 slots of the queues that this entry changed, whose bulletins must be rechecked
+     * (R25a). */
+    struct kz_vector unsettled;
     struct kz_vector ended; /* The u32 slots of the bulletins that ended during this entry. */
     struct kz_calling_scratch *scratch;
 
-    /* The members from here on are saved byte for byte in a state image. */
+    /* The fields from here on are saved byte for byte in a state image. */
     /* The identifier of the record layout. An image with a different one is not loaded
      * (machine_memory.c). */
     uint32_t layout;
@@ -278,21 +304,25 @@ struct kz_machine {
     uint64_t applied;
     int64_t time;
     uint64_t waiting; /* The number of waiting applications in all queues. */
-    uint64_t sum_low; /* SUM_LOW and SUM_HIGH are the 128-bit sum of the digest. */
+    /* SUM_LOW and SUM_HIGH are the halves of the 128-bit sum of the objects' hashes, from which the
+     * state digest is computed. */
+    uint64_t sum_low;
     uint64_t sum_high;
     struct kz_ranked territory_order;
-    /* All actors, ordered by the first 8 bytes of key_hash and then by number. */
+    /* All actors, ordered by the first 8 bytes of key_hash and then by ID. */
     struct kz_ranked key_order;
     /* All queues, ordered by territory and birth year, with correctional before ordinary. */
     struct kz_ranked queue_order;
-    /* The queues in which a grant is due, in the same order as QUEUE_ORDER. */
+    /* The queues in which an application is due to be offered a place, in the same order as
+     * QUEUE_ORDER. */
     struct kz_ranked calling;
     uint8_t cluster[KZ_ID_SIZE]; /* The cluster id in the last `membership` entry. */
     bool has_members;            /* True if a `membership` entry has been applied. */
-    /* True if the last entry was a `membership` that named a different cluster than the previous
-     * one (R41). */
+    /* True if the last entry was the first `membership` entry of a new cluster that was
+     * bootstrapped from this ledger (R41). */
     bool is_newly_bootstrapped;
-    uint8_t calendar[KZ_DATE_MAX - KZ_DATE_MIN + 1]; /* An enum kz_day for each date (R12). */
+    /* For each date, an enum kz_day that says whether it is a working day (R12). */
+    uint8_t calendar[KZ_DATE_MAX - KZ_DATE_MIN + 1];
 };
 
 enum kz_day { KZ_DAY_BY_WEEKDAY = 0, KZ_DAY_WORKING, KZ_DAY_OFF };
@@ -321,7 +351,7 @@ static inline uint64_t kz_id_hash(const struct kz_machine *machine, const uint8_
     return kz_hash64(id, KZ_ID_SIZE, machine->seed);
 }
 
-/* Returns the slot in the key at RANK of SET. */
+/* Returns the table slot of the record that has RANK in the sorted SET. */
 static inline uint32_t kz_slot_at(const struct kz_machine *machine, const struct kz_ranked *set,
                                   uint32_t rank)
 {
@@ -338,31 +368,33 @@ static inline void kz_set_change(struct kz_machine *machine, struct kz_ranked *s
         kz_ranked_remove(machine->ranks, set, key);
 }
 
-/* Returns: the territory of the queue at SLOT. */
+/* Returns the territory of the queue at SLOT. */
 static inline struct kz_territory *kz_queue_territory(const struct kz_machine *machine,
                                                       uint32_t slot)
 {
     return kz_territory_at(machine, kz_queue_at(machine, slot)->territory);
 }
 
-/* Returns: the kindergarten of the place at SLOT. */
+/* Returns the kindergarten of the place record at SLOT. */
 static inline struct kz_kindergarten *kz_place_kindergarten(const struct kz_machine *machine,
                                                             uint32_t slot)
 {
     return kz_kindergarten_at(machine, kz_place_at(machine, slot)->kindergarten);
 }
 
-/* One call (R25): the application that is called, and the bulletin or the place that it
- * receives. */
+/* One turn in a queue (R25): the application that is next, and what it is offered. That is either a
+ * choice from a bulletin, or a place in a specific kindergarten. */
 struct kz_turn {
     uint32_t application;
-    /* The slot of the bulletin, or KZ_NO_SLOT if the call is for an open place. */
+    /* The slot of the bulletin, or KZ_NO_SLOT if the application gets a place that is open to
+     * anybody. */
     uint32_t bulletin;
-    uint32_t cycle; /* The queue's cycle position after the call. */
-    /* The slot of the place that the application chooses by its wishes, or KZ_NO_SLOT if it only
-     * becomes `called`. */
+    uint32_t cycle; /* The new value of the queue's `cycle` field after this turn. */
+    /* The slot of the place record of the kindergarten that is assigned from the application's
+     * wishes, or KZ_NO_SLOT if the family must choose a kindergarten itself. */
     uint32_t place;
-    /* The slot of the chosen place's share in the bulletin, or KZ_NO_SLOT if there is none. */
+    /* The slot of the assigned kindergarten's share of the bulletin, or KZ_NO_SLOT if no place is
+     * taken from a bulletin. */
     uint32_t share;
 };
 
@@ -375,21 +407,22 @@ struct kz_rule_context {
     uint32_t territory;
     uint32_t kindergarten;
     uint32_t application;
-    uint32_t twin;                  /* For a `twin` entry, the slot of the twin. */
+    uint32_t twin;                  /* For a `twin` entry, the slot of the sibling's application. */
     uint32_t wishes[KZ_WISHES_MAX]; /* For a `wish` entry, the slots of the wished kindergartens. */
     uint32_t wish_count;
     uint32_t place; /* For a `claim` or a `retract`, the slot of the place record. */
-    /* For a `claim`, the slot of the share that the grant gives access to, or KZ_NO_SLOT if an open
-     * place is taken. */
+    /* For a `claim` entry, the slot of the kindergarten's share of the bulletin from which the
+     * place is taken, or KZ_NO_SLOT if the place is open to anybody. */
     uint32_t share;
-    struct kz_turn turn; /* For a `grant`, the call to make. */
-    /* For an `application` or a `reinstate`, the finished search of the child index, which marks
-     * where to insert the child. */
+    /* For a `grant` entry, the application whose turn it is and what it is offered. */
+    struct kz_turn turn;
+    /* For an `application` or a `reinstate` entry, the point where the search for the child ended
+     * in `child_index`. The child is inserted there without a second search. */
     struct kz_index_search children;
 };
 
-/* Combines a queue's birth year and kind into one sort key. Correctional sorts before ordinary, as
- * in the exports. */
+/* Combines a queue's birth year and kind into one sort key. Within a year, the kind `correctional`
+ * sorts before `ordinary`, which is also their order in exported files. */
 static inline uint32_t kz_year_and_kind(struct kz_queue_id id)
 {
     return 2U * id.birth_year + (id.kind == KZ_ORDINARY);

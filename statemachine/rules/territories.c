@@ -44,8 +44,10 @@ void kz_execute_territory(struct kz_machine *machine, const struct kz_rule_conte
     memcpy(territory->name.bytes, fields->name.bytes, fields->name.size);
 }
 
-/* Updates the territory's queues after its policy has changed. The cycle position must stay below
- * the sum of the ratio (R7), and the grants that are due depend on `by_wishes` (R25b, R25c). */
+/* Updates the territory's queues after its policy has changed. A new ratio of `first_priority` to
+ * `general` changes the length of the cycle in which they take turns, so each queue's progress in
+ * that cycle is reduced modulo the new length (R7). A change of `by_wishes` affects which offers
+ * are due, so these are rechecked (R25b, R25c). */
 static void update_queues(struct kz_machine *machine, const struct kz_territory *territory)
 {
     uint32_t length = (uint32_t)(territory->policy.first_priority + territory->policy.general);
@@ -83,9 +85,9 @@ void kz_execute_policy(struct kz_machine *machine, const struct kz_rule_context 
     update_queues(machine, territory);
 }
 
-/* Extends the territory's referrals and bulletins by one working day, because DATE is no longer a
- * working day (R26). An extended referral moves towards the end of its set, so the loop goes
- * backwards in order to visit each referral once. */
+/* Extends the deadlines of the territory's referrals and bulletins by one working day, because DATE
+ * is no longer a working day (R26). The referrals are sorted by deadline, so an extended one moves
+ * towards the end. The loop therefore goes backwards, in order to visit each referral once. */
 static void move_last_days(struct kz_machine *machine, const struct kz_territory *territory,
                            int32_t date)
 {

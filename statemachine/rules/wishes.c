@@ -2,7 +2,8 @@
 /* The entries that set an application's preferences: `wish` (R31) and `twin` (R35). */
 #include "statemachine/rules/internal.h"
 
-/* Returns true if a kindergarten follows a 0 or is listed twice, which R31 forbids. */
+/* Returns true if the list has a gap (a kindergarten after an unused element, which is 0) or names
+ * a kindergarten twice. Both make a `wish` entry invalid (R31). */
 static bool has_gap_or_duplicate(const uint32_t kindergartens[static KZ_WISHES_MAX])
 {
     for (unsigned i = 1; i < KZ_WISHES_MAX; i++) {

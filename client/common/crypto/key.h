@@ -41,7 +41,8 @@ bool kz_key_sign(const struct kz_key *key, const void *text, size_t size,
                  uint8_t out_signature[static KZ_SIGNATURE_SIZE]);
 
 /* kz_key_spki() encodes PUBLIC_KEY as a DER SubjectPublicKeyInfo (RFC 8410). kz_key_hash() computes
- * the SHA-256 of that encoding, which is the `key_hash` of an `actor` entry. */
+ * the SHA-256 of that encoding. The ledger identifies a client's key by this hash, in the field
+ * `key_hash` of an `actor` entry. */
 void kz_key_spki(const uint8_t public_key[static KZ_KEY_SIZE],
                  uint8_t out_spki[static KZ_KEY_SPKI_SIZE]);
 void kz_key_hash(const uint8_t public_key[static KZ_KEY_SIZE],

@@ -14,7 +14,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define FILE_SIZE_MAX 4096 /* Keys take 119 or 241 bytes; the rest allows for comments. */
+#define FILE_SIZE_MAX 4096 /* Key files are under 250 bytes, unless they have comments. */
 
 bool kz_crypto_is_available(void)
 {
@@ -92,7 +92,7 @@ enum kz_status kz_pair_read(const char *path, const struct kz_pair_kind *kind, E
                             "file. If this file was your key, move it away to get a new one",
                             path, kind->name);
     }
-    if ((mode & 077) != 0) { /* Checked last, because only a real key must be private. */
+    if ((mode & 077) != 0) { /* Checked last, so that a wrong file is reported as such. */
         EVP_PKEY_free(pair);
         return kz_error_set(
             error, KZ_USAGE,

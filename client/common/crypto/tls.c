@@ -14,18 +14,21 @@
 
 #define CERTIFICATE_SIZE_MAX 4096 /* Kezek's own certificates take 200 bytes. */
 #define RECORD_SIZE_MAX      16384
-#define RECORD_OVERHEAD      22 /* The header, the inner type and the authentication tag. */
+#define RECORD_OVERHEAD      22 /* The bytes that TLS adds to the plaintext of each record. */
 #define RECORD_HEADER_SIZE   5
 
 /* An AES-GCM key is safe for 2^24 records (RFC 8446, section 5.5). Each side updates its own key
  * long before that. */
 #define KEY_UPDATE_RECORDS 65536
 
-/* These constants limit the processing that a peer can cause, measured in records. A record costs
- * about the same whether it carries 1 byte or 1,000, and a key update costs as much as 64 records.
- * The peer has an initial budget of WORK_BURST records, and earns one more for every 16 bytes of
- * plaintext. Kezek's own records always stay within this limit, because a frame has at least 24
- * bytes. */
+/* These constants limit the CPU work that a peer can cause without sending useful data. Work is
+ * counted in TLS records, because a record costs about the same whether it carries 1 byte or 1,000.
+ * A key update counts as 64 records.
+ *
+ * The peer starts with a budget of WORK_BURST records, and earns one more for every 16 bytes of
+ * plaintext. Kezek's own programs always stay within this budget, because each of their messages
+ * has at least 24 bytes.
+ */
 #define WORK_BURST          1024
 #define WORK_PER_KEY_UPDATE 64
 #define BYTES_PER_WORK      16
@@ -39,25 +42,28 @@ struct kz_tls_context {
 
 struct kz_tls {
     SSL *ssl;
-    struct kz_tls_input *input; /* The input and the output of the current call. */
+    struct kz_tls_input *input; /* The caller's buffers during a kz_tls_ function. */
     struct kz_tls_output *output;
     bool is_ready;
-    /* True if the peer has exceeded the handshake size limit or its work budget. */
+    /* True if the peer has sent too large a handshake, or too many TLS records for the amount of
+     * plaintext (see WORK_BURST). */
     bool is_over_limit;
     uint8_t header[RECORD_HEADER_SIZE]; /* The header of the record that is being received. */
     uint8_t header_size;
     uint16_t record_left;
     uint64_t received_size; /* The total ciphertext bytes received. */
     uint64_t plain_size;    /* The total plaintext bytes decrypted. */
-    /* The work that the peer has caused since the handshake, in records. */
+    /* The number of TLS records received since the handshake, plus WORK_PER_KEY_UPDATE for each key
+     * update. It measures the CPU work that the peer has caused. */
     uint64_t work;
     uint32_t written_records; /* The number of records written since the last key update. */
     uint8_t peer_key[KZ_KEY_SIZE];
 };
 
-/* ---- The BIO ---- */
+/* ---- The BIO, OpenSSL's interface to the input and output buffers ---- */
 
-/* Tracks the record boundaries in received ciphertext, and counts the records as work. */
+/* Finds the boundaries of the TLS records in received ciphertext. After the handshake, each record
+ * is charged to the peer's budget of CPU work (see WORK_BURST). */
 static void track_records(struct kz_tls *tls, const uint8_t *bytes, size_t size)
 {
     tls->received_size += size;
@@ -147,7 +153,8 @@ static int on_certificate(X509_STORE_CTX *store, void *context)
     return 0;
 }
 
-/* Counts each handshake message received after the handshake, normally a key update, as work. */
+/* Charges each handshake message that arrives after the handshake is complete to the peer's budget
+ * of CPU work (see WORK_BURST). Such a message is normally a key update. */
 static void on_message(int is_written, int version, int type, const void *bytes, size_t size,
                        SSL *ssl, void *context)
 {

@@ -73,7 +73,7 @@ const uint8_t *kz_push_key_public(const struct kz_push_key *key)
     return key->point;
 }
 
-/* Converts a signature from OpenSSL's DER encoding to r‖s. */
+/* Converts an ECDSA signature from OpenSSL's DER encoding to 64 bytes: r followed by s. */
 static bool from_der(const uint8_t *der, size_t size, uint8_t out[static KZ_SIGNATURE_SIZE])
 {
     ECDSA_SIG *numbers = d2i_ECDSA_SIG(NULL, &der, (long)size);
@@ -140,7 +140,8 @@ static bool make_key(EVP_PKEY *own, const uint8_t *head, const uint8_t *point,
                      const uint8_t *secret, uint8_t out_key[static KEY_SIZE],
                      uint8_t out_nonce[static NONCE_SIZE])
 {
-    static const char KEY_INFO[] = "Content-Encoding: aes128gcm"; /* Both include their NUL. */
+    /* The terminating NUL of both strings is part of the input to HKDF. */
+    static const char KEY_INFO[] = "Content-Encoding: aes128gcm";
     static const char NONCE_INFO[] = "Content-Encoding: nonce";
     uint8_t shared[32];
     uint8_t key_material[32];

@@ -10,7 +10,7 @@
 
 #define KZ_POINT_SIZE       65 /* The size of an uncompressed P-256 public key. */
 #define KZ_PUSH_SECRET_SIZE 16
-#define KZ_PUSH_TEXT_MAX    3000 /* A service must accept 4096 bytes in total (RFC 8030, 7.2). */
+#define KZ_PUSH_TEXT_MAX    3000 /* With overhead, this fits the 4096 bytes of RFC 8030, 7.2. */
 #define KZ_PUSH_EXTRA       (16 + 4 + 1 + KZ_POINT_SIZE + 1 + 16)
 
 struct kz_push_key;

@@ -72,7 +72,8 @@ static void append(struct text_output *output, const char *text, size_t size)
     size_t space = output->capacity - output->size;
     if (size > space) {
         size = space;
-        while (size > 0 && ((unsigned char)text[size] & 0xc0) == 0x80) /* A continuation byte. */
+        /* Move back over UTF-8 continuation bytes, so that no character is split. */
+        while (size > 0 && ((unsigned char)text[size] & 0xc0) == 0x80)
             size--;
         output->capacity = output->size + size; /* Append nothing after a truncation. */
     }

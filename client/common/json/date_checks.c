@@ -7,7 +7,7 @@
 #include <inttypes.h>
 
 #define DAY_MS        INT64_C(86400000)
-#define AHEAD_MINUTES 840 /* The largest UTC offset of a territory (R10). */
+#define AHEAD_MINUTES 840 /* UTC+14, the largest offset that a territory can have. */
 
 static bool is_possible(int64_t applied_at)
 {

@@ -13,7 +13,8 @@
 #include <assert.h>
 #include <string.h>
 
-/* Generous upper bounds for the common keys with their values, and for one cluster member. */
+/* Generous upper bounds, in bytes of JSON, for the keys and values that all entry types have, and
+ * for the description of one cluster member. */
 #define COMMON_SIZE_MAX 1024
 #define MEMBER_SIZE_MAX (160 + 2 * 2 * KZ_ADDRESS_SIZE_MAX)
 #define ESCAPE_SIZE_MAX 6 /* The longest escape, such as \u001F. */

@@ -13,7 +13,9 @@ static_assert(KZ_TEXT_SIZE_MAX <= KZ_LINE_TEXTS_SIZE,
 
 struct parser {
     const json_t *json;
-    size_t taken; /* The number of keys that were read. Any other keys are unknown. */
+    /* The number of JSON keys that were read. If the object has more keys than this, the others are
+     * unknown and cause an error. */
+    size_t taken;
     struct kz_line *line;
     size_t texts_size; /* The number of bytes used in line->texts. */
     struct kz_error *error;

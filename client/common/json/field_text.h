@@ -14,11 +14,11 @@
 bool kz_field_parse(const struct kz_field *field, const char *text, size_t size,
                     struct kz_entry *entry);
 
-/* Writes the value at MEMBER as JSON, with the conventions of json_writer.h. FIELD must not be a
- * list. */
+/* Writes the value of FIELD, which is stored at the address MEMBER, to OUT as JSON. Returns a
+ * pointer to the end of the output. FIELD must not be a list. */
 char *kz_field_put(char *out, const struct kz_field *field, const void *member);
 
-#define KZ_ALLOWED_SIZE 384 /* Enough for "one of …" with all entry types. */
+#define KZ_ALLOWED_SIZE 384 /* The longest description, a list of all entry types, fits. */
 
 /* Writes a description of the valid values of FIELD, such as "one of ordinary, correctional". */
 void kz_field_describe(const struct kz_field *field, char out[static KZ_ALLOWED_SIZE]);

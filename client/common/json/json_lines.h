@@ -34,8 +34,9 @@
  *    "signed_at":…,"key":"…","signature":"…","result":"…"}
  *
  * A key is omitted if it has no value: an INDEX or TERM of 0, a negative time, KZ_RESULT_NONE, the
- * signature of an unsigned entry, or a request id, cluster id or member key of all zeros. `actor`
- * is omitted from clock entries and cluster entries, where it must be 0.
+ * signature of an unsigned entry, or a request id, cluster id or node key of all zeros. `actor` is
+ * omitted from the entries that the cluster writes itself (clock entries and cluster entries),
+ * because it is 0 there.
  */
 size_t kz_line_format(uint64_t index, uint64_t term, const struct kz_entry *entry,
                       enum kz_result result, char out[static KZ_LINE_SIZE_MAX]);
@@ -43,8 +44,9 @@ size_t kz_line_format(uint64_t index, uint64_t term, const struct kz_entry *entr
 /* ---- Reading ---- */
 
 enum kz_line_mode {
-    KZ_LINE_LEDGER,  /* The key `time` is required. */
-    KZ_LINE_COMMAND, /* The key `time` and the schema's optional fields default to 0. */
+    KZ_LINE_LEDGER, /* A line of an exported ledger, which must have `time`. */
+    /* A command to submit. `time` and the optional fields may be omitted, and are then 0. */
+    KZ_LINE_COMMAND,
 };
 
 /* A parsed line. Do not copy this struct, because the entry's strings and signature point into
@@ -62,14 +64,13 @@ struct kz_line {
 /* Returns true if TEXT contains only whitespace. Editors leave such lines at the end of a file. */
 bool kz_line_is_blank(const char *text, size_t size);
 
-/* Parses the SIZE bytes at TEXT, which may end with a newline. The following are optional: `index`,
- * `term`, `request`, `actor`, `result`, the signature as a whole, the `cluster` and `members` of a
- * membership, and the `key` of a member. ERROR may be NULL. After an error, the content of LINE is
- * undefined.
+/* Parses the SIZE bytes at TEXT, which may end with a newline. These keys are optional: `index`,
+ * `term`, `request`, `actor`, `result`, and the three keys of the signature together. In a
+ * `membership` entry, `cluster`, `members` and each cluster member's `key` are optional too. ERROR
+ * may be NULL. After an error, the content of LINE is undefined.
  * Errors:
  *   KZ_MALFORMED  The line is invalid. The message names the field and its valid values.
  *   KZ_TOO_LARGE  The line is longer than KZ_LINE_INPUT_SIZE_MAX.
- *   KZ_NO_MEMORY  Memory ran out.
  */
 enum kz_status kz_line_parse(const char *text, size_t size, enum kz_line_mode mode,
                              struct kz_line *line, struct kz_error *error);

@@ -26,8 +26,9 @@ enum kz_status kz_value_enum(const char *name, const json_t *value,
                              const struct kz_enum_names *words, uint8_t *out_number,
                              struct kz_error *error);
 
-/* Sets FIELD of ENTRY, which must not be a list. "3" and 3.0 are accepted for 3, and "true" for
- * true, because spreadsheets write values like that. A string field points into VALUE. */
+/* Parses the JSON VALUE and stores it in FIELD of ENTRY. FIELD must not be a list. "3" and 3.0 are
+ * accepted for 3, and "true" for true, because spreadsheets write values like that. A string is not
+ * copied, so the entry then points into VALUE. */
 enum kz_status kz_value_field(const struct kz_field *field, const json_t *value,
                               struct kz_entry *entry, struct kz_error *error);
 
@@ -44,9 +45,10 @@ enum kz_status kz_value_hex(const char *name, const json_t *value, size_t size, 
 enum kz_status kz_value_address(const char *name, const json_t *value, struct kz_text *out_text,
                                 struct kz_error *error);
 
-/* These functions fill ERROR and return KZ_MALFORMED. They report, in this order, that VALUE does
- * not match the description ALLOWED, that the key NAME is missing, and that KEY is not a field of
- * the entry type TYPE. */
+/* These functions write an error message to ERROR and return KZ_MALFORMED.
+ * - kz_value_fail() reports that VALUE does not match the description ALLOWED.
+ * - kz_value_fail_missing() reports that the key NAME is missing.
+ * - kz_value_fail_unknown() reports that KEY is not a field of the entry type TYPE. */
 enum kz_status kz_value_fail(const char *name, const json_t *value, const char *allowed,
                              struct kz_error *error);
 enum kz_status kz_value_fail_missing(const char *name, struct kz_error *error);

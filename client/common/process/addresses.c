@@ -12,7 +12,8 @@
 
 #define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
-/* Returns true if HOST can be a host name. Digits and dots alone are a mistyped IP address. */
+/* Returns true if HOST can be a host name. A name must contain a letter, so that a mistyped IP
+ * address is not taken for a name. */
 static bool is_name(const char *host)
 {
     return host[strspn(host, LETTERS "0123456789-._")] == '\0' && strchr("-._", host[0]) == NULL &&
@@ -27,7 +28,7 @@ static bool set_ipv4(struct kz_address *address, const char *host, uint16_t port
     return inet_pton(AF_INET, host, &four->sin_addr) == 1;
 }
 
-/* HOST may end with a zone, as in fe80::1%eth0. */
+/* Stores the IPv6 address HOST, which may end with an interface name, as in fe80::1%eth0. */
 static bool set_ipv6(struct kz_address *address, const char *host, uint16_t port)
 {
     struct sockaddr_in6 *six = (struct sockaddr_in6 *)&address->socket;
@@ -219,7 +220,7 @@ enum kz_status kz_members_read(const char *text, struct kz_membership_fields *ou
         struct kz_member *member = &out_members->members[i];
         member->id = node->id;
         member->role = KZ_VOTER;
-        /* The roster is a local variable, so the result points to the same bytes in TEXT. */
+        /* The address must outlive the local roster, so point to its occurrence in TEXT. */
         member->peer =
             (struct kz_text){strstr(text, node->peer.text), kz_address_text(&node->peer).size};
         member->client = (struct kz_text){"", 0};

@@ -16,7 +16,8 @@
 struct kz_address {
     char text[KZ_ADDRESS_SIZE_MAX + 1]; /* The address as it was written, or empty if not given. */
     bool is_name;                       /* True if the host is a name that must be resolved. */
-    /* The socket address. For a host name it is [::] with the port, where such a node listens. */
+    /* The socket address. A host name is not resolved, so for a name this is the wildcard address
+     * [::] with the port. A node that has a host name listens on that address. */
     struct sockaddr_storage socket;
 };
 
@@ -24,8 +25,9 @@ struct kz_address {
 enum kz_status kz_address_parse(const char *text, size_t size, struct kz_address *out_address,
                                 struct kz_error *error);
 
-/* Parses an address to listen on that is not announced to anybody. The host must not be a name
- * other than localhost, and port 0 lets the kernel choose a port. Errors: KZ_USAGE. */
+/* Parses an address that a program only listens on and does not publish to other nodes. It must be
+ * an IP address or localhost, with a port. Port 0 lets the kernel choose a port. Errors:
+ * KZ_USAGE. */
 enum kz_status kz_address_parse_listener(const char *text, struct kz_address *out_address,
                                          struct kz_error *error);
 
@@ -50,9 +52,9 @@ struct kz_roster {
     struct kz_roster_member members[KZ_MEMBERS_MAX];
 };
 
-/* Adds the node ID. The SIZE bytes at ADDRESS are HOST:PORT or HOST:PORT#KEY. Errors: KZ_USAGE if
- * the ID is 0, the ID or the address is a duplicate, the text is malformed, or the roster is full.
- */
+/* Adds the node with the given ID to ROSTER. The SIZE bytes at ADDRESS are HOST:PORT or
+ * HOST:PORT#KEY. Errors: KZ_USAGE if the ID is 0, the ID or the address is a duplicate, the text is
+ * malformed, or the roster is full. */
 enum kz_status kz_roster_add(struct kz_roster *roster, uint64_t id, const char *address,
                              size_t size, struct kz_error *error);
 
@@ -68,8 +70,8 @@ const struct kz_roster_member *kz_roster_find(const struct kz_roster *roster, ui
 enum kz_status kz_members_read(const char *text, struct kz_membership_fields *out_members,
                                struct kz_error *error);
 
-/* Parses a cluster ID: 32 hexadecimal digits that are not all zero. NAME is the option or key that
- * an error names. Errors: KZ_USAGE. */
+/* Parses a cluster ID: 32 hexadecimal digits that are not all zero. NAME is the option or
+ * configuration key that supplied TEXT, for use in the error message. Errors: KZ_USAGE. */
 enum kz_status kz_cluster_id_parse(const char *name, const char *text,
                                    uint8_t out[static KZ_ID_SIZE], struct kz_error *error);
 

@@ -28,8 +28,8 @@ static int on_key(void *context, const char *section, const char *key, const cha
     return 0;
 }
 
-/* Reports errno. The status tells a wrong path, which the operator must correct, from a failure
- * that may be temporary. */
+/* Writes the message for errno to ERROR. The returned status distinguishes a wrong path, which the
+ * operator must correct, from a failure that may be temporary. */
 static enum kz_status fail_to_read(const char *verb, const char *path, struct kz_error *error)
 {
     int code = errno;
@@ -50,7 +50,8 @@ enum kz_status kz_config_file_parse(FILE *file, const char *path, kz_config_sett
         .lines = {.file = file}, .on_setting = on_setting, .context = context, .error = error};
     int line = ini_parse_stream(kz_ini_lines_next, &parse.lines, on_key, &parse);
 
-    /* A failed read is reported first, because the line that it cut short looks malformed. */
+    /* A read error is reported before a syntax error, because it can leave an incomplete line that
+     * looks malformed. */
     if (ferror(file) != 0 || line < 0) return fail_to_read("read", path, error);
     if (line != 0 && (parse.rejected_line == 0 || (unsigned)line < parse.rejected_line)) {
         return kz_error_set(error, KZ_USAGE,

@@ -29,7 +29,7 @@ enum kz_status kz_config_file_parse(FILE *file, const char *path, kz_config_sett
                                     void *context, struct kz_error *error);
 
 /* Opens the file at PATH and parses it like kz_config_file_parse(). If the file cannot be opened,
- * the status is that of kz_file_classify(). */
+ * returns the status that kz_file_classify() assigns to errno. */
 enum kz_status kz_config_file_read(const char *path, kz_config_setting_fn *on_setting,
                                    void *context, struct kz_error *error);
 

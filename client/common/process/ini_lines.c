@@ -26,6 +26,6 @@ char *kz_ini_lines_next(char *out, int size, void *stream)
         return NULL;
     }
     skip_rest(lines->file);
-    out[length - 1] = '\n'; /* Otherwise newer versions of inih read the rest of the line. */
+    out[length - 1] = '\n'; /* Without a newline, newer inih versions would read on. */
     return out;
 }

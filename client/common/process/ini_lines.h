@@ -13,8 +13,8 @@ struct kz_ini_lines {
     bool too_long; /* True if that line was too long. Nothing is read after it. */
 };
 
-/* Reads the next line for ini_parse_stream(). STREAM is a struct kz_ini_lines. A comment may have
- * any length, and any other line at most SIZE − 2 bytes. */
+/* Reads the next line for ini_parse_stream(). STREAM is a struct kz_ini_lines. A comment line may
+ * have any length. Any other line may have at most SIZE − 2 bytes. */
 char *kz_ini_lines_next(char *out, int size, void *stream);
 
 #endif

@@ -48,8 +48,8 @@ static void write_line(char *line, size_t size)
     }
 }
 
-/* Writes a line unless the current second already has LINES_MAX lines. An error is always written.
- */
+/* Writes a log line, unless LINES_MAX lines have already been written in the current second. Errors
+ * are exempt from this limit. */
 __attribute__((format(printf, 3, 0))) static void
 write_event(enum kz_logger_level level, unsigned lines_max, const char *format, va_list arguments)
 {

@@ -19,13 +19,14 @@
 #define KZ_LOGGER_LINES_PER_SECOND           200
 #define KZ_LOGGER_UNTRUSTED_LINES_PER_SECOND 20
 
-/* Writes one line, unless this second already has KZ_LOGGER_LINES_PER_SECOND lines. FORMAT begins
- * with the name of the event. Line breaks become spaces, and a long line is truncated. */
+/* Writes one log line, unless KZ_LOGGER_LINES_PER_SECOND lines have already been written in the
+ * current second. FORMAT begins with the name of the event. Line breaks become spaces, and a long
+ * line is truncated. */
 void kz_logger_write(enum kz_logger_level level, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
-/* Writes a warning that any unauthenticated connection can cause. Its lower rate limit,
- * KZ_LOGGER_UNTRUSTED_LINES_PER_SECOND, keeps such warnings from crowding out other lines. */
+/* Logs a warning that any unauthenticated client can trigger. Such warnings have a lower rate
+ * limit, KZ_LOGGER_UNTRUSTED_LINES_PER_SECOND, so that they cannot displace other log lines. */
 void kz_logger_write_untrusted(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 #endif

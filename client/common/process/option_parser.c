@@ -240,7 +240,7 @@ enum kz_status kz_option_parser_read_setting(struct kz_option_parser *parser,
 
     ptrdiff_t slot = found - parser->options;
     struct kz_option option = *found;
-    option.name = setting->key; /* Messages name the key as the file spells it. */
+    option.name = setting->key; /* Errors show the key without the dashes. */
     if (check_repetition(&option, parser->lines[slot] != 0, error) != KZ_OK) return KZ_USAGE;
     parser->lines[slot] = setting->line;
     return parser->on_command_line[slot] ? KZ_OK : option.parse(&option, setting->value, error);

@@ -34,28 +34,32 @@ enum kz_option_flag {
 };
 
 struct kz_option {
-    const char *name; /* With its dashes, as in "--data". */
+    const char *name; /* The option's name with its dashes, as in "--data". */
     kz_option_parse_fn *parse;
     void *out; /* The variable that receives the value. `parse` determines its type. */
     uint64_t min;
     uint64_t max;
-    unsigned flags;            /* Bits of enum kz_option_flag. */
-    unsigned commands;         /* One bit for each subcommand that has the option, or 0 for all. */
-    const char *default_value; /* Parsed like a value that the user gave. It may be NULL. */
-    const char *value_name;    /* The value's name in the help, as in "DIR". */
-    const char *help;          /* One or more sentences, without the last period. */
+    unsigned flags;    /* Bits of enum kz_option_flag. */
+    unsigned commands; /* One bit for each subcommand that has the option, or 0 for all. */
+    /* The default, as text that `parse` accepts, or NULL if there is none. */
+    const char *default_value;
+    const char *value_name; /* The value's name in the help, as in "DIR". */
+    const char *help;       /* The help text, without its final period. */
 };
 
 struct kz_option_parser {
-    const char *help_command; /* Recommended in the error for an unknown option. */
+    /* The command that prints the help. Error messages tell the user to run it. */
+    const char *help_command;
     size_t count;
     struct kz_option options[KZ_OPTIONS_MAX];
     bool on_command_line[KZ_OPTIONS_MAX];
-    unsigned lines[KZ_OPTIONS_MAX]; /* The line of the file that has each option, or 0. */
+    /* For each option, its line number in the configuration file, or 0 if it is not there. */
+    unsigned lines[KZ_OPTIONS_MAX];
 };
 
-/* Copies those of the COUNT options in TABLE that belong to the subcommand with the bit COMMAND,
- * and stores their default values. A program without subcommands passes 0. */
+/* Initializes PARSER with the options of one subcommand, and stores their default values. TABLE has
+ * COUNT options, and COMMAND is the subcommand's bit in their `commands` masks. A program without
+ * subcommands passes 0. */
 void kz_option_parser_init(struct kz_option_parser *parser, const char *help_command,
                            const struct kz_option *table, size_t count, unsigned command);
 
@@ -71,7 +75,8 @@ enum kz_status kz_option_parser_read_setting(struct kz_option_parser *parser,
                                              const struct kz_config_setting *setting,
                                              struct kz_error *error);
 
-/* Errors: KZ_USAGE if an option with KZ_OPTION_REQUIRED was not given. */
+/* Checks that every option with KZ_OPTION_REQUIRED was given. Errors: KZ_USAGE if one is
+ * missing. */
 enum kz_status kz_option_parser_check_required(const struct kz_option_parser *parser,
                                                struct kz_error *error);
 
@@ -82,8 +87,8 @@ bool kz_option_parser_has_key(const struct kz_option_parser *parser, const char 
  * unknown, was not in the file, or was overridden on the command line. */
 unsigned kz_option_parser_line(const struct kz_option_parser *parser, const char *key, size_t size);
 
-/* Records that LINE of the configuration file set the option KEY in a way that the caller parsed.
- */
+/* Records that the option KEY was set at LINE of the configuration file. Use it for a setting that
+ * the caller parses itself. */
 void kz_option_parser_set_line(struct kz_option_parser *parser, const char *key, unsigned line);
 
 /* Prints each option with its help and default, in the layout that ops/cmake/manual.awk reads. */
@@ -91,14 +96,15 @@ void kz_option_parser_print_help(const struct kz_option_parser *parser, FILE *ou
 
 /* ---- Parse functions ---- */
 
-/* Sets a bool. The option has no value on the command line, and the value `yes` in a file. */
+/* Parses an on/off option into a bool. On the command line the option takes no value. In a
+ * configuration file its value must be `yes`. */
 kz_option_parse_fn kz_option_switch;
 
-/* Sets a uint64_t to a decimal number from `min` to `max`. */
+/* Parses a decimal number between the option's `min` and `max` into a uint64_t. */
 kz_option_parse_fn kz_option_number;
 
-/* Sets a const char * to the text, which must not be empty. The text is not copied, so this cannot
- * be used with a configuration file. */
+/* Stores a pointer to the text, which must not be empty, in a const char *. This cannot be used
+ * with a configuration file, whose text is valid only while it is being parsed. */
 kz_option_parse_fn kz_option_text;
 
 /* Copies the text, which must not be empty, to a char array of `max` bytes. The values of a

@@ -41,8 +41,8 @@ static inline uint8_t kz_wire_read_below(struct kz_reader *reader, unsigned end)
     return value;
 }
 
-/* Reads a string of SIZE bytes. Marks the reader as failed if the string is longer than SIZE_MAX or
- * is not printable UTF-8. */
+/* Reads a string of SIZE bytes. Marks the reader as failed if the string exceeds the given maximum
+ * size or is not printable UTF-8. */
 static inline struct kz_text kz_wire_read_text(struct kz_reader *reader, size_t size,
                                                size_t size_max)
 {

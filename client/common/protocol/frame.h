@@ -23,9 +23,9 @@
 
 #define KZ_FRAME_VERSION         1
 #define KZ_FRAME_HEADER_SIZE     24
-#define KZ_CLIENT_FRAME_SIZE_MAX (64u * 1024)   /* The limit from a client to a node. */
-#define KZ_NODE_FRAME_SIZE_MAX   (1024u * 1024) /* The limit from a node to a client. */
-#define KZ_PEER_FRAME_SIZE_MAX   (1024u * 1024) /* The limit between nodes. */
+#define KZ_CLIENT_FRAME_SIZE_MAX (64u * 1024)   /* The largest frame that a client sends. */
+#define KZ_NODE_FRAME_SIZE_MAX   (1024u * 1024) /* The largest frame sent to a client. */
+#define KZ_PEER_FRAME_SIZE_MAX   (1024u * 1024) /* The largest frame between nodes. */
 
 struct kz_frame {
     uint8_t type;
@@ -45,7 +45,8 @@ struct kz_frame {
 enum kz_status kz_frame_parse(const uint8_t *bytes, size_t size, size_t limit,
                               struct kz_frame *out_frame, size_t *out_size);
 
-/* Changes the tag of a sealed FRAME, and updates its checksum without reading the body. */
+/* Changes the tag, which matches a response to its request, in the finished FRAME. The checksum is
+ * updated without reading the body. */
 void kz_frame_retag(uint8_t *frame, uint64_t tag);
 
 /* Writes the header of a frame whose body of BODY_SIZE bytes is already at FRAME + 24. */

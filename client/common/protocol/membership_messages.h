@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The CHANGE and CHANGED messages, which change a cluster's membership, leader and clock.
- * docs/reference/protocol.md specifies their layout.
+/* The CHANGE request and its response, CHANGED. An operator uses them to change a cluster's members
+ * or its leader, or to confirm that its clocks are correct. docs/reference/protocol.md specifies
+ * their layout.
  *
- * A change names the desired state and is therefore idempotent. If that state already holds, the
- * change succeeds.
+ * A request names the desired state and is therefore idempotent. If the cluster is already in that
+ * state, the request succeeds.
  */
 #ifndef KZ_PROTOCOL_MEMBERSHIP_MESSAGES_H
 #define KZ_PROTOCOL_MEMBERSHIP_MESSAGES_H
@@ -11,40 +12,46 @@
 #include "client/common/protocol/messages.h"
 
 enum kz_change_what {
-    KZ_CHANGE_ADD = 1,     /* Adds `node` as a standby, unless it is already a member. */
-    KZ_CHANGE_PROMOTE = 2, /* Makes `node` a voter, once it has the ledger. */
+    /* Adds `node` as a standby (a non-voting member), unless it is already a member. */
+    KZ_CHANGE_ADD = 1,
+    KZ_CHANGE_PROMOTE = 2, /* Makes `node` a voter, once it has caught up with the ledger. */
     KZ_CHANGE_REMOVE = 3,  /* Removes `node` from the cluster. */
     KZ_CHANGE_LEADER = 4,  /* Makes `node` the leader. */
-    KZ_CHANGE_CLOCK = 5,   /* Accepts the time on the nodes' clocks. `node` is 0. */
+    /* Confirms that the nodes' clocks are correct, although they are far ahead of the last entry's
+     * time. `node` is 0. */
+    KZ_CHANGE_CLOCK = 5,
     /* The following changes require message version 2. */
     KZ_CHANGE_UPDATE = 6, /* Changes the addresses of the member `node`. */
-    /* Checks that a node responds at the peer address, so that `node` can be added. */
+    /* Checks that a node responds at the given peer address, as a preparation for adding it as
+     * `node`. */
     KZ_CHANGE_FIND = 7,
     KZ_CHANGE_END,
 };
 
 struct kz_change {
     uint8_t what;
-    uint64_t node; /* The id of the node, from 1, or 0 for CLOCK. */
-    /* The node's two addresses. Both are required for ADD, UPDATE and FIND, and empty otherwise. */
+    uint64_t node; /* The ID of the node to change, or 0 for KZ_CHANGE_CLOCK. */
+    /* The addresses at which other nodes and clients connect to the node. Both are required for the
+     * changes ADD, UPDATE and FIND, and are empty for the others. */
     struct kz_text peer;
     struct kz_text client;
-    /* The node's key, for ADD and FIND. All zeros means the key that the node has presented to the
-     * cluster. */
+    /* The node's public key, for the changes ADD and FIND. If it is all zeros, the cluster uses the
+     * key that the node presented when it connected. */
     uint8_t key[KZ_PUBLIC_KEY_SIZE];
 };
 
 /* The outcome of a change. */
 struct kz_changed {
-    /* An enum kz_answer_code other than REPEATED and MALFORMED. APPLIED means that the desired
-     * state holds. */
+    /* An enum kz_answer_code, but never REPEATED or MALFORMED. APPLIED means that the cluster is
+     * now in the requested state. */
     uint8_t code;
     /* An enum kz_result, which is `not_allowed` if the actor is not authorized, and otherwise
      * `ok`. */
     uint8_t result;
     uint8_t reason; /* An enum kz_reason that says why the change was not made. */
     uint32_t retry_ms;
-    /* For APPLIED, the index of the entry that made the change, or 0 if no entry was needed. */
+    /* If `code` is APPLIED, the index of the ledger entry that made the change, or 0 if no entry
+     * was needed. */
     uint64_t index;
     uint64_t leader;        /* The leader according to the responding node, or 0 if unknown. */
     struct kz_text message; /* A message that says what prevents the change. It may be empty. */

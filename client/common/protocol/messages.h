@@ -35,12 +35,14 @@ enum kz_message_type {
 
 #define KZ_COMMANDS_MAX 512  /* The maximum number of commands in one SUBMIT. */
 #define KZ_NUMBERS_MAX  4096 /* The maximum count of application numbers in a QUERY or ANSWER. */
-#define KZ_PAGE_MAX     1024 /* The maximum number of slots that one page of a list covers. */
+#define KZ_PAGE_MAX     1024 /* The most objects that one page of a list covers. */
 
-/* The newest message version that this build supports. Each side sends its own in the handshake.
- * Version 2 adds a size before each item in an answer (result_fields.h), more kinds of CHANGE
- * (membership_messages.h), the id of the affected node in UNAVAILABLE, and the hash of the
- * preceding entry in WATCH. */
+/* The newest message version that this build supports. Each side sends its own version in the
+ * handshake. Version 2 adds the following:
+ * - A size before each item in an ANSWER (result_fields.h).
+ * - More kinds of CHANGE (membership_messages.h).
+ * - The ID of the affected node in an UNAVAILABLE response.
+ * - In a WATCH, the hash of the entry before the first requested one. */
 #define KZ_PROTOCOL_VERSION 2
 
 struct kz_hello {
@@ -56,13 +58,17 @@ struct kz_welcome {
     struct kz_text leader_client; /* The leader's client address, or empty if unknown. */
     /* The node's message version. The encoder ignores it and writes KZ_PROTOCOL_VERSION. */
     uint32_t version;
-    uint32_t actor;  /* The lowest-numbered actor with the client's key, or 0 if there is none. */
-    uint32_t actors; /* The number of actors with the client's key. */
+    /* The ID of the actor (an identity in the ledger) that has the client's key, or 0 if there is
+     * none. If several actors have the key, this is the lowest ID. */
+    uint32_t actor;
+    uint32_t actors; /* How many actors have the client's key. */
     uint8_t role;    /* The role of `actor`, as an enum kz_role. */
-    /* True if the ledger has an `actor` entry, so that clients are authorized by their keys. */
+    /* True if the ledger defines at least one actor (a client identity). From then on, clients are
+     * authorized by their keys. */
     bool has_actors;
     bool is_local; /* True if the client is on the node's own machine. */
-    /* True if the node lacks entries that others have applied, or has lost contact with them. */
+    /* True if this node lacks entries that other nodes have applied, or has lost contact with the
+     * other nodes. */
     bool is_behind;
     /* The leader's public key, or all zeros if unknown. It lets a client that trusts this node also
      * trust the leader. */
@@ -71,16 +77,22 @@ struct kz_welcome {
 
 /* The outcome of one command. */
 enum kz_answer_code {
-    KZ_ANSWER_APPLIED = 0,  /* The command was appended as entry `index`, with `result`. */
-    KZ_ANSWER_REPEATED = 1, /* The command is a duplicate of entry `index`, which had `result`. */
-    /* With the next five codes, nothing was appended. REFUSED means that the request id conflicts
-     * with another command, that the client is not authorized, or that the rules refuse an
-     * independent command in the state as of entry `index`. */
+    KZ_ANSWER_APPLIED = 0, /* The command was appended as entry `index`, with `result`. */
+    /* The command is a retry of the earlier entry `index`, whose result was `result`. */
+    KZ_ANSWER_REPEATED = 1,
+    /* Nothing was appended, for one of three reasons:
+     * - The request id was already used for a different command.
+     * - The client is not authorized.
+     * - The command is marked `independent`, and the rules refuse it in the state after entry
+     *   `index`.
+     * The next four codes, up to UNAVAILABLE, also mean that nothing was appended. */
     KZ_ANSWER_REFUSED = 2,
-    KZ_ANSWER_MALFORMED = 3,  /* The record is invalid, or clients cannot submit its type. */
-    KZ_ANSWER_NOT_LEADER = 4, /* Retry at the leader, which WELCOME names. */
-    KZ_ANSWER_BUSY = 5,       /* A limit was exceeded. Retry after `retry_ms`. */
-    /* There is no leader, no trusted clock or no free disk space, for example. */
+    KZ_ANSWER_MALFORMED = 3, /* The record is invalid, or clients cannot submit its type. */
+    /* This node is not the leader. Retry at the leader, whose address is in the WELCOME message. */
+    KZ_ANSWER_NOT_LEADER = 4,
+    KZ_ANSWER_BUSY = 5, /* A limit was exceeded. Retry after `retry_ms`. */
+    /* The cluster cannot accept the command now, for example because it has no leader, its clocks
+     * disagree, or a disk is full. */
     KZ_ANSWER_UNAVAILABLE = 6,
     /* The node lost its leadership, and the command may or may not have been appended. Retry with
      * the same request id. */
@@ -91,12 +103,14 @@ enum kz_answer_code {
 struct kz_answer {
     uint8_t code;
     uint8_t result; /* An enum kz_result, for APPLIED, REPEATED and REFUSED. */
-    /* An enum kz_reason, for UNAVAILABLE, MALFORMED and BUSY. It is also set for REFUSED if the
-     * client is not authorized, and the result is then `not_allowed`. */
+    /* An enum kz_reason that explains the codes UNAVAILABLE, MALFORMED and BUSY. It is also set if
+     * the code is REFUSED because the client is not authorized. In that case, `result` is
+     * `not_allowed`. */
     uint8_t reason;
     uint32_t retry_ms;
-    /* The index of the entry. For UNAVAILABLE, it is instead the id of the node that `reason`
-     * refers to, or 0 if there is no single such node or the message version is 1. */
+    /* The ledger index of the command's entry. If the code is UNAVAILABLE, this field instead holds
+     * the ID of the node that has the problem. That ID is 0 if no single node has it, and always in
+     * message version 1. */
     uint64_t index;
     int64_t time; /* The time of entry `index` for APPLIED, and otherwise 0. */
 };
@@ -112,13 +126,15 @@ enum kz_reason {
     KZ_REASON_REFUSALS,    /* Too many of this actor's entries were refused in this minute. */
     KZ_REASON_PENDING,     /* Too many commands are in flight. */
     KZ_REASON_RECORD,      /* The command is not exactly one valid record. */
-    KZ_REASON_TYPE,        /* The command is a clock entry or a cluster entry. */
+    KZ_REASON_TYPE,        /* Only the cluster itself may write entries of this type. */
     KZ_REASON_STOPPING,
     KZ_REASON_MEMBERS = 11,   /* The membership change is invalid. The message says why. */
     KZ_REASON_NO_MEMBER = 12, /* No member has the given id. */
     KZ_REASON_CHANGING = 13,  /* An earlier change is not committed yet. */
-    KZ_REASON_BEHIND = 14,    /* The node is not connected, or does not have the ledger yet. */
-    /* The last entry is more than 24 hours old, and the clocks are not synchronized. */
+    /* The node named in the change is not connected, or has not caught up with the ledger. */
+    KZ_REASON_BEHIND = 14,
+    /* The last entry is more than 24 hours old and the nodes' clocks are not synchronized, so the
+     * clocks may have jumped ahead. An operator must confirm the time. */
     KZ_REASON_CLOCK_STEP = 15,
     /* Memory is running out. New applications are refused first, and eventually all commands. */
     KZ_REASON_MEMORY_FULL = 16,
@@ -131,10 +147,12 @@ enum kz_reason {
     KZ_REASON_SIGNED_AT = 22, /* The signing time is more than 5 minutes from the node's clock. */
     /* The command is signed but has no request id, so it could be replayed. */
     KZ_REASON_NO_REQUEST = 23,
-    KZ_REASON_CODE = 24, /* The family code is missing or wrong. */
-    /* The ledger has no actors yet, and the client is not on the node's own machine. */
+    KZ_REASON_CODE = 24, /* The family's secret code for the application is missing or wrong. */
+    /* The ledger defines no actors (client identities) yet. Until it does, only clients on the
+     * node's own machine are authorized. */
     KZ_REASON_NOT_LOCAL = 25,
-    /* The command needs a version of the rules that is not active yet. The code is UNAVAILABLE. */
+    /* The command needs a version of the rules that is not active yet. This reason accompanies the
+     * answer code UNAVAILABLE. */
     KZ_REASON_RULES = 26,
     KZ_REASON_END,
 };
@@ -175,9 +193,12 @@ enum kz_status kz_goodbye_decode(const struct kz_frame *frame, struct kz_text *o
 struct kz_command {
     const uint8_t *record;
     uint16_t size;
-    /* True if the command does not depend on earlier ones, so that a refusal needs no entry. */
+    /* True if the command does not depend on the commands before it. The leader can then check it
+     * against the current state, and refuse it without appending an entry to the ledger. */
     bool independent;
-    const uint8_t *code; /* The family code of KZ_CODE_SIZE bytes, or NULL. */
+    /* The family's secret code (KZ_CODE_SIZE bytes), which authorizes actions on its application,
+     * or NULL. */
+    const uint8_t *code;
 };
 
 #define KZ_CODE_SIZE 16
@@ -193,7 +214,8 @@ void kz_submit_begin(struct kz_message_writer *submit, struct kz_writer *writer)
  * KZ_COMMANDS_MAX or its size limit. */
 bool kz_submit_add(struct kz_message_writer *submit, const struct kz_command *command);
 
-/* Validates the count, the flags and the sizes of a SUBMIT. It does not decode the records. */
+/* Validates the structure of a SUBMIT: the count of commands, and each command's flags and size. It
+ * does not decode the commands' records. */
 enum kz_status kz_submit_decode(const struct kz_frame *frame, struct kz_command_reader *out_reader);
 /* Reads the next command. Returns false if there are no more. */
 bool kz_command_next(struct kz_command_reader *reader, struct kz_command *out_command);
@@ -204,22 +226,26 @@ void kz_results_encode(struct kz_writer *writer, uint64_t tag, const struct kz_a
 enum kz_status kz_results_decode(const struct kz_frame *frame, struct kz_answer *out_answers,
                                  uint16_t capacity, uint16_t *out_count);
 
-/* The kinds of query. A QUERY consists of u8 what, u8 local, u16 zero, and then the parameters that
- * are listed here for its kind. */
+/* The kinds of query. The body of a QUERY consists of the kind (u8), the flag `local` (u8), two
+ * zero bytes, and then the parameters that are listed here for each kind. */
 enum kz_query_what {
     KZ_QUERY_STATUS = 1,      /* No parameters. */
     KZ_QUERY_APPLICATION = 2, /* u64 application number. */
-    KZ_QUERY_POSITIONS = 3,   /* u16 count, then that many u64 application numbers. */
-    KZ_QUERY_QUEUE = 4, /* u32 territory, u16 birth year, u8 kind, u8 zero, u32 first, u32 count. */
+    KZ_QUERY_POSITIONS = 3,   /* A u16 count, then that many application IDs as u64. */
+    /* The parameters are u32 territory, u16 birth year, u8 kind, a zero byte, u32 first position
+     * and u32 count of positions. */
+    KZ_QUERY_QUEUE = 4,
     KZ_QUERY_BULLETINS = 5, /* u32 territory. */
     KZ_QUERY_REQUEST = 6,   /* A request id of 16 bytes. */
     KZ_QUERY_TERRITORY = 7, /* u32 territory. */
-    KZ_QUERY_PLACES = 8,    /* u32 territory. Returns its free places by kindergarten. */
-    KZ_QUERY_MEMBERS = 9,   /* No parameters. */
-    /* The following lists are read in pages. Their parameters are u32 territory, u32 first and u32
-     * count. */
+    /* u32 territory. The answer lists the free places in each kindergarten. */
+    KZ_QUERY_PLACES = 8,
+    KZ_QUERY_MEMBERS = 9, /* No parameters. */
+    /* The following three queries return one page of a list. Their parameters are three u32 values:
+     * the territory, the ordinal of the first object, and how many objects to examine. */
     KZ_QUERY_TERRITORIES = 10,
-    KZ_QUERY_KINDERGARTENS = 11, /* Only this list has a territory. The others send 0. */
+    /* Only this list is limited to one territory. The other two send territory 0. */
+    KZ_QUERY_KINDERGARTENS = 11,
     KZ_QUERY_ACTORS = 12,
     KZ_QUERY_END,
 };
@@ -234,12 +260,15 @@ struct kz_query {
     uint16_t birth_year; /* The birth year, for QUEUE. */
     uint8_t kind;        /* The kind of the queue, for QUEUE. */
     uint8_t zero;        /* The reserved byte after the kind, for QUEUE. */
-    /* The first position for QUEUE, or the first slot for a list. Both count from 1. */
+    /* For QUEUE, the first position to return. For a paged list, the ordinal of the first object to
+     * examine. Both count from 1. */
     uint32_t first;
-    /* The number of applications for QUEUE and POSITIONS, or of slots to examine for a list. */
+    /* For QUEUE and POSITIONS, how many applications are requested. For a paged list, how many
+     * objects to examine. */
     uint32_t count;
     uint8_t request[KZ_ID_SIZE]; /* The request id, for REQUEST. */
-    const uint8_t *numbers;      /* `count` little-endian u64 application numbers, for POSITIONS. */
+    /* For POSITIONS, an array of `count` application IDs, each a little-endian u64. */
+    const uint8_t *numbers;
     /* The client's message version. It comes from the connection and is not part of the QUERY. */
     uint32_t version;
 };
@@ -266,14 +295,15 @@ void kz_answer_begin(struct kz_message_writer *answer, struct kz_writer *writer,
 enum kz_status kz_answer_decode(const struct kz_frame *frame, struct kz_answer_header *out_header,
                                 struct kz_reader *out_content);
 
-/* The WATCH and ENTRIES messages.
+/* The WATCH and ENTRIES messages. A client sends WATCH to subscribe to the ledger from a given
+ * index, and the node sends the entries in ENTRIES messages.
  *
- * In a WATCH, LAST is the leaf hash (log/merkle) of the entry before the first requested one, and
- * has KZ_HASH_SIZE bytes. It is NULL if the client sends no hash. A node with message version 1
- * does not accept the hash.
+ * In a WATCH, LAST is the Merkle leaf hash (KZ_HASH_SIZE bytes) of the entry before the first
+ * requested one. It lets the node check that the client has the same ledger. LAST is NULL if the
+ * client sends no hash. A node with message version 1 does not accept the hash.
  *
- * An empty ENTRIES message means that all applied entries, up to `first_index` − 1, have been
- * sent.
+ * An empty ENTRIES message means that the client has caught up: all applied entries, up to
+ * `first_index` − 1, have been sent.
  */
 struct kz_entries_reader {
     struct kz_reader reader;

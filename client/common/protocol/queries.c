@@ -20,8 +20,8 @@ static_assert(KZ_FRAME_HEADER_SIZE + 6 + KZ_NUMBERS_MAX * 8 <= KZ_CLIENT_FRAME_S
         PART(U32, territory), PART(U32, first), PART(U32, count) \
     }
 
-/* For each kind of query, the members that are encoded after `what`, `local` and the two reserved
- * bytes, in order. The count and the numbers of POSITIONS are encoded separately. */
+/* For each kind of query, the fields of struct kz_query that are sent as its parameters, in order.
+ * A POSITIONS query has a list of variable length, so its parameters are encoded separately. */
 static const struct part {
     enum kz_field_type_id form;
     size_t offset; /* The member's offset in struct kz_query, or 0 at the end of the list. */

@@ -14,15 +14,16 @@
 static const char *const node_roles[] = {"follower", "candidate", "leader", "starting", "halted"};
 static const struct kz_enum_names node_role_names = {node_roles, 5};
 
-/* Places in a bulletin are encoded with the state "open" and a nonzero bulletin. */
+/* The states of a group of free kindergarten places. Places that belong to a bulletin (a published
+ * batch) have no state of their own: they are sent as "open" with a nonzero `bulletin`. */
 static const char *const place_states[] = {"open", "reported"};
 static const struct kz_enum_names place_state_names = {place_states, 2};
 
 /* ---- The table ---- */
 
-/* Defines a field. `from` is the member of the node's struct, and `to` is the member of libkezek's
- * struct. The remaining arguments are the message version that introduced the field, and any
- * further initializers for struct kz_field. */
+/* Defines a field of an item. The field is named `from` in the internal struct `node`, and `to` in
+ * libkezek's public struct `exported`. The remaining arguments are the message version that
+ * introduced the field, and any further initializers for struct kz_field. */
 #define ITEM(node, exported, shape, from, to, ...)                                          \
     {                                                                                       \
         .field = {.name = #to,                                                              \
@@ -216,8 +217,8 @@ const struct kz_item_table kz_items[KZ_ITEM_END] = {
 
 /* ---- The codec ---- */
 
-/* Returns the number of values in a field, which is more than 1 if libkezek's member is an array of
- * numbers. */
+/* Returns how many values a field holds. This is 1, unless the field is a numeric array in
+ * libkezek's public struct. */
 static unsigned count_of(const struct kz_item_field *row)
 {
     const struct kz_field_type *form = &kz_field_types[row->field.type];
@@ -269,7 +270,7 @@ static void read_fields(struct kz_reader *reader, const struct kz_item_table *ta
         const struct kz_item_field *row = &table->fields[i];
         uint8_t *member = (uint8_t *)view + row->field.offset;
         if (!is_encoded(row, version)) continue;
-        if (row->field.since > 1 && kz_reader_left(reader) == 0) return; /* An older node. */
+        if (row->field.since > 1 && kz_reader_left(reader) == 0) return; /* Older nodes omit it. */
         for (unsigned left = count_of(row); left > 0; left--) {
             kz_field_type_read(row->field.type, reader, member);
             if (!reader->failed && !is_valid(&row->field, member)) reader->failed = true;

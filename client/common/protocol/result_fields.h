@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The table that defines the fields of every item in a query result. The node's encoder, the
- * client's decoder, libkezek's conversion to its public structs, the output of `kezek`, and the
- * table in docs/reference/protocol.md are all derived from it. Adding a field therefore takes one
- * line in the table.
+/* The table that defines the fields of every item in a query result. An item is one returned
+ * object, such as an application or a queue. The node's encoder, the client's decoder, libkezek's
+ * conversion to its public structs, the output of `kezek`, and the table in
+ * docs/reference/protocol.md are all derived from this table. Adding a field therefore takes one
+ * line.
  *
- * In message version 1, an item consists of its original fields, in order. From version 2 on, each
- * item is preceded by a `u16` with the size of its fields. A reader skips the fields that it does
- * not know, and sets the fields that an older node does not send to zero.
+ * In message version 1, an item consists of the fields of that version, in order. From version 2
+ * on, each item is preceded by a `u16` with the size of its fields. A reader skips the fields that
+ * it does not know, and sets the fields that an older node does not send to zero.
  */
 #ifndef KZ_PROTOCOL_RESULT_FIELDS_H
 #define KZ_PROTOCOL_RESULT_FIELDS_H
@@ -31,11 +32,13 @@ enum kz_item {
 };
 
 struct kz_item_field {
-    /* The field's description. Its `offset` refers to the node's struct, and `since` is a message
-     * version. If it is `optional`, the value 0 means "none", as does 255 for an enum. */
+    /* The field's name, type and other properties. Here, `offset` is relative to the item's
+     * internal struct (union kz_item_view), and `since` is the message version that added the
+     * field. If `optional` is set, the value 0 means "none", as does 255 for an enum. */
     struct kz_field field;
-    uint16_t offset; /* The offset of the member in libkezek's public struct (kezek.h). */
-    /* The size of that member, or 0 if libkezek converts the field with special code. */
+    uint16_t offset; /* The offset of the same field in libkezek's public struct (kezek.h). */
+    /* The size of the field in libkezek's public struct, or 0 if libkezek converts the field with
+     * special code instead of copying it. */
     uint16_t size;
 };
 
@@ -43,12 +46,12 @@ struct kz_item_table {
     const char *name;
     const struct kz_item_field *fields;
     uint8_t count;
-    uint16_t size; /* The size of the node's struct. */
+    uint16_t size; /* The size of the item's internal struct (union kz_item_view). */
 };
 
 extern const struct kz_item_table kz_items[KZ_ITEM_END];
 
-/* ---- The node's structs for the items that statemachine/record does not define ---- */
+/* ---- Internal structs for the items that statemachine/record does not define ---- */
 
 #define KZ_STATUS_HEALTH_SIZE_MAX 640
 
@@ -84,12 +87,14 @@ struct kz_member_view {
     /* True if the member and the responding node are connected in both directions, or are the same
      * node. */
     bool connected;
-    /* The index up to which the member has the leader's ledger, or 0 unless the leader responds. */
+    /* The last index up to which this cluster member's ledger matches the leader's. Only the leader
+     * knows it, so it is 0 in the response of any other node. */
     uint64_t match;
     /* The time on the member's clock in milliseconds since 1970 UTC, or 0 if unknown. */
     int64_t clock_ms;
     bool synchronized; /* True if the member's kernel reports that its clock is synchronized. */
-    /* The round-trip time from the responding node, or 0 if unknown or for that node itself. */
+    /* The round-trip time between the responding node and this cluster member. It is 0 if it is
+     * unknown, or if they are the same node. */
     uint64_t trip_ms;
 };
 
@@ -98,13 +103,14 @@ struct kz_members_view {
     uint64_t leader; /* The id of the leader, or 0 if unknown. */
     uint64_t term;
     uint64_t last_index;
-    /* An enum kz_reason that says why entries cannot be timestamped, or 0 if they can. */
+    /* An enum kz_reason that says why the cluster's clocks cannot be trusted to timestamp new
+     * entries, or 0 if they can. */
     uint8_t clock_trouble;
     uint8_t count;
     struct kz_member_view members[KZ_MEMBERS_MAX];
 };
 
-/* An item of any kind, in the node's representation. */
+/* The internal struct of an item of any kind, as opposed to libkezek's public struct. */
 union kz_item_view {
     struct kz_status_view status;
     struct kz_application_view application;
@@ -119,15 +125,16 @@ union kz_item_view {
     struct kz_member_view member;
 };
 
-/* Encodes VIEW, the node's struct for ITEM, in the message version VERSION. */
+/* Encodes VIEW, which is the internal struct of an item of the kind ITEM, in the message version
+ * VERSION. */
 void kz_item_write(struct kz_writer *writer, enum kz_item item, uint32_t version, const void *view);
 
-/* Decodes one item into the node's struct, whose strings then point into the reader's bytes. Marks
- * the reader as failed if a field has an invalid value. */
+/* Decodes one item into its internal struct OUT_VIEW, whose strings then point into the reader's
+ * bytes. Marks the reader as failed if a field has an invalid value. */
 void kz_item_read(struct kz_reader *reader, enum kz_item item, uint32_t version, void *out_view);
 
-/* These functions encode and decode the whole content of a MEMBERS answer, which consists of the
- * `members` item, a count, and one `member` item for each member. */
+/* These functions encode and decode the answer to a MEMBERS query. It consists of one item that
+ * describes the cluster, a u8 count, and one item for each cluster member. */
 void kz_item_write_members(struct kz_writer *writer, uint32_t version,
                            const struct kz_members_view *view);
 void kz_item_read_members(struct kz_reader *reader, uint32_t version,

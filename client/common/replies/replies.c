@@ -8,13 +8,13 @@
 
 #include <string.h>
 
-#define PREAMBLE_SIZE (KZ_FRAME_HEADER_SIZE + 24 + 4) /* The two headers and a count. */
-#define PAGE_SIZE     8                               /* The `next` and `count` of a page. */
+#define PREAMBLE_SIZE (KZ_FRAME_HEADER_SIZE + 24 + 4) /* Frame header, ANSWER header, count. */
+#define PAGE_SIZE     8                               /* A page's header: two u32 fields. */
 
 /* ---- Looking up and sizing ---- */
 
-/* Returns true if the application exists. This is O(1), whereas its view would compute its
- * position. */
+/* Returns true if the application exists. It calls kz_machine_secret(), which takes O(1) time,
+ * because kz_machine_application() would also compute the position in the queue. */
 static bool has_application(const struct kz_machine *machine, uint64_t number)
 {
     uint8_t secret[KZ_ID_SIZE];
@@ -48,8 +48,9 @@ static size_t list_size(const struct kz_query *query, enum kz_item item, uint32_
     return 4 + (count < max ? count : max) * kz_item_size_max(item, query->version);
 }
 
-/* Counts the items of a PLACES answer. They have to be counted, because one kindergarten can have
- * reported places, open places, and places in each bulletin. */
+/* Counts the items in the answer to a PLACES query. The count cannot be derived from the number of
+ * kindergartens, because each kindergarten has a separate item for each group of its free places:
+ * unpublished, open to anybody, or in one of the published bulletins. */
 static uint32_t count_places(const struct kz_machine *machine, const struct kz_query *query)
 {
     struct kz_places_view view;
@@ -158,7 +159,8 @@ static void write_queue(const struct kz_machine *machine, const struct kz_query 
         kz_write_u64(writer, numbers[i]);
 }
 
-/* Writes a list of bulletins or places, truncated to what fits into one frame. */
+/* Writes the list that answers a BULLETINS or PLACES query, truncated to what fits into one
+ * frame. */
 static void write_list(const struct kz_machine *machine, const struct kz_query *query,
                        struct kz_writer *writer)
 {
@@ -196,8 +198,8 @@ static void write_territory(const struct kz_machine *machine, const struct kz_qu
     write_one(query, &view, writer);
 }
 
-/* Reads the item in SLOT of the list that QUERY refers to. Returns false after the end of the
- * list. */
+/* Reads one territory, actor or kindergarten, depending on QUERY. SLOT is its ordinal in order of
+ * creation, counted from 1. Returns false if SLOT is past the last one. */
 static bool find_item(const struct kz_machine *machine, const struct kz_query *query, uint32_t slot,
                       union kz_item_view *out_view)
 {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Answers the queries of the client protocol (docs/reference/protocol.md) from a state machine. A
- * node uses this for its current state, and point-in-time queries use it for an earlier state, so
- * both give the same answers. STATUS and MEMBERS describe a node, so the node answers those
- * itself. */
+ * node uses this for its current state, and queries about the past use it for a replayed earlier
+ * state, so both answer in the same way. The queries STATUS and MEMBERS are about the node instead
+ * of the state, and are not handled here. */
 #ifndef KZ_REPLIES_REPLIES_H
 #define KZ_REPLIES_REPLIES_H
 
