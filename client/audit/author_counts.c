@@ -118,7 +118,7 @@ void kz_authors_print(const struct kz_authors *authors, bool by_actor, FILE *out
     if (authors->staff_unsigned > 0)
         (void)fprintf(out,
                       "not signed, though of staff: %" PRIu64 ", the last is entry %" PRIu64
-                      ". Such entries are legitimate only in an imported ledger.\n",
+                      ". Only an import may bring such entries in.\n",
                       authors->staff_unsigned, authors->last_unsigned);
 }
 

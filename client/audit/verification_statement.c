@@ -72,12 +72,12 @@ static void print_unsigned(const struct kz_statement *statement, uint64_t signed
     else
         (void)printf("not signed  entries %" PRIu64 " to %" PRIu64 ": ", signed_up_to + 1, last);
     if (statement->finding != NULL)
-        (void)printf("nothing shows that they came from the cluster\n");
+        (void)printf("nothing shows that they are the cluster's\n");
     else if (signed_up_to == 0)
         (void)printf(
-            "the ledger has no checkpoint, so nothing shows that it came from the cluster\n");
+            "the ledger has no checkpoint, so it does not show that it is the cluster's\n");
     else
-        (void)printf("the nodes had not signed them yet; verify a later copy to cover them\n");
+        (void)printf("the nodes had not signed them yet, and a later copy shows more\n");
 }
 
 /* Formats the time of the ledger's first or last entry. If that entry is corrupted and the
@@ -118,7 +118,7 @@ enum kz_status kz_statement_print(const struct kz_statement *statement, struct k
     print_unsigned(statement, signed_up_to, last);
     if (statement->finding != NULL)
         (void)printf(
-            "next        keep this copy; `kezek-audit compare` with another copy shows the "
+            "next        keep this copy; `kezek-audit compare` with another one shows the "
             "first entry that differs\n");
     return status;
 }

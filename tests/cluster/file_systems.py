@@ -25,7 +25,7 @@ from disk_full import PROGRAMS, kezek
 PAGE_SIZE = os.sysconf("SC_PAGESIZE")
 FULL = "No space left on device|the disk is full"
 LOCK_FULL = "cannot write .*/lock.mdb: No space left on device"
-CORRUPT = "damaged|replace|member remove"
+CORRUPT = "damaged|corrupted|replace|member remove"
 
 
 class NodeOnDisk(unittest.TestCase):

@@ -108,7 +108,7 @@ class Membership(unittest.TestCase):
         self.assertIn("joining: node 4 waits", joiner.get("/readyz")[1])
         done = self.kezek(*said[2].split()[1:], "-o", "json")
         self.assertEqual(json.loads(done.stdout)["role"], "voter")
-        self.assertRegex(done.stderr, rf"node {lost.number} is removed .*\n(.*\n)*node 4 votes")
+        self.assertRegex(done.stderr, rf"node {lost.number} is removed .*\n(.*\n)*node 4 is now a voter")
         again = self.kezek(*said[2].split()[1:], "-o", "json")
         self.assertEqual(json.loads(again.stdout), json.loads(done.stdout))
         health = run("kezek", "endpoint", "health", "--cluster-file", old_file, "--timeout", 60, "-o", "json")

@@ -183,7 +183,7 @@ class PowerCut(Case):
                 else:
                     refusals += 1
                     self.assertIn("Input/output error", last_line)
-                    self.assertNotIn("damaged", last_line)
+                    self.assertNotRegex(last_line, "damaged|corrupted")
                 self.assertIn(request.hex(), attack.run("kezek-audit", "export", "--data", node.directory))
         self.assertGreater(refusals, WAL_READS)
 

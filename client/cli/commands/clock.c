@@ -7,7 +7,7 @@
 
 #define SKEW_MAX_MS  5000
 #define SPAN_SIZE    32
-#define PROBLEM_SIZE 1024
+#define PROBLEM_SIZE 2048
 
 /* Returns a node's time and synchronization status as readable text. */
 static json_t *clock_text(const struct cli *cli, const struct kezek_member *member)

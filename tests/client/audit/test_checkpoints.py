@@ -340,7 +340,7 @@ class Checkpoints(audit.Case):
         self.assertIn(f"found       {found}", outcome.out)
         self.assertIn(f"signed      entries 1 to {self.first}, ", outcome.out)
         self.assertIn(f"not signed  entries {self.first + 1} to {len(self.lines)}: nothing shows", outcome.out)
-        self.assertIn("`kezek-audit compare` with another copy", outcome.out)
+        self.assertIn("`kezek-audit compare` with another one", outcome.out)
 
     # ---- A proof that somebody kept ----
 
