@@ -117,8 +117,7 @@ enum kz_status kz_statement_print(const struct kz_statement *statement, struct k
     if (signed_up_to > 0) status = print_signed(statement, error);
     print_unsigned(statement, signed_up_to, last);
     if (statement->finding != NULL)
-        (void)printf(
-            "next        keep this copy; `kezek-audit compare` with another one shows the "
-            "first entry that differs\n");
+        (void)printf("next        keep this copy; `kezek-audit compare` with another one shows the "
+                     "first entry that differs\n");
     return status;
 }

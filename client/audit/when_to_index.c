@@ -22,12 +22,22 @@ struct clock {
     bool is_fixed;
 };
 
-static void set_clock(struct clock *clock, const struct kz_read_ahead_chunk *chunk, uint32_t i)
+/* Returns true if the rules refused the entry INDEX. An entry whose result is not stored yet, or is
+ * unreadable, counts as accepted, so that a ledger with corrupted results can still be exported. */
+static bool was_refused(struct kz_log *log, uint64_t index)
+{
+    uint8_t result = KZ_RESULT_NONE;
+    struct kz_error error;
+    return kz_log_read_results(log, index, 1, &result, &error) == KZ_OK && result != KZ_RESULT_OK;
+}
+
+static void set_clock(struct clock *clock, struct kz_log *log,
+                      const struct kz_read_ahead_chunk *chunk, uint32_t i)
 {
     struct kz_entry entry;
     uint32_t size = 0;
     const uint8_t *record = kz_batch_record(chunk->batch, i, &size);
-    bool is_refused = chunk->results[i] != KZ_RESULT_OK && chunk->results[i] != KZ_RESULT_NONE;
+    bool is_refused = was_refused(log, chunk->batch->first_index + i);
     if (clock->is_fixed || is_refused || kz_record_decode(record, size, &entry) != KZ_OK) return;
     if (clock->territory == 0) clock->territory = entry.territory.territory;
     if (clock->territory == entry.territory.territory)
@@ -36,13 +46,14 @@ static void set_clock(struct clock *clock, const struct kz_read_ahead_chunk *chu
 
 /* Returns the index of the first entry of CHUNK at or after the local time LIMIT, or 0 if there is
  * none. */
-static uint64_t search(const struct kz_read_ahead_chunk *chunk, int64_t limit, struct clock *clock)
+static uint64_t search(struct kz_log *log, const struct kz_read_ahead_chunk *chunk, int64_t limit,
+                       struct clock *clock)
 {
     for (uint32_t i = 0; i < chunk->batch->count; i++) {
         uint32_t size = 0;
         const uint8_t *record = kz_batch_record(chunk->batch, i, &size);
         if (size < KZ_RECORD_HEADER_SIZE) continue; /* The command reports the bad record later. */
-        if (kz_record_type(record) == KZ_TERRITORY) set_clock(clock, chunk, i);
+        if (kz_record_type(record) == KZ_TERRITORY) set_clock(clock, log, chunk, i);
         if (kz_record_time(record) + clock->utc_offset_minutes * MINUTE_MS >= limit)
             return chunk->batch->first_index + i;
     }
@@ -95,7 +106,7 @@ static int find(const struct kz_source *source, const struct kz_when *point, int
     uint64_t found = 0;
     struct kz_read_ahead_chunk chunk;
     while (found == 0 && (status = kz_read_ahead_next(reader, &chunk, &error)) == KZ_OK) {
-        found = search(&chunk, limit, &clock);
+        found = search(source->log, &chunk, limit, &clock);
         kz_read_ahead_chunk_finish(&chunk);
     }
     kz_read_ahead_stop(reader);

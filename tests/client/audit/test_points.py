@@ -71,6 +71,15 @@ class Points(audit.Case):
             words = ("explain", "--data", data, "--application", 10, "--from", "2024-03-02", "-o", "json")
             self.assertEqual(len(self.expect(0, *words).out.splitlines()), expected)
 
+    def test_a_refused_entry_does_not_change_the_local_time(self):
+        entries = [{"index": i, "time": time, **entry} for i, (time, entry) in enumerate(ENTRIES, 1)]
+        entries[2].update(territory(1, 0), name="")
+        data = self.place / "refused"
+        self.import_text(0, audit.lines_of(*entries), data)
+        lines = [json.loads(line) for line in self.export(data, "--to", "2024-02-28").splitlines()]
+        self.assertNotEqual(lines[2]["result"], "ok")
+        self.assertEqual([line["index"] for line in lines], [1, 2, 3, 4])
+
     def test_what_is_no_time_is_refused(self):
         for text in ("", "0", "-1", "x", "2024", "2024-13-01", "2024-02-30", "2024-02-28T", "2024-02-28T24:00",
                      "2024-02-28 10:00", "2024-02-28T10:00:60", "2024-02-28T10:00:5", "2024-02-28T10:00+5",
