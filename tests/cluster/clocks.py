@@ -9,7 +9,7 @@ monotonic clock stays true, as it does when somebody sets the time. A territory 
 to come, so that a jump over a day would publish and open it. Then:
 
 - a minority's clock: no entry is further than TOLERANCE_S from the true time, and commits go on;
-- a majority's clock: no entry is more than 24 h (P5a) ahead; nobody is asked to accept that here;
+- a majority's clock: no entry is more than 24 h (G5 in docs/guarantees.md) ahead; nobody is asked to accept that here;
 - always: times never fall, and what was acknowledged is there.
 """
 from __future__ import annotations
