@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The digest tracker, which computes and checks the hashes in `digest` and `checkpoint` entries.
- * One array holds the results of the entries that no digest covers yet, which are hashed on demand.
- * Another holds the *points*, which are those of these entries that a digest may refer to. */
+/* The digest tracker, which computes and checks the hashes in `digest` and `checkpoint` entries. It
+ * keeps two arrays about the entries that no digest covers yet. One holds their results, which are
+ * hashed on demand. The other holds the *points*, which are the entries that a later digest may
+ * refer to. */
 #include "log/digest_points.h"
 
 #include "log/merkle/sha256.h"

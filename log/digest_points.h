@@ -47,8 +47,8 @@ struct kz_digests;
  * `queues` and `positions` zero; a node fills them in for a checkpoint. */
 struct kz_digest_value {
     uint64_t at;
-    /* The index that the previous digest refers to, or 0 if there is none. `results` is the hash of
-     * the results of the entries after that index, up to `at`. */
+    /* The value of `at` in the previous digest, or 0 if there is none. `results` is the hash of the
+     * results of the entries from `since` + 1 to `at`. */
     uint64_t since;
     uint32_t version; /* The version of the rules. */
     uint8_t state[KZ_ID_SIZE];
@@ -108,8 +108,9 @@ struct kz_digest_fields kz_digests_claim(const struct kz_entry *entry);
 /* Compares CLAIMED, the values in a `digest` or `checkpoint` entry, with those of the local replay.
  * Call this before that entry itself is recorded.
  *
- * If the index `at` in CLAIMED has been recorded and is higher than that of the previous digest,
- * the next digest must refer to a later entry. This holds even if the values are wrong.
+ * CLAIMED then counts as the last digest, even if its hashes are wrong, so the next digest must
+ * refer to a later entry. There are two exceptions, which leave the tracker unchanged: the entry
+ * `at` has not been recorded yet, or the previous digest already covers it.
  *
  * OUT_OWN receives the locally computed values, unless the function returns KZ_DIGEST_UNKNOWN. The
  * cost is linear in the number of entries that no digest covers yet.

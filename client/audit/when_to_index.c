@@ -117,8 +117,8 @@ static int find(const struct kz_source *source, const struct kz_when *point, int
 
 /* Prints a warning if the time POINT is after the ledger's last entry, because this copy of the
  * ledger may then lack entries that the user wants. If POINT has no UTC offset, the largest
- * possible offset is assumed. That avoids false warnings, but misses a copy that is only a few
- * hours too old. */
+ * possible offset is assumed, which gives the earliest instant that POINT can mean. The warning is
+ * therefore never false, but it may be missing if the ledger ends only a few hours before POINT. */
 static void warn_if_past_end(const struct kz_source *source, const struct kz_when *point)
 {
     uint64_t next = 0;

@@ -14,9 +14,9 @@
 
 #define DRAFT_NAME "ledger.draft"
 
-/* Checks that PATH does not exist, or holds only files that an interrupted run can leave behind.
- * With MAY_BE_NODE, any content is accepted if one of the files shows that it is a node's
- * directory. */
+/* Checks that PATH is free for a new ledger. It must not exist, or must hold only files that an
+ * interrupted run can leave behind. If MAY_BE_NODE is true, a node's data directory is accepted
+ * too, whatever else it contains. */
 static enum kz_status check_free(const char *path, bool may_be_node, struct kz_error *error)
 {
     DIR *directory = opendir(path);
@@ -69,8 +69,8 @@ enum kz_status kz_staging_open(const char *path, bool may_be_node, struct kz_sta
     if (size < 0 || (size_t)size >= sizeof directory.draft_path) {
         return kz_error_set(error, KZ_IO, "the path %.64s… is too long", path);
     }
-    /* The directory is checked twice. The first check comes before locking, because locking would
-     * leave a lock file in an unrelated directory. */
+    /* The directory is checked before it is locked, and again under the lock. Without the first
+     * check, a wrong PATH would leave a lock file in an unrelated directory. */
     enum kz_status status = check_free(path, may_be_node, error);
     if (status == KZ_OK) status = kz_directory_lock(path, true, &directory.lock, error);
     if (status != KZ_OK) return status;

@@ -25,8 +25,8 @@ void kz_term_index_add_run(struct kz_term_index *term_index, uint64_t first_inde
 void kz_term_index_add_membership(struct kz_term_index *term_index, uint64_t index);
 void kz_term_index_add(struct kz_term_index *term_index, const struct kz_batch *batch);
 
-/* Forgets the terms that begin at or after INDEX, and the `membership` entries from INDEX on. Only
- * the counts change, not the arrays. */
+/* Forgets the terms that begin at or after INDEX, and the `membership` entries from INDEX on. This
+ * only lowers the arrays' element counts, and leaves their memory untouched. */
 void kz_term_index_drop_from(struct kz_term_index *term_index, uint64_t index);
 
 /* Returns the term of entry INDEX, or 0 for index 0. For an index after the last entry, it returns

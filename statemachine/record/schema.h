@@ -38,8 +38,8 @@ struct kz_schema {
     uint16_t entry_size;  /* The number of leading bytes of struct kz_entry that the type uses. */
 };
 
-/* Returns the encoded size of FIELD in bytes, or 0 if the size varies or the field is absent from
- * older record versions. */
+/* Returns the encoded size of FIELD in bytes. Returns 0 if the size varies, or if FIELD was added
+ * to its entry type in a later record version (see `since`). */
 uint16_t kz_field_size(const struct kz_field *field);
 
 /* Returns true if ENTRY has a value for FIELD. Only an application's applied_at and the fields that

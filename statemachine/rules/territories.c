@@ -44,10 +44,10 @@ void kz_execute_territory(struct kz_machine *machine, const struct kz_rule_conte
     memcpy(territory->name.bytes, fields->name.bytes, fields->name.size);
 }
 
-/* Updates the territory's queues after its policy has changed. A new ratio of `first_priority` to
- * `general` changes the length of the cycle in which they take turns, so each queue's progress in
- * that cycle is reduced modulo the new length (R7). A change of `by_wishes` affects which offers
- * are due, so these are rechecked (R25b, R25c). */
+/* Updates the territory's queues after its policy has changed. The categories `first_priority` and
+ * `general` take turns in a cycle, whose length the policy sets (R7). Each queue's step in that
+ * cycle is therefore reduced modulo the new length. The function also rechecks which grants are
+ * due, because that depends on the setting `by_wishes` (R25b, R25c). */
 static void update_queues(struct kz_machine *machine, const struct kz_territory *territory)
 {
     uint32_t length = (uint32_t)(territory->policy.first_priority + territory->policy.general);
@@ -86,8 +86,9 @@ void kz_execute_policy(struct kz_machine *machine, const struct kz_rule_context 
 }
 
 /* Extends the deadlines of the territory's referrals and bulletins by one working day, because DATE
- * is no longer a working day (R26). The referrals are sorted by deadline, so an extended one moves
- * towards the end. The loop therefore goes backwards, in order to visit each referral once. */
+ * is no longer a working day (R26). The referrals are sorted by deadline, so extending one moves it
+ * towards the end of the list. A forward loop would meet that referral again, so the loop goes
+ * backwards. */
 static void move_last_days(struct kz_machine *machine, const struct kz_territory *territory,
                            int32_t date)
 {

@@ -23,7 +23,8 @@
 
 #define BUFFER_SIZE ((size_t)1 << 20)
 
-/* The recomputed results of the ledger's last entries, for which the node had not stored any. */
+/* The results that the export recomputes. They belong to the ledger's last entries, whose results
+ * the node had not stored yet. */
 struct tail {
     uint64_t applied;
     /* One result for each entry after index `applied`, or NULL if the export needs none. */
@@ -208,7 +209,8 @@ static int export_range(const struct kz_source *directory, const struct kz_when 
     if (exit_code != KZ_EXIT_OK) return exit_code;
     if (from <= to + 1) return export_directory(directory, from, to, out);
 
-    /* FROM is more than one entry after TO, so the range is reversed and not merely empty. */
+    /* FROM = TO + 1 would be a valid empty range. Here FROM is even higher, so the range is
+     * reversed, which is a usage error. */
     kz_report("nothing to export: the range would begin at entry %" PRIu64 " and end at %" PRIu64,
               from, to);
     return KZ_EXIT_USAGE;

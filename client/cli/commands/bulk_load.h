@@ -20,9 +20,9 @@ struct load {
     /* The number of commands that were neither accepted nor refused, for example after a
      * timeout. */
     uint64_t unanswered;
-    /* The number of commands that are, or may be, in the ledger although their lines had no request
-     * id. Each run generates new ids for such lines, so loading the file again would apply them
-     * twice. */
+    /* The number of commands that a second load of the file could apply twice. These commands are,
+     * or may be, in the ledger, and their lines have no request id. Each run generates new ids for
+     * such lines, so the cluster cannot recognize them as duplicates. */
     uint64_t unsafe_to_repeat;
     bool malformed; /* True if a line was not a valid command. */
     uint64_t counts[KZ_RESULT_END];
@@ -47,8 +47,9 @@ void kz_load_report_outcome(const struct loaded_line *line, const struct kezek_o
 
 #define LOAD_REASON_SIZE 320
 
-/* Remembers the child of an accepted application, so that a later duplicate can be explained. Only
- * applications that state their own date are remembered; they come from an older waiting list. */
+/* Remembers which child an accepted application is for. This helps to explain the refusal of a
+ * later application for the same child. Only applications that state their own date are remembered.
+ * Such applications come from an older waiting list. */
 void kz_load_note_child(struct load *load, uint64_t line, const struct kezek_outcome *outcome);
 
 /* Explains why the application in OUTCOME was refused as `duplicate`. If the child's other

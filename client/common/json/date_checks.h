@@ -8,9 +8,9 @@
 #include "statemachine/record/record.h"
 
 /* Checks that APPLIED_AT, in milliseconds since 1970 UTC, is a possible application time for a
- * child born in BIRTH_YEAR (0 if unknown). The time zone is not known here, so the function assumes
- * UTC+14, in which a year begins earliest. Errors: KZ_MALFORMED, with a message that begins with
- * the date. */
+ * child born in BIRTH_YEAR (0 if unknown). The time zone is not known here. The function assumes
+ * UTC+14, where the birth year begins earliest, so that it never rejects a possible date. Errors:
+ * KZ_MALFORMED, with a message that begins with the date. */
 enum kz_status kz_date_check(int64_t applied_at, uint16_t birth_year, struct kz_error *error);
 
 /* Runs kz_date_check() on the application date in ENTRY. An entry without such a date is valid. */

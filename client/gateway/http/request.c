@@ -110,8 +110,8 @@ static unsigned count_headers(const struct kz_http_request *request, const char 
     return count;
 }
 
-/* Returns true if there is exactly one Host header. HTTP/1.0 may omit it, as the health checks of
- * proxies do. */
+/* Returns true if there is exactly one Host header. An HTTP/1.0 request may also have none, which
+ * is common in the health checks that proxies send. */
 static bool has_valid_host(const struct kz_http_request *request, const llhttp_t *parser)
 {
     unsigned count = count_headers(request, "Host");

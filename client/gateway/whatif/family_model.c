@@ -56,9 +56,9 @@ const struct kz_family_action *kz_family_model_next(const struct kz_family_model
 
 /* ---- Planning actions from the real timelines ---- */
 
-/* Returns true if an entry of TYPE is a family's own response to an offered place (claiming,
- * enrolling or declining), as opposed to an expired deadline, for example. In that case ACT is set
- * to repeat the response. */
+/* Returns true if an entry of TYPE is a family's own response to an offered place: it claims,
+ * enrols or declines. ACT is then set to repeat that response. Returns false for any other entry,
+ * such as one that marks an expired deadline. */
 static bool repeat_response(struct kz_family_action *act, uint8_t type)
 {
     switch (type) {
@@ -69,9 +69,9 @@ static bool repeat_response(struct kz_family_action *act, uint8_t type)
     }
 }
 
-/* Returns the first event in which APPLICATION reached STATE and that has not been reused yet, and
- * marks it as reused. Returns the last such event if all have been reused, or NULL if the
- * application never reached STATE. */
+/* Picks a real event for the simulation to reuse, from the events in which APPLICATION reached
+ * STATE. Returns the first one that has not been reused yet, and marks it as reused. If all have
+ * been reused, returns the last one. Returns NULL if the application never reached STATE. */
 static struct kz_timeline_event *reuse_event(const struct kz_timelines *timelines,
                                              uint64_t application, uint8_t state)
 {
@@ -99,7 +99,8 @@ static void plan(struct kz_family_model *families, uint64_t application, uint8_t
         *example = event;
         act.kindergarten = event[1].kindergarten;
     } else if (event != NULL) {
-        /* The real family had not responded by the end of the ledger, so wait at least as long. */
+        /* The real family was still undecided when the ledger ended. The simulated family therefore
+         * waits at least as long as the real one had waited by then. */
         act.time += families->timelines->end - event->time;
     }
     if (*example == NULL) return;

@@ -162,8 +162,9 @@ struct kezek_options {
     bool any_node;
     uint8_t never_read[3];
     /* An optional callback, which is called with `data` when the client connects to a node or loses
-     * the connection. While no node is reachable, it is not called for every attempt. It is called
-     * once for each endpoint, and once when a node rejects the client or is not trusted. */
+     * the connection. While no node is reachable, repeated failures are not reported. The callback
+     * is then called only for the first failure of each endpoint, and for the first node that
+     * rejects the client or is not trusted. */
     void (*on_state)(void *data, const struct kezek_state *state);
     void *data; /* The first argument of `on_state`. */
 };
@@ -437,11 +438,11 @@ struct kezek_position {
 
 /* The totals of a queue, and a range of its waiting applications. */
 struct kezek_queue {
-    /* The first four members count the waiting applications: `owed` those that go before all
-     * categories (R6), and the others by category. `cycle` is the current step of the alternation
-     * between the categories "first_priority" and "general" (R7). `calls_due` is the number of
-     * families that are still to be offered a place. `open_places` is the number of places that any
-     * family may claim. */
+    /* The first four members count the waiting applications. `owed` counts those that go before all
+     * categories (R6). The next three count the other applications, by category. The categories
+     * "first_priority" and "general" take turns in a repeating cycle, and `cycle` is its current
+     * step (R7). `calls_due` is the number of families that are still to be offered a place.
+     * `open_places` is the number of places that any family may claim. */
     uint32_t owed, out_of_turn, first_priority, general, cycle, calls_due, open_places;
     uint32_t count;
     /* The IDs of `count` waiting applications in queue order, from the requested position on. */
@@ -579,7 +580,8 @@ enum kezek_change_what {
     KEZEK_MEMBER_REMOVE = 3,
     KEZEK_LEADER_MOVE = 4, /* Makes the node the leader. */
     /* Confirms that the nodes' clocks are right, although they are more than a day ahead of the
-     * last entry. Unless the clocks are synchronized, the leader refuses writes until then. */
+     * last entry. After such a gap, the leader refuses writes until it gets this confirmation. No
+     * confirmation is needed if the clocks are synchronized. */
     KEZEK_CLOCK_ACCEPT = 5,
     /* A leader with an older software version does not support the following two changes, and the
      * request then fails with KEZEK_PROTOCOL. */

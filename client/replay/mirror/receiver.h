@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Receives the applied entries, in order, from any node of the cluster.
  *
- * Invariant: each batch begins directly after the mirror's last entry, and the nodes have that
- * entry too. If they do not, nothing is received, and the receiver retries until they do.
+ * Invariant: each batch begins directly after the mirror's last entry. Batches are received only if
+ * the nodes' ledger contains that same entry. Otherwise the receiver keeps retrying until the nodes
+ * have it.
  */
 #ifndef KZ_MIRROR_RECEIVER_H
 #define KZ_MIRROR_RECEIVER_H

@@ -248,11 +248,14 @@ static enum kz_status check_claim(struct kz_checkpoint_verifier *verifier, uint6
 
 /* ---- Trust, and the processing of entries ---- */
 
-/* Returns true if the voters of NOW differ from those of BEFORE by at most one change: a non-voting
- * member of BEFORE was promoted, or a voter was removed. At most one such change happens between
- * two checkpoints (docs/internals/node.md, "The chain of signers"), so a majority of NOW can sign
- * on behalf of BEFORE. A single remaining voter is not accepted, because it could have removed the
- * other voter itself. */
+/* Returns true if a checkpoint that the voters in NOW signed can be trusted, given that the members
+ * in BEFORE are trusted. The voters may differ by at most one change: a non-voting member of BEFORE
+ * was promoted, or a voter was removed. A cluster makes at most one such change between two
+ * checkpoints (docs/internals/node.md, "The chain of signers").
+ *
+ * NOW must also have at least two voters. Otherwise, one of two trusted voters could forge the
+ * removal of the other, and then sign checkpoints alone.
+ */
 static bool is_successor(const struct members *before, const struct members *now)
 {
     unsigned voters = 0;
@@ -272,8 +275,8 @@ static bool is_successor(const struct members *before, const struct members *now
 /* Returns true if the valid checkpoint CANDIDATE is trusted. It must be signed by a majority of one
  * of these groups:
  * - the nodes in the cluster file;
- * - the voters that the previous trusted checkpoint vouches for;
- * - the current voters, if they differ from those by at most one membership change. */
+ * - the voters as of the previous trusted checkpoint;
+ * - the current voters, if at most one voter was promoted or removed since that checkpoint. */
 static bool is_trusted(const struct kz_checkpoint_verifier *verifier,
                        struct kz_verified_checkpoint *candidate)
 {
@@ -290,9 +293,9 @@ static bool is_trusted(const struct kz_checkpoint_verifier *verifier,
 }
 
 /* Records the valid CHECKPOINT, which refers to the barrier entry POINT. If the checkpoint is
- * trusted, the cluster members as of that barrier become trusted signers of the next checkpoint.
- * Members that were added after the barrier do not, because no checkpoint covers their `membership`
- * entry yet. */
+ * trusted, so are all entries up to that barrier. The cluster members as of the barrier are then
+ * trusted to sign the next checkpoint. A member that was added after the barrier is not trusted
+ * yet, because no checkpoint covers its `membership` entry. */
 static void record_valid(struct kz_checkpoint_verifier *verifier, uint64_t index,
                          const struct checkpoint_point *point,
                          const struct kz_checkpoint_fields *checkpoint, struct kz_signers signers)

@@ -41,8 +41,8 @@
 
 #include <string.h>
 
-/* The number of commands rejected with BUSY that add 1 ms to the suggested retry delay. The value
- * assumes a throughput of 100,000 commands per second. */
+/* The suggested retry delay grows by 1 ms each time that this many commands are rejected with BUSY.
+ * The value assumes a throughput of 100,000 commands per second. */
 #define REJECTIONS_PER_MS 100
 
 /* The retry delay when memory is exhausted. It is long, because an operator must add memory
@@ -72,8 +72,8 @@ struct proposal {
     uint64_t confirmed;
     /* True if the state has reached its memory limit, so that new applications are refused. */
     bool lacks_memory;
-    /* True if the state has also used up the reserve beyond its memory limit, so that all commands
-     * are refused. */
+    /* True if the state has also used up the reserve, which is extra memory above that limit. All
+     * commands are then refused, not only new applications. */
     bool lacks_reserve;
     /* Upper bounds on the number and the size of the entries, so that the batch needs only one
      * allocation. */
@@ -172,9 +172,9 @@ static struct kz_answer append_command(struct kz_core *core, struct proposal *pr
 }
 
 /* Postpones the decision on COMMAND until a quorum has confirmed that this node is still the
- * leader. In two cases the command also waits until all entries in flight are applied: if REPEATS
- * says that it duplicates one of them, and if one of them is an `actor` entry, which may change the
- * client's rights. */
+ * leader. In two cases, the command also waits until all entries in flight are applied:
+ * - REPEATS is true, which means that the command duplicates an entry in flight.
+ * - An `actor` entry is in flight, which may change the client's rights. */
 static struct kz_answer defer(struct kz_core *core, const struct proposal *proposal,
                               const struct proposed_command *command, bool repeats)
 {
@@ -195,8 +195,9 @@ static struct kz_answer defer(struct kz_core *core, const struct proposal *propo
 }
 
 /* Returns the reason to refuse COMMAND without appending it, if there is one. Authorization is
- * always checked. The queue rules are checked here only if the client marked the command as
- * independent of earlier ones, because entries in flight could otherwise change the outcome. */
+ * always checked. The queue rules are normally checked later, when the entry is applied, because
+ * the entries in flight may change the outcome. They are checked here only if the client marked the
+ * command as independent of its earlier commands. */
 static struct kz_denial find_denial(struct kz_core *core, const struct proposed_command *command,
                                     const struct kz_entry *entry)
 {
@@ -246,15 +247,16 @@ static struct kz_answer decide(struct kz_core *core, struct proposal *proposal,
     if (kz_machine_rules(core->machine) < kz_record_rules(entry))
         return answer_with(KZ_ANSWER_UNAVAILABLE, KZ_REASON_RULES, KZ_RETRY_MS);
 
-    /* Signatures are verified only for known clients. If this one was not verified, the client was
-     * still unknown when the command arrived, and must send it again. */
+    /* A signature is verified when its command arrives, but only if the client is known at that
+     * time. If the client became known later, the signature is still unverified. The client then
+     * gets BUSY, so that it sends the command again. */
     const struct kz_denial denial = find_denial(core, command, entry);
     if (denial.reason == KZ_REASON_SIGNATURE && command->submitted.checked == KZ_CHECK_END)
         return answer_with(KZ_ANSWER_BUSY, KZ_REASON_PENDING, KZ_RETRY_MS);
 
-    /* Defer the command if the decision could still change. A refusal could, if this node is an
-     * outdated leader. An acceptance could, if an `actor` entry in flight changes the actor's
-     * key. */
+    /* Defer the command if the decision could still change. A refusal may be based on stale state,
+     * if another node has become the leader without this node's knowledge. An acceptance may become
+     * wrong if an `actor` entry in flight changes the actor's key. */
     bool is_refused = denial.result != KZ_RESULT_OK;
     bool may_change = is_refused ? denial.depends_on_state && !command->confirmed
                                  : kz_inflight_changes(inflight, entry->actor);
@@ -390,7 +392,8 @@ static void take_deferred(struct kz_core *core, struct proposal *proposal)
     }
 }
 
-/* The deferred commands cannot be decided, because this node may not append any entry. */
+/* Answers all deferred commands with a failure. They cannot be decided, because this node is
+ * currently not allowed to append entries. */
 void kz_proposals_fail_deferred(struct kz_core *core)
 {
     const struct kz_gate gate = kz_gate_of(core);
@@ -441,8 +444,9 @@ static void propose_all(struct kz_core *core, const struct kz_gate *gate)
     uint64_t last_due = proposal.last_index + due;
     struct kz_entry agreed;
     bool has_agreed = kz_state_comparison_due(core, &agreed);
-    /* begin() reserved space for one entry of any size, which only a checkpoint or similar entry
-     * needs. Drop that space otherwise, because batches stay cached in memory. */
+    /* begin() reserved space for one entry of the maximum size. That space is needed only if a
+     * `checkpoint`, `barrier` or `version` entry is due. Otherwise it would waste memory for as
+     * long as the batch stays cached. */
     if (!has_agreed) proposal.size_max = 0;
     reserve_capacity(core, &proposal, due);
 

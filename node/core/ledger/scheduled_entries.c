@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Asks the state machine which scheduled entries (`publish`, `morning` and `grant`) are due. It
- * does so only if an entry of this leader's own term has been applied, no earlier scheduled entry
- * is in flight, and either the next due time has come or an applied entry may have made one due. */
+ * asks only if all of these conditions hold:
+ * - An entry of this leader's own term has been applied.
+ * - No earlier scheduled entry is in flight.
+ * - The next due time has come, or an applied entry may have made a scheduled entry due. */
 #include "node/core/ledger/scheduled_entries.h"
 
 #include "node/core/state.h"

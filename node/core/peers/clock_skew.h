@@ -46,9 +46,10 @@ struct kz_clock {
 
 void kz_clock_init(struct kz_clock *clock, uint64_t self, uint32_t rate);
 
-/* Detects a jump of the wall clock, by comparing it with the monotonic clock since a reference
- * point that advances once per second. Returns the size of the jump in milliseconds, or 0 if it is
- * at most KZ_CLOCK_JUMP_MS. A jump discards all readings. */
+/* Detects a jump of the wall clock. It compares how far the wall clock and the monotonic clock have
+ * advanced since a reference point, which is renewed once per second. Returns the size of the jump
+ * in milliseconds, or 0 if it is at most KZ_CLOCK_JUMP_MS. A jump discards all readings of the
+ * peers' clocks. */
 int64_t kz_clock_check(struct kz_clock *clock, uint64_t now_ms, int64_t wall_ms);
 
 /* Records that the wall clock of NODE showed NODE_WALL_MS at some moment between the monotonic
@@ -65,9 +66,10 @@ const struct kz_clock_reading *kz_clock_read(const struct kz_clock *clock, uint6
 bool kz_clock_agrees(const struct kz_clock *clock, uint64_t now_ms,
                      const struct kz_membership_fields *members, uint64_t id, bool synchronized);
 
-/* Returns the median of the clocks of the voters in MEMBERS, so that a majority of the clocks shows
- * this time or an earlier one. Unknown clocks count as later than all others. WALL_MS is this
- * node's current wall-clock time. Returns INT64_MAX if no majority of the clocks is known. */
+/* Returns the median time on the clocks of the voters in MEMBERS. A majority of the clocks shows
+ * this time or an earlier one. A clock without a valid reading counts as later than all others.
+ * WALL_MS is this node's current wall-clock time. Returns INT64_MAX unless a majority of the clocks
+ * has a valid reading. */
 int64_t kz_clock_majority(const struct kz_clock *clock, uint64_t now_ms, int64_t wall_ms,
                           const struct kz_membership_fields *members);
 

@@ -89,9 +89,10 @@ static uint32_t longest_to(const struct kz_peer *peer)
     return distance->waited_ms > distance->longest_ms ? distance->waited_ms : distance->longest_ms;
 }
 
-/* Sorts the reachable voters by round-trip time, takes a quorum plus one of the fastest, and
- * returns the slowest of those. The extra voter is included because one of the others may be the
- * next node to fail. Returns NULL if the result is this node. */
+/* Returns the slowest voter that a quorum would need if one fast voter failed. The reachable voters
+ * are sorted by round-trip time, fastest first. If a quorum is Q voters, the result is voter number
+ * Q + 1 in that order, or the last one if there are fewer. Returns NULL if the result is this
+ * node. */
 static const struct kz_peer *last_of_majority(struct kz_core *core)
 {
     const struct kz_membership_fields *members = kz_driver_membership(core->driver);

@@ -123,8 +123,9 @@ uint32_t kz_driver_election_ms(const struct kz_driver *driver);
 
 /* The limits on the content of an entry that is not yet known to be committed. */
 struct kz_entry_limits {
-    /* The latest acceptable timestamp. It is enforced only for an entry that is more than
-     * KZ_TIME_GAP_MS_MAX after the previous one. */
+    /* The latest acceptable timestamp for an entry that follows a long gap. A gap is long if the
+     * entry's timestamp exceeds that of the previous entry by more than KZ_TIME_GAP_MS_MAX. Other
+     * entries are not checked against this limit. */
     int64_t time_max;
     uint32_t rules_max; /* The highest version of the rules that a `version` entry may activate. */
 };
@@ -190,9 +191,10 @@ uint64_t kz_driver_term_at(const struct kz_driver *driver, uint64_t index);
 /* Returns the highest index that is both committed and durable on this node. */
 uint64_t kz_driver_committed(const struct kz_driver *driver);
 
-/* Returns the highest commit index seen, even if that entry is not yet durable on this node. A
- * linearizable read must reflect this index, because a follower may already have exposed entries
- * that the leader's own disk does not hold yet. */
+/* Returns the highest commit index seen, even if that entry is not yet durable on this node.
+ * Followers can store and commit an entry before the leader's own disk write completes. A client
+ * may then already have read that entry from a follower, so a linearizable read must include it
+ * too. */
 uint64_t kz_driver_commit_index(const struct kz_driver *driver);
 
 /* Returns the commit index in the latest message from a leader. This node may not have all entries
@@ -211,9 +213,9 @@ const struct kz_membership_fields *kz_driver_membership(const struct kz_driver *
 /* Returns the index of the last appended membership, or 0 if there is none. */
 uint64_t kz_driver_membership_index(const struct kz_driver *driver);
 
-/* Returns true if the standby PEER may become a voter (Raft thesis, section 4.2.1). It must have
- * the last membership entry, and may lack only as many entries as can be in flight to it. Only a
- * leader can determine this. */
+/* Returns true if the standby PEER has caught up enough to become a voter (Raft thesis, section
+ * 4.2.1). It must have the last membership entry, and be at most KZ_INFLIGHT_ENTRIES_MAX entries
+ * behind this node. Only a leader can determine this. */
 bool kz_driver_has_caught_up(const struct kz_driver *driver, uint64_t peer);
 
 /* Returns the index up to which PEER's log is known to match this leader's, or 0 if this node is

@@ -103,10 +103,10 @@ static void write_entries(struct kz_driver *driver, const struct raft_update *up
 
 /* ---- Messages ---- */
 
-/* Lowers the index at which a rejection of an AppendEntries asks the leader to retry. libraft goes
- * back only one entry per round trip, so the driver skips the whole conflicting term (Raft thesis,
- * section 3.5). The index never falls below entries that are known to match, which are the
- * committed ones and those that the current leader sent. */
+/* Lowers the retry index in RESULT, if RESULT rejects an AppendEntries. That index tells the leader
+ * where to resume sending. libraft alone would go back only one entry per round trip, so the driver
+ * skips the whole conflicting term (Raft thesis, section 3.5). It never skips entries that are
+ * known to match the leader's: committed entries, and entries received from the current leader. */
 static void lower_hint(struct kz_driver *driver, struct raft_append_entries_result *result)
 {
     if (result->rejected == 0) return;
@@ -142,9 +142,10 @@ static void send_message(struct kz_driver *driver, struct raft_message message)
     kz_feed_send(driver, &message, 0);
 }
 
-/* Sends TimeoutNow to the successor once it has all entries (Raft thesis, section 3.10). libraft
- * would send it earlier, and only once. A successor that lacks entries ignores the message, and the
- * cluster would have no leader for a whole election timeout. */
+/* Sends TimeoutNow to the successor, the node that is to become the leader, once it has all entries
+ * (Raft thesis, section 3.10). libraft alone would send the message earlier, and would not repeat
+ * it. A successor that still lacks entries ignores the message. The cluster would then have no
+ * leader for a whole election timeout. */
 static void send_timeout_now(struct kz_driver *driver)
 {
     struct raft_message *request = &driver->handover;
@@ -206,9 +207,9 @@ static int step_once(struct kz_driver *driver, struct raft_event *event, struct 
     event->time = driver->now;
     event->capacity = 1;
 
-    /* libraft takes ownership of the memory of received entries, so it gets a dummy one-byte
-     * allocation. libraft frees it, unless the update asks to write the entries. In that case it is
-     * freed below. */
+    /* libraft expects to own and free the memory of received entries. Their real memory belongs to
+     * BATCH, so libraft gets a dummy one-byte allocation instead. It frees the dummy itself, unless
+     * its update asks to write the entries. In that case the dummy is freed below. */
     void *lent = batch != NULL && event->type == RAFT_RECEIVE ? raft_malloc(1) : NULL;
     if (batch != NULL) attach_entries(driver, event, batch, lent != NULL ? lent : batch);
     int failed = raft_step(&driver->raft, event, &update);
@@ -232,9 +233,10 @@ static void commit_memberships(struct kz_driver *driver)
     }
 }
 
-/* Appends a barrier at the start of this leader's term. A new leader knows the commit index only
- * after it has committed an entry of its own term (Raft thesis, section 6.4). libraft appends a
- * barrier only if it has entries that it does not know to be committed. */
+/* Appends a barrier at the start of this leader's term, unless the term already has an entry. Every
+ * new leader needs one, because it knows the commit index only after it has committed an entry of
+ * its own term (Raft thesis, section 6.4). libraft appends a barrier itself, but omits it if it
+ * knows all its entries to be committed. */
 static void append_barrier(struct kz_driver *driver)
 {
     if (driver->led_term == 0 || driver->own_first != 0) return;

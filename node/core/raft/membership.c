@@ -7,8 +7,9 @@
 
 #include <string.h>
 
-/* libraft's encoder requires at least one server. Its decoder reads a zeroed payload with this size
- * and format byte as an empty configuration. */
+/* libraft cannot encode a configuration without servers, so this file builds that payload itself.
+ * The payload has this size and format byte, and is otherwise zero. libraft decodes it as an empty
+ * configuration. */
 #define EMPTY_PAYLOAD_SIZE   16
 #define EMPTY_PAYLOAD_FORMAT 1
 

@@ -73,8 +73,9 @@ static void init_parts(struct kz_core *core, const struct kz_core_options *optio
         core->comparison.digests = kz_state_comparison_digests(&core->options);
         core->machine_seed = options->seed;
     }
-    /* No real index has this value, so the rights of clients that connected during startup are
-     * checked as soon as the node runs. */
+    /* Clients' rights are rechecked whenever this value differs from `actors_index`. No real index
+     * equals UINT64_MAX, so this forces a check as soon as the node runs. That check covers the
+     * clients that connected during startup. */
     core->notified_actors_index = UINT64_MAX;
     core->dial_changed = true;
 }

@@ -97,12 +97,12 @@ static bool names_key(const struct kz_membership_fields *members, uint64_t id)
     return member != NULL && kz_member_is_key(member->key);
 }
 
-/* Returns true if an admitted peer or an operator has reported that node ID was added after this
- * node's last applied membership, and has given its key. */
+/* Returns true if node ID is a new member whose key an admitted peer or an operator has reported. A
+ * member is new if it was added after the last membership that this node has applied. */
 static bool is_vouched(const struct kz_core *core, uint64_t id)
 {
-    /* Ids only grow, so a node with an id this low is not new. If it is not a member, it was
-     * removed and its key is no longer valid. */
+    /* Node ids are assigned in increasing order, so an id up to `id_max` cannot belong to a new
+     * node. If such a node is not a member, it was removed, and its key is no longer valid. */
     if (id <= core->id_max) return false;
     return names_key(&core->dialed.fields, id) || names_key(&core->options.first, id);
 }
@@ -182,8 +182,9 @@ struct kz_durable kz_peer_admission_reported_durable(const struct kz_core *core,
     return reported;
 }
 
-/* Records the indexes that the peers have acknowledged to this leader. If a peer later reports a
- * lower index, this node detects the rollback even if it is no longer the leader. */
+/* Records the indexes that the peers have acknowledged to this leader. A peer that later reports a
+ * lower index has been rolled back. The recorded indexes let this node detect that even after it
+ * has stopped being the leader. */
 static void record_acknowledgements(struct kz_core *core)
 {
     if (core->role != KZ_LEADER) return;
@@ -238,8 +239,9 @@ static bool may_admit(struct kz_core *core, struct kz_link_state *link,
                                "and that its disk is mounted. If the data is lost, %s",
                                (unsigned long long)hello->id, hint_of(core, hello).text);
     }
-    /* A node that lost its directory also has a new key. The check above comes first, so that such
-     * a node gets the instructions for its replacement. */
+    /* A node that lost its data directory has a new key too, so it would also fail this key check.
+     * The directory is checked first, because that error message explains how to replace the
+     * node. */
     if (!kz_pins_match(core, hello->id, link->key, why))
         return kz_peers_refuse(core, link, KZ_REFUSED_MISMATCH, "%s", why);
     if (!check_no_rollback(core, link, hello)) return false;
@@ -249,9 +251,10 @@ static bool may_admit(struct kz_core *core, struct kz_link_state *link,
     return is_admitted(core, link, hello, pinned != NULL);
 }
 
-/* Halts this node if it has no ledger, and a peer with a ledger knows its id with a different data
- * directory. This node has then lost its data and must not vote. The peer will refuse it too, but
- * that could come too late, because the peer may send the first entry directly after this hello. */
+/* Halts this node if a peer's hello shows that this node has lost its data. That is the case if
+ * this node has no ledger, while the peer has one and remembers a different data directory for this
+ * node's id. Such a node must not vote. It cannot wait for the peer to refuse it, because the peer
+ * may send the ledger's first entry before the refusal. */
 static void check_own_incarnation(struct kz_core *core, const struct kz_peer_hello *hello)
 {
     if (core->phase != KZ_BOOTSTRAPPING || hello->state.empty || !kz_has_request(hello->known))
@@ -308,8 +311,9 @@ void kz_peer_admission_on_hello(struct kz_core *core, struct kz_link_state *link
 
 /* ---- Refusals by peers ---- */
 
-/* Handles a peer's report that this node was removed. While this node has a leader, the report only
- * means that the peer is out of date. */
+/* Handles a peer's report that this node was removed from the cluster. If this node has a leader,
+ * it is still a member and the peer is out of date, so the report is ignored. Otherwise the node
+ * halts once such reports have continued for REMOVED_MS. */
 static void on_removed(struct kz_core *core, struct kz_text message)
 {
     if (core->leader != 0 || core->removed_since_ms == 0) {
@@ -331,12 +335,13 @@ static bool majority_reports_rollback(const struct kz_core *core)
 }
 
 /* Handles PEER's report that this node's data directory was rolled back. Such a node must not vote,
- * so one report halts the process. The directory is retired for good only if a majority reports the
- * rollback, because a single peer may be faulty. A starting node first waits for the responses of
- * the other peers (see startup_replay.c).
+ * so one report halts the process. A single peer may be faulty, however, so the directory is
+ * permanently marked as unusable only if a majority reports the rollback. A starting node waits for
+ * the responses of the other peers before it halts (see startup_replay.c).
  *
- * A directory cannot be rolled back while its node runs. A peer that has already accepted a hello
- * from this process therefore contradicts itself, and its report is ignored.
+ * The report is ignored if PEER has already accepted a hello from this process. PEER found no
+ * rollback at that time, and a directory cannot be rolled back while its node runs. PEER therefore
+ * contradicts itself.
  */
 static void on_rollback_reported(struct kz_core *core, struct kz_peer *peer, struct kz_text message)
 {
@@ -358,9 +363,10 @@ static void on_rollback_reported(struct kz_core *core, struct kz_peer *peer, str
         kz_core_check(core, core->rollback_report.status, &core->rollback_report);
 }
 
-/* A refusal counts only if this node has sent its hello on LINK. A link without a hello may have
- * been opened only to learn a new node's key, and the remote side may then be any program (see
- * find_key() in membership_checks.c). */
+/* Handles a "refused" message. It is ignored unless this node has sent its hello on LINK. This node
+ * also opens links without a hello, only to learn a new node's key (see find_key() in
+ * membership_checks.c). Any program could be at the other end of such a link, so its refusal cannot
+ * be trusted. */
 void kz_peer_admission_on_refused(struct kz_core *core, const struct kz_link_state *link,
                                   const struct kz_frame *frame)
 {

@@ -7,7 +7,8 @@
 
 struct kz_systemd {
     bool is_new; /* True if the node started with an empty ledger. */
-    /* The seconds that the node has not been ready since it finished replaying its ledger. */
+    /* The number of seconds that the node has waited to become ready, counted from the end of its
+     * ledger replay. */
     unsigned waited_s;
     char last_message[KZ_HEALTH_SIZE_MAX + 32]; /* The last message that was sent. */
 };
@@ -17,10 +18,12 @@ struct kz_systemd {
  * has replayed its ledger.
  *
  * The message includes READY=1 when the node accepts writes, so that `systemctl restart` returns
- * when it is safe to restart the next node. A node that started with an empty ledger reports
- * READY=1 at once, and any other node does so at the latest some seconds after its replay. Such
- * nodes may be waiting for an operator to start other nodes, while the operator is waiting for
- * systemctl.
+ * when it is safe to restart the next node.
+ *
+ * However, a node may be unable to accept writes until the operator starts other nodes. If the
+ * operator is waiting for systemctl to return, both would wait forever. READY=1 is therefore sent
+ * early in two cases. A node that started with an empty ledger sends it at once. Any other node
+ * sends it if it is still not ready some seconds after its replay.
  */
 void kz_systemd_notify(struct kz_systemd *systemd, const struct kz_health *health,
                        bool has_applied);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The two threads that read the ledger for the node's core. One reads entries and their stored
- * results. The other computes the Merkle roots for checkpoints, of the ledger and of the queue
- * positions. That thread reads the whole ledger for the first checkpoint after a start, and
- * afterwards only the new entries. */
+ * results. The other computes the two Merkle roots of a checkpoint: the root of the ledger and the
+ * root of the queue positions. For the first checkpoint after a start, that thread reads the whole
+ * ledger. Afterwards it reads only the new entries. */
 #ifndef KZ_DISK_LEDGER_LOADER_H
 #define KZ_DISK_LEDGER_LOADER_H
 

@@ -27,8 +27,8 @@ struct kz_disk_metrics {
     uint64_t election_timeout_ms;
     /* The monotonic time of the last `slow_sync` warning, or 0 if there was none. */
     uint64_t slow_logged_ms;
-    /* The id of the process that the last `pages_held` warning blamed for keeping LMDB from reusing
-     * pages, or 0 if no process does so now. */
+    /* The id of the process that keeps LMDB from reusing pages, as named in the last `pages_held`
+     * warning. It is 0 if no process does so now. */
     int64_t holder;
     uint64_t holder_logged_ms;
 };

@@ -52,9 +52,9 @@ static uint32_t count_from(const struct kz_sockets *sockets, uint64_t origin)
 /* Returns a message that names the limit that the new connection LINK exceeds, or NULL if it can be
  * accepted.
  *
- * A new peer may replace an unidentified connection, but a new client never does. If thousands of
- * clients reconnected at once, they would otherwise evict each other before any completed its
- * handshake.
+ * To make space for a new peer, this may close an older connection that has not sent a message yet.
+ * It never does that for a new client. Thousands of clients may reconnect at once, and they would
+ * evict each other before any of them completed its handshake.
  */
 static const char *check_limits(struct kz_sockets *sockets, const struct link *link)
 {

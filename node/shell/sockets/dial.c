@@ -184,8 +184,9 @@ static void on_lost(struct link *link)
     link->dialed = NULL;
     peer->link = NULL;
     if (lasted) peer->wait_ms = KZ_DIAL_AGAIN_MS;
-    /* Try the next address unless this connection completed its handshake and stayed open. A server
-     * that is not the peer may accept a connection and then never respond. */
+    /* Stay with this address only if the connection completed its handshake and stayed open for a
+     * while. Otherwise try the peer's next address. An open connection alone proves nothing,
+     * because an unrelated server may accept it and then never respond. */
     if (!lasted || link->tls == NULL) peer->tries++;
     dial_later(peer, was_connected ? KZ_DIAL_DISMISSED_MS : KZ_DIAL_REFUSED_MS);
 }

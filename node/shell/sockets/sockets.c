@@ -30,8 +30,9 @@ uint32_t kz_sockets_clients_fitting(uint64_t limit, uint32_t connections)
     uint64_t available = limit - KZ_DESCRIPTORS_RESERVED;
     if (available >= kz_sockets_clients_size(connections)) return connections;
 
-    /* Descriptors are also needed for connections that are still closing: one for each allowed
-     * client, but at most KZ_ENDING_CONNECTIONS_MAX. */
+    /* Not all available descriptors can go to connected clients, because connections that are still
+     * closing need some too. Those get half of the descriptors, but at most
+     * KZ_ENDING_CONNECTIONS_MAX. */
     uint64_t half = available / 2;
     return (uint32_t)(half < KZ_ENDING_CONNECTIONS_MAX ? half
                                                        : available - KZ_ENDING_CONNECTIONS_MAX);
