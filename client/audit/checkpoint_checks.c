@@ -64,7 +64,8 @@ static enum kz_status fail_positions(uint64_t entry, struct kz_error *error)
 
 /* ---- Hashing, done by a background thread and by the thread that waits for it ---- */
 
-/* Hashes the positions in each queue of applications that no other thread has taken yet. */
+/* Takes one queue of applications at a time and hashes its positions, until no queue is left.
+ * Several threads can run this function at once, and each queue is taken by only one of them. */
 static void *hash(void *argument)
 {
     struct positions_point *point = argument;

@@ -292,8 +292,9 @@ bool kz_cli_explain_refusal(struct kezek_connection *connection,
 bool kz_cli_entry_line(const struct kezek_entry *entry, char out[static ENTRY_LINE_SIZE]);
 
 /* Formats a submitted command and its result as a JSON line, as `kezek-audit export` would. The
- * line omits the Raft term, which OUTCOME does not contain. For the same reason, it omits the time
- * if the command was a retry of an earlier one. Returns false if the command was never sent. */
+ * line omits the Raft term, because OUTCOME does not contain it. If the command was a retry of an
+ * earlier one, OUTCOME has no time either, so the line also omits the time. Returns false if the
+ * command was never sent. */
 bool kz_cli_outcome_line(const struct kezek_outcome *outcome, char out[static ENTRY_LINE_SIZE]);
 
 /* Fetches entry INDEX from the cluster and formats it as a JSON line, as `kezek-audit export`

@@ -227,9 +227,13 @@ static bool send_frame(struct kezek_client *client)
     return true;
 }
 
-/* After connecting, and after a response that the node cannot take commands, only one SUBMIT frame
- * is in flight until the node accepts a command. With several frames, the node could reject the
- * first, become the leader, and accept the second, which would reorder the commands. */
+/* Sends the pending commands in SUBMIT frames.
+ *
+ * Several frames may be in flight only once the node has accepted a command. Until then, frames are
+ * sent one at a time. Otherwise the node could reject the first frame, become the leader, and
+ * accept the second, which would reorder the commands. This restriction applies after connecting,
+ * and again whenever the node responds that it cannot take commands.
+ */
 void kz_commands_send(struct kezek_client *client)
 {
     while ((client->may_pipeline || client->unanswered_submits == 0) && send_frame(client)) {

@@ -194,10 +194,13 @@ static uint64_t find_last(const struct kz_log *existing, const struct kz_identit
 
 /* Checks that SOURCE may replace the EXISTING ledger in DATA.
  *
- * It may not if EXISTING has client commands that SOURCE lacks, because they may have been
- * acknowledged. Only the operator can decide to discard them. If EXISTING has only additional
- * entries that the nodes generated, such as scheduled entries, the new cluster can generate them
- * again. SOURCE may then replace it, if SOURCE has additional commands or is at least as recent.
+ * The restore is refused if EXISTING has client commands that SOURCE lacks. Those commands may have
+ * been acknowledged, so only the operator can decide to discard them.
+ *
+ * Entries that the nodes generated, such as clock entries, can be generated again by the new
+ * cluster. If SOURCE lacks only such entries, the restore is allowed in two cases:
+ * - SOURCE has commands that EXISTING lacks.
+ * - SOURCE is at least as recent as EXISTING.
  */
 static enum kz_status check_replaceable(const struct kz_restore *restore, struct kz_log *source,
                                         struct kz_log *existing, const struct kz_identity *identity,

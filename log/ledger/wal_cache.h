@@ -9,7 +9,7 @@
 
 #include <pthread.h>
 
-/* The maximum number of entries in the cache, and also the maximum number of entries' results. */
+/* The maximum number of entries in the cache. The same limit applies separately to the results. */
 #define KZ_WAL_CACHE_ITEMS_MAX UINT32_C(65536)
 
 struct kz_wal_cache {

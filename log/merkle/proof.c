@@ -12,9 +12,9 @@
 
 /* ---- Building proofs ---- */
 
-/* Computes the root of the SIZE leaves from FIRST on, which must be all the leaves under one node.
- * The range therefore splits into complete subtrees of decreasing size, one for each bit that is
- * set in SIZE. */
+/* Computes the root of the SIZE leaves from FIRST on. They must be exactly the leaves under one
+ * node of the Merkle tree. Such a range splits into complete subtrees of decreasing size, one for
+ * each bit that is set in SIZE. For example, 13 leaves split into subtrees of 8, 4 and 1. */
 static enum kz_status hash_range(const struct kz_subtrees *subtrees, uint64_t first, uint64_t size,
                                  uint8_t out_hash[static KZ_LEAF_HASH_SIZE])
 {

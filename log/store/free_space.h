@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Manages the free space of LMDB's data file. Space is allocated from the file system before a
- * transaction needs it. A full disk is therefore detected before anything is written, and a sync
- * has only data to write.
+ * transaction needs it, so a full disk is detected before anything is written. The transaction also
+ * does not change the file's size, so its sync does not have to write a new size as well as the
+ * data.
  *
  * A page becomes free when a later transaction replaces it. It can be reused once no reader, in any
  * process, is still reading an earlier transaction. Until then, each write makes the file longer.
@@ -38,9 +39,10 @@ enum kz_status kz_readers_inspect(struct kz_store *store, struct kz_readers *out
  * one that does not exist. */
 int kz_free_pages_check(const struct kz_store *store, struct MDB_txn *txn);
 
-/* Ensures that there is space for a write of SIZE bytes and, if possible, for the reserve that is
- * kept for a full disk. kz_store_has_reserve() then reports whether that reserve is available. If
- * the file cannot grow, the reusable free pages inside it count as space.
+/* Ensures that there is space for a write of SIZE bytes. It also tries to set aside the reserve,
+ * which is extra space for writes after the disk has filled up. kz_store_has_reserve() then reports
+ * whether the reserve is available. If the file cannot grow, the reusable free pages inside it
+ * count as space.
  * Errors: KZ_NO_SPACE, KZ_CORRUPT (the file's meta pages are corrupted), KZ_IO. */
 enum kz_status kz_free_space_reserve(struct kz_store *store, uint64_t size, struct kz_error *error);
 

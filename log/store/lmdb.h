@@ -15,8 +15,8 @@ struct kz_store {
     int lock_file; /* The descriptor from kz_lock_file_open(), or -1 if there is none. */
     uint64_t page_size;
     uint64_t map_size;
-    /* The number of bytes to keep free for use on a full disk, in addition to what the next write
-     * needs. */
+    /* The size of the reserve in bytes. This space is set aside in addition to what the next write
+     * needs, so that some writes still succeed after the disk has filled up. */
     uint64_t reserve;
     /* The value of kz_store_used_bytes() at the last write. A decrease means that the file is
      * corrupted. */

@@ -16,10 +16,14 @@
 #define RETENTION_MS          (400 * KZ_MS_PER_DAY)
 #define EXPIRED_PER_ENTRY_MAX 2
 
-/* Computes a hash of ENTRY's type and fields, which distinguishes a retry from a different command
- * with the same request id. The seed encodes the type and whether `applied_at` is present, so an
- * omitted `applied_at` differs from every given value. The seed has the layout of the first four
- * bytes of a version 1 record. */
+/* Computes a hash of ENTRY's type and fields. The hash distinguishes a retry from a different
+ * command that has the same request id.
+ *
+ * The fields are the input of the hash function, and the type goes into its seed. The seed also
+ * records whether `applied_at` is present. An entry that omits `applied_at` therefore hashes
+ * differently from one that gives any value. The seed has the layout of the first four bytes of a
+ * version 1 record.
+ */
 static void fingerprint(const struct kz_entry *entry, uint8_t out[static KZ_FINGERPRINT_SIZE])
 {
     uint8_t encoded[KZ_RECORD_SIZE_MAX];

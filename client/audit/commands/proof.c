@@ -32,9 +32,9 @@ struct found {
     struct kz_checkpoint_fields checkpoint;
 };
 
-/* Searches BATCH for the last checkpoint whose signed range of entries ends at or before index AT.
- * Returns true if there is one. If a checkpoint is skipped because its range ends after AT,
- * OUT_LATER receives the end of the earliest such range. */
+/* Searches BATCH for the last checkpoint that signs no entry after index AT. Returns true if there
+ * is one. Checkpoints that sign later entries are skipped. If there are any, OUT_LATER receives the
+ * last index that the earliest of them signs. */
 static bool find_in(const struct kz_batch *batch, uint64_t at, bool with_positions,
                     struct found *out_found, uint64_t *out_later)
 {

@@ -135,9 +135,9 @@ static enum kz_status verify_step(void *context, const struct kz_replay_step *st
     return kz_checkpoint_checks_take(context, step, error);
 }
 
-/* Finds the last entry that the nodes listed in CLUSTER_FILE signed. The report ends at entry TO,
- * so if the signatures cover that entry, corruption later in the ledger is ignored. Reports any
- * error, and returns an exit code. */
+/* Finds the last entry that was signed by the nodes in CLUSTER_FILE. TO is the last entry that the
+ * report includes. If the signatures cover TO, corruption later in the ledger does not affect the
+ * report and is ignored. Reports any error, and returns an exit code. */
 static int find_signed(struct kz_log *log, const char *cluster_file, uint64_t to,
                        uint64_t *out_index)
 {

@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Explains why `kezek load` had an application refused as a duplicate. The command remembers the
- * children that it imported, so that it can print both application dates when a child appears
- * again. The earlier date is often the correct one. The user must notice this in time, because
- * earlier dates cannot be imported once the territory's register is closed. */
+/* Explains a refusal of an application as a duplicate during `kezek load`. The command remembers
+ * the children that it imported. When a child appears again, it prints the dates of both
+ * applications.
+ *
+ * The refused application may have the earlier date, which is often the correct one. The user must
+ * notice this before the territory's register is closed, because earlier dates cannot be imported
+ * after that.
+ */
 #include "client/cli/commands/bulk_load.h"
 
 #include "statemachine/record/date.h"

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads the lines of a configuration file, and skips the rest of a long comment. */
+/* Reads the lines of a configuration file. A comment that is too long for the line buffer is
+ * truncated. Any other line that is too long stops the reading. */
 #include "client/common/process/ini_lines.h"
 
 #include <string.h>

@@ -35,8 +35,8 @@ struct route {
     bool is_shared;
 };
 
-/* The endpoints. GET /api/v1/applications/N is neither cached nor refused under overload, because
- * an error response would cost as much as the real one. */
+/* The endpoints. Unlike most public reads, GET /api/v1/applications/N is not cached, and is served
+ * even under overload. It is so cheap that refusing it would save no time. */
 static const struct route routes[] = {
     {KZ_HTTP_GET, "/livez", kz_get_livez, false},
     {KZ_HTTP_GET, "/readyz", kz_get_readyz, false},

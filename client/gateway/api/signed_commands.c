@@ -93,9 +93,9 @@ static bool are_settings_as_seen(const struct kz_call *call, const struct kz_pol
     return is_same;
 }
 
-/* Returns true if the application still matches the object `seen` in the request body, which holds
- * the values that the user saw on the screen. A field that is missing from `seen` is not compared,
- * except that staff must send the fields marked `is_needed`. */
+/* Returns true if the application still has the values that the user saw on the screen. The request
+ * body gives those values in the object `seen`. A field that `seen` omits is normally not compared.
+ * If a request from staff omits a field marked `is_needed`, however, that counts as a mismatch. */
 static bool is_as_seen(const struct kz_call *call)
 {
     static const struct {

@@ -88,8 +88,8 @@ void kz_image_saver_save(struct kz_image_saver *saver, const struct kz_history_i
     uint64_t size = kz_machine_bytes(image->machine);
     saver->last = image->index;
     while (!kz_image_files_have_space(saver->data, size, RESERVED_SPACE)) {
-        /* If no more images can be removed, skip this one without an error. A write to the ledger
-         * will report the full disk. */
+        /* Remove older images to make space. If none can be removed, do not save the new image. No
+         * error is reported here, because a write to the ledger will report the full disk. */
         if (!thin_out(saver)) return;
     }
     if (kz_image_files_create(saver->data, &file, &error) != KZ_OK) {

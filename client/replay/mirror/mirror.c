@@ -123,7 +123,8 @@ static void on_cluster_mismatch(void *data, uint64_t ledger_end,
     if (error.status != before) log_event(mirror, KZ_LEVEL_ERROR, mirror->cluster_mismatch.text);
 }
 
-/* Records that the nodes have the mirror's last entry, and logs it if they lacked it before. */
+/* Handles the news that the nodes have the mirror's last entry. If they lacked it before, this
+ * clears the recorded mismatch and logs the recovery. */
 static void rejoin(struct kz_mirror *mirror)
 {
     if (mirror->cluster_mismatch.status == KZ_OK) return;
@@ -234,9 +235,9 @@ static void on_checkpoint_state(void *context, void *data, struct kz_history_sta
     }
 }
 
-/* Passes the queue positions at the last checkpoint that signs positions to the prover, which
- * verifies them against that checkpoint. While the mirror is catching up, it keeps no copy of the
- * positions, so it may first have to rebuild the state at that checkpoint. */
+/* Starts to verify the last checkpoint that signs queue positions. The prover compares it with the
+ * mirror's own positions as of that checkpoint. The mirror keeps no copy of its positions while it
+ * is catching up. If the copy is missing, the state at that checkpoint is rebuilt first. */
 static void prove_positions(struct kz_mirror *mirror)
 {
     struct kz_replica *replica = &mirror->replica;

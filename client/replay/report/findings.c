@@ -13,7 +13,8 @@
 #define CLOSES       (20 * 60)
 #define FRIDAY       4
 #define DECLINES_MIN 3
-/* Added to a UTC offset in minutes to make it positive, because 0 in a count map means "absent". */
+/* A UTC offset in minutes is stored in a count map with this value added. That makes every stored
+ * offset positive, which is necessary because the map uses 0 to mean "absent". */
 #define OFFSET_SHIFT 1000
 /* The number of possible queues per kindergarten: an ordinary and a special-needs queue for each
  * birth year from 2000 to 2199. */

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Collects the answers to the commands of a SUBMIT, and sends them in one RESULTS message.
  *
- * Invariant: a waiting command gets the result of the entry with its own index and term. When this
- * node loses its leadership, uncommitted commands are answered with UNKNOWN before any other entry
- * is applied at their indexes.
+ * Invariant: a waiting command only gets the result of its own entry, which is identified by its
+ * index and term. After this node loses its leadership, a new leader may put other entries at the
+ * indexes of uncommitted commands. Those commands are therefore answered with UNKNOWN before any
+ * such entry is applied.
  */
 #include "node/core/clients/answers.h"
 

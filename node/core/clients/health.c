@@ -160,9 +160,9 @@ static uint64_t lateness_ms(struct kz_core *core)
     return late_ms > KZ_CLOCK_FRESH_MS ? late_ms : 0;
 }
 
-/* Returns true if this node has too many committed entries left to apply. Once clients were
- * notified of the lag, the threshold is halved, so that they do not switch back and forth between
- * nodes. */
+/* Returns true if this node has too many committed entries left to apply. Clients move to another
+ * node when they are notified of the lag. After that notification, the threshold is halved. This
+ * keeps a lag near the threshold from making clients switch back and forth between nodes. */
 static bool is_lagging(const struct kz_core *core)
 {
     uint64_t threshold = core->options.pending_max; /* Normal traffic can cause this much lag. */

@@ -190,8 +190,8 @@ static void add(const struct validation *context)
         .id = change->node, .role = KZ_STANDBY, .peer = change->peer, .client = change->client};
 
     if (!check_id(context)) return;
-    /* A FIND precedes the removal of the node that is being replaced, so that node may still have
-     * the same addresses. */
+    /* A FIND skips the check for addresses that are already in use. It is sent while the node that
+     * is being replaced is still a member, and the new node may reuse that node's addresses. */
     if (!finds && !check_addresses(context)) return;
     if (!check_name(context)) return;
     if (finds || !kz_member_is_key(change->key)) {
@@ -206,9 +206,12 @@ static void add(const struct validation *context)
 
 /* ---- Existing members ---- */
 
-/* Validates a request to add a node that is already a member. If the request or the node at that
- * address has a different key than the member, the member has lost its data directory, which holds
- * its key. The request is then refused with instructions for replacing the node. */
+/* Validates a request to add a node that is already a member.
+ *
+ * The key in the request, or the key that the running node presents, may differ from the member's
+ * registered key. A node's key is stored in its data directory, so a different key means that the
+ * directory was lost. The request is then refused with instructions for replacing the node.
+ */
 static void add_again(const struct validation *context)
 {
     const struct kz_member *member = context->member;
@@ -333,8 +336,9 @@ static void remove_member(const struct validation *context)
         next->members[i] = context->present->members[i + 1];
 }
 
-/* Checks that a mistyped address of a voter cannot stop the cluster. Either the other voters must
- * form a quorum without it, or the voter itself must report the new address. */
+/* Checks a change of a voter's address. A mistyped address would make the voter unreachable, which
+ * must not stop the cluster. The change is therefore allowed if the other voters form a quorum
+ * without this one, or if the voter itself reports the new address. */
 static bool check_reachable(const struct validation *context)
 {
     const struct kz_member *member = context->member;

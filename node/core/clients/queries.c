@@ -56,9 +56,12 @@ static uint64_t match_of(const struct kz_core *core, uint64_t id)
     return kz_driver_match(core->driver, id);
 }
 
-/* Writes the last applied membership and each member's replication progress. A membership that is
- * appended but not applied is not reported, because it may still be overwritten. A client that saw
- * a node missing from it would permanently forget that node's key. */
+/* Writes the last applied membership and each member's replication progress.
+ *
+ * A membership that is appended but not yet applied is not reported, because it may still be
+ * overwritten. If it removed a node, a client that saw it would permanently forget that node's key,
+ * although the removal might never take effect.
+ */
 static void write_members(struct kz_core *core, uint32_t version, struct kz_writer *writer)
 {
     const struct kz_membership_fields *members = &core->members.fields;

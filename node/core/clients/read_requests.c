@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Linearizable reads by the read index method, which appends no entry (Raft thesis, section 6.4).
  *
- * A leader takes its commit index as the read index R, and sends its term and a round number to all
- * voters. It answers the read when a quorum has confirmed the round in that term and R is applied.
- * A follower asks the leader for R, and answers the read when it has applied R.
+ * A leader takes its commit index as the read index R. It then starts a confirmation round, by
+ * sending its term and a round number to all voters. It answers the read when a quorum has
+ * confirmed the round in that term and R is applied. A follower asks the leader for R, and answers
+ * the read when it has applied R.
  *
  * One round serves all reads that are waiting when it is sent. A later round also confirms the
  * earlier ones.
@@ -13,10 +14,11 @@
  *    First come the reads whose index is known, then those whose index was requested, and then,
  *    from `unasked` on, the rest.
  * 2. A round counts only in the term in which it was sent. Round numbers never decrease.
- * 3. A leader begins no round during a leadership transfer, in which the driver reports no leader.
- *    It may resume as the leader of the same term, and its earlier rounds then no longer count.
- * 4. R is Raft's commit index, even if that entry is not yet durable on this node. A follower may
- *    already have exposed entries that the leader's disk does not hold yet.
+ * 3. During a leadership transfer, the driver reports that there is no leader, so no round begins.
+ *    If the transfer fails, this node may resume as the leader of the same term. Its rounds from
+ *    before the transfer then no longer count.
+ * 4. R is Raft's commit index, even if that entry is not yet durable on this node. A lower R would
+ *    be unsafe, because a follower may already have shown that entry to a client.
  */
 #include "node/core/clients/read_requests.h"
 
@@ -116,9 +118,12 @@ void kz_reads_check_ledger_end(struct kz_core *core, struct kz_link_state *link)
         link->watch.is_asked = add(core, &core->reads.waiting, link, &nothing, 1);
 }
 
-/* Responds to READ. IS_SURE is false if no leader confirmed the commit index in time. A query is
- * then refused. A read without a query, which was queued for a watching client, is repeated
- * later. */
+/* Responds to READ. IS_SURE is true if a leader confirmed the commit index in time. If it is false,
+ * the read's query is refused.
+ *
+ * A read has no query if it was queued only to get the commit index for a client's WATCH request.
+ * If IS_SURE is false, such a read is queued again later.
+ */
 static void respond(struct kz_core *core, struct kz_link_state *link, const struct kz_read *read,
                     bool is_sure)
 {
@@ -167,8 +172,8 @@ void kz_reads_on_index_request(struct kz_core *core, struct kz_peer *peer, uint6
 
 void kz_reads_on_index(struct kz_core *core, struct kz_peer_pair pair)
 {
-    /* A request number that this process has not used yet belongs to a request from before this
-     * node restarted. Ignore the response. */
+    /* The response carries the number of the request that it answers. If this process has not used
+     * that number yet, the request was sent before this node restarted. Ignore the response. */
     if (pair.first > core->reads.round) return;
     for (struct kz_read *read = core->reads.waiting.first; read != NULL; read = read->next) {
         if (read == core->reads.unasked || read->round > pair.first) break;
@@ -217,10 +222,12 @@ static void send_confirms(struct kz_core *core)
     core->metrics.confirm_rounds++;
 }
 
-/* Starts the next round for all reads that do not wait for one yet. On a leader, a round confirms
- * its leadership, and INDEX is the read index. On a follower, a round asks the leader for the read
- * index, and INDEX is 0. Returns true if anything waits for the new round, so that the caller must
- * send it. */
+/* Starts the next round of messages, and assigns to it every read that has no round yet.
+ * - On a leader, the round confirms the leadership, and INDEX is the read index.
+ * - On a follower, the round asks the leader for the read index, and INDEX is 0.
+ *
+ * Returns true if anything waits for the new round. The caller must then send its messages.
+ */
 static bool begin_round(struct kz_core *core, uint64_t index)
 {
     struct kz_reads *reads = &core->reads;
@@ -283,8 +290,8 @@ static void run_leader(struct kz_core *core)
         send_confirms(core);
     uint64_t confirmed = kz_reads_confirmed_round(core);
     if (confirmed > reads->confirmed) {
-        /* Deferred commands and membership changes may be waiting for this confirmation. They are
-         * processed earlier in a step, so request another step. */
+        /* Deferred commands and membership changes may be waiting for this confirmation. The
+         * current step has already processed them, so request another step. */
         core->has_more |= reads->requested_round > reads->confirmed;
         reads->confirmed = confirmed;
     }

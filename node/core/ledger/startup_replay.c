@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Replays the ledger when a node starts. The entries up to the ledger's applied index, except those
- * that a state image covers, are loaded and applied, and each result is compared with the stored
- * one. The later entries are kept for Raft, which either commits or discards them.
+/* Replays the ledger when a node starts. The replay begins after the state image, if there is one,
+ * and ends at the ledger's applied index. It applies each entry, and compares the result with the
+ * stored one. The later entries are kept for Raft, which either commits or discards them.
  *
  * Raft starts once every other member has accepted this node's HELLO, or after two election
- * timeouts. If the directory was rolled back, a peer that remembers a later state refuses this node
- * within that time, before it can vote.
+ * timeouts. This wait protects against a rollback of the data directory. It gives a peer that
+ * remembers a later state of this node the time to refuse it, before this node can vote.
  */
 #include "node/core/ledger/startup_replay.h"
 

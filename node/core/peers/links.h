@@ -33,11 +33,13 @@ struct kz_watch {
      * begins. */
     bool has_next;
     uint8_t last[KZ_HASH_SIZE];
-    /* True while this node asks the leader for the commit index, because the client already has the
-     * entry `next` and this node does not (see clients/read_requests.h). */
+    /* True while this node asks the leader for the commit index (see clients/read_requests.h). It
+     * asks if the client has the entry `next` and this node does not, because this node may only be
+     * lagging. */
     bool is_asked;
-    /* True if this node has since applied every entry that any client could have seen. If it still
-     * lacks the client's entry `next`, that entry was lost in a rollback. */
+    /* True once this node has applied the entries up to the commit index that the leader confirmed.
+     * It then has every entry that a client could have seen. If it still lacks the client's entry
+     * `next`, that entry was lost in a rollback. */
     bool is_sure;
 };
 
@@ -52,8 +54,8 @@ struct kz_principal {
     uint32_t actors; /* The count of actors with the client's key. */
     /* The lowest ID among the operators with the client's key, or 0 if there is none. */
     uint32_t operator_number;
-    /* The lowest ID among the administrators of all territories with the client's key, or 0 if
-     * there is none. */
+    /* The lowest ID among the actors that have the client's key and are administrators of all
+     * territories, or 0 if there is none. */
     uint32_t administrator_number;
     uint8_t role;    /* The role of `actor`. */
     uint8_t rights;  /* The combined rights (enum kz_right) of all actors with the client's key. */
@@ -93,8 +95,8 @@ struct kz_link_state {
     uint64_t numbered;
     /* The hash of the last hello sent on this link, which avoids sending the same one again. */
     uint64_t hello_hash;
-    /* The hash of the last report of checkpoint hashes sent on this link, which avoids sending the
-     * same one again. */
+    /* The hash of the last message on this link that reported this node's checkpoint hashes. It is
+     * kept so that the same message is not sent twice. */
     uint64_t report_hash;
     struct kz_watch watch;
     uint8_t *bytes;
@@ -117,7 +119,8 @@ struct kz_links {
     kz_link *closes;
     uint32_t close_count;
     uint32_t close_capacity;
-    /* The links of clients that stream the ledger with a WATCH request, without gaps. */
+    /* The links of the clients that stream the ledger with a WATCH request. The first `watchers`
+     * elements of the array are all in use. */
     struct kz_link_state **watching;
     uint32_t watchers;
     uint32_t turn; /* The index in `watching` of the link that the next step serves first. */

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Validates Raft messages from peers and passes them to libraft. raft_messages.c checks their
- * format, and this file checks them against the node's state. No peer may bring libraft into a
- * state that violates its assertions, because Debian builds the library without them. */
+ * format, and this file checks them against the node's state.
+ *
+ * Debian builds libraft with its assertions disabled, so libraft would not notice an invalid state.
+ * This file must therefore stop every message that would violate one of those assertions.
+ */
 #include "node/core/raft/driver_internal.h"
 
 #include "node/core/raft/raft_messages.h"
@@ -70,8 +73,8 @@ static enum kz_status validate_entries(const struct kz_driver *driver,
 }
 
 /* Handles a conflict between PEER's log and entry INDEX, which is committed on this node. One of
- * the two nodes is faulty. A single faulty peer must not be able to stop this node, so it halts
- * only when a second peer conflicts with it too. */
+ * the two nodes is faulty. A single faulty peer must not be able to stop this node. This node
+ * therefore halts only when a second peer also conflicts with its log. */
 static enum kz_status report_conflict(struct kz_driver *driver, uint64_t peer, uint64_t index,
                                       struct kz_error *error)
 {
@@ -158,10 +161,14 @@ static enum kz_status receive_append(struct kz_driver *driver, struct raft_messa
 
 /* ---- Other messages ---- */
 
-/* Handles a follower's rejection of an AppendEntries. If the follower is already known to have the
- * rejected index, the rejection is out of date. It is then cleared, because libraft would move back
- * before the match index and never advance again. After any other rejection, the stream of entries
- * to that follower must restart. */
+/* Handles a follower's rejection of an AppendEntries.
+ *
+ * The rejection is out of date if the follower is already known to have the rejected index. It is
+ * then cleared from RESULT. Otherwise libraft would move the follower's next index back before its
+ * match index, and would never advance it again.
+ *
+ * If the rejection is not out of date, the stream of entries to that follower must restart.
+ */
 static void handle_rejection(struct kz_driver *driver, uint64_t peer,
                              struct raft_append_entries_result *result)
 {
@@ -176,9 +183,10 @@ static void handle_rejection(struct kz_driver *driver, uint64_t peer,
     if (feed != NULL) feed->broken = true;
 }
 
-/* Forgets a silent leader once the minimum election timeout has passed, so that this node can vote.
- * libraft refuses to vote until its own timeout expires, which is longer on a follower that is far
- * from its leader. That would delay the other nodes' election. */
+/* Forgets the leader if it has been silent for the minimum election timeout, so that this node can
+ * vote. While libraft knows a leader, it refuses to vote until this node's own election timeout
+ * expires. That timeout is longer on a follower that is far from its leader. Waiting for it would
+ * delay an election that another node has started. */
 static void forget_silent_leader(struct kz_driver *driver)
 {
     const struct raft *raft = &driver->raft;
@@ -188,10 +196,16 @@ static void forget_silent_leader(struct kz_driver *driver)
         kz_driver_forget_leader(driver);
 }
 
-/* Handles a RequestVote. A candidate may need the vote of a node that does not know yet that it was
- * promoted, because the candidate's membership decides whose votes count (Raft thesis, section
- * 4.1). libraft does not let a standby vote, so the driver treats it as a voter for this one step.
- * Every voter was a standby first, and has the entry that added it. */
+/* Handles a RequestVote.
+ *
+ * This node may have been promoted from standby to voter without knowing it yet. A candidate may
+ * still need its vote, because the candidate's membership decides whose votes count (Raft thesis,
+ * section 4.1). libraft does not let a standby vote, so the driver marks this node as a voter while
+ * libraft handles the message.
+ *
+ * A promoted node is always listed in its own membership, at least as a standby, because it
+ * received the entry that added it before it was promoted.
+ */
 static void receive_request_vote(struct kz_driver *driver, struct raft_message *message)
 {
     struct raft_server *self = NULL;

@@ -19,8 +19,8 @@
 #define FETCH_MS 200 /* The interval between two requests to the peers. */
 /* The interval between two log messages about a repair that is still waiting. */
 #define LOG_MS 10000
-/* The most times in a row that a disk read may find the same entry corrupted before the node
- * halts. */
+/* The maximum number of repairs of the same entry in a row for one disk read. If the read still
+ * finds the entry corrupted after that, the node halts. */
 #define TIMES_MAX 3
 
 /* ---- Serving a peer's fetch ---- */
@@ -207,9 +207,9 @@ void kz_repair_on_fault(struct kz_core *core, struct kz_pending_load *load,
 
 /* ---- Fetching from the peers ---- */
 
-/* Returns the nodes to ask for an intact copy. The startup replay uses the ledger's last
- * membership, because the nodes of the membership that it has reached so far may no longer
- * exist. */
+/* Returns the nodes to ask for an intact copy. During the startup replay, these are the nodes of
+ * the ledger's last membership. The replay may only have reached an older membership, whose nodes
+ * may no longer exist. */
 static const struct kz_membership_fields *members_of(const struct kz_core *core)
 {
     return core->phase == KZ_RUNNING ? kz_core_members(core) : &core->dialed.fields;
@@ -362,9 +362,11 @@ static bool was_never_committed(const struct kz_core *core, const struct kz_curr
            2 * responses->absent >= responses->voters;
 }
 
-/* Returns true if further waiting cannot yield a usable copy. For corrupted results, waiting still
- * helps if a majority of the voters has not computed them yet, because those voters will do so when
- * they apply the entries. */
+/* Returns true if further waiting cannot yield a usable copy.
+ *
+ * A repair of results is a special case. A voter that lacks the results will compute them when it
+ * applies the entries. Waiting therefore still helps if a majority of the voters lacks them.
+ */
 static bool is_hopeless(const struct kz_core *core, const struct kz_current_repair *repair,
                         const struct response_tally *responses)
 {
@@ -374,9 +376,11 @@ static bool is_hopeless(const struct kz_core *core, const struct kz_current_repa
            (!is_results_repair(repair) || responses->absent <= responses->voters / 2);
 }
 
-/* Returns true once no usable copy has been obtainable for GRACE_MS, so that the node must halt.
- * The halt is delayed because a peer with the same corruption may connect late. That peer needs
- * this node's response, or it would wait forever. */
+/* Returns true if the node must halt, because the repair has been hopeless for GRACE_MS.
+ *
+ * The node does not halt at once, because a peer with the same corruption may connect late and ask
+ * for a copy. If this node had already halted, that peer would wait forever for its response.
+ */
 static bool is_given_up(const struct kz_core *core, struct kz_current_repair *repair,
                         const struct response_tally *responses)
 {

@@ -2,16 +2,17 @@
 /* Repairs corrupted entries in this node's ledger, one at a time, with copies from the other nodes.
  * It also serves their requests for such copies.
  *
- * A copy is accepted when a majority of all voters, not counting this node's own answer, has
- * returned the same bytes. It is also accepted if no response contradicts it, once all voters have
- * responded or one second has passed.
+ * A copy is accepted in either of two cases:
+ * - More than half of all voters have returned the same bytes. This node counts towards the number
+ *   of voters, but not towards those that returned the bytes.
+ * - All voters have responded or one second has passed, and no response contradicts the copy.
  *
  * One intact copy would be enough, because entries with the same index and term are equal (the Log
  * Matching Property; Raft thesis, section 3.5). More copies are compared in case a node's memory is
  * faulty.
  *
  * Invariants:
- * 1. A load that meets a corrupted entry waits until the entry is repaired. The entry is never
+ * 1. A disk read that finds a corrupted entry waits until the entry is repaired. The entry is never
  *    skipped and never dropped.
  * 2. A node sends only intact entries to others.
  * 3. The node halts and names the entry if no node can supply it: either all voters have responded

@@ -45,10 +45,10 @@ void kz_committed_run(struct kz_core *core)
     uint64_t committed = kz_driver_committed(core->driver);
     if (core->applied >= committed) return;
 
-    /* A step normally applies at most KZ_STEP_APPLIED_MAX entries. A node that is far behind
-     * applies up to KZ_PENDING_MAX, because entries would otherwise arrive faster than they are
-     * applied and pile up in memory. The step must still be bounded, because the leader may be
-     * waiting for a response that is sent only when the step ends. */
+    /* A step normally applies at most KZ_STEP_APPLIED_MAX entries. On a node that is far behind,
+     * that limit would let entries arrive faster than they are applied, and pile up in memory. Such
+     * a node therefore applies up to KZ_PENDING_MAX entries in a step. Some limit is still needed,
+     * because responses to the leader are sent only when the step ends. */
     uint64_t until = core->applied + KZ_STEP_APPLIED_MAX;
     if (committed > until + KZ_PENDING_MAX) until = committed - KZ_PENDING_MAX;
     if (until > core->applied + KZ_PENDING_MAX) until = core->applied + KZ_PENDING_MAX;

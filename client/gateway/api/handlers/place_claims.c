@@ -27,8 +27,9 @@ struct claim {
     unsigned count;
     unsigned at; /* The index in `wishes` of the kindergarten that is being tried. */
     uint32_t wishes[KZ_WISHES_MAX];
-    /* The error code to report if no kindergarten has a place, or NULL if none has refused yet. Of
-     * several refusals, it is the one that leaves the family the best chance of a place later. */
+    /* The error code to report if every kindergarten refuses the claim, or NULL if none has refused
+     * yet. If the codes differ, this is the one that gives the family the best chance of a place
+     * later. */
     const char *refusal;
     uint32_t refused_by; /* The kindergarten to which `refusal` applies. */
     uint64_t since_ms;
@@ -240,9 +241,9 @@ static void try_wish(struct claim *claim)
 
 /* ---- Waiting for the morning ---- */
 
-/* Returns true if the leader's entries that open the morning's places are due now or within
- * EARLY_MS. The margin is needed because clocks differ slightly, and a family that claims exactly
- * on the hour must not be refused for being early. */
+/* Returns true if the leader is due to append the entries that open the morning's places, either
+ * now or within EARLY_MS. The margin allows for small differences between clocks. Without it, a
+ * family that claims exactly on the hour could be refused for being early. */
 static bool is_morning_due(const struct claim *claim)
 {
     struct kz_view view = kz_call_view(claim->write->call);
