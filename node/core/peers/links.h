@@ -33,9 +33,9 @@ struct kz_watch {
      * begins. */
     bool has_next;
     uint8_t last[KZ_HASH_SIZE];
-    /* True while this node asks the leader for the commit index (see clients/read_requests.h). It
-     * asks if the client has the entry `next` and this node does not, because this node may only be
-     * lagging. */
+    /* True while this node asks the leader for the commit index (see clients/read_requests.h). That
+     * is necessary when the client has the entry `next` and this node does not. The response shows
+     * whether this node is only lagging. */
     bool is_asked;
     /* True once this node has applied the entries up to the commit index that the leader confirmed.
      * It then has every entry that a client could have seen. If it still lacks the client's entry
