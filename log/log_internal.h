@@ -27,8 +27,8 @@ struct kz_log {
     uint64_t transaction; /* The transaction number of the last LMDB commit. */
     uint64_t sync_count;
     bool read_only;
-    /* True if the WAL is enabled. Each LMDB commit then stores a flag in the ledger, which says
-     * that the WAL may hold later writes. */
+    /* True if the WAL is enabled. In that case, each LMDB commit stores the flag `has_wal`. The
+     * flag tells the next process that opens the ledger to look for later writes in the WAL. */
     bool uses_wal;
     bool poisoned;
     /* True if LMDB had no space for the last write. The WAL then accepts no writes either. */
@@ -43,8 +43,8 @@ bool kz_log_can_cache(const struct kz_log *log, const struct kz_log_write *write
  * kz_log_can_cache() must be true for it. */
 void kz_log_add_to_cache(struct kz_log *log, const struct kz_log_write *write);
 
-/* One write transaction on LMDB. Each begins by storing the content of the WAL cache, so its commit
- * makes all WAL records obsolete. */
+/* One write transaction on LMDB. Every such transaction first stores the content of the WAL cache
+ * in LMDB. After it has committed, the records in the WAL are therefore no longer needed. */
 struct kz_log_change {
     struct kz_log *log;
     struct kz_transaction transaction;

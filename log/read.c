@@ -10,8 +10,9 @@ enum kz_status kz_log_read(struct kz_log *log, uint64_t first, uint32_t count_ma
                            struct kz_batch **out_batch, struct kz_error *error)
 {
     KZ_ASSERT(first > 0 && count_max > 0);
-    /* The WAL cache is tried first. An entry leaves the cache only after LMDB has it, so this order
-     * cannot miss an entry that is being moved. */
+    /* Try the WAL cache before LMDB. A concurrent commit may be moving the entry, but it removes
+     * the entry from the cache only after LMDB has it. An entry that is no longer in the cache is
+     * therefore found in LMDB. */
     *out_batch = kz_wal_cache_read(&log->wal_cache, first, count_max, size_max);
     if (*out_batch != NULL) return KZ_OK;
 

@@ -20,7 +20,8 @@ struct kz_machine *kz_replay_machine(void)
 
     uint64_t seed = 0;
     ssize_t size = getrandom(&seed, sizeof seed, GRND_NONBLOCK);
-    /* The seed only defends against hash flooding, so a fixed one gives the same results. */
+    /* If no random seed is available, use a fixed one. The seed only defends against hash flooding,
+     * and does not affect the results of the replay. */
     if (size != (ssize_t)sizeof seed) seed = 1;
     return kz_machine_create(arena == NULL ? &kz_allocator_system : &arena->allocator, seed);
 }

@@ -40,7 +40,8 @@ static int run(int argc, char **argv)
     if (kz_gateway_options_read(argc - skipped, argv + skipped, command, &options, &error) !=
         KZ_OK) {
         (void)fprintf(stderr, "kezek-gateway: %s\n", error.text);
-        /* Exit code 2 means invalid options, after which systemd does not restart the service. */
+        /* Exit code 2 means that the options are invalid, and systemd then does not restart the
+         * service. An I/O error exits with 1 instead, so that the service is restarted. */
         return error.status == KZ_IO ? 1 : 2;
     }
     if (options.help) {

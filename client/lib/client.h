@@ -108,8 +108,8 @@ struct kezek_client {
     uint32_t failed_endpoints;
     /* A bit mask of the endpoints that were given to the adapter in the current attempt. */
     uint32_t tried_endpoints;
-    /* True if the client accepts a node whose ledger is behind the others, because all endpoints
-     * have been tried without success. */
+    /* True if the client accepts a node whose ledger lags behind the other nodes. This is a last
+     * resort, after all endpoints have been tried without success. */
     bool accepts_lagging;
     bool races;       /* True if the adapter connects to all endpoints at once. */
     unsigned dialing; /* The number of addresses that the adapter is connecting to. */
@@ -150,10 +150,10 @@ struct kezek_client {
     bool may_pipeline;
     uint64_t redirected_ms; /* The time at which the last redirect was followed. */
     unsigned failures;      /* The number of consecutive connections that failed. */
-    /* The number of the consecutive failures in which the server did not use Kezek's protocol. */
+    /* How many of those `failures` occurred because the server did not use Kezek's protocol. */
     unsigned protocol_failures;
-    /* True if, in one of the consecutive failures, a node rejected the client with a GOODBYE
-     * message or presented an untrusted key. */
+    /* True if at least one of those `failures` was a refusal: the node rejected the client with a
+     * GOODBYE message, or it presented an untrusted key. */
     bool was_refused;
     /* The number of consecutive endpoints that presented an untrusted key. */
     unsigned untrusted_count;

@@ -17,8 +17,8 @@
 
 #define DIGITS 40
 
-/* Returns the check digit of COUNT digits. The result is 0 if the last digit is the correct check
- * digit of the digits before it. */
+/* Returns the Damm check digit of COUNT digits. The same function also validates a code: if DIGITS
+ * already ends with its correct check digit, the result is 0. */
 static unsigned check_digit(const uint8_t *digits, unsigned count)
 {
     static const uint8_t table[10][10] = {

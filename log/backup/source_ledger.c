@@ -21,7 +21,8 @@ enum kz_status kz_source_open(const char *path, enum kz_log_mode mode, struct kz
     struct kz_source source = {.path = path, .lock = -1};
     enum kz_status status = kz_path_join(path, "ledger", name, error);
     if (status != KZ_OK) return status;
-    /* This check precedes locking, which would leave a lock file in an unrelated directory. */
+    /* Check that PATH holds a ledger before locking it. Locking creates a lock file, which must not
+     * be left in a directory that the user named by mistake. */
     int missing = access(name, R_OK | X_OK) == 0 ? 0 : errno;
     if (missing == EACCES) return refuse_reading(path, error);
     if (missing == ENOENT || missing == ENOTDIR) {
@@ -48,8 +49,9 @@ enum kz_status kz_source_open_live(const char *path, struct kz_source *out_sourc
     struct kz_source source = {.path = path, .lock = -1};
     enum kz_status status = kz_path_join(path, "ledger/lock.mdb", name, error);
     if (status != KZ_OK) return status;
-    /* A reader must register in LMDB's lock file. Otherwise the writer would reuse pages while they
-     * are being read. */
+    /* Reading a ledger that is in use needs write access to LMDB's lock file, because a reader must
+     * register there. The writer would not know about an unregistered reader, and could reuse pages
+     * while they are being read. */
     if (access(name, W_OK) != 0)
         return kz_error_set(error, KZ_LOCKED,
                             "%s is in use, and reading it now requires write permission: make a "

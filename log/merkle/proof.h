@@ -40,8 +40,8 @@ enum kz_status kz_proof_root(const struct kz_subtrees *subtrees, uint64_t size,
                              uint8_t out_root[static KZ_LEAF_HASH_SIZE]);
 
 /* Builds the proof that the leaf with the index LEAF, counted from 0, is in the tree of the first
- * SIZE leaves. LEAF must be less than SIZE. The subtrees that are read cover each of the other
- * leaves exactly once. */
+ * SIZE leaves. LEAF must be less than SIZE. The function reads the roots of subtrees that do not
+ * overlap. Together, they contain all leaves except LEAF. */
 enum kz_status kz_proof_include(const struct kz_subtrees *subtrees, uint64_t leaf, uint64_t size,
                                 struct kz_proof *out_proof);
 

@@ -21,7 +21,9 @@ enum kz_status kz_lmdb_status(int code)
     case MDB_VERSION_MISMATCH: return KZ_NEWER;
     case MDB_PANIC: return KZ_POISONED;
     case MDB_CORRUPTED:
-    /* Callers handle a missing ledger row themselves, so here one of LMDB's own rows is missing. */
+    /* When a row of the ledger is missing, the caller handles MDB_NOTFOUND without calling this
+     * function. Here the code therefore means that one of LMDB's internal rows is missing, which is
+     * corruption. */
     case MDB_NOTFOUND:
     case MDB_PAGE_NOTFOUND:
     case MDB_PAGE_FULL: /* A corrupted page has a wrong size field. */
@@ -56,14 +58,16 @@ uint64_t kz_store_used_bytes(const struct kz_store *store)
     return ((uint64_t)info_of(store).me_last_pgno + 1) * store->page_size;
 }
 
-/* Works around a race in LMDB. A new read transaction first reads the id of the last commit, and
- * then copies the tables' roots from one of the two meta pages. Every second commit overwrites that
- * page. A reader that is preempted between the two steps can therefore get roots that are half
- * written or belong to another commit.
+/* Begins a read transaction, and works around a race in LMDB. A new read transaction first reads
+ * the id of the last commit. It then copies the tables' roots from one of the two meta pages.
+ * Commits overwrite these two pages in turn. If the reader is preempted between its two steps, it
+ * can therefore get roots that are half written or belong to another commit.
  *
- * This function retries until no commit has happened during the attempt, which is the case if the
- * transaction's id is still the latest. With a corrupted meta page that might never be true, so an
- * attempt is also accepted if the latest id has not changed since the previous attempt.
+ * This function retries until an attempt has not overlapped with a commit. It accepts an attempt in
+ * two cases:
+ * 1. The transaction's id is still the id of the latest commit. This is the normal case.
+ * 2. The id of the latest commit has not changed since the previous attempt. This prevents an
+ *    endless loop when a meta page is corrupted, because case 1 might then never occur.
  */
 int kz_lmdb_begin_read(const struct kz_store *store, MDB_txn **out_txn)
 {

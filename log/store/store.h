@@ -14,8 +14,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* The tables. LMDB stores their names in its unnamed main table. The ledger's summary row
- * (KZ_STORE_TABLE_HEAD) is stored there too, because every commit writes that table anyway. */
+/* The tables. LMDB keeps the names of all tables in its unnamed main table. KZ_STORE_TABLE_HEAD,
+ * which holds the ledger's summary row, is that main table and not a separate one. Every commit
+ * writes the main table anyway, so the row adds no table to write. */
 enum kz_store_table_id {
     KZ_STORE_TABLE_HEAD,
     KZ_STORE_TABLE_ENTRIES,
@@ -49,8 +50,8 @@ void kz_store_set_reserve(struct kz_store *store, uint64_t size);
 /* Returns the number of bytes that are set aside for writes on a full disk. It is less than
  * requested if the ledger's maximum size is small. */
 uint64_t kz_store_reserve(const struct kz_store *store);
-/* Returns true if all the space that is set aside for a full disk was still free at the last
- * write. */
+/* Returns true if the last write did not need the reserve, which is the space that is set aside for
+ * writes on a full disk. The whole reserve was then still free. */
 bool kz_store_has_reserve(const struct kz_store *store);
 
 /* A transaction, which the caller allocates and only one thread may use. A function that fails

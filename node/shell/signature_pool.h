@@ -30,8 +30,9 @@ struct kz_signature_pool {
      * harmless. */
     uint32_t sizes[KZ_SIGNATURE_LINK_SLOTS];
     /* The id of the most recently closed connection in each slot, indexed like `sizes`. The pool
-     * skips the remaining commands of such a connection. Its client sends them again after it
-     * reconnects, and would otherwise wait for both copies to be verified. */
+     * skips the remaining commands of a closed connection, because its client will send them again
+     * after it reconnects. If the old copies were verified too, the client would have to wait for
+     * both. */
     _Atomic kz_link closed[KZ_SIGNATURE_LINK_SLOTS];
 };
 

@@ -88,10 +88,10 @@ void kz_images_open(const char *directory, struct kz_log *log, struct kz_core_op
 
 /* ---- Saving ---- */
 
-/* The time limit for saving a state image, because systemd kills a node that takes too long to stop
- * (TimeoutStopSec). The ledger is closed only after the image is saved, so a kill would leave it
- * unclosed. That would prevent a downgrade, because the previous version of Kezek cannot open such
- * a ledger. */
+/* The time limit for saving a state image. systemd kills a node that takes too long to stop
+ * (TimeoutStopSec). The node closes its ledger only after it has saved the image, so a kill would
+ * leave the ledger unclosed. The previous version of Kezek cannot open an unclosed ledger, so a
+ * downgrade would then fail. */
 #define SAVE_NS ((uint64_t)60 * 1000000000)
 /* After each SYNC_SIZE bytes of a state image, the file is synced and the time limit is checked. */
 #define SYNC_SIZE ((size_t)64 << 20)

@@ -120,9 +120,12 @@ void kz_application_wait_or_rest(struct kz_machine *machine, uint32_t slot)
     kz_application_enter(machine, slot, rests ? KZ_RESTING : KZ_WAITING);
 }
 
-/* Returns true if CHILD already has an active application of this KIND in TERRITORY, other than the
- * application that the entry refers to (R14). If it returns false, CONTEXT records where the search
- * of the child index ended, so that the child can be inserted without a second search. */
+/* Returns true if CHILD already has a live application of this KIND in TERRITORY (R14). The
+ * application that the entry itself refers to does not count.
+ *
+ * If there is no such duplicate, CONTEXT remembers where the search of the child index ended. The
+ * child can later be inserted there without a second search.
+ */
 static bool is_duplicate(const struct kz_machine *machine, struct kz_rule_context *context,
                          const uint8_t child[static KZ_ID_SIZE], uint32_t territory, uint8_t kind)
 {

@@ -172,9 +172,10 @@ void kz_bulletin_end(struct kz_machine *machine, uint32_t slot)
     *ended = slot;
 }
 
-/* Rechecks the bulletins of one queue after a change (R25a). It cancels a bulletin's pending offers
- * (`calls_due`) if no waiting application could receive them. It then ends each bulletin whose
- * places are no longer reserved for anybody. */
+/* Rechecks the bulletins of one queue after a change (R25a). If no waiting application could be
+ * called for a bulletin, its calls due (the offers still to be made) are cancelled. A bulletin in
+ * priority then ends if it has neither grants nor calls due, because its places are no longer held
+ * for anybody. */
 static void settle_queue(struct kz_machine *machine, struct kz_queue *queue)
 {
     uint64_t calls_due = 0;

@@ -6,9 +6,13 @@
 
 #define EXTENDED_DAYS_MAX 30 /* The new deadline is at most this many days from today. */
 
-/* A `called` application may take a place from one bulletin (a published batch of places). Returns
- * the slot of that bulletin's share for the kindergarten of PLACE. Returns KZ_NO_SLOT if the
- * application is not `called`, or if the bulletin has no free place in that kindergarten. */
+/* Finds the share from which APPLICATION may claim a place in the kindergarten of PLACE. A `called`
+ * application has a grant for one bulletin (a published batch of places), and a share is one
+ * kindergarten's part of that bulletin.
+ *
+ * Returns the share's slot. Returns KZ_NO_SLOT if the application is not `called`, or if the
+ * bulletin has no free place in that kindergarten.
+ */
 static uint32_t granted_share(const struct kz_machine *machine,
                               const struct kz_application *application,
                               const struct kz_place *place)

@@ -70,9 +70,9 @@ static enum kz_result find_twin_and_wishes(const struct kz_machine *machine,
     return KZ_RESULT_OK;
 }
 
-/* Looks up the objects that ENTRY refers to. The result must report the first unknown object in the
- * order of the entry's fields. For every entry type, that order is territory, application,
- * kindergarten. */
+/* Looks up the objects that ENTRY refers to. If several are unknown, the result must name the one
+ * whose field comes first in the entry. In every entry type, the territory comes first, then the
+ * application, and then the kindergarten. */
 static enum kz_result find_named(const struct kz_machine *machine, const struct kz_rule *rule,
                                  const struct kz_entry *entry, struct kz_rule_context *context)
 {

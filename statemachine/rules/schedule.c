@@ -90,8 +90,9 @@ static void end_pauses(struct kz_machine *machine, const struct kz_territory *te
     }
 }
 
-/* Ends the queue's bulletins whose places were reserved for selected applications until a day
- * before DATE. Their remaining places become open to anybody (R23 c). */
+/* Ends the queue's bulletins whose priority period ended before DATE. During that period, only
+ * called applications could claim a bulletin's places. The remaining places now become open to
+ * anybody (R23 c). */
 static void end_bulletins(struct kz_machine *machine, const struct kz_queue *queue, int32_t date)
 {
     for (uint32_t rank = queue->bulletins.count; rank > 0; rank--) {
@@ -102,9 +103,10 @@ static void end_bulletins(struct kz_machine *machine, const struct kz_queue *que
     }
 }
 
-/* Starts offering the places of the queue's bulletins that were published before the time MORNING,
- * oldest bulletin first (R23 d). Each bulletin is due to make one offer for each free place, as
- * long as enough applications are waiting. */
+/* Starts the priority period of the queue's bulletins that were published before the time MORNING
+ * (R23 d). Each bulletin gets one call due (an offer that is still to be made) for each free place.
+ * The calls are limited by the number of waiting applications, and older bulletins get theirs
+ * first. */
 static void open_bulletins(struct kz_machine *machine, const struct kz_queue *queue,
                            int64_t morning, int32_t last_day)
 {
@@ -122,8 +124,8 @@ static void open_bulletins(struct kz_machine *machine, const struct kz_queue *qu
     }
 }
 
-/* Returns the last day on which a bulletin's places are reserved for selected applications, if that
- * period starts on DATE (R26). */
+/* Returns the last day of a bulletin's priority period that starts on DATE (R26). During that
+ * period, only called applications can claim the bulletin's places. */
 static int32_t access_last_day(const struct kz_machine *machine,
                                const struct kz_policy_fields *policy, int32_t date)
 {
@@ -268,8 +270,9 @@ bool kz_machine_is_calling(const struct kz_machine *machine)
     return machine->calling.count > 0;
 }
 
-/* Returns the earliest time, not before TIME, at which the local time of day has reached MINUTES on
- * a date after LAST. Returns INT64_MAX if that date is out of range. */
+/* Returns the time at which a daily entry is next due. The entry is due once the local time of day
+ * reaches MINUTES, and only on a date after LAST. If it is already due at TIME, this returns TIME.
+ * Returns INT64_MAX if the date would be out of range. */
 static int64_t next_instant(const struct kz_territory *territory, int64_t time, int32_t minutes,
                             int32_t last)
 {

@@ -8,7 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
-/* A line has at most 75 bytes, and a continued line begins with a space (RFC 5545, section 3.1). */
+/* The maximum length of a line's content. A line has at most 75 bytes, and one of them is kept for
+ * the space that begins a continued line (RFC 5545, section 3.1). */
 #define LINE_SIZE_MAX 74
 
 /* Writes the property NAME:TEXT, with escaping. Long lines are folded, but never inside a UTF-8

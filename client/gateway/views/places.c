@@ -7,9 +7,9 @@
 
 #include <stdlib.h>
 
-/* The stages of a free kindergarten place, in the order in which their lists are shown. A place is
- * first reported, then published, then reserved for the families whose turn it is (priority), and
- * finally open to everybody. */
+/* The stages of a free kindergarten place. A place is first reported, then published, then reserved
+ * for the families whose turn it is (priority), and finally open to everybody. The enum has the
+ * reverse order, because that is the order in which the lists are shown. */
 enum place_state { PLACE_OPEN, PLACE_PRIORITY, PLACE_PUBLISHED, PLACE_REPORTED };
 
 static const char *const state_names[] = {"open", "priority", "published", "reported"};
@@ -106,9 +106,12 @@ static bool is_same_list(const struct place *one, const struct place *other)
 }
 
 /* Returns a JSON object that describes the list of free places that PLACE belongs to, without the
- * list's items. The state machine does not store when a list was published. Lists are published in
- * the evening, so the object says that families can choose from a newly published list on the next
- * morning. */
+ * list's items.
+ *
+ * For a published list, `choose_at` says when families can start to choose. It cannot be computed
+ * from the time of publication, which is not available here. Lists are published in the evening, so
+ * the next morning is used.
+ */
 static json_t *list_head(const struct kz_local *local, const struct place *place)
 {
     const struct kz_bulletin_view *bulletin = &place->bulletin;

@@ -8,11 +8,12 @@
  *    place.
  * 2. A family that gets a place does what it really did, after the same delay: it enrols, declines
  *    the place, or lets the deadline pass.
- * 3. A family that got a place in the real ledger looks for that place from the same moment on, and
- *    claims it when it is open to all.
- * 4. A family that was never called in the real ledger responds like the family before it.
- * 5. If only the simulated settings assign places by wishes, a family that stated no wishes wants
- *    the kindergarten that it really got.
+ * 3. A family that got a place in the real ledger starts to look for that place at the time when it
+ *    really got it. It claims the place once it is open to all.
+ * 4. A family that was never called in the real ledger has no response to repeat. If the simulation
+ *    calls it, it imitates the last family that had a real response.
+ * 5. The simulated settings may assign places by wishes although the real settings did not. In that
+ *    case, a family that stated no wishes wants the kindergarten that it really got.
  *
  * With the territory's real settings, every family does exactly what it did.
  */
@@ -51,9 +52,10 @@ struct kz_family_model {
     struct kz_family_action *acts; /* The planned actions, as a heap with the earliest first. */
     uint32_t count;
     uint32_t capacity;
-    /* The latest real events in which a family was called to choose a kindergarten (`call`) or got
-     * a place (`referral`) and then responded. A family with no such event of its own imitates that
-     * response. Each is NULL until the first such event. */
+    /* The examples for a family that has no real response of its own to repeat. Such a family
+     * imitates the response that the model repeated most recently. `call` is the example for being
+     * called to choose a kindergarten, and `referral` is the example for getting a place. Each is
+     * NULL until there is an example. */
     struct kz_timeline_event *call;
     struct kz_timeline_event *referral;
 };

@@ -30,8 +30,9 @@ struct kz_explainer {
     /* The position changes that the current entry has caused so far. */
     struct kz_move moves[KZ_MOVES_MAX];
     uint32_t move_count;
-    /* The cause of the last position change, in its form for other applications (never
-     * KZ_CAUSE_OWN_…). Consecutive changes with the same cause are merged. */
+    /* The cause of the last position change, which decides whether the next change is merged with
+     * it. This is always the cause as other applications see it (`others` in struct causes), and
+     * never a KZ_CAUSE_OWN_… value. */
     enum kz_cause last;
 };
 
@@ -201,9 +202,13 @@ static void count_step(struct kz_explainer *explainer, const struct kz_step *ste
     calling->general = step->general;
 }
 
-/* Appends the position change MOVE, or merges it into the previous one if both have the same cause.
- * Causes are compared in their form for other applications, OTHERS, so a change to the application
- * itself is merged with adjacent changes of the same kind to other applications. */
+/* Appends the position change MOVE. If the previous change has the same cause, MOVE is merged into
+ * that change instead.
+ *
+ * The comparison uses OTHERS, which is the cause as other applications see it. If one entry does
+ * the same thing to this application and to others, consecutive changes are therefore still
+ * merged.
+ */
 static void add(struct kz_explainer *explainer, enum kz_cause others, struct kz_move move)
 {
     if (explainer->move_count > 0 && explainer->last == others) {
@@ -253,8 +258,9 @@ static void add_own_step(struct kz_explainer *explainer, const struct kz_step *s
 bool kz_explainer_take(struct kz_explainer *explainer, const struct kz_step *step)
 {
     bool leaves = step->state_after == KZ_NOT_HERE && step->application != 0;
-    /* The application may have been in this queue once before and left it, earlier than the entry
-     * `since`. The steps of that earlier stay are counted like those of any other application. */
+    /* Decide whether the step belongs to the application's current stay in this queue, which began
+     * at the entry `since`. The application may also have had an earlier stay in the same queue.
+     * The steps of an earlier stay are treated as if they belonged to another application. */
     bool is_own = step->application == explainer->application &&
                   (step->index > explainer->since || (step->index == explainer->since && !leaves));
     /* The application is not waiting, so it has no position that the step could change. */

@@ -72,8 +72,8 @@ struct kz_move {
     /* The positions before and after the move. 0 means that the application is not waiting. */
     uint32_t before;
     uint32_t after;
-    /* The number of other applications that each caused a part of this position change. For
-     * KZ_CAUSE_OWN_RESTING it is instead the number of times that the family missed its turn. */
+    /* The number of other applications that caused this position change. For KZ_CAUSE_OWN_RESTING,
+     * it is instead the number of times that the family missed its turn. */
     uint32_t count;
     uint8_t category; /* The new category, for KZ_CAUSE_OWN_RECLASSIFIED. */
     /* The ratio in which first_priority and general applications are offered places, before the
@@ -85,9 +85,12 @@ struct kz_move {
 };
 
 /* Returns true if the position changed by more than the number of applications that caused MOVE.
- * This is possible because the queue interleaves two categories in a fixed ratio, so a shift within
- * one category can also change how many of the other category are ahead. The explanation then adds
- * a note. */
+ * The explanation then adds a note.
+ *
+ * For example, one application leaves the queue, but the position improves by two. This is possible
+ * because the queue interleaves two categories in a fixed ratio. An application that advances
+ * within its own category can thereby also overtake applications of the other category.
+ */
 bool kz_move_has_between(const struct kz_move *move);
 
 /* The maximum number of moves (position changes with distinct causes) that one entry can produce.

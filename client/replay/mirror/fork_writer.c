@@ -92,8 +92,9 @@ static enum kz_status write_buffered(void *context, const void *bytes, size_t si
     return KZ_OK;
 }
 
-/* Ties the child's lifetime to its parent's, and closes the inherited descriptors. A lock or a
- * socket that the child kept open could outlive the parent. */
+/* Makes the kernel kill the child when its parent exits, and closes the inherited descriptors. If
+ * the child kept them, the parent's locks and sockets could stay open after the parent has
+ * exited. */
 static void detach(int file, int parent)
 {
     (void)prctl(PR_SET_PDEATHSIG, SIGKILL);

@@ -40,21 +40,23 @@ struct kz_verified_checkpoint {
     uint8_t cluster[KZ_ID_SIZE];
     struct kz_checkpoint_fields checkpoint;
     struct kz_signers signers;
-    /* True if the cluster file alone does not show that a majority signed. The checkpoint is
-     * trusted through newer node keys that were learned from the ledger. */
+    /* True if the checkpoint is trusted only through newer node keys that were learned from the
+     * ledger. False if a majority of the nodes in the cluster file signed it. */
     bool is_learned;
 };
 
-/* Creates a verifier. Returns NULL if memory runs out.
+/* Creates a verifier. Returns NULL if memory runs out. CLUSTER_FILE must outlive the verifier.
  *
- * CLUSTER_FILE must outlive the verifier. If it is NULL, the keys in the ledger are trusted.
- * Otherwise a checkpoint is trusted only if a majority of the file's nodes signed it, because an
- * attacker who rewrites a ledger could list other keys in it.
+ * If CLUSTER_FILE is NULL, the node keys in the ledger are trusted. However, an attacker who
+ * rewrites a ledger can also replace those keys. With a cluster file, a checkpoint is therefore
+ * trusted only if it was signed by a majority of one of these groups:
+ * 1. The nodes in the cluster file.
+ * 2. The voters that the ledger lists as of the previous trusted checkpoint. That checkpoint covers
+ *    their `membership` entry, so it vouches for their keys.
+ * 3. The voters of group 2 after one more membership change.
  *
- * A trusted checkpoint also vouches for the cluster membership in the entries that it covers. The
- * next checkpoint is therefore trusted if a majority of those voters signed it, or a majority of
- * the voters that result from one membership change. An old cluster file thus stays sufficient when
- * nodes are replaced one at a time (docs/internals/node.md, "The chain of signers").
+ * Groups 2 and 3 keep an old cluster file usable when nodes are replaced one at a time
+ * (docs/internals/node.md, "The chain of signers").
  */
 struct kz_checkpoint_verifier *
 kz_checkpoint_verifier_create(const struct kz_trusted_cluster *cluster_file);
@@ -68,8 +70,9 @@ enum kz_status kz_checkpoint_verifier_take(struct kz_checkpoint_verifier *verifi
                                            const struct kz_verifier_entry *entry,
                                            struct kz_error *error);
 
-/* Returns true if a checkpoint that refers to the most recent entry would also sign the queue
- * positions. That entry must be a `barrier`, and MACHINE must have applied it. */
+/* Returns true if the queue positions must be hashed at the most recent entry, because a checkpoint
+ * for that entry would sign them. Not every checkpoint signs the positions. The most recent entry
+ * must be a `barrier`, and MACHINE must have applied it. */
 bool kz_checkpoint_verifier_wants_positions(const struct kz_checkpoint_verifier *verifier,
                                             const struct kz_machine *machine);
 
@@ -77,10 +80,13 @@ bool kz_checkpoint_verifier_wants_positions(const struct kz_checkpoint_verifier 
  * is valid until the next entry. */
 const uint8_t *kz_checkpoint_verifier_cluster(const struct kz_checkpoint_verifier *verifier);
 
-/* Returns the values that the last `digest` or `checkpoint` entry should have contained: the ledger
- * index `at` that it refers to, and the hashes that the local replay computed for that index,
- * without signatures. Everything is zero if the replay recorded no hashes for that index. The
- * pointer is valid until the next entry. */
+/* Returns the expected content of the last `digest` or `checkpoint` entry, according to the local
+ * replay. The field `at` is the ledger index that the entry refers to. The hashes are those that
+ * the replay computed at that index. There are no signatures.
+ *
+ * All fields are zero if the replay recorded no hashes at that index. The pointer is valid until
+ * the next entry.
+ */
 const struct kz_checkpoint_fields *
 kz_checkpoint_verifier_expected(const struct kz_checkpoint_verifier *verifier);
 

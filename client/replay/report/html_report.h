@@ -13,7 +13,8 @@ struct kz_report_data {
     const struct kz_machine *machine; /* The state after the last entry. */
     /* The number of `digest` and `checkpoint` entries whose hashes matched the local replay. */
     uint64_t agreed;
-    /* The last entry that the nodes in the cluster file signed, or 0 if there is none. */
+    /* The index of the last entry that a trusted checkpoint covers, or 0 if there is none. Trust is
+     * based on the node keys in the cluster file. */
     uint64_t signed_up_to;
     const struct kz_findings *findings;
     const char *root; /* The ledger's Merkle root, in hexadecimal. */

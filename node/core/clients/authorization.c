@@ -30,8 +30,8 @@ static const uint8_t rights_of[KZ_ROLE_END] = {
 /* ---- Principals ---- */
 
 /* Returns true if ACTOR is an administrator of all territories. Such an actor may run `kezek clock
- * accept`, which normally needs the operator role. While a clock problem blocks all writes, the
- * administrator could not create an operator to run it. */
+ * accept`, which normally needs the operator role. The exception is needed for a cluster that has
+ * no operator yet. Creating one is a write, and a clock problem blocks all writes. */
 static bool is_global_administrator(const struct kz_actor_fields *actor)
 {
     return actor->role == KZ_ADMINISTRATOR && actor->territory == 0;
@@ -146,10 +146,12 @@ static bool needs_code(const struct kz_entry *entry)
     }
 }
 
-/* Checks CODE, the family's secret, against the application that ENTRY refers to. If that
- * application does not exist yet, the command is refused at once and is not appended. Otherwise the
- * application might be created before the entry is applied, and the entry would act on it with an
- * unchecked code. */
+/* Checks CODE, the family's secret, against the application that ENTRY refers to.
+ *
+ * If that application does not exist yet, the code cannot be checked, so the command is refused at
+ * once. Appending the command would be unsafe: an earlier entry might still create the application,
+ * and the command would then act on it with an unchecked code.
+ */
 static struct kz_denial check_family_code(const struct kz_core *core, const struct kz_entry *entry,
                                           const uint8_t *code)
 {

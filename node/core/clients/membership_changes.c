@@ -162,8 +162,10 @@ static struct kz_changed evaluate(struct kz_core *core, struct kz_link_state *li
                                   const struct kz_change *change,
                                   char message[static KZ_CHANGE_MESSAGE_SIZE_MAX])
 {
-    /* A membership change is allowed even if the leader's clock is not trusted. kz_gate_of() checks
-     * the clock last, so if it reports a clock problem, nothing else blocks writes. */
+    /* A membership change is blocked by everything that blocks writes, except an untrusted clock on
+     * the leader. kz_gate_of() returns only the first problem that it finds, and it checks the
+     * clock last. If it returns a clock problem, there is therefore no other problem, and the
+     * change may proceed. */
     const struct kz_gate gate = kz_gate_of(core);
     enum kz_reason reason = gate.reason;
     bool lacks_clock = reason != KZ_REASON_NONE && reason == core->clock_trouble;
@@ -228,8 +230,8 @@ void kz_changes_on_request(struct kz_core *core, struct kz_link_state *link,
 
 /* ---- Changes that a leader makes by itself ---- */
 
-/* Fills in one node's public key that the membership NEXT lacks and this node knows. Returns true
- * if it did. It fills in only one key, because each membership entry may change only one node. */
+/* Adds a missing public key to the membership NEXT, if this node knows that key. Returns true if it
+ * added one. It adds at most one key, because each membership entry may change only one node. */
 static bool add_key(const struct kz_core *core, struct kz_membership_fields *next)
 {
     for (unsigned i = 0; i < next->count; i++) {

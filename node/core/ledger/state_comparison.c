@@ -84,8 +84,8 @@ static void halt_against(struct kz_core *core, const struct kz_digest_value *own
 
 /* ---- Verifying applied entries ---- */
 
-/* Returns the hashes that ENTRY, a `digest` or `checkpoint` entry, contains. SINCE is the index of
- * the entry up to which the previous such entry attested the state. */
+/* Returns the hashes in ENTRY, which is a `digest` or `checkpoint` entry. Each such entry attests
+ * the state at some ledger index. SINCE is the index that the previous one attested. */
 static struct kz_digest_value value_of(const struct kz_entry *entry,
                                        const struct kz_digest_fields *claim, uint64_t since)
 {
@@ -159,9 +159,9 @@ static bool is_voter(const struct kz_core *core, uint64_t id)
     return kz_member_votes(kz_core_members(core), id);
 }
 
-/* Compares the hashes that PEER has reported with this node's hashes for the same ledger index, and
- * returns this node's if they differ. Returns NULL if they are equal, or if this node has none for
- * that index. */
+/* Compares the hashes that PEER has reported with this node's own hashes for the same ledger index.
+ * If they differ, returns this node's hashes. Returns NULL if they are equal, or if this node has
+ * no hashes for that index. */
 static const struct kz_digest_value *difference(const struct kz_core *core,
                                                 const struct kz_peer *peer)
 {
@@ -182,7 +182,8 @@ void kz_state_comparison_on_hashed(struct kz_core *core, const struct kz_hashes 
     }
     core->checkpoints.hashes = *hashes;
     core->comparison.stale = true;
-    /* The other voters may have completed the checkpoint before these hashes were ready. */
+    /* The checkpoint entry may already have been applied, because the other voters can complete it
+     * without this node. Its Merkle roots could not be compared then, so compare them now. */
     verify_hashes(core);
 }
 
@@ -242,8 +243,9 @@ void kz_state_comparison_run(struct kz_core *core)
 
 /* ---- Evaluating reports ---- */
 
-/* The checkpoint hashes of the voters, including this node, that refer to the same ledger index as
- * this node's own and can therefore be compared. */
+/* The checkpoint hashes that the voters, including this node, have reported. A report is counted
+ * only if it refers to the same ledger index as this node's hashes, because other reports cannot be
+ * compared. */
 struct digest_tally {
     const struct kz_digest_value *values[KZ_MEMBERS_MAX];
     unsigned voters;

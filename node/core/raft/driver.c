@@ -5,13 +5,14 @@
 
 #include "node/core/raft/driver_internal.h"
 
-/* libraft's next deadline can stay in the past, because it includes heartbeat timers of cluster
- * members to which it sends nothing. To avoid a busy loop, the driver then waits for the heartbeat
- * interval divided by this constant. */
+/* Prevents a busy loop. libraft's next deadline includes a heartbeat timer for each member, even
+ * for a member to which it sends nothing. Such a timer is never reset, so the deadline can stay in
+ * the past. In that case, the driver waits for the heartbeat interval divided by this constant. */
 #define HEARTBEAT_PARTS 10
 
-/* The upper limit of the election timeout. Distance alone cannot require more, so longer round
- * trips mean that the link is congested. */
+/* The upper limit of the election timeout, which otherwise grows with the round-trip time. This
+ * limit is enough for any geographic distance. A round trip that would need more is caused by a
+ * congested link. */
 #define ELECTION_MS_MAX 5000
 
 /* ---- Steps ---- */
@@ -27,9 +28,10 @@ void kz_driver_tick(struct kz_driver *driver, uint64_t now)
                          kz_membership_is_lone_voter(kz_driver_membership(driver), driver->raft.id);
     if (elects_itself) kz_driver_raise_own_term(driver);
 
-    /* libraft forgets a silent leader only when it starts an election, which a standby never does.
-     * A node that still knows a leader refuses to vote for any other. The driver therefore clears
-     * the leader itself after the timeout. */
+    /* A node refuses to vote while it believes that there is a leader. libraft forgets a leader
+     * that has gone silent only when the node starts an election. A standby never starts one, so it
+     * would remember that leader forever. The driver therefore clears the leader if the node is
+     * still a follower after the timeout. */
     bool was_follower = raft_state(&driver->raft) == RAFT_FOLLOWER;
     struct raft_event event = {.type = RAFT_TIMEOUT};
     kz_driver_step(driver, &event, NULL);
@@ -61,8 +63,9 @@ void kz_driver_stored(struct kz_driver *driver, uint64_t now, const struct kz_ba
     kz_driver_advance(driver, now);
     uint64_t stored = kz_batch_end(batch) - 1;
     if (stored <= driver->raft.last_stored) return;
-    /* Ignore the batch if some of its entries were replaced in the meantime. Only the write that
-     * replaced them counts. */
+    /* A leader may have replaced some of these entries while they were being written. In that case,
+     * ignore this write. The replacement entries are reported to libraft when their own write
+     * completes. */
     if (kz_tail_cache_find(&driver->cache, batch->first_index) != batch) return;
 
     struct raft_event event = {.type = RAFT_PERSISTED_ENTRIES, .persisted_entries.index = stored};

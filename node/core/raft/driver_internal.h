@@ -93,14 +93,16 @@ void kz_driver_forget_leader(struct kz_driver *driver);
  * and reports the committed memberships to libraft. */
 void kz_driver_settle_start(struct kz_driver *driver, const struct raft_update *update);
 
-/* Converts entry I of BATCH to libraft's form. libraft expects a pointer to the allocation that
- * holds the entry, and gets the placeholder TOKEN. Only a membership gets a payload, which the
- * caller frees with raft_free(). libraft sees every other entry, including a barrier, as a
- * command. */
+/* Converts entry I of BATCH to libraft's form. A membership gets a payload, which the caller frees
+ * with raft_free(). Every other entry, including a barrier, becomes a command without a payload.
+ *
+ * libraft expects each entry to point to the allocation that holds it. The placeholder TOKEN is
+ * used as that pointer.
+ */
 struct raft_entry kz_driver_entry(const struct kz_batch *batch, uint32_t i, void *token);
 
-/* Increments the term before this node elects itself as the only voter. libraft would otherwise
- * make it the leader in the old term. */
+/* Increments the term. This is needed when this node is the only voter and is about to elect
+ * itself. libraft makes such a node the leader without starting a new term. */
 void kz_driver_raise_own_term(struct kz_driver *driver);
 
 /* ---- driver_append_entries.c ---- */
@@ -126,8 +128,9 @@ void kz_feed_append(struct kz_driver *driver, const struct raft_message *message
  * does not exist. */
 uint64_t kz_trail_run_start(const struct raft *raft, uint64_t index);
 
-/* Gives libraft the terms of all entries up to LAST_INDEX, so that it never asks for a snapshot.
- * This function is called once, directly after RAFT_START. */
+/* Gives libraft the terms of all entries up to LAST_INDEX. libraft would ask for a snapshot if a
+ * follower needed an entry whose term it does not know, and this prevents that. This function is
+ * called once, directly after RAFT_START. */
 void kz_trail_extend(struct raft *raft, const struct kz_term_run *runs, uint32_t run_count,
                      uint64_t last_index);
 

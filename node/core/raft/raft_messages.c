@@ -10,8 +10,8 @@
 #error "the driver needs libraft 0.22.1: it relies on its struct layouts and ownership rules"
 #endif
 
-/* The message version from which libraft reads the `pre_vote` field of a vote request and its
- * result. */
+/* The version to set in a vote request and in its result. libraft ignores their `pre_vote` field if
+ * the version is lower. */
 #define VOTE_VERSION 2
 
 /* A placeholder. libraft copies the sender's address from each message, but never uses it. */
@@ -126,9 +126,9 @@ static bool complete(struct raft_message *message)
     }
 }
 
-/* Returns true if the entries of BATCH are valid in the message APPEND. Their terms must lie
- * between that of the preceding entry and that of the message, and only the first may be a
- * membership. */
+/* Returns true if the entries of BATCH are valid in the message APPEND. Each entry's term must be
+ * at least the message's `prev_log_term`, and at most the message's own term. Only the first entry
+ * may be a membership. */
 static bool entries_may_follow(const struct raft_append_entries *append,
                                const struct kz_batch *batch)
 {

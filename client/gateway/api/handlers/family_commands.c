@@ -17,9 +17,9 @@
 
 /* ---- Creating an application ---- */
 
-/* Refunds one failed search to the clerk's rate limit. A clerk searches for a child before creating
- * its application, and that search finds nothing, so ordinary work would otherwise use up the limit
- * on failed searches. */
+/* Refunds one failed search to the clerk's rate limit. Before a clerk creates an application, the
+ * clerk normally searches for the child and finds nothing. That counts as a failed search. Without
+ * the refund, this ordinary work would use up the limit. */
 static void refund_search(const struct kz_write *write)
 {
     const struct kz_call *call = write->call;
