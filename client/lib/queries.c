@@ -81,7 +81,8 @@ enum kezek_code kz_client_query_read(const struct kezek_question *given,
         (kind == NULL ||
          !kz_enum_name_find(&kz_kind_names, kind, strlen(kind), &out->query.kind))) {
         struct kezek_command command = {sizeof command, .type = "application"};
-        /* Setting the invalid kind on a dummy command produces the usual error message. */
+        /* The kind is invalid. To report this with the same message as for a command, try to set
+         * the kind on a dummy command, and return that error. */
         return kezek_command_set(&command, "kind", kind, error);
     }
     return KEZEK_OK;

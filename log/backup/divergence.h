@@ -2,9 +2,10 @@
 /* Finds the index at which two ledgers diverge, and counts the client commands that each received
  * afterwards.
  *
- * Comparing Raft terms does not show which ledger should be kept. Nodes that were restored from old
- * backups hold a new election, so their term is higher than that of a copy that still has the lost
- * entries.
+ * These counts help to decide which ledger to keep. Raft would prefer the ledger with the higher
+ * term, but that can be wrong here. Suppose that the nodes were restored from old backups, and so
+ * lost some entries. They then hold a new election, which raises their term. A copy that still has
+ * the lost entries now has the lower term.
  */
 #ifndef KZ_BACKUP_DIVERGENCE_H
 #define KZ_BACKUP_DIVERGENCE_H

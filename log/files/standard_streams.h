@@ -12,9 +12,12 @@
  * other file is opened. The process exits with 1 if it fails. */
 void kz_streams_ensure_open(void);
 
-/* Flushes standard output, and returns the exit code. If some output was lost, for example on a
- * full disk, its reader could mistake the rest for the whole. The function then prints an error in
- * the name of PROGRAM, and returns 1 if CODE is 0. In all other cases it returns CODE. */
+/* Flushes standard output, and returns the program's exit code, which is normally CODE.
+ *
+ * Some output may have been lost, for example on a full disk. The program must then not report
+ * success, or the incomplete output would be taken as complete. In that case, the function prints
+ * an error that begins with PROGRAM, and returns 1 if CODE is 0.
+ */
 int kz_streams_finish(const char *program, int code);
 
 #endif

@@ -57,10 +57,11 @@ enum kz_status kz_entries_read(struct kz_transaction *transaction, const struct 
 enum kz_status kz_entries_find(struct kz_transaction *transaction,
                                const struct kz_term_index *term_index, uint64_t index);
 
-/* Repairs one entry by writing the only entry of the batch ENTRY. The existing row may be
- * corrupted, missing, or intact but from another term.
- * Errors: KZ_CORRUPT if a corrupted row has a different size. LMDB's own pages are then corrupted,
- * and must not be written to. */
+/* Repairs the row of one entry. ENTRY is a batch that holds only the correct entry. The existing
+ * row may be corrupted, missing, or intact but from another term.
+ * Errors: KZ_CORRUPT if the existing row is corrupted and its size differs from the correct size.
+ * LMDB itself stores a row's size, so its own pages are then corrupted, and must not be written
+ * to. */
 enum kz_status kz_entries_restore(struct kz_transaction *transaction, const struct kz_batch *entry);
 
 /* ---- Results ---- */
@@ -84,8 +85,8 @@ enum kz_status kz_blocks_find(struct kz_transaction *transaction, uint64_t first
                               struct kz_row *out_row);
 
 /* Rewrites the block at FIRST_INDEX with RESULTS, unless it is intact.
- * Errors: KZ_CORRUPT if its row has a different size. LMDB's own pages are then corrupted, and must
- * not be written to. */
+ * Errors: KZ_CORRUPT if the existing row does not have the size of a block. LMDB itself stores a
+ * row's size, so its own pages are then corrupted, and must not be written to. */
 enum kz_status kz_blocks_restore(struct kz_transaction *transaction, uint64_t first_index,
                                  const uint8_t results[static KZ_RESULTS_PER_BLOCK]);
 

@@ -102,9 +102,9 @@ struct oldest {
     uint64_t transaction;
 };
 
-/* The callback for mdb_reader_list(), which keeps the oldest reader in CONTEXT. LINE is "process
- * thread transaction", with the thread in hexadecimal. The heading, which has no numbers, and
- * unused slots, which have a dash for the transaction, are skipped. */
+/* The callback for mdb_reader_list(). It records the oldest reader seen so far in CONTEXT. LINE has
+ * three numbers: the process, the thread (in hexadecimal) and the transaction. Two kinds of line
+ * are skipped: the heading, and unused slots, which have a dash in place of the transaction. */
 static int compare_line(const char *line, void *context)
 {
     struct oldest *oldest = context;
@@ -181,8 +181,8 @@ static int count_free_bytes(const struct kz_store *store, uint64_t size, uint64_
     uint64_t count = 0;
     int code = kz_lmdb_begin_read(store, &txn);
     if (code != MDB_SUCCESS) return code;
-    /* Only pages that were freed before the oldest reader began can be reused. TXN itself is a
-     * reader, so there always is one. */
+    /* Only pages that were freed before the oldest reader began can be reused. An oldest reader
+     * always exists here, because TXN is itself a read transaction. */
     uint64_t end = oldest_reader(store).transaction;
     code = count_free(txn, 0, end, size / store->page_size + 1, &count);
     mdb_txn_abort(txn);
@@ -190,9 +190,10 @@ static int count_free_bytes(const struct kz_store *store, uint64_t size, uint64_
     return code;
 }
 
-/* Finds NEED bytes for a write when the disk is too full to keep the usual reserve of space as
- * well. It uses LMDB's free pages if there are enough, and otherwise grows the file. Returns an
- * LMDB code. */
+/* Finds NEED bytes for a write on a nearly full disk. Normally the file has space for both the
+ * write and a reserve. This function is called when the file cannot grow that far. It uses LMDB's
+ * free pages if there are enough, and otherwise grows the file for the write alone. Returns an LMDB
+ * code. */
 static int take_from_reserve(struct kz_store *store, uint64_t have, uint64_t used, uint64_t need)
 {
     uint64_t free = 0;
@@ -201,8 +202,9 @@ static int take_from_reserve(struct kz_store *store, uint64_t have, uint64_t use
     uint64_t end = smaller(used + need, store->map_size);
     store->has_reserve = free >= need + store->reserve;
     if (free < need) return grow(store, have, end, 0);
-    /* LMDB may allocate a page after the end of the file and free it without writing it. The file
-     * must still extend to that page. */
+    /* There are enough free pages, but LMDB may still allocate a page after the end of the file,
+     * and then free it without writing it. The file must be long enough to include such a page, so
+     * extend its length. */
     return end <= have || ftruncate(store->file, (off_t)end) == 0 ? 0 : errno;
 }
 

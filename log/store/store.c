@@ -30,8 +30,8 @@ static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "a ledger is little-end
 #define MAP_SIZE_MIN     (UINT64_C(1) << 30)
 #define PATH_SIZE        4096
 #define FILE_MODE        0600
-/* The space that is set aside for a full disk is at most the size of LMDB's memory map divided by
- * this number. */
+/* Limits the space reserve, which is kept for writes that must succeed when the disk is full. The
+ * reserve is at most the size of LMDB's memory map divided by this number. */
 #define RESERVE_DIVISOR 8
 
 static const char *const table_names[KZ_STORE_TABLE_END] = {
@@ -111,9 +111,10 @@ enum kz_status kz_transaction_commit(struct kz_transaction *transaction)
     const struct kz_store *store = transaction->store;
     enum kz_status status = kz_lmdb_fail(store, code, transaction->error);
     if (status == KZ_NO_SPACE && is_usable(store)) return status;
-    /* A full disk can also cause other failures. A copy-on-write file system then cannot even
-     * overwrite LMDB's meta page, and LMDB reports a short write as EIO. In these cases the message
-     * says that the disk is full. */
+    /* A full disk has two other effects on a commit. On a copy-on-write file system, even
+     * overwriting LMDB's meta page can fail, which leaves the store unusable. A write can also be
+     * cut short, which LMDB reports as EIO. In both cases, return KZ_IO with a message that names
+     * the full disk as the cause. */
     if (status != KZ_NO_SPACE && (code != EIO || !kz_disk_is_full(store->path))) return status;
     return kz_error_set(transaction->error, KZ_IO,
                         "ledger %s: a commit failed (%s), and the disk is full: free some space",
@@ -299,8 +300,8 @@ static enum kz_status open_environment(struct kz_store *store, unsigned flags, u
                             "`ulimit -v` (LimitAS=), or give kezekd a smaller --map-size",
                             store->path, (unsigned long long)(store->map_size >> 20));
     }
-    /* The data file is new or has passed check_file(), so these two errors refer to the lock
-     * file. */
+    /* These two errors can refer to the data file or to the lock file. The data file is either new
+     * or has already passed check_file(), so the lock file must be the cause. */
     if (code == MDB_INVALID || code == MDB_VERSION_MISMATCH) {
         return kz_error_set(error, KZ_LOCKED,
                             "another process holds %s/lock.mdb, and has not initialized it for "

@@ -72,8 +72,8 @@
 #define KZ_CONNECTIONS_PER_ADDRESS_MAX 256
 /* The largest value that --connections accepts. */
 #define KZ_CONNECTIONS_LIMIT 60000
-/* The limit on clients that have not sent HELLO yet. It is high enough that two addresses cannot
- * exhaust it. */
+/* The limit on clients that have not sent HELLO yet. It is more than twice the default limit on
+ * connections per IP address, so clients at two addresses cannot lock out all others. */
 #define KZ_HANDSHAKES_MAX 1024
 /* The limit on connections that are being closed. Above it, new connections have to wait. */
 #define KZ_ENDING_CONNECTIONS_MAX 1024
@@ -82,9 +82,10 @@
 /* The backlog of the listening sockets. */
 #define KZ_LISTEN_BACKLOG 1024
 
-/* The number of file descriptors reserved for peers, the admin port and files. If the process may
- * not open enough descriptors for these and all clients, it admits fewer clients. This matters
- * because the node exits if it cannot open the file that stores its vote. */
+/* The number of file descriptors reserved for peers, the admin port and files. If the process's
+ * limit on descriptors is too low, the node admits fewer clients in order to keep this reserve.
+ * Otherwise clients could use up all descriptors. The node would then fail to open the file that
+ * stores its vote, and would exit. */
 #define KZ_DESCRIPTORS_RESERVED 256
 
 /* Timeouts. The client protocol has no ping, and a client that watches the ledger may send nothing
@@ -124,8 +125,8 @@
 #define KZ_DIAL_AGAIN_MS 20
 /* The longest delay between connection attempts if nothing listens at the peer's address. */
 #define KZ_DIAL_REFUSED_MS 500
-/* The longest delay if the peer closes the connection at once, for example because it belongs to
- * another cluster. */
+/* The longest delay between connection attempts if the peer accepts a connection but closes it at
+ * once. It does so, for example, if it belongs to another cluster. */
 #define KZ_DIAL_DISMISSED_MS 4000
 /* The interval at which connections are checked for timeouts. */
 #define KZ_SWEEP_MS 250
@@ -137,7 +138,8 @@
 #define KZ_CLIENT_QUEUE_HIGH  (256u * 1024)
 #define KZ_CLIENT_QUEUE_LOW   (64u * 1024)
 #define KZ_CLIENT_QUEUE_LIMIT (8u * 1024 * 1024)
-/* The limit on all clients' send queues together. A connection that exceeds it is closed. */
+/* The limit on the total size of all clients' send queues. If a write takes the total above this
+ * limit, the connection of that write is closed. */
 #define KZ_CLIENT_QUEUES_SIZE (256u * 1024 * 1024)
 
 #define KZ_PEER_QUEUE_HIGH  (16u * 1024 * 1024)

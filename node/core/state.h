@@ -59,8 +59,9 @@ struct kz_core {
     bool stopped;
     bool halted;
     uint64_t stop_deadline_ms;
-    /* The time at which a halt is reported to the I/O shell. Until then the core sends nothing new,
-     * and its earlier messages have time to arrive. */
+    /* The time at which the core reports its halt to the I/O shell. The report can be delayed, so
+     * that messages that were already sent have time to reach the peers. The core sends nothing new
+     * during the delay. */
     uint64_t halt_due_ms;
     struct kz_error halt;
     /* The metrics that are cumulative counters. kz_core_metrics() computes all other metrics on
@@ -120,7 +121,8 @@ struct kz_core {
     struct kz_results results;
     struct kz_startup_replay replay;
     uint64_t machine_seed; /* The seed of the state machine's hash tables. */
-    /* The size of the state image whose memory the state machine uses, or 0 if it uses none. */
+    /* The size in bytes of the state image that was loaded at startup, or 0 if none was. The state
+     * machine keeps using the image's memory, so this counts towards the size of the state. */
     uint64_t image_size;
     struct kz_state_comparison comparison;
     struct kz_checkpoints checkpoints;
@@ -147,8 +149,8 @@ struct kz_core {
     /* ---- Clients ---- */
     struct kz_refusal_log refusal_log;
     uint64_t actors_index; /* The index of the last applied `actor` entry. */
-    /* The value of `actors_index` when the connected clients' rights were last rechecked, and the
-     * clients notified of any change. */
+    /* The value of `actors_index` at the last check of the connected clients' rights. That check
+     * also notifies each client whose rights have changed. */
     uint64_t notified_actors_index;
     /* The value of `members_index` when clients were last notified of a membership change. */
     uint64_t notified_members_index;

@@ -12,8 +12,10 @@
 
 enum node_exit_code { EXIT_OK = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_REFUSED = 3 };
 
-/* Chooses the exit code. systemd restarts a node after EXIT_FAILED, but not after a failure that
- * only an operator can fix, for example with another version, another directory or a new node. */
+/* Chooses the exit code, which determines whether systemd restarts the node. It does so after
+ * EXIT_FAILED. The other codes are for failures that a restart cannot fix. An operator must then
+ * act, for example by installing another version, choosing another directory or replacing the
+ * node. */
 static int exit_code_of(enum kz_status status, bool has_run)
 {
     switch (status) {

@@ -196,8 +196,8 @@ static void rehash_page(struct kz_index *index, const struct page *from, uint32_
     release_page(index, from);
 }
 
-/* Returns how many home lines (lines that a hash can map to) a page needs for COUNT cells, with
- * spare capacity for another COUNT × SPARE / 16 cells. */
+/* Returns how many home lines a page needs for COUNT cells. A home line is a cache line that a hash
+ * can map to directly. SPARE adds spare capacity, in sixteenths of COUNT: 8 means 50% more. */
 static uint32_t homes_for(uint32_t count, uint32_t spare)
 {
     return (uint32_t)((uint64_t)count * (16 + spare) / (16 * LINE_LOAD_MAX)) + 1;
@@ -213,9 +213,12 @@ static void grow_page(struct kz_index *index, struct page *page)
     *page = pages[0];
 }
 
-/* Splits the next page into two, using one more bit of the tag. Successive pages get different
- * amounts of spare capacity, so that they do not all grow at the same time. The memory that one
- * page releases can then be reused by another. */
+/* Splits the next page into two, using one more bit of the tag.
+ *
+ * If all pages had the same spare capacity, they would all fill up and grow at about the same time.
+ * Successive pages therefore get different amounts. They then grow at different times, and the
+ * memory that one page releases can be reused by another.
+ */
 static void split_page(struct kz_index *index)
 {
     uint32_t bit = UINT32_C(1) << index->level;
@@ -244,9 +247,10 @@ static uint64_t *find_displaced(const struct page *page, uint64_t *line)
     return *cell == 0 ? NULL : cell;
 }
 
-/* Removes the cell at HOLE without leaving a gap, which would end a search too early. A cell that
- * overflowed into a later line moves back into the hole and leaves a new hole there, and this
- * repeats. The final hole is filled with the last used cell of its line. */
+/* Removes the cell at HOLE. A search stops at an empty cell, so simply emptying this one could hide
+ * the cells after it. Instead, a cell that overflowed into a later line is moved back into the
+ * hole. That leaves a new hole, which is filled in the same way. When no such cell remains, the
+ * last used cell of the hole's own line fills the hole. */
 static void remove_cell(const struct page *page, uint64_t *hole)
 {
     uint64_t *line = line_of(page, hole);

@@ -62,7 +62,8 @@ struct kz_queue_view {
     /* The progress through the repeating cycle in which `first_priority` and `general` applications
      * take turns (R7). */
     uint32_t cycle;
-    /* How many more applications are to be offered the places in the queue's bulletins. */
+    /* The number of applications that still have to be called, that is, offered the queue's
+     * published places. */
     uint32_t calls_due;
     /* The number of places for this queue that anybody may claim, in all kindergartens. */
     uint32_t open_places;
@@ -81,9 +82,10 @@ struct kz_bulletin_view {
     uint32_t grants;
 };
 
-/* A group of free places in one kindergarten. If BULLETIN is not 0, the places belong to the
- * published batch with that index. Otherwise they are not yet published if REPORTED is true, and
- * anybody may claim them if it is false. */
+/* A group of free places in one kindergarten. There are three cases:
+ * - BULLETIN is not 0. The places belong to the bulletin (published batch) with that index.
+ * - BULLETIN is 0 and REPORTED is true. The places are not published yet.
+ * - BULLETIN is 0 and REPORTED is false. Anybody may claim the places. */
 struct kz_places_view {
     uint32_t kindergarten;
     uint16_t birth_year;

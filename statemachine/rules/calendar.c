@@ -30,7 +30,8 @@ bool kz_calendar_is_working(const struct kz_machine *machine, int32_t date)
     return kz_date_weekday(date) < 5;
 }
 
-/* The loop always terminates, because every week after KZ_DATE_MAX has five working days. */
+/* The loop always terminates. `calendar` entries can declare days off only up to KZ_DATE_MAX, so
+ * every later week has five working days. */
 int32_t kz_calendar_working_day(const struct kz_machine *machine, int32_t date, int32_t count)
 {
     KZ_ASSERT(count >= 1);

@@ -167,8 +167,9 @@ bool kz_machine_queue_at(const struct kz_machine *machine, uint32_t ordinal,
 #define KZ_OWED         KZ_CATEGORY_END
 #define KZ_WAITING_SETS (KZ_CATEGORY_END + 1)
 
-/* The state of a queue from which an application's position can be computed, given its rank within
- * its own waiting set. */
+/* The counts that determine the calling order of a queue. They are needed to convert an
+ * application's rank within its waiting set (usually its category) to its position in the whole
+ * queue. */
 struct kz_calling {
     uint32_t waiting[KZ_WAITING_SETS]; /* The number of applications in each set. */
     /* The progress through the repeating cycle in which `first_priority` and `general` applications
@@ -195,8 +196,9 @@ bool kz_machine_calling(const struct kz_machine *machine, struct kz_queue_id id,
 uint32_t kz_machine_queue_order(const struct kz_machine *machine, struct kz_queue_id id,
                                 uint32_t first, uint64_t *out_numbers, uint32_t capacity);
 
-/* Returns how many records kz_machine_next_bulletin() and kz_machine_next_places() together examine
- * for TERRITORY. This includes records that currently have no free places. */
+/* Returns the cost of listing the bulletins and the free places of TERRITORY. The cost is the
+ * number of records that kz_machine_next_bulletin() and kz_machine_next_places() examine in total.
+ * It includes records that currently have no free places. */
 uint32_t kz_machine_inventory(const struct kz_machine *machine, uint32_t territory);
 
 /* These functions iterate over a territory. CURSOR must start at 0, and both return false at the

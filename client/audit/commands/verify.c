@@ -99,9 +99,9 @@ static enum kz_status check_step(void *context, const struct kz_replay_step *ste
     return status == KZ_OK ? check_checkpoints(verification, step, error) : status;
 }
 
-/* Replays the ledger, and then completes the deferred checks of queue positions and signatures. An
- * error from those checks replaces an error from the replay, because it concerns an earlier
- * entry. */
+/* Replays the ledger, and then completes the deferred checks of queue positions and signatures. If
+ * both the replay and a deferred check fail, the check's error is returned. It concerns an earlier
+ * entry, because the checks cover only entries that the replay had already reached. */
 static enum kz_status replay_all(struct kz_log *log, struct verification *verification,
                                  struct kz_error *error)
 {

@@ -25,11 +25,12 @@
 #include <unistd.h>
 
 /* The maximum number of commands that await a response. It is below the node's own limit for one
- * connection, so the node never answers "busy" because of that limit. Such commands would have to
- * be sent again, and would then enter the ledger out of the file's order. */
+ * connection. Above that limit, the node would answer a command with "busy". The command would have
+ * to be sent again, and would enter the ledger after commands that follow it in the file. */
 #define IN_FLIGHT_MAX 4096
-/* A node temporarily blocks an actor that has had too many commands refused within a minute. This
- * timeout is longer than that block. */
+/* The timeout for one command. If too many of an actor's commands are refused within a minute, the
+ * node temporarily blocks that actor. The timeout is longer than this block, so that the load can
+ * continue afterwards. */
 #define TIMEOUT_MS     120000
 #define LINES_PER_TURN 256
 #define TURN_MS        20

@@ -164,7 +164,8 @@ static int set_default(struct command_builder *builder, const struct kz_field *f
 {
     const char *type = builder->self->entry_type;
 
-    /* A setting needs no default, because an entry that omits it leaves it unchanged. */
+    /* An optional boolean of a policy (a "setting") needs no default. If an entry omits it, the
+     * territory keeps its current value. */
     if (field->type == KZ_FIELD_TYPE_SETTING) return EXIT_OK;
     if (strcmp(type, "policy") == 0 || strcmp(type, "territory") == 0 ||
         strcmp(type, "kindergarten") == 0) {
@@ -192,10 +193,12 @@ static int set_date(struct command_builder *builder, const char *name, const cha
 
 /* Returns the local time to use as an application's date, given the date or time in POINT.
  *
- * Earlier applications rank higher in a queue. For `redate`, a date without a time therefore means
- * the end of that day, so that the child does not overtake anybody who applied on the same day. For
- * `apply`, it means the start of the day. An older waiting list has only dates, and its children of
- * one day keep the order in which they are imported.
+ * Earlier applications rank higher in a queue, so it matters which time a plain date stands for:
+ * - For `redate`, it is the end of the day. The child then does not overtake anybody who applied on
+ *   the same day.
+ * - For `apply`, it is the start of the day. This suits the import of an old waiting list that has
+ *   only dates. All children of one day get the same time, and so keep the order in which they are
+ *   imported.
  */
 static int64_t local_time(const struct command_builder *builder, const struct kz_when *point)
 {

@@ -220,7 +220,8 @@ enum kz_status kz_members_read(const char *text, struct kz_membership_fields *ou
         struct kz_member *member = &out_members->members[i];
         member->id = node->id;
         member->role = KZ_VOTER;
-        /* The address must outlive the local roster, so point to its occurrence in TEXT. */
+        /* `roster` is a local variable, so the result must not point into it. Point to the same
+         * address in the caller's TEXT instead. */
         member->peer =
             (struct kz_text){strstr(text, node->peer.text), kz_address_text(&node->peer).size};
         member->client = (struct kz_text){"", 0};

@@ -14,7 +14,8 @@
 
 #define BUCKETS 1024
 
-/* Marks a child whose past position is unknown, because it has since moved from another queue. */
+/* Marks a child whose past position is unknown. The child was in another queue at that time, and
+ * moved to this one later. */
 #define UNKNOWN UINT32_MAX
 
 struct child {

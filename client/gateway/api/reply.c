@@ -251,9 +251,10 @@ void kz_reply_problem(struct kz_call *call, const struct kz_problem *problem)
         (void)json_object_set_new(json, "request", json_string(request));
     }
     if (problem->now != NULL) (void)json_object_set_new(json, "now", problem->now);
-    /* Clients rely on the Kezek-Index header never going backwards. A request that was not routed
-     * to a handler has not waited for the mirror to reach the client's last index, so its response
-     * omits the header. */
+    /* Clients rely on the Kezek-Index header never going backwards. To ensure this, a request that
+     * is routed to a handler first waits until the mirror has reached the last index that the
+     * client saw. Other requests do not wait, so the mirror's index could be lower. Their responses
+     * therefore omit the header. */
     if (call->run != NULL && status < 500) write_private_headers(call, headers);
     size_t size = strlen(headers);
     if (problem->allow != NULL)

@@ -394,8 +394,9 @@ static void on_connection(uv_stream_t *listener, int status)
     (void)uv_timer_init(server->options.loop, &exchange->timer);
     exchange->tcp.data = exchange->timer.data = exchange;
     exchange->handles = 2;
-    /* Local clients are not counted in the per-address limit. Mark this one as local until it has
-     * been counted, so that closing it early does not decrement a count. */
+    /* Closing a connection decrements the count for its address, unless the client is local. This
+     * connection has not been counted yet, and may be closed before it is. Mark it as local until
+     * then, so that such a close decrements nothing. */
     exchange->client.is_local = true;
     exchange->server = server;
     exchange->next = server->exchanges;

@@ -36,8 +36,9 @@ static uint32_t count_earlier(const struct kz_view *view, struct kz_queue_id que
     return low;
 }
 
-/* Returns the queue position of one of the other applications, which are all except the previewed
- * one at SPOT. OTHER is its zero-based rank among those in the group SET. */
+/* Returns the queue position of another application, given that the previewed application is at
+ * SPOT. The other application is in the group SET. OTHER is its zero-based rank in that group,
+ * without counting the previewed application. */
 static uint32_t position_beside(const struct kz_calling *calling, const struct spot *spot,
                                 unsigned set, uint32_t other)
 {
@@ -90,8 +91,9 @@ json_t *kz_view_joining(const struct kz_view *view, const struct kz_joining *joi
             from.rank =
                 count_earlier(view, queue, &before, from.set, moving->applied_at, moving->number);
             after.waiting[from.set]--;
-            /* If the application moves back within its group, `to.rank` has counted the application
-             * itself at its old rank, so subtract it. */
+            /* `to.rank` is the number of earlier applications in the group. If the application
+             * moves back within the same group, that number includes the application itself, at its
+             * old date. Subtract 1 to exclude it. */
             if (to.set == from.set && to.rank > from.rank) to.rank--;
         }
         after.waiting[to.set]++;

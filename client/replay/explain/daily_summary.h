@@ -16,14 +16,16 @@ struct kz_day_cause {
     /* The first position change with this cause. Its `count` is the total over all the changes that
      * were merged into this line. */
     struct kz_move move;
-    /* The application's positions before and after this line, calculated as if the day's causes had
-     * taken effect one after another. */
+    /* The application's positions before and after this line. In reality, changes with different
+     * causes are interleaved during the day. These positions are calculated as if all changes of
+     * one line had happened before those of the next line. */
     int32_t before;
     int32_t after;
     /* The change of position (after − before), or 0 if the application entered or left a queue. */
     int32_t by;
-    /* True if, in any of the merged changes, the position moved by more than the number of
-     * applications that caused it (see kz_move_has_between()). */
+    /* True if at least one of the merged changes was larger than its direct cause. For example, one
+     * application ahead left the queue, but the position moved by two. This can happen because two
+     * categories take turns (see kz_move_has_between()). */
     bool has_between;
 };
 

@@ -93,8 +93,8 @@ static bool add_change(struct kz_steps *steps, const struct kz_machine *machine,
     return add_to(steps, machine, after->queue, step);
 }
 
-/* Appends a step for every queue of TERRITORY, because a `policy` entry may have changed the ratio
- * in which they call their categories. */
+/* Appends a step for every queue of TERRITORY after a `policy` entry. The policy sets the ratio in
+ * which the categories take turns, so the entry may have changed positions in any queue. */
 static bool add_ratio(struct kz_steps *steps, const struct kz_machine *machine, uint32_t territory)
 {
     const struct kz_step step = {.type = KZ_POLICY,

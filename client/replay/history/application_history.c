@@ -25,15 +25,15 @@ static void report_moves(const struct traversal *traversal, const struct kz_step
         traversal->visit(traversal->context, step, &moves[i]);
 }
 
-/* Passes the recorded changes (steps) of one QUEUE to the explainer. If the application leaves the
- * queue, returns the step with which it enters its next one. Returns NULL if it is still in this
- * queue at the end, or at the ledger index `to`. */
+/* Passes the recorded changes (steps) of one QUEUE to the explainer, up to the ledger index `to`.
+ * If the application moves to another queue or gets a new date, the function stops there, and
+ * returns the step with which the application re-enters a queue. Otherwise it returns NULL. */
 static const struct kz_step *follow(const struct traversal *traversal, struct kz_queue_id queue)
 {
     const struct kz_step *rows = traversal->changes->rows;
     const struct kz_change_row_list *list = kz_change_rows_find(&traversal->changes->lists, queue);
-    /* The previous step. The position changes of its entry are reported when the next entry
-     * begins. */
+    /* The previous step. One entry can have several steps, and its position changes are reported
+     * together. They are therefore reported only when a step of the next entry is reached. */
     const struct kz_step *last = NULL;
     KZ_ASSERT(list != NULL);
     for (uint32_t i = 0; i < list->count; i++) {

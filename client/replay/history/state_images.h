@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state images (saved copies of the state machine) that a mirror writes next to its ledger at
- * regular intervals (log/files/image_files.h). With them, an earlier state needs only a short
- * replay. A mirror also starts from its newest image. An image has these parts:
+ * regular intervals (log/files/image_files.h). An earlier state can be rebuilt from an image with
+ * only a short replay. A mirror also starts from its newest image. An image has these parts:
  *
  *     header | Merkle tree tiles | checkpoint verifier's state | state machine's blocks
  *
  * Invariants:
- * 1. An image is never trusted more than the ledger. It is opened only if it is next to the ledger
- *    file from which it was made (ledger_binding.h), if the ledger has its last entry with the same
- *    term and record, and if the hash of the restored state equals the hash in the header.
+ * 1. An image is never trusted more than the ledger, so it must pass three checks. It must be next
+ *    to the ledger file from which it was made (ledger_binding.h). The ledger must have the image's
+ *    last entry, with the same term and record. The hash of the restored state must equal the hash
+ *    in the image's header.
  * 2. An image that fails these checks has no effect. An earlier image is used instead, if there is
  *    one.
  */

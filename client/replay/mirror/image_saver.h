@@ -38,8 +38,11 @@ struct kz_image_saver {
 
 /* Starts SAVER, whose callbacks must already be set. DATA must outlive it. EVERY is the number of
  * entries between two images, or 0 for the default of 500,000. LAST is the entry index of the image
- * that the mirror started from, or 0 if it used none. If newer image files exist, the mirror could
- * not use them, so they will be written again. */
+ * that the mirror started from, or 0 if it used none.
+ *
+ * A mirror starts from its newest usable image. Any image file after LAST is therefore unusable,
+ * and will be written again.
+ */
 void kz_image_saver_start(struct kz_image_saver *saver, uv_loop_t *loop, const char *data,
                           uint64_t every, uint64_t last);
 

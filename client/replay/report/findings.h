@@ -14,7 +14,8 @@
  * catalogue key of each kind's description. */
 enum kz_finding_kind {
     /* An application that was backdated after its territory had finished importing its old waiting
-     * list. The import counts as finished at the first application that has no `applied_at`. */
+     * list. Imported applications carry their original date in `applied_at`. The first application
+     * without that field therefore marks the end of the import. */
     KZ_FINDING_OLD_DATE,
     /* A privileged category that was assigned without a supporting document. Entries written during
      * the initial import of the territory's waiting list are exempt. */

@@ -13,14 +13,15 @@ struct kz_link_state;
 struct kz_change_waiting {
     kz_link link;
     uint64_t tag;
-    /* The response to send unless this node loses its leadership or the change times out. Its code
-     * is APPLIED or REFUSED. */
+    /* The prepared response, whose code is APPLIED or REFUSED. A different response is sent if this
+     * node loses its leadership or the change times out. */
     struct kz_changed changed;
     char message[KZ_CHANGE_MESSAGE_SIZE_MAX];
     uint64_t node;        /* For a leadership transfer, the node that should become the leader. */
     uint64_t deadline_ms; /* The time by which a leadership transfer must be complete. */
-    /* For a refusal, the confirmation round in which a quorum must confirm that this node is still
-     * the leader, before the refusal is sent (see read_requests.h). */
+    /* The round of leadership confirmation that a refusal waits for (see read_requests.h). A newer
+     * leader might accept the change, so this node sends a refusal only after a quorum has
+     * confirmed that it is still the leader. */
     uint64_t round;
 };
 
@@ -39,9 +40,11 @@ void kz_changes_on_request(struct kz_core *core, struct kz_link_state *link,
 /* Responds to the waiting changes whose outcome is known. LOST is true if this node has just lost
  * its leadership, and therefore cannot learn the outcome of uncommitted changes. */
 void kz_changes_settle(struct kz_core *core, bool lost);
-/* Appends the entries that a leader adds by itself to complete an older or restored ledger. If the
- * rules are older than version 3, which every node supports, it appends a `version` entry for
- * version 3. If the membership lacks a node's key, it appends a membership with that key. */
+/* Appends entries that an older or restored ledger may lack. The leader does this without a request
+ * from an operator, in two cases:
+ * - The rules are older than version 3. It appends a `version` entry for version 3, which every
+ *   node supports.
+ * - The membership lacks a node's key. It appends a membership with that key. */
 void kz_changes_complete(struct kz_core *core);
 
 #endif

@@ -3,14 +3,18 @@
  * allowed, and computes the new membership (Raft thesis, section 4.1).
  *
  * libraft relies on these invariants:
- * 1. Only one member differs, and the others keep their order. The order matters because, if the
- *    number of members stays the same, libraft finds a follower's progress by its index in the
- *    list.
+ * 1. A change affects only one member, and the others keep their order. If the number of members
+ *    stays the same, libraft finds a follower's progress by its index in the list. A different
+ *    order would make it find the wrong follower's progress.
  * 2. A new voter was a standby before, and has the ledger (Raft thesis, section 4.2.1).
- * 3. A voter is never demoted, and a leader never removes itself. A node whose own demotion or
- *    removal is in its log starts no election. If no other node had that entry, it would also
- *    refuse to vote for them, and the cluster could stall. Removing another voter is safe, because
- *    that voter is not sent the entry. It follows that a single voter is always the leader.
+ * 3. A voter is never demoted, and a leader never removes itself. It follows that if a cluster has
+ *    only one voter, that voter is the leader.
+ *
+ * Invariant 3 prevents a stall. Suppose that a node has an entry that demotes or removes it, and
+ * that no other node has that entry yet. The node starts no election, because it is no longer a
+ * voter. It also refuses to vote for the others, because their logs are shorter than its own. The
+ * cluster may then be unable to elect a leader. A leader can safely remove another voter, because
+ * it does not send the entry to that voter.
  */
 #ifndef KZ_CLIENTS_MEMBERSHIP_CHECKS_H
 #define KZ_CLIENTS_MEMBERSHIP_CHECKS_H

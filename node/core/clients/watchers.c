@@ -27,7 +27,8 @@
 #define LOAD_SIZE    (256u * 1024)
 #define HEADERS_SIZE (KZ_FRAME_HEADER_SIZE + 16)
 
-/* The fixed cost of sending one frame, expressed as the number of entries that cost as much. */
+/* The fixed cost of sending one frame to a watching client. A step's work is measured in entries,
+ * and one frame counts as this many entries. */
 #define WATCHER_COST 64
 
 void kz_watchers_on_watch(struct kz_core *core, struct kz_link_state *link,
@@ -48,9 +49,9 @@ void kz_watchers_on_watch(struct kz_core *core, struct kz_link_state *link,
     memcpy(link->watch.last, last, KZ_HASH_SIZE);
 }
 
-/* Returns true if entry FROM of BATCH has the hash that the client gave for the last entry that it
- * already has. If the hashes differ, the caller sends the entry, so that the client detects the
- * difference. */
+/* Returns true if the client already has entry FROM of BATCH. A WATCH request can include the hash
+ * of the client's last entry, and this function compares the entry with that hash. If they differ,
+ * the caller sends the entry, so that the client detects the difference. */
 static bool is_known(struct kz_link_state *link, const struct kz_batch *batch, uint32_t from)
 {
     uint32_t size;
@@ -62,9 +63,10 @@ static bool is_known(struct kz_link_state *link, const struct kz_batch *batch, u
     return memcmp(hash, link->watch.last, KZ_HASH_SIZE) == 0;
 }
 
-/* Sends the entries of BATCH from FROM to TO − 1, as many as fit into one frame of SEND_MAX bytes.
- * If the watcher already has the first entry, it only skips that one. RESULTS holds the batch's
- * results, or is NULL to use those in memory. Returns the number of entries sent or skipped. */
+/* Sends one frame of at most SEND_MAX bytes, with as many of the entries FROM to TO − 1 of BATCH as
+ * fit. If the watcher already has entry FROM, the function skips that entry and sends nothing.
+ * RESULTS holds the batch's results, or is NULL to use those in memory. Returns the number of
+ * entries sent or skipped. */
 static uint32_t send_entries(struct kz_core *core, struct kz_link_state *link,
                              const struct kz_batch *batch, uint32_t from, uint32_t to,
                              const uint8_t *results)
@@ -95,8 +97,9 @@ static uint32_t send_entries(struct kz_core *core, struct kz_link_state *link,
     return entries.count;
 }
 
-/* Sends an empty ENTRIES message. It means that the watching client has caught up, or that this
- * ledger ends before the last entry that the client already has. */
+/* Sends an empty ENTRIES message, which marks the end of this node's ledger. Usually this means
+ * that the watching client has caught up. It is also sent if the client already has more entries
+ * than this ledger. */
 static void send_end(struct kz_core *core, struct kz_link_state *link)
 {
     struct kz_message_writer entries;

@@ -11,10 +11,11 @@ struct kz_leader_preference {
     uint64_t next_transfer_ms; /* The earliest time for the next transfer to a preferred node. */
     /* The node to which an operator moved the leadership from this node, or 0 if there is none. */
     uint64_t moved_to;
-    /* The time until which the leadership is not moved away from the node `moved_to`
-     * automatically. */
+    /* The time until which the operator's choice of leader, `moved_to`, is respected. Before this
+     * time, the leadership is not automatically moved to a preferred node. */
     uint64_t moved_until;
-    /* The earliest time at which a leader that cannot work tries again to hand over. */
+    /* The earliest time of the next attempt to transfer the leadership, if this leader cannot work
+     * (for example because its disk is full). */
     uint64_t next_yield_ms;
 };
 

@@ -148,8 +148,9 @@ static const struct kz_peer_state *state_of(struct kz_core *core, uint64_t id)
  * elections. New entries are therefore accepted only if all of these conditions hold:
  * - The leader has not begun to use its reserve. If it has, it transfers its leadership
  *   (leader_preference.h).
- * - A majority of the voters has not begun to use its reserve.
- * - Voters that have exhausted their reserve are not needed for a connected majority. */
+ * - The voters that are not known to be using their reserve form a quorum.
+ * - The connected voters that can still write form a quorum. A voter cannot write once it has
+ *   exhausted its reserve. */
 uint64_t kz_storage_full_node(struct kz_core *core)
 {
     const struct kz_membership_fields *members = kz_core_members(core);

@@ -4,10 +4,12 @@
  * queued on the link. Only one request per peer is timed at a time.
  *
  * Invariants:
- * 1. A single late response changes nothing, because one of the two nodes may have paused.
- * 2. `usual_ms` reflects a change after at most five responses. `longest_ms` reflects an increase
- *    after two.
- * 3. The round-trip time of a silent node does not grow, because that node may have failed.
+ * 1. A single late response does not change the estimates. Its cause may be a short pause of one of
+ *    the two nodes, and not a slow link.
+ * 2. When the round-trip time changes, `usual_ms` follows after at most five responses. When it
+ *    increases, `longest_ms` follows after two responses.
+ * 3. The estimate does not grow while a peer sends nothing at all. Such a peer may have failed, so
+ *    the wait says nothing about the speed of the link.
  */
 #ifndef KZ_PEERS_ROUND_TRIP_H
 #define KZ_PEERS_ROUND_TRIP_H
@@ -41,19 +43,25 @@ struct kz_round_trip {
 void kz_round_trip_asked(struct kz_round_trip *distance, uint64_t now_ms, bool is_first);
 /* Records the response to the clock request that was sent at SENT_MS. */
 void kz_round_trip_answered(struct kz_round_trip *distance, uint64_t sent_ms, uint64_t now_ms);
-/* Records that a message from the peer arrived. The link is therefore alive, so the time for which
- * the pending clock request has waited counts as a lower bound on the round-trip time. */
+/* Records that a message from the peer arrived. This shows that the peer is alive. If a clock
+ * request is still unanswered, the cause is therefore a slow link, and the round-trip time is at
+ * least as long as the request has waited. */
 void kz_round_trip_on_message(struct kz_round_trip *distance, uint64_t now_ms);
 
-/* Returns an upper bound on how old this node's newest information from the peer is, in
- * milliseconds. The bound holds because a response arrives after everything that the peer sent
- * before it. Returns 0 if nothing was measured yet. */
+/* Returns an upper bound on the age of this node's information about the peer, in milliseconds. The
+ * bound is the time since this node sent the last clock request that was answered. Messages arrive
+ * in order, so everything that the peer had sent by then has arrived. Returns 0 if nothing was
+ * measured yet. */
 uint64_t kz_round_trip_lateness(const struct kz_round_trip *distance, uint64_t now_ms);
 
 /* Returns the typical round-trip time to node ID in milliseconds, which is at least 1. Returns 0 if
- * ID is this node or was not measured yet. If a pending request has already waited longer than
- * usual while the node sent other messages, that waiting time is returned. For an unreachable node,
- * the last known value is returned. */
+ * ID is this node or was not measured yet. For an unreachable node, it returns the last known
+ * value.
+ *
+ * There is one exception. If node ID is still sending messages, but a clock request has waited
+ * longer than the typical time, the link has become slower. The result is then the time that the
+ * request has waited.
+ */
 uint32_t kz_round_trip_to(const struct kz_core *core, uint64_t id);
 
 /* Logs a warning if the link to PEER is congested. Once per leadership, it also logs a warning if

@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sends AppendEntries messages (Raft thesis, section 3.5). libraft only names a range of entries
- * and then counts it as sent. Each follower has a "feed", which sends these ranges in order, from
- * the tail cache or from the disk with one load at a time. Safety does not depend on this file,
- * because a follower accepts only entries that match its log.
+/* Sends AppendEntries messages (Raft thesis, section 3.5). libraft does not send entries itself. It
+ * only names a range of entries, and from then on assumes that they were sent. Each follower has a
+ * "feed", which sends these ranges in order. A feed takes the entries from the tail cache, or else
+ * from the disk with one read at a time. Raft's safety does not depend on this file, because a
+ * follower accepts only entries that match its log.
  *
  * Invariants:
- * 1. Frames with entries are sent in order and without a gap, until the stream breaks. It breaks
- *    when the follower rejects a message, or when libraft continues before the stream's start or
- *    after its end.
- * 2. Each AppendEntries from libraft produces at least one frame, because it may be a heartbeat. If
- *    no entry is available yet, the frame is empty and refers to the point before the first unsent
- *    entry.
+ * 1. A feed sends its entries as a stream, in order and without a gap. It starts a new stream in
+ *    two cases: the follower rejects a message, or libraft names a range that begins before the
+ *    stream's start or after its end.
+ * 2. Each AppendEntries from libraft produces at least one frame, because the message may serve as
+ *    a heartbeat. If no entry is available yet, the frame has no entries. Its preceding index is
+ *    then the one just before the first unsent entry.
  * 3. A follower that has been silent for an election timeout receives only empty frames.
  */
 #include "node/core/raft/driver_internal.h"
@@ -44,9 +45,14 @@ static void send_append(struct kz_driver *driver, uint64_t peer, uint64_t first,
     kz_feed_send(driver, &message, size);
 }
 
-/* Returns the index after the last entry of BATCH that fits into the frame. The entries start at
- * FIRST, are below LIMIT, and have at most CAPACITY bytes in total. They stop before a membership
- * entry, unless that is entry FIRST and MEMBERSHIP_FITS is true. */
+/* Selects consecutive entries of BATCH for a frame, starting at the index FIRST. Returns the index
+ * after the last selected entry. The selection stops at the index LIMIT, or before it would exceed
+ * CAPACITY bytes.
+ *
+ * A `membership` entry may only be the first entry of a frame, so the selection also stops before
+ * one. The exception is entry FIRST if MEMBERSHIP_FITS is true, which means that the frame is still
+ * empty.
+ */
 static uint64_t end_of_run(const struct kz_batch *batch, uint64_t first, uint64_t limit,
                            size_t capacity, bool membership_fits)
 {

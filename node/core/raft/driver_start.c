@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Creates the Raft driver and passes the existing ledger to libraft:
- *
- *   entries 1 … applied         as a snapshot (index, term and membership) that is never sent
- *   entries applied + 1 … last  as log entries
- *   the terms of all entries    written into libraft's record of terms after RAFT_START, so that
- *                               a follower that is behind `applied` still receives entries
- */
+/* Creates the Raft driver and passes the existing ledger to libraft, in three parts:
+ * 1. The entries that were already applied are passed as a Raft snapshot. It consists only of an
+ *    index, a term and a membership, and is never sent to another node.
+ * 2. The remaining entries are passed as log entries.
+ * 3. After RAFT_START, the terms of all entries are written into libraft's record of terms. Without
+ *    them, libraft would try to send the snapshot to a follower that lacks some applied entries.
+ *    With them, it sends the entries. */
 #include "node/core/raft/driver_internal.h"
 
 #include "statemachine/base/memory.h"

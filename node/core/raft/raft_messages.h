@@ -63,8 +63,9 @@ enum kz_raft_frame {
 size_t kz_raft_message_encode(const struct raft_message *message, size_t entries_size,
                               uint8_t frame[static KZ_RAFT_APPEND_HEADER_SIZE]);
 
-/* Decodes the body of FRAME as a message from PEER. OUT_BATCH receives the entries of an
- * AppendEntries, or NULL if there are none. OUT_MESSAGE receives only their number.
+/* Decodes the body of FRAME as a message from PEER. For an AppendEntries, OUT_MESSAGE holds only
+ * the number of entries, and the entries themselves are returned in OUT_BATCH. OUT_BATCH is set to
+ * NULL if the message has no entries.
  *
  * Errors:
  *   KZ_MALFORMED  the body violates the format or its invariants

@@ -49,8 +49,9 @@ bool kz_ledger_writer_finish(struct kz_ledger_writer *writer);
 void kz_ledger_writer_repair(struct kz_ledger_writer *writer,
                              const struct kz_repair_request *request);
 
-/* Moves the write-ahead log's records to LMDB after the queued writes. It also logs and counts the
- * disk errors since the previous call that lost no data. */
+/* Queues a job that moves the write-ahead log's records to LMDB. It runs after the writes that are
+ * already queued. The job also logs and counts the harmless disk errors (those that lost no data)
+ * that have occurred since the previous call. */
 void kz_ledger_writer_flush_wal(struct kz_ledger_writer *writer);
 
 /* Queues a write, and takes ownership of the array REQUEST->results. The core still owns the batch

@@ -61,12 +61,15 @@ struct kz_node_options {
 };
 
 /* Reads the command line and the file that --config names, and checks that the options are
- * consistent. The list of nodes is checked only with --check-config, because only a first start
- * uses it. With --help or --version, the file is not read and consistency is not checked.
+ * consistent. With --help or --version, the file is not read and consistency is not checked.
+ *
+ * A node uses the list of nodes only at its first start, so this function normally does not check
+ * that list. It does so only with --check-config.
  *
  * Errors:
  * - KZ_USAGE: an option is wrong. The message names the option, and its line if it is in the file.
- * - KZ_IO: the file cannot be read. */
+ * - KZ_IO: the file cannot be read.
+ */
 enum kz_status kz_node_options_read(int argc, char *const *argv,
                                     struct kz_node_options *out_options, struct kz_error *error);
 

@@ -8,9 +8,9 @@
  * 2. The request id of wish n > 1 is the first 16 bytes of SHA-256(key ‖ n), where key is the
  *    idempotency key and n is one byte. A retry uses these ids to find an earlier success, even
  *    after the gateway has restarted.
- * 3. The gateway reports a place as taken only after the leader has refused the command. The
- *    commands are marked `independent`, so the leader does not append the refused ones to the
- *    ledger (docs/reference/protocol.md).
+ * 3. The gateway does not decide by itself that somebody else has taken a place. It reports this
+ *    only after the leader has refused the command. These refusals do not enter the ledger, because
+ *    the commands carry the flag `independent` (docs/reference/protocol.md).
  */
 #ifndef KZ_HANDLERS_PLACE_CLAIMS_H
 #define KZ_HANDLERS_PLACE_CLAIMS_H
