@@ -12,8 +12,8 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-/* Opening a ledger for writing tests each table by adding this many bytes and deleting them
- * again. */
+/* When a ledger is opened for writing, each table gets a test write. The test adds this many bytes
+ * and deletes them again. */
 #define TEST_WRITE_SIZE UINT64_C(16384)
 
 uint64_t kz_log_last_index(const struct kz_log *log)
@@ -83,9 +83,9 @@ static enum kz_status report_lost_records(const struct kz_log *log, const char *
                        : "");
 }
 
-/* Loads the WAL's records that LMDB does not have yet into memory (the WAL cache). DURABLE_COUNT is
- * the number of records that are known to have been durable; it is an error if the WAL has
- * fewer. */
+/* Reads the WAL records that are not in LMDB yet, and keeps them in memory (the WAL cache). The WAL
+ * is known to have held DURABLE_COUNT durable records. If it now has fewer, records were lost,
+ * which is an error. */
 static enum kz_status read_wal(struct kz_log *log, const char *directory, uint64_t durable_count,
                                struct kz_error *error)
 {
@@ -274,8 +274,8 @@ enum kz_status kz_log_enable_wal(struct kz_log *log, const char *directory, stru
     return status;
 }
 
-/* The final commit stores in the ledger that no WAL records follow, so that the ledger can be
- * opened without the WAL's file. */
+/* Makes one last LMDB commit, which marks the ledger as having no further records in the WAL. The
+ * ledger can then be opened without the WAL's file. */
 enum kz_status kz_log_disable_wal(struct kz_log *log, struct kz_error *error)
 {
     struct kz_log_change change;

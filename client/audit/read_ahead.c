@@ -129,9 +129,9 @@ static enum kz_status read_next(struct kz_read_ahead *reader, struct kz_read_ahe
     return status;
 }
 
-/* Pre-faults the next huge page of the consumer's memory arena. One page per chunk is enough,
- * because applying a chunk allocates less than that. It also keeps the delay before the next read
- * short. */
+/* Touches the next huge page of the consumer's memory arena, so that this thread takes the page
+ * fault instead of the consumer. This is done once for each chunk. One page is enough, because
+ * applying a chunk allocates less than a page. Touching more pages would delay the next read. */
 static void touch(struct kz_read_ahead *reader)
 {
     struct kz_arena *arena = atomic_load(&reader->arena);

@@ -25,9 +25,9 @@ enum kz_status kz_saved_proof_read_cluster(const char *path, struct kz_trusted_c
 struct kz_saved_proof {
     const char *path; /* The proof's path, or NULL if no proof was given. */
     const struct kz_proof_text *proof;
-    /* The index up to which the ledger's own checkpoints had verified the entries when the replay
-     * reached the last entry that the proof covers. If the ledger differs from the proof, the
-     * difference lies after this index. */
+    /* The last index that is covered by a trusted checkpoint in the ledger itself, or 0 if there is
+     * none. It is recorded when the replay reaches the proof's last entry. If the ledger differs
+     * from the proof, the bad entry comes after this index. */
     uint64_t vouched;
     bool differs;
 };

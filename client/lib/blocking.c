@@ -124,9 +124,10 @@ static bool receive(struct kezek_connection *connection)
     return true;
 }
 
-/* Passes the current time to the client. If the program has not called the library for a while,
- * this first reads the socket, so that a response that has already arrived does not time out.
- * Returns true if anything was received. */
+/* Passes the current time to the client, which may make requests time out. If the program has not
+ * called the library for a while, a response may be waiting unread in the socket. The socket is
+ * then read first, so that an answered request does not time out. Returns true if anything was
+ * received. */
 static bool tick(struct kezek_connection *connection)
 {
     uint64_t now_ms = kezek_now_ms();

@@ -51,9 +51,10 @@ void kz_link_open(struct kezek_client *client)
     }
 }
 
-/* If another node was reachable earlier but knew no leader, the failure message also names that
- * node. A missing leader explains the outage better than one failed connection, and the reachable
- * node can tell the user which of its peers are down. */
+/* Records REASON as the message for the latest connection failure. An earlier attempt may have
+ * reached another node that knew no leader. The message then names that node too, because a missing
+ * leader explains the outage better than one failed connection. The user can also ask that node
+ * which of its peers are down. */
 void kz_link_record_failure(struct kezek_client *client, const char *reason)
 {
     bool is_leaderless = client->leaderless[0] != '\0';
@@ -63,8 +64,9 @@ void kz_link_record_failure(struct kezek_client *client, const char *reason)
                    client->address, reason,
                    is_leaderless ? "; run `kezek endpoint health` for details" : "");
     client->failures++;
-    /* If an established connection was lost, that node may return soon. The search for a nearer
-     * node therefore restarts with its shortest interval. */
+    /* The lost connection was established, so its node may be nearby and may return soon. The
+     * client periodically searches for a nearer node. Reset that search to its shortest
+     * interval. */
     if (client->phase == PHASE_READY) client->search_interval_ms = 0;
     kz_endpoints_failed(client);
 }
@@ -247,8 +249,8 @@ void kz_link_on_members(struct kezek_client *client, const struct kz_frame *fram
         memcpy(nodes[i].client, member->client.bytes, member->client.size);
         memcpy(nodes[i].key, member->key, KZ_KEY_SIZE);
     }
-    /* Ignore the list if it lacks the connected node's key. That node was removed, or the ledger
-     * has no node keys yet. */
+    /* Ignore the member list if the connected node's key is not in it. This happens if that node
+     * was removed from the cluster, or if the ledger has no node keys yet. */
     if (!is_member) return;
     kz_trust_store_refresh(&client->trust_store, nodes, view.count, view.last_index);
     if (client->has_file_endpoints) kz_endpoints_load_trusted(client);
@@ -271,11 +273,12 @@ void kz_link_sent(struct kezek_client *client)
 }
 
 /* Returns the time at which to abandon a node that knows no leader, or UINT64_MAX to stay with it.
- * Waiting briefly is useful, because the node reports a new leader immediately.
+ * The client waits briefly first, because an election may be in progress, and the node reports its
+ * winner immediately.
  *
- * A client with the option `any_node` does not need a leader, so it stays once all other endpoints
- * have failed too. The exception is a client that is watching for new entries, because a node
- * without a leader receives none.
+ * A client with the option `any_node` does not need a leader. If it has already tried all other
+ * endpoints without success, it stays with this node. It does not stay if it is watching for new
+ * entries, because a node without a leader receives none.
  */
 static uint64_t leaderless_until(const struct kezek_client *client)
 {

@@ -27,8 +27,9 @@ struct kz_append_file {
     char path[KZ_PATH_SIZE];
 };
 
-/* Opens DIRECTORY/journal for reading. With TO_WRITE, opens it for writing and creates it, or
- * erases the existing file, which may belong to another ledger. FILE stays closed on failure.
+/* Opens DIRECTORY/journal, for writing if TO_WRITE is true and otherwise for reading. Opening for
+ * writing creates the file if it is missing. It erases an existing file, because that file may
+ * belong to another ledger. FILE stays closed on failure.
  * Errors: KZ_NOT_FOUND, KZ_IO, KZ_NO_SPACE. */
 enum kz_status kz_wal_file_open(struct kz_append_file *file, const char *directory, bool to_write,
                                 struct kz_error *error);

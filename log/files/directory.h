@@ -26,8 +26,9 @@ void kz_directory_unlock(int lock);
 /* Syncs DIRECTORY, which makes the names of its files durable. Errors: KZ_IO. */
 enum kz_status kz_directory_sync(const char *directory, struct kz_error *error);
 
-/* Makes the name of PATH, a file or directory in PARENT, durable. If this user may write to PARENT
- * but not read it (mode 1733), the whole file system is synced. Errors: KZ_IO. */
+/* Makes the name of PATH durable by syncing PARENT, the directory that contains it. Syncing PARENT
+ * requires permission to read it. If this user may only write to PARENT (as with mode 1733), the
+ * whole file system is synced instead. Errors: KZ_IO. */
 enum kz_status kz_directory_sync_entry(const char *parent, const char *path,
                                        struct kz_error *error);
 

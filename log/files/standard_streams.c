@@ -14,8 +14,8 @@ void kz_streams_ensure_open(void)
 {
     for (int stream = STDIN_FILENO; stream <= STDERR_FILENO; stream++) {
         if (fcntl(stream, F_GETFD) >= 0) continue;
-        /* open() returns the lowest free descriptor. O_CLOEXEC is not set, because a child process
-         * needs the stream too. */
+        /* open() returns the lowest free descriptor, which is STREAM because all lower ones are
+         * open. O_CLOEXEC is not set, because child processes must inherit the stream. */
         if (open("/dev/null", O_RDWR) != stream) _exit(EXIT_FAILURE);
     }
 }

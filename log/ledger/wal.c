@@ -94,8 +94,9 @@ static enum kz_status read_at(struct kz_wal *wal, uint64_t head, size_t offset, 
     return KZ_OK;
 }
 
-/* Classifies the invalid record after the last valid one, by reading the rest of the file. Returns
- * KZ_NOT_FOUND if it marks the end, KZ_CORRUPT if a valid record follows it, or KZ_IO. */
+/* Decides whether an invalid record is the normal end of the WAL or corruption. It searches the
+ * rest of the file for a valid record. Returns KZ_NOT_FOUND if there is none, which means that the
+ * WAL ends here. Returns KZ_CORRUPT if there is one, and KZ_IO if the file cannot be read. */
 static enum kz_status check_end(struct kz_wal *wal, uint64_t head, struct kz_error *error)
 {
     size_t size = 0;

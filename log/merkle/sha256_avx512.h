@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* SHA-256 (FIPS 180-4) of eight short messages at once, each in one lane of an AVX-512 vector.
- * OpenSSL hashes one message at a time. On Xeon processors without SHA instructions, that takes
- * five times as long, and uses a third of a busy node's time. */
+/* SHA-256 (FIPS 180-4) of eight short messages at once, each in one lane of an AVX-512 vector. The
+ * alternative, OpenSSL, hashes one message at a time. On Xeon processors without SHA instructions,
+ * OpenSSL takes five times as long as this code, which amounts to a third of a busy node's time. */
 #ifndef KZ_MERKLE_SHA256_AVX512_H
 #define KZ_MERKLE_SHA256_AVX512_H
 

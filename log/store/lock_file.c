@@ -19,9 +19,14 @@
 #define STAT_BLOCK_SIZE 512
 
 /* Turns copy-on-write off for FILE. btrfs allows that only for an empty file, so the file is
- * truncated first. To make sure that no other process is using it, this takes the fcntl() lock that
- * LMDB uses to initialize the file; mdb_env_open() later takes that lock over. A failure is
- * ignored. It is harmless until the disk is full, and is reported then (bus_error.h). */
+ * truncated first.
+ *
+ * Truncating is safe only if no other process uses the file. This function therefore takes the same
+ * fcntl() lock that LMDB takes to initialize the file. mdb_env_open() later takes the lock over.
+ *
+ * Failures are ignored, because copy-on-write is harmless until the disk is full. The resulting
+ * error is reported at that time (bus_error.h).
+ */
 static void disable_copy_on_write(int file)
 {
     struct statfs disk;
@@ -36,8 +41,9 @@ static void disable_copy_on_write(int file)
     (void)ioctl(file, FS_IOC_SETFLAGS, &flags);
 }
 
-/* Allocates the file's blocks unless they are already allocated, because on a full disk XFS refuses
- * fallocate() even for existing blocks. Returns 0 or an errno. */
+/* Allocates the file's blocks. Returns 0 or an errno. If the blocks are already allocated,
+ * fallocate() is not called, because XFS fails that call on a full disk even if no new block is
+ * needed. */
 static int allocate(int file)
 {
     struct stat info;

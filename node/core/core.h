@@ -49,9 +49,9 @@ enum kz_event_type {
      * with `report_drained` in struct kz_outgoing. */
     KZ_EVENT_DRAINED,
     KZ_EVENT_CLOSED, /* The connection `link` was closed. */
-    /* All writes up to the write request `ticket` are durable. The status KZ_NO_SPACE means that
-     * the disk is full and they used the emergency reserve, so the node must not accept new
-     * commands. */
+    /* All writes up to the write request `ticket` are durable. If the status is KZ_NO_SPACE, the
+     * writes succeeded only by using the emergency reserve of disk space. The disk is then full, so
+     * the node must not accept new commands. */
     KZ_EVENT_STORED,
     /* The write `ticket` failed with `status`. After KZ_NO_SPACE the I/O shell retries the write.
      * After any other status the node halts. */
@@ -103,8 +103,9 @@ struct kz_event {
     struct kz_fault fault; /* For LOADED with the status KZ_CORRUPT, the data that is corrupted. */
     /* For STORED, the size of the ledger's file in bytes, or 0 if it is unknown. */
     uint64_t used_bytes;
-    /* For a FRAME with a SUBMIT, one enum kz_check for each command, whether it is signed or not.
-     * NULL if the I/O shell verified no signatures. */
+    /* For a FRAME with a SUBMIT, the results of verifying the signatures. The array has one enum
+     * kz_check for each command, including unsigned commands. It is NULL if the I/O shell verified
+     * no signatures. */
     const uint8_t *signature_checks;
     const struct kz_hashes *hashes; /* For HASHED, the computed hashes. */
     bool synchronized;              /* For CLOCK, true if the clock is synchronized. */
@@ -164,8 +165,8 @@ struct kz_hash_request {
 
 struct kz_hashes {
     uint64_t at;
-    /* The index from which the ledger could not be read, or 0 on success. If it is not 0, nothing
-     * was hashed. */
+    /* If reading the ledger failed, the index at which the failed read began. None of the hashes is
+     * then set. It is 0 on success. */
     uint64_t unread;
     uint8_t root[KZ_HASH_SIZE];
     /* The number of queues whose positions were hashed. If it is 0, `positions` is all zero. */
@@ -336,8 +337,8 @@ struct kz_core_metrics {
     /* How far the last entry's timestamp is ahead of the voters' clocks, or 0 if it is not ahead
      * (see timestamps.h). */
     int64_t ledger_ahead_ms;
-    /* How far this node's clock is ahead of those of a quorum, or 0 if they agree. A negative value
-     * means that it is behind. */
+    /* The offset of this node's clock from the median of the voters' clocks. It is positive if this
+     * clock is ahead, negative if it is behind, and 0 if they agree. */
     int64_t clock_off_ms;
     bool serves; /* True if the node knows a leader and serves linearizable reads. */
     /* The reason (enum kz_reason) why the leader's clock is not trusted to timestamp entries, or 0
@@ -364,11 +365,11 @@ struct kz_core_metrics {
     /* The number of commands, queries and changes that authorization refused, for each reason. */
     uint64_t authorization_failures[KZ_REASON_END];
     uint64_t replay_target; /* The index that the replay at startup has to reach. */
-    /* The index of the entry up to which the latest `checkpoint` or `digest` entry attests the
-     * state, or 0 if there is no such entry. */
+    /* The nodes' state hashes are recorded in `checkpoint` and `digest` entries. This is the index
+     * at which the latest recorded hash was taken, or 0 if none is recorded. */
     uint64_t digest_at;
-    /* The number of entries after `digest_at` at which the state was hashed, but for which no
-     * `checkpoint` or `digest` entry exists yet. */
+    /* The number of state hashes that were taken after `digest_at`, and are not yet recorded in a
+     * `checkpoint` or `digest` entry. */
     uint32_t digests_due;
     /* The number of voters whose latest reported state hashes differ from this node's hashes for
      * the same index. */

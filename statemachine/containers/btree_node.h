@@ -116,8 +116,9 @@ void kz_btree_node_release_leaf(struct kz_ranked_pool *pool, uint32_t leaf);
 /* Splits child AT of PARENT into two nodes, to make space for KEY. The child must be full, and
  * PARENT must not be full. Returns the index of the child into which KEY must be inserted.
  *
- * If KEY is greater than all keys in the set, the left node stays nearly full. Keys mostly arrive
- * in ascending order, so free space on the left would stay unused.
+ * If KEY is greater than all keys in the set, the split is uneven, and the left node stays nearly
+ * full. Keys mostly arrive in ascending order, so later keys go to the right node. After an even
+ * split, half of the left node would stay empty.
  */
 uint32_t kz_btree_node_split(struct kz_ranked_pool *pool, unsigned level,
                              struct kz_btree_inner *parent, uint32_t at,

@@ -232,8 +232,8 @@ const struct kz_schema *kz_schema_of(enum kz_entry_type type)
 
 uint64_t kz_record_application(const struct kz_entry *entry)
 {
-    /* The table is indexed directly, because kz_schema_of() would assert on a zeroed entry (type
-     * 0). The schema of that type is empty. */
+    /* ENTRY may be zeroed, so that its type is 0. kz_schema_of() would fail an assertion for that
+     * type, so the table is indexed directly. The table has an empty schema for type 0. */
     const struct kz_schema *schema = &schemas[entry->type];
     if (schema->count == 0 || !schema->fields[0].is_application) return 0;
     return entry->application_only.application;

@@ -7,13 +7,14 @@
  * are open to anybody are then assigned before the places in bulletins (published batches).
  *
  * The selection does not scan the queue. Each place record stores the first application that wants
- * it. The first application without wishes is at the first rank where the queue's sets `waiting`
- * and `wishing` differ.
+ * it. The first application without wishes is found by comparing two sorted sets: `waiting` holds
+ * all waiting applications, and `wishing` only those with wishes. That application is at the first
+ * rank where the two sets differ.
  *
  * The leader asks for several calls at once, so this file simulates the effect of each call on the
- * next. A simulated call skips its application in the sets, and removes its place from a copy of
- * the free places. The simulation stops after a call whose effects are known only once its entry
- * has been applied. There are two such cases:
+ * next. After a simulated call, the called application is skipped, and its place is removed from a
+ * copy of the free places. Some calls have effects that are known only once their entry has been
+ * applied, so the simulation stops after such a call. There are two cases:
  * - The application is linked to a sibling's application (R35).
  * - `by_wishes` is set, and the call is the last one for its bulletin (R25a).
  */
@@ -34,9 +35,9 @@ static struct kz_rank_key key_at(const struct kz_machine *machine, const struct 
 
 /* ---- Offers: the free places of each kindergarten that an application may choose ---- */
 
-/* Describes the free places of one kindergarten as an offer. While places that are open to anybody
- * are being assigned, SLOT refers to a place record. Otherwise it refers to the kindergarten's
- * share of the current bulletin. */
+/* Returns the free places of one kindergarten as a struct kz_offer. If the places come from a
+ * bulletin, SLOT refers to the kindergarten's share of that bulletin. If they are open to anybody,
+ * SLOT refers to the kindergarten's place record. */
 static struct kz_offer offer_of(const struct kz_turns *turns, uint32_t slot)
 {
     if (turns->bulletin == KZ_NO_SLOT)
@@ -172,8 +173,9 @@ static struct kz_rank_key find_next(const struct kz_turns *turns, unsigned *out_
 
 /* ---- Simulating a sequence of selections ---- */
 
-/* Takes one free place from the kindergarten of offer I. If that was its last place, the cached
- * keys of the applications that want it are cleared, so that none of them is selected for it. */
+/* Takes one free place from the kindergarten of offer I. If that was its last place, no further
+ * application may be selected for this kindergarten. Its cached first candidate is therefore
+ * cleared in each waiting set. */
 static void take_place(const struct kz_turns *turns, struct kz_offer *offers, uint32_t i)
 {
     struct kz_calling_scratch *scratch = turns->machine->scratch;
@@ -185,8 +187,9 @@ static void take_place(const struct kz_turns *turns, struct kz_offer *offers, ui
 }
 
 /* Chooses a kindergarten for the selected application KEY from its wishes, and records the choice
- * in TURN. SET is the waiting set that contains the application. For each kindergarten that it
- * wanted, the next application that wants it becomes the first candidate. */
+ * in TURN. SET is the waiting set that contains the application. Until now, the application was the
+ * first candidate of each offered kindergarten that it wants. Each of these kindergartens advances
+ * to its next candidate. */
 static void choose(const struct kz_turns *turns, unsigned set, struct kz_rank_key key,
                    const struct kz_preferences *preferences, struct kz_turn *turn)
 {
@@ -212,8 +215,9 @@ static void choose(const struct kz_turns *turns, unsigned set, struct kz_rank_ke
     take_place(turns, offers, chosen);
 }
 
-/* Advances to the next bulletin (published batch of places) for which applications are still to be
- * selected. While places that are open to anybody are being assigned, no bulletin is selected. */
+/* Advances to the next bulletin (published batch of places) that still has applications to call.
+ * Places that are open to anybody are assigned first, and belong to no bulletin. During that phase,
+ * the current bulletin is KZ_NO_SLOT. */
 static void begin_bulletin(struct kz_turns *turns)
 {
     const struct kz_ranked *bulletins = &turns->queue->bulletins;

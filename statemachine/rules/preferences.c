@@ -94,11 +94,11 @@ unsigned kz_preferences_twins(const struct kz_machine *machine, uint32_t applica
 
 /* ---- Choosing one of the wanted kindergartens ---- */
 
-/* Among the wanted kindergartens that have a free place, the application chooses the first of these
- * (R32):
- * 1. The one that has reserved a place for a linked sibling.
- * 2. If a linked sibling is still waiting, the first one with two free places.
- * 3. The first one in the list. */
+/* Chooses one of the application's wished kindergartens that has a free place (R32). The first rule
+ * that finds a kindergarten decides:
+ * 1. If a kindergarten has reserved a place for a linked sibling, choose that kindergarten.
+ * 2. If a linked sibling is still waiting, choose the first wish with at least two free places.
+ * 3. Choose the first wish with a free place. */
 unsigned kz_preferences_choose(const struct kz_machine *machine, uint32_t application,
                                const uint64_t free[static KZ_WISHES_MAX])
 {

@@ -135,9 +135,9 @@ uint32_t kz_queue_position(const struct kz_machine *machine, uint32_t slot)
     return kz_calling_position(&calling, set, rank);
 }
 
-/* Returns how many of the first OFFSET applications in the merged order of `first_priority` and
- * `general` belong to `first_priority`. It uses a binary search, because an application's offset in
- * the merged order increases with its rank in its category. */
+/* The categories `first_priority` and `general` are merged into one order. This function returns
+ * how many of the first OFFSET applications in that order are `first_priority`. The merge keeps the
+ * order within each category, so a binary search over `first_priority` finds the count. */
 static uint64_t first_priority_before(const struct turns *turns, uint64_t offset)
 {
     uint64_t low = 0;

@@ -94,11 +94,12 @@ struct kz_queue {
     /* The progress through the repeating cycle in which `first_priority` and `general` applications
      * take turns (R7). */
     uint32_t cycle;
-    /* How many more applications are to be offered the places in the queue's bulletins. */
+    /* The number of applications that are still to be called (offered a place), summed over the
+     * queue's bulletins. */
     uint32_t calls_due;
     struct kz_ranked bulletins;
-    /* The place records that have places open to anybody, in a kindergarten that a waiting
-     * application wants. */
+    /* The place records that meet two conditions: they have places that are open to anybody, and a
+     * waiting application wants their kindergarten. */
     struct kz_ranked sought;
     /* The total number of kindergarten places that anybody in the queue may claim. */
     uint64_t open;
@@ -134,8 +135,8 @@ struct kz_bulletin {
     uint32_t index; /* The index of the `publish` entry that created the bulletin. */
     uint32_t queue;
     int64_t published_at;
-    /* The last date on which the places are reserved for selected applications. It is set when the
-     * stage becomes KZ_PRIORITY. */
+    /* The last date on which only called applications may claim the bulletin's places. It is set
+     * when the stage becomes KZ_PRIORITY. */
     int32_t last_day;
     uint32_t calls_due;
     uint64_t free; /* The total number of free places in the bulletin, in all kindergartens. */
@@ -202,8 +203,9 @@ struct kz_preferences {
     uint32_t places[KZ_WISHES_MAX];
 };
 
-/* A struct kz_request remembers an entry that had a request id (R29). Its 88-bit fingerprint of the
- * entry's type and fields distinguishes a retry from a different command with the same id. */
+/* The size of the fingerprint in struct kz_request, which remembers an entry that had a request id
+ * (R29). The fingerprint is an 88-bit hash of the entry's type and fields. If the id arrives again,
+ * the fingerprint shows whether the command is a retry or a different command. */
 #define KZ_FINGERPRINT_SIZE 11
 
 struct KZ_DENSE kz_request {
@@ -250,8 +252,9 @@ struct kz_vector {
 /* Scratch space for calling_order.c. It is not part of the replicated state. */
 struct kz_calling_scratch {
     struct kz_vector offers; /* An array of struct kz_offer. */
-    /* For each of a queue's waiting sets, an array with one struct kz_rank_key for each element of
-     * OFFERS. The key identifies the first application that wants that offer's kindergarten. */
+    /* One array of struct kz_rank_key for each of a queue's waiting sets. The arrays are parallel
+     * to OFFERS: key i identifies the set's first application that wants the kindergarten of offer
+     * i. */
     struct kz_vector firsts[KZ_WAITING_SETS];
 };
 
@@ -390,11 +393,11 @@ struct kz_turn {
      * anybody. */
     uint32_t bulletin;
     uint32_t cycle; /* The new value of the queue's `cycle` field after this turn. */
-    /* The slot of the place record of the kindergarten that is assigned from the application's
-     * wishes, or KZ_NO_SLOT if the family must choose a kindergarten itself. */
+    /* If the application's wishes determine its kindergarten, the slot of that kindergarten's place
+     * record. It is KZ_NO_SLOT if the family must choose a kindergarten itself. */
     uint32_t place;
-    /* The slot of the assigned kindergarten's share of the bulletin, or KZ_NO_SLOT if no place is
-     * taken from a bulletin. */
+    /* If the assigned place comes from a bulletin, the slot of the struct kz_share that holds it.
+     * Otherwise it is KZ_NO_SLOT. */
     uint32_t share;
 };
 
@@ -411,13 +414,14 @@ struct kz_rule_context {
     uint32_t wishes[KZ_WISHES_MAX]; /* For a `wish` entry, the slots of the wished kindergartens. */
     uint32_t wish_count;
     uint32_t place; /* For a `claim` or a `retract`, the slot of the place record. */
-    /* For a `claim` entry, the slot of the kindergarten's share of the bulletin from which the
-     * place is taken, or KZ_NO_SLOT if the place is open to anybody. */
+    /* For a `claim` entry that takes a place from a bulletin, the slot of the struct kz_share that
+     * holds the place. It is KZ_NO_SLOT if the place is open to anybody. */
     uint32_t share;
     /* For a `grant` entry, the application whose turn it is and what it is offered. */
     struct kz_turn turn;
-    /* For an `application` or a `reinstate` entry, the point where the search for the child ended
-     * in `child_index`. The child is inserted there without a second search. */
+    /* Validating an `application` or a `reinstate` entry looks up the child in `child_index`. This
+     * field remembers where that search ended, so that the child can be inserted without a second
+     * search. */
     struct kz_index_search children;
 };
 

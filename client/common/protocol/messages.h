@@ -109,8 +109,8 @@ struct kz_answer {
     uint8_t reason;
     uint32_t retry_ms;
     /* The ledger index of the command's entry. If the code is UNAVAILABLE, this field instead holds
-     * the ID of the node that has the problem. That ID is 0 if no single node has it, and always in
-     * message version 1. */
+     * the ID of the node that has the problem, or 0 if the problem is not in a single node. Message
+     * version 1 always sends 0 in place of that ID. */
     uint64_t index;
     int64_t time; /* The time of entry `index` for APPLIED, and otherwise 0. */
 };
@@ -244,7 +244,8 @@ enum kz_query_what {
     /* The following three queries return one page of a list. Their parameters are three u32 values:
      * the territory, the ordinal of the first object, and how many objects to examine. */
     KZ_QUERY_TERRITORIES = 10,
-    /* Only this list is limited to one territory. The other two send territory 0. */
+    /* This query lists the kindergartens of the given territory. For TERRITORIES and ACTORS, the
+     * territory parameter is 0. */
     KZ_QUERY_KINDERGARTENS = 11,
     KZ_QUERY_ACTORS = 12,
     KZ_QUERY_END,

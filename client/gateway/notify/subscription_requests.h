@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The notifier's handler for families' requests to list, add, erase and confirm subscriptions. The
- * gateway forwards each request as a JSON object on one line. The family code is verified here, so
- * an attacker who controls the gateway learns only the addresses of the families that use it during
- * that time.
+/* The notifier's handler for families' requests to list, add, erase and confirm subscriptions.
+ *
+ * The notifier verifies the family code itself, instead of trusting the gateway. An attacker who
+ * controls the gateway therefore cannot list all addresses. The attacker learns only the addresses
+ * of the families that send their codes during the attack.
+ *
+ * The gateway forwards each request as a JSON object on one line:
  *
  *   {"do": "list", "application": 97188, "code": "…"}
  *   {"do": "add", …, "way": "mail", "address": "a@b.kz", "language": "kk"}

@@ -8,9 +8,8 @@
 #include <jansson.h>
 
 /* Returns a JSON array of the days in CHANGES from the date FROM on, newest first. OUT_MORE is set
- * to whether there are earlier days. If the application was suspended because the family let too
- * many offers pass, the number of those offers is private, and is included only if WITH_FAMILY is
- * true. */
+ * to whether there are earlier days. An application is suspended if its family lets too many offers
+ * pass. The number of those offers is private, so it is included only if WITH_FAMILY is true. */
 json_t *kz_position_changes_days(const struct kz_daily_summary *changes, int32_t from,
                                  bool with_family, bool *out_more);
 

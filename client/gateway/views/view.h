@@ -92,7 +92,8 @@ json_t *kz_view_bulletins(const struct kz_view *view, uint32_t territory);
 struct kz_past_position {
     /* The date 30 days ago, or the date on which the application joined if that is later. */
     int32_t date;
-    /* The position at the start of that date or just after joining, or 0 if it was not waiting. */
+    /* The position at the start of `date`. If the application joined on that date, this is its
+     * first position. It is 0 if the application was not waiting. */
     uint32_t position;
 };
 

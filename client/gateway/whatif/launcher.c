@@ -154,8 +154,8 @@ bool kz_whatif_launcher_begin(struct kz_whatif_launcher *launcher, const char *l
 
 void kz_whatif_launcher_stop(struct kz_whatif_launcher *launcher)
 {
-    /* The handle is closing if the child has exited or never started. Its process ID is then stale
-     * or 0, and a signal would reach other processes. */
+    /* Do not send a signal if the handle is closing. In that case the child has exited or never
+     * started, so its process ID is stale or 0. A signal to that ID could kill other processes. */
     if (launcher->open == 0 || uv_is_closing((uv_handle_t *)&launcher->process)) return;
     (void)uv_process_kill(&launcher->process, SIGKILL);
 }

@@ -20,8 +20,8 @@ struct kz_rerun {
     int64_t last; /* The time of the last entry from the real ledger. */
 };
 
-/* Starts a rerun from MACHINE, which has the state at the start of TIMELINES, and applies the
- * settings in POLICY, which must specify all of them. The arguments must outlive RERUN. Returns
+/* Starts a rerun with the settings in POLICY. POLICY must specify every setting. MACHINE must hold
+ * the state at the time at which TIMELINES begin. The arguments must outlive RERUN. Returns
  * KZ_RESULT_OK, or the reason why the queue rules refuse the settings. After a refusal, RERUN needs
  * no cleanup. */
 enum kz_result kz_rerun_begin(struct kz_rerun *rerun, struct kz_machine *machine,

@@ -21,7 +21,8 @@ struct kz_whatif_results {
     uint64_t by_speed;
     /* The number of places that were given to a child who then did not enrol. */
     uint64_t returned;
-    /* The median number of days that a kindergarten place was vacant, or -1 if there were none. */
+    /* The median number of days that a kindergarten place was vacant, or -1 if there were no
+     * places. */
     int32_t half_days;
     /* The 90th percentile of the days that a place was vacant, or -1 if there were no places. */
     int32_t most_days;

@@ -118,9 +118,12 @@ static bool is_equal(const struct kz_trusted_node *a, const struct kz_trusted_no
            memcmp(a->key, b->key, KZ_KEY_SIZE) == 0;
 }
 
-/* Merges NODE into CLUSTER, and returns true if that changed anything. The key of a removed node
- * becomes valid again only if a new node uses it. A new node has a greater id, because ids are
- * never reused, so a report of that key with the same or a lower id is stale and is ignored. */
+/* Merges NODE into CLUSTER, and returns true if that changed anything.
+ *
+ * NODE may have a key that CLUSTER lists as retired. If NODE's id is greater than the stored id,
+ * NODE is a new node that reuses the key, and the key becomes valid again. Otherwise NODE is
+ * outdated information and is ignored, because a new node always gets a greater id.
+ */
 static bool merge_node(struct kz_trusted_cluster *cluster, const struct kz_trusted_node *node)
 {
     if (memcmp(node->key, no_key, KZ_KEY_SIZE) == 0) return false;
@@ -193,8 +196,8 @@ void kz_trust_store_add(struct kz_trust_store *store, const struct kz_trusted_no
     if (merge_node(&store->cluster, node)) persist(store, node, 1);
 }
 
-/* Returns true if NODE is not among the COUNT nodes in PRESENT. Nodes are compared by key, or by id
- * if the key in PRESENT is unknown. */
+/* Returns true if NODE is not among the COUNT nodes in PRESENT. Nodes are normally compared by key.
+ * An element of PRESENT that has no key is compared by id instead. */
 static bool is_gone(const struct kz_trusted_node *node, const struct kz_trusted_node *present,
                     unsigned count)
 {
@@ -248,8 +251,8 @@ enum kz_status kz_trust_store_init(struct kz_trust_store *store, const char *pat
     if (access(directory, X_OK) != 0 && (errno == EACCES || errno == ENOTDIR)) return KZ_OK;
     (void)snprintf(store->updates_path, sizeof store->updates_path, "%s/%s.news", directory,
                    kz_hex_write(store->cluster.id, KZ_ID_SIZE, id));
-    /* A failed read is an error. The updates may retire a key that the user's cluster file still
-     * lists, and that key would otherwise be trusted again. */
+    /* The saved updates may retire a key that the user's cluster file still lists. Continuing
+     * without them would trust that key again, so a failure to read them is an error. */
     return merge_file(&store->cluster, store->updates_path, error) == KZ_IO ? KZ_IO : KZ_OK;
 }
 
@@ -363,9 +366,10 @@ enum kz_status kz_trust_store_check(struct kz_trust_store *store,
     if (memcmp(store->cluster.id, node->cluster, KZ_ID_SIZE) != 0)
         return refuse_cluster(store, node, error);
     const struct kz_trusted_node *found = find_key(&store->cluster, node->key);
-    /* An unknown node may be accepted, but its key is not saved until the cluster lists it as a
-     * member. The node may not have joined yet, and a saved key that is missing from the next
-     * member list would be retired permanently. */
+    /* A node with an unknown key may be accepted, but its key is not saved yet. The node may still
+     * be waiting to join the cluster. If its key were saved now, the next member list would lack
+     * it, and the key would be retired permanently. The key is saved once the cluster lists the
+     * node as a member. */
     if (found == NULL && !store->is_given) return check_unknown_node(store, node, error);
     if (found == NULL || found->until > 0) return refuse_key(store, node, error);
     link_address(store, node->address);

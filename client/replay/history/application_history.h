@@ -7,8 +7,8 @@
 #include "client/replay/explain/explainer.h"
 #include "client/replay/history/change_index.h"
 
-/* The callback that receives each position change, MOVE, in order. STEP is a queue change from the
- * same ledger entry, and supplies the entry's index, its time and the territory's UTC offset. Both
+/* The callback that receives each position change, MOVE, in order. STEP describes the ledger entry
+ * that caused MOVE: it supplies the entry's index, its time and the territory's UTC offset. Both
  * pointers are valid only during the call. */
 typedef void (*kz_application_history_visit)(void *context, const struct kz_step *step,
                                              const struct kz_move *move);

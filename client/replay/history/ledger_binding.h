@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A binding that ties derived files (the queue change index and state images) to the ledger file
- * from which they were built. Queries rely on these files without replaying the ledger, so they are
- * trusted only next to that exact file. A copy of the ledger has a different inode, so forged
- * derived files in a copied directory are ignored. */
+/* A binding records the ledger file from which a derived file was built. The derived files are the
+ * queue change index and state images. Queries use them without checking them against the ledger,
+ * so a forged one would give wrong answers. A derived file is therefore trusted only if its binding
+ * matches the ledger file next to it. In a copied directory the ledger has a different inode, so
+ * all derived files that came with the copy are ignored. */
 #ifndef KZ_HISTORY_LEDGER_BINDING_H
 #define KZ_HISTORY_LEDGER_BINDING_H
 

@@ -91,8 +91,8 @@ static void read_text(struct kz_proof_reader *reader, struct kz_signed_checkpoin
     fields->queues = (uint32_t)queues;
 }
 
-/* Parses one signature line. A line with another name or another type of key is ignored, because it
- * is meant for other verifiers. */
+/* Parses one signature line. The line is ignored if its signer name is not this cluster's, or if it
+ * uses another type of key. Such a line is meant for other verifiers. */
 static void read_signature(struct kz_proof_reader *reader, struct kz_signed_checkpoint *out)
 {
     char name[NAME_SIZE + 1];

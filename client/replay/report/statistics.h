@@ -45,9 +45,9 @@ struct kz_period {
     /* The number of enrolled children, by category and by whole months of waiting. */
     uint64_t waits[KZ_CATEGORY_END][KZ_WAITS];
 
-    /* The number of calls (offers of a place) that were decided by the ratio between the
-     * categories. That is the case if both first_priority and general applications were waiting,
-     * and no other application took precedence. */
+    /* The number of calls (offers of a place) that were decided by the ratio between first_priority
+     * and general. A call counts if applications of both categories were waiting, and no other
+     * application took precedence over them. */
     uint64_t in_turn;
     uint64_t in_turn_first; /* How many of the `in_turn` calls went to first_priority. */
     /* How many of the `in_turn` calls should have gone to first_priority according to the ratio. It

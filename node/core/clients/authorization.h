@@ -33,12 +33,12 @@ const struct kz_principal *kz_authorization_principal(const struct kz_core *core
 enum kz_reason kz_authorization_require(struct kz_core *core, struct kz_link_state *link,
                                         enum kz_right right);
 
-/* Returns the threshold at which the client on LINK is denied a resource that all clients share,
- * and whose total size is LIMIT. The threshold is LIMIT for a known client. It is a quarter of
- * LIMIT for an unknown one, so that unknown clients cannot lock out the others.
+/* Returns how full a shared resource may be before the client on LINK is refused. LIMIT is the
+ * total size of the resource. A known client is refused at LIMIT. An unknown client is already
+ * refused at a quarter of LIMIT, so that unknown clients cannot lock out the others.
  *
- * A client is known if its key belongs to an actor or, while there are no actors, if it is on this
- * machine.
+ * A client is known if its key belongs to an actor. While the ledger has no actors, a client is
+ * known if it is on this machine.
  */
 uint32_t kz_authorization_share(const struct kz_core *core, struct kz_link_state *link,
                                 uint32_t limit);
@@ -101,8 +101,9 @@ void kz_quota_count(struct kz_quota *quota, uint32_t actor, int64_t time);
  * may. */
 uint32_t kz_quota_wait_ms(const struct kz_quota *quota, uint32_t actor, int64_t time);
 
-/* Returns the actor whose quota is charged if ENTRY is refused. Nonexistent actors share the quota
- * of actor 0, because a client could otherwise get a fresh quota by inventing an actor ID. */
+/* Returns the actor whose quota is charged if ENTRY is refused. If ENTRY names an actor that does
+ * not exist, actor 0 is charged. A client could otherwise get a fresh quota by inventing an actor
+ * ID. */
 uint32_t kz_quota_actor(const struct kz_core *core, const struct kz_entry *entry);
 
 #endif

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The queues of queries that wait to be answered. A local query is answered from the applied state.
- * Any other query is linearizable, and must wait for a "confirmation round": an exchange of
- * messages in which a quorum confirms that the leader is still the leader (Raft thesis, section
- * 6.4). One step performs about KZ_STEP_LOOKUPS_MAX lookups at most, and the next step
- * continues. */
+ * Any other query is linearizable, and must wait for a "confirmation round". In such a round, a
+ * quorum confirms that the leader is still the leader (Raft thesis, section 6.4).
+ *
+ * One step of the core performs at most about KZ_STEP_LOOKUPS_MAX lookups in the state machine. The
+ * remaining queries wait for the next step.
+ */
 #ifndef KZ_CLIENTS_READ_REQUESTS_H
 #define KZ_CLIENTS_READ_REQUESTS_H
 
@@ -73,9 +75,10 @@ void kz_reads_init(struct kz_core *core);
 void kz_reads_finish(struct kz_core *core);
 void kz_reads_on_query(struct kz_core *core, struct kz_link_state *link,
                        const struct kz_frame *frame);
-/* Handles a watching client on LINK that says it has an entry which this node lacks. This function
- * queues a linearizable read, to learn whether this node is only lagging. When the read completes,
- * this node has applied every entry that any client could have seen, and `watch.is_sure` is set. */
+/* Handles a watching client on LINK that claims to have an entry which this node lacks. Either this
+ * node is lagging, or the cluster does not have that entry. To find out which, this function queues
+ * a linearizable read. When the read completes, this node has applied every entry that any client
+ * could have seen, and `watch.is_sure` is set. */
 void kz_reads_check_ledger_end(struct kz_core *core, struct kz_link_state *link);
 /* Handles a follower's request for the read index. */
 void kz_reads_on_index_request(struct kz_core *core, struct kz_peer *peer, uint64_t nonce);

@@ -3,21 +3,21 @@
  * node is "empty" if it has no ledger yet.
  *
  * 1. An empty node waits for a hello from every other node in --cluster. If all are empty and have
- *    the same list, it computes the first entry, which lists all members with both addresses. It
- *    puts the hash of that entry into its own hello.
- * 2. When every other node has sent the same hash, the node makes term 1 with no vote durable,
- *    stores the entry, and starts Raft.
- * 3. If a peer already has a ledger, that peer must know this node by its current data directory.
- *    While the initial membership is in force, the peer sends the first entry to an initial member,
- *    because a majority may need that member's vote. Any other node receives the whole ledger
- *    through Raft.
+ *    the same list, it computes the first entry, which lists all members with their peer and client
+ *    addresses. It puts the hash of that entry into its own hello.
+ * 2. The node waits until every other node has sent the same hash. It then durably stores term 1
+ *    without a vote, stores the entry, and starts Raft.
+ * 3. A peer may already have a ledger. That peer must know this node by its current data directory.
+ *    If this node is an initial member and the membership has not changed since, the peer sends it
+ *    the first entry. The node can then vote, which may be necessary to elect a leader. In all
+ *    other cases, the node receives the whole ledger through Raft.
  * 4. A joining node waits until it has been added and the members connect to it. Raft delivers the
  *    membership first, so the node does not vote before its own ledger says that it is a voter.
  *
- * Once a node has stored an entry, it records that fact in its identity file (identity_pins.h).
- * From then on, it refuses to start without its ledger, term and vote. A ledger without its term
- * counts as data loss even without that record, because a failed write can leave entries without
- * it.
+ * Once a node has stored an entry, it sets a mark in its identity file (identity_pins.h). From then
+ * on, it refuses to start without its ledger, term and vote. A failed write can leave a node with
+ * entries but no mark. A node that has entries but has lost its term therefore refuses to start
+ * even if the mark is missing.
  */
 #include "node/core/ledger/bootstrap.h"
 

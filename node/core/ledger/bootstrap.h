@@ -21,8 +21,8 @@ void kz_bootstrap_list_hash(const struct kz_core *core, uint8_t out[static KZ_ID
 void kz_bootstrap_start_raft(struct kz_core *core, const struct kz_driver_start *start);
 /* Bootstraps the cluster once all nodes in --cluster agree on its first entry. */
 void kz_bootstrap_run(struct kz_core *core);
-/* Handles the cluster's first entry, which was sent by a peer that has a ledger and knows this
- * node. */
+/* Handles a FRAME in which a peer sends the cluster's first entry. A peer sends it if it already
+ * has a ledger and recognizes this node. */
 void kz_bootstrap_on_first_entry(struct kz_core *core, const struct kz_frame *frame);
 /* Starts Raft after BATCH, which holds the first entry, has become durable. */
 void kz_bootstrap_on_stored(struct kz_core *core, struct kz_batch *batch);

@@ -1,26 +1,34 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Creates signed checkpoints. A checkpoint goes through these steps:
- * 1. The leader appends a `barrier` entry, called the point, which the checkpoint will refer to. It
- *    does so at these times: after a `publish` or `morning` and all entries that it made due; after
- *    many entries; a few seconds after a client's entry; and at once after a membership change,
- *    because the next change of the voters waits for that checkpoint.
+ * 1. The leader appends a `barrier` entry, called the point, which the checkpoint will refer to.
  * 2. Each voter that applies the barrier hashes its state, the ledger up to the barrier, and the
  *    queue positions of the waiting applications. It reports these hashes, called the point's
  *    value, to the other voters.
- * 3. Each voter that sees its own value reported by a majority signs it, and reports the signature.
- * 4. The leader appends the value with the signatures of a majority, and of all other voters that
- *    sign within a second. More signatures allow verification with older lists of the nodes' keys.
+ * 3. When a majority has reported the same value as a voter, that voter signs the value and reports
+ *    its signature.
+ * 4. The leader appends the value with the signatures of a majority. It also includes those of all
+ *    other voters that sign within a second. The extra signatures help a verifier that has an older
+ *    list of the nodes' keys.
+ *
+ * The leader appends a point at these times:
+ * - After a `publish` or `morning`, once all entries that it made due have been appended.
+ * - After many entries.
+ * - A few seconds after a client's entry.
+ * - At once after a membership change, because the next change of the voters must wait for that
+ *   checkpoint.
  *
  * A point that gets no checkpoint is replaced by a newer one. This happens if nodes restart and
  * lose the point's value, or if they cannot compute it until a corrupted entry is repaired. A new
  * leader also begins with a new point.
  *
- * No node signs two different values for one entry. Within one process, the signed indexes only
- * increase. A node signs a point only if it applied the barrier while Raft was running, and only
- * once the barrier's result is stored. After a restart, the startup replay applies every barrier
- * that the node may have signed, so none is signed again. The exception is a node whose stored
- * results were corrupted: it may apply and sign some barriers again, but a majority must still have
- * the same value.
+ * No node signs two different values for one entry:
+ * - While a process runs, each point that it signs has a higher index than the previous one.
+ * - A node signs a point only after it has stored the barrier's result. After a restart, the
+ *   startup replay therefore includes every barrier that the node may have signed. A node never
+ *   signs a barrier that it applied during this replay.
+ *
+ * The exception is a node whose stored results were corrupted. It may apply some barriers after the
+ * replay, and sign them again. Even then, it signs only a value that a majority has reported.
  */
 #include "node/core/ledger/checkpoints.h"
 
@@ -66,7 +74,8 @@ static void begin_point(struct kz_core *core)
     checkpoints->point = core->applied;
     checkpoints->point_ms = core->now_ms;
     checkpoints->unproven_ms = 0;
-    /* An earlier barrier in the same step may have made a hash request already. */
+    /* Cancel any pending hash request. There is one if an earlier barrier was applied in the same
+     * step. */
     kz_checkpoints_cancel_request(core);
     if (!kz_member_votes(kz_core_members(core), core->options.id)) return;
 
@@ -83,7 +92,8 @@ void kz_checkpoints_applied(struct kz_core *core, const struct kz_entry *entry)
     if (entry->type == KZ_MEMBERSHIP) {
         /* The voters or their keys may have changed, so the collected signatures are void. */
         checkpoints->signed_fields.count = 0;
-        /* Abandon the unfinished checkpoint, because a new voter has no hashes for it. */
+        /* Abandon the unfinished checkpoint. A voter that was just added did not compute the hashes
+         * for it, and so could not sign it. */
         checkpoints->point = 0;
     } else if (entry->type == KZ_BARRIER) {
         begin_point(core);

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Transfers the leadership to a node with a higher `lead` setting (Raft thesis, section 3.10).
- * Elections ignore the setting, so a less preferred node that wins one transfers the leadership a
- * moment later.
+ * Elections ignore the setting, so a less preferred node can win. That node transfers the
+ * leadership a moment later.
  *
- * - Each node assesses itself. While it is not ready to lead, it reports KZ_LEAD_NOT_NOW to its
- *   peers (step/peer_admission.c).
- * - A leader backs off between transfers. The pause starts at PAUSE_MS and doubles up to CALM_MS,
- *   and it is reset after CALM_MS without a transfer. A preferred node that repeatedly takes over
- *   and fails therefore soon interrupts the cluster only once in ten minutes.
+ * - Each node decides for itself whether it is ready to lead. While it is not, it reports
+ *   KZ_LEAD_NOT_NOW to its peers (step/peer_admission.c).
+ * - A preferred node may fail each time that it takes over. To limit the interruptions, a leader
+ *   pauses between transfers. The pause starts at PAUSE_MS and doubles up to CALM_MS (ten minutes).
+ *   It is reset after CALM_MS without a transfer.
  * - An operator's `leader move` overrides the setting for MOVED_MS, or until the new or the
  *   previous leader is restarted. The previous leader keeps the other nodes informed of the
  *   move.

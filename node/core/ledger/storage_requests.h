@@ -81,8 +81,8 @@ void kz_storage_init(struct kz_core *core, uint64_t applied);
 void kz_storage_finish(struct kz_core *core);
 void kz_storage_begin_step(struct kz_core *core);
 
-/* Requests a write that drops the entries from DROP_FROM on, unless it is 0, and then appends
- * BATCH, unless it is NULL. */
+/* Requests a write with two optional steps. If DROP_FROM is not 0, the write first removes the
+ * entries from that index on. If BATCH is not NULL, the write then appends it. */
 void kz_storage_write(struct kz_core *core, uint64_t drop_from, struct kz_batch *batch);
 /* Completes the writes up to EVENT's ticket, which are now durable. Returns the last batch among
  * them, which the caller must release, or NULL if none of them had entries. */
@@ -92,12 +92,13 @@ void kz_storage_on_failed(struct kz_core *core, const struct kz_event *event);
 /* Returns the id of a node whose full disk prevents the cluster from accepting new entries, as far
  * as this node knows, or 0 if there is enough space. */
 uint64_t kz_storage_full_node(struct kz_core *core);
-/* Returns true if the state has reached its memory limit on this node, or on so many other voters
- * that no majority can accept new applications. */
+/* Returns true if memory is too short for new applications. That is the case if this node's state
+ * has reached its memory limit. It is also the case if the voters that are still below their limits
+ * do not form a quorum. */
 bool kz_storage_lacks_memory(struct kz_core *core);
-/* Returns true if this node's state exceeds its memory limit by half or more. At the limit only new
- * applications are refused, but from here on all commands are. Every command takes memory, because
- * its request id is remembered. */
+/* Returns true if this node's state has reached 1.5 times its memory limit. At the limit itself,
+ * only new applications are refused. Other commands still use memory, because their request ids are
+ * remembered. At 1.5 times the limit, all commands are therefore refused. */
 bool kz_storage_lacks_reserve(const struct kz_core *core);
 /* Checks the memory limit. If the disk or the memory is full and this node leads, it tries to
  * transfer the leadership. While the disk is full, it periodically probes for free space. */

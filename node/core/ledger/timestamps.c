@@ -9,9 +9,10 @@
  * (KZ_CHANGE_CLOCK), which appends an entry with the new time. Every node evaluates the leader's
  * clock, so that each can explain why nothing is being written.
  *
- * Clocks that were ahead and have been corrected leave a ledger that is ahead of them. Until the
- * clocks catch up, new entries repeat the last timestamp and nothing becomes due. Each node
- * therefore compares both the last entry and its own clock with the clocks of a majority.
+ * If the clocks ran ahead and were then corrected, the last entry has a timestamp in the future.
+ * Until the clocks reach that time, new entries repeat the timestamp, and no scheduled entry
+ * becomes due. Each node therefore makes two comparisons with the clocks of a majority: one for the
+ * last entry's timestamp, and one for its own clock.
  */
 #include "node/core/ledger/timestamps.h"
 

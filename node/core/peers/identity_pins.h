@@ -3,35 +3,36 @@
  *
  * The identity file holds a pin for each peer that this node has ever admitted. A pin contains the
  * peer's "incarnation", a random number that was generated when its data directory was created. A
- * peer that returns with an emptied directory is therefore recognized.
+ * peer that returns with an emptied directory has a new incarnation, so the loss is detected.
  *
- * A pin also contains a key. A node id has the same key forever. That key comes from the ledger or
- * from --cluster, or else from the pin, which records the key that the node first presented.
+ * A node id has the same key forever. The expected key is taken from the ledger or from --cluster.
+ * If neither names a key, it is taken from the pin, which records the key that the node first
+ * presented.
  *
  * The "mark" is this node's pin for itself, and is set as soon as its first entry is durable. From
- * then on, an empty ledger means that data was lost, and the node refuses to start. A mark whose
- * incarnation is all zero means that the directory was rolled back, and no process may start from
- * it.
+ * then on, an empty ledger means that data was lost, and the node refuses to start. When the
+ * directory is found to be rolled back, the mark's incarnation is set to zero. No process may then
+ * start from the directory.
  */
 #ifndef KZ_PEERS_IDENTITY_PINS_H
 #define KZ_PEERS_IDENTITY_PINS_H
 
 #include "node/core/core.h"
 
-/* The durable progress of a node. Peers remember the highest value that they have seen, and so
- * detect when a node's whole data directory was restored from an older copy. Such a copy is
- * consistent, but the node could vote twice in one term, and lacks entries that it has
- * acknowledged.
+/* The durable progress of a node: its term, its vote and its last index. Peers remember the highest
+ * progress that each node has reported. A lower report reveals that the node's whole data directory
+ * was restored from an older copy. Such a copy passes all local checks, but is unsafe: the node
+ * could vote twice in one term, and it lacks entries that it has acknowledged.
  *
  * Invariant: the progress that a node reports never decreases, when compared by term, then vote,
  * then index. The reasons are:
  * - A term is durable before the node sends any message in it.
  * - A node votes only once per term.
- * - The index counts only entries of the node's current term. The leader of that term only appends,
- *   and a later leader overwrites entries only in a later term.
+ * - The index counts only entries of the node's current term. The leader of that term never removes
+ *   them. A later leader can overwrite them, but by then the node's term has increased.
  *
- * Entries of earlier terms need not be reported, because a leader counts only replicas that have an
- * entry of its own term (Raft thesis, section 3.6.2).
+ * Entries of earlier terms need not be reported. When a leader decides what is committed, it counts
+ * only the nodes that have an entry of its own term (Raft thesis, section 3.6.2).
  */
 struct kz_durable {
     uint64_t term;

@@ -21,9 +21,10 @@ static const int crash_signals[] = {SIGSEGV, SIGBUS, SIGABRT};
 
 /* ---- The child ---- */
 
-/* Handles a crash signal by raising it again. The parent takes such a signal to mean that the
- * ledger is corrupted. If another process sent the signal, that would be wrong, so the child raises
- * SIGKILL instead. */
+/* Handles a crash signal in the child. If the child really crashed, it raises the same signal
+ * again, and the parent concludes that the ledger is corrupted. A signal that another process sent
+ * says nothing about the ledger. In that case the child raises SIGKILL instead, so that the parent
+ * does not report corruption. */
 static void on_crash(int number, siginfo_t *info, void *context)
 {
     (void)context;

@@ -49,7 +49,8 @@ bool kz_remote_address_is_local(const struct link *link)
     if (IN6_IS_ADDR_UNSPECIFIED(&remote_host) || is_v4 != IN6_IS_ADDR_V4MAPPED(&local_host))
         return false;
     if (IN6_ARE_ADDR_EQUAL(&local_host, &remote_host)) return true;
-    /* Only this machine can connect from a loopback address, unless route_localnet is enabled. */
+    /* A loopback source address means that the client is on this machine. Linux drops packets from
+     * other machines that have such an address, unless the setting route_localnet is enabled. */
     return is_v4 ? remote_host.s6_addr[12] == IN_LOOPBACKNET : IN6_IS_ADDR_LOOPBACK(&remote_host);
 }
 

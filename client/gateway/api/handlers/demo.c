@@ -46,8 +46,8 @@ static const char *read_device(const json_t *body, struct kezek_command *command
     return NULL;
 }
 
-/* Returns an unused actor ID. The static variable ensures that concurrent requests get different
- * IDs, even before their entries are in the ledger. */
+/* Returns an unused actor ID. The ledger may not yet contain an ID that was just given to a
+ * concurrent request. The static variable therefore remembers the last ID that was returned. */
 static uint32_t next_number(const struct kz_gateway *gateway)
 {
     static uint32_t last;
@@ -135,9 +135,9 @@ void kz_post_demo_clock(struct kz_call *call)
         kz_reply_error(call, "unknown_territory", "territory: must be a territory number");
         return;
     }
-    /* If the evening comes before the requested morning, jump only to the evening. Free places are
-     * published at the evening hour, and a skipped publication is not made up that day (rule
-     * R22). */
+    /* If a morning is requested but an evening comes first, the clock jumps only to that evening.
+     * Free places are published in the evening (rule R22). Jumping past it would skip that day's
+     * publication. */
     bool is_evening = strcmp(to, "evening") == 0 || local.next_evening < local.next_morning;
     int64_t wanted = (is_evening ? local.next_evening : local.next_morning) - LEAD_MS;
     if (wanted < view.now) wanted = view.now;

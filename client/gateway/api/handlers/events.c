@@ -221,8 +221,8 @@ static bool send_position(struct listener *listener)
 /* ---- The timer ---- */
 
 /* Sends the event `again`, which makes pages reload their data. It is sent when the mirror is found
- * to differ from the cluster's ledger, and when the two agree again, because in both cases anything
- * that a page shows may be wrong. */
+ * to differ from the cluster's ledger. It is sent again when the two agree once more. After either
+ * change, anything that a page shows may be wrong. */
 static void report_divergence(struct kz_events *events)
 {
     bool has_diverged = kz_mirror_cluster_mismatch(events->gateway->mirror, NULL) != KZ_OK;

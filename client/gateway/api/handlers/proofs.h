@@ -6,10 +6,10 @@
 
 #include "client/gateway/api/call.h"
 
-/* Returns the index of the last ledger entry that the latest signed checkpoint covers, and writes
- * that entry's time to OUT_TIME. If the application VIEW is waiting, it uses the latest checkpoint
- * that also signs the queue positions. Returns 0 if the application is newer than the checkpoint,
- * or if the time cannot be read. */
+/* Finds the latest signed checkpoint that can prove the application VIEW. For a waiting
+ * application, the checkpoint must also sign the queue positions. Returns the index of the last
+ * entry that the checkpoint covers, and writes that entry's time to OUT_TIME. Returns 0 if the
+ * application is newer than the checkpoint, or if the time cannot be read. */
 uint64_t kz_proofs_last_covered(struct kz_gateway *gateway, const struct kz_application_view *view,
                                 int64_t *out_time);
 

@@ -94,7 +94,8 @@ static void reply_actors(struct kz_call *call)
         int64_t since = 0;
         int64_t last = 0;
         kz_device_activity_get(call->gateway->devices, (uint32_t)number, &since, &last);
-        /* If the entry that authorized the actor is not on disk yet, it was written just now. */
+        /* `since` is 0 if the entry that registered the actor is not on disk yet. Such an entry is
+         * very recent, so the current time is used. */
         if (since == 0) since = view.now;
         (void)json_object_set_new(actor, "since", day_of(&view, actor, since));
         (void)json_object_set_new(actor, "last_entry", day_of(&view, actor, last));
