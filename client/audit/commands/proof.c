@@ -150,7 +150,9 @@ static enum kz_status prove_in(const struct kz_machine *machine, const struct fo
         status = kz_prove_position(positions, application, out_text, &reason);
         if (status != KZ_OK)
             (void)kz_error_set(error, status,
-                               "%s: use --at to select a day on which it was waiting", reason.text);
+                               "%s: use --at to select a day on which it was waiting, or, if it is "
+                               "new, take a newer copy after the next checkpoint",
+                               reason.text);
     }
     kz_proved_positions_destroy(positions);
     kz_waiting_release(&waiting, &kz_allocator_system);
