@@ -5,7 +5,8 @@ add_subdirectory(backup)
 # The file utilities are a separate library because libkezek links them too. They must not depend on LMDB.
 kz_library(kz_fs files/atomic_file.c files/directory.c files/file_io.c LINKS kz_base)
 kz_library(kz_log
-    append.c batch.c checkpoint.c digest_points.c log.c read.c repair.c tlog_tiles.c
-    files/append_files.c files/image_files.c files/node_files.c files/small_file.c files/standard_streams.c
-    ledger/head.c ledger/tables.c ledger/term_index.c ledger/wal.c ledger/wal_cache.c
+    append.c batch.c checkpoint.c log.c read.c repair.c state_digest_tracker.c tlog_tiles.c
+    files/identity_and_vote_file.c files/image_files.c files/metadata_file_format.c files/standard_streams.c
+    files/wal_and_mark_io.c
+    ledger/summary_row.c ledger/tables.c ledger/term_index.c ledger/wal.c ledger/wal_cache.c
     LINKS kz_fs kz_image kz_record kz_merkle kz_store)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The write path of the ledger. A small write is appended to the write-ahead log (WAL). Any other
  * write goes to LMDB, in one transaction with everything that the WAL holds. */
-#include "log/files/append_files.h"
+#include "log/files/wal_and_mark_io.h"
 #include "log/log_internal.h"
 #include "statemachine/base/assert.h"
 

@@ -3,7 +3,7 @@
 #include "log/batch.h"
 
 #include "statemachine/base/bytes.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 #include "statemachine/record/record.h"
 
 #include <stdlib.h>

@@ -2,10 +2,10 @@
 /* Creates, opens and closes the ledger, and recovers the write-ahead log (WAL) after a crash. */
 #include "log/log.h"
 
-#include "log/files/append_files.h"
 #include "log/files/directory.h"
+#include "log/files/wal_and_mark_io.h"
 #include "log/log_internal.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <errno.h>
 #include <inttypes.h>

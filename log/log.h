@@ -160,7 +160,7 @@ bool kz_log_has_reserve(const struct kz_log *log);
 uint64_t kz_log_used_bytes(const struct kz_log *log);
 uint64_t kz_log_sync_count(const struct kz_log *log);
 
-/* Returns the underlying store, for the functions in log/store/free_space.h. */
+/* Returns the underlying store, for the functions in log/store/data_file_preallocation.h. */
 struct kz_store *kz_log_store(const struct kz_log *log);
 
 /* ---- Finding and repairing corruption ---- */
@@ -170,7 +170,7 @@ enum kz_damage {
     KZ_DAMAGE_ENTRY,
     KZ_DAMAGE_RESULTS,
     /* Corruption that cannot be repaired: in LMDB's own pages, in the ledger's summary row
-     * (log/ledger/head.h), or in the table of Raft terms. */
+     * (log/ledger/summary_row.h), or in the table of Raft terms. */
     KZ_DAMAGE_PAGES,
 };
 

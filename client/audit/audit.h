@@ -4,8 +4,8 @@
 #define KZ_AUDIT_AUDIT_H
 
 #include "client/common/process/option_parser.h"
+#include "log/backup/offline_ledger_access.h"
 #include "log/backup/progress_line.h"
-#include "log/backup/source_ledger.h"
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -5,7 +5,7 @@
 #define KZ_AUDIT_AUTHOR_COUNTS_H
 
 #include "client/audit/replay.h"
-#include "client/replay/report/actions.h"
+#include "client/replay/report/entry_summary.h"
 
 #include <stdio.h>
 

@@ -6,7 +6,7 @@
 
 #include "log/merkle/tree.h"
 #include "statemachine/base/assert.h"
-#include "statemachine/positions/waiting_list.h"
+#include "statemachine/positions/waiting_list_copy.h"
 
 #include <inttypes.h>
 #include <pthread.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads the options of a subcommand of kezek-audit, and prints its help. */
 #include "client/audit/audit.h"
-#include "client/audit/when_to_index.h"
+#include "client/audit/time_to_index.h"
 #include "client/common/i18n/catalogue.h"
 
 #include <stdio.h>

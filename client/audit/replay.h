@@ -4,7 +4,7 @@
 #ifndef KZ_AUDIT_REPLAY_H
 #define KZ_AUDIT_REPLAY_H
 
-#include "client/audit/when_to_index.h"
+#include "client/audit/time_to_index.h"
 #include "log/log.h"
 #include "statemachine/rules/machine.h"
 

@@ -109,7 +109,7 @@ struct common_option {
 extern const struct common_option kz_common_options[];
 extern const int kz_common_option_count;
 
-/* ---- arguments/parameters.c: descriptions of the subcommands' parameters ---- */
+/* ---- arguments/parameter_help.c: descriptions of the subcommands' parameters ---- */
 
 struct parameter_description {
     char option[NAME_SIZE]; /* The option's name without the leading dashes: "birth-year". */
@@ -178,7 +178,7 @@ int kz_cli_complete(const char *const *arguments, int count);
 /* Returns the one of the COUNT NAMES that is most similar to TEXT, or "" if none is similar. */
 const char *kz_cli_suggest(const char *text, const char *const *names, int count);
 
-/* ---- connect.c ---- */
+/* ---- connection_and_errors.c ---- */
 
 /* Prints "kezek: MESSAGE" on standard error. Returns CODE, so that a caller can print the message
  * and return an exit code in one statement. For a warning, pass EXIT_OK. */
@@ -210,7 +210,7 @@ enum kezek_freshness kz_cli_freshness(const struct cli *cli);
 const char *kz_cli_explain(const char *result, const char *type);
 const char *kz_cli_explain_outcome(const struct kezek_outcome *outcome, const char *type);
 
-/* ---- commands/territory.c ---- */
+/* ---- commands/territory_listing.c ---- */
 
 /* Queries the current state of a territory. Returns the libkezek code, and fills ERROR unless that
  * is KEZEK_OK. */
@@ -224,14 +224,14 @@ enum kezek_code kz_cli_fetch_territory(struct kezek_connection *connection, cons
 void kz_cli_warn_of_offset_change(const struct kezek_command *command,
                                   const struct kezek_territory *territory, int64_t time);
 
-/* ---- commands/application.c ---- */
+/* ---- commands/show_and_position.c ---- */
 
 /* Prints a warning if the accepted COMMAND linked a child's application to that of its twin, but
  * the twin has no link yet. A link has only one direction (rule R35), so a second command is
  * needed. */
 void kz_cli_warn_of_twin(struct kezek_connection *connection, const struct kezek_command *command);
 
-/* ---- commands/kindergarten.c ---- */
+/* ---- commands/kindergarten_listing.c ---- */
 
 /* Searches all territories for a kindergarten, and fetches its current state. Returns the libkezek
  * code, and fills ERROR unless that is KEZEK_OK or KEZEK_NOT_FOUND. */
@@ -239,7 +239,7 @@ enum kezek_code kz_cli_fetch_kindergarten(struct kezek_connection *connection, u
                                           struct kezek_kindergarten *out_kindergarten,
                                           struct kezek_error *error);
 
-/* ---- commands/actor.c ---- */
+/* ---- commands/actor_listing.c ---- */
 
 /* Guards against overwriting another person's actor ID by mistake. If COMMAND would change both the
  * role and the key of an existing actor, it probably describes a different person. The function
@@ -253,7 +253,7 @@ int kz_cli_check_actor(struct kezek_connection *connection, const struct kezek_c
  * distinct key among them, because losing that key would leave nobody to register another. */
 void kz_cli_warn_of_one_administrator(const struct cli *cli);
 
-/* ---- commands/close_register.c ---- */
+/* ---- commands/register_closure_prompt.c ---- */
 
 /* Asks for confirmation if COMMAND would close the register of TERRITORY, which permanently ends
  * the import of applications with earlier dates. It asks only on a terminal. Returns EXIT_OK to
@@ -379,7 +379,7 @@ int kz_cli_query_in_territory(const struct cli *cli, const struct subcommand *se
                                           const struct kezek_answer *answer),
                               struct row_builder *builder, bool one);
 
-/* ---- commands/snapshot.c ---- */
+/* ---- commands/snapshot_save_and_status.c ---- */
 
 struct kz_error;
 

@@ -11,22 +11,23 @@ file(CONFIGURE OUTPUT include/client/gateway/openapi.h
 # This library contains all of kezek-gateway except main(), so that tests can link it.
 kz_library(kz_gateway
     options.c service.c static_files.c
-    api/application_details.c api/authentication.c api/cluster.c api/cluster_clock.c api/code_index.c
-    api/device_activity.c api/jws.c api/load_shedding.c api/opening_times.c api/past_positions.c api/rate_limit.c
-    api/read_your_writes.c api/recent_entries.c api/reply.c api/response_cache.c api/router.c api/signed_commands.c
-    api/submit.c
-    api/handlers/demo.c api/handlers/events.c api/handlers/family_commands.c api/handlers/health.c api/handlers/pages.c
-    api/handlers/place_claims.c api/handlers/preview.c api/handlers/proofs.c api/handlers/pseudonyms.c
-    api/handlers/queries.c api/handlers/staff.c api/handlers/subscriptions.c api/handlers/whatif.c
-    http/address_limits.c http/cors.c http/request.c http/response.c http/server.c
+    api/actor_last_activity.c api/application_details.c api/authentication.c api/cluster_clock.c api/cluster_identity.c
+    api/family_code_index.c api/jws.c api/load_shedding.c api/past_position_cache.c api/place_availability_times.c
+    api/rate_limit.c api/read_your_writes.c api/recent_entries.c api/reply.c api/response_cache.c api/router.c
+    api/signed_commands.c api/submit.c
+    api/handlers/demo.c api/handlers/events.c api/handlers/family_commands.c api/handlers/health_and_metrics.c
+    api/handlers/pages.c api/handlers/place_claims.c api/handlers/preview.c api/handlers/proofs.c
+    api/handlers/pseudonyms.c api/handlers/queries.c api/handlers/staff.c api/handlers/subscriptions.c
+    api/handlers/whatif.c
+    http/connections_per_address.c http/cors.c http/request.c http/response.c http/server.c
     ipc/client.c ipc/server.c
-    notify/curl_transfers.c notify/dispatcher.c notify/external_program.c notify/mail.c notify/pending_notification.c
+    notify/curl_transfers.c notify/dispatcher.c notify/due_notification.c notify/external_program.c notify/mail.c
     notify/process.c notify/subscription.c notify/subscription_requests.c notify/subscription_store.c notify/templates.c
     notify/web_push.c
     pseudonyms/client.c pseudonyms/iin.c pseudonyms/key_file.c pseudonyms/server.c
     views/application.c views/calendar_reminder.c views/date_text.c views/forecast.c views/local_time.c views/places.c
-    views/position_changes.c views/preview.c views/queue.c views/territory.c
-    whatif/child_timelines.c whatif/family_model.c whatif/launcher.c whatif/place_tally.c whatif/process.c
+    views/position_changes.c views/preview.c views/queue.c views/territory_and_kindergarten.c
+    whatif/family_model.c whatif/launcher.c whatif/place_statistics.c whatif/process.c whatif/recorded_timelines.c
     whatif/renumbering.c whatif/rerun.c whatif/simulation.c
     LINKS kz_process kz_mirror kz_statemachine kz_explain kz_json kz_catalogue kz_report kz_crypto kezek_client_uv
           PkgConfig::jansson PkgConfig::libcurl PkgConfig::libuv kz_llhttp m)

@@ -4,12 +4,12 @@
 
 #include "client/common/json/value_parse.h"
 #include "client/common/process/logger.h"
+#include "client/gateway/api/actor_last_activity.h"
 #include "client/gateway/api/cluster_clock.h"
-#include "client/gateway/api/code_index.h"
-#include "client/gateway/api/device_activity.h"
+#include "client/gateway/api/family_code_index.h"
 #include "client/gateway/api/handlers/events.h"
 #include "client/gateway/api/handlers/place_claims.h"
-#include "client/gateway/api/past_positions.h"
+#include "client/gateway/api/past_position_cache.h"
 #include "client/gateway/api/rate_limit.h"
 #include "client/gateway/api/response_cache.h"
 #include "client/gateway/api/router.h"
@@ -17,7 +17,7 @@
 #include "client/gateway/pseudonyms/client.h"
 #include "client/gateway/static_files.h"
 #include "client/gateway/whatif/launcher.h"
-#include "client/replay/mirror/event_loop.h"
+#include "client/replay/mirror/libuv_loop_setup.h"
 
 #include <signal.h>
 #include <stdlib.h>

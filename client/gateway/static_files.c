@@ -4,7 +4,7 @@
 
 #include "log/files/directory.h"
 #include "statemachine/base/allocator.h"
-#include "statemachine/base/checksum.h"
+#include "statemachine/base/xxh3_hash.h"
 #include "statemachine/record/enums.h"
 
 #include <errno.h>

@@ -189,7 +189,7 @@ struct kezek_client {
     struct kz_answer_storage contents; /* The memory that the most recent answer points to. */
 };
 
-/* ---- error.c ---- */
+/* ---- errors_and_versioning.c ---- */
 
 enum kezek_code kz_fail(struct kezek_error *error, enum kezek_code code, const char *format, ...)
     __attribute__((format(printf, 3, 4)));

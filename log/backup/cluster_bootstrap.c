@@ -3,7 +3,7 @@
  * ledger. */
 #include "log/backup/cluster_bootstrap.h"
 
-#include "log/files/node_files.h"
+#include "log/files/identity_and_vote_file.h"
 #include "log/merkle/hash.h"
 #include "statemachine/base/bytes.h"
 

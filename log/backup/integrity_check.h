@@ -4,7 +4,7 @@
 #ifndef KZ_BACKUP_INTEGRITY_CHECK_H
 #define KZ_BACKUP_INTEGRITY_CHECK_H
 
-#include "log/backup/ledger_copy.h"
+#include "log/backup/ledger_builder.h"
 
 /* A summary of a ledger as of its last entry. It is all zero for an empty ledger. */
 struct kz_ledger_end {

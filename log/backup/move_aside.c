@@ -3,7 +3,7 @@
  * replaced by a blank one, so that no node can start on a partly moved directory. */
 #include "log/backup/move_aside.h"
 
-#include "log/files/node_files.h"
+#include "log/files/identity_and_vote_file.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -4,12 +4,12 @@
 #include "log/backup/restore.h"
 
 #include "log/backup/divergence.h"
-#include "log/backup/file_owner.h"
+#include "log/backup/effective_user_switch.h"
 #include "log/backup/move_aside.h"
-#include "log/backup/source_ledger.h"
+#include "log/backup/offline_ledger_access.h"
 #include "log/backup/staging_directory.h"
-#include "log/files/append_files.h"
-#include "log/files/node_files.h"
+#include "log/files/identity_and_vote_file.h"
+#include "log/files/wal_and_mark_io.h"
 
 #include <inttypes.h>
 #include <string.h>

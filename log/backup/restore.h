@@ -22,7 +22,7 @@
 
 #include "log/backup/cluster_bootstrap.h"
 #include "log/backup/integrity_check.h"
-#include "log/backup/source_ledger.h"
+#include "log/backup/offline_ledger_access.h"
 #include "log/files/directory.h"
 
 struct kz_restore {

@@ -3,9 +3,9 @@
 #include "log/backup/staging_directory.h"
 
 #include "log/backup/move_aside.h"
-#include "log/files/append_files.h"
 #include "log/files/directory.h"
-#include "log/files/node_files.h"
+#include "log/files/identity_and_vote_file.h"
+#include "log/files/wal_and_mark_io.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -21,7 +21,7 @@
 #ifndef KZ_LEDGER_TABLES_H
 #define KZ_LEDGER_TABLES_H
 
-#include "log/ledger/head.h"
+#include "log/ledger/summary_row.h"
 #include "log/ledger/term_index.h"
 
 /* Reads the tables `runs` (the first index of each Raft term) and `memberships` (the indexes of the

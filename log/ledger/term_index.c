@@ -2,7 +2,7 @@
 /* The term index, implemented as two sorted arrays. A term is found by binary search. */
 #include "log/ledger/term_index.h"
 
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 #include "statemachine/record/record.h"
 
 #include <stdlib.h>

@@ -20,13 +20,13 @@
  *
  * An invalid record marks the end of the WAL. It may be a torn write, which was never acknowledged.
  * If a valid record follows it, however, the WAL is corrupted. A corrupted last record looks like a
- * torn write, and only the record count in DIR/reached reveals it (log/files/append_files.h). A
+ * torn write, and only the record count in DIR/reached reveals it (log/files/wal_and_mark_io.h). A
  * failed read is an error, and is never treated as the end.
  */
 #ifndef KZ_LEDGER_WAL_H
 #define KZ_LEDGER_WAL_H
 
-#include "log/files/append_files.h"
+#include "log/files/wal_and_mark_io.h"
 #include "log/log.h"
 
 #define KZ_WAL_RECORD_MAX ((size_t)64 << 10)
@@ -49,9 +49,9 @@ void kz_wal_close(struct kz_wal *wal); /* WAL may already be closed. */
 void kz_wal_rewind(struct kz_wal *wal);
 
 /* Appends WRITE as one record and syncs it. WRITE must not drop entries. HEAD is the checksum of
- * the ledger's summary row (log/ledger/head.h). It seeds the record's checksum, so that the record
- * is valid only until the next LMDB commit.
- * Errors: KZ_TOO_LARGE (the record does not fit; ERROR is not set), KZ_IO, KZ_NO_SPACE. */
+ * the ledger's summary row (log/ledger/summary_row.h). It seeds the record's checksum, so that the
+ * record is valid only until the next LMDB commit. Errors: KZ_TOO_LARGE (the record does not fit;
+ * ERROR is not set), KZ_IO, KZ_NO_SPACE. */
 enum kz_status kz_wal_append(struct kz_wal *wal, uint64_t head, const struct kz_log_write *write,
                              struct kz_error *error);
 
@@ -65,11 +65,10 @@ struct kz_wal_record {
     uint32_t result_count;
 };
 
-/* Reads the next record. HEAD is the checksum of the ledger's summary row (log/ledger/head.h). Only
- * records that were written with the same HEAD are valid.
- * Errors: KZ_NOT_FOUND (there are no more records), KZ_CORRUPT (the record is malformed, or it is
- * invalid and a valid one follows it), KZ_NEWER (only a newer version can read its entries),
- * KZ_IO. */
+/* Reads the next record. HEAD is the checksum of the ledger's summary row
+ * (log/ledger/summary_row.h). Only records that were written with the same HEAD are valid. Errors:
+ * KZ_NOT_FOUND (there are no more records), KZ_CORRUPT (the record is malformed, or it is invalid
+ * and a valid one follows it), KZ_NEWER (only a newer version can read its entries), KZ_IO. */
 enum kz_status kz_wal_next(struct kz_wal *wal, uint64_t head, struct kz_wal_record *out_record,
                            struct kz_error *error);
 

@@ -4,7 +4,7 @@
 #ifndef KZ_LEDGER_WAL_CACHE_H
 #define KZ_LEDGER_WAL_CACHE_H
 
-#include "log/ledger/head.h"
+#include "log/ledger/summary_row.h"
 #include "log/log.h"
 
 #include <pthread.h>

@@ -3,7 +3,7 @@
  * cached subtree roots. */
 #include "log/merkle/proof.h"
 
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -4,7 +4,7 @@
 #include "log/merkle/tiles.h"
 
 #include "log/merkle/tree.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -4,12 +4,12 @@
 #include "log/store/store.h"
 
 #include "log/store/bus_error.h"
+#include "log/store/data_file_preallocation.h"
 #include "log/store/fault_guard.h"
-#include "log/store/free_space.h"
-#include "log/store/lmdb.h"
-#include "log/store/lock_file.h"
-#include "log/store/meta_pages.h"
-#include "statemachine/base/memory.h"
+#include "log/store/lmdb_errors.h"
+#include "log/store/lock_file_preallocation.h"
+#include "log/store/meta_page_validation.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <assert.h>
 #include <errno.h>

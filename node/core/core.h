@@ -19,9 +19,9 @@
 #include "client/common/protocol/messages.h"
 #include "client/common/protocol/result_fields.h"
 #include "log/batch.h"
-#include "log/files/node_files.h"
+#include "log/files/identity_and_vote_file.h"
 #include "log/log.h"
-#include "statemachine/positions/waiting_list.h"
+#include "statemachine/positions/waiting_list_copy.h"
 #include "statemachine/rules/machine.h"
 
 #include <stdbool.h>

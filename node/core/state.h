@@ -14,17 +14,17 @@
 #include "node/core/clients/membership_changes.h"
 #include "node/core/clients/read_requests.h"
 #include "node/core/core.h"
+#include "node/core/diagnostics.h"
 #include "node/core/ledger/checkpoints.h"
+#include "node/core/ledger/digest_and_version_agreement.h"
 #include "node/core/ledger/leader_preference.h"
 #include "node/core/ledger/scheduled_entries.h"
 #include "node/core/ledger/startup_replay.h"
-#include "node/core/ledger/state_comparison.h"
 #include "node/core/ledger/storage_requests.h"
 #include "node/core/ledger/timestamps.h"
-#include "node/core/log_events.h"
 #include "node/core/peers/clock_skew.h"
-#include "node/core/peers/links.h"
-#include "node/core/peers/members.h"
+#include "node/core/peers/connection_table.h"
+#include "node/core/peers/membership_view.h"
 #include "node/core/peers/peers.h"
 #include "node/core/raft/driver.h"
 #include "node/core/repair/repair.h"
@@ -93,7 +93,7 @@ struct kz_core {
     /* The index of the entry that holds `members`, or 0 if there is none. */
     uint64_t members_index;
     uint64_t id_max;          /* The highest node id in any membership that was ever applied. */
-    struct kz_members dialed; /* The nodes to stay connected to (see members.h). */
+    struct kz_members dialed; /* The nodes to stay connected to (see membership_view.h). */
     /* The index of the newest membership that a peer has reported, or 0. */
     uint64_t reported_members_index;
     /* The id of a node that an operator wants to add, or 0. The leader dials it to learn its

@@ -5,17 +5,17 @@
 #include "node/shell/loop.h"
 
 #include "client/common/process/logger.h"
-#include "node/shell/admin/admin.h"
-#include "node/shell/admin/metrics.h"
+#include "node/shell/admin/http_server.h"
+#include "node/shell/admin/metrics_and_health.h"
 #include "node/shell/admin/systemd.h"
-#include "node/shell/base/system_info.h"
+#include "node/shell/base/clocks_and_memory.h"
 #include "node/shell/disk/failure_marker.h"
-#include "node/shell/disk/ledger_loader.h"
+#include "node/shell/disk/ledger_reader_threads.h"
 #include "node/shell/disk/ledger_writer.h"
 #include "node/shell/signature_pool.h"
 #include "node/shell/sockets/sockets.h"
 #include "node/shell/state_images.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <signal.h>
 #include <string.h>

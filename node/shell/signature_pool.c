@@ -5,8 +5,8 @@
 
 #include "client/common/crypto/signature.h"
 #include "node/core/limits.h"
-#include "node/shell/base/system_info.h"
-#include "statemachine/base/memory.h"
+#include "node/shell/base/clocks_and_memory.h"
+#include "statemachine/base/infallible_allocation.h"
 
 /* A job that verifies the signatures in one SUBMIT message. One allocation holds this struct, the
  * verification results and a copy of the message. */

@@ -2,7 +2,7 @@
 /* The arena allocator, implemented with mmap() and a free list for each size class. */
 #include "statemachine/base/arena.h"
 
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <stdlib.h>
 #include <string.h>

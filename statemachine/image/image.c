@@ -4,7 +4,7 @@
 
 #include "statemachine/base/assert.h"
 #include "statemachine/base/bytes.h"
-#include "statemachine/base/checksum.h"
+#include "statemachine/base/xxh3_hash.h"
 
 #include <assert.h>
 #include <string.h>

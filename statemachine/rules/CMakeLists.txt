@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_library(kz_statemachine
-    supported_version.c machine_memory.c application_numbers.c lookup.c digest.c calendar.c deduplication.c prefetch.c
-    queues.c places.c preferences.c calling_order.c applications.c bulletins.c wishes.c claims.c actors.c permission.c
-    territories.c kindergartens.c schedule.c machine.c queries.c
+    supported_version.c machine_lifecycle.c application_slot_map.c object_lookup.c digest.c calendar.c deduplication.c
+    prefetch.c queue_ranking.c free_place_counts.c wish_and_twin_state.c calling_order.c applications.c bulletins.c
+    wish_and_twin_entries.c claims_and_referrals.c actors.c entry_authorization.c territories.c
+    kindergartens_and_vacancies.c schedule.c machine.c queries.c
     LINKS kz_record kz_containers kz_image)

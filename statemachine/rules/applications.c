@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state transitions of applications, and the entries that create, change or withdraw an
  * application (R14 to R16a, R18a, R18b, R27, R38). The entries that reserve a place are in
- * claims.c.
+ * claims_and_referrals.c.
  *
  * An application's state determines which sorted sets (state.h) contain it:
  *
  *   state         sets
- *   waiting       the sets of its queue and of each kindergarten that it wants (preferences.c)
- *   called        `grants` of the bulletin from which it may choose a place
+ *   waiting       the sets of its queue and of each kindergarten that it wants
+ * (wish_and_twin_state.c) called        `grants` of the bulletin from which it may choose a place
  *   referred      `referrals` of its territory
  *   paused        `pauses` of its territory
  *   other states  none

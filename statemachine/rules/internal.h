@@ -12,7 +12,7 @@
 
 #include "statemachine/rules/state.h"
 
-/* ---- machine_memory.c: growable arrays ---- */
+/* ---- machine_lifecycle.c: growable arrays ---- */
 
 /* Ensures that VECTOR has capacity for COUNT items of ITEM_SIZE bytes. Returns its items, which may
  * have moved. */
@@ -24,7 +24,7 @@ void *kz_vector_reserve(const struct kz_allocator *allocator, struct kz_vector *
 void *kz_vector_push(const struct kz_allocator *allocator, struct kz_vector *vector,
                      size_t item_size);
 
-/* ---- application_numbers.c: the mapping from application numbers to slots ---- */
+/* ---- application_slot_map.c: the mapping from application numbers to slots ---- */
 
 /* Extends the mapping from application IDs to table slots so that it covers INDEX, the ledger index
  * of the entry that is about to be applied. */
@@ -44,7 +44,7 @@ void kz_number_prefetch(const struct kz_machine *machine, uint64_t number);
 /* Returns how many applications have an ID less than or equal to NUMBER. Takes O(1) time. */
 uint32_t kz_number_rank(const struct kz_machine *machine, uint64_t number);
 
-/* ---- lookup.c: finding records by their keys ---- */
+/* ---- object_lookup.c: finding records by their keys ---- */
 
 /* Each of these functions returns the table slot of the record with the given key, or KZ_NO_SLOT if
  * there is none. The parameters KINDERGARTEN, QUEUE and APPLICATION are themselves slots. If QUEUE
@@ -153,7 +153,7 @@ bool kz_request_is_duplicate(const struct kz_machine *machine, const struct kz_e
 void kz_request_remember(struct kz_machine *machine, const struct kz_index_search *search,
                          uint32_t index, const struct kz_entry *entry, enum kz_result result);
 
-/* ---- queues.c: the order of a queue, and positions (R5 to R8) ---- */
+/* ---- queue_ranking.c: the order of a queue, and positions (R5 to R8) ---- */
 
 struct kz_rank_key kz_queue_key(const struct kz_application *application, uint32_t slot);
 
@@ -180,7 +180,7 @@ void kz_queue_unsettle(struct kz_machine *machine, uint32_t slot);
  * waiting. */
 uint32_t kz_queue_position(const struct kz_machine *machine, uint32_t slot);
 
-/* ---- places.c: the counts of free places ---- */
+/* ---- free_place_counts.c: the counts of free places ---- */
 
 /* Frees a kindergarten place that was reserved for an application, so that it is published again
  * the next evening. If the kindergarten is closed, the place disappears instead (R24). */
@@ -204,7 +204,7 @@ void kz_place_add_open(struct kz_machine *machine, uint32_t slot, int64_t change
 uint64_t kz_place_free(const struct kz_machine *machine, const struct kz_place *place,
                        enum kz_stage stage);
 
-/* ---- preferences.c: wishes and twins (R31, R32, R35) ---- */
+/* ---- wish_and_twin_state.c: wishes and twins (R31, R32, R35) ---- */
 
 #define KZ_TWINS_MAX 2
 
@@ -369,7 +369,7 @@ void kz_bulletin_end(struct kz_machine *machine, uint32_t slot);
 void kz_bulletin_settle(struct kz_machine *machine);
 void kz_bulletin_free_ended(struct kz_machine *machine);
 
-/* ---- claims.c: referrals, which reserve a place for a child ---- */
+/* ---- claims_and_referrals.c: referrals, which reserve a place for a child ---- */
 
 /* Reserves a place in the kindergarten of PLACE for the entry's application, which becomes
  * `referred` (R17). The place comes from SHARE, the kindergarten's part of a bulletin. If SHARE is
@@ -377,7 +377,7 @@ void kz_bulletin_free_ended(struct kz_machine *machine);
 void kz_claim_take(struct kz_machine *machine, const struct kz_rule_context *context,
                    uint32_t place, uint32_t share);
 
-/* ---- permission.c: authorization (R30), and the lookup of an entry's objects ---- */
+/* ---- entry_authorization.c: authorization (R30), and the lookup of an entry's objects ---- */
 
 /* The rule for one entry type. machine.c has the table of all rules. */
 struct kz_rule {

@@ -6,7 +6,7 @@
  * 2. A duplicate request gets the result `repeated` or `conflict` (R29), and skips the remaining
  *    steps.
  * 3. The actor is authorized, and the objects that the entry refers to are looked up
- *    (permission.c).
+ *    (entry_authorization.c).
  * 4. The rule for the entry's type validates the entry and, if it is accepted, executes it.
  * 5. The bulletins (published batches of places) of the changed queues are rechecked (R25a), the
  *    state digest is updated, and the bulletins that ended are freed.

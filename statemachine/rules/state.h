@@ -21,7 +21,7 @@
  *
  * Invariants:
  * 1. Applications are never removed, so their slots are in the same order as their IDs
- *    (application_numbers.c).
+ *    (application_slot_map.c).
  * 2. Code that changes a record calls kz_digest_touch() first (digest.c).
  * 3. An application is in exactly the sets that belong to its state. Only a `waiting` application
  *    can be owed an offer.
@@ -33,7 +33,7 @@
 #define KZ_RULES_STATE_H
 
 #include "statemachine/base/assert.h"
-#include "statemachine/base/checksum.h"
+#include "statemachine/base/xxh3_hash.h"
 #include "statemachine/containers/hash_index.h"
 #include "statemachine/containers/ranked_set.h"
 #include "statemachine/containers/record_table.h"
@@ -299,7 +299,7 @@ struct kz_machine {
 
     /* The fields from here on are saved byte for byte in a state image. */
     /* The identifier of the record layout. An image with a different one is not loaded
-     * (machine_memory.c). */
+     * (machine_lifecycle.c). */
     uint32_t layout;
     uint32_t rules; /* The active version of the rules. */
     uint32_t oldest_request;

@@ -57,7 +57,7 @@ class File:
 
 
 def used_bytes(data: bytes) -> int:
-    """Up to the last page in use, by the newer of the two meta pages (log/meta_pages.h)."""
+    """Up to the last page in use, by the newer of the two meta pages (log/store/meta_page_validation.h)."""
     newest = max((0, PAGE), key=lambda at: int.from_bytes(data[at + 144:at + 152], "little"))
     return (int.from_bytes(data[newest + 136:newest + 144], "little") + 1) * PAGE
 

@@ -8,7 +8,7 @@
  * RATE is commands a second, asked for every TURN_MS; after a pause of the cluster it catches up,
  * with at most OUTSTANDING_MAX in flight. Ends with SIGTERM: it waits for what is in flight, and
  * prints how many were acknowledged and of how many the fate stayed unknown. */
-#include "statemachine/base/checksum.h"
+#include "statemachine/base/xxh3_hash.h"
 
 #include <inttypes.h>
 #include <kezek/kezek_client.h>

@@ -8,7 +8,7 @@ kz_fuzz(fuzz_proof_text fuzz_proof_text.c DECODER client/replay/proof/proof_text
 kz_fuzz(fuzz_batch fuzz_batch.c DECODER log/batch.c LINKS kz_log)
 kz_fuzz(fuzz_journal fuzz_journal.c DECODER log/ledger/wal.c LINKS kz_log)
 kz_fuzz(fuzz_tile fuzz_tile.c DECODER log/merkle/tile_path.c LINKS kz_merkle)
-kz_fuzz(fuzz_node_files fuzz_node_files.c DECODER log/files/small_file.c LINKS kz_log)
+kz_fuzz(fuzz_node_files fuzz_node_files.c DECODER log/files/metadata_file_format.c LINKS kz_log)
 kz_fuzz(fuzz_image fuzz_image.c DECODER statemachine/image/image.c LINKS kz_image)
 kz_fuzz(fuzz_options fuzz_options.c DECODER node/shell/options/options.c client/common/process/addresses.c client/common/process/config_file.c client/common/process/option_parser.c LINKS kz_shell)
 kz_fuzz(fuzz_admin_request fuzz_admin_request.c DECODER node/shell/admin/admin_request.c LINKS kz_shell)

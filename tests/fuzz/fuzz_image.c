@@ -3,7 +3,7 @@
  * is, and once more with checksums that are right, so that later blocks are reached. */
 #include "statemachine/base/assert.h"
 #include "statemachine/base/bytes.h"
-#include "statemachine/base/checksum.h"
+#include "statemachine/base/xxh3_hash.h"
 #include "statemachine/image/image.h"
 
 #include <stdlib.h>

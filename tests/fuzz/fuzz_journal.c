@@ -2,11 +2,11 @@
 /* A record of the journal is refused, or is what the encoder gives. The file is in memory, and
  * every input has the right checksum. The same record stands further behind: so a wrong one is
  * damage, and not the end. */
-#include "log/files/append_files.h"
+#include "log/files/wal_and_mark_io.h"
 #include "log/ledger/wal.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/bytes.h"
-#include "statemachine/base/checksum.h"
+#include "statemachine/base/xxh3_hash.h"
 
 #include <string.h>
 

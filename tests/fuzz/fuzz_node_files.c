@@ -2,10 +2,10 @@
 /* The identity file: what decodes is encoded to the same bytes. The first byte's bits 0 and 1 ask
  * for a right checksum of the first and the second copy, so that the fuzzer gets past it. The rest
  * of the input begins the copies, half each; zeros follow. */
-#include "log/files/small_file.h"
+#include "log/files/metadata_file_format.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/bytes.h"
-#include "statemachine/base/checksum.h"
+#include "statemachine/base/xxh3_hash.h"
 
 #include <string.h>
 

@@ -71,10 +71,12 @@ TOPS = [*PRODUCT, "ops"]
 # Folder → its floors, the lowest first. A file includes and calls its own floor and those below it. A floor is a folder
 # or a file, with its header unless it says .c. Headers that stand beside the floors belong to all of them.
 FLOORS = {
-    "statemachine/rules": ["supported_version", "machine_memory", "application_numbers", "lookup", "digest", "calendar", "deduplication",
-                           "prefetch", "queues", "places", "preferences", "calling_order", "applications", "bulletins", "wishes",
-                           "claims", "actors", "permission", "territories", "kindergartens", "schedule", "machine.c", "queries"],
-    "node/core": ["log_events", "raft", "peers", "ledger", "repair", "clients", "step"],
+    "statemachine/rules": ["supported_version", "machine_lifecycle", "application_slot_map", "object_lookup", "digest",
+                           "calendar", "deduplication", "prefetch", "queue_ranking", "free_place_counts",
+                           "wish_and_twin_state", "calling_order", "applications", "bulletins", "wish_and_twin_entries",
+                           "claims_and_referrals", "actors", "entry_authorization", "territories",
+                           "kindergartens_and_vacancies", "schedule", "machine.c", "queries"],
+    "node/core": ["diagnostics", "raft", "peers", "ledger", "repair", "clients", "step"],
     "client/gateway": ["http", "ipc", "pseudonyms", "options", "static_files", "whatif", "views", "api", "notify",
                        "service", "main"],
     "node/shell": ["base", "options", "disk", "state_images", "sockets", "admin", "signature_pool", "loop", "main"],
@@ -92,7 +94,7 @@ LIBRARIES = {
     "ini.h": ["client/common/process/config_file.c"],
     "llhttp.h": ["node/shell/admin", "client/gateway/http/request"],
     "curl/": ["client/gateway/notify"],
-    "xxhash.h": ["statemachine/base/checksum.c"],
+    "xxhash.h": ["statemachine/base/xxh3_hash.c"],
 }
 
 # What a pure archive may leave undefined: its own symbols, and what compilers put in by themselves.

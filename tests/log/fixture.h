@@ -11,7 +11,7 @@
 /* cmocka wants the headers above first. */
 #include <cmocka.h>
 
-#include "log/files/node_files.h"
+#include "log/files/identity_and_vote_file.h"
 #include "log/log.h"
 
 #define PATH_SIZE 256

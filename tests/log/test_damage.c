@@ -2,7 +2,7 @@
 /* Damage to the ledger's file: one bit in each used byte of it, and whole pages. Each case opens
  * the ledger and reads all of it, and must find the damage or give exactly what was written. A
  * child does it, as LMDB trusts its pages: none of them may end the process. */
-#include "log/files/append_files.h"
+#include "log/files/wal_and_mark_io.h"
 #include "tests/log/written.h"
 
 #include <fcntl.h>

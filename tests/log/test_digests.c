@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What a digest may be about and how it is judged, against a naive model that keeps everything. */
-#include "log/digest_points.h"
+#include "log/state_digest_tracker.h"
 
 #include "log/merkle/sha256.h"
 #include "tests/statemachine/image/support.h"

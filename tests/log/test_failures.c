@@ -4,7 +4,7 @@
 #include "tests/log/failing.h"
 #include "tests/log/fixture.h"
 
-#include "log/ledger/head.h"
+#include "log/ledger/summary_row.h"
 #include "log/store/store.h"
 
 #include <dlfcn.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Another process that reads the ledger's file keeps pages from being used again: it is found, what
  * it holds back is counted, and all is room again once it has ended. */
-#include "log/store/free_space.h"
+#include "log/store/data_file_preallocation.h"
 #include "tests/log/fixture.h"
 
 #include <dlfcn.h>

@@ -3,7 +3,7 @@
 #include "tests/log/failing.h"
 #include "tests/log/fixture.h"
 
-#include "log/files/append_files.h"
+#include "log/files/wal_and_mark_io.h"
 #include "log/ledger/wal.h"
 #include "log/log_internal.h"
 

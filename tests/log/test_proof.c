@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "log/merkle/positions.h"
 #include "log/merkle/proof.h"
+#include "log/merkle/queue_position_tree.h"
 #include "log/merkle/tree.h"
 #include "statemachine/base/bytes.h"
 #include "statemachine/base/hex.h"

@@ -2,7 +2,7 @@
 /* Threads that read while one appends and drops: each read sees one state of the ledger. */
 #include "tests/log/fixture.h"
 
-#include "log/store/meta_pages.h"
+#include "log/store/meta_page_validation.h"
 #include "statemachine/base/bytes.h"
 
 #include <fcntl.h>
@@ -20,7 +20,7 @@
 #define READER_COUNT   3
 #define WRITES_MAX     5
 #define MAPS_LINE      512
-#define META_BYTES     152 /* log/meta_pages.h */
+#define META_BYTES     152 /* log/store/meta_page_validation.h */
 #define TRANSACTION_AT 144
 
 static atomic_bool finished;

@@ -3,7 +3,7 @@
  * of it is read, and it is repaired by nothing but what stood there. */
 #include "tests/log/written.h"
 
-#include "log/ledger/head.h"
+#include "log/ledger/summary_row.h"
 #include "log/ledger/tables.h"
 #include "log/log.h"
 

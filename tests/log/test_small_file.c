@@ -4,9 +4,9 @@
 #include "tests/log/failing.h"
 #include "tests/log/fixture.h"
 
-#include "log/files/node_files.h"
+#include "log/files/identity_and_vote_file.h"
 #include "statemachine/base/bytes.h"
-#include "statemachine/base/checksum.h"
+#include "statemachine/base/xxh3_hash.h"
 
 #include <dlfcn.h>
 #include <errno.h>

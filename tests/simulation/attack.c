@@ -3,7 +3,7 @@
 
 #include "node/core/limits.h"
 #include "node/core/state.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 #include "tests/simulation/beyond.h"
 #include "tests/simulation/checks.h"
 #include "tests/simulation/harm.h"

@@ -3,8 +3,8 @@
 
 #include "node/core/state.h"
 #include "statemachine/base/bytes.h"
-#include "statemachine/base/checksum.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
+#include "statemachine/base/xxh3_hash.h"
 #include "tests/simulation/verdict.h"
 
 #include <inttypes.h>

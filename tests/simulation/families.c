@@ -2,7 +2,7 @@
 #include "tests/simulation/families.h"
 #include "tests/simulation/steward.h"
 
-#include "client/common/crypto/key.h"
+#include "client/common/crypto/ed25519_key.h"
 #include "log/merkle/sha256.h"
 #include "statemachine/base/bytes.h"
 #include "tests/simulation/sim_keys.h"

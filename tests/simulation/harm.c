@@ -3,7 +3,7 @@
 
 #include "node/core/state.h"
 #include "node/core/step/peer_admission.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 #include "tests/simulation/sim_disk.h"
 #include "tests/simulation/sim_network.h"
 #include "tests/simulation/sim_store.h"

@@ -2,7 +2,7 @@
 #include "tests/simulation/notary.h"
 
 #include "log/checkpoint.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 #include "tests/simulation/sim_keys.h"
 
 void kz_notary_init(struct kz_notary *notary, uint32_t digest_interval)

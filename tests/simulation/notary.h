@@ -4,10 +4,10 @@
 #ifndef KZ_TEST_NOTARY_H
 #define KZ_TEST_NOTARY_H
 
-#include "log/digest_points.h"
 #include "log/merkle/tree.h"
+#include "log/state_digest_tracker.h"
 #include "node/core/core.h"
-#include "node/core/peers/members.h"
+#include "node/core/peers/membership_view.h"
 #include "tests/simulation/sim.h"
 
 struct kz_notary {

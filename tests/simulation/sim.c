@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/simulation/sim.h"
 
-#include "node/core/ledger/checkpoint_hashing.h"
+#include "node/core/ledger/checkpoint_merkle_roots.h"
 #include "node/core/ledger/state_image.h"
 #include "node/core/state.h"
-#include "statemachine/base/checksum.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
+#include "statemachine/base/xxh3_hash.h"
 #include "tests/simulation/sim_disk.h"
 #include "tests/simulation/sim_image.h"
 #include "tests/simulation/sim_keys.h"

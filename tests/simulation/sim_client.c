@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "client/common/crypto/key.h"
-#include "statemachine/base/memory.h"
+#include "client/common/crypto/ed25519_key.h"
+#include "statemachine/base/infallible_allocation.h"
 #include "tests/simulation/sim_keys.h"
 #include "tests/simulation/sim_network.h"
 

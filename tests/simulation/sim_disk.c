@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/simulation/sim_disk.h"
 
-#include "log/ledger/head.h"
+#include "log/ledger/summary_row.h"
 #include "log/ledger/tables.h"
 #include "log/log.h"
 #include "statemachine/base/bytes.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 #include "tests/simulation/sim_image.h"
 #include "tests/simulation/sim_store.h"
 

@@ -2,7 +2,7 @@
 #include "tests/simulation/sim_image.h"
 
 #include "node/core/ledger/state_image.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 #include "tests/simulation/sim_disk.h"
 #include "tests/simulation/sim_network.h"
 

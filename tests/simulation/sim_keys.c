@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/simulation/sim_keys.h"
 
-#include "client/common/crypto/key.h"
+#include "client/common/crypto/ed25519_key.h"
 #include "log/merkle/sha256.h"
 #include "node/core/limits.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/bytes.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -3,7 +3,7 @@
 #ifndef KZ_TEST_SIM_MEDIUM_H
 #define KZ_TEST_SIM_MEDIUM_H
 
-#include "log/files/append_files.h"
+#include "log/files/wal_and_mark_io.h"
 #include "tests/simulation/sim_store.h"
 
 #define JOURNAL_SIZE 32768 /* some records, so that LMDB's turn comes often */
@@ -37,7 +37,7 @@ struct damage {
     uint8_t rotten; /* the byte that it made */
 };
 
-/* The files of log/files/append_files.h. */
+/* The files of log/files/wal_and_mark_io.h. */
 struct kz_sim_files {
     struct kz_high_water_mark reached;
     bool has_journal;

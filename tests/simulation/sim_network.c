@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/simulation/sim_network.h"
 
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 #include "tests/simulation/sim_keys.h"
 
 #include <string.h>

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Implements log/files/append_files.h on a simulated medium. A power cut loses what was not synced.
+/* Implements log/files/wal_and_mark_io.h on a simulated medium. A power cut loses what was not
+ * synced.
  */
 #include "statemachine/base/assert.h"
 #include "tests/simulation/sim_medium.h"

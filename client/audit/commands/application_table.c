@@ -3,7 +3,7 @@
  * translated values, dates and kindergarten names. */
 #include "client/audit/audit.h"
 #include "client/audit/replay.h"
-#include "client/audit/when_to_index.h"
+#include "client/audit/time_to_index.h"
 #include "client/replay/report/action_text.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/date.h"

@@ -2,7 +2,7 @@
 /* The command `kezek-audit check`, which verifies a proof. It needs only a cluster file, and no
  * ledger. */
 #include "client/audit/audit.h"
-#include "client/audit/saved_proof.h"
+#include "client/audit/saved_proof_comparison.h"
 #include "client/common/json/json_lines.h"
 #include "statemachine/base/hex.h"
 

@@ -3,7 +3,7 @@
  * row per entry. */
 #include "client/audit/audit.h"
 #include "client/audit/replay.h"
-#include "client/audit/when_to_index.h"
+#include "client/audit/time_to_index.h"
 #include "client/replay/report/action_text.h"
 #include "client/replay/report/findings.h"
 

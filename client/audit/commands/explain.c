@@ -2,11 +2,11 @@
 /* The command `kezek-audit explain`, which describes why an application's position changed, by
  * entry or by day. */
 #include "client/audit/audit.h"
-#include "client/audit/change_index.h"
-#include "client/audit/passed_by.h"
-#include "client/audit/when_to_index.h"
+#include "client/audit/change_index_builder.h"
+#include "client/audit/overtaking_explanation.h"
+#include "client/audit/time_to_index.h"
 #include "client/common/i18n/catalogue.h"
-#include "client/replay/explain/daily_summary.h"
+#include "client/replay/explain/daily_position_changes.h"
 #include "client/replay/history/application_history.h"
 #include "statemachine/record/date.h"
 

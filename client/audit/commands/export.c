@@ -11,7 +11,7 @@
 #include "client/audit/audit.h"
 #include "client/audit/read_ahead.h"
 #include "client/audit/replay.h"
-#include "client/audit/when_to_index.h"
+#include "client/audit/time_to_index.h"
 #include "client/common/json/json_lines.h"
 
 #include <errno.h>

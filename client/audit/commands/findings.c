@@ -4,7 +4,7 @@
 #include "client/replay/report/findings.h"
 #include "client/audit/audit.h"
 #include "client/audit/replay.h"
-#include "client/audit/when_to_index.h"
+#include "client/audit/time_to_index.h"
 #include "client/replay/report/action_text.h"
 
 #include <inttypes.h>

@@ -2,7 +2,7 @@
 /* The command `kezek-audit follow`, which keeps a mirror of a running cluster's ledger and verifies
  * each new entry. */
 #include "client/audit/audit.h"
-#include "client/replay/mirror/event_loop.h"
+#include "client/replay/mirror/libuv_loop_setup.h"
 #include "client/replay/mirror/mirror.h"
 
 #include <inttypes.h>

@@ -4,7 +4,7 @@
  * stored hash. */
 #include "client/audit/audit.h"
 #include "client/audit/read_ahead.h"
-#include "client/audit/when_to_index.h"
+#include "client/audit/time_to_index.h"
 #include "log/merkle/tree.h"
 #include "statemachine/base/hex.h"
 

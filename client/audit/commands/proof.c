@@ -10,7 +10,7 @@
  */
 #include "client/audit/audit.h"
 #include "client/audit/replay.h"
-#include "client/replay/proof/prove.h"
+#include "client/replay/proof/entry_and_position_proofs.h"
 
 #include <inttypes.h>
 #include <stdio.h>

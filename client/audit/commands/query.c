@@ -4,7 +4,7 @@
 #include "client/audit/commands/query.h"
 
 #include "client/audit/audit.h"
-#include "client/audit/when_to_index.h"
+#include "client/audit/time_to_index.h"
 #include "client/cli/cli.h"
 #include "client/lib/queries.h"
 #include "client/replay/history/state_at_entry.h"

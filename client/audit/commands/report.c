@@ -9,8 +9,8 @@
 #include "client/audit/audit.h"
 #include "client/audit/checkpoint_checks.h"
 #include "client/audit/replay.h"
-#include "client/audit/saved_proof.h"
-#include "client/audit/when_to_index.h"
+#include "client/audit/saved_proof_comparison.h"
+#include "client/audit/time_to_index.h"
 #include "client/replay/report/statistics_csv.h"
 #include "statemachine/base/hex.h"
 

@@ -18,10 +18,10 @@
 #include "client/audit/author_counts.h"
 #include "client/audit/checkpoint_checks.h"
 #include "client/audit/replay.h"
-#include "client/audit/saved_proof.h"
+#include "client/audit/saved_proof_comparison.h"
 #include "client/audit/signature_verification.h"
 #include "client/audit/verification_statement.h"
-#include "log/files/node_files.h"
+#include "log/files/identity_and_vote_file.h"
 #include "log/merkle/sha256.h"
 
 #include <inttypes.h>

@@ -13,7 +13,7 @@
 #include "client/cli/commands/bulk_load.h"
 
 #include "client/cli/line_input.h"
-#include "client/common/json/date_checks.h"
+#include "client/common/json/application_date_checks.h"
 #include "client/common/json/json_lines.h"
 
 #include <errno.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state of a running `kezek load`, which submits the commands in a file. bulk_load.c reads and
- * submits the commands, bulk_load_report.c prints the outcomes, and bulk_load_duplicates.c explains
- * applications that were refused because the child already has one. */
+ * submits the commands, bulk_load_report.c prints the outcomes, and duplicate_refusal_explanation.c
+ * explains applications that were refused because the child already has one. */
 #ifndef KZ_COMMANDS_BULK_LOAD_H
 #define KZ_COMMANDS_BULK_LOAD_H
 
@@ -26,7 +26,8 @@ struct load {
     uint64_t unsafe_to_repeat;
     bool malformed; /* True if a line was not a valid command. */
     uint64_t counts[KZ_RESULT_END];
-    void *children; /* The search tree of imported children (see bulk_load_duplicates.c). */
+    void
+        *children; /* The search tree of imported children (see duplicate_refusal_explanation.c). */
     /* The territory of the file's first application, or 0 if it is unknown. */
     uint32_t territory;
     int32_t utc_offset_minutes; /* The UTC offset of that territory. */

@@ -8,7 +8,7 @@
  */
 #include "client/cli/cli.h"
 
-#include "client/cli/node_config.h"
+#include "client/cli/restore_config_update.h"
 #include "client/common/process/addresses.h"
 #include "log/backup/restore.h"
 #include "statemachine/base/hex.h"

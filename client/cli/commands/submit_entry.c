@@ -4,7 +4,7 @@
 #include "client/cli/cli.h"
 
 #include "client/cli/arguments/when_option.h"
-#include "client/common/json/date_checks.h"
+#include "client/common/json/application_date_checks.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/date.h"
 #include "statemachine/record/record.h"

@@ -2,7 +2,7 @@
 /* Verifies Ed25519 and P-256 signatures with OpenSSL. */
 #include "client/common/crypto/signature.h"
 
-#include "client/common/crypto/key_pair.h"
+#include "client/common/crypto/private_key_file.h"
 
 #include <openssl/ecdsa.h>
 #include <openssl/err.h>

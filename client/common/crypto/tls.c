@@ -4,7 +4,7 @@
  * buffered between calls, so an idle session takes 15 KiB. */
 #include "client/common/crypto/tls.h"
 
-#include "client/common/crypto/key_pair.h"
+#include "client/common/crypto/private_key_file.h"
 #include "statemachine/base/assert.h"
 
 #include <openssl/err.h>

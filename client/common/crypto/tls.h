@@ -16,7 +16,7 @@
 #ifndef KZ_CRYPTO_TLS_H
 #define KZ_CRYPTO_TLS_H
 
-#include "client/common/crypto/key.h"
+#include "client/common/crypto/ed25519_key.h"
 
 /* The configuration that all sessions with one key share. Any thread may create sessions from
  * it. */

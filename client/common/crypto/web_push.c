@@ -2,7 +2,7 @@
 /* Web Push encryption and signing, implemented with OpenSSL. */
 #include "client/common/crypto/web_push.h"
 
-#include "client/common/crypto/key_pair.h"
+#include "client/common/crypto/private_key_file.h"
 #include "statemachine/base/assert.h"
 
 #include <openssl/core_names.h>

@@ -3,7 +3,7 @@
 #include "client/common/protocol/frame.h"
 
 #include "statemachine/base/bytes.h"
-#include "statemachine/base/checksum.h"
+#include "statemachine/base/xxh3_hash.h"
 
 #define CHECKSUM_OFFSET 16
 

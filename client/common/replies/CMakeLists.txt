@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-kz_library(kz_replies replies.c LINKS kz_protocol kz_statemachine)
+kz_library(kz_replies query_answers.c LINKS kz_protocol kz_statemachine)

@@ -5,7 +5,7 @@
 
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/handlers/proofs.h"
-#include "client/gateway/api/past_positions.h"
+#include "client/gateway/api/past_position_cache.h"
 #include "client/gateway/views/date_text.h"
 #include "client/gateway/views/position_changes.h"
 #include "statemachine/record/date.h"

@@ -6,7 +6,7 @@
 
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
-#include "statemachine/base/checksum.h"
+#include "statemachine/base/xxh3_hash.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -5,8 +5,8 @@
 #include "client/gateway/api/cluster_clock.h"
 #include "client/gateway/api/response_cache.h"
 #include "client/gateway/views/date_text.h"
-#include "statemachine/base/checksum.h"
 #include "statemachine/base/hex.h"
+#include "statemachine/base/xxh3_hash.h"
 #include "statemachine/record/date.h"
 
 #include <inttypes.h>

@@ -3,7 +3,7 @@
 #include "client/gateway/api/response_cache.h"
 
 #include "statemachine/base/allocator.h"
-#include "statemachine/base/checksum.h"
+#include "statemachine/base/xxh3_hash.h"
 
 #include <stdio.h>
 #include <stdlib.h>

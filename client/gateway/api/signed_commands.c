@@ -5,7 +5,7 @@
 #include "client/common/crypto/signature.h"
 #include "client/gateway/api/application_details.h"
 #include "client/gateway/api/authentication.h"
-#include "client/gateway/api/cluster.h"
+#include "client/gateway/api/cluster_identity.h"
 #include "log/merkle/sha256.h"
 #include "statemachine/base/base64.h"
 #include "statemachine/base/bytes.h"

@@ -2,7 +2,7 @@
 /* Submits commands through libkezek, and converts their outcomes to HTTP responses. */
 #include "client/gateway/api/submit.h"
 
-#include "client/gateway/api/opening_times.h"
+#include "client/gateway/api/place_availability_times.h"
 #include "client/gateway/api/read_your_writes.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/hex.h"

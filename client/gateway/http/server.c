@@ -3,7 +3,7 @@
  * phases below. */
 #include "client/gateway/http/server.h"
 
-#include "client/gateway/http/address_limits.h"
+#include "client/gateway/http/connections_per_address.h"
 #include "client/gateway/http/cors.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"

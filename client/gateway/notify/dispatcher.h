@@ -3,7 +3,7 @@
  * them and records the outcome.
  *
  * Pending notifications are not stored. They are derived from the state of each application and the
- * last state that was reported to each subscription (pending_notification.h), so a restart finds
+ * last state that was reported to each subscription (due_notification.h), so a restart finds
  * them again.
  *
  * Invariants:

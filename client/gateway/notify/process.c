@@ -11,7 +11,7 @@
 #include "client/gateway/notify/mail.h"
 #include "client/gateway/notify/subscription_requests.h"
 #include "client/gateway/notify/web_push.h"
-#include "client/replay/mirror/event_loop.h"
+#include "client/replay/mirror/libuv_loop_setup.h"
 #include "client/replay/mirror/mirror.h"
 #include "log/files/directory.h"
 

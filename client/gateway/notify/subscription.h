@@ -26,7 +26,7 @@
 #define KZ_NOTIFY_SUBSCRIPTION_H
 
 #include "client/common/crypto/web_push.h"
-#include "client/gateway/notify/pending_notification.h"
+#include "client/gateway/notify/due_notification.h"
 #include "statemachine/base/bytes.h"
 #include "statemachine/record/record.h"
 

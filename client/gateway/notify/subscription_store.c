@@ -7,7 +7,7 @@
 #include "log/files/directory.h"
 #include "log/files/file_io.h"
 #include "statemachine/base/allocator.h"
-#include "statemachine/base/checksum.h"
+#include "statemachine/base/xxh3_hash.h"
 #include "statemachine/containers/hash_index.h"
 
 #include <errno.h>

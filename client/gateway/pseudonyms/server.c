@@ -6,7 +6,7 @@
 #include "client/common/process/logger.h"
 #include "client/gateway/ipc/server.h"
 #include "client/gateway/pseudonyms/iin.h"
-#include "client/replay/mirror/event_loop.h"
+#include "client/replay/mirror/libuv_loop_setup.h"
 #include "statemachine/base/hex.h"
 
 #include <signal.h>

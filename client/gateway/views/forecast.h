@@ -5,7 +5,7 @@
 #define KZ_VIEWS_FORECAST_H
 
 #include "client/gateway/views/view.h"
-#include "client/replay/explain/queue_steps.h"
+#include "client/replay/explain/entry_queue_changes.h"
 
 /* Returns the forecast for APPLICATION, which must be waiting, in the schema Forecast of
  * openapi.json. STEPS are the COUNT recorded changes of its queue, in ledger order. */

@@ -3,7 +3,7 @@
 #ifndef KZ_VIEWS_POSITION_CHANGES_H
 #define KZ_VIEWS_POSITION_CHANGES_H
 
-#include "client/replay/explain/daily_summary.h"
+#include "client/replay/explain/daily_position_changes.h"
 
 #include <jansson.h>
 

@@ -20,7 +20,7 @@
 #ifndef KZ_WHATIF_FAMILY_MODEL_H
 #define KZ_WHATIF_FAMILY_MODEL_H
 
-#include "client/gateway/whatif/child_timelines.h"
+#include "client/gateway/whatif/recorded_timelines.h"
 #include "client/gateway/whatif/renumbering.h"
 
 enum kz_family_action_kind {

@@ -7,7 +7,7 @@
 #define KZ_WHATIF_RERUN_H
 
 #include "client/gateway/whatif/family_model.h"
-#include "client/gateway/whatif/place_tally.h"
+#include "client/gateway/whatif/place_statistics.h"
 
 struct kz_rerun {
     struct kz_machine *machine;

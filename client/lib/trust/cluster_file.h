@@ -12,7 +12,7 @@
 #ifndef KZ_TRUST_CLUSTER_FILE_H
 #define KZ_TRUST_CLUSTER_FILE_H
 
-#include "client/common/crypto/key.h"
+#include "client/common/crypto/ed25519_key.h"
 #include "statemachine/base/status.h"
 #include "statemachine/record/record.h"
 

@@ -1,4 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_library(kz_explain
-    daily_summary.c explainer.c queue_steps.c
+    daily_position_changes.c entry_queue_changes.c position_change_causes.c
     LINKS kz_statemachine)

@@ -4,7 +4,7 @@
 #ifndef KZ_HISTORY_APPLICATION_HISTORY_H
 #define KZ_HISTORY_APPLICATION_HISTORY_H
 
-#include "client/replay/explain/explainer.h"
+#include "client/replay/explain/position_change_causes.h"
 #include "client/replay/history/change_index.h"
 
 /* The callback that receives each position change, MOVE, in order. STEP describes the ledger entry

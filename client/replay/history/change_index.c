@@ -5,7 +5,7 @@
 
 #include "log/files/directory.h"
 #include "statemachine/base/assert.h"
-#include "statemachine/base/checksum.h"
+#include "statemachine/base/xxh3_hash.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The queue change index. It stores every elementary change to a ledger's queues (a step; see
- * client/replay/explain/queue_steps.h) in the file DIR/trail, so that a position change can be
- * explained without a replay. The cost of a query depends only on the history of that queue.
+ * client/replay/explain/entry_queue_changes.h) in the file DIR/trail, so that a position change can
+ * be explained without a replay. The cost of a query depends only on the history of that queue.
  *
  * The file is an append-only sequence of 48-byte rows. A seal is a commit record for the steps
  * before it.
@@ -35,9 +35,9 @@
 #ifndef KZ_HISTORY_CHANGE_INDEX_H
 #define KZ_HISTORY_CHANGE_INDEX_H
 
-#include "client/replay/explain/queue_steps.h"
-#include "client/replay/history/change_index_rows.h"
+#include "client/replay/explain/entry_queue_changes.h"
 #include "client/replay/history/ledger_binding.h"
+#include "client/replay/history/rows_by_queue.h"
 #include "log/log.h"
 
 struct kz_change_index {

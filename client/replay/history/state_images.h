@@ -21,7 +21,7 @@
 #include "log/log.h"
 #include "log/merkle/tiles.h"
 #include "statemachine/base/arena.h"
-#include "statemachine/base/checksum.h"
+#include "statemachine/base/xxh3_hash.h"
 #include "statemachine/rules/machine.h"
 
 /* The content of a state image: the entry to which it belongs, and everything that a mirror needs

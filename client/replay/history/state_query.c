@@ -2,7 +2,7 @@
 /* Runs a query locally by combining the node's response encoder with the client's decoder. */
 #include "client/replay/history/state_query.h"
 
-#include "client/common/replies/replies.h"
+#include "client/common/replies/query_answers.h"
 
 #include <stdio.h>
 #include <stdlib.h>

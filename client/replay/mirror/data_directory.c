@@ -4,7 +4,7 @@
 #include "client/replay/mirror/data_directory.h"
 
 #include "log/files/directory.h"
-#include "log/files/node_files.h"
+#include "log/files/identity_and_vote_file.h"
 
 #include <inttypes.h>
 

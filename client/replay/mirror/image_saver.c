@@ -3,7 +3,7 @@
  * ones. */
 #include "client/replay/mirror/image_saver.h"
 
-#include "client/replay/mirror/fork_writer.h"
+#include "client/replay/mirror/forked_memory_dump.h"
 #include "log/files/image_files.h"
 
 #include <errno.h>

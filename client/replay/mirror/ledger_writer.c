@@ -3,7 +3,7 @@
  * while the thread pool writes the other group to disk. */
 #include "client/replay/mirror/ledger_writer.h"
 
-#include "log/store/free_space.h"
+#include "log/store/data_file_preallocation.h"
 #include "statemachine/base/assert.h"
 
 #include <stdlib.h>

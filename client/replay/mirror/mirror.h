@@ -23,7 +23,7 @@
 #include "client/common/process/logger_level.h"
 #include "client/replay/history/application_history.h"
 #include "client/replay/proof/checkpoint_verifier.h"
-#include "client/replay/proof/prove.h"
+#include "client/replay/proof/entry_and_position_proofs.h"
 
 #include <stdbool.h>
 

@@ -4,11 +4,11 @@
 #define KZ_MIRROR_MIRROR_INTERNAL_H
 
 #include "client/replay/mirror/data_directory.h"
-#include "client/replay/mirror/history_worker.h"
 #include "client/replay/mirror/image_saver.h"
 #include "client/replay/mirror/index_waits.h"
 #include "client/replay/mirror/ledger_reader.h"
 #include "client/replay/mirror/ledger_writer.h"
+#include "client/replay/mirror/past_state_worker.h"
 #include "client/replay/mirror/position_prover.h"
 #include "client/replay/mirror/receiver.h"
 #include "client/replay/mirror/replica.h"

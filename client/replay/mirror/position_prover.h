@@ -6,7 +6,7 @@
 #define KZ_MIRROR_POSITION_PROVER_H
 
 #include "client/replay/proof/checkpoint_verifier.h"
-#include "client/replay/proof/prove.h"
+#include "client/replay/proof/entry_and_position_proofs.h"
 
 #include <uv.h>
 

@@ -11,7 +11,7 @@
 #include "client/replay/mirror/mirror.h"
 #include "client/replay/proof/checkpoint_verifier.h"
 #include "log/tlog_tiles.h"
-#include "statemachine/positions/waiting_list.h"
+#include "statemachine/positions/waiting_list_copy.h"
 
 struct kz_replica {
     struct kz_history_state state;

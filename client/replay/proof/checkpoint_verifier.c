@@ -4,7 +4,7 @@
  * with them. The numbered sections correspond to the three conditions in checkpoint_verifier.h. */
 #include "client/replay/proof/checkpoint_verifier.h"
 
-#include "log/digest_points.h"
+#include "log/state_digest_tracker.h"
 #include "statemachine/base/assert.h"
 
 #include <inttypes.h>

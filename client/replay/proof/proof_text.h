@@ -9,7 +9,7 @@
  *   <empty line>
  *   <the signed checkpoint>
  *
- * The proof of a position has this format (see log/merkle/positions.h):
+ * The proof of a position has this format (see log/merkle/queue_position_tree.h):
  *
  *   kezek position v1
  *   <application> <position>
@@ -27,7 +27,7 @@
 #define KZ_PROOF_PROOF_TEXT_H
 
 #include "client/replay/proof/signed_checkpoint.h"
-#include "log/merkle/positions.h"
+#include "log/merkle/queue_position_tree.h"
 
 /* A buffer size that is enough for any proof, including the terminating zero. */
 #define KZ_PROOF_TEXT_SIZE 16384

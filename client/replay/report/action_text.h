@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Formats an action, which is the summary of one ledger entry (actions.h), as a CSV row or as a
- * line of text. */
+/* Formats an action, which is the summary of one ledger entry (entry_summary.h), as a CSV row or as
+ * a line of text. */
 #ifndef KZ_REPORT_ACTION_TEXT_H
 #define KZ_REPORT_ACTION_TEXT_H
 
-#include "client/replay/report/actions.h"
 #include "client/replay/report/csv.h"
+#include "client/replay/report/entry_summary.h"
 
 /* These two functions write the header row and the row for ACTION. KINDS is a bit mask of the
  * reasons why an auditor should review the action (enum kz_finding_kind). MACHINE has just applied

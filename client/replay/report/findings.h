@@ -5,7 +5,7 @@
 #ifndef KZ_REPORT_FINDINGS_H
 #define KZ_REPORT_FINDINGS_H
 
-#include "client/replay/report/actions.h"
+#include "client/replay/report/entry_summary.h"
 
 /* The maximum number of entries whose details are kept for one finding. */
 #define KZ_FINDING_ACTIONS_MAX 20

@@ -10,7 +10,7 @@
 
 #include "node/core/clients/authorization.h"
 #include "node/core/clients/inflight.h"
-#include "node/core/peers/links.h"
+#include "node/core/peers/connection_table.h"
 #include "node/core/state.h"
 #include "statemachine/base/assert.h"
 

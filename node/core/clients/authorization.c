@@ -7,11 +7,11 @@
  */
 #include "node/core/clients/authorization.h"
 
-#include "client/common/crypto/key.h"
+#include "client/common/crypto/ed25519_key.h"
 #include "log/merkle/sha256.h"
 #include "node/core/clients/inflight.h"
+#include "node/core/diagnostics.h"
 #include "node/core/limits.h"
-#include "node/core/log_events.h"
 #include "node/core/state.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"

@@ -3,8 +3,8 @@
  * commands ("waiters"), its index by request id, and a list of deferred commands. */
 #include "node/core/clients/inflight.h"
 
-#include "statemachine/base/checksum.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
+#include "statemachine/base/xxh3_hash.h"
 
 #include <string.h>
 

@@ -23,21 +23,21 @@
 
 #include "node/core/clients/answers.h"
 #include "node/core/clients/authorization.h"
-#include "node/core/clients/health.h"
 #include "node/core/clients/inflight.h"
 #include "node/core/clients/read_requests.h"
-#include "node/core/clients/sessions.h"
+#include "node/core/clients/session_handshake.h"
+#include "node/core/clients/write_readiness.h"
 #include "node/core/ledger/apply.h"
+#include "node/core/ledger/digest_and_version_agreement.h"
 #include "node/core/ledger/scheduled_entries.h"
-#include "node/core/ledger/state_comparison.h"
 #include "node/core/ledger/storage_requests.h"
 #include "node/core/ledger/timestamps.h"
 #include "node/core/limits.h"
-#include "node/core/peers/links.h"
+#include "node/core/peers/connection_table.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
 #include "statemachine/base/assert.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <string.h>
 

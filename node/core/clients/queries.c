@@ -3,15 +3,15 @@
  * queries about the state machine to client/common/replies. */
 #include "node/core/clients/queries.h"
 
-#include "client/common/replies/replies.h"
+#include "client/common/replies/query_answers.h"
 #include "node/core/clients/answers.h"
 #include "node/core/clients/authorization.h"
 #include "node/core/core.h"
 #include "node/core/ledger/extent.h"
 #include "node/core/limits.h"
 #include "node/core/peers/clock_skew.h"
+#include "node/core/peers/connection_table.h"
 #include "node/core/peers/identity_pins.h"
-#include "node/core/peers/links.h"
 #include "node/core/peers/peers.h"
 #include "node/core/peers/round_trip.h"
 #include "node/core/raft/driver.h"

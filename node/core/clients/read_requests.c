@@ -24,14 +24,14 @@
 
 #include "node/core/clients/authorization.h"
 #include "node/core/clients/queries.h"
-#include "node/core/clients/sessions.h"
+#include "node/core/clients/session_handshake.h"
 #include "node/core/limits.h"
-#include "node/core/peers/links.h"
-#include "node/core/peers/members.h"
+#include "node/core/peers/connection_table.h"
+#include "node/core/peers/membership_view.h"
 #include "node/core/peers/peers.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <string.h>
 

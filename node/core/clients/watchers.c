@@ -13,10 +13,10 @@
 
 #include "log/merkle/hash.h"
 #include "node/core/clients/read_requests.h"
-#include "node/core/clients/sessions.h"
+#include "node/core/clients/session_handshake.h"
 #include "node/core/ledger/storage_requests.h"
 #include "node/core/limits.h"
-#include "node/core/peers/links.h"
+#include "node/core/peers/connection_table.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
 

@@ -6,9 +6,9 @@
  */
 #include "node/core/ledger/apply.h"
 
-#include "node/core/ledger/state_comparison.h"
-#include "node/core/log_events.h"
-#include "node/core/peers/members.h"
+#include "node/core/diagnostics.h"
+#include "node/core/ledger/digest_and_version_agreement.h"
+#include "node/core/peers/membership_view.h"
 #include "node/core/state.h"
 
 static void halt_at(struct kz_core *core, uint64_t index, enum kz_status status)

@@ -33,11 +33,11 @@
 #include "node/core/ledger/checkpoints.h"
 
 #include "log/checkpoint.h"
+#include "node/core/diagnostics.h"
 #include "node/core/ledger/scheduled_entries.h"
 #include "node/core/ledger/storage_requests.h"
 #include "node/core/limits.h"
-#include "node/core/log_events.h"
-#include "node/core/peers/members.h"
+#include "node/core/peers/membership_view.h"
 #include "node/core/peers/peers.h"
 #include "node/core/state.h"
 

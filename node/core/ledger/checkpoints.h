@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The creation of signed checkpoints. A checkpoint refers to a `barrier` entry, called its *point*,
  * and attests the state at that entry. This module chooses the points, adds the Merkle roots of the
- * ledger and of all queue positions, and collects the voters' signatures. state_comparison.c
- * describes how the nodes agree on the hashes, which are called the checkpoint's *value*. */
+ * ledger and of all queue positions, and collects the voters' signatures.
+ * digest_and_version_agreement.c describes how the nodes agree on the hashes, which are called the
+ * checkpoint's *value*. */
 #ifndef KZ_LEDGER_CHECKPOINTS_H
 #define KZ_LEDGER_CHECKPOINTS_H
 
-#include "log/digest_points.h"
+#include "log/state_digest_tracker.h"
 #include "node/core/core.h"
 
 struct kz_checkpoints {

@@ -14,8 +14,8 @@
  */
 #include "node/core/ledger/leader_preference.h"
 
-#include "node/core/log_events.h"
-#include "node/core/peers/members.h"
+#include "node/core/diagnostics.h"
+#include "node/core/peers/membership_view.h"
 #include "node/core/peers/peers.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"

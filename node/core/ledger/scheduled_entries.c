@@ -7,7 +7,7 @@
 #include "node/core/ledger/scheduled_entries.h"
 
 #include "node/core/state.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #define DUE_MAX         4096 /* The most entries in one batch. */
 #define REFUSED_WAIT_MS 1000 /* The wait after a batch in which no entry was accepted. */

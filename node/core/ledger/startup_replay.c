@@ -9,15 +9,15 @@
  */
 #include "node/core/ledger/startup_replay.h"
 
+#include "node/core/diagnostics.h"
 #include "node/core/ledger/apply.h"
-#include "node/core/ledger/bootstrap.h"
+#include "node/core/ledger/bootstrap_and_join.h"
 #include "node/core/ledger/storage_requests.h"
-#include "node/core/log_events.h"
 #include "node/core/peers/peers.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
 #include "statemachine/base/assert.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 
 /* The interval between two log messages about the progress of a long replay. */
 #define PROGRESS_MS 2000

@@ -3,12 +3,12 @@
 #include "node/core/ledger/state_image.h"
 
 #include "node/core/core.h"
-#include "node/core/ledger/state_comparison.h"
-#include "node/core/peers/members.h"
+#include "node/core/ledger/digest_and_version_agreement.h"
+#include "node/core/peers/membership_view.h"
 #include "node/core/state.h"
 #include "statemachine/base/assert.h"
-#include "statemachine/base/checksum.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
+#include "statemachine/base/xxh3_hash.h"
 #include "statemachine/image/image.h"
 
 #include <string.h>

@@ -5,8 +5,8 @@
  *
  * An image consists of these blocks, in order:
  * 1. The header, which identifies the ledger and the entry, and the last membership.
- * 2. The digest tracker (log/digest_points.h).
- * 3. The state machine (statemachine/rules/machine_memory.c).
+ * 2. The digest tracker (log/state_digest_tracker.h).
+ * 3. The state machine (statemachine/rules/machine_lifecycle.c).
  * 4. The closing block.
  *
  * Invariants:

@@ -3,14 +3,14 @@
  * applied entries, and reacts to a full disk or full memory. */
 #include "node/core/ledger/storage_requests.h"
 
+#include "node/core/diagnostics.h"
 #include "node/core/ledger/leader_preference.h"
-#include "node/core/log_events.h"
-#include "node/core/peers/members.h"
+#include "node/core/peers/membership_view.h"
 #include "node/core/peers/peers.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
 #include "statemachine/base/assert.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <string.h>
 

@@ -3,7 +3,7 @@
  * the round trip. */
 #include "node/core/peers/clock_skew.h"
 
-#include "node/core/raft/member.h"
+#include "node/core/raft/member_lookup.h"
 
 void kz_clock_init(struct kz_clock *clock, uint64_t self, uint32_t rate)
 {

@@ -3,7 +3,7 @@
  * file, and determines which key each peer must present. */
 #include "node/core/peers/identity_pins.h"
 
-#include "node/core/peers/members.h"
+#include "node/core/peers/membership_view.h"
 #include "node/core/state.h"
 #include "statemachine/base/hex.h"
 

@@ -84,7 +84,7 @@
 
 #include "client/common/protocol/frame.h"
 #include "log/batch.h"
-#include "log/digest_points.h"
+#include "log/state_digest_tracker.h"
 #include "node/core/core.h"
 #include "node/core/peers/identity_pins.h"
 #include "statemachine/base/bytes.h"

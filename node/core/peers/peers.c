@@ -2,10 +2,10 @@
 /* Maintains the table of peers, sends numbered messages to them, and refuses their links. */
 #include "node/core/peers/peers.h"
 
-#include "node/core/log_events.h"
+#include "node/core/diagnostics.h"
+#include "node/core/peers/connection_table.h"
 #include "node/core/peers/identity_pins.h"
-#include "node/core/peers/links.h"
-#include "node/core/peers/members.h"
+#include "node/core/peers/membership_view.h"
 #include "node/core/state.h"
 
 #include <stdarg.h>

@@ -8,7 +8,7 @@
 #define KZ_PEERS_PEERS_H
 
 #include "client/common/protocol/membership_messages.h"
-#include "log/digest_points.h"
+#include "log/state_digest_tracker.h"
 #include "node/core/core.h"
 #include "node/core/peers/peer_messages.h"
 #include "node/core/peers/round_trip.h"

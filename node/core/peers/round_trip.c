@@ -3,7 +3,7 @@
  * distant voters. */
 #include "node/core/peers/round_trip.h"
 
-#include "node/core/log_events.h"
+#include "node/core/diagnostics.h"
 #include "node/core/peers/peers.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"

@@ -2,7 +2,7 @@
 /* The Raft driver. It calls libraft's raft_step() and turns the updates into requests to the core:
  * entries to write, messages to send and entries to load. Only the files of this folder include
  * <raft.h>. The driver performs no I/O and reads no clock, because time and randomness are
- * arguments. If memory runs out, the process exits (see memory.h).
+ * arguments. If memory runs out, the process exits (see infallible_allocation.h).
  *
  * Invariants:
  * 1. A peer's messages are validated first, and reach libraft in the order of their arrival.
@@ -18,7 +18,7 @@
 
 #include "client/common/protocol/frame.h"
 #include "log/batch.h"
-#include "log/files/node_files.h"
+#include "log/files/identity_and_vote_file.h"
 #include "log/log.h"
 
 #include <stdbool.h>

@@ -16,7 +16,7 @@
  */
 #include "node/core/raft/driver_internal.h"
 
-#include "node/core/raft/member.h"
+#include "node/core/raft/member_lookup.h"
 #include "node/core/raft/raft_messages.h"
 
 #include <string.h>

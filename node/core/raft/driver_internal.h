@@ -6,13 +6,13 @@
  *   driver_receive.c         validates the peers' messages and passes them to libraft
  *   driver_step.c            calls raft_step() and processes its update
  *   driver_append_entries.c  sends AppendEntries, with entries from the cache or the disk
- *   driver_terms.c           accesses libraft's record of the log's terms
+ *   entry_term_history.c           accesses libraft's record of the log's terms
  */
 #ifndef KZ_RAFT_DRIVER_INTERNAL_H
 #define KZ_RAFT_DRIVER_INTERNAL_H
 
 #include "node/core/raft/driver.h"
-#include "node/core/raft/membership.h"
+#include "node/core/raft/membership_history.h"
 #include "node/core/raft/tail_cache.h"
 #include "statemachine/base/assert.h"
 
@@ -122,7 +122,7 @@ struct kz_feed *kz_feed_of(struct kz_driver *driver, uint64_t peer);
 /* Sends the AppendEntries that libraft requests in MESSAGE. */
 void kz_feed_append(struct kz_driver *driver, const struct raft_message *message);
 
-/* ---- driver_terms.c ---- */
+/* ---- entry_term_history.c ---- */
 
 /* Returns the index of the first entry that has the same term as entry INDEX, or 0 if entry INDEX
  * does not exist. */

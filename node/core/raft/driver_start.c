@@ -8,13 +8,13 @@
  *    With them, it sends the entries. */
 #include "node/core/raft/driver_internal.h"
 
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 
 /* ---- libraft's allocator ----
  *
- * These functions never fail (see memory.h), because libraft 0.22.1 cannot handle a failure. If an
- * allocation fails while it decodes a configuration, it frees memory that it never allocated (see
- * restore.c in libraft).
+ * These functions never fail (see infallible_allocation.h), because libraft 0.22.1 cannot handle a
+ * failure. If an allocation fails while it decodes a configuration, it frees memory that it never
+ * allocated (see restore.c in libraft).
  */
 
 static void *heap_realloc(void *data, void *memory, size_t size)

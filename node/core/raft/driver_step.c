@@ -5,7 +5,7 @@
  * a new leader's barrier. */
 #include "node/core/raft/driver_internal.h"
 
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 
 /* ---- Entries passed to libraft ---- */
 

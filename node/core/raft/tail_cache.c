@@ -2,7 +2,7 @@
 /* Implements the tail cache as an array of batches in index order, with a binary search. */
 #include "node/core/raft/tail_cache.h"
 
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 #include "statemachine/record/record.h"
 
 /* Returns the number of bytes of memory that BATCH occupies. */

@@ -3,13 +3,13 @@
  * the peers' own fetch requests. */
 #include "node/core/repair/repair.h"
 
+#include "node/core/diagnostics.h"
 #include "node/core/ledger/extent.h"
-#include "node/core/log_events.h"
-#include "node/core/peers/members.h"
+#include "node/core/peers/membership_view.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
 #include "statemachine/base/assert.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <string.h>
 

@@ -10,8 +10,8 @@
  *   the members that they have reported.
  *
  * A node with a ledger admits:
- * - a known member (see members.h), except for a voter with an empty ledger that it has never
- *   admitted before;
+ * - a known member (see membership_view.h), except for a voter with an empty ledger that it has
+ * never admitted before;
  * - a member of a newer membership, if another peer has reported it in a hello, or an operator has
  *   listed it (--cluster 5=ADDRESS#KEY).
  *
@@ -20,20 +20,20 @@
  */
 #include "node/core/step/peer_admission.h"
 
-#include "node/core/ledger/bootstrap.h"
+#include "node/core/diagnostics.h"
+#include "node/core/ledger/bootstrap_and_join.h"
 #include "node/core/ledger/extent.h"
 #include "node/core/ledger/leader_preference.h"
-#include "node/core/log_events.h"
 #include "node/core/peers/clock_skew.h"
+#include "node/core/peers/connection_table.h"
 #include "node/core/peers/identity_pins.h"
-#include "node/core/peers/links.h"
-#include "node/core/peers/members.h"
+#include "node/core/peers/membership_view.h"
 #include "node/core/peers/peer_messages.h"
 #include "node/core/peers/round_trip.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
-#include "statemachine/base/checksum.h"
 #include "statemachine/base/hex.h"
+#include "statemachine/base/xxh3_hash.h"
 
 #include <string.h>
 

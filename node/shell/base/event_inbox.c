@@ -3,7 +3,7 @@
  * reused. */
 #include "node/shell/base/event_inbox.h"
 
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 
 void kz_inbox_add(struct kz_inbox *inbox, const struct kz_event *event)
 {

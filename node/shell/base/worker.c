@@ -3,7 +3,7 @@
  * jobs are complete. */
 #include "node/shell/base/worker.h"
 
-#include "node/shell/base/system_info.h"
+#include "node/shell/base/clocks_and_memory.h"
 #include "statemachine/base/assert.h"
 
 #include <pthread.h>

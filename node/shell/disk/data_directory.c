@@ -5,8 +5,8 @@
 #include "client/common/process/logger.h"
 #include "node/core/limits.h"
 #include "node/core/peers/replacement_hint.h"
+#include "node/shell/disk/corruption_probe.h"
 #include "node/shell/disk/failure_marker.h"
-#include "node/shell/disk/ledger_probe.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
 

@@ -4,8 +4,8 @@
 #ifndef KZ_DISK_DATA_DIRECTORY_H
 #define KZ_DISK_DATA_DIRECTORY_H
 
-#include "client/common/crypto/key.h"
-#include "log/files/node_files.h"
+#include "client/common/crypto/ed25519_key.h"
+#include "log/files/identity_and_vote_file.h"
 #include "log/log.h"
 #include "node/shell/options/options.h"
 

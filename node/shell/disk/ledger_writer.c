@@ -6,7 +6,7 @@
 #include "client/common/process/logger.h"
 #include "log/log.h"
 #include "node/core/limits.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #define GROUP_MAX 1024
 

@@ -4,7 +4,7 @@
 #define KZ_DISK_METRICS_H
 
 #include "log/log.h"
-#include "log/store/free_space.h"
+#include "log/store/data_file_preallocation.h"
 #include "node/shell/base/histogram.h"
 
 struct kz_disk_metrics {

@@ -3,7 +3,7 @@
  * closing. */
 #include "node/shell/sockets/link.h"
 
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #define SCARCE_TENTHS 9
 

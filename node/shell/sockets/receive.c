@@ -8,7 +8,7 @@
 #include "node/shell/sockets/link.h"
 
 #include "client/common/process/logger.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #define RECORD_SIZE 16384 /* The maximum plaintext size of one TLS record. */
 

@@ -4,7 +4,7 @@
 #include "node/shell/sockets/link.h"
 
 #include "client/common/protocol/messages.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #define GOODBYE_SIZE_MAX 512
 /* The number of bytes that are encrypted at once, small enough to stay in the CPU cache. */

@@ -4,7 +4,7 @@
 #include "node/shell/sockets/link.h"
 
 #include "client/common/process/logger.h"
-#include "statemachine/base/memory.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <assert.h>
 #include <netinet/tcp.h>

@@ -16,7 +16,7 @@
  */
 #include "ops/demo/families/task_queue.h"
 #include "ops/demo/families/territory_view.h"
-#include "statemachine/base/checksum.h"
+#include "statemachine/base/xxh3_hash.h"
 
 #include <inttypes.h>
 #include <kezek/kezek_uv.h>

@@ -43,7 +43,7 @@ def lines_of(*entries):
 
 
 def content_of(path):
-    """The content of a small file (log/files/small_file.h), from its first copy."""
+    """The content of a small file (log/files/metadata_file_format.h), from its first copy."""
     data = path.read_bytes()
     assert data[:8] == path.name.encode().ljust(8, b"\0") and len(data) == 8192
     return data[16:4088]

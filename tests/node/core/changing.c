@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/node/core/changing.h"
 
-#include "log/digest_points.h"
-#include "node/core/raft/member.h"
+#include "log/state_digest_tracker.h"
+#include "node/core/raft/member_lookup.h"
 
 #include <stdio.h>
 #include <string.h>

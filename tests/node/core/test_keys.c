@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Which node is who: by its key, which the ledger names. */
-#include "node/core/peers/links.h"
+#include "node/core/peers/connection_table.h"
 #include "node/core/peers/peer_messages.h"
 #include "node/core/peers/peers.h"
 #include "node/core/state.h"

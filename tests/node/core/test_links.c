@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "node/core/peers/links.h"
+#include "node/core/peers/connection_table.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

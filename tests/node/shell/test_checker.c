@@ -2,10 +2,10 @@
 /* What a signed command is worth, and the threads that say so. */
 #include "node/shell/signature_pool.h"
 
-#include "client/common/crypto/key.h"
+#include "client/common/crypto/ed25519_key.h"
 #include "client/common/protocol/messages.h"
 #include "node/core/limits.h"
-#include "node/shell/base/system_info.h"
+#include "node/shell/base/clocks_and_memory.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads of the ledger on a thread of their own: whose are the entries that were read? */
-#include "node/shell/disk/ledger_loader.h"
+#include "node/shell/disk/ledger_reader_threads.h"
 #include "tests/log/fixture.h"
 
 #define ENTRIES 10

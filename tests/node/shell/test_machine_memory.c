@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "node/shell/base/system_info.h"
+#include "node/shell/base/clocks_and_memory.h"
 
 #include <fcntl.h>
 #include <setjmp.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "node/shell/admin/metrics.h"
+#include "node/shell/admin/metrics_and_health.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

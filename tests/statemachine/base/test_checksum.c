@@ -2,7 +2,7 @@
 /* Checksums stand in ledgers: they are XXH3's own, whatever library computes them. */
 #include "tests/statemachine/base/testing.h"
 
-#include "statemachine/base/checksum.h"
+#include "statemachine/base/xxh3_hash.h"
 
 /* Of xxHash's published sanity checks: the empty input. */
 static void the_checksum_of_nothing_is_xxh3s(void **state)

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "statemachine/base/checksum.h"
+#include "statemachine/base/xxh3_hash.h"
 #include "statemachine/containers/hash_index.h"
 #include "tests/statemachine/containers/support.h"
 

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "statemachine/base/bytes.h"
-#include "statemachine/base/checksum.h"
+#include "statemachine/base/xxh3_hash.h"
 #include "statemachine/containers/btree_node.h"
 #include "tests/statemachine/containers/check.h"
 #include "tests/statemachine/containers/support.h"

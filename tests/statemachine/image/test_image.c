@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "statemachine/base/bytes.h"
-#include "statemachine/base/checksum.h"
+#include "statemachine/base/xxh3_hash.h"
 #include "statemachine/image/image.h"
 #include "tests/statemachine/image/support.h"
 

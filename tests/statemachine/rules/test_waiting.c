@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "statemachine/positions/waiting_list.h"
+#include "statemachine/positions/waiting_list_copy.h"
 #include "tests/statemachine/rules/town.h"
 
 #include <setjmp.h>

@@ -6,7 +6,7 @@
 #include "client/gateway/api/application_details.h"
 #include "client/gateway/api/recent_entries.h"
 #include "statemachine/base/allocator.h"
-#include "statemachine/base/checksum.h"
+#include "statemachine/base/xxh3_hash.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
  * its secret code, and staff send them as signed records. Claims of kindergarten places are handled
  * in place_claims.c. */
 #include "client/gateway/api/application_details.h"
-#include "client/gateway/api/code_index.h"
+#include "client/gateway/api/family_code_index.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/handlers/place_claims.h"
 #include "client/gateway/api/rate_limit.h"

@@ -6,7 +6,7 @@
 
 #include "client/gateway/api/call.h"
 
-/* Health checks and metrics (health.c). */
+/* Health checks and metrics (health_and_metrics.c). */
 void kz_get_livez(struct kz_call *call);
 void kz_get_readyz(struct kz_call *call);
 void kz_get_metrics(struct kz_call *call);

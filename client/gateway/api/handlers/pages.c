@@ -5,7 +5,7 @@
 #include "client/gateway/api/application_details.h"
 #include "client/gateway/api/router.h"
 #include "client/gateway/static_files.h"
-#include "statemachine/base/checksum.h"
+#include "statemachine/base/xxh3_hash.h"
 #include "statemachine/record/date.h"
 
 #include <inttypes.h>

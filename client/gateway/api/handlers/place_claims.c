@@ -4,7 +4,7 @@
  * the entries that give families access to that day's places. */
 #include "client/gateway/api/handlers/place_claims.h"
 
-#include "client/gateway/api/opening_times.h"
+#include "client/gateway/api/place_availability_times.h"
 #include "client/gateway/api/rate_limit.h"
 #include "client/gateway/api/read_your_writes.h"
 #include "client/gateway/api/signed_commands.h"

@@ -3,8 +3,8 @@
  * more of its details than the public does. */
 #include "client/gateway/api/application_details.h"
 #include "client/gateway/api/authentication.h"
-#include "client/gateway/api/cluster.h"
 #include "client/gateway/api/cluster_clock.h"
+#include "client/gateway/api/cluster_identity.h"
 #include "client/gateway/api/handlers/events.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/handlers/place_claims.h"

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Handlers for the staff endpoints: devices, settings, kindergartens' free places, searches by
  * identity number, and enrolment. */
+#include "client/gateway/api/actor_last_activity.h"
 #include "client/gateway/api/application_details.h"
 #include "client/gateway/api/authentication.h"
-#include "client/gateway/api/cluster.h"
-#include "client/gateway/api/device_activity.h"
+#include "client/gateway/api/cluster_identity.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/rate_limit.h"
 #include "client/gateway/api/signed_commands.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "client/common/crypto/key.h"
+#include "client/common/crypto/ed25519_key.h"
 
 #include "statemachine/base/hex.h"
 

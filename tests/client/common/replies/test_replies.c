@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An answer fits into the room that was told for it: a node that finds too little ends. */
-#include "client/common/replies/replies.h"
+#include "client/common/replies/query_answers.h"
 #include "tests/statemachine/rules/town.h"
 
 #include <setjmp.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Every position of queues with typical and awkward sizes is proved, and each proof is checked. */
-#include "client/replay/proof/prove.h"
+#include "client/replay/proof/entry_and_position_proofs.h"
 #include "statemachine/base/allocator.h"
 #include "tests/statemachine/base/testing.h"
 

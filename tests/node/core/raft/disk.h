@@ -5,7 +5,7 @@
 #define KZ_TEST_DISK_H
 
 #include "log/batch.h"
-#include "log/files/node_files.h"
+#include "log/files/identity_and_vote_file.h"
 #include "log/log.h"
 #include "node/core/raft/driver.h"
 

@@ -4,7 +4,7 @@
 #include "node/core/raft/raft_messages.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/bytes.h"
-#include "statemachine/base/checksum.h"
+#include "statemachine/base/xxh3_hash.h"
 
 #include <stdio.h>
 #include <stdlib.h>

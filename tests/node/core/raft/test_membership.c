@@ -2,7 +2,7 @@
 #include "tests/node/core/raft/records.h"
 #include "tests/statemachine/base/testing.h"
 
-#include "node/core/raft/membership.h"
+#include "node/core/raft/membership_history.h"
 
 static struct kz_membership_fields fields_of(const char *roles, uint8_t *record)
 {

@@ -1,0 +1,188 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Converts an option's date or time to an entry index. A time with a UTC offset is looked up
+ * directly. A local time needs a scan of the ledger, because a territory's offset can change. */
+#include "client/audit/time_to_index.h"
+
+#include "client/audit/audit.h"
+#include "client/audit/read_ahead.h"
+#include "client/replay/history/state_at_entry.h"
+#include "client/replay/history/time_search.h"
+
+#include <inttypes.h>
+
+#define MINUTE_MS INT64_C(60000)
+#define AHEAD_MAX (840 * MINUTE_MS) /* The largest UTC offset allowed: 14 hours. */
+
+/* ---- Searching by time ---- */
+
+/* A territory's UTC offset, which is tracked during a scan of the ledger. */
+struct clock {
+    uint32_t territory; /* The territory's ID, or 0 to use the ledger's first territory. */
+    int32_t utc_offset_minutes;
+    bool is_fixed;
+};
+
+/* Returns true if the rules refused the entry INDEX. An entry whose result is not stored yet, or is
+ * unreadable, counts as accepted, so that a ledger with corrupted results can still be exported. */
+static bool was_refused(struct kz_log *log, uint64_t index)
+{
+    uint8_t result = KZ_RESULT_NONE;
+    struct kz_error error;
+    return kz_log_read_results(log, index, 1, &result, &error) == KZ_OK && result != KZ_RESULT_OK;
+}
+
+static void set_clock(struct clock *clock, struct kz_log *log,
+                      const struct kz_read_ahead_chunk *chunk, uint32_t i)
+{
+    struct kz_entry entry;
+    uint32_t size = 0;
+    const uint8_t *record = kz_batch_record(chunk->batch, i, &size);
+    bool is_refused = was_refused(log, chunk->batch->first_index + i);
+    if (clock->is_fixed || is_refused || kz_record_decode(record, size, &entry) != KZ_OK) return;
+    if (clock->territory == 0) clock->territory = entry.territory.territory;
+    if (clock->territory == entry.territory.territory)
+        clock->utc_offset_minutes = entry.territory.utc_offset_minutes;
+}
+
+/* Returns the index of the first entry of CHUNK at or after the local time LIMIT, or 0 if there is
+ * none. */
+static uint64_t search(struct kz_log *log, const struct kz_read_ahead_chunk *chunk, int64_t limit,
+                       struct clock *clock)
+{
+    for (uint32_t i = 0; i < chunk->batch->count; i++) {
+        uint32_t size = 0;
+        const uint8_t *record = kz_batch_record(chunk->batch, i, &size);
+        if (size < KZ_RECORD_HEADER_SIZE) continue; /* The command reports the bad record later. */
+        if (kz_record_type(record) == KZ_TERRITORY) set_clock(clock, log, chunk, i);
+        if (kz_record_time(record) + clock->utc_offset_minutes * MINUTE_MS >= limit)
+            return chunk->batch->first_index + i;
+    }
+    return 0;
+}
+
+/* Shortens the scan for the local time LIMIT by using the latest state image (saved state) from
+ * before that time. Sets CLOCK to the territory's UTC offset in that image. Returns the index at
+ * which the scan can start: the entry after the image, or 1 if there is no such image or the ledger
+ * cannot be read. */
+static uint64_t skip_to_image(const struct kz_source *source, int64_t limit, struct clock *clock)
+{
+    uint64_t index = 0;
+    struct kz_error error;
+    struct kz_history_state state;
+    struct kz_territory_fields territory;
+    struct kz_policy_fields policy;
+    if (kz_time_search_find(source->log, limit - AHEAD_MAX, &index, &error) != KZ_OK || index < 2 ||
+        !kz_history_state_near(source->path, source->log, index - 1, &state))
+        return 1;
+    bool is_known =
+        clock->territory == 0
+            ? kz_machine_territory_at(state.machine, 1, &territory, &policy)
+            : kz_machine_territory(state.machine, clock->territory, &territory, &policy);
+    if (is_known) clock->territory = territory.territory;
+    if (is_known) clock->utc_offset_minutes = territory.utc_offset_minutes;
+    index = kz_machine_applied(state.machine) + 1;
+    kz_history_state_close(&state);
+    return index;
+}
+
+/* Finds the first entry at or after the local time LIMIT, or the index after the last entry if
+ * there is none. Reports any error, and returns an exit code. */
+static int find(const struct kz_source *source, const struct kz_when *point, int64_t limit,
+                uint32_t territory, uint64_t *out_index)
+{
+    struct clock clock = {territory, point->utc_offset_minutes, point->has_offset};
+    struct kz_error error = {.text = ""};
+    struct kz_read_ahead *reader = NULL;
+    uint64_t last = kz_log_last_index(source->log);
+    if (clock.is_fixed &&
+        kz_time_search_find(source->log, limit - clock.utc_offset_minutes * MINUTE_MS, out_index,
+                            &error) == KZ_OK)
+        return KZ_EXIT_OK;
+    uint64_t from = clock.is_fixed ? 1 : skip_to_image(source, limit, &clock);
+    enum kz_status status =
+        kz_read_ahead_start(source->log, from, last, KZ_READ_AHEAD_RECORDS, &reader, &error);
+    if (status != KZ_OK) return kz_report_error(&error);
+
+    uint64_t found = 0;
+    struct kz_read_ahead_chunk chunk;
+    while (found == 0 && (status = kz_read_ahead_next(reader, &chunk, &error)) == KZ_OK) {
+        found = search(source->log, &chunk, limit, &clock);
+        kz_read_ahead_chunk_finish(&chunk);
+    }
+    kz_read_ahead_stop(reader);
+    if (status != KZ_OK && status != KZ_NOT_FOUND) return kz_report_error(&error);
+    *out_index = found == 0 ? last + 1 : found;
+    return KZ_EXIT_OK;
+}
+
+/* Prints a warning if the time POINT is after the ledger's last entry, because this copy of the
+ * ledger may then lack entries that the user wants. If POINT has no UTC offset, the largest
+ * possible offset is assumed, which gives the earliest instant that POINT can mean. The warning is
+ * therefore never false, but it may be missing if the ledger ends only a few hours before POINT. */
+static void warn_if_past_end(const struct kz_source *source, const struct kz_when *point)
+{
+    uint64_t next = 0;
+    struct kz_error error;
+    uint64_t last = kz_log_last_index(source->log);
+    int64_t ahead = point->has_offset ? point->utc_offset_minutes * MINUTE_MS : AHEAD_MAX;
+    if (kz_time_search_find(source->log, point->begin - ahead, &next, &error) == KZ_OK &&
+        next > last)
+        kz_report("the ledger ends before that time, at entry %" PRIu64, last);
+}
+
+int kz_when_find_last(const struct kz_source *source, const struct kz_when *point,
+                      uint32_t territory, uint64_t *out_index)
+{
+    uint64_t last = kz_log_last_index(source->log);
+    if (point->index > last) {
+        kz_report("entry %" PRIu64 " does not exist: the ledger ends at %" PRIu64, point->index,
+                  last);
+        return KZ_EXIT_USAGE;
+    }
+    if (!point->is_time) {
+        *out_index = point->index != 0 ? point->index : last;
+        return KZ_EXIT_OK;
+    }
+    uint64_t next = 0;
+    int exit_code = find(source, point, point->end, territory, &next);
+    if (exit_code != KZ_EXIT_OK) return exit_code;
+    if (next == 1) {
+        kz_report("the ledger begins after that time");
+        return KZ_EXIT_USAGE;
+    }
+    if (next > last) warn_if_past_end(source, point);
+    *out_index = next - 1;
+    return KZ_EXIT_OK;
+}
+
+int kz_when_find_first(const struct kz_source *source, const struct kz_when *point,
+                       uint32_t territory, uint64_t *out_index)
+{
+    if (point->is_time) return find(source, point, point->begin, territory, out_index);
+    *out_index = point->index != 0 ? point->index : 1;
+    return KZ_EXIT_OK;
+}
+
+enum kz_status kz_when_territory_of(struct kz_log *log, uint64_t number, uint32_t *out_territory,
+                                    struct kz_error *error)
+{
+    struct kz_batch *batch = NULL;
+    enum kz_status status = kz_log_read(log, number, 1, KZ_RECORD_SIZE_MAX, &batch, error);
+    if (status == KZ_NOT_FOUND) {
+        return kz_error_set(error, KZ_NOT_FOUND,
+                            "there is no application %" PRIu64 ": the ledger ends at %" PRIu64,
+                            number, kz_log_last_index(log));
+    }
+    if (status != KZ_OK) return status;
+
+    struct kz_entry entry;
+    uint32_t size = 0;
+    const uint8_t *record = kz_batch_record(batch, 0, &size);
+    if (kz_record_decode(record, size, &entry) == KZ_OK && entry.type == KZ_APPLICATION)
+        *out_territory = entry.application.territory;
+    else
+        status =
+            kz_error_set(error, KZ_NOT_FOUND, "entry %" PRIu64 " is not an application", number);
+    kz_batch_release(batch);
+    return status;
+}

@@ -1,0 +1,253 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Computes the size of each kind of answer, and encodes its content from the state machine's
+ * views. */
+#include "client/common/replies/query_answers.h"
+
+#include "client/common/protocol/result_fields.h"
+#include "statemachine/base/assert.h"
+
+#include <string.h>
+
+#define PREAMBLE_SIZE (KZ_FRAME_HEADER_SIZE + 24 + 4) /* Frame header, ANSWER header, count. */
+#define PAGE_SIZE     8                               /* A page's header: two u32 fields. */
+
+/* ---- Looking up and sizing ---- */
+
+/* Returns true if the application exists. It calls kz_machine_secret(), which takes O(1) time,
+ * because kz_machine_application() would also compute the position in the queue. */
+static bool has_application(const struct kz_machine *machine, uint64_t number)
+{
+    uint8_t secret[KZ_ID_SIZE];
+    return kz_machine_secret(machine, number, secret);
+}
+
+static bool has_territory(const struct kz_machine *machine, uint32_t number)
+{
+    struct kz_territory_fields territory;
+    struct kz_policy_fields policy;
+    return kz_machine_territory(machine, number, &territory, &policy);
+}
+
+static bool has_request(const struct kz_machine *machine, const struct kz_query *query)
+{
+    uint64_t index = 0;
+    enum kz_result result;
+    return kz_machine_request(machine, query->request, kz_machine_time(machine), &index, &result);
+}
+
+/* Returns the maximum number of items of the type ITEM that fit into one frame. */
+static uint32_t list_max(const struct kz_query *query, enum kz_item item)
+{
+    return (uint32_t)((KZ_NODE_FRAME_SIZE_MAX - PREAMBLE_SIZE) /
+                      kz_item_size_max(item, query->version));
+}
+
+static size_t list_size(const struct kz_query *query, enum kz_item item, uint32_t count)
+{
+    uint32_t max = list_max(query, item);
+    return 4 + (count < max ? count : max) * kz_item_size_max(item, query->version);
+}
+
+/* Counts the items in the answer to a PLACES query. The count cannot be derived from the number of
+ * kindergartens, because each kindergarten has a separate item for each group of its free places:
+ * unpublished, open to anybody, or in one of the published bulletins. */
+static uint32_t count_places(const struct kz_machine *machine, const struct kz_query *query)
+{
+    struct kz_places_view view;
+    uint64_t cursor = 0;
+    uint32_t count = 0;
+    uint32_t max = list_max(query, KZ_ITEM_PLACES);
+    while (count < max && kz_machine_next_places(machine, query->territory, &cursor, &view))
+        count++;
+    return count;
+}
+
+/* Returns the type of the item, or of the list items, in the answer to QUERY. */
+static enum kz_item item_of(const struct kz_query *query)
+{
+    static const enum kz_item items[KZ_QUERY_END] = {
+        [KZ_QUERY_APPLICATION] = KZ_ITEM_APPLICATION,
+        [KZ_QUERY_POSITIONS] = KZ_ITEM_POSITION,
+        [KZ_QUERY_QUEUE] = KZ_ITEM_QUEUE,
+        [KZ_QUERY_BULLETINS] = KZ_ITEM_BULLETIN,
+        [KZ_QUERY_REQUEST] = KZ_ITEM_REQUEST,
+        [KZ_QUERY_TERRITORY] = KZ_ITEM_TERRITORY,
+        [KZ_QUERY_PLACES] = KZ_ITEM_PLACES,
+        [KZ_QUERY_TERRITORIES] = KZ_ITEM_TERRITORY,
+        [KZ_QUERY_ACTORS] = KZ_ITEM_ACTOR,
+        [KZ_QUERY_KINDERGARTENS] = KZ_ITEM_KINDERGARTEN,
+    };
+    return items[query->what];
+}
+
+bool kz_replies_find(const struct kz_machine *machine, const struct kz_query *query,
+                     size_t *out_size)
+{
+    size_t one = kz_item_size_max(item_of(query), query->version);
+    *out_size = one;
+    switch ((enum kz_query_what)query->what) {
+    case KZ_QUERY_APPLICATION: return has_application(machine, query->number);
+    case KZ_QUERY_REQUEST: return has_request(machine, query);
+    case KZ_QUERY_TERRITORY: return has_territory(machine, query->territory);
+    case KZ_QUERY_POSITIONS: *out_size = query->count * one; return true;
+    case KZ_QUERY_QUEUE:
+        *out_size = one + 4 + (size_t)query->count * 8;
+        return has_territory(machine, query->territory);
+    case KZ_QUERY_BULLETINS:
+        *out_size =
+            list_size(query, KZ_ITEM_BULLETIN, kz_machine_inventory(machine, query->territory));
+        return has_territory(machine, query->territory);
+    case KZ_QUERY_PLACES:
+        *out_size = list_size(query, KZ_ITEM_PLACES, count_places(machine, query));
+        return has_territory(machine, query->territory);
+    case KZ_QUERY_KINDERGARTENS:
+    case KZ_QUERY_TERRITORIES:
+    case KZ_QUERY_ACTORS:
+        *out_size = PAGE_SIZE + query->count * one;
+        return query->what != KZ_QUERY_KINDERGARTENS || has_territory(machine, query->territory);
+    case KZ_QUERY_STATUS:
+    case KZ_QUERY_MEMBERS:
+    case KZ_QUERY_END: break;
+    }
+    return false;
+}
+
+/* ---- Writing the content of each kind of answer ---- */
+
+/* Writes one item of the answer to QUERY. */
+static void write_one(const struct kz_query *query, const void *view, struct kz_writer *writer)
+{
+    kz_item_write(writer, item_of(query), query->version, view);
+}
+
+static void write_application(const struct kz_machine *machine, const struct kz_query *query,
+                              struct kz_writer *writer)
+{
+    struct kz_application_view view;
+    bool is_found = kz_machine_application(machine, query->number, &view);
+    KZ_ASSERT(is_found);
+    write_one(query, &view, writer);
+}
+
+static void write_positions(const struct kz_machine *machine, const struct kz_query *query,
+                            struct kz_writer *writer)
+{
+    for (uint32_t i = 0; i < query->count; i++) {
+        struct kz_position_view position = {0, UINT8_MAX};
+        struct kz_application_view view;
+        uint64_t number = kz_get_u64(query->numbers + (size_t)i * 8);
+        if (kz_machine_application(machine, number, &view))
+            position = (struct kz_position_view){view.position, view.state};
+        write_one(query, &position, writer);
+    }
+}
+
+static void write_queue(const struct kz_machine *machine, const struct kz_query *query,
+                        struct kz_writer *writer)
+{
+    struct kz_queue_id id = {query->territory, query->birth_year, query->kind};
+    struct kz_queue_view view;
+    uint64_t numbers[KZ_NUMBERS_MAX];
+    uint32_t count = 0;
+    /* A queue that has never been used does not exist, and is reported as empty. */
+    if (!kz_machine_queue(machine, id, &view)) view = (struct kz_queue_view){.id = id};
+    if (query->count > 0)
+        count = kz_machine_queue_order(machine, id, query->first, numbers, query->count);
+    write_one(query, &view, writer);
+    kz_write_u32(writer, count);
+    for (uint32_t i = 0; i < count; i++)
+        kz_write_u64(writer, numbers[i]);
+}
+
+/* Writes the list that answers a BULLETINS or PLACES query, truncated to what fits into one
+ * frame. */
+static void write_list(const struct kz_machine *machine, const struct kz_query *query,
+                       struct kz_writer *writer)
+{
+    union kz_item_view view;
+    uint64_t cursor = 0;
+    uint32_t count = 0;
+    uint32_t max = list_max(query, item_of(query));
+    uint8_t *count_bytes = kz_write_reserve(writer, 4);
+    for (; count < max; count++) {
+        bool is_there =
+            query->what == KZ_QUERY_PLACES
+                ? kz_machine_next_places(machine, query->territory, &cursor, &view.places)
+                : kz_machine_next_bulletin(machine, query->territory, &cursor, &view.bulletin);
+        if (!is_there) break;
+        write_one(query, &view, writer);
+    }
+    kz_put_u32(count_bytes, count);
+}
+
+static void write_request(const struct kz_machine *machine, const struct kz_query *query,
+                          struct kz_writer *writer)
+{
+    uint64_t index = 0;
+    enum kz_result result = KZ_RESULT_OK;
+    (void)kz_machine_request(machine, query->request, kz_machine_time(machine), &index, &result);
+    write_one(query, &(struct kz_request_view){index, (uint8_t)result}, writer);
+}
+
+static void write_territory(const struct kz_machine *machine, const struct kz_query *query,
+                            struct kz_writer *writer)
+{
+    struct kz_territory_view view;
+    bool is_found = kz_machine_territory(machine, query->territory, &view.territory, &view.policy);
+    KZ_ASSERT(is_found);
+    write_one(query, &view, writer);
+}
+
+/* Reads one territory, actor or kindergarten, depending on QUERY. SLOT is its ordinal in order of
+ * creation, counted from 1. Returns false if SLOT is past the last one. */
+static bool find_item(const struct kz_machine *machine, const struct kz_query *query, uint32_t slot,
+                      union kz_item_view *out_view)
+{
+    switch (query->what) {
+    case KZ_QUERY_TERRITORIES:
+        return kz_machine_territory_at(machine, slot, &out_view->territory.territory,
+                                       &out_view->territory.policy);
+    case KZ_QUERY_ACTORS: return kz_machine_actor_at(machine, slot, &out_view->actor);
+    default: return kz_machine_kindergarten_at(machine, slot, &out_view->kindergarten);
+    }
+}
+
+/* Writes one page of a list. Kindergartens of other territories are skipped. */
+static void write_page(const struct kz_machine *machine, const struct kz_query *query,
+                       struct kz_writer *writer)
+{
+    union kz_item_view view;
+    uint32_t count = 0;
+    uint32_t examined = 0;
+    uint8_t *head = kz_write_reserve(writer, PAGE_SIZE);
+    while (examined < query->count && find_item(machine, query, query->first + examined, &view)) {
+        examined++;
+        if (query->what == KZ_QUERY_KINDERGARTENS &&
+            view.kindergarten.territory != query->territory)
+            continue;
+        write_one(query, &view, writer);
+        count++;
+    }
+    kz_put_u32(head, examined == query->count ? query->first + query->count : 0);
+    kz_put_u32(head + 4, count);
+}
+
+void kz_replies_write(const struct kz_machine *machine, const struct kz_query *query,
+                      struct kz_writer *writer)
+{
+    switch ((enum kz_query_what)query->what) {
+    case KZ_QUERY_APPLICATION: write_application(machine, query, writer); break;
+    case KZ_QUERY_POSITIONS: write_positions(machine, query, writer); break;
+    case KZ_QUERY_QUEUE: write_queue(machine, query, writer); break;
+    case KZ_QUERY_REQUEST: write_request(machine, query, writer); break;
+    case KZ_QUERY_TERRITORY: write_territory(machine, query, writer); break;
+    case KZ_QUERY_BULLETINS:
+    case KZ_QUERY_PLACES: write_list(machine, query, writer); break;
+    case KZ_QUERY_TERRITORIES:
+    case KZ_QUERY_KINDERGARTENS:
+    case KZ_QUERY_ACTORS: write_page(machine, query, writer); break;
+    case KZ_QUERY_STATUS:
+    case KZ_QUERY_MEMBERS:
+    case KZ_QUERY_END: break;
+    }
+}

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Answers the queries of the client protocol (docs/reference/protocol.md) from a state machine. A
+ * node uses this for its current state, and queries about the past use it for a replayed earlier
+ * state, so both answer in the same way. The queries STATUS and MEMBERS are about the node instead
+ * of the state, and are not handled here. */
+#ifndef KZ_REPLIES_QUERY_ANSWERS_H
+#define KZ_REPLIES_QUERY_ANSWERS_H
+
+#include "client/common/protocol/messages.h"
+#include "statemachine/rules/machine.h"
+
+/* Looks up the object that QUERY refers to, and sets OUT_SIZE to an upper bound for the size of the
+ * answer's content. Returns false if MACHINE has no such object, in which case the answer has no
+ * content. */
+bool kz_replies_find(const struct kz_machine *machine, const struct kz_query *query,
+                     size_t *out_size);
+
+/* Writes the content of the answer. kz_replies_find() must have returned true, and WRITER must have
+ * space for the size that it reported. */
+void kz_replies_write(const struct kz_machine *machine, const struct kz_query *query,
+                      struct kz_writer *writer);
+
+#endif

@@ -1,0 +1,216 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Computes past positions by replaying the recorded changes ("steps") of a queue. The waiting
+ * children are divided into sets: one for each category, and one for those who must be offered a
+ * place first. Each set has a Fenwick tree over all children, ordered by date of application, so a
+ * child's rank in its set is computed in O(log n) time. */
+#include "client/gateway/api/past_position_cache.h"
+
+#include "statemachine/base/allocator.h"
+#include "statemachine/base/assert.h"
+#include "statemachine/record/date.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define BUCKETS 1024
+
+/* Marks a child whose past position is unknown. The child was in another queue at that time, and
+ * moved to this one later. */
+#define UNKNOWN UINT32_MAX
+
+struct child {
+    int64_t applied_at;
+    uint32_t application;
+    /* The child's group among the waiting children (usually its category), or KZ_NOT_WAITING, at
+     * the current point of the replay. */
+    uint32_t set;
+    struct kz_past_position past;
+};
+
+struct queue {
+    struct kz_queue_id id;
+    int32_t today; /* The date on which the positions were computed. */
+    /* The index of the last applied ledger entry when the positions were computed. */
+    uint64_t last;
+    struct child *children; /* The children, sorted by date of application. */
+    uint32_t count;
+    struct queue *next;
+};
+
+struct kz_past_positions {
+    struct queue *buckets[BUCKETS];
+};
+
+struct kz_past_positions *kz_past_positions_create(void)
+{
+    return kz_allocator_system.allocate(NULL, sizeof(struct kz_past_positions));
+}
+
+void kz_past_positions_destroy(struct kz_past_positions *cache)
+{
+    for (size_t i = 0; i < BUCKETS; i++) {
+        while (cache->buckets[i] != NULL) {
+            struct queue *queue = cache->buckets[i];
+            cache->buckets[i] = queue->next;
+            free(queue->children);
+            free(queue);
+        }
+    }
+    free(cache);
+}
+
+/* ---- Collecting the children of a queue ---- */
+
+static int compare(const void *a, const void *b)
+{
+    const struct child *one = a;
+    const struct child *other = b;
+    if (one->applied_at != other->applied_at) return one->applied_at < other->applied_at ? -1 : 1;
+    return (one->application > other->application) - (one->application < other->application);
+}
+
+static struct child *find_child(const struct queue *queue, int64_t applied_at, uint64_t application)
+{
+    const struct child key = {.applied_at = applied_at, .application = (uint32_t)application};
+    return bsearch(&key, queue->children, queue->count, sizeof key, compare);
+}
+
+static bool is_arrival(const struct kz_step *step)
+{
+    return step->application != 0 && step->state_before == KZ_NOT_HERE;
+}
+
+static void collect(struct queue *queue, const struct kz_step *steps, uint32_t count)
+{
+    struct child *children =
+        kz_allocator_system.allocate(NULL, (count + 1) * sizeof *queue->children);
+    uint32_t found = 0;
+
+    for (uint32_t i = 0; i < count; i++) {
+        if (!is_arrival(&steps[i])) continue;
+        children[found++] = (struct child){.applied_at = steps[i].applied_at,
+                                           .application = steps[i].application,
+                                           .set = KZ_NOT_WAITING};
+    }
+    qsort(children, found, sizeof *children, compare);
+    queue->count = 0;
+    for (uint32_t i = 0; i < found; i++) /* Remove duplicates: a child may join twice. */
+        if (i == 0 || compare(&children[i - 1], &children[i]) != 0)
+            children[queue->count++] = children[i];
+    free(queue->children);
+    queue->children = children;
+}
+
+/* ---- Replaying the queue's recorded changes ---- */
+
+struct walk {
+    struct queue *queue;
+    struct kz_calling calling;
+    /* One Fenwick tree for each set of waiting children, indexed from 1. */
+    uint32_t (*sums)[KZ_WAITING_SETS];
+};
+
+static void count_child(struct walk *walk, const struct child *child, uint32_t by)
+{
+    if (child->set == KZ_NOT_WAITING) return;
+    walk->calling.waiting[child->set] += by;
+    for (size_t i = (size_t)(child - walk->queue->children) + 1; i <= walk->queue->count;
+         i += i & -i)
+        walk->sums[i][child->set] += by;
+}
+
+static struct child *apply_step(struct walk *walk, const struct kz_step *step)
+{
+    walk->calling.cycle = step->cycle;
+    walk->calling.first_priority = step->first_priority;
+    walk->calling.general = step->general;
+    if (step->application == 0) return NULL;
+    struct child *child = find_child(walk->queue, step->applied_at, step->application);
+    KZ_ASSERT(child != NULL);
+    /* Adding UINT32_MAX wraps around, so this subtracts 1 from the child's old set. */
+    count_child(walk, child, UINT32_MAX);
+    child->set = step->set_after;
+    count_child(walk, child, 1);
+    return child;
+}
+
+static void record_position(const struct walk *walk, struct child *child, int32_t date)
+{
+    uint32_t rank = 0;
+
+    child->past = (struct kz_past_position){.date = date};
+    if (child->set == KZ_NOT_WAITING) return;
+    for (size_t i = (size_t)(child - walk->queue->children); i > 0; i -= i & -i)
+        rank += walk->sums[i][child->set];
+    child->past.position = kz_calling_position(&walk->calling, child->set, rank);
+}
+
+static int32_t date_of(const struct kz_step *step)
+{
+    int32_t minutes;
+    return kz_date_at(step->time, step->utc_offset_minutes, &minutes);
+}
+
+static void compute_positions(struct queue *queue, const struct kz_step *steps, uint32_t count)
+{
+    int32_t then = queue->today - KZ_PAST_DAYS;
+    struct walk walk = {.queue = queue};
+    uint32_t i = 0;
+
+    collect(queue, steps, count);
+    walk.sums = kz_allocator_system.allocate(NULL, (queue->count + 1) * sizeof *walk.sums);
+    for (; i < count && date_of(&steps[i]) < then; i++)
+        (void)apply_step(&walk, &steps[i]);
+    for (uint32_t slot = 0; slot < queue->count; slot++)
+        record_position(&walk, &queue->children[slot], then);
+    for (; i < count; i++) {
+        struct child *child = apply_step(&walk, &steps[i]);
+        if (!is_arrival(&steps[i])) continue;
+        record_position(&walk, child, date_of(&steps[i]));
+        if (steps[i].type != KZ_APPLICATION) child->past.position = UNKNOWN;
+    }
+    free(walk.sums);
+}
+
+/* ---- Lookups ---- */
+
+/* Returns the cached data of queue ID, which is created empty if it does not exist. */
+static struct queue *find_queue(struct kz_past_positions *cache, struct kz_queue_id id)
+{
+    uint32_t bucket = (id.territory * 64 + id.birth_year * 2U + id.kind) % BUCKETS;
+    struct queue *queue = cache->buckets[bucket];
+
+    while (queue != NULL && (queue->id.territory != id.territory ||
+                             queue->id.birth_year != id.birth_year || queue->id.kind != id.kind))
+        queue = queue->next;
+    if (queue != NULL) return queue;
+    queue = kz_allocator_system.allocate(NULL, sizeof *queue);
+    queue->id = id;
+    queue->next = cache->buckets[bucket];
+    cache->buckets[bucket] = queue;
+    return queue;
+}
+
+bool kz_past_positions_find(struct kz_past_positions *cache, struct kz_mirror *mirror,
+                            const struct kz_application_view *application, int32_t today,
+                            struct kz_past_position *out_past)
+{
+    struct queue *queue = find_queue(cache, application->queue);
+
+    if (queue->today != today) {
+        const struct kz_step *steps = NULL;
+        uint32_t count = 0;
+        (void)kz_mirror_steps(mirror, application->queue, &steps, &count);
+        queue->today = today;
+        queue->last = kz_mirror_applied(mirror);
+        compute_positions(queue, steps, count);
+    }
+    if (application->number > queue->last) { /* The application was created today. */
+        *out_past = (struct kz_past_position){.date = today};
+        return true;
+    }
+    const struct child *child = find_child(queue, application->applied_at, application->number);
+    if (child == NULL || child->past.position == UNKNOWN) return false;
+    *out_past = child->past;
+    return true;
+}

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A cache of the queue positions that applications had 30 days ago. These do not change until
+ * midnight, so the day's first request about a queue computes them for the whole queue. */
+#ifndef KZ_API_PAST_POSITION_CACHE_H
+#define KZ_API_PAST_POSITION_CACHE_H
+
+#include "client/gateway/views/view.h"
+#include "client/replay/mirror/mirror.h"
+
+#define KZ_PAST_DAYS 30
+
+struct kz_past_positions;
+
+struct kz_past_positions *kz_past_positions_create(void);
+void kz_past_positions_destroy(struct kz_past_positions *cache);
+
+/* Finds the position that APPLICATION had 30 days before TODAY. Returns false if it has moved from
+ * another queue since then, in which case the caller must replay the application's own history. A
+ * lookup costs O(log n). The day's first lookup in a queue costs O(n log n), which is about 20 ms
+ * for 100,000 children. */
+bool kz_past_positions_find(struct kz_past_positions *cache, struct kz_mirror *mirror,
+                            const struct kz_application_view *application, int32_t today,
+                            struct kz_past_position *out_past);
+
+#endif

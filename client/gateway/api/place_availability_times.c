@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Derives the times at which free kindergarten places can be claimed, from a territory's daily
+ * schedule and its bulletins (published lists of free places). */
+#include "client/gateway/api/place_availability_times.h"
+
+#include <string.h>
+
+#define DUE_MAX 16
+
+static bool is_same_queue(struct kz_queue_id a, struct kz_queue_id b)
+{
+    return a.territory == b.territory && a.birth_year == b.birth_year && a.kind == b.kind;
+}
+
+/* Finds the bulletin (list of free places) that the ledger entry INDEX published for QUEUE. Returns
+ * false if there is none. */
+static bool find_bulletin(const struct kz_machine *machine, struct kz_queue_id queue,
+                          uint64_t index, struct kz_bulletin_view *out_bulletin)
+{
+    uint64_t cursor = 0;
+
+    while (kz_machine_next_bulletin(machine, queue.territory, &cursor, out_bulletin))
+        if (out_bulletin->index == index && is_same_queue(out_bulletin->queue, queue)) return true;
+    return false;
+}
+
+bool kz_opening_is_awaited(const struct kz_view *view, uint64_t application, uint32_t kindergarten)
+{
+    struct kz_application_view applied;
+    struct kz_places_view places;
+    struct kz_bulletin_view bulletin;
+    uint64_t cursor = 0;
+    bool is_published = false;
+
+    if (!kz_machine_application(view->machine, application, &applied)) return false;
+    while (kz_machine_next_places(view->machine, applied.queue.territory, &cursor, &places)) {
+        bool is_match = places.kindergarten == kindergarten &&
+                        places.birth_year == applied.queue.birth_year &&
+                        places.kind == applied.queue.kind && !places.reported;
+        if (!is_match) continue;
+        if (places.bulletin == 0 || places.bulletin == applied.bulletin) return false;
+        if (find_bulletin(view->machine, applied.queue, places.bulletin, &bulletin) &&
+            !bulletin.in_priority)
+            is_published = true;
+    }
+    return is_published;
+}
+
+bool kz_opening_is_due(const struct kz_view *view)
+{
+    struct kz_entry due[DUE_MAX];
+    uint32_t count = kz_machine_due(view->machine, view->now, due, DUE_MAX);
+
+    for (uint32_t i = 0; i < count; i++)
+        if (due[i].type != KZ_PUBLISH) return true;
+    return false;
+}
+
+void kz_opening_describe(const struct kz_view *view, uint64_t application, uint32_t kindergarten,
+                         struct kz_problem *problem)
+{
+    struct kz_application_view applied;
+    struct kz_places_view places;
+    struct kz_bulletin_view bulletin;
+    struct kz_local local;
+    uint64_t cursor = 0;
+
+    if (!kz_machine_application(view->machine, application, &applied) ||
+        !kz_local_read(view, applied.queue.territory, &local))
+        return;
+    problem->territory = applied.queue.territory;
+    if (strcmp(problem->code, "not_yet") == 0) problem->at = local.next_morning;
+    if (strcmp(problem->code, "no_access") != 0) return;
+    while (kz_machine_next_places(view->machine, applied.queue.territory, &cursor, &places)) {
+        bool is_match = places.kindergarten == kindergarten && places.bulletin != 0 &&
+                        places.birth_year == applied.queue.birth_year &&
+                        places.kind == applied.queue.kind;
+        if (is_match && find_bulletin(view->machine, applied.queue, places.bulletin, &bulletin) &&
+            bulletin.in_priority)
+            problem->at = kz_local_time(&local, bulletin.last_day + 1, local.policy.morning);
+    }
+}

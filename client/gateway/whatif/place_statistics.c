@@ -1,0 +1,218 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Statistics on a territory's kindergarten places. Each free place is tracked from the day on which
+ * it is reported until it is given to a child. */
+#include "client/gateway/whatif/place_statistics.h"
+
+#include "client/replay/report/entry_summary.h"
+#include "statemachine/base/assert.h"
+#include "statemachine/record/date.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static int32_t today(const struct kz_tally *tally, const struct kz_machine *machine)
+{
+    struct kz_territory_fields territory = {.utc_offset_minutes = 0};
+    struct kz_policy_fields policy;
+    int32_t minutes = 0;
+
+    (void)kz_machine_territory(machine, tally->territory, &territory, &policy);
+    return kz_date_at(kz_machine_time(machine), territory.utc_offset_minutes, &minutes);
+}
+
+/* ---- Free places ---- */
+
+static void add_places(struct kz_tally *tally, struct kz_free_place place, uint32_t count)
+{
+    if (tally->capacity - tally->count < count) {
+        tally->capacity = 2 * tally->capacity + count;
+        tally->free = realloc(tally->free, tally->capacity * sizeof *tally->free);
+        KZ_ASSERT(tally->free != NULL);
+    }
+    while (count-- > 0)
+        tally->free[tally->count++] = place;
+}
+
+static void remove_place(struct kz_tally *tally, uint32_t place)
+{
+    tally->count--;
+    memmove(&tally->free[place], &tally->free[place + 1],
+            (tally->count - place) * sizeof *tally->free);
+}
+
+static bool is_equivalent(const struct kz_free_place *a, const struct kz_free_place *b)
+{
+    return a->kindergarten == b->kindergarten && a->birth_year == b->birth_year &&
+           a->kind == b->kind;
+}
+
+/* Removes a kindergarten place that was given to a child, and records how many days it was vacant.
+ * Of several equivalent places, the one that has been vacant for the longest is taken. */
+static void give_place(struct kz_tally *tally, struct kz_free_place taken)
+{
+    uint32_t place = 0;
+    while (!is_equivalent(&tally->free[place], &taken))
+        KZ_ASSERT(++place < tally->count);
+    int32_t days = taken.since - tally->free[place].since;
+    tally->empty[days < KZ_TALLY_DAYS ? days : KZ_TALLY_DAYS]++;
+    remove_place(tally, place);
+}
+
+/* Removes COUNT places that a kindergarten retracted, the newest first. */
+static void retract_places(struct kz_tally *tally, struct kz_free_place place, uint32_t count)
+{
+    for (uint32_t i = tally->count; i > 0 && count > 0; i--) {
+        if (!is_equivalent(&tally->free[i - 1], &place)) continue;
+        remove_place(tally, i - 1);
+        count--;
+    }
+    KZ_ASSERT(count == 0);
+}
+
+static void close_kindergarten(struct kz_tally *tally, uint32_t kindergarten)
+{
+    for (uint32_t i = tally->count; i > 0; i--)
+        if (tally->free[i - 1].kindergarten == kindergarten) remove_place(tally, i - 1);
+}
+
+/* ---- Referrals ---- */
+
+static uint32_t *referral_of(struct kz_tally *tally, uint64_t application)
+{
+    uint32_t *kindergarten = kz_count_map_at(&tally->referrals, (uint32_t)application);
+    KZ_ASSERT(kindergarten != NULL);
+    return kindergarten;
+}
+
+static void begin_referral(struct kz_tally *tally, const struct kz_machine *machine,
+                           const struct kz_entry *entry, const struct kz_machine_change *change)
+{
+    struct kz_application_view view;
+    const struct kz_queue_id *queue = &change->after.queue;
+
+    (void)kz_machine_application(machine, change->application, &view);
+    *referral_of(tally, change->application) = view.kindergarten;
+    if (entry->type == KZ_GRANT || view.by_grant)
+        tally->by_turn++;
+    else
+        tally->by_speed++;
+    give_place(tally, (struct kz_free_place){view.kindergarten, queue->birth_year, queue->kind,
+                                             today(tally, machine)});
+}
+
+/* Handles the end of a referral, which is a child's reservation of a kindergarten place. The place
+ * becomes free again (rule R24), unless the child was enrolled, the place turned out not to exist
+ * (rule R37), or the kindergarten is closed. */
+static void end_referral(struct kz_tally *tally, const struct kz_machine *machine,
+                         const struct kz_entry *entry, const struct kz_machine_change *change)
+{
+    const struct kz_queue_id *queue = &change->before.queue;
+    uint32_t *referral = referral_of(tally, change->application);
+    struct kz_kindergarten_fields kindergarten = {.open = false};
+
+    (void)kz_actions_kindergarten(machine, *referral, &kindergarten);
+    *referral = 0;
+    if (change->after.state == KZ_ENROLLED) return;
+    tally->returned++;
+    if (entry->type == KZ_REVOKE) return;
+    if (!kindergarten.open) return;
+    add_places(tally,
+               (struct kz_free_place){kindergarten.kindergarten, queue->birth_year, queue->kind,
+                                      today(tally, machine)},
+               1);
+}
+
+static void count_changes(struct kz_tally *tally, const struct kz_machine *machine,
+                          const struct kz_entry *entry)
+{
+    uint32_t cursor = 0;
+    struct kz_machine_change change;
+
+    while (kz_machine_next_change(machine, &cursor, &change)) {
+        bool was_referred =
+            change.before.queue.territory != 0 && change.before.state == KZ_REFERRED;
+        bool is_referred = change.after.state == KZ_REFERRED;
+        if (change.after.queue.territory != tally->territory || was_referred == is_referred)
+            continue;
+        if (is_referred)
+            begin_referral(tally, machine, entry, &change);
+        else
+            end_referral(tally, machine, entry, &change);
+    }
+}
+
+/* ---- Public functions ---- */
+
+void kz_tally_begin(struct kz_tally *tally, const struct kz_machine *machine, uint32_t territory)
+{
+    struct kz_places_view places;
+    struct kz_application_view view;
+    uint64_t cursor = 0;
+    uint64_t number = 0;
+
+    *tally = (struct kz_tally){.territory = territory};
+    while (kz_machine_next_places(machine, territory, &cursor, &places))
+        add_places(tally,
+                   (struct kz_free_place){places.kindergarten, places.birth_year, places.kind,
+                                          today(tally, machine)},
+                   places.free_places);
+    while ((number = kz_machine_next_application(machine, number)) != 0) {
+        (void)kz_machine_application(machine, number, &view);
+        if (view.queue.territory == territory && view.state == KZ_REFERRED)
+            *referral_of(tally, number) = view.kindergarten;
+    }
+}
+
+void kz_tally_take(struct kz_tally *tally, const struct kz_machine *machine,
+                   const struct kz_entry *entry)
+{
+    const struct kz_places_fields *fields = &entry->places;
+    struct kz_kindergarten_fields kindergarten;
+    struct kz_free_place place;
+
+    switch (entry->type) {
+    case KZ_VACANCY:
+    case KZ_RETRACT:
+        if (!kz_actions_kindergarten(machine, fields->kindergarten, &kindergarten)) return;
+        if (kindergarten.territory != tally->territory) return;
+        place = (struct kz_free_place){fields->kindergarten, fields->birth_year, fields->kind,
+                                       today(tally, machine)};
+        if (entry->type == KZ_VACANCY)
+            add_places(tally, place, (uint32_t)fields->places);
+        else
+            retract_places(tally, place, (uint32_t)fields->places);
+        break;
+    case KZ_KINDERGARTEN:
+        if (!entry->kindergarten.open) close_kindergarten(tally, entry->kindergarten.kindergarten);
+        break;
+    default: count_changes(tally, machine, entry);
+    }
+}
+
+int32_t kz_tally_days(const struct kz_tally *tally, const struct kz_machine *machine,
+                      uint64_t tenths)
+{
+    uint64_t days[KZ_TALLY_DAYS + 1];
+    uint64_t all = 0;
+    uint64_t sum = 0;
+    int32_t now = today(tally, machine);
+
+    memcpy(days, tally->empty, sizeof days);
+    for (uint32_t i = 0; i < tally->count; i++) {
+        int32_t age = now - tally->free[i].since;
+        days[age < KZ_TALLY_DAYS ? age : KZ_TALLY_DAYS]++;
+    }
+    for (int32_t i = 0; i <= KZ_TALLY_DAYS; i++)
+        all += days[i];
+    for (int32_t i = 0; i <= KZ_TALLY_DAYS; i++) {
+        sum += days[i];
+        if (all > 0 && 10 * sum >= all * tenths) return i;
+    }
+    return -1;
+}
+
+void kz_tally_finish(struct kz_tally *tally)
+{
+    kz_count_map_finish(&tally->referrals);
+    free(tally->free);
+}

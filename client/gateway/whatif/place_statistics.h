@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Statistics on the kindergarten places of a territory: how many were given in queue order, how
+ * many went to the fastest family, and for how many days each stayed vacant. */
+#ifndef KZ_WHATIF_PLACE_STATISTICS_H
+#define KZ_WHATIF_PLACE_STATISTICS_H
+
+#include "client/replay/report/count_map.h"
+#include "statemachine/rules/machine.h"
+
+/* The last bucket of the histogram of vacant days. Longer vacancies are counted in it too. */
+#define KZ_TALLY_DAYS 400
+
+struct kz_free_place {
+    uint32_t kindergarten;
+    uint16_t birth_year;
+    uint8_t kind;
+    int32_t since; /* The date on which the place became free. */
+};
+
+struct kz_tally {
+    uint32_t territory;
+    /* The number of kindergarten places that were given to families in queue order. */
+    uint64_t by_turn;
+    /* The number of places that were open to all families and went to the fastest one. */
+    uint64_t by_speed;
+    /* The number of places that were given to a child who then did not enrol. */
+    uint64_t returned;
+    /* A histogram of the places that were given to children, by the number of days that each had
+     * been vacant. */
+    uint64_t empty[KZ_TALLY_DAYS + 1];
+    struct kz_free_place *free; /* The places that are free now, the oldest first. */
+    uint32_t count;
+    uint32_t capacity;
+    /* Maps each application that has a place, but is not enrolled yet, to its kindergarten. */
+    struct kz_count_map referrals;
+};
+
+/* Initializes TALLY with the free places and referrals that TERRITORY has in MACHINE. Takes
+ * O(applications) time. */
+void kz_tally_begin(struct kz_tally *tally, const struct kz_machine *machine, uint32_t territory);
+
+/* Counts the accepted ENTRY, which is the last entry that MACHINE applied. */
+void kz_tally_take(struct kz_tally *tally, const struct kz_machine *machine,
+                   const struct kz_entry *entry);
+
+/* Returns a quantile of the number of days that kindergarten places stayed vacant. TENTHS selects
+ * the quantile: 5 is the median, and 9 is the 90th percentile. Places that are still vacant count
+ * with their days so far. Returns -1 if there were no places. */
+int32_t kz_tally_days(const struct kz_tally *tally, const struct kz_machine *machine,
+                      uint64_t tenths);
+
+void kz_tally_finish(struct kz_tally *tally);
+
+#endif

@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Merges the position changes of one application by day and by cause. */
+#include "client/replay/explain/daily_position_changes.h"
+
+#include "statemachine/base/allocator.h"
+#include "statemachine/record/date.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* Returns the index of the summary line into which the position change MOVE is merged, or the
+ * number of lines if it starts a new one. Only changes that other applications caused are merged. A
+ * change of the queue's calling ratio, or of the application itself, always gets its own line. */
+static size_t find(const struct kz_daily_summary *summary, const struct kz_move *move)
+{
+    size_t i = move->cause < KZ_CAUSE_RATIO ? summary->since : summary->count;
+    while (i < summary->count && summary->causes[i].move.cause != move->cause)
+        i++;
+    return i;
+}
+
+static struct kz_day_cause *add(struct kz_daily_summary *summary)
+{
+    if (summary->count == summary->capacity) {
+        size_t capacity = summary->capacity == 0 ? 64 : 2 * summary->capacity;
+        struct kz_day_cause *causes = kz_allocator_system.allocate(NULL, capacity * sizeof *causes);
+        if (summary->count > 0) memcpy(causes, summary->causes, summary->count * sizeof *causes);
+        free(summary->causes);
+        summary->causes = causes;
+        summary->capacity = capacity;
+    }
+    return &summary->causes[summary->count++];
+}
+
+void kz_daily_summary_take(struct kz_daily_summary *summary, const struct kz_step *step,
+                           const struct kz_move *move)
+{
+    int32_t minutes;
+    int32_t date = kz_date_at(step->time, step->utc_offset_minutes, &minutes);
+    int32_t by = (int32_t)move->after - (int32_t)move->before;
+    bool is_end = move->before == 0 || move->after == 0 || move->cause == KZ_CAUSE_OWN_CORRECTED;
+
+    if (summary->count > 0 && summary->causes[summary->count - 1].date != date)
+        summary->since = summary->count;
+    size_t i = find(summary, move);
+    if (i == summary->count) {
+        *add(summary) = (struct kz_day_cause){
+            .date = date,
+            .utc_offset_minutes = step->utc_offset_minutes,
+            .time = step->time,
+            .first_index = step->index,
+            .move = *move,
+            .before = (int32_t)move->before,
+            .after = (int32_t)move->before,
+        };
+        summary->causes[i].move.count = 0;
+    }
+    struct kz_day_cause *cause = &summary->causes[i];
+    cause->last_index = step->index;
+    cause->move.count += move->count;
+    cause->after += by;
+    cause->by += is_end ? 0 : by;
+    cause->has_between |= kz_move_has_between(move);
+    for (i++; i < summary->count; i++) {
+        summary->causes[i].before += by;
+        summary->causes[i].after += by;
+    }
+    /* The application entered or left a queue here, so later position changes must not be merged
+     * into the earlier lines. */
+    if (is_end) summary->since = summary->count;
+}
+
+void kz_daily_summary_finish(struct kz_daily_summary *summary)
+{
+    free(summary->causes);
+    *summary = (struct kz_daily_summary){0};
+}

@@ -1,0 +1,157 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Builds the steps (the elementary queue changes) of an entry from the state machine's list of
+ * changed applications. */
+#include "client/replay/explain/entry_queue_changes.h"
+
+#include "statemachine/base/assert.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* Appends STEP, after filling in the current state of its queue and its territory. */
+static bool add(struct kz_steps *steps, const struct kz_machine *machine, struct kz_step step)
+{
+    if (steps->count == steps->capacity) {
+        uint32_t capacity = steps->capacity == 0 ? 64 : 2 * steps->capacity;
+        struct kz_step *items = realloc(steps->items, capacity * sizeof *items);
+        if (items == NULL) return false;
+        steps->items = items;
+        steps->capacity = capacity;
+    }
+    struct kz_calling calling;
+    struct kz_territory_fields territory;
+    struct kz_policy_fields policy;
+    struct kz_queue_id queue = {step.territory, step.birth_year, step.kind};
+    bool exists = kz_machine_calling(machine, queue, &calling) &&
+                  kz_machine_territory(machine, step.territory, &territory, &policy);
+    KZ_ASSERT(exists);
+    step.time = kz_machine_time(machine);
+    step.index = (uint32_t)kz_machine_applied(machine);
+    step.cycle = (uint16_t)calling.cycle;
+    step.first_priority = (uint8_t)calling.first_priority;
+    step.general = (uint8_t)calling.general;
+    step.utc_offset_minutes = (int16_t)territory.utc_offset_minutes;
+    steps->items[steps->count++] = step;
+    return true;
+}
+
+static uint8_t set_of(const struct kz_machine_standing *standing)
+{
+    if (standing->state != KZ_WAITING) return KZ_NOT_WAITING;
+    return standing->owed ? KZ_OWED : standing->category;
+}
+
+static bool is_same_queue(struct kz_queue_id a, struct kz_queue_id b)
+{
+    return a.territory == b.territory && a.birth_year == b.birth_year && a.kind == b.kind;
+}
+
+static bool add_to(struct kz_steps *steps, const struct kz_machine *machine,
+                   struct kz_queue_id queue, struct kz_step step)
+{
+    step.territory = queue.territory;
+    step.birth_year = queue.birth_year;
+    step.kind = queue.kind;
+    return add(steps, machine, step);
+}
+
+/* Appends the steps for one changed application. An application that moves to another queue
+ * produces a step in both queues. A change of date also produces two steps, both in the same
+ * queue. */
+static bool add_change(struct kz_steps *steps, const struct kz_machine *machine,
+                       enum kz_entry_type type, const struct kz_machine_change *change)
+{
+    const struct kz_machine_standing *before = &change->before;
+    const struct kz_machine_standing *after = &change->after;
+    struct kz_step step = {
+        .type = (uint8_t)type,
+        .application = (uint32_t)change->application,
+        .applied_at = change->applied_at,
+        .state_before = before->state,
+        .state_after = after->state,
+        .set_before = set_of(before),
+        .set_after = set_of(after),
+        .category = after->category,
+        .unused = after->unused,
+    };
+    bool is_new = before->queue.territory == 0;
+    bool is_redated = !is_new && change->applied_at_before != change->applied_at;
+    if (is_same_queue(before->queue, after->queue) && !is_redated) {
+        bool is_same = step.state_before == step.state_after && step.set_before == step.set_after &&
+                       before->category == after->category;
+        return is_same || add_to(steps, machine, after->queue, step);
+    }
+    if (!is_new) {
+        struct kz_step leaving = step;
+        leaving.applied_at = change->applied_at_before;
+        leaving.state_after = KZ_NOT_HERE;
+        leaving.set_after = KZ_NOT_WAITING;
+        if (!add_to(steps, machine, before->queue, leaving)) return false;
+    }
+    step.state_before = KZ_NOT_HERE;
+    step.set_before = KZ_NOT_WAITING;
+    return add_to(steps, machine, after->queue, step);
+}
+
+/* Appends a step for every queue of TERRITORY after a `policy` entry. The policy sets the ratio in
+ * which the categories take turns, so the entry may have changed positions in any queue. */
+static bool add_ratio(struct kz_steps *steps, const struct kz_machine *machine, uint32_t territory)
+{
+    const struct kz_step step = {.type = KZ_POLICY,
+                                 .state_before = KZ_NOT_HERE,
+                                 .state_after = KZ_NOT_HERE,
+                                 .set_before = KZ_NOT_WAITING,
+                                 .set_after = KZ_NOT_WAITING};
+    struct kz_calling calling;
+    for (uint16_t year = KZ_BIRTH_YEAR_MIN; year <= KZ_BIRTH_YEAR_MAX; year++) {
+        for (int kind = 0; kind < KZ_KIND_END; kind++) {
+            struct kz_queue_id queue = {territory, year, (uint8_t)kind};
+            if (kz_machine_calling(machine, queue, &calling) &&
+                !add_to(steps, machine, queue, step))
+                return false;
+        }
+    }
+    return true;
+}
+
+/* Returns the stage of a `morning` entry (rule R23) that STEP belongs to: 0 if a referral lapses, 1
+ * if a pause ends, or 2 if a grant ends unused. */
+static int stage_of(const struct kz_step *step)
+{
+    switch (step->state_before) {
+    case KZ_REFERRED: return 0;
+    case KZ_PAUSED: return 1;
+    default: return 2;
+    }
+}
+
+static int compare(const void *a, const void *b)
+{
+    const struct kz_step *one = a;
+    const struct kz_step *other = b;
+    if (one->type == KZ_GRANT && one->state_after != other->state_after)
+        return one->state_after == KZ_WAITING ? 1 : -1;
+    if (stage_of(one) != stage_of(other)) return stage_of(one) - stage_of(other);
+    return (one->application > other->application) - (one->application < other->application);
+}
+
+bool kz_steps_read(struct kz_steps *steps, const struct kz_machine *machine,
+                   const struct kz_entry *entry)
+{
+    steps->count = 0;
+    uint32_t cursor = 0;
+    struct kz_machine_change change;
+    while (kz_machine_next_change(machine, &cursor, &change)) {
+        if (!add_change(steps, machine, entry->type, &change)) return false;
+    }
+    if (entry->type == KZ_POLICY) return add_ratio(steps, machine, entry->policy.territory);
+    if (entry->type != KZ_CORRECT && entry->type != KZ_REDATE && steps->count > 1)
+        qsort(steps->items, steps->count, sizeof *steps->items, compare);
+    return true;
+}
+
+void kz_steps_finish(struct kz_steps *steps)
+{
+    free(steps->items);
+    *steps = (struct kz_steps){0};
+}

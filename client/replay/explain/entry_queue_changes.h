@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Converts the effect of a ledger entry on the queues into steps. A step is one elementary change:
+ * an application enters a queue, leaves it or changes within it, or the ratio in which the queue
+ * calls its categories changes.
+ *
+ * Invariants:
+ * 1. Everything that changes a position is a step, and so is every change of an application's
+ *    state. An application that gets a different date or queue leaves in one step and enters in the
+ *    next.
+ * 2. The steps of a `morning` entry are in the order of its stages (rule R23): referrals that
+ *    lapse, pauses that end, and grants that end unused, each sorted by application number.
+ * 3. In a `grant` entry, the step of the called application precedes the steps of its twins.
+ */
+#ifndef KZ_EXPLAIN_ENTRY_QUEUE_CHANGES_H
+#define KZ_EXPLAIN_ENTRY_QUEUE_CHANGES_H
+
+#include "statemachine/rules/machine.h"
+
+#include <stdbool.h>
+
+/* The value of `set_before` or `set_after` for an application that is not waiting. */
+#define KZ_NOT_WAITING KZ_WAITING_SETS
+/* The pseudo-state of an application that is not in this queue. It is used before the step in which
+ * the application enters the queue, and after the step in which it leaves. */
+#define KZ_NOT_HERE KZ_APPLICATION_STATE_END
+
+/* One elementary change to a queue. The struct is kept small, because a ledger has about as many
+ * steps as entries. */
+struct kz_step {
+    int64_t time; /* The time of the entry. */
+    int64_t applied_at;
+    uint32_t index; /* The index of the entry. */
+    /* The application's id, or 0 if the step changes the queue's calling ratio. */
+    uint32_t application;
+    uint32_t territory; /* This field and the next two identify the queue. */
+    uint16_t birth_year;
+    uint8_t kind;
+    uint8_t type;         /* The type of the entry. */
+    uint8_t state_before; /* The application's state in this queue, before and after the step. */
+    uint8_t state_after;
+    /* The group in which the application waits, before and after the step. It is the application's
+     * category, KZ_OWED if it must be called ahead of all categories, or KZ_NOT_WAITING. */
+    uint8_t set_before;
+    uint8_t set_after;
+    /* This field and the following ones hold the values after the step. */
+    uint8_t category;
+    uint8_t unused;
+    uint16_t cycle;
+    uint8_t first_priority;
+    uint8_t general;
+    int16_t utc_offset_minutes;
+    uint32_t reserved; /* Always zero. */
+};
+
+_Static_assert(sizeof(struct kz_step) == 48, "steps are stored in a file and must have no padding");
+
+/* A list of steps. A zeroed struct is an empty list. */
+struct kz_steps {
+    struct kz_step *items;
+    uint32_t count;
+    uint32_t capacity;
+};
+
+/* Replaces the contents of STEPS with the steps of ENTRY, which is the last entry that MACHINE
+ * applied. Returns false if memory runs out. */
+bool kz_steps_read(struct kz_steps *steps, const struct kz_machine *machine,
+                   const struct kz_entry *entry);
+void kz_steps_finish(struct kz_steps *steps);
+
+#endif

@@ -1,0 +1,306 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The explainer. It keeps count of the waiting applications of one queue as the queue changes, and
+ * records each change of one application's position together with its cause. */
+#include "client/replay/explain/position_change_causes.h"
+
+#include "statemachine/base/assert.h"
+
+#include <stdlib.h>
+
+#include <string.h>
+
+struct kz_explainer {
+    uint64_t application;
+    int64_t applied_at;
+    /* The values that determine positions in the application's queue: the number of waiting
+     * applications in each group, the ratio between the categories, and the progress through that
+     * ratio's cycle. */
+    struct kz_calling calling;
+    /* For each group of waiting applications (one per category, plus KZ_OWED), the number that
+     * applied earlier than this one. */
+    uint32_t ahead[KZ_WAITING_SETS];
+    /* The index of the entry in which the application enters the queue. */
+    uint32_t since;
+    /* The group in which the application waits: a category, KZ_OWED or KZ_NOT_WAITING. */
+    uint8_t set;
+    /* The saved position of this application. A change of queue or date takes two steps, in which
+     * an application leaves and then enters again. The position is saved at the first step, so that
+     * both are reported as one change. */
+    uint32_t position_before;
+    /* The position changes that the current entry has caused so far. */
+    struct kz_move moves[KZ_MOVES_MAX];
+    uint32_t move_count;
+    /* The cause of the last position change, which decides whether the next change is merged with
+     * it. This is always the cause as other applications see it (`others` in struct causes), and
+     * never a KZ_CAUSE_OWN_… value. */
+    enum kz_cause last;
+};
+
+static const char *const names[KZ_CAUSE_END] = {
+    "called",
+    "took_open",
+    "withdrew",
+    "rested",
+    "joined_out_of_turn",
+    "joined_first_priority",
+    "joined_general",
+    "joined_earlier",
+    "reclassified",
+    "corrected",
+    "reinstated",
+    "declined",
+    "unused",
+    "lapsed",
+    "pause_over",
+    "ready",
+    "owed",
+    "placed",
+    "twin",
+    "revoked",
+    "redated",
+    "ratio",
+    "own_joined",
+    "own_called",
+    "own_claimed",
+    "own_enrolled",
+    "own_declined",
+    "own_unused",
+    "own_lapsed",
+    "own_paused",
+    "own_pause_over",
+    "own_resting",
+    "own_ready",
+    "own_owed",
+    "own_reclassified",
+    "own_corrected",
+    "own_withdrew",
+    "own_reinstated",
+    "own_placed",
+    "own_twin",
+    "own_revoked",
+    "own_redated",
+};
+
+const char *kz_cause_name(enum kz_cause cause)
+{
+    KZ_ASSERT(cause < KZ_CAUSE_END);
+    return names[cause];
+}
+
+bool kz_move_has_between(const struct kz_move *move)
+{
+    uint32_t distance =
+        move->before < move->after ? move->after - move->before : move->before - move->after;
+    return move->cause < KZ_CAUSE_RATIO && distance > move->count;
+}
+
+struct kz_explainer *kz_explainer_create(uint64_t application)
+{
+    struct kz_explainer *explainer = calloc(1, sizeof *explainer);
+    if (explainer == NULL) return NULL;
+    explainer->application = application;
+    explainer->set = KZ_NOT_WAITING;
+    return explainer;
+}
+
+void kz_explainer_destroy(struct kz_explainer *explainer)
+{
+    free(explainer);
+}
+
+/* The cause of a queue change from two points of view: `own` explains it to the application that
+ * changed, and `others` explains it to every other application in the queue. */
+struct causes {
+    enum kz_cause others;
+    enum kz_cause own;
+};
+
+static struct causes causes_in_morning(const struct kz_step *step)
+{
+    switch (step->state_before) {
+    case KZ_REFERRED: return (struct causes){KZ_CAUSE_LAPSED, KZ_CAUSE_OWN_LAPSED};
+    case KZ_PAUSED:
+        return (struct causes){KZ_CAUSE_PAUSE_OVER, step->state_after == KZ_RESTING
+                                                        ? KZ_CAUSE_OWN_RESTING
+                                                        : KZ_CAUSE_OWN_PAUSE_OVER};
+    default: return (struct causes){KZ_CAUSE_UNUSED, KZ_CAUSE_OWN_UNUSED};
+    }
+}
+
+/* A `grant` entry can change an application in three ways. The application gets a place at once
+ * from its list of preferred kindergartens, or it moves to the front because its twin was called,
+ * or it is itself called to choose a place. */
+static struct causes causes_in_grant(const struct kz_step *step)
+{
+    switch (step->state_after) {
+    case KZ_REFERRED: return (struct causes){KZ_CAUSE_PLACED, KZ_CAUSE_OWN_PLACED};
+    case KZ_WAITING: return (struct causes){KZ_CAUSE_TWIN, KZ_CAUSE_OWN_TWIN};
+    default: return (struct causes){KZ_CAUSE_CALLED, KZ_CAUSE_OWN_CALLED};
+    }
+}
+
+/* Returns why a new application is ahead of the one that is being explained. If both wait in the
+ * same category, the reason is its earlier application date. Otherwise it is its category. */
+static enum kz_cause cause_of_joining(const struct kz_explainer *explainer,
+                                      const struct kz_step *step)
+{
+    if (step->set_after == explainer->set) return KZ_CAUSE_JOINED_EARLIER;
+    return KZ_CAUSE_JOINED_OUT_OF_TURN + (enum kz_cause)step->category;
+}
+
+static struct causes causes_of(const struct kz_explainer *explainer, const struct kz_step *step)
+{
+    static const struct causes by_type[KZ_ENTRY_TYPE_END] = {
+        [KZ_POLICY] = {KZ_CAUSE_RATIO, KZ_CAUSE_END},
+        [KZ_KINDERGARTEN] = {KZ_CAUSE_OWED, KZ_CAUSE_OWN_OWED},
+        [KZ_RECLASSIFY] = {KZ_CAUSE_RECLASSIFIED, KZ_CAUSE_OWN_RECLASSIFIED},
+        [KZ_CORRECT] = {KZ_CAUSE_CORRECTED, KZ_CAUSE_OWN_CORRECTED},
+        [KZ_WITHDRAW] = {KZ_CAUSE_WITHDREW, KZ_CAUSE_OWN_WITHDREW},
+        [KZ_REINSTATE] = {KZ_CAUSE_REINSTATED, KZ_CAUSE_OWN_REINSTATED},
+        [KZ_CLAIM] = {KZ_CAUSE_TOOK_OPEN, KZ_CAUSE_OWN_CLAIMED},
+        [KZ_DECLINE] = {KZ_CAUSE_DECLINED, KZ_CAUSE_OWN_DECLINED},
+        [KZ_READY] = {KZ_CAUSE_READY, KZ_CAUSE_OWN_READY},
+        [KZ_RETRACT] = {KZ_CAUSE_OWED, KZ_CAUSE_OWN_OWED},
+        [KZ_ENROL] = {KZ_CAUSE_END, KZ_CAUSE_OWN_ENROLLED},
+        [KZ_REST] = {KZ_CAUSE_RESTED, KZ_CAUSE_OWN_RESTING},
+        [KZ_WISH] = {KZ_CAUSE_READY, KZ_CAUSE_OWN_READY},
+        [KZ_REVOKE] = {KZ_CAUSE_REVOKED, KZ_CAUSE_OWN_REVOKED},
+        [KZ_REDATE] = {KZ_CAUSE_REDATED, KZ_CAUSE_OWN_REDATED},
+    };
+    if (step->type == KZ_MORNING) return causes_in_morning(step);
+    if (step->type == KZ_GRANT) return causes_in_grant(step);
+    if (step->type == KZ_APPLICATION)
+        return (struct causes){cause_of_joining(explainer, step), KZ_CAUSE_OWN_JOINED};
+    return by_type[step->type];
+}
+
+static uint32_t position_of(const struct kz_explainer *explainer)
+{
+    if (explainer->set == KZ_NOT_WAITING) return 0;
+    return kz_calling_position(&explainer->calling, explainer->set,
+                               explainer->ahead[explainer->set]);
+}
+
+static void count_step(struct kz_explainer *explainer, const struct kz_step *step)
+{
+    struct kz_calling *calling = &explainer->calling;
+    uint32_t *ahead = explainer->ahead;
+    bool is_ahead = step->applied_at != explainer->applied_at
+                        ? step->applied_at < explainer->applied_at
+                        : step->application < explainer->application;
+    if (step->set_before != KZ_NOT_WAITING) {
+        KZ_ASSERT(calling->waiting[step->set_before] > ahead[step->set_before] || is_ahead);
+        calling->waiting[step->set_before]--;
+        ahead[step->set_before] -= is_ahead;
+    }
+    if (step->set_after != KZ_NOT_WAITING) {
+        calling->waiting[step->set_after]++;
+        ahead[step->set_after] += is_ahead;
+    }
+    calling->cycle = step->cycle;
+    calling->first_priority = step->first_priority;
+    calling->general = step->general;
+}
+
+/* Appends the position change MOVE. If the previous change has the same cause, MOVE is merged into
+ * that change instead.
+ *
+ * The comparison uses OTHERS, which is the cause as other applications see it. If one entry does
+ * the same thing to this application and to others, consecutive changes are therefore still
+ * merged.
+ */
+static void add(struct kz_explainer *explainer, enum kz_cause others, struct kz_move move)
+{
+    if (explainer->move_count > 0 && explainer->last == others) {
+        explainer->moves[explainer->move_count - 1].after = move.after;
+        explainer->moves[explainer->move_count - 1].count += move.count;
+        return;
+    }
+    KZ_ASSERT(explainer->move_count < KZ_MOVES_MAX);
+    explainer->last = others;
+    explainer->moves[explainer->move_count++] = move;
+}
+
+/* Adds a second line to the explanation if STEP ended the application's offer of a place (its grant
+ * or referral) and, as a consequence, put the application into the state `paused` or `resting`. */
+static void add_consequence(struct kz_explainer *explainer, const struct kz_step *step,
+                            struct kz_move move)
+{
+    if (step->state_before != KZ_CALLED && step->state_before != KZ_REFERRED) return;
+    if (step->type == KZ_REST) return;
+    if (step->state_after == KZ_PAUSED) move.cause = KZ_CAUSE_OWN_PAUSED;
+    if (step->state_after == KZ_RESTING) move.cause = KZ_CAUSE_OWN_RESTING;
+    if (step->state_after == KZ_PAUSED || step->state_after == KZ_RESTING)
+        add(explainer, KZ_CAUSE_END, move);
+}
+
+void kz_explainer_enter(struct kz_explainer *explainer, const struct kz_step *coming)
+{
+    memset(&explainer->calling, 0, sizeof explainer->calling);
+    memset(explainer->ahead, 0, sizeof explainer->ahead);
+    explainer->since = coming->index;
+    explainer->applied_at = coming->applied_at;
+    explainer->set = KZ_NOT_WAITING;
+}
+
+static void add_own_step(struct kz_explainer *explainer, const struct kz_step *step,
+                         struct kz_move move)
+{
+    explainer->set = step->set_after;
+    if (step->state_before == KZ_NOT_HERE) move.before = explainer->position_before;
+    explainer->position_before = 0;
+    move.after = position_of(explainer);
+    KZ_ASSERT(move.cause != KZ_CAUSE_END);
+    add(explainer, causes_of(explainer, step).others, move);
+    add_consequence(explainer, step, move);
+}
+
+bool kz_explainer_take(struct kz_explainer *explainer, const struct kz_step *step)
+{
+    bool leaves = step->state_after == KZ_NOT_HERE && step->application != 0;
+    /* Decide whether the step belongs to the application's current stay in this queue, which began
+     * at the entry `since`. The application may also have had an earlier stay in the same queue.
+     * The steps of an earlier stay are treated as if they belonged to another application. */
+    bool is_own = step->application == explainer->application &&
+                  (step->index > explainer->since || (step->index == explainer->since && !leaves));
+    /* The application is not waiting, so it has no position that the step could change. */
+    if (!is_own && explainer->set == KZ_NOT_WAITING) {
+        count_step(explainer, step);
+        return false;
+    }
+    if (leaves && (is_own || step->type == KZ_REDATE)) {
+        explainer->position_before = position_of(explainer);
+        if (!is_own) count_step(explainer, step);
+        return is_own;
+    }
+    struct causes causes = causes_of(explainer, step);
+    struct kz_move move = {
+        .cause = is_own ? causes.own : causes.others,
+        .before = position_of(explainer),
+        .count = is_own ? step->unused : 1,
+        .category = step->category,
+        .old_first_priority = explainer->calling.first_priority,
+        .old_general = explainer->calling.general,
+        .first_priority = step->first_priority,
+        .general = step->general,
+    };
+    count_step(explainer, step);
+    if (is_own) {
+        add_own_step(explainer, step, move);
+        return false;
+    }
+    if (step->type == KZ_REDATE) move.before = explainer->position_before;
+    move.after = position_of(explainer);
+    KZ_ASSERT(move.before == move.after || move.cause != KZ_CAUSE_END);
+    if (move.before != move.after) add(explainer, causes.others, move);
+    return false;
+}
+
+uint32_t kz_explainer_moves(struct kz_explainer *explainer, const struct kz_move **out_moves)
+{
+    uint32_t count = explainer->move_count;
+    *out_moves = explainer->moves;
+    explainer->move_count = 0;
+    explainer->last = KZ_CAUSE_END;
+    return count;
+}

@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Explains why the position of one application changed (docs/reference/rules.md, "Explanations of
+ * position changes").
+ *
+ * The explainer processes the changes to the application's queue (the steps of
+ * entry_queue_changes.h) in order. For each category, it counts the waiting applications, and how
+ * many of them applied earlier than this one. The position can be computed directly from these
+ * counts (rule R8), so a step costs the same in a queue of any size.
+ */
+#ifndef KZ_EXPLAIN_POSITION_CHANGE_CAUSES_H
+#define KZ_EXPLAIN_POSITION_CHANGE_CAUSES_H
+
+#include "client/replay/explain/entry_queue_changes.h"
+
+/* The cause of a position change. The values are in three groups, in this order: changes to other
+ * applications, a change of the queue's calling ratio, and changes to the application itself
+ * (KZ_CAUSE_OWN_…). */
+enum kz_cause {
+    KZ_CAUSE_CALLED,
+    KZ_CAUSE_TOOK_OPEN,
+    KZ_CAUSE_WITHDREW,
+    KZ_CAUSE_RESTED,
+    /* This cause and the next two are in the order of enum kz_category. */
+    KZ_CAUSE_JOINED_OUT_OF_TURN,
+    KZ_CAUSE_JOINED_FIRST_PRIORITY,
+    KZ_CAUSE_JOINED_GENERAL,
+    KZ_CAUSE_JOINED_EARLIER,
+    KZ_CAUSE_RECLASSIFIED,
+    KZ_CAUSE_CORRECTED,
+    KZ_CAUSE_REINSTATED,
+    KZ_CAUSE_DECLINED,
+    KZ_CAUSE_UNUSED,
+    KZ_CAUSE_LAPSED,
+    KZ_CAUSE_PAUSE_OVER,
+    KZ_CAUSE_READY,
+    KZ_CAUSE_OWED,
+    KZ_CAUSE_PLACED,
+    KZ_CAUSE_TWIN,
+    KZ_CAUSE_REVOKED,
+    KZ_CAUSE_REDATED,
+    KZ_CAUSE_RATIO,
+    KZ_CAUSE_OWN_JOINED,
+    KZ_CAUSE_OWN_CALLED,
+    KZ_CAUSE_OWN_CLAIMED,
+    KZ_CAUSE_OWN_ENROLLED,
+    KZ_CAUSE_OWN_DECLINED,
+    KZ_CAUSE_OWN_UNUSED,
+    KZ_CAUSE_OWN_LAPSED,
+    KZ_CAUSE_OWN_PAUSED,
+    KZ_CAUSE_OWN_PAUSE_OVER,
+    KZ_CAUSE_OWN_RESTING,
+    KZ_CAUSE_OWN_READY,
+    KZ_CAUSE_OWN_OWED,
+    KZ_CAUSE_OWN_RECLASSIFIED,
+    KZ_CAUSE_OWN_CORRECTED,
+    KZ_CAUSE_OWN_WITHDREW,
+    KZ_CAUSE_OWN_REINSTATED,
+    KZ_CAUSE_OWN_PLACED,
+    KZ_CAUSE_OWN_TWIN,
+    KZ_CAUSE_OWN_REVOKED,
+    KZ_CAUSE_OWN_REDATED,
+    KZ_CAUSE_END,
+};
+
+/* Returns the name of CAUSE in the message catalogue, for example "called" or "own_joined". */
+const char *kz_cause_name(enum kz_cause cause);
+
+/* A move, which is one line of an explanation: the change of an application's position that one
+ * cause produced in one ledger entry. */
+struct kz_move {
+    enum kz_cause cause;
+    /* The positions before and after the move. 0 means that the application is not waiting. */
+    uint32_t before;
+    uint32_t after;
+    /* The number of other applications that caused this position change. For KZ_CAUSE_OWN_RESTING,
+     * it is instead the number of times that the family missed its turn. */
+    uint32_t count;
+    uint8_t category; /* The new category, for KZ_CAUSE_OWN_RECLASSIFIED. */
+    /* The ratio in which first_priority and general applications are offered places, before the
+     * move (these two fields) and after it (the next two). */
+    uint32_t old_first_priority;
+    uint32_t old_general;
+    uint32_t first_priority;
+    uint32_t general;
+};
+
+/* Returns true if the position changed by more than the number of applications that caused MOVE.
+ * The explanation then adds a note.
+ *
+ * For example, one application leaves the queue, but the position improves by two. This is possible
+ * because the queue interleaves two categories in a fixed ratio. An application that advances
+ * within its own category can thereby also overtake applications of the other category.
+ */
+bool kz_move_has_between(const struct kz_move *move);
+
+/* The maximum number of moves (position changes with distinct causes) that one entry can produce.
+ * It allows for the three stages of a `morning` entry and for the changes to the application
+ * itself. */
+#define KZ_MOVES_MAX 8
+
+struct kz_explainer;
+
+/* Creates an explainer for APPLICATION. Returns NULL if memory runs out. */
+struct kz_explainer *kz_explainer_create(uint64_t application);
+/* Frees EXPLAINER, which may be NULL. */
+void kz_explainer_destroy(struct kz_explainer *explainer);
+
+/* Resets the explainer for a new queue. COMING is the step (queue change) in which the application
+ * enters that queue. The caller must then pass all steps of that queue to kz_explainer_take(),
+ * starting with the queue's first step. */
+void kz_explainer_enter(struct kz_explainer *explainer, const struct kz_step *coming);
+
+/* Processes STEP, the next change to the queue. Returns true if the application left the queue in
+ * order to enter another queue, or the same one with a new application date. The caller must then
+ * call kz_explainer_enter() again. */
+bool kz_explainer_take(struct kz_explainer *explainer, const struct kz_step *step);
+
+/* Points *OUT_MOVES to the position changes that were found since this function was last called,
+ * and returns their number, which is at most KZ_MOVES_MAX. Call it after passing all steps of an
+ * entry to kz_explainer_take(). The array is valid until the next step is passed. */
+uint32_t kz_explainer_moves(struct kz_explainer *explainer, const struct kz_move **out_moves);
+
+#endif

@@ -1,0 +1,83 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The lists of each queue's rows, kept in a hash table with linear probing. */
+#include "client/replay/history/rows_by_queue.h"
+
+#include "statemachine/base/assert.h"
+#include "statemachine/base/xxh3_hash.h"
+
+#include <stdlib.h>
+
+static bool is_same(struct kz_queue_id a, struct kz_queue_id b)
+{
+    return a.territory == b.territory && a.birth_year == b.birth_year && a.kind == b.kind;
+}
+
+/* Returns the slot of QUEUE, or the free slot in which it would be inserted. */
+static struct kz_change_row_list *find_slot(const struct kz_change_rows *lists,
+                                            struct kz_queue_id queue)
+{
+    uint64_t key =
+        (uint64_t)queue.territory << 32 | (uint32_t)queue.birth_year << 8 | (uint32_t)queue.kind;
+    uint32_t mask = lists->capacity - 1;
+    uint32_t slot = (uint32_t)kz_checksum(&key, sizeof key) & mask;
+    while (lists->items[slot].queue.territory != 0 && !is_same(lists->items[slot].queue, queue))
+        slot = (slot + 1) & mask;
+    return &lists->items[slot];
+}
+
+static void grow(struct kz_change_rows *lists)
+{
+    struct kz_change_rows larger = {.count = lists->count,
+                                    .capacity = lists->capacity == 0 ? 64 : 2 * lists->capacity};
+    larger.items = calloc(larger.capacity, sizeof *larger.items);
+    KZ_ASSERT(larger.items != NULL);
+    for (uint32_t i = 0; i < lists->capacity; i++) {
+        const struct kz_change_row_list *list = &lists->items[i];
+        if (list->queue.territory != 0) *find_slot(&larger, list->queue) = *list;
+    }
+    free(lists->items);
+    *lists = larger;
+}
+
+void kz_change_rows_add(struct kz_change_rows *lists, struct kz_queue_id queue, uint32_t row)
+{
+    KZ_ASSERT(queue.territory != 0);
+    if (2 * lists->count >= lists->capacity) grow(lists);
+    struct kz_change_row_list *list = find_slot(lists, queue);
+    if (list->queue.territory == 0) {
+        list->queue = queue;
+        lists->count++;
+    }
+    if (list->count == list->capacity) {
+        list->capacity = list->capacity == 0 ? 16 : list->capacity + list->capacity / 2;
+        list->rows = realloc(list->rows, list->capacity * sizeof *list->rows);
+        KZ_ASSERT(list->rows != NULL);
+    }
+    KZ_ASSERT(list->count == 0 || list->rows[list->count - 1] < row);
+    list->rows[list->count++] = row;
+}
+
+void kz_change_rows_cut(struct kz_change_rows *lists, uint32_t row)
+{
+    for (uint32_t i = 0; i < lists->capacity; i++) {
+        struct kz_change_row_list *list = &lists->items[i];
+        while (list->count > 0 && list->rows[list->count - 1] >= row)
+            list->count--;
+    }
+}
+
+const struct kz_change_row_list *kz_change_rows_find(const struct kz_change_rows *lists,
+                                                     struct kz_queue_id queue)
+{
+    if (lists->capacity == 0 || queue.territory == 0) return NULL;
+    const struct kz_change_row_list *list = find_slot(lists, queue);
+    return list->queue.territory == 0 ? NULL : list;
+}
+
+void kz_change_rows_finish(struct kz_change_rows *lists)
+{
+    for (uint32_t i = 0; i < lists->capacity; i++)
+        free(lists->items[i].rows);
+    free(lists->items);
+    *lists = (struct kz_change_rows){0};
+}

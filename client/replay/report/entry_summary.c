@@ -1,0 +1,159 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Builds an action (the summary of a ledger entry) from the entry's fields, and looks up the
+ * remaining details in the state machine. */
+#include "client/replay/report/entry_summary.h"
+
+#include <string.h>
+
+uint8_t kz_author_of(const struct kz_entry *entry, const struct kz_actor_fields *writer,
+                     bool has_actors)
+{
+    if (kz_type_is_clock(entry->type)) return KZ_AUTHOR_CLOCK;
+    if (kz_type_is_cluster(entry->type)) return KZ_AUTHOR_CLUSTER;
+    if (writer != NULL) return writer->role;
+    return has_actors ? KZ_AUTHOR_UNKNOWN : KZ_AUTHOR_IMPORT;
+}
+
+bool kz_actions_kindergarten(const struct kz_machine *machine, uint32_t number,
+                             struct kz_kindergarten_fields *out_kindergarten)
+{
+    if (number == 0) return false;
+    for (uint32_t ordinal = 1; kz_machine_kindergarten_at(machine, ordinal, out_kindergarten);
+         ordinal++)
+        if (out_kindergarten->kindergarten == number) return true;
+    return false;
+}
+
+/* ---- Data from the entry ---- */
+
+static uint8_t evidence_status(const uint8_t evidence[static KZ_ID_SIZE])
+{
+    static const uint8_t none[KZ_ID_SIZE];
+    return memcmp(evidence, none, KZ_ID_SIZE) == 0 ? KZ_EVIDENCE_MISSING : KZ_EVIDENCE_SHOWN;
+}
+
+/* Records the requested CATEGORY. Every category except general is a privilege, for which this also
+ * records whether the clerk saw a supporting document. */
+static void read_category(struct kz_action *action, uint8_t category,
+                          const uint8_t evidence[static KZ_ID_SIZE])
+{
+    action->after = category;
+    if (category != KZ_GENERAL) action->evidence = evidence_status(evidence);
+}
+
+static void read_fields(struct kz_action *action, const struct kz_entry *entry)
+{
+    switch (entry->type) {
+    case KZ_TERRITORY: action->territory = entry->territory.territory; break;
+    case KZ_POLICY: action->territory = entry->policy.territory; break;
+    case KZ_KINDERGARTEN:
+        action->territory = entry->kindergarten.territory;
+        action->kindergarten = entry->kindergarten.kindergarten;
+        break;
+    case KZ_ACTOR:
+        action->territory = entry->actor_entry.territory;
+        action->kindergarten = entry->actor_entry.kindergarten;
+        break;
+    case KZ_APPLICATION:
+        action->territory = entry->application.territory;
+        action->applied_at = entry->application.applied_at;
+        read_category(action, entry->application.category, entry->application.evidence);
+        break;
+    case KZ_RECLASSIFY:
+        read_category(action, entry->reclassify.category, entry->reclassify.evidence);
+        break;
+    case KZ_CLAIM: action->kindergarten = entry->claim.kindergarten; break;
+    case KZ_VACANCY:
+    case KZ_RETRACT:
+        action->kindergarten = entry->places.kindergarten;
+        action->places = entry->places.places;
+        break;
+    case KZ_PUBLISH:
+    case KZ_MORNING: action->territory = entry->clock.territory; break;
+    case KZ_TWIN:
+        action->twin = entry->twin.twin;
+        action->evidence = evidence_status(entry->twin.evidence);
+        break;
+    case KZ_EXTEND: action->last_day = entry->extend.last_day; break;
+    case KZ_REDATE:
+        action->applied_at = entry->redate.applied_at;
+        action->evidence = evidence_status(entry->redate.evidence);
+        break;
+    default: break;
+    }
+}
+
+/* ---- Data from the state machine ---- */
+
+/* Returns the state and category that the application in VIEW had before the last entry. */
+static struct kz_machine_standing standing_before(const struct kz_machine *machine,
+                                                  const struct kz_application_view *view)
+{
+    uint32_t cursor = 0;
+    struct kz_machine_change change;
+    while (kz_machine_next_change(machine, &cursor, &change))
+        if (change.application == view->number) return change.before;
+    return (struct kz_machine_standing){.state = view->state, .category = view->category};
+}
+
+/* Adds the territory, the previous category and the kindergarten of the action's application.
+ * Returns false if memory runs out. */
+static bool add_application(struct kz_actions *actions, const struct kz_machine *machine,
+                            struct kz_action *action)
+{
+    struct kz_application_view view;
+    if (action->application == 0) return true;
+    if (!kz_machine_application(machine, action->application, &view)) return true;
+    struct kz_machine_standing before = standing_before(machine, &view);
+    uint32_t *referral = kz_count_map_at(&actions->referrals, (uint32_t)action->application);
+    if (referral == NULL) return false;
+
+    action->territory = view.queue.territory;
+    if (action->type == KZ_RECLASSIFY) action->before = before.category;
+    if (action->kindergarten == 0 && before.state == KZ_REFERRED) action->kindergarten = *referral;
+    if (action->kindergarten == 0) action->kindergarten = view.kindergarten;
+    *referral = view.kindergarten;
+    return true;
+}
+
+static void add_territory(const struct kz_machine *machine, struct kz_action *action)
+{
+    struct kz_kindergarten_fields kindergarten;
+    struct kz_territory_fields territory = {0};
+    struct kz_policy_fields policy;
+    if (action->territory == 0 && action->kindergarten != 0 &&
+        kz_actions_kindergarten(machine, action->kindergarten, &kindergarten))
+        action->territory = kindergarten.territory;
+    if (!kz_machine_territory(machine, action->territory, &territory, &policy))
+        (void)kz_machine_territory_at(machine, 1, &territory, &policy);
+    action->utc_offset_minutes = territory.utc_offset_minutes;
+}
+
+bool kz_actions_read(struct kz_actions *actions, const struct kz_machine *machine,
+                     const struct kz_entry *entry, enum kz_result result,
+                     const struct kz_actor_fields *writer, struct kz_action *out_action)
+{
+    struct kz_action action = {
+        .index = kz_machine_applied(machine),
+        .time = entry->time,
+        .type = (uint8_t)entry->type,
+        .result = (uint8_t)result,
+        .author = kz_author_of(entry, writer, actions->has_actors),
+        .actor = entry->actor,
+        .before = KZ_CATEGORY_END,
+        .after = KZ_CATEGORY_END,
+        .application = kz_record_application(entry),
+    };
+    if (entry->type == KZ_APPLICATION && result == KZ_RESULT_OK) action.application = action.index;
+    actions->has_actors = kz_machine_has_actors(machine);
+    read_fields(&action, entry);
+    if (!add_application(actions, machine, &action)) return false;
+    add_territory(machine, &action);
+    *out_action = action;
+    return true;
+}
+
+void kz_actions_finish(struct kz_actions *actions)
+{
+    kz_count_map_finish(&actions->referrals);
+}

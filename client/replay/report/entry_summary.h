@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* An action: a summary of who wrote a ledger entry and what the entry did. It holds the data for
+ * one row of the CSV file that `kezek-audit journal` writes. */
+#ifndef KZ_REPORT_ENTRY_SUMMARY_H
+#define KZ_REPORT_ENTRY_SUMMARY_H
+
+#include "client/replay/report/count_map.h"
+#include "statemachine/rules/machine.h"
+
+#include <stdbool.h>
+
+/* The author of an entry is normally recorded as the role (enum kz_role) that its actor had at the
+ * time. These values extend that enum for entries that no registered actor wrote. */
+enum kz_author_kind {
+    /* The leader, for its scheduled entries: `publish`, `morning` and `grant`. */
+    KZ_AUTHOR_CLOCK = KZ_ROLE_END,
+    /* The cluster itself, for entries such as `membership` or `version`. */
+    KZ_AUTHOR_CLUSTER,
+    /* The initial import of data. Until the first `actor` entry registers a user, anybody may
+     * write. */
+    KZ_AUTHOR_IMPORT,
+    KZ_AUTHOR_UNKNOWN, /* An unregistered actor. The rules refuse such entries (R30). */
+};
+
+/* Returns the author of ENTRY, as a value of enum kz_role or enum kz_author_kind. WRITER is the
+ * actor (user) that submitted the entry, as registered just before it, or NULL if there was no such
+ * actor. HAS_ACTORS is true if the ledger had any actor at that time. */
+uint8_t kz_author_of(const struct kz_entry *entry, const struct kz_actor_fields *writer,
+                     bool has_actors);
+
+enum kz_evidence_status { KZ_EVIDENCE_NOT_NEEDED, KZ_EVIDENCE_SHOWN, KZ_EVIDENCE_MISSING };
+
+/* The summary of one entry. A numeric field that does not apply to the entry's type is 0. */
+struct kz_action {
+    uint64_t index;
+    int64_t time;
+    /* The UTC offset of the entry's territory, or of the ledger's first territory if the entry has
+     * none. */
+    int32_t utc_offset_minutes;
+    uint8_t type;
+    uint8_t result;
+    uint8_t author; /* A value of enum kz_role or enum kz_author_kind. */
+    /* The application's category before the entry, or KZ_CATEGORY_END if the entry does not change
+     * a category. */
+    uint8_t before;
+    /* The category that the entry requested, even if the rules refused it, or KZ_CATEGORY_END if it
+     * requested none. */
+    uint8_t after;
+    uint8_t evidence; /* Whether the clerk saw a supporting document (enum kz_evidence_status). */
+    uint32_t actor;
+    uint32_t territory;
+    uint32_t kindergarten;
+    int32_t places;
+    uint64_t application;
+    uint64_t twin;      /* In a `twin` entry, the id of the sibling's application. */
+    int64_t applied_at; /* The date of application that the entry states. */
+    /* In an `extend` entry, the family's new deadline for bringing its documents. */
+    int32_t last_day;
+};
+
+/* The state that is carried from one entry to the next. A zeroed struct is the initial state. */
+struct kz_actions {
+    bool has_actors;
+    /* Maps each application that has been assigned a place to the id of that kindergarten. */
+    struct kz_count_map referrals;
+};
+
+/* Builds the action for ENTRY, which is the last entry that MACHINE applied and had this RESULT.
+ * WRITER is as for kz_author_of(). Returns false if memory runs out. */
+bool kz_actions_read(struct kz_actions *actions, const struct kz_machine *machine,
+                     const struct kz_entry *entry, enum kz_result result,
+                     const struct kz_actor_fields *writer, struct kz_action *out_action);
+void kz_actions_finish(struct kz_actions *actions);
+
+/* Finds the kindergarten with this NUMBER. Returns false if there is none. Takes O(kindergartens)
+ * time. */
+bool kz_actions_kindergarten(const struct kz_machine *machine, uint32_t number,
+                             struct kz_kindergarten_fields *out_kindergarten);
+
+#endif

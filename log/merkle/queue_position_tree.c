@@ -1,0 +1,204 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Hashes the Merkle tree of the waiting applications' queue positions, and builds and verifies
+ * proofs of single positions. */
+#include "log/merkle/queue_position_tree.h"
+
+#include "log/merkle/tree.h"
+#include "statemachine/base/bytes.h"
+#include "statemachine/base/infallible_allocation.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* In the Merkle tree of one queue, only the roots of subtrees with at least 2^7 applications are
+ * cached. */
+#define CHUNK_LEVEL 7
+#define CHUNK_COUNT (1U << CHUNK_LEVEL)
+
+static void hash_application(uint64_t application, uint8_t out_hash[static KZ_LEAF_HASH_SIZE])
+{
+    uint8_t leaf[8];
+    kz_put_u64(leaf, application);
+    kz_hash_leaf(leaf, sizeof leaf, out_hash);
+}
+
+/* Computes the Merkle root of COUNT application IDs, which are a whole queue or a part of one. */
+static void hash_list(const uint64_t *applications, uint64_t count,
+                      uint8_t out_root[static KZ_LEAF_HASH_SIZE])
+{
+    struct kz_tree tree = {0};
+    for (uint64_t i = 0; i < count; i++) {
+        uint8_t hash[KZ_LEAF_HASH_SIZE];
+        hash_application(applications[i], hash);
+        kz_tree_add(&tree, hash);
+    }
+    kz_tree_root(&tree, out_root);
+}
+
+/* Encodes and hashes the leaf that represents QUEUE in the tree of all queues. ROOT is the Merkle
+ * root of the queue's application IDs. */
+static void hash_queue(const struct kz_positions_queue *queue,
+                       const uint8_t root[static KZ_LEAF_HASH_SIZE],
+                       uint8_t out_leaf[static KZ_POSITIONS_LEAF_SIZE],
+                       uint8_t out_hash[static KZ_LEAF_HASH_SIZE])
+{
+    KZ_ASSERT(queue->count > 0);
+    kz_put_u32(out_leaf, queue->territory);
+    kz_put_u16(out_leaf + 4, queue->birth_year);
+    out_leaf[6] = queue->kind;
+    out_leaf[7] = 0;
+    kz_put_u64(out_leaf + 8, queue->count);
+    memcpy(out_leaf + 16, root, KZ_LEAF_HASH_SIZE);
+    kz_hash_leaf(out_leaf, KZ_POSITIONS_LEAF_SIZE, out_hash);
+}
+
+void kz_positions_hash(const struct kz_positions_queue *queue,
+                       uint8_t out_hash[static KZ_LEAF_HASH_SIZE])
+{
+    uint8_t leaf[KZ_POSITIONS_LEAF_SIZE];
+    uint8_t root[KZ_LEAF_HASH_SIZE];
+
+    hash_list(queue->applications, queue->count, root);
+    hash_queue(queue, root, leaf, out_hash);
+}
+
+void kz_positions_root(const struct kz_positions_queue *queues, uint32_t count,
+                       uint8_t out_root[static KZ_LEAF_HASH_SIZE])
+{
+    struct kz_tree tree = {0};
+
+    for (uint32_t i = 0; i < count; i++) {
+        uint8_t hash[KZ_LEAF_HASH_SIZE];
+        kz_positions_hash(&queues[i], hash);
+        kz_tree_add(&tree, hash);
+    }
+    kz_tree_root(&tree, out_root);
+}
+
+/* ---- Building proofs ---- */
+
+struct leaf_list {
+    const struct kz_positions_queue *queue;
+    struct kz_cached_tree chunks;
+    uint8_t leaf[KZ_POSITIONS_LEAF_SIZE];
+};
+
+struct kz_position_tree {
+    struct kz_cached_tree queues;
+    uint32_t count;
+    struct leaf_list lists[];
+};
+
+static enum kz_status read_list(void *data, unsigned level, uint64_t number,
+                                uint8_t out_hash[static KZ_LEAF_HASH_SIZE])
+{
+    const struct leaf_list *list = data;
+
+    if (level >= CHUNK_LEVEL)
+        memcpy(out_hash, kz_cached_tree_at(&list->chunks, level - CHUNK_LEVEL, number),
+               KZ_LEAF_HASH_SIZE);
+    else
+        hash_list(list->queue->applications + (number << level), UINT64_C(1) << level, out_hash);
+    return KZ_OK;
+}
+
+static enum kz_status read_queues(void *data, unsigned level, uint64_t number,
+                                  uint8_t out_hash[static KZ_LEAF_HASH_SIZE])
+{
+    memcpy(out_hash, kz_cached_tree_at(data, level, number), KZ_LEAF_HASH_SIZE);
+    return KZ_OK;
+}
+
+static void cache_list(struct kz_position_tree *kept, struct leaf_list *list)
+{
+    const struct kz_positions_queue *queue = list->queue;
+    const struct kz_subtrees subtrees = {read_list, list};
+    uint8_t hash[KZ_LEAF_HASH_SIZE];
+
+    for (uint64_t i = 0; i < queue->count >> CHUNK_LEVEL; i++) {
+        hash_list(queue->applications + (i << CHUNK_LEVEL), CHUNK_COUNT, hash);
+        kz_cached_tree_add(&list->chunks, hash);
+    }
+    enum kz_status status = kz_proof_root(&subtrees, queue->count, hash);
+    KZ_ASSERT(status == KZ_OK);
+    hash_queue(queue, hash, list->leaf, hash);
+    kz_cached_tree_add(&kept->queues, hash);
+}
+
+struct kz_position_tree *kz_position_tree_create(const struct kz_positions_queue *queues,
+                                                 uint32_t count)
+{
+    struct kz_position_tree *kept = kz_memory_zeroed(sizeof *kept + count * sizeof kept->lists[0]);
+
+    kept->count = count;
+    for (uint32_t i = 0; i < count; i++) {
+        kept->lists[i].queue = &queues[i];
+        cache_list(kept, &kept->lists[i]);
+    }
+    return kept;
+}
+
+void kz_position_tree_destroy(struct kz_position_tree *kept)
+{
+    if (kept == NULL) return;
+    for (uint32_t i = 0; i < kept->count; i++)
+        kz_cached_tree_finish(&kept->lists[i].chunks);
+    kz_cached_tree_finish(&kept->queues);
+    free(kept);
+}
+
+void kz_position_tree_root(struct kz_position_tree *kept,
+                           uint8_t out_root[static KZ_LEAF_HASH_SIZE])
+{
+    const struct kz_subtrees subtrees = {read_queues, &kept->queues};
+    enum kz_status status = kz_proof_root(&subtrees, kept->count, out_root);
+    KZ_ASSERT(status == KZ_OK);
+}
+
+void kz_position_tree_prove(struct kz_position_tree *kept, uint32_t number, uint64_t position,
+                            struct kz_position_proof *out_proof)
+{
+    KZ_ASSERT(number < kept->count);
+    struct leaf_list *list = &kept->lists[number];
+    const struct kz_subtrees of_list = {read_list, list};
+    const struct kz_subtrees of_queues = {read_queues, &kept->queues};
+
+    KZ_ASSERT(position > 0 && position <= list->queue->count);
+    out_proof->application = list->queue->applications[position - 1];
+    out_proof->position = position;
+    out_proof->queue = number;
+    memcpy(out_proof->leaf, list->leaf, sizeof list->leaf);
+    enum kz_status status =
+        kz_proof_include(&of_list, position - 1, list->queue->count, &out_proof->in_list);
+    KZ_ASSERT(status == KZ_OK);
+    status = kz_proof_include(&of_queues, number, kept->count, &out_proof->in_queues);
+    KZ_ASSERT(status == KZ_OK);
+}
+
+/* ---- Verifying proofs ---- */
+
+bool kz_position_proof_queue(const struct kz_position_proof *proof,
+                             struct kz_positions_queue *out_queue)
+{
+    const uint8_t *leaf = proof->leaf;
+
+    if (leaf[7] != 0) return false;
+    *out_queue = (struct kz_positions_queue){kz_get_u32(leaf), kz_get_u16(leaf + 4), leaf[6],
+                                             kz_get_u64(leaf + 8), NULL};
+    return true;
+}
+
+bool kz_position_proof_is_valid(const struct kz_position_proof *proof, uint64_t count,
+                                const uint8_t root[static KZ_LEAF_HASH_SIZE])
+{
+    struct kz_positions_queue queue;
+    uint8_t hash[KZ_LEAF_HASH_SIZE];
+
+    if (!kz_position_proof_queue(proof, &queue) || proof->position == 0) return false;
+    hash_application(proof->application, hash);
+    if (!kz_proof_includes(&proof->in_list, proof->position - 1, queue.count, hash,
+                           proof->leaf + 16))
+        return false;
+    kz_hash_leaf(proof->leaf, sizeof proof->leaf, hash);
+    return kz_proof_includes(&proof->in_queues, proof->queue, count, hash, root);
+}

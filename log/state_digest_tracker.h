@@ -1,0 +1,144 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The digest tracker. A *digest* is a `digest` or `checkpoint` entry, which records the hash of the
+ * state after an earlier entry, so that every replay can be compared with it. Nodes use the tracker
+ * to write digests, and auditors use it to verify them.
+ *
+ * A *point* is an entry that a digest may refer to. Before version 3 of the rules, the points are
+ * the entries whose index is a multiple of the interval, and every accepted `publish` or `morning`
+ * entry. From version 3 on, checkpoints replace `digest` entries, and the points are exactly the
+ * `barrier` entries. Not every point gets a digest, but digests appear in the order of their
+ * points.
+ *
+ * A digest records three values about its point: the hash of the state after that entry, the
+ * version of the rules, and the SHA-256 of the results of the entries since the previous digest's
+ * point.
+ *
+ * Invariants:
+ * 1. Entries are recorded in the order of their indexes, without gaps.
+ * 2. The tracker keeps one result byte for each entry after the last digest's point, and the newest
+ *    KZ_DIGEST_POINTS_MAX points among those entries.
+ * 3. The tracker's state depends only on the entries and the interval, so it is equal on all
+ *    nodes.
+ */
+#ifndef KZ_LOG_STATE_DIGEST_TRACKER_H
+#define KZ_LOG_STATE_DIGEST_TRACKER_H
+
+#include "statemachine/base/bytes.h"
+#include "statemachine/image/image.h"
+#include "statemachine/record/record.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* The version of the rules in which `checkpoint` entries replace `digest` entries. */
+#define KZ_RULES_WITH_CHECKPOINTS 3
+
+#define KZ_DIGEST_INTERVAL 100000
+/* The maximum number of points (entries that a later digest may refer to) that the tracker
+ * remembers. It exceeds the number of scheduled entries that a leader can have in flight. */
+#define KZ_DIGEST_POINTS_MAX 8192
+/* If at most this many applications are waiting, every checkpoint includes the Merkle root of their
+ * queue positions. */
+#define KZ_DIGEST_WAITING_MAX 10000
+
+struct kz_digests;
+
+/* The values that a digest records about the entry with the index `at`. This module leaves `root`,
+ * `queues` and `positions` zero; a node fills them in for a checkpoint. */
+struct kz_digest_value {
+    uint64_t at;
+    /* The value of `at` in the previous digest, or 0 if there is none. `results` is the hash of the
+     * results of the entries from `since` + 1 to `at`. */
+    uint64_t since;
+    uint32_t version; /* The version of the rules. */
+    uint8_t state[KZ_ID_SIZE];
+    uint8_t results[KZ_HASH_SIZE];
+    uint8_t root[KZ_HASH_SIZE];
+    uint32_t queues;
+    uint8_t positions[KZ_HASH_SIZE];
+};
+
+enum kz_digest_outcome {
+    KZ_DIGEST_MATCH,
+    KZ_DIGEST_MISMATCH, /* The local replay computed different values. */
+    /* The digest cannot be checked. The entry that it refers to is not eligible for a digest, is
+     * too old to be remembered, or is not later than the entry of the previous digest. */
+    KZ_DIGEST_UNKNOWN,
+};
+
+struct kz_digests *kz_digests_create(uint32_t interval); /* INTERVAL must be positive. */
+void kz_digests_destroy(struct kz_digests *digests);     /* DIGESTS may be NULL. */
+
+/* Records that entry INDEX, which must be the next one, has TYPE and RESULT. O(1). */
+void kz_digests_record(struct kz_digests *digests, uint64_t index, enum kz_entry_type type,
+                       enum kz_result result);
+
+/* Returns true if the last recorded entry is a point, which means that a later digest may refer to
+ * it. RULES is the version of the rules in force after that entry. */
+bool kz_digests_is_point(const struct kz_digests *digests, uint32_t rules);
+
+/* Returns true if a new digest is due, because at least `interval` entries (see
+ * kz_digests_create()) were recorded after the entry that the last digest refers to. */
+bool kz_digests_is_due(const struct kz_digests *digests);
+
+/* Returns true if an entry of type `publish` or `morning` (a territory's daily scheduled entries)
+ * was accepted after the entry that the last digest refers to. */
+bool kz_digests_has_moved(const struct kz_digests *digests);
+
+/* Returns true if a checkpoint of the last recorded entry must include the Merkle root of all queue
+ * positions. That is the case if kz_digests_has_moved() is true, or if WAITING, the number of
+ * waiting applications, is at most KZ_DIGEST_WAITING_MAX. */
+bool kz_digests_has_positions(const struct kz_digests *digests, uint64_t waiting);
+
+/* Remembers the last recorded entry as a point, so that a later digest can refer to it. VERSION is
+ * the version of the rules after that entry, and STATE is the hash of the state after it. */
+void kz_digests_record_point(struct kz_digests *digests, uint32_t version,
+                             const uint8_t state[static KZ_ID_SIZE]);
+
+/* Computes the values for the next digest, which refers to the newest point (entry that is eligible
+ * for a digest). Returns false if no point is waiting for a digest. The cost is linear in the
+ * number of entries that no digest covers yet. */
+bool kz_digests_next(const struct kz_digests *digests, struct kz_digest_value *out_value);
+
+/* Returns the index, the rules version and the hashes of the state and the results that ENTRY
+ * contains, if it is a `digest` or `checkpoint` entry. For any other type of entry, the returned
+ * `at` is 0. */
+struct kz_digest_fields kz_digests_claim(const struct kz_entry *entry);
+
+/* Compares CLAIMED, the values in a `digest` or `checkpoint` entry, with those of the local replay.
+ * Call this before that entry itself is recorded.
+ *
+ * CLAIMED then counts as the last digest, even if its hashes are wrong, so the next digest must
+ * refer to a later entry. There are two exceptions, which leave the tracker unchanged: the entry
+ * `at` has not been recorded yet, or the previous digest already covers it.
+ *
+ * OUT_OWN receives the locally computed values, unless the function returns KZ_DIGEST_UNKNOWN. The
+ * cost is linear in the number of entries that no digest covers yet.
+ */
+enum kz_digest_outcome kz_digests_check(struct kz_digests *digests,
+                                        const struct kz_digest_fields *claimed,
+                                        struct kz_digest_value *out_own);
+
+/* kz_digest_values_match() returns true if A and B cover the same range of entries, so that they
+ * can be compared. kz_digest_values_equal() returns true if all their fields are equal. */
+bool kz_digest_values_match(const struct kz_digest_value *a, const struct kz_digest_value *b);
+bool kz_digest_values_equal(const struct kz_digest_value *a, const struct kz_digest_value *b);
+
+/* Returns the index of the last recorded entry. */
+uint64_t kz_digests_recorded_index(const struct kz_digests *digests);
+/* Returns the index of the entry that the last digest refers to, or 0 if there is no digest yet. */
+uint64_t kz_digests_last(const struct kz_digests *digests);
+/* Returns the number of points (entries that are eligible for a digest) that no digest covers
+ * yet. */
+uint32_t kz_digests_points(const struct kz_digests *digests);
+
+/* Writes the tracker to a state image, as three blocks with TAG. They hold its counters, the
+ * entries that are eligible for a digest, and the results that no digest covers yet. */
+void kz_digests_save(const struct kz_digests *digests, uint32_t tag,
+                     struct kz_image_writer *writer);
+
+/* Restores a saved tracker into DIGESTS, which must be newly created. Returns false if the image is
+ * corrupted; the caller may then only destroy DIGESTS. */
+bool kz_digests_open(struct kz_digests *digests, uint32_t tag, struct kz_image_reader *reader);
+
+#endif

@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Extends the ledger's Merkle tree up to the entry that a checkpoint refers to. It then computes
+ * the root of that tree, and the Merkle root of the waiting applications' queue positions. */
+#include "node/core/ledger/checkpoint_merkle_roots.h"
+
+#include "log/log.h"
+#include "node/core/limits.h"
+
+enum kz_status kz_checkpoint_hashing_run(struct kz_hash_request *request, struct kz_log *log,
+                                         struct kz_tree *tree, const atomic_bool *is_stopping,
+                                         struct kz_hashes *out_hashes, struct kz_error *error)
+{
+    uint8_t leaves[KZ_HASHED_AT_ONCE][KZ_HASH_SIZE];
+    struct kz_hashes hashes = {.at = request->at, .queues = request->waiting.count};
+    enum kz_status status = KZ_OK;
+
+    while (tree->size < request->at && status == KZ_OK && !*is_stopping) {
+        uint64_t left = request->at - tree->size;
+        uint32_t count = left < KZ_HASHED_AT_ONCE ? (uint32_t)left : KZ_HASHED_AT_ONCE;
+        status = kz_log_read_leaves(log, tree->size + 1, count, leaves, error);
+        if (status == KZ_OK) kz_tree_add_all(tree, leaves, count);
+    }
+    if (status == KZ_OK && !*is_stopping) {
+        kz_tree_root(tree, hashes.root);
+        if (hashes.queues > 0)
+            kz_positions_root(request->waiting.queues, hashes.queues, hashes.positions);
+    } else {
+        hashes.unread = tree->size + 1;
+    }
+    *out_hashes = hashes;
+    kz_waiting_release(&request->waiting, &kz_allocator_system);
+    return status;
+}

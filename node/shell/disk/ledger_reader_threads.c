@@ -1,0 +1,135 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Executes the core's requests to read or hash ledger entries on worker threads, and reports each
+ * outcome as an event. */
+#include "node/shell/disk/ledger_reader_threads.h"
+
+#include "client/common/process/logger.h"
+#include "node/core/ledger/checkpoint_merkle_roots.h"
+#include "statemachine/base/infallible_allocation.h"
+
+/* ---- Entries ---- */
+
+struct load_job {
+    struct kz_job job;
+    struct kz_load_request request;
+    enum kz_status status;
+    struct kz_fault fault; /* The location of the corruption, if `status` is KZ_CORRUPT. */
+    struct kz_error error;
+    struct kz_batch *batch;
+    /* The stored result (the outcome of applying it) of each entry that is read. Space is allocated
+     * only if results are requested. */
+    uint8_t results[];
+};
+
+/* Locates the corruption that made the ledger read LOAD fail. It examines only as many entries as
+ * could have fit into the read's size limit. */
+static void examine(struct kz_log *log, struct load_job *load)
+{
+    const struct kz_load_request *request = &load->request;
+    uint64_t fits = request->size_max / (KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_HEADER_SIZE) + 1;
+    uint32_t count = request->count_max < fits ? request->count_max : (uint32_t)fits;
+    struct kz_error error = {.text = ""};
+
+    enum kz_status status =
+        kz_log_examine(log, request->first, count, request->with_results, &load->fault, &error);
+    load->status = status == KZ_OK ? KZ_CORRUPT : status;
+    if (status != KZ_OK) load->error = error;
+}
+
+static void read_entries(void *context, struct kz_job *job)
+{
+    const struct kz_loader *loader = context;
+    struct load_job *load = (struct load_job *)job;
+    const struct kz_load_request *request = &load->request;
+
+    load->status = kz_log_read(loader->log, request->first, request->count_max, request->size_max,
+                               &load->batch, &load->error);
+    if (load->status == KZ_OK && request->with_results)
+        load->status = kz_log_read_results(loader->log, request->first, load->batch->count,
+                                           load->results, &load->error);
+    if (load->status != KZ_OK) {
+        kz_batch_release(load->batch);
+        load->batch = NULL;
+    }
+    if (load->status == KZ_CORRUPT || load->status == KZ_MALFORMED || load->status == KZ_NEWER)
+        examine(loader->log, load);
+}
+
+static void on_loaded(void *context, struct kz_job *job)
+{
+    struct kz_loader *loader = context;
+    struct load_job *load = (struct load_job *)job;
+
+    if (load->status != KZ_OK && load->status != KZ_NOT_FOUND) {
+        loader->failures++;
+        if (!load->request.is_quiet)
+            kz_logger_write(KZ_LEVEL_WARNING, "read_failed first=%llu reason=\"%s\"",
+                            (unsigned long long)load->request.first, load->error.text);
+    }
+    kz_inbox_add(loader->inbox,
+                 &(struct kz_event){.type = KZ_EVENT_LOADED,
+                                    .ticket = load->request.ticket,
+                                    .status = load->status,
+                                    .fault = load->fault,
+                                    .batch = load->batch,
+                                    .results = load->request.with_results ? load->results : NULL});
+    kz_inbox_keep(loader->inbox, load);
+}
+
+void kz_loader_submit(struct kz_loader *loader, const struct kz_load_request *request)
+{
+    struct load_job *load =
+        kz_memory_zeroed(sizeof *load + (request->with_results ? request->count_max : 0));
+
+    load->request = *request;
+    kz_worker_submit(&loader->worker, &load->job, read_entries, on_loaded);
+}
+
+/* ---- Hashes ---- */
+
+struct hashing {
+    struct kz_job job;
+    struct kz_hash_request request;
+    struct kz_hashes hashes;
+    enum kz_status status;
+    struct kz_error error;
+};
+
+static void hash(void *context, struct kz_job *job)
+{
+    struct kz_loader *loader = context;
+    struct hashing *hashing = (struct hashing *)job;
+
+    hashing->status =
+        kz_checkpoint_hashing_run(&hashing->request, loader->log, &loader->tree,
+                                  &loader->hasher.is_stopping, &hashing->hashes, &hashing->error);
+}
+
+static void on_hashed(void *context, struct kz_job *job)
+{
+    struct kz_loader *loader = context;
+    struct hashing *hashing = (struct hashing *)job;
+
+    if (hashing->status != KZ_OK)
+        kz_logger_write(KZ_LEVEL_WARNING, "hash_failed at=%llu reason=\"%s\"",
+                        (unsigned long long)hashing->request.at, hashing->error.text);
+    kz_inbox_add(loader->inbox,
+                 &(struct kz_event){.type = KZ_EVENT_HASHED, .hashes = &hashing->hashes});
+    kz_inbox_keep(loader->inbox, hashing);
+}
+
+void kz_loader_hash(struct kz_loader *loader, const struct kz_hash_request *request)
+{
+    struct hashing *hashing = kz_memory_zeroed(sizeof *hashing);
+
+    hashing->request = *request;
+    kz_worker_submit(&loader->hasher, &hashing->job, hash, on_hashed);
+}
+
+void kz_loader_start(struct kz_loader *loader, uv_loop_t *loop, struct kz_log *log,
+                     struct kz_inbox *inbox)
+{
+    *loader = (struct kz_loader){.log = log, .inbox = inbox};
+    kz_worker_start(&loader->worker, loop, "kezekd-read", loader);
+    kz_worker_start(&loader->hasher, loop, "kezekd-hash", loader);
+}
