@@ -25,9 +25,10 @@ static bool is_staff(uint8_t role)
     return role < KZ_ROLE_END && role != KZ_PORTAL;
 }
 
-/* Returns the role and the actor ID under which the entry in STEP is counted. An actor that was
- * never registered is still counted under its own ID. Entries from before the first actor was
- * registered are all counted under ID 0, because their actor IDs have no meaning. */
+/* Returns the role and the actor (user) ID under which the entry in STEP is counted. Normally this
+ * is the actor ID in the entry, even if that actor was never registered. The exception is an entry
+ * from before any actor was registered. Actor IDs had no meaning then, so such an entry is counted
+ * under ID 0. */
 static struct kz_author author_of(const struct kz_replay_step *step, bool has_actors)
 {
     uint8_t role = kz_author_of(step->entry, step->writer, has_actors);

@@ -43,8 +43,10 @@ static enum kz_status add(void *context, const struct kz_machine *machine,
     return kz_change_index_add(builder->changes, builder->steps.items, builder->steps.count, error);
 }
 
-/* Adds the entries of LOG that the change index CHANGES does not cover yet, by applying them to
- * STATE. STATE must not be newer than the last entry that CHANGES covers. */
+/* Extends the queue change index CHANGES to the end of LOG, starting from the saved state STATE.
+ * First applies entries to STATE until it reaches the end of the index. Then applies the remaining
+ * entries, and adds their queue changes to the index. STATE must not already be past the end of the
+ * index. */
 static enum kz_status extend_from_state(struct kz_change_index *changes, struct kz_log *log,
                                         struct kz_history_state *state, struct kz_error *error)
 {
@@ -56,9 +58,9 @@ static enum kz_status extend_from_state(struct kz_change_index *changes, struct 
     return status == KZ_OK ? seal(changes, log, last, error) : status;
 }
 
-/* Adds the entries that the change index CHANGES does not cover yet, by replaying LOG from the
- * start. The caller needs only the entries up to TO, so an invalid entry after TO ends the replay
- * without an error. */
+/* Extends the queue change index CHANGES to the end of LOG, by replaying LOG from its first entry.
+ * The caller needs only the entries up to TO. If the replay fails after TO, the index therefore
+ * ends at the last valid entry, and the replay's error is ignored. */
 static enum kz_status extend_by_replay(struct kz_change_index *changes, struct kz_log *log,
                                        uint64_t to, struct kz_error *error)
 {

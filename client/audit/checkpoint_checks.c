@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Verification of checkpoints during a replay. A checkpoint describes the state at an earlier
- * `barrier` entry. The waiting applications are therefore copied at that barrier, and the copy is
- * hashed in the background once the replay reaches the checkpoint. */
+/* Verification of checkpoints during a replay. A checkpoint signs the state at an earlier marker
+ * entry, called a barrier. When the replay reaches a barrier, it copies the list of waiting
+ * applications. When it reaches the matching checkpoint, a background thread hashes that copy. */
 #include "client/audit/checkpoint_checks.h"
 
 #include "log/merkle/tree.h"
@@ -15,17 +15,20 @@
 #include <string.h>
 
 /* The maximum number of checkpoints whose queue positions are hashed at the same time. */
-#define POINTS_MAX 8
+#define PENDING_CHECKS_MAX 8
 
-/* The data for verifying the queue positions in one checkpoint. It holds a copy of the applications
- * that were waiting at the `barrier` entry to which the checkpoint refers, and the Merkle root that
- * the checkpoint gives for their positions. */
-struct positions_point {
-    uint64_t at; /* The barrier's index, or 0 if this slot is unused. */
+/* A pending check of the queue positions that one checkpoint signs. The checkpoint describes the
+ * state at an earlier marker entry, called a barrier. `waiting` is a copy of the applications that
+ * were waiting at that barrier. The Merkle root of their positions must equal the root in the
+ * checkpoint. */
+struct positions_check {
+    uint64_t at; /* The index of the barrier entry, or 0 if this struct is unused. */
     struct kz_waiting_copy waiting;
-    uint64_t entry; /* The checkpoint's entry index, or 0 until the replay reaches it. */
+    /* The index of the checkpoint entry, or 0 until the replay reaches that entry. */
+    uint64_t entry;
     uint8_t claimed[KZ_HASH_SIZE];
-    /* One hash for each queue of applications, or NULL until the replay reaches the checkpoint. */
+    /* The hash of each queue in `waiting`. It is NULL until the replay reaches the checkpoint
+     * entry. */
     uint8_t (*hashes)[KZ_HASH_SIZE];
     atomic_uint next; /* The next queue to hash. */
     pthread_t thread;
@@ -35,15 +38,15 @@ struct positions_point {
 struct kz_checkpoint_checks {
     struct kz_checkpoint_verifier *verifier;
     unsigned next;
-    struct positions_point
-        points[POINTS_MAX]; /* A ring buffer, in which slot `next` is the oldest. */
+    struct positions_check
+        points[PENDING_CHECKS_MAX]; /* A ring buffer. The element at index `next` is the oldest. */
 };
 
-struct kz_checkpoint_checks *kz_checkpoint_checks_create(const struct kz_trusted_cluster *known)
+struct kz_checkpoint_checks *kz_checkpoint_checks_create(const struct kz_trusted_cluster *trusted)
 {
     struct kz_checkpoint_checks *checks = calloc(1, sizeof *checks);
     if (checks == NULL) return NULL;
-    checks->verifier = kz_checkpoint_verifier_create(known);
+    checks->verifier = kz_checkpoint_verifier_create(trusted);
     if (checks->verifier != NULL) return checks;
     free(checks);
     return NULL;
@@ -68,80 +71,81 @@ static enum kz_status fail_positions(uint64_t entry, struct kz_error *error)
  * Several threads can run this function at once, and each queue is taken by only one of them. */
 static void *hash(void *argument)
 {
-    struct positions_point *point = argument;
-    unsigned next = atomic_fetch_add(&point->next, 1);
-    for (; next < point->waiting.count; next = atomic_fetch_add(&point->next, 1))
-        kz_positions_hash(&point->waiting.queues[next], point->hashes[next]);
+    struct positions_check *check = argument;
+    unsigned next = atomic_fetch_add(&check->next, 1);
+    for (; next < check->waiting.count; next = atomic_fetch_add(&check->next, 1))
+        kz_positions_hash(&check->waiting.queues[next], check->hashes[next]);
     return NULL;
 }
 
-static void start_hashing(struct positions_point *point)
+static void start_hashing(struct positions_check *check)
 {
     const struct kz_allocator *allocator = &kz_allocator_system;
-    point->hashes =
-        allocator->allocate(allocator->context, point->waiting.count * sizeof *point->hashes);
-    point->has_thread = pthread_create(&point->thread, NULL, hash, point) == 0;
+    check->hashes =
+        allocator->allocate(allocator->context, check->waiting.count * sizeof *check->hashes);
+    check->has_thread = pthread_create(&check->thread, NULL, hash, check) == 0;
 }
 
-/* Helps to hash the remaining queues, and waits for the background thread. Returns true if the
- * Merkle root over all queues equals the one in the checkpoint. */
-static bool positions_match(struct positions_point *point)
+/* Completes the hashing for CHECK. The calling thread hashes the queues that the background thread
+ * has not taken yet, and then waits for that thread. Returns true if the Merkle root over all
+ * queues equals the root in the checkpoint. */
+static bool positions_match(struct positions_check *check)
 {
     struct kz_tree tree = {0};
     uint8_t root[KZ_HASH_SIZE];
-    if (point->hashes == NULL) return true; /* No checkpoint refers to this barrier. */
+    if (check->hashes == NULL) return true; /* No hashing was started, so nothing can differ. */
 
-    (void)hash(point);
-    if (point->has_thread) (void)pthread_join(point->thread, NULL);
-    for (uint32_t i = 0; i < point->waiting.count; i++)
-        kz_tree_add(&tree, point->hashes[i]);
+    (void)hash(check);
+    if (check->has_thread) (void)pthread_join(check->thread, NULL);
+    for (uint32_t i = 0; i < check->waiting.count; i++)
+        kz_tree_add(&tree, check->hashes[i]);
     kz_tree_root(&tree, root);
-    return memcmp(root, point->claimed, KZ_HASH_SIZE) == 0;
+    return memcmp(root, check->claimed, KZ_HASH_SIZE) == 0;
 }
 
-/* Finishes comparing the queue positions in POINT with their checkpoint, and clears POINT for
- * reuse. */
-static enum kz_status finish_point(struct positions_point *point, struct kz_error *error)
+/* Waits until the queue positions in CHECK are hashed, and compares the result with the checkpoint.
+ * Then clears CHECK for reuse. Errors: KZ_CORRUPT if the hashes differ. */
+static enum kz_status finish_check(struct positions_check *check, struct kz_error *error)
 {
     const struct kz_allocator *allocator = &kz_allocator_system;
-    enum kz_status status = positions_match(point) ? KZ_OK : fail_positions(point->entry, error);
-    allocator->release(allocator->context, point->hashes,
-                       point->waiting.count * sizeof *point->hashes);
-    kz_waiting_release(&point->waiting, allocator);
-    *point = (struct positions_point){.at = 0};
+    enum kz_status status = positions_match(check) ? KZ_OK : fail_positions(check->entry, error);
+    allocator->release(allocator->context, check->hashes,
+                       check->waiting.count * sizeof *check->hashes);
+    kz_waiting_release(&check->waiting, allocator);
+    *check = (struct positions_check){.at = 0};
     return status;
 }
 
 /* ---- The replay thread ---- */
 
-static enum kz_status note_point(struct kz_checkpoint_checks *checks,
-                                 const struct kz_replay_step *step, struct kz_error *error)
+static enum kz_status copy_positions(struct kz_checkpoint_checks *checks,
+                                     const struct kz_replay_step *step, struct kz_error *error)
 {
-    struct positions_point *point = &checks->points[checks->next];
+    struct positions_check *check = &checks->points[checks->next];
     if (!kz_checkpoint_verifier_wants_positions(checks->verifier, step->machine)) return KZ_OK;
-    enum kz_status status = finish_point(point, error);
+    enum kz_status status = finish_check(check, error);
     if (status != KZ_OK) return status;
 
-    checks->next = (checks->next + 1) % POINTS_MAX;
-    point->at = step->index;
-    kz_waiting_capture(step->machine, &kz_allocator_system, &point->waiting);
+    checks->next = (checks->next + 1) % PENDING_CHECKS_MAX;
+    check->at = step->index;
+    kz_waiting_capture(step->machine, &kz_allocator_system, &check->waiting);
     return KZ_OK;
 }
 
 static enum kz_status compare(struct kz_checkpoint_checks *checks, uint64_t entry,
                               const struct kz_checkpoint_fields *checkpoint, struct kz_error *error)
 {
-    struct positions_point *point = NULL;
-    for (unsigned i = 0; i < POINTS_MAX; i++) {
-        if (checks->points[i].at == checkpoint->at) point = &checks->points[i];
+    struct positions_check *check = NULL;
+    for (unsigned i = 0; i < PENDING_CHECKS_MAX; i++) {
+        if (checks->points[i].at == checkpoint->at) check = &checks->points[i];
     }
-    uint64_t queues = point == NULL ? 0 : point->waiting.count;
+    uint64_t queues = check == NULL ? 0 : check->waiting.count;
     if (checkpoint->queues != queues) return fail_positions(entry, error);
     if (queues == 0) return KZ_OK;
-    KZ_ASSERT(point->entry == 0); /* The verifier rejects a second checkpoint for a barrier. */
-    point->entry = entry;
-    memcpy(point->claimed, checkpoint->positions, KZ_HASH_SIZE);
-    start_hashing(point);
+    KZ_ASSERT(check->entry == 0); /* A duplicate checkpoint would have been rejected earlier. */
+    check->entry = entry;
+    memcpy(check->claimed, checkpoint->positions, KZ_HASH_SIZE);
+    start_hashing(check);
     return KZ_OK;
 }
 
@@ -155,7 +159,7 @@ enum kz_status kz_checkpoint_checks_take(struct kz_checkpoint_checks *checks,
                                                .root = step->root};
     enum kz_status status = kz_checkpoint_verifier_take(checks->verifier, &examined, error);
     if (status != KZ_OK) return status;
-    if (step->entry->type == KZ_BARRIER) return note_point(checks, step, error);
+    if (step->entry->type == KZ_BARRIER) return copy_positions(checks, step, error);
     if (step->entry->type != KZ_CHECKPOINT) return KZ_OK;
     return compare(checks, step->index, &step->entry->checkpoint, error);
 }
@@ -164,11 +168,11 @@ enum kz_status kz_checkpoint_checks_finish(struct kz_checkpoint_checks *checks,
                                            struct kz_error *error)
 {
     enum kz_status status = KZ_OK;
-    for (unsigned i = 0; i < POINTS_MAX; i++) {
-        struct positions_point *point = &checks->points[(checks->next + i) % POINTS_MAX];
+    for (unsigned i = 0; i < PENDING_CHECKS_MAX; i++) {
+        struct positions_check *check = &checks->points[(checks->next + i) % PENDING_CHECKS_MAX];
         struct kz_error later;
-        enum kz_status of_point = finish_point(point, status == KZ_OK ? error : &later);
-        if (status == KZ_OK) status = of_point;
+        enum kz_status check_status = finish_check(check, status == KZ_OK ? error : &later);
+        if (status == KZ_OK) status = check_status;
     }
     return status;
 }
@@ -186,18 +190,18 @@ enum kz_status kz_checkpoint_checks_evaluate(const struct kz_checkpoint_checks *
                                              const char *cluster_file, struct kz_error *error)
 {
     const struct kz_checkpoint_verifier *verifier = kz_checkpoint_checks_verifier(checks);
-    uint64_t unvouched = kz_checkpoint_verifier_untrusted_index(verifier);
+    uint64_t untrusted_index = kz_checkpoint_verifier_untrusted_index(verifier);
     if (cluster_file == NULL) return KZ_OK;
     if (kz_checkpoint_verifier_last_trusted(verifier)->entry == 0)
         return kz_error_set(
             error, KZ_CORRUPT,
             "no checkpoint of this ledger is signed by a majority of the nodes in %s%s",
             cluster_file,
-            unvouched == 0 ? "" : ". Get a newer cluster file with `kezek cluster describe`");
-    if (unvouched == 0) return KZ_OK;
+            untrusted_index == 0 ? "" : ". Get a newer cluster file with `kezek cluster describe`");
+    if (untrusted_index == 0) return KZ_OK;
     return kz_error_set(error, KZ_CORRUPT,
                         "entry %" PRIu64
                         " was signed by nodes whose membership no majority of the earlier nodes "
                         "has signed. Get a newer cluster file with `kezek cluster describe`",
-                        unvouched);
+                        untrusted_index);
 }

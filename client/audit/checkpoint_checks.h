@@ -15,18 +15,20 @@
 
 struct kz_checkpoint_checks;
 
-/* Creates the checks. KNOWN holds the trusted node keys from a cluster file, or is NULL to trust
- * the keys in the ledger (see kz_checkpoint_verifier_create()). Returns NULL if there is not enough
- * memory. */
-struct kz_checkpoint_checks *kz_checkpoint_checks_create(const struct kz_trusted_cluster *known);
+/* Creates the state for verifying one ledger's checkpoints. TRUSTED holds the nodes' public keys
+ * from a cluster file. If it is NULL, the keys that the ledger itself lists are trusted. Returns
+ * NULL if there is not enough memory. */
+struct kz_checkpoint_checks *kz_checkpoint_checks_create(const struct kz_trusted_cluster *trusted);
 void kz_checkpoint_checks_destroy(struct kz_checkpoint_checks *checks); /* Accepts NULL. */
 
 /* Returns the underlying verifier, which knows which checkpoints have been verified so far. */
 const struct kz_checkpoint_verifier *
 kz_checkpoint_checks_verifier(const struct kz_checkpoint_checks *checks);
 
-/* Checks the entry that a replay has just applied. The replay must compute Merkle roots (`hash` in
- * struct kz_replay). Errors: those of kz_checkpoint_verifier_take(). */
+/* Processes STEP, the entry that a replay has just applied, and verifies it if it is a checkpoint.
+ * Call this for every entry. The replay must compute Merkle roots (`hash` in struct kz_replay).
+ * Errors: KZ_CORRUPT if a checkpoint does not match the ledger, and the other errors of
+ * kz_checkpoint_verifier_take(). */
 enum kz_status kz_checkpoint_checks_take(struct kz_checkpoint_checks *checks,
                                          const struct kz_replay_step *step, struct kz_error *error);
 

@@ -37,7 +37,7 @@ static void on_move(void *context, const struct kz_step *step, const struct kz_m
 {
     struct position_history *position_history = context;
     if ((position_history->count & (position_history->count - 1)) ==
-        0) { /* The capacity doubles, so the list is full. */
+        0) { /* The list is full when its length is 0 or a power of two. */
         size_t capacity = position_history->count == 0 ? 1 : 2 * position_history->count;
         struct position_change *list = realloc(position_history->list, capacity * sizeof *list);
         position_history->failed |= list == NULL;
@@ -71,15 +71,16 @@ static struct position_change current(const struct position_history *position_hi
     return cursor == 0 ? none : position_history->list[cursor - 1];
 }
 
-/* Finds the last entry that moved the second application of HISTORIES ahead of the first. OUT_MET
- * is set if the two ever waited in the same queue at the same time. */
+/* Finds the last entry at which the application of HISTORIES[1] overtook the application of
+ * HISTORIES[0]. OUT_SHARED_QUEUE is set to true if the two ever waited in the same queue at the
+ * same time. */
 static struct crossing find_crossing(const struct position_history histories[static 2],
-                                     bool *out_met)
+                                     bool *out_shared_queue)
 {
     size_t cursors[2] = {0, 0};
     struct crossing found = {0};
     bool is_ahead = false;
-    *out_met = false;
+    *out_shared_queue = false;
     for (;;) {
         uint32_t index = UINT32_MAX;
         struct position_change before[2];
@@ -99,7 +100,7 @@ static struct crossing find_crossing(const struct position_history histories[sta
         if (!is_one_queue || after[0].position == 0 || after[1].position == 0) continue;
         bool was_ahead = is_ahead;
         is_ahead = after[1].position < after[0].position;
-        *out_met = true;
+        *out_shared_queue = true;
         if (is_ahead && !was_ahead)
             found = (struct crossing){index,
                                       {before[0].position, before[1].position},
@@ -160,16 +161,16 @@ static int print_crossing(struct kz_log *log, const struct position_history hist
 {
     char first[NUMBER_SIZE];
     char second[NUMBER_SIZE];
-    bool met = false;
+    bool shared_queue = false;
     struct kz_error error = {.text = ""};
     struct kz_machine *machine = NULL;
-    struct crossing crossing = find_crossing(histories, &met);
+    struct crossing crossing = find_crossing(histories, &shared_queue);
     (void)snprintf(first, sizeof first, "%" PRIu64, histories[0].application);
     (void)snprintf(second, sizeof second, "%" PRIu64, histories[1].application);
     const struct kz_placeholder placeholders[] = {{"y", first}, {"x", second}};
     print_message(catalogue,
                   crossing.index != 0 ? "passed"
-                  : met               ? "behind"
+                  : shared_queue      ? "behind"
                                       : "apart",
                   placeholders, 2);
     if (crossing.index == 0) return KZ_EXIT_OK;
@@ -189,17 +190,18 @@ static int print_crossing(struct kz_log *log, const struct position_history hist
     return KZ_EXIT_OK;
 }
 
-/* Prints how the second application of HISTORIES passed the first and, if the order was later
- * reversed, how that happened. */
+/* Prints the last entry at which the application of HISTORIES[1] overtook the application of
+ * HISTORIES[0]. If a later entry restored the original order, prints that entry too. */
 static int print_both_directions(struct kz_log *log,
                                  const struct position_history histories[static 2],
                                  const struct kz_catalogue *catalogue)
 {
-    bool met = false;
+    bool shared_queue = false;
     const struct position_history swapped[2] = {histories[1], histories[0]};
-    uint32_t index = find_crossing(histories, &met).index;
+    uint32_t index = find_crossing(histories, &shared_queue).index;
     int exit_code = print_crossing(log, histories, catalogue);
-    if (exit_code != KZ_EXIT_OK || index == 0 || find_crossing(swapped, &met).index < index)
+    if (exit_code != KZ_EXIT_OK || index == 0 ||
+        find_crossing(swapped, &shared_queue).index < index)
         return exit_code;
     return print_crossing(log, swapped, catalogue);
 }

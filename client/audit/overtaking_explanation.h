@@ -7,10 +7,11 @@
 #include "client/common/i18n/catalogue.h"
 #include "client/replay/history/change_index.h"
 
-/* Prints the last entry, up to index TO, that moved the application PASSING ahead of APPLICATION in
- * their queue. The output includes the entry's author and both positions before and after it. The
- * two applications are compared only while both are waiting in the same queue. CHANGES is the queue
- * change index of LOG. Reports any error, and returns an exit code. */
+/* Prints the entry at which the application PASSING last overtook APPLICATION in their queue. Only
+ * entries up to index TO are considered, and only while both applications wait in the same queue.
+ * The output names the entry's author, and shows the two positions before and after the entry.
+ * CHANGES is the index that lists how each entry of LOG changed the queues. Reports any error, and
+ * returns an exit code. */
 int kz_passed_by_explain(struct kz_log *log, const struct kz_change_index *changes,
                          uint64_t application, uint64_t passing, uint64_t to,
                          const struct kz_catalogue *catalogue);

@@ -49,9 +49,9 @@ void kz_read_ahead_chunk_finish(struct kz_read_ahead_chunk *chunk)
 
 /* ---- The reader thread ---- */
 
-/* Returns true if the ledger's Merkle root is needed at entry I of BATCH. That is the case at a
- * `barrier`, whose root a checkpoint may sign, and at the last entry. No other roots are computed,
- * because each one costs several hashes. */
+/* Returns true if the ledger's Merkle root is needed at entry I of BATCH. It is needed at the last
+ * entry to be read, and at each `barrier` (a marker entry that a later checkpoint may sign). No
+ * other roots are computed, because each one costs several hashes. */
 static bool needs_root(const struct kz_read_ahead *reader, const struct kz_batch *batch, uint32_t i)
 {
     uint32_t size = 0;

@@ -16,7 +16,8 @@
 struct kz_read_ahead;
 
 enum kz_read_ahead_kind {
-    /* Only the encoded entries. Their stored results are not read, and so may be corrupted. */
+    /* Read only the encoded entries. Their stored results (accepted or refused) are skipped, so
+     * corrupted results cause no error. */
     KZ_READ_AHEAD_RECORDS,
     KZ_READ_AHEAD_RESULTS,
     /* The encoded entries, their stored results, and the ledger's Merkle root at each `barrier`
@@ -29,9 +30,9 @@ enum kz_read_ahead_kind {
 struct kz_read_ahead_chunk {
     struct kz_batch *batch;
     uint8_t *results;
-    /* The ledger's Merkle root at each entry of the chunk. With KZ_READ_AHEAD_HASHED, an element is
-     * set only for a `barrier` entry and for the last entry to be read. The pointer is NULL if no
-     * element is set. */
+    /* An array of the ledger's Merkle roots, with one element per entry of the chunk. Roots are
+     * computed only with KZ_READ_AHEAD_HASHED, and only for `barrier` entries and the last entry to
+     * be read. The pointer is NULL if the chunk has no computed root. */
     uint8_t (*roots)[KZ_HASH_SIZE];
 };
 

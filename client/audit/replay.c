@@ -139,7 +139,7 @@ enum kz_status kz_replay_run(const struct kz_replay *replay, struct kz_machine *
     return KZ_OK;
 }
 
-int kz_replay_to(const char *data, const struct kz_when *point, uint32_t territory,
+int kz_replay_to(const char *data, const struct kz_when *when, uint32_t territory,
                  kz_replay_visit on_step, void *context, struct kz_machine **out_machine)
 {
     struct kz_source source;
@@ -147,7 +147,7 @@ int kz_replay_to(const char *data, const struct kz_when *point, uint32_t territo
     if (exit_code != KZ_EXIT_OK) return exit_code;
 
     uint64_t at = 0;
-    exit_code = kz_when_find_last(&source, point, territory, &at);
+    exit_code = kz_when_find_last(&source, when, territory, &at);
     if (exit_code == KZ_EXIT_OK) {
         struct kz_error error = {.text = ""};
         const struct kz_replay replay = {.log = source.log,

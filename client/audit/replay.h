@@ -19,16 +19,17 @@ struct kz_replay_step {
     /* The role and key of the entry's author just before the entry was applied, or NULL if the
      * author was not a registered actor. */
     const struct kz_actor_fields *writer;
-    /* The ledger's Merkle root up to this entry. It is set only if the replay computes roots
-     * (`hash` in struct kz_replay), and only for a `barrier` entry or the last entry. Otherwise it
-     * is NULL. */
+    /* The Merkle root of all entries up to this one, or NULL if it was not computed. Roots are
+     * computed only if `hash` is set in struct kz_replay. Even then, only the last entry and
+     * `barrier` entries (the markers that checkpoints refer to) get one. */
     const uint8_t *root;
 };
 
 struct kz_replay {
     struct kz_log *log;
     uint64_t to;
-    bool hash;        /* True to compute Merkle roots, as with KZ_READ_AHEAD_HASHED. */
+    /* True to compute the ledger's Merkle root at each `barrier` entry and at the last entry. */
+    bool hash;
     const char *verb; /* The verb for the progress line, such as "verified". */
     /* An optional callback that is called after each entry. */
     enum kz_status (*on_step)(void *context, const struct kz_replay_step *step,
@@ -48,11 +49,11 @@ enum kz_status kz_replay_run(const struct kz_replay *replay, struct kz_machine *
 typedef enum kz_status (*kz_replay_visit)(void *context, const struct kz_replay_step *step,
                                           struct kz_error *error);
 
-/* Replays the ledger in the directory DATA up to POINT, and stores the resulting state in
- * OUT_MACHINE. POINT is an entry index or a time, which kz_when_find_last() resolves in the local
- * time of TERRITORY. ON_STEP, unless it is NULL, is called after each entry. Reports any error, and
- * returns an exit code. */
-int kz_replay_to(const char *data, const struct kz_when *point, uint32_t territory,
+/* Replays the ledger in the directory DATA up to WHEN, and stores the resulting state in
+ * OUT_MACHINE. WHEN is an entry index or a time. A time without a UTC offset is local time in
+ * TERRITORY. ON_STEP, unless it is NULL, is called after each entry. Reports any error, and returns
+ * an exit code. */
+int kz_replay_to(const char *data, const struct kz_when *when, uint32_t territory,
                  kz_replay_visit on_step, void *context, struct kz_machine **out_machine);
 
 /* Returns a new state machine with a random seed for its hash tables. */

@@ -95,32 +95,32 @@ enum kz_status kz_saved_proof_compare(const struct kz_saved_proof *saved, struct
 }
 
 void kz_saved_proof_take(struct kz_saved_proof *saved, const struct kz_replay_step *step,
-                         const struct kz_verified_checkpoint *vouched)
+                         const struct kz_verified_checkpoint *last_trusted)
 {
     if (saved->path == NULL || step->index != saved->proof->checkpoint.fields.at) return;
-    saved->vouched = vouched->entry == 0 ? 0 : vouched->checkpoint.at;
+    saved->vouched = last_trusted->entry == 0 ? 0 : last_trusted->checkpoint.at;
     saved->differs = step->root == NULL ||
                      memcmp(step->root, saved->proof->checkpoint.fields.root, KZ_HASH_SIZE) != 0;
 }
 
-enum kz_status kz_saved_proof_evaluate(const struct kz_saved_proof *saved, uint64_t last,
-                                       const struct kz_verified_checkpoint *vouched,
+enum kz_status kz_saved_proof_evaluate(const struct kz_saved_proof *saved, uint64_t last_index,
+                                       const struct kz_verified_checkpoint *last_trusted,
                                        struct kz_error *error)
 {
     if (saved->path == NULL) return KZ_OK;
     uint64_t at = saved->proof->checkpoint.fields.at;
-    if (last < at)
+    if (last_index < at)
         return kz_error_set(error, KZ_CORRUPT,
                             "the ledger ends with entry %" PRIu64 ", but the nodes signed %" PRIu64
                             " entries (%s): the last entries are missing",
-                            last, at, saved->path);
+                            last_index, at, saved->path);
     if (!saved->differs) return KZ_OK;
-    if (vouched->entry > 0 && vouched->checkpoint.at >= at)
+    if (last_trusted->entry > 0 && last_trusted->checkpoint.at >= at)
         return kz_error_set(error, KZ_CORRUPT,
                             "two checkpoints disagree about the first %" PRIu64
                             " entries: %s, and the one in entry %" PRIu64
                             ". The nodes signed two histories. Keep both checkpoints as evidence",
-                            at, saved->path, vouched->entry);
+                            at, saved->path, last_trusted->entry);
     return kz_error_set(error, KZ_CORRUPT,
                         "an entry from %" PRIu64 " to %" PRIu64
                         " is bad: one was changed, added or removed after the nodes signed %s",

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads proofs and cluster files, and checks a ledger against a proof that somebody saved earlier.
- * A proof contains a checkpoint, in which the nodes signed the ledger's first entries. The ledger
- * must still begin with exactly those entries, and must still contain the entry that was proved. */
+ *
+ * A proof contains the nodes' signatures on the Merkle root of entries 1 to N. The ledger must
+ * still begin with exactly those N entries. If the proof is about a single entry, the ledger must
+ * also contain that entry unchanged.
+ */
 #ifndef KZ_AUDIT_SAVED_PROOF_COMPARISON_H
 #define KZ_AUDIT_SAVED_PROOF_COMPARISON_H
 
@@ -25,9 +28,9 @@ enum kz_status kz_saved_proof_read_cluster(const char *path, struct kz_trusted_c
 struct kz_saved_proof {
     const char *path; /* The proof's path, or NULL if no proof was given. */
     const struct kz_proof_text *proof;
-    /* The last index that is covered by a trusted checkpoint in the ledger itself, or 0 if there is
-     * none. It is recorded when the replay reaches the proof's last entry. If the ledger differs
-     * from the proof, the bad entry comes after this index. */
+    /* The number of entries at the start of the ledger that its own trusted checkpoints confirm.
+     * Only checkpoints among the entries that the proof covers are counted. If the ledger differs
+     * from the proof, the modified entry comes after the confirmed ones. */
     uint64_t vouched;
     bool differs;
 };
@@ -37,19 +40,25 @@ struct kz_saved_proof {
 enum kz_status kz_saved_proof_compare(const struct kz_saved_proof *saved, struct kz_log *log,
                                       struct kz_error *error);
 
-/* Processes one replayed entry. If it is the last entry that the proof's checkpoint covers,
- * compares the ledger's Merkle root with the signed one, and records the outcome in SAVED. VOUCHED
- * is the last trusted checkpoint in the ledger so far. */
+/* Processes the replayed entry in STEP. The saved proof contains the Merkle root of entries 1 to N.
+ * At entry N, this function compares that root with the ledger's root, and records the outcome in
+ * SAVED. At all other entries it does nothing.
+ *
+ * LAST_TRUSTED is the latest checkpoint that the replay has verified with trusted keys. If the
+ * roots differ, it narrows down the range of entries that may have been modified.
+ */
 void kz_saved_proof_take(struct kz_saved_proof *saved, const struct kz_replay_step *step,
-                         const struct kz_verified_checkpoint *vouched);
+                         const struct kz_verified_checkpoint *last_trusted);
 
-/* Checks the proof against a ledger of LAST entries that has passed all other checks.
+/* Decides whether the ledger matches the saved proof, after the ledger has passed all other checks.
+ * LAST_INDEX is the index of the ledger's last entry. LAST_TRUSTED is the ledger's last checkpoint
+ * that was signed with trusted keys.
  *
  * Errors: KZ_CORRUPT if entries are missing at the end of the ledger, if the ledger has different
  * entries, or if the nodes signed two conflicting versions of the ledger.
  */
-enum kz_status kz_saved_proof_evaluate(const struct kz_saved_proof *saved, uint64_t last,
-                                       const struct kz_verified_checkpoint *vouched,
+enum kz_status kz_saved_proof_evaluate(const struct kz_saved_proof *saved, uint64_t last_index,
+                                       const struct kz_verified_checkpoint *last_trusted,
                                        struct kz_error *error);
 
 #endif

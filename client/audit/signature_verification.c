@@ -72,8 +72,8 @@ static void *check_share(void *argument)
     return NULL;
 }
 
-/* Verifies all shares. The calling thread takes the first share, and any share whose thread fails
- * to start. */
+/* Verifies the batch of signatures, which is split into one share per thread. The calling thread
+ * verifies the first share itself, and also any share whose thread fails to start. */
 static void check_all(struct kz_signatures *signatures)
 {
     struct share shares[THREADS_MAX];

@@ -60,10 +60,10 @@ static uint64_t search(struct kz_log *log, const struct kz_read_ahead_chunk *chu
     return 0;
 }
 
-/* Shortens the scan for the local time LIMIT by using the latest state image (saved state) from
- * before that time. Sets CLOCK to the territory's UTC offset in that image. Returns the index at
- * which the scan can start: the entry after the image, or 1 if there is no such image or the ledger
- * cannot be read. */
+/* Returns the index at which a scan for the local time LIMIT can start. Looks for the latest state
+ * image (saved state) from before LIMIT. If there is one, sets CLOCK to the territory's UTC offset
+ * in that image, and returns the index after the image. Returns 1 if there is no such image or the
+ * ledger cannot be read. */
 static uint64_t skip_to_image(const struct kz_source *source, int64_t limit, struct clock *clock)
 {
     uint64_t index = 0;
@@ -86,11 +86,12 @@ static uint64_t skip_to_image(const struct kz_source *source, int64_t limit, str
 }
 
 /* Finds the first entry at or after the local time LIMIT, or the index after the last entry if
- * there is none. Reports any error, and returns an exit code. */
-static int find(const struct kz_source *source, const struct kz_when *point, int64_t limit,
+ * there is none. LIMIT is in the UTC offset of WHEN, or in that of TERRITORY if WHEN has no offset.
+ * Reports any error, and returns an exit code. */
+static int find(const struct kz_source *source, const struct kz_when *when, int64_t limit,
                 uint32_t territory, uint64_t *out_index)
 {
-    struct clock clock = {territory, point->utc_offset_minutes, point->has_offset};
+    struct clock clock = {territory, when->utc_offset_minutes, when->has_offset};
     struct kz_error error = {.text = ""};
     struct kz_read_ahead *reader = NULL;
     uint64_t last = kz_log_last_index(source->log);
@@ -115,51 +116,53 @@ static int find(const struct kz_source *source, const struct kz_when *point, int
     return KZ_EXIT_OK;
 }
 
-/* Prints a warning if the time POINT is after the ledger's last entry, because this copy of the
- * ledger may then lack entries that the user wants. If POINT has no UTC offset, the largest
- * possible offset is assumed, which gives the earliest instant that POINT can mean. The warning is
- * therefore never false, but it may be missing if the ledger ends only a few hours before POINT. */
-static void warn_if_past_end(const struct kz_source *source, const struct kz_when *point)
+/* Prints a warning if the time WHEN is after the ledger's last entry, because this copy of the
+ * ledger may then lack entries that the user wants.
+ *
+ * A time without a UTC offset is read as UTC+14, which gives the earliest instant that it can mean.
+ * This avoids false warnings, but misses a ledger that ends only a few hours before WHEN.
+ */
+static void warn_if_past_end(const struct kz_source *source, const struct kz_when *when)
 {
     uint64_t next = 0;
     struct kz_error error;
     uint64_t last = kz_log_last_index(source->log);
-    int64_t ahead = point->has_offset ? point->utc_offset_minutes * MINUTE_MS : AHEAD_MAX;
-    if (kz_time_search_find(source->log, point->begin - ahead, &next, &error) == KZ_OK &&
+    int64_t ahead = when->has_offset ? when->utc_offset_minutes * MINUTE_MS : AHEAD_MAX;
+    if (kz_time_search_find(source->log, when->begin - ahead, &next, &error) == KZ_OK &&
         next > last)
         kz_report("the ledger ends before that time, at entry %" PRIu64, last);
 }
 
-int kz_when_find_last(const struct kz_source *source, const struct kz_when *point,
+int kz_when_find_last(const struct kz_source *source, const struct kz_when *when,
                       uint32_t territory, uint64_t *out_index)
 {
     uint64_t last = kz_log_last_index(source->log);
-    if (point->index > last) {
-        kz_report("entry %" PRIu64 " does not exist: the ledger ends at %" PRIu64, point->index,
+    if (when->index > last) {
+        kz_report("entry %" PRIu64 " does not exist: the ledger ends at %" PRIu64, when->index,
                   last);
         return KZ_EXIT_USAGE;
     }
-    if (!point->is_time) {
-        *out_index = point->index != 0 ? point->index : last;
+    if (!when->is_time) {
+        *out_index = when->index != 0 ? when->index : last;
         return KZ_EXIT_OK;
     }
     uint64_t next = 0;
-    int exit_code = find(source, point, point->end, territory, &next);
+    int exit_code = find(source, when, when->end, territory, &next);
     if (exit_code != KZ_EXIT_OK) return exit_code;
     if (next == 1) {
         kz_report("the ledger begins after that time");
         return KZ_EXIT_USAGE;
     }
-    if (next > last) warn_if_past_end(source, point);
+    if (next > last) warn_if_past_end(source, when);
     *out_index = next - 1;
     return KZ_EXIT_OK;
 }
 
-int kz_when_find_first(const struct kz_source *source, const struct kz_when *point,
+int kz_when_find_first(const struct kz_source *source, const struct kz_when *when,
                        uint32_t territory, uint64_t *out_index)
 {
-    if (point->is_time) return find(source, point, point->begin, territory, out_index);
-    *out_index = point->index != 0 ? point->index : 1;
+    if (when->is_time) return find(source, when, when->begin, territory, out_index);
+    *out_index = when->index != 0 ? when->index : 1;
     return KZ_EXIT_OK;
 }
 

@@ -9,21 +9,30 @@
 #include "client/cli/arguments/when_option.h"
 #include "log/backup/offline_ledger_access.h"
 
-/* Finds the last entry that POINT includes. POINT is an entry index or a period, such as a whole
- * day or minute. If it was not given, the result is the ledger's last entry. A TERRITORY of 0 means
- * the ledger's first territory. Reports any error, warns if the ledger ends before POINT, and
- * returns an exit code.
+/* Converts WHEN to the index of the last entry of a range.
+ * - If WHEN is an entry index, the result is that index.
+ * - If WHEN is a period, such as a day or a minute, the result is the last entry before the period
+ *   ends. A warning is printed if the ledger ends before the period begins.
+ * - If WHEN is empty, the result is the ledger's last entry.
  *
- * Resolving a local time may read the whole ledger. If the directory has state images (saved
- * states, which a mirror writes), only about the entries between two images are read.
+ * A period without a UTC offset is local time in TERRITORY, or in the ledger's first territory if
+ * TERRITORY is 0. Converting a local time may scan the whole ledger. If the directory has state
+ * images (saved states), the scan starts at the nearest earlier one. Reports any error, and returns
+ * an exit code.
  */
-int kz_when_find_last(const struct kz_source *source, const struct kz_when *point,
+int kz_when_find_last(const struct kz_source *source, const struct kz_when *when,
                       uint32_t territory, uint64_t *out_index);
 
-/* Finds the first entry at or after the start of POINT, which is an entry index or a period. The
- * result is 1 if POINT was not given, and the index after the last entry if all entries are
- * earlier. TERRITORY and the return value are as for kz_when_find_last(). */
-int kz_when_find_first(const struct kz_source *source, const struct kz_when *point,
+/* Converts WHEN to the index of the first entry of a range.
+ * - If WHEN is an entry index, the result is that index.
+ * - If WHEN is a period, such as a day or a minute, the result is the first entry at or after its
+ *   start. If all entries are earlier, it is the last index plus 1.
+ * - If WHEN is empty, the result is 1.
+ *
+ * A period without a UTC offset is local time in TERRITORY, or in the ledger's first territory if
+ * TERRITORY is 0. Reports any error, and returns an exit code.
+ */
+int kz_when_find_first(const struct kz_source *source, const struct kz_when *when,
                        uint32_t territory, uint64_t *out_index);
 
 /* Finds the territory of application NUMBER. An application's number is the index of the entry in

@@ -42,19 +42,19 @@ static void print_hex(const char *name, const uint8_t *bytes, size_t size, const
 
 static enum kz_status print_signed(const struct kz_statement *statement, struct kz_error *error)
 {
-    const struct kz_verified_checkpoint *vouched = statement->vouched;
-    const struct kz_checkpoint_fields *checkpoint = &vouched->checkpoint;
-    bool by_ledger = statement->cluster_file == NULL || vouched->is_learned;
+    const struct kz_verified_checkpoint *last_trusted = statement->vouched;
+    const struct kz_checkpoint_fields *checkpoint = &last_trusted->checkpoint;
+    bool by_ledger = statement->cluster_file == NULL || last_trusted->is_learned;
     char time[TIME_SIZE];
     enum kz_status status = write_time(statement->log, checkpoint->at, time, error);
     if (status != KZ_OK) return status;
 
     (void)printf("signed      entries 1 to %" PRIu64 ", up to %s UTC, by %u of %u nodes with the "
                  "keys that %s names\n",
-                 checkpoint->at, time, vouched->signers.signers, vouched->signers.nodes,
+                 checkpoint->at, time, last_trusted->signers.signers, last_trusted->signers.nodes,
                  by_ledger ? "the ledger itself" : statement->cluster_file);
     print_hex("", checkpoint->root, KZ_HASH_SIZE, " is their root");
-    if (vouched->is_learned)
+    if (last_trusted->is_learned)
         (void)printf("keys        learned from the ledger, beginning with those that %s names\n",
                      statement->cluster_file);
     return KZ_OK;

@@ -143,8 +143,9 @@ const char *kz_cli_value(const struct cli *cli, const char *name);
 bool kz_cli_number(const char *text, const char *name, uint64_t min, uint64_t max,
                    uint64_t *out_number);
 
-/* Parses the value of the parameter NAME with kz_cli_number(). If the parameter was not given,
- * returns true and leaves OUT_NUMBER unchanged. */
+/* Parses the value of the parameter NAME as a decimal number between MIN and MAX. Reports an error
+ * and returns false if the value is invalid. If the parameter was not given, returns true and
+ * leaves OUT_NUMBER unchanged. */
 bool kz_cli_number_value(const struct cli *cli, const char *name, uint64_t min, uint64_t max,
                          uint64_t *out_number);
 
@@ -154,10 +155,13 @@ bool kz_cli_number_value(const struct cli *cli, const char *name, uint64_t min, 
  * the array. Reports an error and returns false if an option is invalid. */
 bool kz_cli_read(struct cli *cli, int count, char **arguments);
 
-/* Checks that SUBCOMMAND accepts all the given options, and assigns the positional arguments to its
- * parameters. The first USED arguments are the subcommand's name. Afterwards, cli->arguments is
- * empty unless the subcommand takes a variable number of arguments, which are left there. Reports
- * an error and returns false if the command line is invalid. */
+/* Checks that SUBCOMMAND accepts all the given options, and assigns the positional arguments to the
+ * subcommand's parameters. USED is the number of leading arguments that form the subcommand's name.
+ * Reports an error and returns false if the command line is invalid.
+ *
+ * If the subcommand takes a variable number of arguments, those stay in cli->arguments. For any
+ * other subcommand, cli->arguments is left empty.
+ */
 bool kz_cli_bind(struct cli *cli, const struct subcommand *subcommand, int used);
 
 /* ---- arguments/help.c ---- */
@@ -203,10 +207,11 @@ int kz_cli_fail_answer(const struct kezek_answer *answer);
 /* Returns the consistency level for queries: local with --local, and otherwise linearizable. */
 enum kezek_freshness kz_cli_freshness(const struct cli *cli);
 
-/* These functions return a message that explains why a command of the entry type TYPE was refused.
- * kz_cli_explain() uses only the name of the RESULT, such as "no_place". kz_cli_explain_outcome()
- * uses the whole OUTCOME, so it can also say why the client was not authorized, or which field is
- * out of range. The text is valid until the next call. */
+/* These functions return a message that explains why a command was refused. TYPE is the command's
+ * entry type, such as "claim". The message is valid until the next call.
+ * - kz_cli_explain() takes only RESULT, the short name of the reason, such as "no_place".
+ * - kz_cli_explain_outcome() takes the command's whole OUTCOME. It can therefore also say why the
+ *   client was not authorized, or which field is out of range. */
 const char *kz_cli_explain(const char *result, const char *type);
 const char *kz_cli_explain_outcome(const struct kezek_outcome *outcome, const char *type);
 
@@ -218,17 +223,18 @@ enum kezek_code kz_cli_fetch_territory(struct kezek_connection *connection, cons
                                        uint32_t number, struct kezek_territory *out_territory,
                                        struct kezek_error *error);
 
-/* Prints a warning if the accepted COMMAND changed a territory's UTC offset during the day, after
- * that day's kindergarten places had already opened under the old offset. TERRITORY is the state
- * before the command. TIME is the entry's time, or 0 if it is unknown. */
+/* Prints a warning if the accepted COMMAND changed a territory's UTC offset in the daytime. Free
+ * kindergarten places open to families each morning in local time, so such a change comes too late
+ * for that day's places. TERRITORY is the state before the command. TIME is the timestamp of the
+ * command's entry, or 0 if it is unknown. */
 void kz_cli_warn_of_offset_change(const struct kezek_command *command,
                                   const struct kezek_territory *territory, int64_t time);
 
 /* ---- commands/show_and_position.c ---- */
 
-/* Prints a warning if the accepted COMMAND linked a child's application to that of its twin, but
- * the twin has no link yet. A link has only one direction (rule R35), so a second command is
- * needed. */
+/* Prints a warning if the accepted COMMAND linked application A to the application B of the child's
+ * twin, but B has no link yet. A link has only one direction (rule R35), so the user needs a second
+ * command to link B to A. */
 void kz_cli_warn_of_twin(struct kezek_connection *connection, const struct kezek_command *command);
 
 /* ---- commands/kindergarten_listing.c ---- */
@@ -249,8 +255,8 @@ int kz_cli_check_actor(struct kezek_connection *connection, const struct kezek_c
 
 /* ---- commands/single_administrator_warning.c ---- */
 
-/* Prints a warning if the administrators who are responsible for all territories have only one
- * distinct key among them, because losing that key would leave nobody to register another. */
+/* Prints a warning if the cluster has only one key for global administrators (those who are
+ * responsible for all territories). If that key is lost, nobody can register a replacement. */
 void kz_cli_warn_of_one_administrator(const struct cli *cli);
 
 /* ---- commands/register_closure_prompt.c ---- */
@@ -261,8 +267,9 @@ void kz_cli_warn_of_one_administrator(const struct cli *cli);
 int kz_cli_confirm_closing(const struct kezek_command *command,
                            const struct kezek_territory *territory);
 
-/* Prints a note if the accepted COMMAND closed the territory's register, so that applications with
- * earlier dates can no longer be imported. TERRITORY is the state before the command. */
+/* Prints a note if the accepted COMMAND closed the territory's register, that is, ended the import
+ * of its old waiting list. Backdated applications are refused from then on. TERRITORY is the state
+ * before the command. */
 void kz_cli_print_register_closed(const struct kezek_command *command,
                                   const struct kezek_territory *territory);
 
@@ -311,13 +318,14 @@ int kz_cli_fetch_applied_index(const struct cli *cli, struct kezek_connection *c
 
 bool kz_cli_is_json(const struct cli *cli);
 
-/* Prints ROWS, an array of flat objects with the same keys, and releases the reference to it. If
- * ONE is true, ROWS holds a single object, which is printed as name and value pairs or as one JSON
- * object. Returns EXIT_OK. */
-int kz_cli_print(const struct cli *cli, json_t *rows, bool one);
-
-/* Prints a single object as kz_cli_print() does, and releases the reference to it. Returns
+/* Prints ROWS in the output format that the user selected. ROWS is an array of JSON objects that
+ * have the same keys and are not nested. If IS_SINGLE is true, the array has one object, which is
+ * printed as a single item and not as a list. Releases the reference to ROWS, and returns
  * EXIT_OK. */
+int kz_cli_print(const struct cli *cli, json_t *rows, bool is_single);
+
+/* Prints OBJECT in the output format that the user selected, either as name and value pairs or as
+ * one JSON object. Releases the reference to OBJECT, and returns EXIT_OK. */
 int kz_cli_print_one(const struct cli *cli, json_t *object);
 
 /* These functions create JSON values for output. A time is a number of milliseconds in the JSON
@@ -365,19 +373,22 @@ struct row_builder {
     json_t *rows;
 };
 
-/* Connects, runs the query QUESTION, and prints its result. ADD is called for each page of the
- * result, and appends output rows to BUILDER. WHAT names the object in a "not found" error, for
- * example "territory 9". Returns the exit code. */
+/* Connects to the cluster, runs the query QUESTION, and prints the result. The callback ADD
+ * converts each page of the result into rows in BUILDER. If IS_SINGLE is true, the result is
+ * printed as a single item and not as a list. WHAT names the queried object in a "not found" error,
+ * for example "territory 9". Returns the exit code. */
 int kz_cli_query(const struct cli *cli, struct kezek_question *question,
                  void (*add)(struct row_builder *builder, const struct kezek_answer *answer),
-                 struct row_builder *builder, bool one, const char *what);
+                 struct row_builder *builder, bool is_single, const char *what);
 
-/* Runs kz_cli_query() for a query about the territory that the command line names. */
+/* Runs a query of type WHAT about the territory that the command line names, and prints the result.
+ * The callback ADD converts each page of the result into rows in BUILDER. If IS_SINGLE is true, the
+ * result is printed as a single item and not as a list. Returns the exit code. */
 int kz_cli_query_in_territory(const struct cli *cli, const struct subcommand *self,
                               enum kezek_question_what what,
                               void (*add)(struct row_builder *builder,
                                           const struct kezek_answer *answer),
-                              struct row_builder *builder, bool one);
+                              struct row_builder *builder, bool is_single);
 
 /* ---- commands/snapshot_save_and_status.c ---- */
 

@@ -107,8 +107,8 @@ enum kezek_freshness kz_cli_freshness(const struct cli *cli)
     return cli->local ? KEZEK_LOCAL : KEZEK_LINEARIZABLE;
 }
 
-/* Returns a message that lists why the rules can refuse an entry of this TYPE as `invalid`, even
- * though each of its fields is within its allowed range. */
+/* Returns a message that lists the possible reasons why an entry of this TYPE was refused as
+ * `invalid`. It covers only the reasons other than a field that is out of range. */
 static const char *explain_invalid(const char *type)
 {
     static const struct {

@@ -240,9 +240,9 @@ static void print_tabbed(json_t *row, bool header)
 }
 
 /* Prints tab-separated values, which never contain a tab themselves. A list has a header line and
- * one line per row. If ONE is true, ROWS holds a single object, and each of its keys is printed on
- * its own line with the value. */
-static void print_simple(json_t *rows, bool one)
+ * one line per row. If IS_SINGLE is true, ROWS holds a single object, and each of its keys is
+ * printed on its own line with the value. */
+static void print_simple(json_t *rows, bool is_single)
 {
     size_t i;
     json_t *row;
@@ -252,7 +252,7 @@ static void print_simple(json_t *rows, bool one)
 
     json_array_foreach(rows, i, row)
     {
-        if (!one) {
+        if (!is_single) {
             if (i == 0) print_tabbed(row, true);
             print_tabbed(row, false);
             continue;
@@ -277,20 +277,20 @@ static void print_lines(json_t *rows)
     }
 }
 
-int kz_cli_print(const struct cli *cli, json_t *rows, bool one)
+int kz_cli_print(const struct cli *cli, json_t *rows, bool is_single)
 {
     switch (cli->format) {
     case FORMAT_TABLE:
-        if (one) {
+        if (is_single) {
             print_one_table(json_array_get(rows, 0));
         } else {
             print_table(rows);
         }
         break;
-    case FORMAT_SIMPLE: print_simple(rows, one); break;
+    case FORMAT_SIMPLE: print_simple(rows, is_single); break;
     case FORMAT_JSONL: print_lines(rows); break;
     case FORMAT_JSON:
-        (void)json_dumpf(one ? json_array_get(rows, 0) : rows, stdout, JSON_COMPACT);
+        (void)json_dumpf(is_single ? json_array_get(rows, 0) : rows, stdout, JSON_COMPACT);
         (void)fputc('\n', stdout);
         break;
     }

@@ -34,11 +34,11 @@ static void sort(json_t *rows)
     free(sorted);
 }
 
-static int print(struct row_builder *builder, bool one)
+static int print(struct row_builder *builder, bool is_single)
 {
     bool any = json_array_size(builder->rows) > 0;
     if (builder->by_number) sort(builder->rows);
-    int code = kz_cli_print(builder->cli, json_incref(builder->rows), one);
+    int code = kz_cli_print(builder->cli, json_incref(builder->rows), is_single);
     if (!any && builder->empty_message != NULL && !kz_cli_is_json(builder->cli)) {
         (void)fprintf(stderr, "%s\n", builder->empty_message);
     }
@@ -47,7 +47,7 @@ static int print(struct row_builder *builder, bool one)
 
 int kz_cli_query(const struct cli *cli, struct kezek_question *question,
                  void (*add)(struct row_builder *builder, const struct kezek_answer *answer),
-                 struct row_builder *builder, bool one, const char *what)
+                 struct row_builder *builder, bool is_single, const char *what)
 {
     struct kezek_connection *connection = kz_cli_connect(cli, cli->local, TIMEOUT_MS);
     if (connection == NULL) return EXIT_USAGE;
@@ -65,7 +65,7 @@ int kz_cli_query(const struct cli *cli, struct kezek_question *question,
 
     int code;
     if (answer->code == KEZEK_OK) {
-        code = print(builder, one);
+        code = print(builder, is_single);
     } else if (answer->code == KEZEK_NOT_FOUND) {
         code = kz_cli_fail(EXIT_NOT_FOUND, "there is no %s", what);
     } else {
@@ -80,7 +80,7 @@ int kz_cli_query_in_territory(const struct cli *cli, const struct subcommand *se
                               enum kezek_question_what what,
                               void (*add)(struct row_builder *builder,
                                           const struct kezek_answer *answer),
-                              struct row_builder *builder, bool one)
+                              struct row_builder *builder, bool is_single)
 {
     struct kezek_question question = {sizeof question, .what = what, .first = 1,
                                       .count = KZ_CLI_PAGE};
@@ -91,5 +91,5 @@ int kz_cli_query_in_territory(const struct cli *cli, const struct subcommand *se
     if (!kz_cli_number_value(cli, "territory", 1, UINT32_MAX, &number)) return EXIT_USAGE;
     question.territory = (uint32_t)number;
     (void)snprintf(name, sizeof name, "territory %u", question.territory);
-    return kz_cli_query(cli, &question, add, builder, one, name);
+    return kz_cli_query(cli, &question, add, builder, is_single, name);
 }

@@ -9,13 +9,16 @@
 #include <stdio.h>
 #include <string.h>
 
-/* The availability of a kindergarten's free places for the child's birth year and kind of queue. */
+/* The state of a kindergarten's free places that match a child's birth year and kind of queue
+ * (ordinary or special needs). */
 struct offer {
     bool reported;
-    /* The ID of the bulletin (daily publication) that lists the places, or 0 if there is none. */
+    /* The ID of the bulletin (evening announcement) that published the free places, or 0 if they
+     * have not been published yet. */
     uint64_t bulletin;
     bool in_priority;
-    /* The last day on which the places are reserved for the families whose turn it is. */
+    /* The last day on which the free places are reserved for the families at the front of the
+     * queue. */
     int32_t last_day;
 };
 
@@ -51,7 +54,7 @@ static bool find_offer(struct kezek_connection *connection, const struct kezek_a
     return offer.bulletin != 0 || offer.reported;
 }
 
-/* Describes when families can apply to take the kindergarten's free places. */
+/* Writes a message to OUT that says when families can claim the kindergarten's free places. */
 static void write_offer(const struct offer *offer, const struct kezek_territory *territory,
                         char out[static REFUSAL_TEXT_SIZE])
 {

@@ -24,7 +24,8 @@ struct origins {
     size_t capacity;
 };
 
-/* Returns the action that created APPLICATION, or NULL if there is no such application. */
+/* Returns the description of the entry that created APPLICATION, or NULL if there is no such
+ * application. */
 static struct kz_action *find(const struct origins *origins, uint64_t application)
 {
     size_t first = 0;
@@ -82,9 +83,9 @@ static void write_columns(struct kz_csv *csv)
     kz_csv_end_row(csv);
 }
 
-/* Writes when and by whom the application was entered, whether a document was shown, and the
- * child's pseudonym. An education department uses the pseudonym to join this table with its own
- * records. */
+/* Writes the CSV cells that say when and by whom the application was entered, and whether a clerk
+ * saw a supporting document. The last cell is the child's pseudonym (a keyed hash of the identity
+ * number). An education department uses it to join this table with its own records. */
 static void write_origin(struct kz_csv *csv, const struct kz_action *origin,
                          const struct kz_application_view *view)
 {

@@ -11,15 +11,15 @@ int kz_audit_digest(const struct kz_audit_command *self, int count, char **argum
 {
     int exit_code = KZ_EXIT_OK;
     const char *data = NULL;
-    struct kz_when point = {0};
+    struct kz_when when = {0};
     const struct kz_option options[] = {
         {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},
-        {"--at", kz_option_when, .out = &point},
+        {"--at", kz_option_when, .out = &when},
     };
     if (!kz_audit_read_options(self, options, 2, count, arguments, &exit_code)) return exit_code;
 
     struct kz_machine *machine = NULL;
-    exit_code = kz_replay_to(data, &point, 0, NULL, NULL, &machine);
+    exit_code = kz_replay_to(data, &when, 0, NULL, NULL, &machine);
     if (exit_code != KZ_EXIT_OK) return exit_code;
 
     uint8_t digest[KZ_ID_SIZE];

@@ -23,12 +23,16 @@
 struct explain_request {
     const char *data;
     uint64_t application;
-    uint64_t passed_by; /* The application given with --passed-by, or 0. */
+    /* The application that overtook `application` (--passed-by), or 0 if that option was not
+     * given. */
+    uint64_t passed_by;
     struct kz_when from;
     struct kz_when to;
     const char *language;
     const char *format;
-    const char *by; /* The value of --by, or NULL to explain each entry. */
+    /* The period by which changes are grouped (--by day), or NULL to explain each entry
+     * separately. */
+    const char *by;
 };
 
 struct explanation {
@@ -114,7 +118,8 @@ static void print_row(const struct kz_step *step, const struct kz_move *move, co
                  text);
 }
 
-/* Prints a position change that the entry of STEP caused. */
+/* Prints MOVE, a change of the application's position in its queue. STEP describes the ledger entry
+ * that caused the change. */
 static void print_move(struct explanation *explanation, const struct kz_step *step,
                        const struct kz_move *move)
 {

@@ -23,11 +23,12 @@
 
 #define BUFFER_SIZE ((size_t)1 << 20)
 
-/* The results that the export recomputes. They belong to the ledger's last entries, whose results
- * the node had not stored yet. */
+/* The recomputed results (accepted, or the reason for refusal) of the ledger's last entries. They
+ * are needed if the node stopped before it had stored those results. */
 struct tail {
     uint64_t applied;
-    /* One result for each entry after index `applied`, or NULL if the export needs none. */
+    /* The results of the entries from index `applied` + 1 on, or NULL if none had to be
+     * recomputed. */
     uint8_t *results;
 };
 
@@ -209,8 +210,8 @@ static int export_range(const struct kz_source *directory, const struct kz_when 
     if (exit_code != KZ_EXIT_OK) return exit_code;
     if (from <= to + 1) return export_directory(directory, from, to, out);
 
-    /* FROM = TO + 1 would be a valid empty range. Here FROM is even higher, so the range is
-     * reversed, which is a usage error. */
+    /* The range is reversed, which is a usage error. An empty range (FROM = TO + 1) is valid, and
+     * was handled above. */
     kz_report("nothing to export: the range would begin at entry %" PRIu64 " and end at %" PRIu64,
               from, to);
     return KZ_EXIT_USAGE;

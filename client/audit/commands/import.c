@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The command `kezek-audit import`, which builds a ledger from a JSON Lines file.
  *
- * A line that states its entry's result (accepted, or the reason for refusal) comes from an export,
- * and is taken unchanged. A line without a result comes from another program, so its application
- * date is checked for plausibility.
+ * A line may state its entry's result (accepted, or the reason for refusal). Such a line is assumed
+ * to come from `kezek-audit export`, and its application date is trusted. A line without a result
+ * comes from another program, so its application date is checked for plausibility.
  *
- * The ledger is built in DIR/ledger.draft and renamed when it is complete, so an error in the file
- * leaves DIR empty. If the result on a line differs from the one that the rules give, the ledger is
- * still built, with the results of the rules. Each such line is reported, and the command exits
- * with code 7.
+ * The import recomputes every result with the queue rules, and stores the recomputed one. If a line
+ * states a different result, the import reports the line, continues, and finally exits with code 7.
+ *
+ * The ledger is built in DIR/ledger.draft and renamed when it is complete, so an invalid line
+ * leaves DIR empty.
  */
 #include "client/audit/audit.h"
 #include "client/audit/line_reader.h"
@@ -115,7 +116,8 @@ static enum kz_status add_record(struct import *import, uint64_t term, struct kz
     return KZ_OK;
 }
 
-/* Appends and applies the parsed line as the next entry. */
+/* Adds the entry on the parsed line to the current batch, and applies it to the state machine.
+ * Reports the line if it states a different result than the rules give. */
 static enum kz_status take_line(struct import *import, struct kz_error *error)
 {
     const struct kz_line *line = &import->line;

@@ -44,10 +44,10 @@ static enum kz_status compute_root(struct kz_log *log, uint64_t at,
     return KZ_OK;
 }
 
-static int print_root(const struct kz_source *source, const struct kz_when *point)
+static int print_root(const struct kz_source *source, const struct kz_when *when)
 {
     uint64_t at = 0;
-    int exit_code = kz_when_find_last(source, point, 0, &at);
+    int exit_code = kz_when_find_last(source, when, 0, &at);
     if (exit_code != KZ_EXIT_OK) return exit_code;
 
     uint8_t root[KZ_LEAF_HASH_SIZE];
@@ -65,17 +65,17 @@ int kz_audit_root(const struct kz_audit_command *self, int count, char **argumen
 {
     int exit_code = KZ_EXIT_OK;
     const char *data = NULL;
-    struct kz_when point = {0};
+    struct kz_when when = {0};
     const struct kz_option options[] = {
         {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},
-        {"--at", kz_option_when, .out = &point},
+        {"--at", kz_option_when, .out = &when},
     };
     if (!kz_audit_read_options(self, options, 2, count, arguments, &exit_code)) return exit_code;
 
     struct kz_source directory;
     exit_code = kz_audit_open(data, KZ_LOG_READ_ONLY, &directory);
     if (exit_code != KZ_EXIT_OK) return exit_code;
-    exit_code = print_root(&directory, &point);
+    exit_code = print_root(&directory, &when);
     kz_source_close(&directory);
     return exit_code;
 }

@@ -5,8 +5,9 @@
  *
  * Each proof is based on a checkpoint that the nodes signed. A proof of an entry uses the ledger's
  * last checkpoint. A proof of a position uses the last checkpoint that includes a hash of the queue
- * positions. The first checkpoint after each daily publication of places (evening) and after each
- * opening of them (morning) always includes that hash.
+ * positions. Not every checkpoint has that hash. It is guaranteed twice a day: after free
+ * kindergarten places are published in the evening, and after they open to families in the
+ * morning.
  */
 #include "client/audit/audit.h"
 #include "client/audit/replay.h"
@@ -32,9 +33,10 @@ struct found {
     struct kz_checkpoint_fields checkpoint;
 };
 
-/* Searches BATCH for the last checkpoint that signs no entry after index AT. Returns true if there
- * is one. Checkpoints that sign later entries are skipped. If there are any, OUT_LATER receives the
- * last index that the earliest of them signs. */
+/* Searches BATCH backwards for a checkpoint, and returns true if it finds a suitable one. A
+ * checkpoint signs the entries 1 to N, and is suitable if N is at most AT. If WITH_POSITIONS is
+ * true, it must also include the queue positions. Whenever a checkpoint is skipped only because its
+ * N is too high, that N is stored in OUT_LATER for use in an error message. */
 static bool find_in(const struct kz_batch *batch, uint64_t at, bool with_positions,
                     struct found *out_found, uint64_t *out_later)
 {
@@ -56,8 +58,8 @@ static bool find_in(const struct kz_batch *batch, uint64_t at, bool with_positio
     return false;
 }
 
-/* Finds the ID of the cluster that signed the checkpoint in FOUND. It is taken from the last
- * earlier `membership` entry that contains a cluster ID. */
+/* Finds the ID of the cluster that signed the checkpoint in FOUND, and stores it in FOUND. Searches
+ * backwards from the checkpoint for a `membership` entry that contains a cluster ID. */
 static enum kz_status find_cluster(struct kz_log *log, struct found *found, struct kz_error *error)
 {
     static const uint8_t none[KZ_ID_SIZE];

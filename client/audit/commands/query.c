@@ -84,16 +84,16 @@ static int run_query(const struct cli *given, const struct subcommand *query,
 {
     uint64_t at = 0;
     struct cli cli = *given;
-    struct kz_when point = {0};
+    struct kz_when when = {0};
     struct kz_history_state state;
     struct kz_state_query state_query;
     struct kz_error error = {.text = ""};
     const char *text = kz_cli_value(given, "at");
-    if (text != NULL && !kz_when_parse(text, &point)) {
+    if (text != NULL && !kz_when_parse(text, &when)) {
         kz_report("--at must be " KZ_WHEN_FORMS ", not \"%s\"", text);
         return KZ_EXIT_USAGE;
     }
-    int exit_code = kz_when_find_last(source, &point, territory_of(given, source), &at);
+    int exit_code = kz_when_find_last(source, &when, territory_of(given, source), &at);
     if (exit_code != KZ_EXIT_OK) return exit_code;
     if (kz_history_state_open(source->path, source->log, at, &state, &error) != KZ_OK)
         return kz_report_error(&error);

@@ -135,9 +135,9 @@ static enum kz_status verify_step(void *context, const struct kz_replay_step *st
     return kz_checkpoint_checks_take(context, step, error);
 }
 
-/* Finds the last entry that was signed by the nodes in CLUSTER_FILE. TO is the last entry that the
- * report includes. If the signatures cover TO, corruption later in the ledger does not affect the
- * report and is ignored. Reports any error, and returns an exit code. */
+/* Finds the last entry that the nodes in CLUSTER_FILE have signed, and stores its index in
+ * OUT_INDEX. The report will end at entry TO, so corruption is ignored if it comes after a trusted
+ * checkpoint that covers TO. Prints any error, and returns an exit code. */
 static int find_signed(struct kz_log *log, const char *cluster_file, uint64_t to,
                        uint64_t *out_index)
 {
@@ -157,13 +157,14 @@ static int find_signed(struct kz_log *log, const char *cluster_file, uint64_t to
                                      .verb = "verified",
                                      .on_step = verify_step,
                                      .context = checks};
-    const struct kz_verified_checkpoint *vouched =
+    const struct kz_verified_checkpoint *last_trusted =
         kz_checkpoint_verifier_last_trusted(kz_checkpoint_checks_verifier(checks));
     enum kz_status status = kz_replay_run(&replay, &machine, &error);
-    if (status == KZ_CORRUPT && vouched->entry != 0 && vouched->checkpoint.at >= to) status = KZ_OK;
+    if (status == KZ_CORRUPT && last_trusted->entry != 0 && last_trusted->checkpoint.at >= to)
+        status = KZ_OK;
     if (status == KZ_OK) status = kz_checkpoint_checks_finish(checks, &error);
     if (status == KZ_OK) status = kz_checkpoint_checks_evaluate(checks, cluster_file, &error);
-    *out_index = vouched->checkpoint.at;
+    *out_index = last_trusted->checkpoint.at;
     kz_machine_destroy(machine);
     kz_checkpoint_checks_destroy(checks);
     return status == KZ_OK ? KZ_EXIT_OK : fail_report(&error);

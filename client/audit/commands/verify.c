@@ -36,7 +36,7 @@ struct verify_request {
 
 struct verification {
     struct kz_checkpoint_checks *checks;
-    /* The checkpoint verifier inside `checks`, which owns it. */
+    /* The checkpoint verifier. It is owned by `checks`. */
     const struct kz_checkpoint_verifier *verifier;
     struct kz_saved_proof saved;
     uint8_t root[KZ_HASH_SIZE]; /* The Merkle root of all entries. */
@@ -51,10 +51,13 @@ static enum kz_status bad(struct kz_error *error, uint64_t index, const char *wh
     return kz_error_set(error, KZ_CORRUPT, "entry %" PRIu64 " is bad: %s", index, what);
 }
 
-/* Checks that the entry was signed with the key registered for its author, and queues the signature
- * itself for verification in a batch. An unregistered author has no key to compare with. That is
- * harmless: either the rules refuse the entry, or no actor has been registered yet and anybody may
- * write. */
+/* Checks that the entry's signing key is the one registered for its author. Then adds the signature
+ * to a batch, which is verified later.
+ *
+ * If the author is not registered, the key is not compared. That is harmless. Before the first
+ * actor (user) is registered, anybody may write. After that, the rules refuse every entry from an
+ * unregistered author.
+ */
 static enum kz_status check_signature(struct verification *verification,
                                       const struct kz_replay_step *step, struct kz_error *error)
 {
@@ -99,9 +102,9 @@ static enum kz_status check_step(void *context, const struct kz_replay_step *ste
     return status == KZ_OK ? check_checkpoints(verification, step, error) : status;
 }
 
-/* Replays the ledger, and then completes the deferred checks of queue positions and signatures. If
- * both the replay and a deferred check fail, the check's error is returned. It concerns an earlier
- * entry, because the checks cover only entries that the replay had already reached. */
+/* Replays the ledger, and then waits for the background checks of queue positions and signatures.
+ * An error from a background check takes precedence over an error from the replay. The background
+ * checks lag behind the replay, so their error identifies the earlier bad entry. */
 static enum kz_status replay_all(struct kz_log *log, struct verification *verification,
                                  struct kz_error *error)
 {
@@ -120,19 +123,20 @@ static enum kz_status replay_all(struct kz_log *log, struct verification *verifi
     return of_positions == KZ_OK ? status : of_positions;
 }
 
-/* Compares the entry in the saved proof with the same entry in the ledger. This is done even if the
- * replay found corruption, because it can name the exact entry that was modified, whereas a
- * checkpoint identifies only a range. FOUND is the status of the replay. */
+/* Compares the entry in the saved proof with the same entry in the ledger. REPLAY_STATUS is the
+ * outcome of the preceding replay. The comparison runs even if the replay found corruption: the
+ * replay may identify only a range of entries, whereas the comparison can name the modified entry.
+ * If both fail, ERROR receives both messages. */
 static enum kz_status compare_saved_proof(struct kz_log *log, const struct kz_saved_proof *saved,
-                                          enum kz_status found, struct kz_error *error)
+                                          enum kz_status replay_status, struct kz_error *error)
 {
     struct kz_error before = *error;
     struct kz_error named;
-    if (found != KZ_OK && found != KZ_CORRUPT) return found;
+    if (replay_status != KZ_OK && replay_status != KZ_CORRUPT) return replay_status;
     enum kz_status status = kz_saved_proof_compare(saved, log, &named);
-    if (status == KZ_OK) return found;
-    if (found == KZ_OK) return kz_error_set(error, status, "%s", named.text);
-    return kz_error_set(error, found, "%s; %s", before.text, named.text);
+    if (status == KZ_OK) return replay_status;
+    if (replay_status == KZ_OK) return kz_error_set(error, status, "%s", named.text);
+    return kz_error_set(error, replay_status, "%s; %s", before.text, named.text);
 }
 
 /* Verifies the whole ledger, and checks it against the saved proof and the cluster file. */
@@ -144,9 +148,10 @@ static enum kz_status check_ledger(struct kz_log *log, struct verification *veri
     status = compare_saved_proof(log, &verification->saved, status, error);
     if (status != KZ_OK) return status;
 
-    const struct kz_verified_checkpoint *vouched =
+    const struct kz_verified_checkpoint *last_trusted =
         kz_checkpoint_verifier_last_trusted(verification->verifier);
-    status = kz_saved_proof_evaluate(&verification->saved, kz_log_last_index(log), vouched, error);
+    status =
+        kz_saved_proof_evaluate(&verification->saved, kz_log_last_index(log), last_trusted, error);
     return status == KZ_OK
                ? kz_checkpoint_checks_evaluate(verification->checks, request->cluster_file, error)
                : status;
@@ -210,13 +215,13 @@ static int verify(const struct verify_request *request, struct verification *ver
     return exit_code;
 }
 
-/* Runs the verification with the node keys in KNOWN or, if that is NULL, with the keys in the
- * ledger. */
-static int run(const struct verify_request *request, const struct kz_trusted_cluster *known,
+/* Runs the verification, and returns the exit code. TRUSTED holds the nodes' public keys from a
+ * cluster file. If it is NULL, the keys that the ledger itself lists are trusted. */
+static int run(const struct verify_request *request, const struct kz_trusted_cluster *trusted,
                const struct kz_saved_proof *saved)
 {
     int exit_code = KZ_EXIT_FAILED;
-    struct verification verification = {.checks = kz_checkpoint_checks_create(known),
+    struct verification verification = {.checks = kz_checkpoint_checks_create(trusted),
                                         .signatures = kz_signatures_create(),
                                         .saved = *saved};
     if (verification.checks != NULL && verification.signatures != NULL) {
@@ -232,13 +237,13 @@ static int run(const struct verify_request *request, const struct kz_trusted_clu
 }
 
 /* Reads the saved proof, and verifies its signatures. */
-static enum kz_status read_saved_proof(const char *path, const struct kz_trusted_cluster *known,
+static enum kz_status read_saved_proof(const char *path, const struct kz_trusted_cluster *trusted,
                                        struct kz_proof_text *out_proof, struct kz_error *error)
 {
     struct kz_signers signers;
     struct kz_error reason = {.text = ""};
     enum kz_status status = kz_saved_proof_read(path, out_proof, error);
-    if (status == KZ_OK && kz_proof_text_check(out_proof, known, &signers, &reason) != KZ_OK)
+    if (status == KZ_OK && kz_proof_text_check(out_proof, trusted, &signers, &reason) != KZ_OK)
         status = kz_error_set(error, KZ_CORRUPT, "%s: %s", path, reason.text);
     return status;
 }
@@ -248,7 +253,7 @@ int kz_audit_verify(const struct kz_audit_command *self, int count, char **argum
     int exit_code = KZ_EXIT_OK;
     const char *by = "role";
     struct verify_request request = {.data = NULL};
-    struct kz_trusted_cluster known;
+    struct kz_trusted_cluster trusted;
     struct kz_proof_text proof;
     struct kz_saved_proof saved = {.proof = &proof};
     struct kz_error error = {.text = ""};
@@ -272,9 +277,9 @@ int kz_audit_verify(const struct kz_audit_command *self, int count, char **argum
         return KZ_EXIT_USAGE;
     }
     enum kz_status status = KZ_OK;
-    if (is_known) status = kz_saved_proof_read_cluster(request.cluster_file, &known, &error);
+    if (is_known) status = kz_saved_proof_read_cluster(request.cluster_file, &trusted, &error);
     if (status == KZ_OK && saved.path != NULL)
-        status = read_saved_proof(saved.path, &known, &proof, &error);
+        status = read_saved_proof(saved.path, &trusted, &proof, &error);
     if (status != KZ_OK) return kz_report_error(&error);
-    return run(&request, is_known ? &known : NULL, &saved);
+    return run(&request, is_known ? &trusted : NULL, &saved);
 }

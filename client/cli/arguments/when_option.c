@@ -15,45 +15,45 @@
 #define DATE_SIZE 10 /* The length of "2024-05-14". */
 #define HOUR_SIZE 5  /* The length of "07:00". */
 
-static bool parse_index(const char *text, struct kz_when *out_point)
+static bool parse_index(const char *text, struct kz_when *out_when)
 {
     char *end = NULL;
     errno = 0;
     uint64_t index = strtoull(text, &end, 10);
     if (text[0] < '0' || text[0] > '9' || *end != 0 || errno != 0 || index == 0) return false;
-    *out_point = (struct kz_when){.index = index};
+    *out_when = (struct kz_when){.index = index};
     return true;
 }
 
-static bool parse_offset(const char *text, struct kz_when *point)
+static bool parse_offset(const char *text, struct kz_when *when)
 {
     int32_t minutes = 0;
     if (*text == 0) return true;
 
-    point->has_offset = true;
+    when->has_offset = true;
     if (strcmp(text, "Z") == 0) return true;
     if (*text != '+' && *text != '-') return false;
     if (!kz_hour_parse(text + 1, strlen(text + 1), &minutes) || minutes >= 1440) return false;
-    point->utc_offset_minutes = *text == '-' ? -minutes : minutes;
+    when->utc_offset_minutes = *text == '-' ? -minutes : minutes;
     return true;
 }
 
 /* Parses the time that follows a date: "T07:00" or "T07:00:30", with an optional UTC offset. */
-static bool parse_time(const char *text, struct kz_when *point)
+static bool parse_time(const char *text, struct kz_when *when)
 {
     int32_t minutes = 0;
     if (strnlen(text, 1 + HOUR_SIZE) < 1 + HOUR_SIZE || text[0] != 'T') return false;
     if (!kz_hour_parse(text + 1, HOUR_SIZE, &minutes) || minutes >= 1440) return false;
-    point->begin += minutes * MINUTE_MS;
-    point->end = point->begin + MINUTE_MS;
+    when->begin += minutes * MINUTE_MS;
+    when->end = when->begin + MINUTE_MS;
     text += 1 + HOUR_SIZE;
     if (*text == ':') {
         if (text[1] < '0' || text[1] > '5' || text[2] < '0' || text[2] > '9') return false;
-        point->begin += ((text[1] - '0') * 10 + text[2] - '0') * INT64_C(1000);
-        point->end = point->begin + 1000;
+        when->begin += ((text[1] - '0') * 10 + text[2] - '0') * INT64_C(1000);
+        when->end = when->begin + 1000;
         text += 3;
     }
-    return parse_offset(text, point);
+    return parse_offset(text, when);
 }
 
 /* Parses "2024-05-14", or the local form "14.05.2024", in which the day comes first. */
@@ -66,19 +66,19 @@ static bool parse_date(const char *text, int32_t *out_date)
     return kz_date_parse(date, DATE_SIZE, out_date);
 }
 
-bool kz_when_parse(const char *text, struct kz_when *out_point)
+bool kz_when_parse(const char *text, struct kz_when *out_when)
 {
     int32_t date = 0;
-    if (parse_index(text, out_point)) return true;
+    if (parse_index(text, out_when)) return true;
     if (!parse_date(text, &date)) return false;
 
-    struct kz_when point = {.is_time = true, .begin = date * DAY_MS, .end = (date + 1) * DAY_MS};
-    if (text[DATE_SIZE] != 0 && !parse_time(text + DATE_SIZE, &point)) return false;
-    *out_point = point;
+    struct kz_when when = {.is_time = true, .begin = date * DAY_MS, .end = (date + 1) * DAY_MS};
+    if (text[DATE_SIZE] != 0 && !parse_time(text + DATE_SIZE, &when)) return false;
+    *out_when = when;
     return true;
 }
 
-bool kz_when_is_day(const struct kz_when *point)
+bool kz_when_is_day(const struct kz_when *when)
 {
-    return point->is_time && point->end - point->begin == DAY_MS;
+    return when->is_time && when->end - when->begin == DAY_MS;
 }

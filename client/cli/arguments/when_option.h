@@ -26,9 +26,9 @@ struct kz_when {
 /* Parses "17", "2024-05-14", "14.05.2024", "2024-05-14T07:00" or "2024-05-14T07:00:30". A time of
  * day may be followed by "Z" or by an offset such as "+05:00". Returns true if TEXT has one of
  * these forms. */
-bool kz_when_parse(const char *text, struct kz_when *out_point);
+bool kz_when_parse(const char *text, struct kz_when *out_when);
 
-/* Returns true if POINT is a date without a time of day. */
-bool kz_when_is_day(const struct kz_when *point);
+/* Returns true if WHEN is a date without a time of day. */
+bool kz_when_is_day(const struct kz_when *when);
 
 #endif

@@ -28,9 +28,9 @@
  * connection. Above that limit, the node would answer a command with "busy". The command would have
  * to be sent again, and would enter the ledger after commands that follow it in the file. */
 #define IN_FLIGHT_MAX 4096
-/* The timeout for one command. If too many of an actor's commands are refused within a minute, the
- * node temporarily blocks that actor. The timeout is longer than this block, so that the load can
- * continue afterwards. */
+/* The timeout for one command. A node temporarily blocks a user who has had too many commands
+ * refused within a minute. The timeout is longer than such a block, so that the load waits and then
+ * continues. */
 #define TIMEOUT_MS     120000
 #define LINES_PER_TURN 256
 #define TURN_MS        20
@@ -43,8 +43,9 @@ static void on_outcome(void *data, const struct kezek_outcome *outcome)
     free(line);
 }
 
-/* Parses a line and encodes its record into OUT. OUT_GENERATED is set if the request id had to be
- * generated. Returns the record's size, or reports an error and returns 0. */
+/* Parses the JSON line TEXT, and writes the binary encoding of its command to OUT. If the line has
+ * no request id, generates one and sets OUT_GENERATED. Returns the size of the encoding, or reports
+ * an error and returns 0. */
 static size_t read_record(struct load *load, const char *text, size_t size,
                           uint8_t out[static KZ_RECORD_SIZE_MAX], bool *out_generated)
 {
@@ -159,8 +160,9 @@ static void send_line(struct load *load, const char *text, size_t text_size)
     }
 }
 
-/* Once every LINES_PER_TURN lines, sends and receives on the connection, and waits while too many
- * commands await a response. */
+/* Keeps the load from running too far ahead of the cluster. After every LINES_PER_TURN lines, this
+ * function performs the pending network I/O, and then waits while too many commands await a
+ * response. */
 static void apply_backpressure(struct load *load)
 {
     if (load->lines % LINES_PER_TURN != 0) return;

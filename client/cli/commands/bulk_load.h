@@ -20,9 +20,9 @@ struct load {
     /* The number of commands that were neither accepted nor refused, for example after a
      * timeout. */
     uint64_t unanswered;
-    /* The number of commands that a second load of the file could apply twice. These commands are,
-     * or may be, in the ledger, and their lines have no request id. Each run generates new ids for
-     * such lines, so the cluster cannot recognize them as duplicates. */
+    /* The number of commands that would be at risk of being applied twice if the file were loaded
+     * again. A command is counted if it may have reached the ledger and its line has no request id.
+     * Each run generates a new id for such a line, so the cluster cannot detect the repetition. */
     uint64_t unsafe_to_repeat;
     bool malformed; /* True if a line was not a valid command. */
     uint64_t counts[KZ_RESULT_END];
@@ -48,14 +48,14 @@ void kz_load_report_outcome(const struct loaded_line *line, const struct kezek_o
 
 #define LOAD_REASON_SIZE 320
 
-/* Remembers which child an accepted application is for. This helps to explain the refusal of a
- * later application for the same child. Only applications that state their own date are remembered.
- * Such applications come from an older waiting list. */
+/* Remembers the child and the date of the accepted application in OUTCOME. They are shown if a
+ * later application for the same child is refused as a duplicate. Does nothing unless the
+ * application is backdated, as those imported from an old waiting list are. */
 void kz_load_note_child(struct load *load, uint64_t line, const struct kezek_outcome *outcome);
 
-/* Explains why the application in OUTCOME was refused as `duplicate`. If the child's other
- * application came from the same file, the text includes both dates. Returns false if the refused
- * application does not state its own date. */
+/* Writes to OUT why the application in OUTCOME was refused as a duplicate. If the child's existing
+ * application came from the same file, the text includes the dates of both applications. Returns
+ * false if the refused application is not backdated, that is, has no explicit date. */
 bool kz_load_explain_duplicate(const struct load *load, const struct kezek_outcome *outcome,
                                char out[static LOAD_REASON_SIZE]);
 

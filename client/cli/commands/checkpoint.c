@@ -19,7 +19,7 @@ struct search {
     uint64_t to;
     bool ended;
     bool is_refused;
-    /* The latest checkpoint found so far. `found.at` is 0 if there is none. */
+    /* The latest checkpoint found so far, or all zeros if none has been found. */
     struct kz_checkpoint_fields found;
 };
 
@@ -38,8 +38,9 @@ static void on_entries(void *data, const struct kezek_entry *entries, uint32_t c
     }
 }
 
-/* Searches the last SPAN entries for a checkpoint. Reports any error, and stores the exit code in
- * OUT_CODE. Returns true if the caller should search a larger span. */
+/* Searches the last SPAN entries of the ledger for a checkpoint, and stores the latest one in
+ * SEARCH. OUT_CLUSTER receives the cluster ID, and OUT_CODE the exit code. Any error is reported.
+ * Returns true if no checkpoint was found and older entries remain to be searched. */
 static bool search_span(const struct cli *cli, uint64_t span, struct search *search,
                         uint8_t out_cluster[static KZ_ID_SIZE], int *out_code)
 {

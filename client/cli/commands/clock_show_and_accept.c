@@ -63,9 +63,9 @@ static int64_t median_clock(const struct kezek_members *members)
     return known == 0 ? 0 : sorted[known / 2];
 }
 
-/* Describes the nodes whose clocks differ from the median by more than SKEW_MAX_MS. A single such
- * clock blocks writes only if its node becomes the leader. The message does not call these clocks
- * wrong, because they may be right and the majority's clocks wrong. */
+/* Writes a message about the nodes whose clocks differ from the median by more than SKEW_MAX_MS.
+ * One such node blocks writes only if it becomes the leader. The message does not say which clocks
+ * are wrong, because the majority may be the ones in error. */
 static void describe_skewed_clocks(const struct kezek_members *members, int64_t median_ms,
                                    FILE *out)
 {

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Explains a refusal of an application as a duplicate during `kezek load`. The command remembers
- * the children that it imported. When a child appears again, it prints the dates of both
- * applications.
+/* Explains why `kezek load` could not import a second application for the same child. The command
+ * remembers each child that it has imported. When a child appears again, the command prints the
+ * dates of both applications.
  *
  * The refused application may have the earlier date, which is often the correct one. The user must
- * notice this before the territory's register is closed, because earlier dates cannot be imported
- * after that.
+ * notice this before ending the import of the territory's old waiting list, because backdated
+ * applications are refused after that.
  */
 #include "client/cli/commands/bulk_load.h"
 
@@ -39,8 +39,9 @@ static int compare(const void *a, const void *b)
     return first->kind - second->kind;
 }
 
-/* Extracts the child from the command in OUTCOME. Returns false unless the command is an
- * application that states its own date, as those from an older waiting list do. */
+/* Fills OUT with the child and the application in OUTCOME. Returns false if the command is not an
+ * application, or has no explicit date. Only applications imported from an old waiting list have
+ * such a date. */
 static bool read_child(const struct kezek_outcome *outcome, struct loaded_child *out)
 {
     struct kz_entry entry;
@@ -61,7 +62,7 @@ void kz_load_note_child(struct load *load, uint64_t line, const struct kezek_out
     if (!read_child(outcome, &child)) return;
     child.line = line;
     struct loaded_child *copy = malloc(sizeof *copy);
-    if (copy == NULL) return; /* A duplicate then merely gets a less detailed message. */
+    if (copy == NULL) return; /* Harmless: the copy only adds detail to an error message. */
     *copy = child;
     void *const *found = tsearch(copy, &load->children, compare);
     if (found == NULL || *found != copy) free(copy);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The commands `endpoint health` and `endpoint status`. They query each node directly instead of
- * going through the leader. `endpoint health` shows what the node also reports at its HTTP path
- * /readyz, and waits until the timeout for an unhealthy node to recover. */
+ * going through the leader. `endpoint health` shows the same information as the node's HTTP path
+ * /readyz. If a node is unhealthy, the command polls it until it recovers or the timeout
+ * expires. */
 #include "client/cli/cli.h"
 #include "client/lib/trust/cluster_file.h"
 
@@ -84,8 +85,8 @@ static bool ask_endpoint(const struct cli *cli, const char *endpoint, bool for_h
     return true;
 }
 
-/* Shortens a row so that the table fits in 80 columns. It mostly removes values that can be
- * inferred from the rest of the table. */
+/* Shortens a node's status row so that the table fits in 80 columns. Removes four less important
+ * columns, and abbreviates the state hash. */
 static void shorten(json_t *row)
 {
     static const char *const left_out[] = {"leader", "last_index", "commit_index", "bytes"};
@@ -148,9 +149,10 @@ static bool list_from_cluster_file(const struct cli *cli, char out[static LIST_S
     return true;
 }
 
-/* Asks the cluster for its current members, and lists their client addresses. The caller prefers
- * this list to the cluster file, which may be outdated. As a side effect, libkezek learns the
- * members' keys. Returns false if no complete list is available. */
+/* Queries the cluster's current members, and writes their client addresses to OUT, separated by
+ * commas. Unlike the addresses in the cluster file, these cannot be outdated. As a side effect,
+ * libkezek stores the members' public keys. Returns false if the query fails or a member's address
+ * is unknown. */
 static bool list_members(struct kezek_connection *connection, char out[static LIST_SIZE])
 {
     const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_MEMBERS};

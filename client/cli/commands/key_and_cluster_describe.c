@@ -10,7 +10,8 @@
 
 int kz_cli_key_show(const struct cli *cli, const struct subcommand *self)
 {
-    /* Creating a client also creates the key if it is missing. This client never connects. */
+    /* Create a libkezek client only to load the key, or to generate it if the key file is missing.
+     * The client never connects, so the endpoint is a dummy. */
     const struct kezek_options options = {sizeof options, .endpoints = "localhost:1",
                                           .key_file = cli->key_file};
     struct kezek_error error;
@@ -34,8 +35,8 @@ int kz_cli_cluster_describe(const struct cli *cli, const struct subcommand *self
     (void)self;
     if (connection == NULL) return EXIT_USAGE;
 
-    /* The answer itself is not needed. The node sends the keys of all cluster members before it,
-     * and libkezek stores them for kezek_client_describe(). */
+    /* Send this query only for its side effect. Before the node responds, it sends the public keys
+     * of all cluster members. libkezek stores those keys for kezek_client_describe(). */
     const struct kezek_answer *answer = kezek_ask(connection, &question);
     int code = EXIT_OK;
     if (answer->code != KEZEK_OK) {

@@ -123,8 +123,10 @@ int kz_cli_member_remove(const struct cli *cli, const struct subcommand *self)
 
 /* ---- add, update ---- */
 
-/* Parses "4=127.0.0.1:7004" or "4=127.0.0.1:7004#KEY", and --client, into OUT. PEER is the buffer
- * for the peer address. Reports an error and returns false if the arguments are invalid. */
+/* Builds a membership change of type WHAT in OUT. The node argument gives the node's ID, its peer
+ * address and optionally its key, as in "4=127.0.0.1:7004#KEY". The option --client gives its
+ * client address. The peer address is copied into the buffer PEER, to which OUT then points.
+ * Reports an error and returns false if the arguments are invalid. */
 static bool parse_addresses(const struct cli *cli, const struct subcommand *self,
                             enum kezek_change_what what, struct kezek_change *out,
                             char peer[static KEZEK_ADDRESS_SIZE])
@@ -164,10 +166,11 @@ static bool parse_addresses(const struct cli *cli, const struct subcommand *self
     return kz_cli_number(number, "node", 1, INT64_MAX, &out->node);
 }
 
-/* Waits briefly for the member ID to connect, and prints the warning WHY if it does not. Returns
- * the member's role, which can be "voter" if the node was already a member. */
+/* Waits briefly for the node with the given ID to connect to the cluster. If it does not connect,
+ * prints "node ID is WARNING". Returns the node's role. That is "standby" for a newly added node,
+ * but may be "voter" for a node that was already a member. */
 static const char *await_connection(struct kezek_connection *connection, const struct cli *cli,
-                                    uint64_t id, const char *why)
+                                    uint64_t id, const char *warning)
 {
     struct member_list list;
     const struct kezek_member *member = NULL;
@@ -178,7 +181,7 @@ static const char *await_connection(struct kezek_connection *connection, const s
         if (member == NULL || member->connected) break;
     }
     if (member != NULL && !member->connected) {
-        (void)fprintf(stderr, "node %llu is %s\n", (unsigned long long)id, why);
+        (void)fprintf(stderr, "node %llu is %s\n", (unsigned long long)id, warning);
     }
     return member != NULL && strcmp(member->role, "voter") == 0 ? "voter" : "standby";
 }

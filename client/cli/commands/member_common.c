@@ -46,19 +46,19 @@ void kz_member_wait(struct kezek_connection *connection, uint32_t ms)
 
 /* ---- Requesting a change ---- */
 
-int kz_member_fail(const struct kezek_change *change, const struct kezek_changed *changed)
+int kz_member_fail(const struct kezek_change *change, const struct kezek_changed *reply)
 {
-    switch (changed->code) {
+    switch (reply->code) {
     case KEZEK_OK: return EXIT_OK;
     case KEZEK_REFUSED: break;
     case KEZEK_NOT_FOUND:
         return kz_cli_fail(EXIT_NOT_FOUND, "the cluster has no member %llu",
                            (unsigned long long)change->node);
-    default: return kz_cli_fail(kz_cli_exit_code(changed->code, NULL), "%s", changed->text);
+    default: return kz_cli_fail(kz_cli_exit_code(reply->code, NULL), "%s", reply->text);
     }
-    int code = changed->result != NULL ? EXIT_NOT_ALLOWED : EXIT_REFUSED;
-    return kz_cli_fail(code, "%s%s%s", changed->result == NULL ? "" : changed->result,
-                       changed->result == NULL ? "" : ": ", changed->text);
+    int code = reply->result != NULL ? EXIT_NOT_ALLOWED : EXIT_REFUSED;
+    return kz_cli_fail(code, "%s%s%s", reply->result == NULL ? "" : reply->result,
+                       reply->result == NULL ? "" : ": ", reply->text);
 }
 
 int kz_member_change(struct kezek_connection *connection, const struct kezek_change *change,

@@ -26,9 +26,9 @@ const struct kezek_member *kz_member_find(const struct member_list *list, uint64
 /* Waits for MS milliseconds while it keeps the connection alive. */
 void kz_member_wait(struct kezek_connection *connection, uint32_t ms);
 
-/* Returns EXIT_OK if the cluster's reply CHANGED says that the requested CHANGE succeeded.
- * Otherwise, reports the error and returns its exit code. */
-int kz_member_fail(const struct kezek_change *change, const struct kezek_changed *changed);
+/* Checks REPLY, the cluster's response to the requested CHANGE. Returns EXIT_OK if the change
+ * succeeded. If it failed, reports the error and returns the matching exit code. */
+int kz_member_fail(const struct kezek_change *change, const struct kezek_changed *reply);
 /* Requests CHANGE and waits for the outcome. Reports any error, and returns an exit code. */
 int kz_member_change(struct kezek_connection *connection, const struct kezek_change *change,
                      struct kezek_changed *out_changed);
@@ -46,8 +46,9 @@ bool kz_member_number(const struct cli *cli, const struct subcommand *self, cons
  * INDEX of the ledger entry that records the change. Returns EXIT_OK. */
 int kz_member_print(const struct cli *cli, uint64_t node, const char *role, uint64_t index);
 
-/* Replaces the node OLD with the node in ADDED, and makes the new node a voter. Steps that are
- * already done are skipped (see member_replace.c). Returns the exit code. */
+/* Removes the node with the ID OLD, adds the node that ADDED describes, and promotes the new node
+ * to a voter. Steps that are already done are skipped, so an interrupted replacement can be
+ * resumed. Returns the exit code. */
 int kz_member_replace(struct kezek_connection *connection, const struct cli *cli,
                       const struct kezek_change *added, uint64_t old);
 

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The command `member add --replaces`, which replaces a lost node with a new one:
  *
- * 1. The new node must respond, so that a mistyped address does not cause the removal of the old
- *    node.
- * 2. The old node is removed, because it cannot contribute to a quorum and the new node may need
- *    its addresses. The command refuses to remove a node that is connected, because its ID was
- *    probably mistyped. The leader refuses if the other nodes would have no quorum without it.
- * 3. The new node is added as a standby, and receives the ledger.
- * 4. When the new node has nearly caught up, it is promoted.
+ * 1. It checks that the old node is not connected. A connected node suggests a mistyped ID.
+ * 2. It checks that the new node responds, so that a mistyped address is noticed before anything is
+ *    removed.
+ * 3. It removes the old node, which cannot contribute to a quorum and whose addresses the new node
+ *    may need. The leader refuses this if the remaining nodes would have no quorum.
+ * 4. It adds the new node as a standby (a non-voting member), which receives the ledger.
+ * 5. It promotes the new node to a voter when that node has nearly caught up.
  *
  * Steps that are already done are skipped, so the same command resumes after an interruption.
  */

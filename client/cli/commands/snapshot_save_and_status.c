@@ -179,9 +179,9 @@ static int query_indexes(const struct cli *cli, struct kezek_connection *connect
     return EXIT_OK;
 }
 
-/* Prints a warning if the node has entries that the snapshot omits because they have not been
- * applied. If the cluster has lost its quorum, it will never commit those entries, so a later
- * snapshot would omit them too. */
+/* Prints a warning if the snapshot omits entries that the node has stored but not yet applied.
+ * Normally, a later snapshot includes them. If the cluster has lost its quorum, however, they are
+ * never committed, and only a copy of the stopped node's directory preserves them. */
 static void warn_of_omitted_entries(const struct save *save)
 {
     if (save->open_last <= save->to) return;

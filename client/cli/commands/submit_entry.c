@@ -115,8 +115,8 @@ static int find_territory(struct command_builder *builder)
 }
 
 /* Fetches the kindergarten's current state, unless it has been fetched already. Returns an exit
- * code. EXIT_NOT_FOUND is not an error, because it means that the command creates the
- * kindergarten. */
+ * code. If the kindergarten does not exist, returns EXIT_NOT_FOUND without printing an error,
+ * because the command may be about to create it. */
 static int find_kindergarten(struct command_builder *builder)
 {
     uint64_t number = 0;
@@ -164,15 +164,16 @@ static int set_default(struct command_builder *builder, const struct kz_field *f
 {
     const char *type = builder->self->entry_type;
 
-    /* An optional boolean of a policy (a "setting") needs no default. If an entry omits it, the
-     * territory keeps its current value. */
+    /* A "setting" is an optional boolean in a territory's policy. It needs no default, because the
+     * territory keeps the current value of any setting that an entry omits. */
     if (field->type == KZ_FIELD_TYPE_SETTING) return EXIT_OK;
     if (strcmp(type, "policy") == 0 || strcmp(type, "territory") == 0 ||
         strcmp(type, "kindergarten") == 0) {
         return set_current_value(builder, field);
     }
-    /* Optional fields may be omitted, except for the territory in `actor set`. Its default of 0
-     * would give the actor access to all territories, which the user must request explicitly. */
+    /* Optional fields may be omitted, with one exception: `actor set` requires the territory. The
+     * default territory 0 would give the actor access to all territories, and that must not happen
+     * by accident. */
     if (field->optional && strcmp(field->name, "territory") != 0) return EXIT_OK;
     return add_missing(builder, field->name);
 }
@@ -181,29 +182,30 @@ static int set_default(struct command_builder *builder, const struct kz_field *f
  * first. */
 static int set_date(struct command_builder *builder, const char *name, const char *value)
 {
-    struct kz_when point;
+    struct kz_when when;
     char text[KZ_DATE_TEXT_SIZE];
 
-    if (!kz_when_parse(value, &point) || !kz_when_is_day(&point)) {
+    if (!kz_when_parse(value, &when) || !kz_when_is_day(&when)) {
         return set(builder, name, value); /* libkezek rejects the invalid value. */
     }
-    kz_date_format((int32_t)(point.begin / DAY_MS), text);
+    kz_date_format((int32_t)(when.begin / DAY_MS), text);
     return set(builder, name, text);
 }
 
-/* Returns the local time to use as an application's date, given the date or time in POINT.
+/* Returns the local time to record as an application's date. WHEN is the date or time that the user
+ * entered.
  *
  * Earlier applications rank higher in a queue, so it matters which time a plain date stands for:
- * - For `redate`, it is the end of the day. The child then does not overtake anybody who applied on
- *   the same day.
+ * - For `redate`, which corrects an application's date, it is the end of the day. The child then
+ *   does not overtake anybody who applied on the same day.
  * - For `apply`, it is the start of the day. This suits the import of an old waiting list that has
  *   only dates. All children of one day get the same time, and so keep the order in which they are
  *   imported.
  */
-static int64_t local_time(const struct command_builder *builder, const struct kz_when *point)
+static int64_t local_time(const struct command_builder *builder, const struct kz_when *when)
 {
     bool is_redate = strcmp(builder->self->entry_type, "redate") == 0;
-    return is_redate && kz_when_is_day(point) ? point->end - 1 : point->begin;
+    return is_redate && kz_when_is_day(when) ? when->end - 1 : when->begin;
 }
 
 /* Sets a time field from a date, a time, or a number of milliseconds since 1970. A date or time
@@ -213,26 +215,25 @@ static int64_t local_time(const struct command_builder *builder, const struct kz
 static int set_time(struct command_builder *builder, const char *name, const char *value)
 {
     const struct cli *cli = builder->cli;
-    struct kz_when point;
+    struct kz_when when;
     struct kz_error error;
     char text[24];
     bool has_time_zone =
         kz_cli_value(cli, "territory") != NULL || kz_cli_value(cli, "application") != NULL;
 
-    if (!kz_when_parse(value, &point)) {
+    if (!kz_when_parse(value, &when)) {
         return kz_cli_fail(EXIT_USAGE,
                            "--applied-at must be a date or a time (2025-09-01, "
                            "01.09.2025, 2025-09-01T09:30), not \"%s\"",
                            value);
     }
-    if (point.is_time && !point.has_offset && has_time_zone) {
+    if (when.is_time && !when.has_offset && has_time_zone) {
         int code = find_territory(builder);
         if (code != EXIT_OK) return code;
-        point.utc_offset_minutes = builder->territory.utc_offset_minutes;
+        when.utc_offset_minutes = builder->territory.utc_offset_minutes;
     }
-    int64_t time = point.is_time
-                       ? local_time(builder, &point) - point.utc_offset_minutes * MINUTE_MS
-                       : (int64_t)point.index;
+    int64_t time = when.is_time ? local_time(builder, &when) - when.utc_offset_minutes * MINUTE_MS
+                                : (int64_t)when.index;
     if (time < KZ_DATE_MIN * DAY_MS) {
         return kz_cli_fail(EXIT_USAGE,
                            "--applied-at: %s is before the year 2000. Specify a date such as "
@@ -326,9 +327,9 @@ static void print_line(const struct command_builder *builder, const struct kezek
     bool shows_code = builder->code[0] != '\0' && outcome->code == KEZEK_OK;
 
     if (!kz_cli_outcome_line(outcome, line)) return;
-    /* Try to replace the line with the entry from the ledger, which is more complete. It has the
-     * Raft term, and it has the time even if this command was a retry. Skip this for a signed
-     * command: it comes from staff, who are not allowed to read the ledger's entries. */
+    /* Prefer the entry as stored in the ledger to the line built from OUTCOME. OUTCOME lacks the
+     * Raft term and, after a retry, the timestamp. Do not try this for a signed command: only staff
+     * sign commands, and staff are not allowed to read ledger entries. */
     if (outcome->index > 0 && !is_signed(outcome)) {
         (void)kz_cli_fetch_line(builder->connection, outcome->index, line);
     }
@@ -352,8 +353,9 @@ static void print_outcome(const struct command_builder *builder,
         (void)puts(outcome->repeated ? " repeated" : "");
     }
     if (outcome->code == KEZEK_OK) return;
-    /* If the node rejected the command without applying the queue rules, outcome->text already
-     * gives the reason. Otherwise, query the cluster for a detailed one. */
+    /* Find the reason for the refusal. If the node rejected the command before applying the queue
+     * rules, outcome->text has the reason. If that text is empty, query the cluster's state for a
+     * detailed explanation. */
     bool is_explained =
         outcome->text[0] == '\0' &&
         kz_cli_explain_refusal(builder->connection, &builder->command, outcome->result, why);

@@ -81,9 +81,8 @@ struct watch_state {
     bool ended;
     bool newer;   /* True if an entry in a newer, unsupported format arrived. */
     bool is_over; /* True if the watch has been terminated, so that no more entries will arrive. */
-    /* True once the stream of entries has started. From then on, on_state() reports a lost
-     * connection. Before that it reports nothing, because a failure then ends the command with its
-     * own error message. */
+    /* True once the stream of entries has started. on_state() reports a lost connection only while
+     * this is true. An earlier failure ends the command, which prints its own error message. */
     bool is_on;
     /* True while no node responds. The user has already been told about the outage. */
     bool is_lost;

@@ -48,7 +48,9 @@ static EVP_PKEY *generate(void)
 
 static const struct kz_pair_kind KIND = {"Ed25519", EVP_PKEY_ED25519, generate};
 
-/* Wraps PAIR in a key, which takes ownership of it. If STATUS is an error, only returns STATUS. */
+/* Completes the loading of a key file. STATUS is the outcome of reading PAIR from PATH. If the read
+ * succeeded, wraps PAIR in a new key, which takes ownership of it. If the read failed, returns
+ * STATUS. */
 static enum kz_status finish(enum kz_status status, EVP_PKEY *pair, const char *path,
                              struct kz_key **out_key, struct kz_error *error)
 {

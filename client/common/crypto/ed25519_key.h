@@ -26,9 +26,9 @@ struct kz_key *kz_key_create(void);
  */
 enum kz_status kz_key_read(const char *path, struct kz_key **out_key, struct kz_error *error);
 
-/* Reads a key like kz_key_read(), but first creates the file with a new key and mode 0600 if it
- * does not exist. Two processes that do this concurrently get the same key. The directory must
- * exist. */
+/* Reads a key from the PEM file PATH. If the file does not exist, first creates it with a new key
+ * and mode 0600. Two processes that do this concurrently get the same key. The directory must
+ * exist. Errors: those of kz_key_read(). */
 enum kz_status kz_key_open(const char *path, struct kz_key **out_key, struct kz_error *error);
 
 void kz_key_destroy(struct kz_key *key); /* KEY may be NULL. */

@@ -92,7 +92,7 @@ enum kz_status kz_pair_read(const char *path, const struct kz_pair_kind *kind, E
                             "file. If this file was your key, move it away to get a new one",
                             path, kind->name);
     }
-    if ((mode & 077) != 0) { /* Checked last, so that a wrong file is reported as such. */
+    if ((mode & 077) != 0) { /* Checked after parsing, so only real keys get this error. */
         EVP_PKEY_free(pair);
         return kz_error_set(
             error, KZ_USAGE,

@@ -19,8 +19,12 @@ struct kz_pair_kind {
     EVP_PKEY *(*generate)(void); /* Generates a key, or returns NULL if memory runs out. */
 };
 
-/* These functions read a private key from the PEM file PATH. kz_pair_open() first creates the file
- * if it does not exist, as kz_key_open() does. Errors: those of kz_key_read(). */
+/* These functions read a private key of the given KIND from the PEM file PATH. If the file does not
+ * exist, kz_pair_open() first creates it with a new key and mode 0600.
+ *
+ * Errors: KZ_NOT_FOUND if the file is missing, KZ_USAGE if other users can access it, KZ_MALFORMED
+ * if it has no key of that kind, KZ_IO, KZ_NO_MEMORY.
+ */
 enum kz_status kz_pair_read(const char *path, const struct kz_pair_kind *kind, EVP_PKEY **out_pair,
                             struct kz_error *error);
 enum kz_status kz_pair_open(const char *path, const struct kz_pair_kind *kind, EVP_PKEY **out_pair,

@@ -42,11 +42,12 @@ struct kz_tls_context {
 
 struct kz_tls {
     SSL *ssl;
-    struct kz_tls_input *input; /* The caller's buffers during a kz_tls_ function. */
+    /* The caller's input and output buffers. They are valid only during a call into this module. */
+    struct kz_tls_input *input;
     struct kz_tls_output *output;
     bool is_ready;
-    /* True if the peer has sent too large a handshake, or too many TLS records for the amount of
-     * plaintext (see WORK_BURST). */
+    /* True if the peer has exceeded a denial-of-service limit. Either its handshake was too large,
+     * or it sent many TLS records that carried little data (see WORK_BURST). */
     bool is_over_limit;
     uint8_t header[RECORD_HEADER_SIZE]; /* The header of the record that is being received. */
     uint8_t header_size;

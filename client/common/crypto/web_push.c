@@ -14,12 +14,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SALT_SIZE  16
-#define KEY_SIZE   16
-#define NONCE_SIZE 12
-#define TAG_SIZE   16
-#define HEAD_SIZE  (SALT_SIZE + 4 + 1 + KZ_POINT_SIZE)
-#define RECORD     4096
+#define SALT_SIZE   16
+#define KEY_SIZE    16
+#define NONCE_SIZE  12
+#define TAG_SIZE    16
+#define HEADER_SIZE (SALT_SIZE + 4 + 1 + KZ_POINT_SIZE)
+#define RECORD      4096
 
 struct kz_push_key {
     EVP_PKEY *pair;
@@ -118,15 +118,16 @@ static bool derive(const uint8_t *salt, size_t salt_size, const uint8_t *secret,
     return is_derived;
 }
 
-/* Computes the ECDH shared secret of the private key OWN and the public key POINT. */
-static bool agree(EVP_PKEY *own, const uint8_t point[static KZ_POINT_SIZE], uint8_t out[static 32])
+/* Computes the ECDH shared secret of the private key OWN and the public key BROWSER_KEY. */
+static bool agree(EVP_PKEY *own, const uint8_t browser_key[static KZ_POINT_SIZE],
+                  uint8_t out[static 32])
 {
     EVP_PKEY *other = EVP_PKEY_new();
     EVP_PKEY_CTX *context = EVP_PKEY_CTX_new(own, NULL);
     size_t size = 32;
     bool is_agreed =
         other != NULL && context != NULL && EVP_PKEY_copy_parameters(other, own) == 1 &&
-        EVP_PKEY_set1_encoded_public_key(other, point, KZ_POINT_SIZE) == 1 &&
+        EVP_PKEY_set1_encoded_public_key(other, browser_key, KZ_POINT_SIZE) == 1 &&
         EVP_PKEY_derive_init(context) == 1 && EVP_PKEY_derive_set_peer(context, other) == 1 &&
         EVP_PKEY_derive(context, out, &size) == 1 && size == 32;
 
@@ -135,8 +136,10 @@ static bool agree(EVP_PKEY *own, const uint8_t point[static KZ_POINT_SIZE], uint
     return is_agreed;
 }
 
-/* Derives the key and the nonce for the message whose header is HEAD (RFC 8291, section 3.4). */
-static bool make_key(EVP_PKEY *own, const uint8_t *head, const uint8_t *point,
+/* Derives the encryption key and the nonce for one message (RFC 8291, section 3.4). OWN is the
+ * sender's key pair. HEADER is the message's header, which contains the salt and the sender's
+ * public key. BROWSER_KEY and SECRET are the recipient's public key and authentication secret. */
+static bool make_key(EVP_PKEY *own, const uint8_t *header, const uint8_t *browser_key,
                      const uint8_t *secret, uint8_t out_key[static KEY_SIZE],
                      uint8_t out_nonce[static NONCE_SIZE])
 {
@@ -147,13 +150,13 @@ static bool make_key(EVP_PKEY *own, const uint8_t *head, const uint8_t *point,
     uint8_t key_material[32];
     uint8_t info[14 + 2 * KZ_POINT_SIZE] = "WebPush: info";
 
-    memcpy(info + 14, point, KZ_POINT_SIZE);
-    memcpy(info + 14 + KZ_POINT_SIZE, head + HEAD_SIZE - KZ_POINT_SIZE, KZ_POINT_SIZE);
-    return agree(own, point, shared) &&
+    memcpy(info + 14, browser_key, KZ_POINT_SIZE);
+    memcpy(info + 14 + KZ_POINT_SIZE, header + HEADER_SIZE - KZ_POINT_SIZE, KZ_POINT_SIZE);
+    return agree(own, browser_key, shared) &&
            derive(secret, KZ_PUSH_SECRET_SIZE, shared, 32, info, sizeof info, key_material, 32) &&
-           derive(head, SALT_SIZE, key_material, 32, KEY_INFO, sizeof KEY_INFO, out_key,
+           derive(header, SALT_SIZE, key_material, 32, KEY_INFO, sizeof KEY_INFO, out_key,
                   KEY_SIZE) &&
-           derive(head, SALT_SIZE, key_material, 32, NONCE_INFO, sizeof NONCE_INFO, out_nonce,
+           derive(header, SALT_SIZE, key_material, 32, NONCE_INFO, sizeof NONCE_INFO, out_nonce,
                   NONCE_SIZE);
 }
 
@@ -176,7 +179,7 @@ static bool seal(const uint8_t *key, const uint8_t *nonce, const void *text, siz
     return is_sealed;
 }
 
-bool kz_push_encrypt(const uint8_t point[static KZ_POINT_SIZE],
+bool kz_push_encrypt(const uint8_t browser_key[static KZ_POINT_SIZE],
                      const uint8_t secret[static KZ_PUSH_SECRET_SIZE], const void *text,
                      size_t size, uint8_t *out)
 {
@@ -190,9 +193,9 @@ bool kz_push_encrypt(const uint8_t point[static KZ_POINT_SIZE],
     out[SALT_SIZE + 2] = RECORD >> 8;
     out[SALT_SIZE + 4] = KZ_POINT_SIZE;
     bool is_encrypted = own != NULL && RAND_bytes(out, SALT_SIZE) == 1 &&
-                        read_point(own, out + HEAD_SIZE - KZ_POINT_SIZE) &&
-                        make_key(own, out, point, secret, key, nonce) &&
-                        seal(key, nonce, text, size, out + HEAD_SIZE);
+                        read_point(own, out + HEADER_SIZE - KZ_POINT_SIZE) &&
+                        make_key(own, out, browser_key, secret, key, nonce) &&
+                        seal(key, nonce, text, size, out + HEADER_SIZE);
 
     EVP_PKEY_free(own);
     if (!is_encrypted) ERR_clear_error();

@@ -10,8 +10,10 @@
 
 #define KZ_POINT_SIZE       65 /* The size of an uncompressed P-256 public key. */
 #define KZ_PUSH_SECRET_SIZE 16
-#define KZ_PUSH_TEXT_MAX    3000 /* With overhead, this fits the 4096 bytes of RFC 8030, 7.2. */
-#define KZ_PUSH_EXTRA       (16 + 4 + 1 + KZ_POINT_SIZE + 1 + 16)
+#define KZ_PUSH_TEXT_MAX                                                                           \
+    3000 /* The maximum plaintext size in bytes. The encrypted message then fits in the 4096 bytes \
+            that every push service must accept (RFC 8030, section 7.2). */
+#define KZ_PUSH_EXTRA (16 + 4 + 1 + KZ_POINT_SIZE + 1 + 16)
 
 struct kz_push_key;
 
@@ -29,10 +31,10 @@ const uint8_t *kz_push_key_public(const struct kz_push_key *key);
 bool kz_push_key_sign(const struct kz_push_key *key, const void *text, size_t size,
                       uint8_t out_signature[static KZ_SIGNATURE_SIZE]);
 
-/* Encrypts TEXT for the browser with the public key POINT and the authentication secret SECRET.
- * Writes SIZE + KZ_PUSH_EXTRA bytes to OUT, which form an `aes128gcm` body (RFC 8188) with one
- * record. Returns false if POINT is not a valid key or memory runs out. */
-bool kz_push_encrypt(const uint8_t point[static KZ_POINT_SIZE],
+/* Encrypts TEXT for the browser that has the public key BROWSER_KEY and the authentication secret
+ * SECRET. Writes SIZE + KZ_PUSH_EXTRA bytes to OUT, which form an `aes128gcm` body (RFC 8188) with
+ * one record. Returns false if BROWSER_KEY is not a valid key or memory runs out. */
+bool kz_push_encrypt(const uint8_t browser_key[static KZ_POINT_SIZE],
                      const uint8_t secret[static KZ_PUSH_SECRET_SIZE], const void *text,
                      size_t size, uint8_t *out);
 

@@ -81,18 +81,18 @@ static void append(struct text_output *output, const char *text, size_t size)
     output->size += size;
 }
 
-static const char *find(const struct kz_placeholder *fillings, size_t count, const char *name,
+static const char *find(const struct kz_placeholder *placeholders, size_t count, const char *name,
                         size_t size)
 {
     for (size_t i = 0; i < count; i++) {
-        if (strlen(fillings[i].name) == size && memcmp(fillings[i].name, name, size) == 0)
-            return fillings[i].text;
+        if (strlen(placeholders[i].name) == size && memcmp(placeholders[i].name, name, size) == 0)
+            return placeholders[i].text;
     }
     return NULL;
 }
 
 void kz_catalogue_format(const struct kz_catalogue *catalogue, const char *group, const char *name,
-                         const struct kz_placeholder *fillings, size_t count, char *out,
+                         const struct kz_placeholder *placeholders, size_t count, char *out,
                          size_t capacity)
 {
     const char *text =
@@ -104,7 +104,7 @@ void kz_catalogue_format(const struct kz_catalogue *catalogue, const char *group
     while ((brace = strchr(text, '{')) != NULL) {
         append(&output, text, (size_t)(brace - text));
         size_t size = strcspn(brace + 1, "}");
-        const char *filling = find(fillings, count, brace + 1, size);
+        const char *filling = find(placeholders, count, brace + 1, size);
         KZ_ASSERT(filling != NULL);
         append(&output, filling, strlen(filling));
         text = brace + 1 + size + 1;

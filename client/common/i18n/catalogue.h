@@ -24,12 +24,12 @@ void kz_catalogue_close(struct kz_catalogue *catalogue); /* CATALOGUE may be NUL
  * belongs to the catalogue. */
 struct json_t *kz_catalogue_group(const struct kz_catalogue *catalogue, const char *group);
 
-/* Formats the message NAME of GROUP, which must exist, into OUT as a NUL-terminated string.
- * FILLINGS is an array of COUNT placeholder values, and each {name} in the message is replaced by
- * the value with that name. Every placeholder must have a value, but unused values are allowed.
- * Output that does not fit is truncated at a character boundary. */
+/* Formats the message NAME of GROUP into OUT, as a NUL-terminated string. The message must exist.
+ * PLACEHOLDERS is an array of COUNT named values, and each {name} in the message is replaced by the
+ * value with that name. Every {name} must have a value, but unused values are allowed. Output that
+ * does not fit is truncated at a character boundary. */
 void kz_catalogue_format(const struct kz_catalogue *catalogue, const char *group, const char *name,
-                         const struct kz_placeholder *fillings, size_t count, char *out,
+                         const struct kz_placeholder *placeholders, size_t count, char *out,
                          size_t capacity);
 
 #endif

@@ -13,7 +13,8 @@
  * KZ_MALFORMED, with a message that begins with the date. */
 enum kz_status kz_date_check(int64_t applied_at, uint16_t birth_year, struct kz_error *error);
 
-/* Runs kz_date_check() on the application date in ENTRY. An entry without such a date is valid. */
+/* Checks that the application date in ENTRY is plausible, for example that it is not before the
+ * child's birth year. An entry without an application date passes. Errors: KZ_MALFORMED. */
 enum kz_status kz_date_check_entry(const struct kz_entry *entry, struct kz_error *error);
 
 #endif

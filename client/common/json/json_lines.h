@@ -21,7 +21,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define KZ_LINE_SIZE_MAX       8192  /* The output limit, including the NUL. */
+#define KZ_LINE_SIZE_MAX       8192  /* The maximum size of a formatted line, including the NUL. */
 #define KZ_LINE_INPUT_SIZE_MAX 65536 /* The limit for an input line. */
 #define KZ_LINE_TEXTS_SIZE     (2 * KZ_MEMBERS_MAX * KZ_ADDRESS_SIZE_MAX)
 
@@ -64,10 +64,13 @@ struct kz_line {
 /* Returns true if TEXT contains only whitespace. Editors leave such lines at the end of a file. */
 bool kz_line_is_blank(const char *text, size_t size);
 
-/* Parses the SIZE bytes at TEXT, which may end with a newline. These keys are optional: `index`,
- * `term`, `request`, `actor`, `result`, and the three keys of the signature together. In a
- * `membership` entry, `cluster`, `members` and each cluster member's `key` are optional too. ERROR
- * may be NULL. After an error, the content of LINE is undefined.
+/* Parses the SIZE bytes at TEXT into LINE. TEXT may end with a newline.
+ *
+ * The keys `index`, `term`, `request`, `actor` and `result` are optional. The signature's keys
+ * (`signed_at`, `key` and `signature`) must be all present or all absent. In a `membership` entry,
+ * `cluster`, `members` and each cluster member's `key` are optional too.
+ *
+ * ERROR may be NULL. After an error, the content of LINE is undefined.
  * Errors:
  *   KZ_MALFORMED  The line is invalid. The message names the field and its valid values.
  *   KZ_TOO_LARGE  The line is longer than KZ_LINE_INPUT_SIZE_MAX.

@@ -17,7 +17,8 @@
  * because TEXT has the wrong encoding, OUT_REASON says so (encoding_detection.h). */
 json_t *kz_value_load(const char *text, size_t size, json_error_t *out_reason);
 
-/* Parses the file PATH in the same way as kz_value_load(). */
+/* Parses the JSON document in the file PATH, and ignores a leading byte order mark. On failure,
+ * returns NULL and describes the problem in OUT_REASON. */
 json_t *kz_value_load_file(const char *path, json_error_t *out_reason);
 
 enum kz_status kz_value_number(const char *name, const json_t *value, int64_t min, int64_t max,

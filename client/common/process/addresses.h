@@ -16,8 +16,8 @@
 struct kz_address {
     char text[KZ_ADDRESS_SIZE_MAX + 1]; /* The address as it was written, or empty if not given. */
     bool is_name;                       /* True if the host is a name that must be resolved. */
-    /* The socket address. A host name is not resolved, so for a name this is the wildcard address
-     * [::] with the port. A node that has a host name listens on that address. */
+    /* The socket address. Host names are not resolved here. If the host is a name, this holds the
+     * wildcard address [::] and the port, so that a node listens on all interfaces. */
     struct sockaddr_storage socket;
 };
 
