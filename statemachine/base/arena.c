@@ -86,8 +86,9 @@ static unsigned class_of(size_t size, size_t *out_rounded)
     return 8 * shift + (unsigned)(rounded >> shift) - 8;
 }
 
-/* Takes a new block of SIZE bytes from a chunk. Returns NULL if there is not enough memory, and the
- * arena must not be used after that. */
+/* Allocates a new block of SIZE bytes from the current chunk, or maps another chunk if the block
+ * does not fit. Returns NULL if there is not enough memory. After such a failure, the arena must
+ * not be used again. */
 static uint8_t *take_block(struct kz_arena *arena, size_t size)
 {
     if ((size_t)(arena->end - arena->next) < size) {

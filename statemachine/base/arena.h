@@ -62,7 +62,7 @@ void kz_arena_reset(struct kz_arena *arena);
  * it with zeros. */
 struct kz_arena_touched {
     unsigned chunks; /* The number of chunks that have been pre-faulted completely. */
-    size_t size;     /* The number of bytes pre-faulted in the following chunk. */
+    size_t size;     /* The bytes pre-faulted so far in the first incomplete chunk. */
 };
 
 /* Pre-faults the next huge page, so that the thread that uses the page later does not have to wait

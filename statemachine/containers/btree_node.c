@@ -126,7 +126,7 @@ uint32_t kz_btree_node_refill(struct kz_ranked_pool *pool, unsigned level,
                               const struct kz_rank_key *key)
 {
     KZ_ASSERT(parent->count > 1);
-    if (at > 0) at--; /* From here on, AT is the left one of the two siblings. */
+    if (at > 0) at--; /* Use the left sibling, if any. The pair is now AT and AT + 1. */
     uint32_t total = kz_btree_node_child_count(pool, level, parent, at) +
                      kz_btree_node_child_count(pool, level, parent, at + 1);
     if (total > KZ_BTREE_NODE_MAX) {
@@ -138,7 +138,9 @@ uint32_t kz_btree_node_refill(struct kz_ranked_pool *pool, unsigned level,
     uint32_t right = parent->entries[at + 1].slot;
     rebalance(pool, level, parent, at, total);
     parent->weights[at + 1] = parent->weights[at];
-    /* The merged node takes the right sibling's upper bound, which covers the keys of both. */
+    /* The merged node must keep the right sibling's upper bound, which covers the keys of both. The
+     * parent's right entry is therefore pointed at the merged node, and its left entry is
+     * removed. */
     parent->entries[at + 1].slot = left;
     remove_entry(parent, at);
     if (level == 0)

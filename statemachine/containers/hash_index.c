@@ -64,9 +64,9 @@ static uint32_t used_of(const uint64_t *line)
     return used;
 }
 
-/* Returns a bit mask of the cells in LINE that have TAG. The code is branchless. If TAG is 0, empty
- * cells match too. This is harmless, because an empty cell decodes to KZ_NO_SLOT, which ends the
- * search. */
+/* Returns a bit mask of the cells in LINE whose tag (32 bits of the hash) equals TAG. The code is
+ * branchless. If TAG is 0, empty cells match too. This is harmless: an empty cell yields the slot
+ * KZ_NO_SLOT, which the caller takes as the end of the search. */
 static uint32_t matches_of(const uint64_t *line, uint32_t tag)
 {
     uint32_t matches = 0;
@@ -152,9 +152,10 @@ static uint64_t *find_free_line(const struct page *page, uint32_t tag)
     return line;
 }
 
-/* Copies the cells of FROM whose tag has BIT set into TO[1], and all other cells into TO[0]. The
- * target pages must be empty and of equal size. USED is a zeroed array that counts the cells in
- * each line of the target pages. Returns false if a target page is too small. */
+/* Distributes the cells of the page FROM over the pages TO. A cell goes to TO[1] if its tag has BIT
+ * set, and to TO[0] if not. The target pages must be empty and of equal size. USED is zeroed
+ * scratch space, with one counter for each cache line of the target pages. Returns false if a
+ * target page is too small. */
 static bool rehash_cells(const struct page *from, uint32_t bit, struct page to[2], uint8_t *used)
 {
     const uint64_t *end = last_line(from);
@@ -174,9 +175,10 @@ static bool rehash_cells(const struct page *from, uint32_t bit, struct page to[2
     return true;
 }
 
-/* Moves the cells of FROM into new pages, and frees FROM. If BIT is 0, one page is created.
- * Otherwise two pages are created, and that bit of a cell's tag selects its page. A new page has
- * HOMES home lines (lines that a hash can map to), or more if the cells do not fit. */
+/* Moves the cells of the page FROM into newly allocated OUT_PAGES, and frees FROM. BIT is 0 to move
+ * all cells into one page. To split them over two pages, BIT is the bit of the hash that decides
+ * between the two. HOMES is the size of a new page, as the number of cache lines that a hash can
+ * map to. If the cells do not fit, the function retries with larger pages. */
 static void rehash_page(struct kz_index *index, const struct page *from, uint32_t bit,
                         uint32_t homes, struct page out_pages[2])
 {
@@ -235,8 +237,9 @@ static void split_page(struct kz_index *index)
     }
 }
 
-/* Returns the first cell that had to be stored after LINE because LINE was full, or NULL if there
- * is none. */
+/* Looks for a cell that can be moved back into LINE. Returns the first cell in a later line whose
+ * hash maps to LINE or to an earlier line, or NULL if there is none. Such a cell exists only if
+ * LINE is full. */
 static uint64_t *find_displaced(const struct page *page, uint64_t *line)
 {
     uint64_t *cell = line + LINE;
@@ -247,10 +250,11 @@ static uint64_t *find_displaced(const struct page *page, uint64_t *line)
     return *cell == 0 ? NULL : cell;
 }
 
-/* Removes the cell at HOLE. A search stops at an empty cell, so simply emptying this one could hide
- * the cells after it. Instead, a cell that overflowed into a later line is moved back into the
- * hole. That leaves a new hole, which is filled in the same way. When no such cell remains, the
- * last used cell of the hole's own line fills the hole. */
+/* Removes the cell at HOLE. A search stops at an empty cell, so leaving a hole could hide the cells
+ * after it. The hole is therefore filled:
+ * 1. If a cell overflowed past the hole's cache line, move it back into the hole. Its old position
+ *    is the new hole. Repeat this step as long as there is such a cell.
+ * 2. Move the last used cell of the hole's cache line into the hole. */
 static void remove_cell(const struct page *page, uint64_t *hole)
 {
     uint64_t *line = line_of(page, hole);

@@ -51,9 +51,9 @@ void kz_index_finish(struct kz_index *index);
  * microseconds. */
 void kz_index_add(struct kz_index *index, uint64_t hash, uint32_t slot);
 
-/* Adds SLOT like kz_index_add(), but inserts it where a SEARCH for the same hash ended, which saves
- * a second lookup. kz_index_next() must have returned KZ_NO_SLOT for SEARCH, and the index must not
- * have changed since then. */
+/* Adds the record at SLOT to the index, at the position where SEARCH ended. This saves the second
+ * lookup that kz_index_add() would make. SEARCH must be a search for the record's hash, for which
+ * kz_index_next() has returned KZ_NO_SLOT. The index must not have changed since then. */
 void kz_index_add_at(struct kz_index *index, const struct kz_index_search *search, uint32_t slot);
 
 /* Removes SLOT, which must have been added under HASH. */

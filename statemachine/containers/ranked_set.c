@@ -45,8 +45,9 @@ static void grow(struct kz_ranked_pool *pool, struct kz_ranked *set)
     set->height++;
 }
 
-/* Frees the space that a removal left unused. It removes a root that has only one child, releases
- * an empty leaf, or moves a half-empty root leaf to a smaller size class. */
+/* Shrinks the root of the tree after a key has been removed. A root with only one child is replaced
+ * by that child. If the root is then a leaf, it moves to the smallest size class that holds its
+ * keys, or is freed if it is empty. */
 static void shrink(struct kz_ranked_pool *pool, struct kz_ranked *set)
 {
     if (set->height > 0) {

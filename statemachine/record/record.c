@@ -72,9 +72,9 @@ static bool has_keys(const struct kz_membership_fields *membership)
     return false;
 }
 
-/* Returns the lowest record version that can represent ENTRY. A schema lists the fields from later
- * versions at its end, so the loop examines only the last fields. The cluster id of a `membership`
- * entry is the only later field that is not at the end, so it is checked separately. */
+/* Returns the lowest record version that can represent ENTRY. Fields that newer versions added are
+ * listed last in a schema, so the loop runs backwards and stops at the first older field. The one
+ * exception is the cluster id of a `membership` entry, which is checked before the loop. */
 static uint8_t version_of(const struct kz_entry *entry)
 {
     const struct kz_schema *schema = kz_schema_of(entry->type);

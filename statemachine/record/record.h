@@ -106,7 +106,8 @@ struct kz_policy_fields {
     int32_t stop_list_days;
     int32_t unused_limit;
     bool register_closed;
-    uint8_t by_wishes; /* BY_WISHES and HALTED are each an enum kz_setting. */
+    /* This setting and the next are each an enum kz_setting: on, off or omitted. */
+    uint8_t by_wishes;
     uint8_t halted;
 };
 
@@ -239,8 +240,8 @@ struct kz_checkpoint_fields {
     uint8_t state[KZ_ID_SIZE];
     uint8_t results[KZ_HASH_SIZE];
     uint8_t root[KZ_HASH_SIZE];
-    /* The number of queues whose positions the checkpoint covers, or 0 if it covers no
-     * positions. */
+    /* A checkpoint can also sign the position of every waiting application. This is the number of
+     * queues that those positions belong to, or 0 if no positions are signed. */
     uint32_t queues;
     /* The root hash of the Merkle tree over the positions of all waiting applications, or all zeros
      * if the checkpoint covers no positions. */
@@ -344,17 +345,17 @@ uint32_t kz_record_actor(const uint8_t *record);
 void kz_record_set_actor(uint8_t *record, uint32_t actor);
 bool kz_record_is_signed(const uint8_t *record);
 
-/* Returns the version of the queue rules that a node must support in order to decode ENTRY's
- * record. Record format 3 was introduced with version 4 of the rules, so the result is 4 for that
- * format, and 1 for older formats. */
+/* Returns the lowest version of the queue rules that a node must support in order to decode ENTRY.
+ * The rules and the record format have separate version numbers. An entry in record format 3
+ * requires version 4 of the rules, and an entry in an older format requires version 1. */
 uint32_t kz_record_rules(const struct kz_entry *entry);
 
 /* Returns true if REQUEST holds a request id, which means that it is not all zeros. */
 bool kz_has_request(const uint8_t request[static KZ_ID_SIZE]);
 
 /* Returns true if ACTOR has a role but no key, so that nobody can authenticate as that actor. The
- * rules accept such an `actor` entry. If it redefines an existing actor, it removes that actor's
- * key and so locks its owner out. */
+ * rules do not refuse such an `actor` entry. If the actor already exists, the entry removes its
+ * key, which locks the key's owner out. */
 bool kz_actor_lacks_key(const struct kz_actor_fields *actor);
 
 /* kz_type_is_clock() returns true for the entries that the leader appends when they become due:

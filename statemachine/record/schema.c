@@ -232,8 +232,8 @@ const struct kz_schema *kz_schema_of(enum kz_entry_type type)
 
 uint64_t kz_record_application(const struct kz_entry *entry)
 {
-    /* ENTRY may be zeroed, so that its type is 0. kz_schema_of() would fail an assertion for that
-     * type, so the table is indexed directly. The table has an empty schema for type 0. */
+    /* ENTRY may be all zeros, with the invalid type 0, for which kz_schema_of() would fail an
+     * assertion. Indexing the table directly is safe, because its element 0 is an empty schema. */
     const struct kz_schema *schema = &schemas[entry->type];
     if (schema->count == 0 || !schema->fields[0].is_application) return 0;
     return entry->application_only.application;

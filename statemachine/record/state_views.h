@@ -35,8 +35,8 @@ struct kz_application_view {
     /* In the state `referred`, the ID of the kindergarten in which a place is reserved for the
      * child. Otherwise 0. */
     uint32_t kindergarten;
-    /* True if the application is `referred` and got its place when its turn came, instead of taking
-     * a place that was open to anybody. */
+    /* True if a place is reserved for the application (the state `referred`) and was offered to it
+     * in its turn. False if no place is reserved, or if the place was open to anybody. */
     bool by_grant;
     /* The date on which the state `called`, `referred` or `paused` expires, or 0 in any other
      * state. The date itself is still included. */
@@ -53,14 +53,15 @@ struct kz_application_view {
 
 struct kz_queue_view {
     struct kz_queue_id id;
-    /* The number of waiting applications that are owed a call, which puts them ahead of all
-     * categories. The next three fields count the other waiting applications by category. */
+    /* The number of waiting applications that are owed an offer, for example because an earlier one
+     * was taken back. They come first in the queue. The next three fields count the other waiting
+     * applications by category. */
     uint32_t owed;
     uint32_t out_of_turn;
     uint32_t first_priority;
     uint32_t general;
-    /* The progress through the repeating cycle in which `first_priority` and `general` applications
-     * take turns (R7). */
+    /* The number of turns already taken in the current cycle. In each cycle, the category
+     * `first_priority` gets a fixed number of turns, and then `general` does (R7). */
     uint32_t cycle;
     /* The number of applications that still have to be called, that is, offered the queue's
      * published places. */

@@ -7,14 +7,14 @@
  *
  *   state         sets
  *   waiting       the sets of its queue and of each kindergarten that it wants
- * (wish_and_twin_state.c) called        `grants` of the bulletin from which it may choose a place
+ *   called        `grants` of the bulletin from which it may choose a place
  *   referred      `referrals` of its territory
  *   paused        `pauses` of its territory
  *   other states  none
  *
  * Code that changes a field by which these sets are sorted must call kz_application_unlink() before
- * the change and kz_application_link() after it. The hash index by child contains all applications
- * that are neither enrolled nor withdrawn.
+ * the change and kz_application_link() after it. The hash index `child_index` contains all
+ * applications that are neither enrolled nor withdrawn.
  */
 #include "statemachine/rules/internal.h"
 
@@ -35,23 +35,23 @@ static const uint8_t entered_from[KZ_APPLICATION_STATE_END] = {
 };
 #define OWED_FROM (KZ_IN(KZ_WAITING) | KZ_IN(KZ_CALLED) | KZ_IN(KZ_REFERRED))
 
-/* Inserts the application into the sorted sets that hold the applications in its current state if
- * ENTERS is true, and otherwise removes it from them. */
-static void update_sets(struct kz_machine *machine, uint32_t slot, bool enters)
+/* Inserts the application into the sorted sets for its current state. If INSERT is false, the
+ * application is removed from these sets instead. */
+static void update_sets(struct kz_machine *machine, uint32_t slot, bool insert)
 {
     const struct kz_application *application = kz_application_at(machine, slot);
 
     if (application->state == KZ_WAITING) {
-        machine->waiting = enters ? machine->waiting + 1 : machine->waiting - 1;
-        kz_preferences_update_sets(machine, slot, enters);
+        machine->waiting = insert ? machine->waiting + 1 : machine->waiting - 1;
+        kz_preferences_update_sets(machine, slot, insert);
     } else if (application->state == KZ_CALLED) {
         struct kz_rank_key key = {application->since, application->number, slot};
-        kz_set_change(machine, &kz_bulletin_at(machine, application->held)->grants, key, enters);
+        kz_set_change(machine, &kz_bulletin_at(machine, application->held)->grants, key, insert);
     } else if (application->state == KZ_REFERRED || application->state == KZ_PAUSED) {
         struct kz_territory *territory = kz_queue_territory(machine, application->queue);
         struct kz_rank_key key = {application->last_day, application->number, slot};
         bool is_paused = application->state == KZ_PAUSED;
-        kz_set_change(machine, is_paused ? &territory->pauses : &territory->referrals, key, enters);
+        kz_set_change(machine, is_paused ? &territory->pauses : &territory->referrals, key, insert);
     }
 }
 
@@ -140,9 +140,9 @@ static bool is_duplicate(const struct kz_machine *machine, struct kz_rule_contex
     return false;
 }
 
-/* Returns true if the application time APPLIED_AT is, in the territory's time zone, in a year
- * before BIRTH_YEAR. The rules forbid this only from version 4 on, so in earlier versions the
- * function always returns false. */
+/* Returns true if an application is dated before the child's BIRTH_YEAR. APPLIED_AT is converted to
+ * a date in the territory's time zone. Versions 1 to 3 of the rules allow such dates, so the
+ * function always returns false under them. */
 static bool is_before_birth(const struct kz_machine *machine, uint32_t territory,
                             int64_t applied_at, uint16_t birth_year)
 {

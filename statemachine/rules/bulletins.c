@@ -23,16 +23,16 @@ static uint32_t last_slot(const struct kz_machine *machine, const struct kz_rank
     return kz_slot_at(machine, set, set->count - 1);
 }
 
-/* Inserts the bulletin into the bulletin sets of its queue and its territory if ENTERS is true, and
- * otherwise removes it from them. */
-static void update_sets(struct kz_machine *machine, uint32_t slot, bool enters)
+/* Inserts the bulletin into its queue's and its territory's sets of bulletins. If INSERT is false,
+ * the bulletin is removed from both sets instead. */
+static void update_sets(struct kz_machine *machine, uint32_t slot, bool insert)
 {
     const struct kz_bulletin *bulletin = kz_bulletin_at(machine, slot);
     struct kz_queue *queue = kz_queue_at(machine, bulletin->queue);
     struct kz_rank_key key = {bulletin->index, kz_year_and_kind(queue->id), slot};
 
-    kz_set_change(machine, &queue->bulletins, key, enters);
-    kz_set_change(machine, &kz_territory_at(machine, queue->territory)->bulletins, key, enters);
+    kz_set_change(machine, &queue->bulletins, key, insert);
+    kz_set_change(machine, &kz_territory_at(machine, queue->territory)->bulletins, key, insert);
 }
 
 static uint32_t bulletin_add(struct kz_machine *machine, uint32_t queue_slot,
@@ -50,8 +50,9 @@ static uint32_t bulletin_add(struct kz_machine *machine, uint32_t queue_slot,
     return slot;
 }
 
-/* Returns the sort key of a share, which is one kindergarten's part of a bulletin. The place record
- * and the bulletin both use this key in their sets `shares`. */
+/* Returns the sort key of a share, which is one kindergarten's part of a published batch of places
+ * (a bulletin). A share has the same key in both sets that contain it: the bulletin's and the
+ * kindergarten's. */
 static struct kz_rank_key share_key(const struct kz_machine *machine, uint32_t slot)
 {
     const struct kz_share *share = kz_share_at(machine, slot);
@@ -59,8 +60,9 @@ static struct kz_rank_key share_key(const struct kz_machine *machine, uint32_t s
                                 slot};
 }
 
-/* Moves the unpublished free places of the place record at PLACE_SLOT into the bulletin. They form
- * a new share, which is one kindergarten's part of a bulletin. */
+/* Adds a kindergarten's unpublished free places to a bulletin (a published batch of places).
+ * PLACE_SLOT identifies the record that counts them. They move into a new struct kz_share, which
+ * represents this kindergarten's part of the bulletin. */
 static void share_add(struct kz_machine *machine, uint32_t bulletin_slot, uint32_t place_slot)
 {
     struct kz_bulletin *bulletin = kz_bulletin_at(machine, bulletin_slot);
@@ -140,8 +142,9 @@ void kz_bulletin_move_last_days(struct kz_machine *machine, const struct kz_terr
     }
 }
 
-/* Opens the remaining free places of a share (one kindergarten's part of a bulletin) to anybody,
- * and removes the share from the kindergarten's place record. */
+/* Lets anybody claim the remaining free places of the share at SLOT, and removes the share from its
+ * kindergarten's set of shares. A share is one kindergarten's part of a published batch of
+ * places. */
 static void open_share(struct kz_machine *machine, uint32_t slot)
 {
     struct kz_share *share = kz_share_at(machine, slot);
@@ -172,10 +175,11 @@ void kz_bulletin_end(struct kz_machine *machine, uint32_t slot)
     *ended = slot;
 }
 
-/* Rechecks the bulletins of one queue after a change (R25a). If no waiting application could be
- * called for a bulletin, its calls due (the offers still to be made) are cancelled. A bulletin in
- * priority then ends if it has neither grants nor calls due, because its places are no longer held
- * for anybody. */
+/* Checks each bulletin (published batch of places) of a queue that has changed (R25a):
+ * 1. If no waiting application could be offered one of its places, the offers that are still to be
+ *    made (`calls_due`) are cancelled.
+ * 2. If it is in the stage KZ_PRIORITY, but has neither outstanding offers (`grants`) nor offers
+ *    still to be made, it ends. Its places are no longer reserved for anybody. */
 static void settle_queue(struct kz_machine *machine, struct kz_queue *queue)
 {
     uint64_t calls_due = 0;

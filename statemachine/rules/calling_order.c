@@ -1,20 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The selection of the next applications to call in a queue (R7, R25), without changing the state.
- * To call an application is to offer it a kindergarten place.
+/* Selects the next applications to call in a queue (R7, R25), without changing the state. To call
+ * an application is to offer it a kindergarten place.
  *
- * Normally all waiting applications are candidates. If the policy sets `by_wishes`, the candidates
- * are those that want a kindergarten with a free place, and those that have no wishes. Places that
- * are open to anybody are then assigned before the places in bulletins (published batches).
+ * Normally all waiting applications are candidates. If the policy sets `by_wishes`, an application
+ * that lists preferred kindergartens (wishes) is a candidate only if one of them has a free place.
+ * With that policy, places that are open to anybody are assigned before the places in bulletins
+ * (published batches).
  *
- * The selection does not scan the queue. Each place record stores the first application that wants
- * it. The first application without wishes is found by comparing two sorted sets: `waiting` holds
- * all waiting applications, and `wishing` only those with wishes. That application is at the first
- * rank where the two sets differ.
+ * The selection does not scan the queue. For each kindergarten, the first application that wants it
+ * is cached. The first application without wishes is found by comparing two sorted sets: `waiting`
+ * holds all waiting applications, and `wishing` only those with wishes. It is at the first rank
+ * where the two sets differ.
  *
  * The leader asks for several calls at once, so this file simulates the effect of each call on the
  * next. After a simulated call, the called application is skipped, and its place is removed from a
- * copy of the free places. Some calls have effects that are known only once their entry has been
- * applied, so the simulation stops after such a call. There are two cases:
+ * copy of the free places. The simulation stops after a call whose effects it cannot predict. There
+ * are two such cases:
  * - The application is linked to a sibling's application (R35).
  * - `by_wishes` is set, and the call is the last one for its bulletin (R25a).
  */
@@ -35,9 +36,9 @@ static struct kz_rank_key key_at(const struct kz_machine *machine, const struct 
 
 /* ---- Offers: the free places of each kindergarten that an application may choose ---- */
 
-/* Returns the free places of one kindergarten as a struct kz_offer. If the places come from a
- * bulletin, SLOT refers to the kindergarten's share of that bulletin. If they are open to anybody,
- * SLOT refers to the kindergarten's place record. */
+/* Returns a struct kz_offer with the free places of one kindergarten. While TURNS is offering
+ * places from a bulletin (a published batch), SLOT identifies a struct kz_share. While it is
+ * offering places that anybody may claim, SLOT identifies a struct kz_place. */
 static struct kz_offer offer_of(const struct kz_turns *turns, uint32_t slot)
 {
     if (turns->bulletin == KZ_NO_SLOT)
@@ -71,9 +72,10 @@ static void copy_offers(const struct kz_turns *turns)
     machine->scratch->offers.count = copied;
 }
 
-/* Returns an array with one key for each kindergarten on offer. The key identifies the first
- * application in the waiting set SET that wants this kindergarten and has not been selected yet.
- * The keys are cached in one array, because each selection scans all of them. */
+/* Returns an array with the next candidate for each kindergarten that is being offered. The
+ * candidate is the first application in the waiting set SET that wants the kindergarten and has not
+ * been selected yet. The array is filled on first use and then cached, because each selection scans
+ * all of it. */
 static struct kz_rank_key *firsts_of(const struct kz_turns *turns, unsigned set)
 {
     const struct kz_machine *machine = turns->machine;
@@ -91,8 +93,8 @@ static struct kz_rank_key *firsts_of(const struct kz_turns *turns, unsigned set)
 
 /* ---- Finding the next application ---- */
 
-/* Returns how many of the first RANK applications in the waiting set SET have no list of preferred
- * kindergartens. SET must contain more than RANK applications. */
+/* Looks at the first RANK applications in the waiting set SET, and returns how many of them list no
+ * preferred kindergartens. SET must contain more than RANK applications. */
 static uint32_t count_without_wishes(const struct kz_machine *machine, const struct kz_queue *queue,
                                      unsigned set, uint32_t rank)
 {
@@ -100,9 +102,9 @@ static uint32_t count_without_wishes(const struct kz_machine *machine, const str
     return rank - kz_ranked_rank(machine->ranks, &queue->wishing[set], key);
 }
 
-/* Returns the Nth application, counted from 0, among those in the waiting set SET that have no list
- * of preferred kindergartens. It is usually near the front, so the function uses an exponential
- * search followed by a binary search. */
+/* Returns the Nth application without wishes (preferred kindergartens) in the waiting set SET, or
+ * kz_no_key if there is none. N counts from 0. That application is usually near the front of the
+ * set, so the function uses an exponential search followed by a binary search. */
 static struct kz_rank_key nth_without_wishes(const struct kz_machine *machine,
                                              const struct kz_queue *queue, unsigned set, uint32_t n)
 {
@@ -144,8 +146,9 @@ static struct kz_rank_key first_of(const struct kz_turns *turns, unsigned set)
 }
 
 /* Returns the next application to be offered a place (R7), or kz_no_key if there is none. OUT_SET
- * receives the waiting set that contains it. OUT_CYCLE receives the new progress through the cycle
- * in which `first_priority` and `general` applications take turns. */
+ * receives the waiting set that contains the application. The categories `first_priority` and
+ * `general` take turns in a repeating cycle, and OUT_CYCLE receives the step of that cycle after
+ * this offer. */
 static struct kz_rank_key find_next(const struct kz_turns *turns, unsigned *out_set,
                                     uint32_t *out_cycle)
 {
@@ -160,8 +163,9 @@ static struct kz_rank_key find_next(const struct kz_turns *turns, unsigned *out_
     for (unsigned i = 0; i < KZ_WAITING_SETS; i++) {
         struct kz_rank_key first = first_of(turns, sets[i]);
         if (first.slot == KZ_NO_SLOT) continue;
-        /* The category whose turn it was has no candidate, so the cycle skips to the first turn of
-         * the other category. */
+        /* The last element of SETS is the category whose turn has not come yet. It is reached only
+         * if the other category has no candidate, and the cycle then skips ahead to its first
+         * turn. */
         if (i == KZ_WAITING_SETS - 1) c = c < f ? f : 0;
         bool takes_turns = sets[i] == KZ_FIRST_PRIORITY || sets[i] == KZ_GENERAL;
         *out_set = sets[i];
@@ -173,9 +177,8 @@ static struct kz_rank_key find_next(const struct kz_turns *turns, unsigned *out_
 
 /* ---- Simulating a sequence of selections ---- */
 
-/* Takes one free place from the kindergarten of offer I. If that was its last place, no further
- * application may be selected for this kindergarten. Its cached first candidate is therefore
- * cleared in each waiting set. */
+/* Takes one free place from the kindergarten OFFERS[I]. If none is left, the function also clears
+ * the kindergarten's cached next candidates, so that no further application is selected for it. */
 static void take_place(const struct kz_turns *turns, struct kz_offer *offers, uint32_t i)
 {
     struct kz_calling_scratch *scratch = turns->machine->scratch;
@@ -186,16 +189,18 @@ static void take_place(const struct kz_turns *turns, struct kz_offer *offers, ui
     }
 }
 
-/* Chooses a kindergarten for the selected application KEY from its wishes, and records the choice
- * in TURN. SET is the waiting set that contains the application. Until now, the application was the
- * first candidate of each offered kindergarten that it wants. Each of these kindergartens advances
- * to its next candidate. */
+/* Chooses one of the kindergartens that the selected application KEY wants, takes a place there,
+ * and records the choice in TURN. SET is the waiting set that contains the application.
+ *
+ * The application is the cached next candidate of every offered kindergarten that it wants. It must
+ * not be selected twice, so each of these kindergartens advances to its following candidate.
+ */
 static void choose(const struct kz_turns *turns, unsigned set, struct kz_rank_key key,
                    const struct kz_preferences *preferences, struct kz_turn *turn)
 {
     struct kz_offer *offers = turns->machine->scratch->offers.items;
     struct kz_rank_key *firsts = firsts_of(turns, set);
-    uint32_t wishes[KZ_WISHES_MAX] = {0}; /* The index of the offer for each wish. */
+    uint32_t wishes[KZ_WISHES_MAX] = {0}; /* Maps each wish to its index in OFFERS. */
     uint64_t free[KZ_WISHES_MAX] = {0};
 
     for (uint32_t i = 0; i < turns->machine->scratch->offers.count; i++) {
@@ -215,9 +220,9 @@ static void choose(const struct kz_turns *turns, unsigned set, struct kz_rank_ke
     take_place(turns, offers, chosen);
 }
 
-/* Advances to the next bulletin (published batch of places) that still has applications to call.
- * Places that are open to anybody are assigned first, and belong to no bulletin. During that phase,
- * the current bulletin is KZ_NO_SLOT. */
+/* If the iterator has no offers left to make, advances it to the next bulletin (published batch of
+ * places) that has some. If offers are left, they are for places that anybody may claim, which come
+ * before all bulletins. The current bulletin is then set to KZ_NO_SLOT. */
 static void begin_bulletin(struct kz_turns *turns)
 {
     const struct kz_ranked *bulletins = &turns->queue->bulletins;
@@ -240,7 +245,8 @@ bool kz_turns_begin(struct kz_turns *turns, const struct kz_machine *machine,
     machine->scratch->offers.count = 0;
     for (int set = 0; set < KZ_WAITING_SETS; set++)
         machine->scratch->firsts[set].count = 0;
-    /* Places that are open to anybody are assigned before the places in bulletins (R25b). */
+    /* Places that anybody may claim are assigned before the published batches of places (R25b). The
+     * number of such offers is not known in advance, so it is set to the maximum. */
     if (kz_queue_has_sought_places(machine, queue)) turns->left = UINT32_MAX;
     begin_bulletin(turns);
     if (turns->by_wishes && turns->left > 0) copy_offers(turns);

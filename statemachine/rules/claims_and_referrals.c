@@ -6,13 +6,10 @@
 
 #define EXTENDED_DAYS_MAX 30 /* The new deadline is at most this many days from today. */
 
-/* Finds the share from which APPLICATION may claim a place in the kindergarten of PLACE. A `called`
- * application has a grant for one bulletin (a published batch of places), and a share is one
- * kindergarten's part of that bulletin.
- *
- * Returns the share's slot. Returns KZ_NO_SLOT if the application is not `called`, or if the
- * bulletin has no free place in that kindergarten.
- */
+/* Checks whether APPLICATION has been offered a place in the kindergarten of PLACE. An application
+ * in the state `called` may choose from one bulletin (a published batch of places). If that
+ * bulletin has a free place in the kindergarten, the function returns the slot of the struct
+ * kz_share that counts the place. In all other cases it returns KZ_NO_SLOT. */
 static uint32_t granted_share(const struct kz_machine *machine,
                               const struct kz_application *application,
                               const struct kz_place *place)

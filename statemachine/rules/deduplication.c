@@ -19,9 +19,9 @@
 /* Computes a hash of ENTRY's type and fields. The hash distinguishes a retry from a different
  * command that has the same request id.
  *
- * The fields are the input of the hash function, and the type goes into its seed. The seed also
- * records whether `applied_at` is present. An entry that omits `applied_at` therefore hashes
- * differently from one that gives any value. The seed has the layout of the first four bytes of a
+ * The encoded fields are the input of the hash function. Its seed contains the entry's type, and a
+ * flag that says whether the optional field `applied_at` is present. Without that flag, an omitted
+ * `applied_at` would hash like the value 0. The seed is laid out like the first four bytes of a
  * version 1 record.
  */
 static void fingerprint(const struct kz_entry *entry, uint8_t out[static KZ_FINGERPRINT_SIZE])

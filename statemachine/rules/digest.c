@@ -40,7 +40,8 @@
 #include <string.h>
 
 #define ENCODING_SIZE_MAX 256
-#define APPLICATION_SIZE  51 /* The encoded size of the fields before `secret`. */
+/* The size of an application's encoded fields, from `number` up to but not including `secret`. */
+#define APPLICATION_SIZE 51
 
 static struct kz_writer encoding_begin(uint8_t bytes[static ENCODING_SIZE_MAX],
                                        enum kz_object object)
@@ -68,9 +69,9 @@ static void write_queue_id(struct kz_writer *writer, struct kz_queue_id id)
     kz_write_u8(writer, id.kind);
 }
 
-/* Each of the following write_ functions that takes a slot encodes one type of object, for hashing
- * into the state digest. It returns false if the object must not be hashed, because it is in its
- * initial, empty state or has been removed. */
+/* From here on, each write_ function with a SLOT parameter encodes one type of object, so that it
+ * can be hashed into the state digest. Such a function returns false if the object is left out of
+ * the digest, because it is still empty or has been removed. */
 static bool write_territory(struct kz_writer *writer, const struct kz_machine *machine,
                             uint32_t slot)
 {
@@ -98,10 +99,10 @@ static bool write_territory(struct kz_writer *writer, const struct kz_machine *m
     return true;
 }
 
-/* Encodes the fields that later record versions added to entries of TYPE. FIELDS points to the
- * type's field struct. For each such field that is not zero, it writes the field's index in the
- * schema and its value. Zero fields are skipped, so that adding a field does not change the hash of
- * existing objects. */
+/* Encodes the optional fields that newer record versions added to the entry type TYPE. FIELDS
+ * points to the struct that holds the type's fields. Each added field is written as its index in
+ * the schema, followed by its value. A field whose value is zero is skipped, so that introducing a
+ * field does not change the hashes of existing objects. */
 static void write_added_fields(struct kz_writer *writer, enum kz_entry_type type,
                                const void *fields)
 {
@@ -146,8 +147,10 @@ static bool write_actor(struct kz_writer *writer, const struct kz_machine *machi
     return true;
 }
 
-/* Returns the ID of what the application currently holds: its bulletin in the state `called`, or
- * its kindergarten in the state `referred`. Returns 0 in any other state. */
+/* Converts the slot that is stored with an application's state to a public ID, because the digest
+ * must not depend on slots. In the state `called`, returns the ID of the bulletin (published batch
+ * of places) from which the family may choose. In the state `referred`, returns the ID of the
+ * kindergarten that has reserved a place. Returns 0 in any other state. */
 static uint32_t held_number(const struct kz_machine *machine,
                             const struct kz_application *application)
 {

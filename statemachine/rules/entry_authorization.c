@@ -70,9 +70,9 @@ static enum kz_result find_twin_and_wishes(const struct kz_machine *machine,
     return KZ_RESULT_OK;
 }
 
-/* Looks up the objects that ENTRY refers to. If several are unknown, the result must name the one
- * whose field comes first in the entry. In every entry type, the territory comes first, then the
- * application, and then the kindergarten. */
+/* Looks up the objects that ENTRY refers to, and stores their slots in CONTEXT. If several do not
+ * exist, the rules require the refusal to name the one that comes first among the entry's fields.
+ * The lookups therefore follow the order of the fields: territory, application, kindergarten. */
 static enum kz_result find_named(const struct kz_machine *machine, const struct kz_rule *rule,
                                  const struct kz_entry *entry, struct kz_rule_context *context)
 {
@@ -95,9 +95,11 @@ static enum kz_result find_named(const struct kz_machine *machine, const struct 
     return find_twin_and_wishes(machine, entry, context);
 }
 
-/* Returns the ID of the territory that the entry concerns, for comparison with the actor's own
- * territory, or 0 if there is none. This is the application's territory if the entry names an
- * application, otherwise the entry's territory, and otherwise the kindergarten's. */
+/* Returns the ID of the territory that the entry concerns, or 0 if there is none. The first of
+ * these that exists is used:
+ * 1. The territory of the application that the entry names.
+ * 2. The territory that the entry names.
+ * 3. The territory of the kindergarten that the entry names. */
 static uint32_t scope_of(const struct kz_machine *machine, const struct kz_rule_context *context)
 {
     if (context->application != KZ_NO_SLOT)
@@ -109,9 +111,9 @@ static uint32_t scope_of(const struct kz_machine *machine, const struct kz_rule_
     return kz_kindergarten_at(machine, context->kindergarten)->fields.territory;
 }
 
-/* Returns true if the entry concerns the kindergarten that ACTOR belongs to. An `enrol` entry
- * concerns the kindergarten that has reserved a place for the child. If none has, the entry passes
- * this check and is refused later as `wrong_state`. */
+/* Returns true if the entry concerns ACTOR's own kindergarten. An `enrol` entry names no
+ * kindergarten, so the one that has reserved a place for the child is compared. If no place is
+ * reserved, the function returns true, and a later check refuses the entry as `wrong_state`. */
 static bool is_own_kindergarten(const struct kz_machine *machine,
                                 const struct kz_actor_fields *actor,
                                 const struct kz_rule_context *context)
@@ -158,9 +160,9 @@ static bool scope_allows(const struct kz_machine *machine, const struct kz_actor
     return actor->territory == scope_of(machine, context);
 }
 
-/* Returns false if the entry is a backdated application and the territory no longer accepts those.
- * Backdating serves to import an older waiting list, and the policy `register_closed` ends that
- * import (R14). */
+/* Returns false if the entry is a backdated application and its territory no longer accepts
+ * backdating (R14). Applications are backdated when an older waiting list (the "register") is
+ * imported. The setting `register_closed` marks the end of that import. */
 static bool register_allows(const struct kz_machine *machine, const struct kz_rule_context *context)
 {
     if (context->entry->type != KZ_APPLICATION || !context->entry->application.has_applied_at)

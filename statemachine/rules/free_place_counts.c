@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The place records. Each one counts the free places of one kindergarten for one queue: unpublished
- * (`reported`), in published bulletins (`shares`), and available to anybody (`open`). It also
- * tracks the waiting applications that want this kindergarten. */
+/* Maintains the place records (struct kz_place). A place record counts the free places of one
+ * kindergarten for one queue, in three groups: not yet published (`reported`), in published batches
+ * (`shares`), and available to anybody (`open`). The record also lists the waiting applications
+ * that want the kindergarten. */
 #include "statemachine/rules/internal.h"
 
 uint64_t kz_place_free(const struct kz_machine *machine, const struct kz_place *place,

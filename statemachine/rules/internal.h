@@ -26,8 +26,9 @@ void *kz_vector_push(const struct kz_allocator *allocator, struct kz_vector *vec
 
 /* ---- application_slot_map.c: the mapping from application numbers to slots ---- */
 
-/* Extends the mapping from application IDs to table slots so that it covers INDEX, the ledger index
- * of the entry that is about to be applied. */
+/* Grows the bitmap that maps application IDs to table slots, so that it has a bit for INDEX. An
+ * application's ID is the ledger index of the entry that created it. Call this function before
+ * applying the entry at INDEX. */
 void kz_number_extend(struct kz_machine *machine, uint32_t index);
 
 /* Records that the ledger entry at INDEX created the application that was last added to the table.
@@ -93,18 +94,19 @@ enum kz_object {
     KZ_OBJECT_MACHINE,
 };
 
-/* The state digest is the sum of the hashes of all objects. To keep it current, call
- * kz_digest_touch() before each change to an object. It subtracts the object's old hash from the
- * sum, but only once per object and entry. MARKS points to the object's `marks` field, which
- * records that this was done. After the entry has been applied, kz_digest_settle() adds the new
- * hashes of all these objects. */
+/* The state digest is the sum of the hashes of all objects. These two functions keep it current:
+ * 1. Call kz_digest_touch() before each change to an object. It subtracts the object's old hash
+ *    from the sum, and sets a flag in MARKS, the object's `marks` field. Because of that flag,
+ *    further calls for the object during the same entry do nothing.
+ * 2. Call kz_digest_settle() after the entry has been executed. It adds the new hash of each
+ *    touched object, and clears the flags. */
 void kz_digest_touch(struct kz_machine *machine, enum kz_object object, uint32_t slot,
                      uint8_t *marks);
 void kz_digest_settle(struct kz_machine *machine);
 
-/* Calendar days and remembered requests cannot use kz_digest_touch(), because they have no `marks`
- * field. Code that changes them uses these functions instead, to subtract the old hash from the
- * state digest and add the new one. */
+/* These functions update the state digest when a calendar day or a remembered request changes. The
+ * caller subtracts the object's old hash and adds its new hash. Other objects use
+ * kz_digest_touch(), which needs a `marks` field that days and requests do not have. */
 void kz_digest_add(struct kz_machine *machine, struct kz_hash128 hash);
 void kz_digest_subtract(struct kz_machine *machine, struct kz_hash128 hash);
 struct kz_hash128 kz_digest_of_day(const struct kz_machine *machine, int32_t date);
@@ -141,9 +143,14 @@ void kz_request_expire(struct kz_machine *machine, int64_t now);
  * that clients submit. */
 bool kz_request_is_tracked(const struct kz_entry *entry);
 
-/* Works like kz_machine_is_duplicate(). If ENTRY is subject to deduplication and is not a
- * duplicate, OUT_SEARCH records where its request id belongs in the index, for
- * kz_request_remember(). */
+/* Returns true if an earlier entry had the same request id as ENTRY, and that id is still
+ * remembered at time NOW (R29). The result in OUT_OUTCOME is then `repeated` if both entries have
+ * the same type and fields, and `conflict` if they differ.
+ *
+ * If the id is not remembered, the function returns false, and OUT_SEARCH records where
+ * kz_request_remember() can insert the id into the hash index. If ENTRY is not subject to
+ * deduplication, the function returns false and sets neither output.
+ */
 bool kz_request_is_duplicate(const struct kz_machine *machine, const struct kz_entry *entry,
                              int64_t now, struct kz_index_search *out_search,
                              struct kz_outcome *out_outcome);
@@ -157,23 +164,26 @@ void kz_request_remember(struct kz_machine *machine, const struct kz_index_searc
 
 struct kz_rank_key kz_queue_key(const struct kz_application *application, uint32_t slot);
 
-/* Returns which of its queue's four waiting sets the application belongs to. This is KZ_OWED if it
- * is owed an offer ahead of everybody else, and otherwise its category. */
+/* Returns the index of the set in which the queue keeps this waiting application. Normally the
+ * index is the application's category. It is KZ_OWED if the application is owed an offer, for
+ * example because an earlier offer was taken back. */
 unsigned kz_queue_set(const struct kz_application *application);
 
 bool kz_queue_is_by_wishes(const struct kz_machine *machine, const struct kz_queue *queue);
 
-/* Returns true if QUEUE assigns places by the families' wishes, and a waiting application wants a
- * kindergarten that has a place open to anybody. A `grant` entry is then due to assign that place
- * (R25b). */
+/* Returns true if a `grant` entry is due in QUEUE to assign an open place, which is a place that
+ * anybody may claim (R25b). This requires two conditions:
+ * - The territory's policy assigns places by the families' wishes.
+ * - A waiting application wants a kindergarten that has an open place. */
 bool kz_queue_has_sought_places(const struct kz_machine *machine, const struct kz_queue *queue);
 
-/* Inserts the queue into the state machine's set `calling` if a `grant` entry is due in the queue,
- * and otherwise removes it from that set. */
+/* Updates the state machine's set of the queues in which an application is due to be offered a
+ * place. The queue at SLOT is inserted if such an offer is due, and removed if none is. */
 void kz_queue_update_calling(struct kz_machine *machine, uint32_t slot);
 
-/* Marks the queue, so that kz_bulletin_settle() rechecks its bulletins after the current entry
- * (R25a). Use it after changing the queue's waiting applications, free places or policy. */
+/* Schedules a check of the queue's bulletins (published batches of places). After the current
+ * entry, kz_bulletin_settle() will end those that are no longer reserved for anybody (R25a). Call
+ * this function after changing the queue's waiting applications, free places or policy. */
 void kz_queue_unsettle(struct kz_machine *machine, uint32_t slot);
 
 /* Returns the position (R8) of the application at SLOT, counted from 1, or 0 if it is not
@@ -190,8 +200,9 @@ void kz_place_give_back(struct kz_machine *machine, uint32_t slot);
  * wishes. */
 bool kz_place_is_wanted(const struct kz_place *place);
 
-/* Inserts the place record into its queue's set `sought` if it has places that are open to anybody
- * and a waiting application wants its kindergarten. Otherwise removes it from that set. */
+/* Inserts the place record at SLOT into its queue's set `sought`, or removes it, as needed. A
+ * record belongs in that set if its kindergarten has a place that anybody may claim, and is also
+ * wanted by a waiting application. */
 void kz_place_update_sought(struct kz_machine *machine, uint32_t slot);
 
 /* These functions add CHANGE, which may be negative, to a kindergarten's count of free places that
@@ -199,8 +210,9 @@ void kz_place_update_sought(struct kz_machine *machine, uint32_t slot);
 void kz_place_add_reported(struct kz_machine *machine, uint32_t slot, int64_t change);
 void kz_place_add_open(struct kz_machine *machine, uint32_t slot, int64_t change);
 
-/* Returns how many free places the kindergarten of PLACE has in those bulletins (published batches)
- * that are at STAGE. The cost is linear in the number of its bulletins that have not ended. */
+/* Returns how many free places the kindergarten of PLACE has in bulletins (published batches of
+ * places). Only bulletins at the given STAGE of their life cycle are counted. The cost is linear in
+ * the number of unfinished bulletins that include the kindergarten. */
 uint64_t kz_place_free(const struct kz_machine *machine, const struct kz_place *place,
                        enum kz_stage stage);
 
@@ -208,25 +220,30 @@ uint64_t kz_place_free(const struct kz_machine *machine, const struct kz_place *
 
 #define KZ_TWINS_MAX 2
 
-/* If ENTERS is true, inserts a waiting application into the sorted sets of its queue and of each
- * kindergarten that it wants. Otherwise removes it from them. */
-void kz_preferences_update_sets(struct kz_machine *machine, uint32_t application, bool enters);
+/* Inserts a waiting application into the sorted sets of its queue and of each kindergarten that it
+ * wants. If INSERT is false, the application is removed from these sets instead. */
+void kz_preferences_update_sets(struct kz_machine *machine, uint32_t application, bool insert);
 
-/* These functions change an application's preferences: the kindergartens that it wants, and its
- * link to a sibling. Code that changes the kindergartens must first remove a waiting application
- * from its sorted sets, with kz_application_unlink().
+/* These functions change an application's preferences: the kindergartens that it wants (its
+ * wishes), and its link to a sibling.
  * - kz_preferences_set() replaces the preferences. The new ones may be empty.
  * - kz_preferences_decline() removes the kindergarten of PLACE from the wishes (R18).
- * - kz_preferences_move() updates the wishes after the application has moved to another queue, so
- *   that they refer to the same kindergartens there (R15a). */
+ * - kz_preferences_move() must follow a move of the application to another queue (R15a). A wish
+ *   refers to a kindergarten's record for one queue, so it is redirected to that kindergarten's
+ *   record for the new queue.
+ *
+ * Before changing the wishes of a waiting application, remove the application from its sorted sets
+ * with kz_application_unlink().
+ */
 void kz_preferences_set(struct kz_machine *machine, uint32_t application,
                         struct kz_preferences preferences);
 void kz_preferences_decline(struct kz_machine *machine, uint32_t application, uint32_t place);
 void kz_preferences_move(struct kz_machine *machine, uint32_t application);
 
-/* Finds the application's twins, which are the linked applications of siblings in the same queue
- * (R35). Stores their slots in OUT_TWINS, and returns how many there are. The directly linked twin
- * comes first. */
+/* Finds the applications of the siblings ("twins") that are to be placed together with APPLICATION
+ * (R35). Stores their slots in OUT_TWINS, and returns their count. The first candidate is the
+ * sibling that APPLICATION links to, and the second is the one that this sibling links to. Only
+ * other applications in the same queue count. */
 unsigned kz_preferences_twins(const struct kz_machine *machine, uint32_t application,
                               uint32_t out_twins[static KZ_TWINS_MAX]);
 
@@ -242,11 +259,11 @@ unsigned kz_preferences_choose(const struct kz_machine *machine, uint32_t applic
 struct kz_offer {
     uint64_t free;
     uint32_t place;
-    /* The slot of this kindergarten's share of the bulletin, or KZ_NO_SLOT if the places are open
-     * to anybody. */
+    /* If these places belong to a bulletin (a published batch of places), the slot of the struct
+     * kz_share that counts them. KZ_NO_SLOT if anybody may claim them. */
     uint32_t share;
-    /* For each of the queue's waiting sets, how many applications that want this kindergarten have
-     * already been selected in the simulation. */
+    /* How many of the applications that want this kindergarten have already been selected by the
+     * iterator (struct kz_turns). There is one count for each set of waiting applications. */
     uint32_t called[KZ_WAITING_SETS];
 };
 
@@ -256,17 +273,18 @@ struct kz_offer {
 struct kz_turns {
     const struct kz_machine *machine;
     const struct kz_queue *queue;
-    /* The slot of the bulletin whose places are being offered, or KZ_NO_SLOT while places that are
-     * open to anybody are being assigned. */
+    /* The slot of the bulletin (published batch of places) from which the next offer is made. It is
+     * KZ_NO_SLOT if the next offer is for a place that anybody may claim. */
     uint32_t bulletin;
-    uint32_t next_bulletin; /* The rank of the next bulletin among the queue's bulletins. */
+    /* The index, in the queue's list of bulletins, of the bulletin to continue with. */
+    uint32_t next_bulletin;
     /* How many more applications are to be offered a place from the current bulletin. */
     uint32_t left;
     uint32_t cycle;
     bool by_wishes;
-    /* For each of the queue's waiting sets, how many applications the iterator has already
-     * selected. If BY_WISHES is true, only applications without preferred kindergartens are
-     * counted. */
+    /* How many applications the iterator has already selected from each set of waiting
+     * applications. If BY_WISHES is true, this excludes the applications that list preferred
+     * kindergartens, which are counted in struct kz_offer instead. */
     uint32_t called[KZ_WAITING_SETS];
 };
 
@@ -275,8 +293,10 @@ struct kz_turns {
 bool kz_turns_begin(struct kz_turns *turns, const struct kz_machine *machine,
                     const struct kz_queue *queue);
 
-/* Returns the value of the field `bulletin` for the next `grant` entry. This is the ledger index of
- * the bulletin whose places are being offered, or 0 for a place that is open to anybody. */
+/* Returns the ID of the bulletin (published batch of places) from which the iterator makes its next
+ * offer. The ID is the ledger index of the entry that published the bulletin. Returns 0 if the next
+ * offer is for a place that anybody may claim. The `grant` entry that makes the offer must contain
+ * this value. */
 uint64_t kz_turns_bulletin(const struct kz_turns *turns);
 
 /* Stores the next application to be offered a place in OUT_TURN, and advances the iterator. Returns
@@ -301,14 +321,15 @@ static inline bool kz_is_in(const struct kz_application *application, unsigned s
     return (states >> application->state & 1) != 0;
 }
 
-/* kz_application_unlink() removes the application from the sorted sets that contain it, and returns
- * it. The caller can then modify fields that determine its sets or its order in them.
- * kz_application_link() inserts it again according to the new values. */
+/* These functions bracket a change to the fields by which an application is sorted or assigned to
+ * sets. First, kz_application_unlink() removes the application from its sorted sets and returns a
+ * pointer to it. The caller then changes the fields. Finally, kz_application_link() inserts the
+ * application into the sets that match the new values. */
 struct kz_application *kz_application_unlink(struct kz_machine *machine, uint32_t slot);
 void kz_application_link(struct kz_machine *machine, uint32_t slot);
 
-/* A new state for an application, with the fields of struct kz_application that depend on the
- * state. */
+/* The target of a state change: an application's new state, and the new values of the fields that
+ * depend on the state. The members have the same meaning as in struct kz_application. */
 struct kz_transition {
     uint8_t state;
     uint8_t flags;
@@ -322,9 +343,11 @@ struct kz_transition {
  * place that was reserved for it. */
 void kz_application_move(struct kz_machine *machine, uint32_t slot, struct kz_transition to);
 
-/* These functions perform common state changes. kz_application_enter() makes the application
- * `waiting` or `resting`. kz_application_owe() makes it `waiting` and owed an offer, which puts it
- * ahead of all categories. kz_application_end() makes it `enrolled` or `withdrawn`. */
+/* These functions are shortcuts for common state changes:
+ * - kz_application_enter() sets STATE, which is `waiting` or `resting` (suspended).
+ * - kz_application_owe() sets the state `waiting`, and records that the application is owed an
+ *   offer. Such applications come before all others in the queue.
+ * - kz_application_end() sets the final STATE, which is `enrolled` or `withdrawn`. */
 void kz_application_enter(struct kz_machine *machine, uint32_t slot, uint8_t state);
 void kz_application_owe(struct kz_machine *machine, uint32_t slot);
 void kz_application_end(struct kz_machine *machine, uint32_t slot, uint8_t state);
@@ -337,8 +360,9 @@ void kz_application_wait_or_rest(struct kz_machine *machine, uint32_t slot);
 
 /* ---- bulletins.c: the life cycle of bulletins (R22, R23, R25a) ---- */
 
-/* Publishes a kindergarten's reported free places (R22). It moves them from the record PLACE into
- * the bulletin, or batch of places, that the current `publish` entry creates for their queue. */
+/* Publishes the free places that a kindergarten has reported (R22). PLACE is the slot of the record
+ * that counts them. They move into a bulletin, which is the batch of places that the current
+ * `publish` entry creates for their queue. */
 void kz_bulletin_publish(struct kz_machine *machine, uint32_t place,
                          const struct kz_rule_context *context);
 
@@ -348,32 +372,38 @@ void kz_bulletin_take(struct kz_machine *machine, uint32_t share, uint64_t count
 
 void kz_bulletin_set_calls_due(struct kz_machine *machine, uint32_t slot, uint32_t calls_due);
 
-/* Extends deadlines because DATE is no longer a working day (R26). For each of TERRITORY's
- * bulletins in the stage KZ_PRIORITY, a last day on or after DATE moves to the next working day. */
+/* Extends the deadlines of TERRITORY's bulletins (published batches of places), because DATE is no
+ * longer a working day (R26). Each deadline on or after DATE is postponed by one working day. Only
+ * bulletins in the stage KZ_PRIORITY have a deadline. */
 void kz_bulletin_move_last_days(struct kz_machine *machine, const struct kz_territory *territory,
                                 int32_t date);
 
-/* Adjusts a bulletin after a kindergarten took back some of its places, so that it has no more
- * offers than free places (R20). It first cancels offers that have not been made yet, and then
- * withdraws the most recent ones. */
+/* Ensures that a bulletin (published batch of places) has no more offers than free places. Call it
+ * after a kindergarten has taken back places (R20). Offers that are planned but not yet made are
+ * cancelled first. If that is not enough, offers that were already made are withdrawn, newest
+ * first. */
 void kz_bulletin_reduce_calls(struct kz_machine *machine, uint32_t slot);
 
-/* Ends the period in which a bulletin's places are reserved for selected applications (R23 c).
- * Their offers count as unused, pending offers are cancelled, and the remaining free places become
- * open to anybody. */
+/* Ends a bulletin (published batch of places), so that its places are no longer reserved for the
+ * applications whose turn has come (R23 c):
+ * 1. Offers that are planned but not yet made are cancelled.
+ * 2. Offers that were made but not accepted end, and are recorded as unused.
+ * 3. The remaining free places become open to anybody. */
 void kz_bulletin_end(struct kz_machine *machine, uint32_t slot);
 
-/* These functions run after an entry has been executed. The first rechecks the bulletins of all
- * queues that the entry changed, and ends those whose places are no longer reserved for anybody
- * (R25a). The second frees the records of the bulletins that ended. */
+/* These functions run after an entry has been executed. kz_bulletin_settle() checks the bulletins
+ * (published batches of places) of each queue that the entry changed. It ends a bulletin whose
+ * places are no longer reserved for anybody (R25a). kz_bulletin_free_ended() then frees the records
+ * of all bulletins that ended during the entry. */
 void kz_bulletin_settle(struct kz_machine *machine);
 void kz_bulletin_free_ended(struct kz_machine *machine);
 
 /* ---- claims_and_referrals.c: referrals, which reserve a place for a child ---- */
 
-/* Reserves a place in the kindergarten of PLACE for the entry's application, which becomes
- * `referred` (R17). The place comes from SHARE, the kindergarten's part of a bulletin. If SHARE is
- * KZ_NO_SLOT, it comes from the places that are open to anybody. */
+/* Reserves a kindergarten place for the entry's application, whose state becomes `referred` (R17).
+ * PLACE is the slot of the record that counts the kindergarten's free places. If the reserved place
+ * comes from a bulletin (a published batch of places), SHARE is the slot of the kindergarten's part
+ * of that bulletin. For a place that anybody may claim, SHARE is KZ_NO_SLOT. */
 void kz_claim_take(struct kz_machine *machine, const struct kz_rule_context *context,
                    uint32_t place, uint32_t share);
 
@@ -386,12 +416,11 @@ struct kz_rule {
     enum kz_result (*validate)(const struct kz_machine *machine, struct kz_rule_context *context);
     /* Applies an entry that has passed all checks. It cannot fail. */
     void (*execute)(struct kz_machine *machine, const struct kz_rule_context *context);
-    /* The offset in struct kz_entry of the field that holds a territory ID, or 0 if the entry type
-     * refers to no existing territory. The entry is refused if that territory does not exist. */
+    /* The offset in struct kz_entry of a territory ID that must be looked up. If no territory has
+     * that ID, the entry is refused. The offset is 0 if the entry type needs no such lookup. */
     uint16_t territory;
-    /* The offset in struct kz_entry of the field that holds a kindergarten ID, or 0 if the entry
-     * type refers to no existing kindergarten. The entry is refused if that kindergarten does not
-     * exist. */
+    /* The offset in struct kz_entry of a kindergarten ID that must be looked up. If no kindergarten
+     * has that ID, the entry is refused. The offset is 0 if the entry type needs no such lookup. */
     uint16_t kindergarten;
     /* A bit mask of the states that the entry's application may be in. In any other state, the
      * result is `wrong_state`. The mask is KZ_IN_ANY if `validate` checks the state itself, and 0

@@ -5,17 +5,18 @@
 
 #include <string.h>
 
-/* Returns how many free places a kindergarten can take back (R20). This includes the unpublished
- * ones, those that are open to anybody, and those in published bulletins. */
+/* Returns the total number of free places in the record PLACE, which is the most that its
+ * kindergarten can take back (R20). The total includes unpublished places, places in published
+ * batches, and places that anybody may claim. */
 static uint64_t count_free(const struct kz_machine *machine, const struct kz_place *place)
 {
     return place->reported + place->open + kz_place_free(machine, place, KZ_PUBLISHED) +
            kz_place_free(machine, place, KZ_PRIORITY);
 }
 
-/* Takes back up to COUNT of a kindergarten's free places from the bulletins (published batches)
- * that are at STAGE, starting with the newest bulletin. Returns how many places remain to be taken
- * back. */
+/* Removes up to COUNT of a kindergarten's free places from bulletins (published batches of places),
+ * newest bulletin first. Only bulletins at the given STAGE of their life cycle are affected.
+ * Returns COUNT minus the number of places removed. */
 static uint64_t take_back_published(struct kz_machine *machine, const struct kz_place *place,
                                     enum kz_stage stage, uint64_t count)
 {

@@ -65,8 +65,9 @@ static const struct kz_rule rules[KZ_ENTRY_TYPE_END] = {
     [KZ_REDATE] = {RULE(redate), .states = KZ_IN_ANY, .roles = ADMINISTRATOR, .since = 4},
 };
 
-/* Returns true if ENTRY is a `policy` that turns on `by_wishes` or `halted` before version 4 of the
- * rules is active. Turning them off is allowed in any version. */
+/* Returns true if ENTRY is a `policy` entry that enables a setting which the active rules do not
+ * have yet. The settings `by_wishes` and `halted` require version 4. Disabling them is allowed in
+ * any version. */
 static bool is_policy_too_new(const struct kz_machine *machine, const struct kz_entry *entry)
 {
     if (machine->rules >= 4 || entry->type != KZ_POLICY) return false;
@@ -91,8 +92,9 @@ static enum kz_result validate(const struct kz_machine *machine, const struct kz
     return rule->validate == NULL ? KZ_RESULT_OK : rule->validate(machine, out_context);
 }
 
-/* Executes an accepted entry. It then rechecks the bulletins of the changed queues, updates the
- * state digest, and frees the bulletins that ended. */
+/* Executes an accepted entry, and then completes its effects in three steps. It ends the bulletins
+ * (published batches of places) that are no longer reserved for anybody, updates the state digest,
+ * and frees the records of the ended bulletins. */
 static void execute(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     rules[context->entry->type].execute(machine, context);

@@ -100,9 +100,9 @@ enum kz_status kz_machine_open(const struct kz_allocator *allocator, uint64_t se
  * kz_machine_is_duplicate() for that. */
 enum kz_result kz_machine_validate(const struct kz_machine *machine, const struct kz_entry *entry);
 
-/* Returns true if the request id of ENTRY is still remembered at time NOW (R29). The result in
- * OUT_OUTCOME is then `repeated` if ENTRY has the same type and fields as the original entry, and
- * `conflict` otherwise. */
+/* Returns true if an earlier entry had the same request id as ENTRY, and that id is still
+ * remembered at time NOW (R29). The result in OUT_OUTCOME is then `repeated` if both entries have
+ * the same type and fields, and `conflict` if they differ. */
 bool kz_machine_is_duplicate(const struct kz_machine *machine, const struct kz_entry *entry,
                              int64_t now, struct kz_outcome *out_outcome);
 
@@ -114,16 +114,15 @@ bool kz_machine_request(const struct kz_machine *machine, const uint8_t request[
 
 /* ---- Clock entries, which the leader appends when they are due (R4, R22, R23, R25) ---- */
 
-/* Computes the entries that the leader must append at time NOW. Stores up to CAPACITY of them in
- * OUT_ENTRIES, in the order in which they must be appended, and returns their count. Only the type,
- * time and fields of each entry are set. Each entry will be `ok` unless another entry is applied in
- * between.
+/* Computes the scheduled entries that the leader must append at time NOW. Stores up to CAPACITY of
+ * them in OUT_ENTRIES, in the order in which they must be appended, and returns their count. Only
+ * the type, time and fields of each entry are set. The rules will accept them all, unless some
+ * other entry is applied first.
  *
- * If one of the daily entries `morning` or `publish` is due in any territory, only these are
- * returned. Otherwise `grant` entries are returned, each of which offers a place to the next
- * application in a queue (R6, R7). Each `grant` takes the effects of the preceding ones into
- * account. Some effects cannot be predicted, so call the function again after the returned entries
- * have been applied.
+ * The daily entries `morning` and `publish` take precedence. Only if none is due in any territory
+ * does the function return `grant` entries, each of which offers a place to the next application in
+ * a queue (R6, R7). It simulates the effect of each `grant` on the next, and stops where it cannot
+ * predict that effect. Call it again after the returned entries have been applied.
  */
 uint32_t kz_machine_due(const struct kz_machine *machine, int64_t now, struct kz_entry *out_entries,
                         uint32_t capacity);
@@ -167,13 +166,13 @@ bool kz_machine_queue_at(const struct kz_machine *machine, uint32_t ordinal,
 #define KZ_OWED         KZ_CATEGORY_END
 #define KZ_WAITING_SETS (KZ_CATEGORY_END + 1)
 
-/* The counts that determine the calling order of a queue. They are needed to convert an
- * application's rank within its waiting set (usually its category) to its position in the whole
- * queue. */
+/* The counts that determine the order in which a queue's applications are offered places. With
+ * them, an application's rank within its own set (usually its category) can be converted to its
+ * position in the whole queue. */
 struct kz_calling {
     uint32_t waiting[KZ_WAITING_SETS]; /* The number of applications in each set. */
-    /* The progress through the repeating cycle in which `first_priority` and `general` applications
-     * take turns (R7). */
+    /* The number of turns already taken in the current cycle. In each cycle, the category
+     * `first_priority` gets a fixed number of turns, and then `general` does (R7). */
     uint32_t cycle;
     /* FIRST_PRIORITY and GENERAL are the numbers of turns that these two categories get in each
      * cycle (R6). */
@@ -185,8 +184,8 @@ struct kz_calling {
  * that contains the application, and RANK is its rank within that set, counted from 0. */
 uint32_t kz_calling_position(const struct kz_calling *calling, unsigned set, uint32_t rank);
 
-/* Stores in OUT_CALLING the counts from which positions in the queue ID are computed. Returns false
- * if there is no such queue. */
+/* Looks up the queue with the given ID, and stores in OUT_CALLING the counts that are needed to
+ * compute positions in it. Returns false if there is no such queue. */
 bool kz_machine_calling(const struct kz_machine *machine, struct kz_queue_id id,
                         struct kz_calling *out_calling);
 
@@ -196,19 +195,18 @@ bool kz_machine_calling(const struct kz_machine *machine, struct kz_queue_id id,
 uint32_t kz_machine_queue_order(const struct kz_machine *machine, struct kz_queue_id id,
                                 uint32_t first, uint64_t *out_numbers, uint32_t capacity);
 
-/* Returns the cost of listing the bulletins and the free places of TERRITORY. The cost is the
- * number of records that kz_machine_next_bulletin() and kz_machine_next_places() examine in total.
- * It includes records that currently have no free places. */
+/* Returns how many records kz_machine_next_bulletin() and kz_machine_next_places() examine in a
+ * full iteration over TERRITORY. This measures the cost of listing the territory's free places.
+ * Records that currently have no free places are counted too. */
 uint32_t kz_machine_inventory(const struct kz_machine *machine, uint32_t territory);
 
-/* These functions iterate over a territory. CURSOR must start at 0, and both return false at the
- * end.
- *
- * The first returns the bulletins (published batches of places) that have not ended, ordered by
- * ledger index and queue. The second returns the groups of free places, ordered by kindergarten,
- * birth year and kind. Places that are open to anybody come first, then places in bulletins, and
- * then unpublished places.
- */
+/* Each call of these iterators stores the next item of TERRITORY in OUT_VIEW, or returns false at
+ * the end. CURSOR must start at 0.
+ * - kz_machine_next_bulletin() returns the bulletins (published batches of places) that have not
+ *   ended, ordered by ledger index and queue.
+ * - kz_machine_next_places() returns the groups of free places, ordered by kindergarten, birth year
+ *   and kind. Where these are equal, the places that are open to anybody come first, then the
+ *   places in bulletins, and then the unpublished places. */
 bool kz_machine_next_bulletin(const struct kz_machine *machine, uint32_t territory,
                               uint64_t *cursor, struct kz_bulletin_view *out_view);
 bool kz_machine_next_places(const struct kz_machine *machine, uint32_t territory, uint64_t *cursor,
@@ -258,15 +256,17 @@ struct kz_machine_standing {
 struct kz_machine_change {
     uint64_t application;
     int64_t applied_at;
-    /* The application's date before the entry. Only a `redate` entry changes it. */
+    /* The value that APPLIED_AT had before the entry. The two differ only if the entry corrected
+     * the application's date (`redate`). */
     int64_t applied_at_before;
     struct kz_machine_standing before;
     struct kz_machine_standing after;
 };
 
-/* Iterates over the applications that the last applied entry changed. Each is returned once, in no
- * particular order. CURSOR must start at 0, and the function returns false at the end. The list is
- * complete, because it is the same one that the state machine uses to update its state digest. */
+/* Stores in OUT_CHANGE the next application that the last applied entry changed, or returns false
+ * at the end. CURSOR must start at 0. Each application is returned once, in no particular order. No
+ * change can be missed, because the state digest is updated from the same list of changed
+ * objects. */
 bool kz_machine_next_change(const struct kz_machine *machine, uint32_t *cursor,
                             struct kz_machine_change *out_change);
 

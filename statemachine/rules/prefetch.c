@@ -2,14 +2,15 @@
 /* Prefetching of the memory that upcoming entries will read.
  *
  * With millions of applications and requests, applying an entry consists mostly of cache misses.
- * This file prefetches for a group of entries at once. It makes three passes, because each pass
- * needs the data that the previous one loaded:
+ * This file prefetches for a group of entries at once. It makes three passes over the group,
+ * because each pass needs the data that the previous one loaded:
  *
- * 1. The parts of the hash indexes for each entry's request id and child, and the bitmap word that
- *    maps the entry's application ID to its table slot.
- * 2. The record of that application.
- * 3. The part of the hash index for that application's child, if the entry may end the application
- *    and so remove the child from the index.
+ * 1. Prefetch the hash index lines for the entry's request id and for the child of a new
+ *    application. If the entry names an application, prefetch the bitmap word that maps its ID to
+ *    its table slot.
+ * 2. Prefetch the record of the named application.
+ * 3. If the entry may end that application, prefetch the hash index line from which the child would
+ *    be removed.
  */
 #include "statemachine/rules/internal.h"
 

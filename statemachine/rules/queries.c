@@ -175,9 +175,13 @@ bool kz_machine_next_bulletin(const struct kz_machine *machine, uint32_t territo
     return true;
 }
 
-/* Returns one group of the free places of a kindergarten. PART 0 selects the places that are open
- * to anybody. The following parts select the places in each published bulletin, and the last part
- * selects the unpublished places. */
+/* Returns one group of the free places in the record PLACE. PART selects the group, where n is the
+ * number of bulletins (published batches) that include this kindergarten:
+ *
+ *   0       the places that anybody may claim
+ *   1 to n  the places in each of these bulletins
+ *   n + 1   the places that are not published yet
+ */
 static struct kz_places_view view_of_part(const struct kz_machine *machine,
                                           const struct kz_place *place, uint32_t part)
 {
@@ -199,8 +203,9 @@ static struct kz_places_view view_of_part(const struct kz_machine *machine,
     return view;
 }
 
-/* The cursor's upper 32 bits select one of the territory's place records, by rank. Its lower 32
- * bits select a group of free places in that record (see view_of_part()). */
+/* The cursor has two halves. The upper 32 bits are an index into the territory's sorted set of
+ * place records. The lower 32 bits select a group of free places within that record, and are passed
+ * to view_of_part(). */
 bool kz_machine_next_places(const struct kz_machine *machine, uint32_t territory, uint64_t *cursor,
                             struct kz_places_view *out_view)
 {

@@ -48,13 +48,15 @@ void kz_queue_unsettle(struct kz_machine *machine, uint32_t slot)
     *unsettled = slot;
 }
 
-/* The inputs for merging the categories `first_priority` and `general` into one order. They take
- * turns in a repeating cycle: f applications of the former, then g of the latter. The names follow
- * rule R8 in docs/reference/rules.md. */
+/* The inputs for merging the categories `first_priority` and `general` into one order. In each
+ * cycle, f `first_priority` applications are followed by g `general` applications. The member names
+ * are the symbols of rule R8 in docs/reference/rules.md. */
 struct turns {
-    uint64_t f, g;   /* The turns of `first_priority` and of `general` in a full cycle. */
-    uint64_t f0, g0; /* The turns that each category has left in the current cycle. */
-    uint64_t F, G;   /* The number of waiting applications in each category. */
+    uint64_t f, g; /* The turns in a full cycle: f for `first_priority`, and g for `general`. */
+    /* The turns left in the current cycle: f0 for `first_priority`, and g0 for `general`. */
+    uint64_t f0, g0;
+    /* The numbers of waiting applications: F in `first_priority`, and G in `general`. */
+    uint64_t F, G;
 };
 
 static struct turns turns_of(const struct kz_calling *calling)
@@ -72,9 +74,9 @@ static struct turns turns_of(const struct kz_calling *calling)
     };
 }
 
-/* These two functions return the offset, counted from 0, of an application in the merged order of
- * the two categories that take turns. I and J are the application's rank in first_priority and in
- * general, respectively. */
+/* The categories `first_priority` and `general` take turns, which merges them into one order. These
+ * two functions convert a rank within one category (I or J) to the offset in that merged order.
+ * Ranks and offsets count from 0. */
 static uint64_t offset_of_first_priority(const struct turns *t, uint64_t i)
 {
     return i + kz_min_u64(t->G, i < t->f0 ? 0 : t->g0 + t->g * ((i - t->f0) / t->f));
@@ -135,9 +137,9 @@ uint32_t kz_queue_position(const struct kz_machine *machine, uint32_t slot)
     return kz_calling_position(&calling, set, rank);
 }
 
-/* The categories `first_priority` and `general` are merged into one order. This function returns
- * how many of the first OFFSET applications in that order are `first_priority`. The merge keeps the
- * order within each category, so a binary search over `first_priority` finds the count. */
+/* Returns how many `first_priority` applications come before OFFSET in the merged order of
+ * `first_priority` and `general`. An application's offset in that order grows with its rank in its
+ * own category, so a binary search over the ranks finds the count. */
 static uint64_t first_priority_before(const struct turns *turns, uint64_t offset)
 {
     uint64_t low = 0;
@@ -184,7 +186,8 @@ uint32_t kz_machine_queue_order(const struct kz_machine *machine, struct kz_queu
     struct kz_calling calling = calling_of(machine, queue);
     struct turns turns = turns_of(&calling);
     uint32_t owed = calling.waiting[KZ_OWED];
-    /* The number of applications that come before all of `first_priority` and `general`. */
+    /* The number of applications in the first two sets, which precede both `first_priority` and
+     * `general`. */
     uint32_t ahead = owed + calling.waiting[KZ_OUT_OF_TURN];
     uint32_t offset = first - 1;
     uint32_t turn = offset > ahead ? offset - ahead : 0;

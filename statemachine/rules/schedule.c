@@ -6,9 +6,11 @@
  * This file validates and executes them, and computes which of them are due. */
 #include "statemachine/rules/internal.h"
 
-/* Returns true if the daily entry of TYPE (`publish` or `morning`) for DATE is due at TIME. The
- * local date must be DATE, and the time of day that the policy sets for this type must have been
- * reached. The last accepted entry of this type must have been for an earlier date. */
+/* Returns true if the daily entry of TYPE (`publish` or `morning`) for DATE is due at TIME. This
+ * requires three conditions:
+ * - TIME falls on DATE in the territory's time zone.
+ * - The time of day that the policy sets for TYPE has been reached.
+ * - No entry of TYPE has been accepted for DATE or for a later date. */
 static bool is_due(const struct kz_territory *territory, enum kz_entry_type type, int64_t time,
                    int32_t date)
 {
@@ -77,8 +79,9 @@ static void lapse_referrals(struct kz_machine *machine, const struct kz_territor
     }
 }
 
-/* Ends the state `paused` of the applications whose last paused day is before DATE (R23 b). An
- * application that was paused this same morning has a later last day, so it is not affected. */
+/* Ends the pauses whose last day is before DATE (R23 b). An application is paused for some days
+ * after its family has missed the deadline for enrolling. A pause that began this morning has a
+ * later last day, so it continues. */
 static void end_pauses(struct kz_machine *machine, const struct kz_territory *territory,
                        int32_t date)
 {
@@ -103,14 +106,14 @@ static void end_bulletins(struct kz_machine *machine, const struct kz_queue *que
     }
 }
 
-/* Starts the priority period of the queue's bulletins that were published before the time MORNING
- * (R23 d). Each bulletin gets one call due (an offer that is still to be made) for each free place.
- * The calls are limited by the number of waiting applications, and older bulletins get theirs
- * first. */
+/* Starts offering the places of the queue's bulletins (batches of places) that were published
+ * before the time MORNING (R23 d). The places are reserved until LAST_DAY for the applications
+ * whose turn comes. One offer is planned for each free place, oldest bulletin first, until there
+ * are as many offers as waiting applications. */
 static void open_bulletins(struct kz_machine *machine, const struct kz_queue *queue,
                            int64_t morning, int32_t last_day)
 {
-    uint64_t callable = kz_waiting_count(queue); /* Applications left to receive an offer. */
+    uint64_t callable = kz_waiting_count(queue); /* The most offers that can still be planned. */
     for (uint32_t rank = 0; rank < queue->bulletins.count; rank++) {
         uint32_t slot = kz_slot_at(machine, &queue->bulletins, rank);
         struct kz_bulletin *bulletin = kz_bulletin_at(machine, slot);
@@ -124,8 +127,8 @@ static void open_bulletins(struct kz_machine *machine, const struct kz_queue *qu
     }
 }
 
-/* Returns the last day of a bulletin's priority period that starts on DATE (R26). During that
- * period, only called applications can claim the bulletin's places. */
+/* Returns the last day on which a published batch of places is reserved for the applications whose
+ * turn has come (R26). DATE is the day on which that period starts. */
 static int32_t access_last_day(const struct kz_machine *machine,
                                const struct kz_policy_fields *policy, int32_t date)
 {
@@ -158,8 +161,9 @@ void kz_execute_morning(struct kz_machine *machine, const struct kz_rule_context
 
 /* ---- Grants ---- */
 
-/* A `grant` entry offers a place to an application. It is valid only if it names the application
- * whose turn is next, and the bulletin (batch of places) that is being offered (R25). */
+/* A `grant` entry offers a place to an application (R25). The entry names the application and a
+ * bulletin (a published batch of places). It is valid only if it is that application's turn, and
+ * that bulletin is the one currently being offered. */
 enum kz_result kz_validate_grant(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
@@ -208,9 +212,9 @@ static int64_t stamp(const struct kz_machine *machine, int64_t now)
     return now > machine->time ? now : machine->time;
 }
 
-/* Stores the territory's due `morning` and `publish` entries, and returns their count. Both are due
- * at once if the cluster had no leader for hours. The `morning` then comes first, so that the
- * places that it frees are included in the evening's `publish`. */
+/* Writes the territory's `morning` and `publish` entries that are due at TIME to OUT_ENTRIES, and
+ * returns their count. Both can be due at once if the cluster had no leader for hours. In that case
+ * `morning` comes first, because it frees places that `publish` must include. */
 static uint32_t due_in_territory(const struct kz_territory *territory, int64_t time,
                                  struct kz_entry *out_entries, uint32_t capacity)
 {
@@ -226,7 +230,8 @@ static uint32_t due_in_territory(const struct kz_territory *territory, int64_t t
     return count;
 }
 
-/* Stores the `grant` entries that are due in QUEUE, and returns their number. */
+/* Writes up to CAPACITY `grant` entries (offers of a place) that are due in QUEUE to OUT_ENTRIES,
+ * and returns their count. */
 static uint32_t due_in_queue(const struct kz_machine *machine, const struct kz_queue *queue,
                              int64_t time, struct kz_entry *out_entries, uint32_t capacity)
 {
@@ -270,15 +275,15 @@ bool kz_machine_is_calling(const struct kz_machine *machine)
     return machine->calling.count > 0;
 }
 
-/* Returns the time at which a daily entry is next due. The entry is due once the local time of day
- * reaches MINUTES, and only on a date after LAST. If it is already due at TIME, this returns TIME.
- * Returns INT64_MAX if the date would be out of range. */
+/* Returns the earliest time, not before TIME, at which a daily entry (`publish` or `morning`) is
+ * due. The entry becomes due at MINUTES after local midnight, on any date after LAST_DATE. Returns
+ * INT64_MAX if the date would be out of range. */
 static int64_t next_instant(const struct kz_territory *territory, int64_t time, int32_t minutes,
-                            int32_t last)
+                            int32_t last_date)
 {
     int32_t offset = territory->utc_offset_minutes;
     int32_t date = kz_local_date(time, offset);
-    if (last != KZ_DATE_NEVER && date <= last) date = last + 1;
+    if (last_date != KZ_DATE_NEVER && date <= last_date) date = last_date + 1;
     if (date < KZ_DATE_MIN) date = KZ_DATE_MIN;
     if (date > KZ_DATE_MAX) return INT64_MAX;
 

@@ -91,15 +91,15 @@ struct kz_actor {
 struct kz_queue {
     struct kz_queue_id id;
     uint32_t territory; /* The slot of the queue's territory. */
-    /* The progress through the repeating cycle in which `first_priority` and `general` applications
-     * take turns (R7). */
+    /* The number of turns already taken in the current cycle. In each cycle, the category
+     * `first_priority` gets a fixed number of turns, and then `general` does (R7). */
     uint32_t cycle;
     /* The number of applications that are still to be called (offered a place), summed over the
      * queue's bulletins. */
     uint32_t calls_due;
     struct kz_ranked bulletins;
-    /* The place records that meet two conditions: they have places that are open to anybody, and a
-     * waiting application wants their kindergarten. */
+    /* The kindergartens that have a place open to anybody and are also wanted by a waiting
+     * application. Each is represented by its struct kz_place for this queue. */
     struct kz_ranked sought;
     /* The total number of kindergarten places that anybody in the queue may claim. */
     uint64_t open;
@@ -121,7 +121,8 @@ struct kz_place {
     uint64_t open;
     /* The waiting applications that list this kindergarten among their wishes. */
     struct kz_ranked wanted[KZ_WAITING_SETS];
-    /* The first key of each set in WANTED, or kz_no_key if the set is empty. */
+    /* A cached copy of the first application's key in each set of WANTED, or kz_no_key if that set
+     * is empty. */
     struct kz_rank_key first[KZ_WAITING_SETS];
     /* True if the kindergarten has places that are open to anybody, and a waiting application wants
      * it. */
@@ -135,8 +136,8 @@ struct kz_bulletin {
     uint32_t index; /* The index of the `publish` entry that created the bulletin. */
     uint32_t queue;
     int64_t published_at;
-    /* The last date on which only called applications may claim the bulletin's places. It is set
-     * when the stage becomes KZ_PRIORITY. */
+    /* The last date on which the bulletin's places are reserved for the applications whose turn has
+     * come. It is set when that period begins (the stage KZ_PRIORITY). */
     int32_t last_day;
     uint32_t calls_due;
     uint64_t free; /* The total number of free places in the bulletin, in all kindergartens. */
@@ -155,8 +156,8 @@ struct kz_share {
     uint8_t marks;
 };
 
-/* An attribute for the records of which there can be millions. It saves memory by removing the
- * padding that would align their 8-byte fields. */
+/* An attribute that removes the padding before a struct's 8-byte fields. It saves memory in the
+ * structs that can have millions of instances. */
 #define KZ_DENSE __attribute__((packed, aligned(4)))
 
 #define KZ_FLAG_OWED            1
@@ -172,9 +173,10 @@ struct KZ_DENSE kz_application {
     int64_t applied_at;
     uint32_t number;
     uint32_t queue; /* The slot of the application's queue. */
-    /* In the state `called`, the slot of the bulletin from which the family may choose a place. In
-     * the state `referred`, the slot of the place record of the kindergarten that has reserved a
-     * place. */
+    /* The slot of a record whose type depends on the state:
+     * - `called`: the bulletin (published batch of places) from which the family may choose.
+     * - `referred`: the struct kz_place of the kindergarten that has reserved a place for the
+     *   child. */
     uint32_t held;
     /* The ledger index of the `grant` or `claim` entry that put the application into its current
      * state, if that state is `called` or `referred`. */
@@ -198,14 +200,14 @@ struct kz_preferences {
     /* The ID of the linked sibling's application, or 0 if there is none. */
     uint32_t twin;
     uint32_t count; /* The number of wanted kindergartens in PLACES. */
-    /* The wanted kindergartens, most preferred first. Each is given as the slot of its place record
-     * for the application's queue. */
+    /* The wanted kindergartens, most preferred first. Each element is the slot of the struct
+     * kz_place that counts this kindergarten's free places for the application's queue. */
     uint32_t places[KZ_WISHES_MAX];
 };
 
-/* The size of the fingerprint in struct kz_request, which remembers an entry that had a request id
- * (R29). The fingerprint is an 88-bit hash of the entry's type and fields. If the id arrives again,
- * the fingerprint shows whether the command is a retry or a different command. */
+/* The size in bytes of a fingerprint, which is a hash of an entry's type and fields. It is stored
+ * with the entry's request id (R29). If the same id arrives again, an equal fingerprint means a
+ * retry, and a different fingerprint means a different command. */
 #define KZ_FINGERPRINT_SIZE 11
 
 struct KZ_DENSE kz_request {
@@ -219,8 +221,9 @@ struct KZ_DENSE kz_request {
 
 _Static_assert(sizeof(struct kz_request) == 44, "requests are kept for 400 days and must be small");
 
-/* The bitmap word for 64 consecutive ledger indexes. BITS marks the indexes that are applications,
- * and BEFORE is the number of applications at earlier indexes. */
+/* One word of the bitmap that marks which ledger entries created an application. BITS has one bit
+ * for each of 64 consecutive entries. BEFORE is the number of applications that all earlier entries
+ * created. */
 struct KZ_DENSE kz_number_word {
     uint64_t bits;
     uint32_t before;
@@ -232,8 +235,8 @@ struct kz_touched {
     uint8_t *marks;
     uint32_t slot;
     uint32_t object;
-    /* If the object is an application, the fields from here on hold its values from before the
-     * entry. QUEUE is KZ_NO_SLOT if the entry created the application. */
+    /* The remaining fields are used only if the object is an application. They hold the values that
+     * it had before the entry was executed. QUEUE is KZ_NO_SLOT if the application is new. */
     uint32_t queue;
     int64_t applied_at;
     uint8_t state;
@@ -252,9 +255,9 @@ struct kz_vector {
 /* Scratch space for calling_order.c. It is not part of the replicated state. */
 struct kz_calling_scratch {
     struct kz_vector offers; /* An array of struct kz_offer. */
-    /* One array of struct kz_rank_key for each of a queue's waiting sets. The arrays are parallel
-     * to OFFERS: key i identifies the set's first application that wants the kindergarten of offer
-     * i. */
+    /* A cache of the next candidate for each kindergarten in OFFERS. FIRSTS[s] is an array of
+     * struct kz_rank_key. Its element i identifies the first application in waiting set s that
+     * wants the kindergarten of OFFERS[i]. */
     struct kz_vector firsts[KZ_WAITING_SETS];
 };
 
@@ -291,8 +294,8 @@ struct kz_machine {
     /* The objects that the last entry changed (struct kz_touched). The list is kept until the next
      * entry is applied. */
     struct kz_vector touched;
-    /* The u32 slots of the queues that this entry changed, whose bulletins must be rechecked
-     * (R25a). */
+    /* The u32 slots of the queues that the current entry changed. After the entry, their bulletins
+     * (published batches of places) are checked, and may end (R25a). */
     struct kz_vector unsettled;
     struct kz_vector ended; /* The u32 slots of the bulletins that ended during this entry. */
     struct kz_calling_scratch *scratch;
@@ -316,8 +319,8 @@ struct kz_machine {
     struct kz_ranked key_order;
     /* All queues, ordered by territory and birth year, with correctional before ordinary. */
     struct kz_ranked queue_order;
-    /* The queues in which an application is due to be offered a place, in the same order as
-     * QUEUE_ORDER. */
+    /* The queues in which an application is due to be offered a place. They are ordered by
+     * territory, birth year and kind. */
     struct kz_ranked calling;
     uint8_t cluster[KZ_ID_SIZE]; /* The cluster id in the last `membership` entry. */
     bool has_members;            /* True if a `membership` entry has been applied. */
@@ -361,11 +364,11 @@ static inline uint32_t kz_slot_at(const struct kz_machine *machine, const struct
     return kz_ranked_at(machine->ranks, set, rank).slot;
 }
 
-/* Inserts KEY into SET if ENTERS is true, and otherwise removes it. */
+/* Inserts KEY into SET if INSERT is true, and otherwise removes it. */
 static inline void kz_set_change(struct kz_machine *machine, struct kz_ranked *set,
-                                 struct kz_rank_key key, bool enters)
+                                 struct kz_rank_key key, bool insert)
 {
-    if (enters)
+    if (insert)
         kz_ranked_insert(machine->ranks, set, key);
     else
         kz_ranked_remove(machine->ranks, set, key);
@@ -385,19 +388,20 @@ static inline struct kz_kindergarten *kz_place_kindergarten(const struct kz_mach
     return kz_kindergarten_at(machine, kz_place_at(machine, slot)->kindergarten);
 }
 
-/* One turn in a queue (R25): the application that is next, and what it is offered. That is either a
- * choice from a bulletin, or a place in a specific kindergarten. */
+/* A description of the next offer in a queue (R25): which application's turn it is, and what it
+ * gets. It gets either a place in a specific kindergarten, or the right to choose from a bulletin
+ * (a published batch of places). */
 struct kz_turn {
     uint32_t application;
     /* The slot of the bulletin, or KZ_NO_SLOT if the application gets a place that is open to
      * anybody. */
     uint32_t bulletin;
-    uint32_t cycle; /* The new value of the queue's `cycle` field after this turn. */
-    /* If the application's wishes determine its kindergarten, the slot of that kindergarten's place
-     * record. It is KZ_NO_SLOT if the family must choose a kindergarten itself. */
+    uint32_t cycle; /* The queue's progress through the cycle of categories (R7) after this turn. */
+    /* The slot of the struct kz_place of the kindergarten that is assigned from the family's
+     * wishes. It is KZ_NO_SLOT if none is assigned, so that the family must choose one itself. */
     uint32_t place;
-    /* If the assigned place comes from a bulletin, the slot of the struct kz_share that holds it.
-     * Otherwise it is KZ_NO_SLOT. */
+    /* If the assigned place comes from a bulletin (a published batch of places), the slot of the
+     * kindergarten's part of that bulletin. In all other cases, KZ_NO_SLOT. */
     uint32_t share;
 };
 
@@ -414,8 +418,9 @@ struct kz_rule_context {
     uint32_t wishes[KZ_WISHES_MAX]; /* For a `wish` entry, the slots of the wished kindergartens. */
     uint32_t wish_count;
     uint32_t place; /* For a `claim` or a `retract`, the slot of the place record. */
-    /* For a `claim` entry that takes a place from a bulletin, the slot of the struct kz_share that
-     * holds the place. It is KZ_NO_SLOT if the place is open to anybody. */
+    /* For a `claim` entry, the source of the claimed place. This is the slot of the kindergarten's
+     * part of a bulletin (a published batch of places), or KZ_NO_SLOT if the place is open to
+     * anybody. */
     uint32_t share;
     /* For a `grant` entry, the application whose turn it is and what it is offered. */
     struct kz_turn turn;

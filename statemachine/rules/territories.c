@@ -44,10 +44,11 @@ void kz_execute_territory(struct kz_machine *machine, const struct kz_rule_conte
     memcpy(territory->name.bytes, fields->name.bytes, fields->name.size);
 }
 
-/* Updates the territory's queues after its policy has changed. The categories `first_priority` and
- * `general` take turns in a cycle, whose length the policy sets (R7). Each queue's step in that
- * cycle is therefore reduced modulo the new length. The function also rechecks which grants are
- * due, because that depends on the setting `by_wishes` (R25b, R25c). */
+/* Updates each of the territory's queues after the policy has changed:
+ * - The categories `first_priority` and `general` take turns in a cycle, whose length may have
+ *   changed (R7). The queue's step in that cycle is reduced modulo the new length.
+ * - The setting `by_wishes` may have changed, so the function recomputes whether an offer of a
+ *   place is due (R25b, R25c). */
 static void update_queues(struct kz_machine *machine, const struct kz_territory *territory)
 {
     uint32_t length = (uint32_t)(territory->policy.first_priority + territory->policy.general);
@@ -85,10 +86,13 @@ void kz_execute_policy(struct kz_machine *machine, const struct kz_rule_context 
     update_queues(machine, territory);
 }
 
-/* Extends the deadlines of the territory's referrals and bulletins by one working day, because DATE
- * is no longer a working day (R26). The referrals are sorted by deadline, so extending one moves it
- * towards the end of the list. A forward loop would meet that referral again, so the loop goes
- * backwards. */
+/* Postpones the territory's deadlines on or after DATE by one working day, because DATE has become
+ * a day off (R26). This affects referrals (reserved places) and bulletins (published batches of
+ * places).
+ *
+ * The referrals are sorted by deadline, so a postponed one moves towards the end of the set. The
+ * loop runs backwards, so that it does not visit that referral twice.
+ */
 static void move_last_days(struct kz_machine *machine, const struct kz_territory *territory,
                            int32_t date)
 {

@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The preferences of an application. These are its wishes, which are the kindergartens that the
- * family wants (R31, R32), and its twins, which are siblings to be placed together with it (R35).
+/* Stores the preferences of applications. There are two kinds:
+ * - Wishes are the kindergartens that the family wants (R31, R32).
+ * - Twins are the siblings that are to be placed together with the child (R35).
  *
- * A waiting application with wishes is in two sets of its queue, `waiting` and `wishing`. It is
- * also in the set `wanted` of the place record of each kindergarten that it wants.
+ * A waiting application with wishes is in its queue's sets `waiting` and `wishing`. It is also in
+ * the set `wanted` (struct kz_place) of each kindergarten that it wants.
  */
 #include "statemachine/rules/internal.h"
 
 /* ---- The sets that contain a waiting application ---- */
 
-void kz_preferences_update_sets(struct kz_machine *machine, uint32_t slot, bool enters)
+void kz_preferences_update_sets(struct kz_machine *machine, uint32_t slot, bool insert)
 {
     const struct kz_application *application = kz_application_at(machine, slot);
     const struct kz_preferences *preferences = kz_preferences_of(machine, slot);
@@ -17,12 +18,12 @@ void kz_preferences_update_sets(struct kz_machine *machine, uint32_t slot, bool 
     struct kz_rank_key key = kz_queue_key(application, slot);
     unsigned set = kz_queue_set(application);
 
-    kz_set_change(machine, &queue->waiting[set], key, enters);
-    if (preferences->count > 0) kz_set_change(machine, &queue->wishing[set], key, enters);
+    kz_set_change(machine, &queue->waiting[set], key, insert);
+    if (preferences->count > 0) kz_set_change(machine, &queue->wishing[set], key, insert);
     for (uint32_t i = 0; i < preferences->count; i++) {
         struct kz_place *place = kz_place_at(machine, preferences->places[i]);
         struct kz_ranked *wanted = &place->wanted[set];
-        kz_set_change(machine, wanted, key, enters);
+        kz_set_change(machine, wanted, key, insert);
         place->first[set] = wanted->count > 0 ? kz_ranked_at(machine->ranks, wanted, 0) : kz_no_key;
         kz_place_update_sought(machine, preferences->places[i]);
     }
@@ -94,11 +95,12 @@ unsigned kz_preferences_twins(const struct kz_machine *machine, uint32_t applica
 
 /* ---- Choosing one of the wanted kindergartens ---- */
 
-/* Chooses one of the application's wished kindergartens that has a free place (R32). The first rule
- * that finds a kindergarten decides:
- * 1. If a kindergarten has reserved a place for a linked sibling, choose that kindergarten.
- * 2. If a linked sibling is still waiting, choose the first wish with at least two free places.
- * 3. Choose the first wish with a free place. */
+/* Chooses one of the kindergartens that the application wants (R32). Only those with a free place
+ * are considered, in order of preference. The first of these rules that finds a kindergarten
+ * decides:
+ * 1. Choose a kindergarten that has already reserved a place for a linked sibling.
+ * 2. If a linked sibling is still waiting, choose the first with at least two free places.
+ * 3. Choose the first with a free place. */
 unsigned kz_preferences_choose(const struct kz_machine *machine, uint32_t application,
                                const uint64_t free[static KZ_WISHES_MAX])
 {

@@ -8,8 +8,8 @@
 
 #include <sys/resource.h>
 
-/* The first byte of every TLS connection. A client that uses Kezek's protocol without TLS never
- * begins with this byte. */
+/* The record type of a TLS handshake, which is the first byte of every TLS connection. A Kezek
+ * client that connects without TLS never sends this byte first. */
 #define TLS_HANDSHAKE  22
 #define HANDSHAKE_NICE 10
 
@@ -58,8 +58,9 @@ static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out_buf
 
 static void on_computed(void *context, struct kz_job *job);
 
-/* Passes HANDSHAKE to the handshake thread. Closing the link cancels the computation, so a flood of
- * short-lived connections leaves no backlog. */
+/* Submits the next step of HANDSHAKE to the handshake thread. If the connection LINK is closed
+ * before that step runs, the step is skipped. A flood of short-lived connections therefore leaves
+ * no backlog of work. */
 static void compute_later(struct link *link, struct kz_handshake *handshake)
 {
     link->handshake = NULL;
@@ -98,7 +99,8 @@ static void wait_for_input(struct link *link, struct kz_handshake *handshake)
     if (uv_read_start((uv_stream_t *)&link->tcp, on_allocate, on_read) != 0) kz_link_drop(link);
 }
 
-/* Opens LINK after its handshake is complete, and reports it to the core. */
+/* Marks the connection LINK as open after its TLS handshake has completed, and queues an event that
+ * announces the connection to the node's core. */
 static void open_link(struct link *link, struct kz_tls *tls)
 {
     static const enum kz_event_type types[KZ_SOCKET_KINDS] = {
