@@ -12,15 +12,18 @@
 
 enum node_exit_code { EXIT_OK = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_REFUSED = 3 };
 
-/* Chooses the exit code, which determines whether systemd restarts the node. It does so after
- * EXIT_FAILED. The other codes are for failures that a restart cannot fix. An operator must then
- * act, for example by installing another version, choosing another directory or replacing the
- * node. */
+/* Returns the exit code for the failure STATUS. HAS_RUN is false if the failure occurred during
+ * startup.
+ *
+ * systemd restarts the node only after EXIT_FAILED. The other codes mean that a restart cannot
+ * help. An operator must then act, for example by installing another version, choosing another
+ * directory or replacing the node.
+ */
 static int exit_code_of(enum kz_status status, bool has_run)
 {
     switch (status) {
     case KZ_USAGE: return has_run ? EXIT_FAILED : EXIT_USAGE;
-    case KZ_CORRUPT: /* If the node found it while running, a restart can repair it. */
+    case KZ_CORRUPT: /* A restart can repair corruption that was found after startup. */
     case KZ_MALFORMED: return has_run ? EXIT_FAILED : EXIT_REFUSED;
     case KZ_MISMATCH:
     case KZ_NEWER: return EXIT_REFUSED;

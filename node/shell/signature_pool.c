@@ -122,9 +122,12 @@ static void enqueue(struct kz_signature_pool *pool, const struct kz_event *event
     pool->next = (pool->next + 1) % pool->count;
 }
 
-/* Returns true if EVENT is a SUBMIT message (a client's commands) that the pool takes to verify its
- * signatures. A malformed message is left for the core to reject. If the pool is full, the event's
- * status becomes KZ_UNAVAILABLE. */
+/* Takes EVENT into the pool if it is a SUBMIT message (a client's commands) that needs its
+ * signatures verified, or that must wait behind such a message. Returns true if it was taken.
+ *
+ * All other events are left for the core, including malformed messages. If the pool is too full to
+ * take a message, the event is left for the core with the status KZ_UNAVAILABLE.
+ */
 static bool take_event(struct kz_signature_pool *pool, const struct kz_core *core,
                        struct kz_event *event)
 {

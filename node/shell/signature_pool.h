@@ -25,14 +25,13 @@ struct kz_signature_pool {
     struct kz_inbox *inbox;
     uint8_t cluster[KZ_ID_SIZE];
     uint32_t size; /* The total size in bytes of the messages in the pool. */
-    /* The size in bytes of each connection's messages in the pool, indexed by the connection's id
-     * modulo the array's length. Connections that share a slot wait for each other, which is
-     * harmless. */
+    /* For each connection, the total size in bytes of its messages in the pool. The array index
+     * (the slot) is the connection's id modulo the array's length. Two connections may share a
+     * slot, which at worst delays their messages. */
     uint32_t sizes[KZ_SIGNATURE_LINK_SLOTS];
-    /* The id of the most recently closed connection in each slot, indexed like `sizes`. The pool
-     * skips the remaining commands of a closed connection, because its client will send them again
-     * after it reconnects. If the old copies were verified too, the client would have to wait for
-     * both. */
+    /* The id of the most recently closed connection in each slot of `sizes`. The pool does not
+     * verify the remaining commands of a closed connection. The client will reconnect and send
+     * those commands again, and verifying the old copies would only delay the new ones. */
     _Atomic kz_link closed[KZ_SIGNATURE_LINK_SLOTS];
 };
 

@@ -26,11 +26,13 @@ struct kz_images_opened {
 void kz_images_open(const char *directory, struct kz_log *log, struct kz_core_options *options,
                     struct kz_arena *arena, struct kz_images_opened *out_opened);
 
-/* Saves the state machine of CORE, which must have stopped, as a state image, and logs the outcome.
- * A failure is harmless, because without an image the next start replays the ledger.
+/* Saves the state machine of the stopped CORE to a file (a state image), and logs the outcome. A
+ * failure is harmless, because without an image the next start replays the ledger.
  *
- * Nothing is saved if no entry was applied since the image OPENED, if the node stopped before it
- * had replayed LOG, or if LOG lacks the results of some applied entries.
+ * Nothing is saved in these cases:
+ * - No entry was applied since the image that the node started from, which OPENED describes.
+ * - The node stopped before it had replayed the ledger LOG.
+ * - LOG does not yet store the result of every applied entry.
  */
 void kz_images_save(const char *directory, struct kz_log *log, const struct kz_core *core,
                     const struct kz_images_opened *opened);

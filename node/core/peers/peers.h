@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The table of the other nodes and their links. Each node sends on the link that it dialed, and
- * receives on the newest link that it accepted.
+/* The table of the other nodes (peers) and the links to them. Two nodes are connected by two links,
+ * one for each direction. A node sends on the link that it opened, and receives on the newest link
+ * that the peer opened.
  *
- * Invariant: the tags of the messages on a link are sequence numbers that start at 1.
+ * Invariant: the messages on each link are numbered consecutively from 1, in their `tag` field.
  */
 #ifndef KZ_PEERS_PEERS_H
 #define KZ_PEERS_PEERS_H
@@ -23,7 +24,8 @@ struct kz_peer {
     /* The peer's newest incoming link with an accepted hello, or NULL. */
     struct kz_link_state *accepted;
     struct kz_peer_state state; /* The state that the peer reported in its last hello. */
-    /* True if the peer's ledger is empty and this node still has to send it the first entry. */
+    /* True if the peer's ledger is empty, and this node has yet to send it entry 1 of the
+     * ledger. */
     bool first_due;
     /* True if the peer has accepted a hello from this node since this node started. */
     bool has_answered;
@@ -37,16 +39,17 @@ struct kz_peer {
     struct kz_text peer;
     struct kz_text client;
     char addresses[2][KZ_ADDRESS_SIZE_MAX]; /* The storage that `peer` and `client` point into. */
-    /* The sequence number of the last leadership confirmation request that the peer has
-     * acknowledged to this node. */
+    /* Before a linearizable read, a leader asks the peers to confirm that it still leads. This is
+     * the sequence number of the last such request that the peer has acknowledged. */
     uint64_t confirmed;
     /* The time at which this node last asked the peer for its clock, or 0 if it has not asked on
      * the current link. */
     uint64_t clock_asked_ms;
     /* The round-trip times to the peer, measured with the periodic requests for its clock. */
     struct kz_round_trip distance;
-    /* The checkpoint hashes that the peer last reported on the current link. The field `at` is 0 if
-     * it has reported none. */
+    /* The hashes of its ledger and state that the peer last reported on the current link, for use
+     * in a checkpoint. `reported.at` is the ledger index that they describe, or 0 if there was no
+     * report. */
     struct kz_digest_value reported;
     /* The peer's signature of the hashes in `reported`, or all zero if it has not signed them. */
     uint8_t signature[KZ_SIGNATURE_SIZE];
@@ -67,7 +70,8 @@ void kz_peers_on_closed(struct kz_core *core, struct kz_link_state *link);
  * returns false, so that a check can return its value. */
 bool kz_peers_refuse(struct kz_core *core, struct kz_link_state *link, enum kz_refusal why,
                      const char *format, ...) __attribute__((format(printf, 4, 5)));
-/* Works like kz_peers_refuse(), for a peer that was removed from the cluster. */
+/* Tells the peer on the incoming LINK that it was removed from the cluster and how to rejoin, and
+ * closes LINK. Always returns false, so that a failed check can return this result. */
 bool kz_peers_refuse_removed(struct kz_core *core, struct kz_link_state *link);
 
 /* Sends FRAME as the next message to node ID. Returns false if there is no link to that node. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The instructions for an operator to replace a node that lost its disk, or its term and vote. Such
- * a node must never vote under its old id again. The function has no side effects. */
+/* Formats the instructions that tell an operator how to replace a node. A node must be replaced if
+ * it has lost its disk, or its stored Raft term and vote, because it must never vote under its old
+ * id again. This module performs no I/O. */
 #ifndef KZ_PEERS_REPLACEMENT_HINT_H
 #define KZ_PEERS_REPLACEMENT_HINT_H
 

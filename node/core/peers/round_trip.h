@@ -26,41 +26,46 @@ struct kz_round_trip {
     /* A ring buffer of the recent round-trip times. Each is at least 1. */
     uint32_t trips_ms[KZ_ROUND_TRIP_SAMPLES];
     uint64_t count;       /* The total number of round trips measured. */
-    uint64_t answered_ms; /* The time at which the last answered request was sent. */
+    uint64_t answered_ms; /* The send time of the latest request that the peer has answered. */
     uint32_t usual_ms;    /* The median of the samples, or 0 if there are none. */
     uint32_t longest_ms;  /* The longest sample, ignoring one outlier. */
-    bool is_asked;        /* True while a timed request waits for its response. */
+    bool is_asked;        /* True while a request is being timed and has no response yet. */
     uint64_t asked_ms;    /* The time at which the timed request was sent. */
-    /* How long the timed request had waited when the last message from the peer arrived, or 0 if no
-     * request is waiting. This is a lower bound on the current round-trip time. */
+    /* A lower bound on the round-trip time of the request that is being timed, or 0 if there is no
+     * such request. It is the time from sending the request to the latest message of any kind from
+     * the peer. */
     uint32_t waited_ms;
     uint32_t congested_checks; /* The number of consecutive checks that found the link congested. */
 };
 
-/* Records that a clock request was sent, and times it unless an earlier one is still being timed.
- * IS_FIRST is true for the first request on a new link. The earlier request is then abandoned,
- * because its response may have been lost with the previous link. */
-void kz_round_trip_asked(struct kz_round_trip *distance, uint64_t now_ms, bool is_first);
-/* Records the response to the clock request that was sent at SENT_MS. */
-void kz_round_trip_answered(struct kz_round_trip *distance, uint64_t sent_ms, uint64_t now_ms);
-/* Records that a message from the peer arrived. This shows that the peer is alive. If a clock
- * request is still unanswered, the cause is therefore a slow link, and the round-trip time is at
- * least as long as the request has waited. */
-void kz_round_trip_on_message(struct kz_round_trip *distance, uint64_t now_ms);
-
-/* Returns an upper bound on the age of this node's information about the peer, in milliseconds. The
- * bound is the time since this node sent the last clock request that was answered. Messages arrive
- * in order, so everything that the peer had sent by then has arrived. Returns 0 if nothing was
- * measured yet. */
-uint64_t kz_round_trip_lateness(const struct kz_round_trip *distance, uint64_t now_ms);
-
-/* Returns the typical round-trip time to node ID in milliseconds, which is at least 1. Returns 0 if
- * ID is this node or was not measured yet. For an unreachable node, it returns the last known
- * value.
+/* Records that a request for the peer's clock was sent at NOW_MS. Only one request is timed at a
+ * time, so the call has no effect while an earlier request is unanswered.
  *
- * There is one exception. If node ID is still sending messages, but a clock request has waited
- * longer than the typical time, the link has become slower. The result is then the time that the
- * request has waited.
+ * The exception is the first request on a new link (IS_FIRST). It replaces the earlier request,
+ * whose response may have been lost with the old link.
+ */
+void kz_round_trip_asked(struct kz_round_trip *round_trip, uint64_t now_ms, bool is_first);
+/* Records the response to the clock request that was sent at SENT_MS. */
+void kz_round_trip_answered(struct kz_round_trip *round_trip, uint64_t sent_ms, uint64_t now_ms);
+/* Records that a message of any kind arrived from the peer. If the request that is being timed is
+ * still unanswered, its wait so far becomes a lower bound on the round-trip time. The message
+ * proves that the peer is alive, so the wait must be due to a slow link. */
+void kz_round_trip_on_message(struct kz_round_trip *round_trip, uint64_t now_ms);
+
+/* Returns how far this node's knowledge of the peer may be out of date, in milliseconds. Returns 0
+ * if no round trip was measured yet.
+ *
+ * The result is the time since this node sent the latest request that the peer has answered.
+ * Messages arrive in order, so everything that the peer sent before that request has arrived.
+ */
+uint64_t kz_round_trip_lateness(const struct kz_round_trip *round_trip, uint64_t now_ms);
+
+/* Returns the median round-trip time to node ID in milliseconds, which is at least 1. Returns 0 if
+ * ID is this node or was not measured yet. An unreachable node keeps its last known value.
+ *
+ * The result can be higher than the median if the link has just become slower. That is the case
+ * when the node still sends messages, but a request has already waited longer than the median. The
+ * length of that wait is then returned.
  */
 uint32_t kz_round_trip_to(const struct kz_core *core, uint64_t id);
 

@@ -5,10 +5,11 @@
 
 #include "node/core/raft/driver_internal.h"
 
-/* Prevents a busy loop. libraft's next deadline includes a heartbeat timer for each member, even
- * for a member to which it sends nothing. Such a timer is never reset, so the deadline can stay in
- * the past. In that case, the driver waits for the heartbeat interval divided by this constant. */
-#define HEARTBEAT_PARTS 10
+/* If libraft's next deadline stays in the past, the driver waits for the heartbeat interval divided
+ * by this constant, to avoid a busy loop. The deadline can stay in the past because libraft keeps a
+ * heartbeat timer for every member. It never resets the timer of a member to which it sends
+ * nothing. */
+#define HEARTBEAT_DIVISOR 10
 
 /* The upper limit of the election timeout, which otherwise grows with the round-trip time. This
  * limit is enough for any geographic distance. A round trip that would need more is caused by a
@@ -28,10 +29,10 @@ void kz_driver_tick(struct kz_driver *driver, uint64_t now)
                          kz_membership_is_lone_voter(kz_driver_membership(driver), driver->raft.id);
     if (elects_itself) kz_driver_raise_own_term(driver);
 
-    /* A node refuses to vote while it believes that there is a leader. libraft forgets a leader
-     * that has gone silent only when the node starts an election. A standby never starts one, so it
-     * would remember that leader forever. The driver therefore clears the leader if the node is
-     * still a follower after the timeout. */
+    /* If this node is still a follower after its election timeout, make it forget the silent
+     * leader. libraft does that only when a node starts an election, which a standby (a non-voting
+     * member) never does. A node refuses to vote while it remembers a leader, so it could otherwise
+     * refuse forever. */
     bool was_follower = raft_state(&driver->raft) == RAFT_FOLLOWER;
     struct raft_event event = {.type = RAFT_TIMEOUT};
     kz_driver_step(driver, &event, NULL);
@@ -63,9 +64,9 @@ void kz_driver_stored(struct kz_driver *driver, uint64_t now, const struct kz_ba
     kz_driver_advance(driver, now);
     uint64_t stored = kz_batch_end(batch) - 1;
     if (stored <= driver->raft.last_stored) return;
-    /* A leader may have replaced some of these entries while they were being written. In that case,
-     * ignore this write. The replacement entries are reported to libraft when their own write
-     * completes. */
+    /* Ignore this write if a leader replaced some of its entries while it was in progress. In that
+     * case the cache no longer holds BATCH. The replacement entries are reported to libraft when
+     * their own write completes. */
     if (kz_tail_cache_find(&driver->cache, batch->first_index) != batch) return;
 
     struct raft_event event = {.type = RAFT_PERSISTED_ENTRIES, .persisted_entries.index = stored};
@@ -85,8 +86,8 @@ void kz_driver_set_round_trips(struct kz_driver *driver, uint32_t leader_ms, uin
 {
     struct raft *raft = &driver->raft;
     raft_id leader = raft_state(raft) == RAFT_FOLLOWER ? raft->follower_state.current_leader.id : 0;
-    /* After this node has voted for another candidate, libraft still reports the previous leader.
-     * That leader's round-trip time is then no longer relevant. */
+    /* Use the round-trip time to the leader only if this node still follows that leader. libraft
+     * keeps reporting the old leader even after this node has voted for another candidate. */
     bool follows = leader != 0 && (raft->voted_for == 0 || raft->voted_for == leader);
     uint64_t trip_ms = follows ? leader_ms : majority_ms;
     uint64_t needed_ms = KZ_ELECTION_TRIPS * trip_ms;
@@ -181,8 +182,8 @@ bool kz_driver_established(const struct kz_driver *driver)
 uint64_t kz_driver_deadline(const struct kz_driver *driver)
 {
     uint64_t due = raft_timeout(&driver->raft);
-    uint64_t earliest =
-        driver->ticked + (driver->raft.heartbeat_timeout + HEARTBEAT_PARTS - 1) / HEARTBEAT_PARTS;
+    uint64_t earliest = driver->ticked + (driver->raft.heartbeat_timeout + HEARTBEAT_DIVISOR - 1) /
+                                             HEARTBEAT_DIVISOR;
     return due > driver->ticked ? due : earliest;
 }
 

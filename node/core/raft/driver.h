@@ -36,20 +36,22 @@ enum kz_driver_role {
     KZ_LEADER = 2,
 };
 
-/* The callbacks that receive a step's requests. The driver calls them during the step, in the order
- * in which the requests must be carried out. The data is valid only during the call. */
+/* The callbacks through which the Raft driver asks its caller to write, send and read. The driver
+ * calls them in the order in which these operations must be carried out. The arguments are valid
+ * only during the call. */
 struct kz_driver_sink {
     void *context;
     /* Makes VOTE durable before any message of this step is sent. */
     void (*vote)(void *context, const struct kz_vote *vote);
-    /* Drops the stored entries from index DROP_FROM on, unless DROP_FROM is 0, and then appends
-     * BATCH. The callee retains BATCH until it is durable, and then calls kz_driver_stored(). */
+    /* Appends BATCH to the log on disk. If DROP_FROM is not 0, the log is first truncated, so
+     * that the entries from that index on are removed. The callee must retain BATCH until it is
+     * durable, and then call kz_driver_stored(). */
     void (*write)(void *context, uint64_t drop_from, struct kz_batch *batch);
     /* Sends a frame of SIZE bytes to PEER. If there is no link, the callee drops the frame, and
      * Raft sends the message again later. */
     void (*send)(void *context, uint64_t peer, const uint8_t *frame, size_t size);
-    /* Reads at most COUNT_MAX entries and SIZE_MAX bytes from the log on disk, starting at index
-     * FIRST. The callee passes them to kz_driver_loaded(). */
+    /* Reads entries from the log on disk, starting at index FIRST. The read is limited to COUNT_MAX
+     * entries and to SIZE_MAX bytes. The callee must pass the entries to kz_driver_loaded(). */
     void (*load)(void *context, uint64_t first, uint32_t count_max, size_t size_max);
 };
 
@@ -64,10 +66,11 @@ struct kz_driver_options {
     struct kz_driver_sink sink;
 };
 
-/* The state of the log at startup. `membership` is the record of the last membership entry at or
- * before the index `applied`, and `membership_index` is its index. The record is NULL for a new
- * node without entries. `tail` holds the entries from `applied` + 1 to `last_index`, as consecutive
- * batches. */
+/* The state of the log at startup.
+ * - `applied` is the index of the last entry that the state machine has applied.
+ * - `membership` is the last encoded membership entry at or before `applied`, and
+ *   `membership_index` is its index. `membership` is NULL for a new node without entries.
+ * - `tail` holds the entries from `applied` + 1 to `last_index`, as consecutive batches. */
 struct kz_driver_start {
     struct kz_vote vote;
     uint64_t applied;
@@ -123,9 +126,9 @@ uint32_t kz_driver_election_ms(const struct kz_driver *driver);
 
 /* The limits on the content of an entry that is not yet known to be committed. */
 struct kz_entry_limits {
-    /* The latest acceptable timestamp for an entry that follows a long gap. A gap is long if the
-     * entry's timestamp exceeds that of the previous entry by more than KZ_TIME_GAP_MS_MAX. Other
-     * entries are not checked against this limit. */
+    /* The latest acceptable timestamp for an entry that jumps far ahead in time. The limit applies
+     * only if the entry's timestamp is more than KZ_TIME_GAP_MS_MAX after that of the previous
+     * entry. */
     int64_t time_max;
     uint32_t rules_max; /* The highest version of the rules that a `version` entry may activate. */
 };
@@ -191,10 +194,10 @@ uint64_t kz_driver_term_at(const struct kz_driver *driver, uint64_t index);
 /* Returns the highest index that is both committed and durable on this node. */
 uint64_t kz_driver_committed(const struct kz_driver *driver);
 
-/* Returns the highest commit index seen, even if that entry is not yet durable on this node.
- * Followers can store and commit an entry before the leader's own disk write completes. A client
- * may then already have read that entry from a follower, so a linearizable read must include it
- * too. */
+/* Returns the highest index that is known to be committed, even if that entry is not yet durable on
+ * this node. Linearizable reads must use this index. A majority of followers can store an entry
+ * before the leader's own disk write completes, and a client may already have read the entry from
+ * one of them. */
 uint64_t kz_driver_commit_index(const struct kz_driver *driver);
 
 /* Returns the commit index in the latest message from a leader. This node may not have all entries

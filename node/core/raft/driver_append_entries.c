@@ -45,16 +45,14 @@ static void send_append(struct kz_driver *driver, uint64_t peer, uint64_t first,
     kz_feed_send(driver, &message, size);
 }
 
-/* Selects consecutive entries of BATCH for a frame, starting at the index FIRST. Returns the index
- * after the last selected entry. The selection stops at the index LIMIT, or before it would exceed
- * CAPACITY bytes.
- *
- * A `membership` entry may only be the first entry of a frame, so the selection also stops before
- * one. The exception is entry FIRST if MEMBERSHIP_FITS is true, which means that the frame is still
- * empty.
- */
+/* Selects consecutive entries of BATCH for one frame, starting at the index FIRST. Returns the
+ * index after the last selected entry. The selection stops:
+ * - at the index LIMIT;
+ * - before it would exceed CAPACITY bytes;
+ * - before a `membership` entry, which may only be the first entry of a frame. If IS_FRAME_EMPTY is
+ *   true, entry FIRST may therefore be a membership. */
 static uint64_t end_of_run(const struct kz_batch *batch, uint64_t first, uint64_t limit,
-                           size_t capacity, bool membership_fits)
+                           size_t capacity, bool is_frame_empty)
 {
     uint32_t from = (uint32_t)(first - batch->first_index);
     size_t start = kz_batch_offset(batch, from);
@@ -63,7 +61,7 @@ static uint64_t end_of_run(const struct kz_batch *batch, uint64_t first, uint64_
         if (kz_batch_offset(batch, i + 1) - start > capacity) break;
         uint32_t size;
         bool membership = kz_record_type(kz_batch_record(batch, i, &size)) == KZ_MEMBERSHIP;
-        if (membership && !(i == from && membership_fits)) break;
+        if (membership && !(i == from && is_frame_empty)) break;
         i++;
     }
     return batch->first_index + i;
@@ -138,8 +136,9 @@ static void load(struct kz_driver *driver, struct kz_feed *feed)
                       count < UINT32_MAX ? (uint32_t)count : UINT32_MAX, KZ_RAFT_ENTRIES_SIZE_MAX);
 }
 
-/* Sends the follower of FEED its pending entries that are in the cache or in LOADED, which may be
- * NULL. Requests a disk read for the remaining ones. */
+/* Sends a follower the entries that FEED has not sent yet. Each entry is taken from the cache, or
+ * from LOADED (the result of a disk read, or NULL). At the first entry that is in neither, it
+ * requests a disk read and stops. */
 static void send_pending(struct kz_driver *driver, struct kz_feed *feed,
                          const struct kz_batch *loaded)
 {

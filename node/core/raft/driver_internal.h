@@ -22,9 +22,9 @@
  * libraft's default of 32, replication is twenty times slower. */
 #define KZ_INFLIGHT_ENTRIES_MAX 65536
 
-/* The stream of entries to one follower. libraft only gives the range of indexes to send, and this
- * "feed" sends the entries in order. Cached entries are sent at once, and the others after they are
- * read from the disk.
+/* A feed: the leader's stream of entries to one follower. libraft only names the range of indexes
+ * to send, and the feed sends those entries in order. It sends cached entries at once, and reads
+ * the others from the disk first.
  *
  *   start            next               end
  *     | already sent   | to be sent       | not yet requested by libraft
@@ -36,8 +36,8 @@ struct kz_feed {
     uint64_t end;
     uint64_t loading;     /* The first index of the disk read in progress, or 0 if there is none. */
     uint64_t received_ms; /* The time of the last message from the follower. */
-    /* True if sent entries may have been lost. The stream then restarts at the next range of
-     * entries that libraft asks to send. */
+    /* True if the follower may have missed entries that were sent to it. The next time that libraft
+     * asks to send entries, the feed restarts from the first of them. */
     bool broken;
 };
 
@@ -51,10 +51,11 @@ struct kz_driver {
     uint64_t leader_commit;       /* The commit index in the latest message from a leader. */
     /* The term in which this node is the leader, or 0 if it is not the leader. */
     uint64_t led_term;
-    /* The index of the first entry of `led_term`, or 0 if there is none yet. */
+    /* The index of the first entry that this node appended as the current leader, or 0 if it has
+     * appended none yet. */
     uint64_t own_first;
     uint64_t refused; /* The id of a leader that sent an invalid entry, or 0 if none did. */
-    /* The time until which this node rejects the node `refused` as a leader. */
+    /* Until this time, this node rejects the leader that sent the invalid entry. */
     uint64_t refused_until;
     /* The id of the last leader whose log conflicted with an entry that is committed here, or 0. */
     uint64_t contradicted_by;
@@ -67,8 +68,9 @@ struct kz_driver {
      * libraft. */
     struct raft_entry *entries;
     uint32_t entries_max;
-    /* A TimeoutNow message that is held back until the successor has all entries. Its `server_id`
-     * is 0 if there is none. */
+    /* During a leadership transfer, the TimeoutNow message that tells the next leader to start an
+     * election. It waits here until that node has all entries. Its `server_id` is 0 if no message
+     * is waiting. */
     struct raft_message handover;
 };
 
@@ -81,25 +83,31 @@ static inline void kz_driver_advance(struct kz_driver *driver, uint64_t now)
 
 /* ---- driver_step.c ---- */
 
-/* Calls raft_step() with EVENT and processes the update. This function sets the event's time and
- * attaches the entries of BATCH, which may be NULL. Only the first entry may be a membership.
- * Returns 0, or libraft's error code if it rejects a RAFT_SUBMIT or RAFT_TRANSFER. */
+/* Passes EVENT to libraft's raft_step(), and carries out the update that libraft returns. Before
+ * that, it sets the time of EVENT and attaches the entries of BATCH to it, unless BATCH is NULL. A
+ * membership entry may appear only at the start of BATCH.
+ *
+ * Returns 0, or libraft's error code if libraft rejects a RAFT_SUBMIT or RAFT_TRANSFER event.
+ */
 int kz_driver_step(struct kz_driver *driver, struct raft_event *event, struct kz_batch *batch);
 
 /* Makes this follower forget its current leader. */
 void kz_driver_forget_leader(struct kz_driver *driver);
 
-/* Processes UPDATE, the result of RAFT_START. It then appends a barrier if this node already leads,
- * and reports the committed memberships to libraft. */
+/* Completes libraft's startup in three steps:
+ * 1. Carries out UPDATE, which libraft returned for the RAFT_START event.
+ * 2. If this node is already the leader, appends a barrier (an empty entry that begins its term).
+ * 3. Tells libraft which membership entries are committed. */
 void kz_driver_settle_start(struct kz_driver *driver, const struct raft_update *update);
 
-/* Converts entry I of BATCH to libraft's form. A membership gets a payload, which the caller frees
- * with raft_free(). Every other entry, including a barrier, becomes a command without a payload.
+/* Converts entry I of BATCH to a libraft entry. libraft needs the content of membership entries
+ * only. Such an entry gets a payload, which the caller frees with raft_free(). Every other entry
+ * becomes a RAFT_COMMAND without a payload.
  *
- * libraft expects each entry to point to the allocation that holds it. The placeholder TOKEN is
- * used as that pointer.
+ * libraft expects the field `batch` of an entry to point to the allocation that holds the entry.
+ * That field is set to PLACEHOLDER.
  */
-struct raft_entry kz_driver_entry(const struct kz_batch *batch, uint32_t i, void *token);
+struct raft_entry kz_driver_entry(const struct kz_batch *batch, uint32_t i, void *placeholder);
 
 /* Increments the term. This is needed when this node is the only voter and is about to elect
  * itself. libraft makes such a node the leader without starting a new term. */
@@ -124,13 +132,13 @@ void kz_feed_append(struct kz_driver *driver, const struct raft_message *message
 
 /* ---- entry_term_history.c ---- */
 
-/* Returns the index of the first entry that has the same term as entry INDEX, or 0 if entry INDEX
- * does not exist. */
+/* Returns the index at which the term of entry INDEX begins in the log, or 0 if there is no entry
+ * INDEX. */
 uint64_t kz_trail_run_start(const struct raft *raft, uint64_t index);
 
-/* Gives libraft the terms of all entries up to LAST_INDEX. libraft would ask for a snapshot if a
- * follower needed an entry whose term it does not know, and this prevents that. This function is
- * called once, directly after RAFT_START. */
+/* Tells libraft the term of every entry up to LAST_INDEX. RUNS gives these terms as ranges of
+ * entries with the same term. libraft can send a follower only entries whose terms it knows, and
+ * would otherwise try to send a snapshot. Call this once, directly after the RAFT_START event. */
 void kz_trail_extend(struct raft *raft, const struct kz_term_run *runs, uint32_t run_count,
                      uint64_t last_index);
 

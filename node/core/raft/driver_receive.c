@@ -42,8 +42,9 @@ static const char *find_entry_error(const struct kz_batch *batch, uint32_t i, in
                : NULL;
 }
 
-/* Validates the entries that are not known to be committed. An AppendEntries that does not match
- * this node's log is left to libraft, which rejects it. */
+/* Checks the entries of BATCH, from the AppendEntries MESSAGE, against LIMITS. Entries that are
+ * known to be committed are skipped. Nothing is checked if the message does not continue this
+ * node's log, because libraft will reject it anyway. */
 static enum kz_status validate_entries(const struct kz_driver *driver,
                                        const struct raft_message *message,
                                        const struct kz_batch *batch,
@@ -161,14 +162,11 @@ static enum kz_status receive_append(struct kz_driver *driver, struct raft_messa
 
 /* ---- Other messages ---- */
 
-/* Handles a follower's rejection of an AppendEntries.
- *
- * The rejection is out of date if the follower is already known to have the rejected index. It is
- * then cleared from RESULT. Otherwise libraft would move the follower's next index back before its
- * match index, and would never advance it again.
- *
- * If the rejection is not out of date, the stream of entries to that follower must restart.
- */
+/* Handles RESULT if it is a follower's rejection of an AppendEntries. There are two cases:
+ * - The follower is already known to have the rejected index, so the rejection is stale. It is
+ *   erased from RESULT. If libraft saw it, libraft would move the follower's next index back before
+ *   its match index, and would never advance it again.
+ * - The rejection is current. The stream of entries to that follower must then restart. */
 static void handle_rejection(struct kz_driver *driver, uint64_t peer,
                              struct raft_append_entries_result *result)
 {
@@ -183,10 +181,13 @@ static void handle_rejection(struct kz_driver *driver, uint64_t peer,
     if (feed != NULL) feed->broken = true;
 }
 
-/* Forgets the leader if it has been silent for the minimum election timeout, so that this node can
- * vote. While libraft knows a leader, it refuses to vote until this node's own election timeout
- * expires. That timeout is longer on a follower that is far from its leader. Waiting for it would
- * delay an election that another node has started. */
+/* Forgets the current leader if it has been silent for the minimum election timeout. This lets this
+ * node vote in an election that another node has started.
+ *
+ * libraft alone would refuse to vote until this node's own election timeout expires. On a follower
+ * that is far from its leader, that timeout is longer than the minimum, and would delay the
+ * election.
+ */
 static void forget_silent_leader(struct kz_driver *driver)
 {
     const struct raft *raft = &driver->raft;
@@ -198,13 +199,13 @@ static void forget_silent_leader(struct kz_driver *driver)
 
 /* Handles a RequestVote.
  *
- * This node may have been promoted from standby to voter without knowing it yet. A candidate may
- * still need its vote, because the candidate's membership decides whose votes count (Raft thesis,
- * section 4.1). libraft does not let a standby vote, so the driver marks this node as a voter while
- * libraft handles the message.
+ * This node must vote even if it believes that it is a standby (a non-voting member). It may have
+ * been promoted without knowing it yet, and the candidate's membership decides whose votes count
+ * (Raft thesis, section 4.1). libraft does not let a standby vote, so this node is marked as a
+ * voter while libraft handles the message.
  *
- * A promoted node is always listed in its own membership, at least as a standby, because it
- * received the entry that added it before it was promoted.
+ * A promoted node always finds itself in libraft's list of servers, because a node is promoted only
+ * after it has received the entry that added it.
  */
 static void receive_request_vote(struct kz_driver *driver, struct raft_message *message)
 {

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Creates the Raft driver and passes the existing ledger to libraft, in three parts:
- * 1. The entries that were already applied are passed as a Raft snapshot. It consists only of an
- *    index, a term and a membership, and is never sent to another node.
+ * 1. The entries that were already applied are represented by a Raft snapshot. This snapshot holds
+ *    only an index, a term and a membership, so it must never be sent to another node.
  * 2. The remaining entries are passed as log entries.
- * 3. After RAFT_START, the terms of all entries are written into libraft's record of terms. Without
- *    them, libraft would try to send the snapshot to a follower that lacks some applied entries.
- *    With them, it sends the entries. */
+ * 3. After libraft has started, the driver gives it the term of every entry, including the applied
+ *    ones. libraft can then send old entries to a follower that lacks them. If it did not know
+ *    their terms, it would try to send the snapshot instead. */
 #include "node/core/raft/driver_internal.h"
 
 #include "statemachine/base/infallible_allocation.h"
@@ -106,8 +106,8 @@ static bool adopt_log(struct kz_driver *driver, const struct kz_driver_start *st
     return true;
 }
 
-/* Returns the tail of the log in libraft's form, or NULL if it has no entries. libraft frees the
- * array only if RAFT_START fails. */
+/* Converts the COUNT entries in START that are not applied yet to an array of libraft's entries.
+ * Returns NULL if COUNT is 0. libraft frees the array only if its RAFT_START event fails. */
 static struct raft_entry *make_entries(const struct kz_driver_start *start, uint64_t count)
 {
     if (count == 0) return NULL;

@@ -1,20 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Calls raft_step() and processes its update in the order that safety requires: first the term and
- * vote, then the entries to write, then the messages. It then does what libraft leaves to its
- * driver: it keeps the commit index from decreasing, reports committed configurations, and appends
- * a new leader's barrier. */
+/* Passes events to libraft's raft_step(), and carries out the updates that it returns. Safety
+ * requires this order: store the term and vote, write the entries, and then send the messages.
+ *
+ * This file also does three things that libraft leaves to its caller:
+ * - It keeps the commit index from decreasing.
+ * - It tells libraft which membership entries are committed.
+ * - It appends a barrier (an empty entry) when this node becomes the leader.
+ */
 #include "node/core/raft/driver_internal.h"
 
 #include "statemachine/base/infallible_allocation.h"
 
 /* ---- Entries passed to libraft ---- */
 
-struct raft_entry kz_driver_entry(const struct kz_batch *batch, uint32_t i, void *token)
+struct raft_entry kz_driver_entry(const struct kz_batch *batch, uint32_t i, void *placeholder)
 {
     uint32_t size;
     const uint8_t *record = kz_batch_record(batch, i, &size);
     struct raft_entry entry = {
-        .term = kz_batch_term(batch, i), .type = RAFT_COMMAND, .batch = token};
+        .term = kz_batch_term(batch, i), .type = RAFT_COMMAND, .batch = placeholder};
     if (kz_record_type(record) != KZ_MEMBERSHIP) return entry;
 
     struct kz_entry decoded;
@@ -28,7 +32,7 @@ struct raft_entry kz_driver_entry(const struct kz_batch *batch, uint32_t i, void
 /* Attaches the entries of BATCH to EVENT, which is a RAFT_SUBMIT or the RAFT_RECEIVE of an
  * AppendEntries. */
 static void attach_entries(struct kz_driver *driver, struct raft_event *event,
-                           const struct kz_batch *batch, void *token)
+                           const struct kz_batch *batch, void *placeholder)
 {
     if (batch->count > driver->entries_max) {
         driver->entries =
@@ -36,7 +40,7 @@ static void attach_entries(struct kz_driver *driver, struct raft_event *event,
         driver->entries_max = batch->count;
     }
     for (uint32_t i = 0; i < batch->count; i++) {
-        driver->entries[i] = kz_driver_entry(batch, i, token);
+        driver->entries[i] = kz_driver_entry(batch, i, placeholder);
         KZ_ASSERT(driver->entries[i].type != RAFT_CHANGE || i == 0);
     }
     if (event->type == RAFT_RECEIVE) {
@@ -80,7 +84,8 @@ static struct kz_batch *make_barrier(struct kz_driver *driver)
     return batch;
 }
 
-/* Requests the write of the entries in UPDATE. They are either libraft's own barrier, or the
+/* Requests a disk write of the entries that libraft lists in UPDATE. There are two cases. Either
+ * libraft has created a barrier (the empty entry that begins a leader's term), or it wants the
  * entries of BATCH that this node does not have yet. */
 static void write_entries(struct kz_driver *driver, const struct raft_update *update,
                           struct kz_batch *batch)
@@ -88,7 +93,8 @@ static void write_entries(struct kz_driver *driver, const struct raft_update *up
     uint64_t first = update->entries.index;
     struct kz_batch *fresh;
     if (update->entries.batch == &driver->raft.barrier) {
-        /* Replace libraft's barrier, which is eight zero bytes, with a barrier record. */
+        /* libraft's barrier (the empty entry that begins a leader's term) is eight zero bytes,
+         * which is not a valid ledger record. Replace it with a barrier in the ledger's format. */
         raft_free(driver->raft.barrier.batch);
         fresh = make_barrier(driver);
     } else {
@@ -103,11 +109,15 @@ static void write_entries(struct kz_driver *driver, const struct raft_update *up
 
 /* ---- Messages ---- */
 
-/* Lowers the retry index in RESULT, if RESULT rejects an AppendEntries. That index tells the leader
- * where to resume sending. libraft alone would go back only one entry per round trip, so the driver
- * skips the whole conflicting term (Raft thesis, section 3.5). It never skips entries that are
- * known to match the leader's: committed entries, and entries received from the current leader. */
-static void lower_hint(struct kz_driver *driver, struct raft_append_entries_result *result)
+/* Speeds up the leader's search for the point where its log and this follower's log agree. If
+ * RESULT rejects an AppendEntries, it tells the leader at which index to retry. libraft goes back
+ * only one entry per round trip. This function lowers the index to before the whole conflicting
+ * term (Raft thesis, section 3.5).
+ *
+ * It does not go back over entries that are known to match: those that are committed, and those
+ * that came from the current leader.
+ */
+static void lower_retry_index(struct kz_driver *driver, struct raft_append_entries_result *result)
 {
     if (result->rejected == 0) return;
 
@@ -121,9 +131,10 @@ static void lower_hint(struct kz_driver *driver, struct raft_append_entries_resu
     if (hint < result->last_log_index) result->last_log_index = hint;
 }
 
-/* Puts this node's term into a refused vote. libraft responds to a pre-vote with the term of the
- * request, even if it refuses because its own term is higher. The candidate would never learn the
- * higher term, and would retry forever (Raft thesis, section 9.6). */
+/* If RESULT refuses a vote, raises the term in RESULT to this node's term. libraft responds to a
+ * pre-vote with the candidate's term, even when it refuses because this node's term is higher.
+ * Without this correction, the candidate would never learn the higher term, and would retry forever
+ * (Raft thesis, section 9.6). */
 static void report_own_term(const struct kz_driver *driver, struct raft_request_vote_result *result)
 {
     uint64_t term = raft_current_term(&driver->raft);
@@ -135,7 +146,9 @@ static void send_message(struct kz_driver *driver, struct raft_message message)
     switch (message.type) {
     case RAFT_APPEND_ENTRIES: kz_feed_append(driver, &message); return;
     case RAFT_TIMEOUT_NOW: driver->handover = message; return;
-    case RAFT_APPEND_ENTRIES_RESULT: lower_hint(driver, &message.append_entries_result); break;
+    case RAFT_APPEND_ENTRIES_RESULT:
+        lower_retry_index(driver, &message.append_entries_result);
+        break;
     case RAFT_REQUEST_VOTE_RESULT: report_own_term(driver, &message.request_vote_result); break;
     default: KZ_ASSERT(message.type == RAFT_REQUEST_VOTE);
     }
@@ -207,14 +220,14 @@ static int step_once(struct kz_driver *driver, struct raft_event *event, struct 
     event->time = driver->now;
     event->capacity = 1;
 
-    /* libraft expects to own and free the memory of received entries. Their real memory belongs to
-     * BATCH, so libraft gets a dummy one-byte allocation instead. It frees the dummy itself, unless
-     * its update asks to write the entries. In that case the dummy is freed below. */
-    void *lent = batch != NULL && event->type == RAFT_RECEIVE ? raft_malloc(1) : NULL;
-    if (batch != NULL) attach_entries(driver, event, batch, lent != NULL ? lent : batch);
+    /* libraft expects to own the memory of received entries, but that memory belongs to BATCH.
+     * libraft is therefore given a one-byte dummy allocation to own instead. If libraft asks for
+     * the entries to be written, the dummy is freed below. If not, libraft frees it. */
+    void *dummy = batch != NULL && event->type == RAFT_RECEIVE ? raft_malloc(1) : NULL;
+    if (batch != NULL) attach_entries(driver, event, batch, dummy != NULL ? dummy : batch);
     int failed = raft_step(&driver->raft, event, &update);
     if (batch != NULL) raft_free(driver->entries[0].buf.base);
-    if (update.flags & RAFT_UPDATE_ENTRIES) raft_free(lent);
+    if (update.flags & RAFT_UPDATE_ENTRIES) raft_free(dummy);
 
     KZ_ASSERT(failed == 0 || event->type == RAFT_SUBMIT || event->type == RAFT_TRANSFER);
     if (failed == 0) process_update(driver, &update, batch);
@@ -233,10 +246,10 @@ static void commit_memberships(struct kz_driver *driver)
     }
 }
 
-/* Appends a barrier at the start of this leader's term, unless the term already has an entry. Every
- * new leader needs one, because it knows the commit index only after it has committed an entry of
- * its own term (Raft thesis, section 6.4). libraft appends a barrier itself, but omits it if it
- * knows all its entries to be committed. */
+/* Appends a barrier (an empty entry) if this node is the leader and its term has no entry yet. A
+ * new leader knows the commit index only after it has committed an entry of its own term (Raft
+ * thesis, section 6.4). libraft usually appends the barrier itself. This function covers the case
+ * in which libraft does not: when all existing entries are known to be committed. */
 static void append_barrier(struct kz_driver *driver)
 {
     if (driver->led_term == 0 || driver->own_first != 0) return;

@@ -8,7 +8,8 @@
  */
 #include "node/core/raft/driver_internal.h"
 
-/* The number of extra slots, which keep the ring buffer from being full. */
+/* The number of slots to allocate in libraft's ring buffer of terms beyond those in use, so that
+ * the buffer does not start full. */
 #define SLOTS_SPARE 4
 
 /* A run of consecutive entries with the same term. */

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The list of recent memberships, and their conversion to libraft's configurations (Raft thesis,
- * section 4.1). libraft's decoder trusts the lengths that it reads. It therefore never receives a
- * peer's bytes, but only data that is encoded here from a validated record.
+/* The list of the cluster's recent memberships, and their conversion to libraft's equivalent, the
+ * configuration (Raft thesis, section 4.1). libraft's decoder does not validate lengths, so it is
+ * never given bytes from a peer. This module encodes each configuration from a validated record.
  *
  * Invariants:
  * 1. The list holds the last membership that is known to be committed and all later ones, in order.
- * 2. A membership that no cluster can use becomes an empty configuration. For example, an imported
- *    ledger has no members. A node with an empty configuration waits until a leader sends it
- *    entries.
+ * 2. An unusable membership is converted to an empty configuration. An example is that of an
+ *    imported ledger, which has no members. A node with an empty configuration waits until a leader
+ *    sends it entries.
  */
 #ifndef KZ_RAFT_MEMBERSHIP_HISTORY_H
 #define KZ_RAFT_MEMBERSHIP_HISTORY_H
@@ -47,9 +47,9 @@ bool kz_memberships_take(struct kz_memberships *memberships, const struct kz_bat
 /* Removes the memberships at INDEX and later. */
 void kz_memberships_truncate(struct kz_memberships *memberships, uint64_t index);
 
-/* Marks the oldest uncommitted membership as committed if its index is at most COMMIT, and drops
- * the memberships before it. Returns that membership, or NULL if there is none. The caller repeats
- * the call until it returns NULL. */
+/* Finds the oldest membership that is not yet marked as committed. If its index is at most COMMIT,
+ * this function marks it, removes the older memberships from the list, and returns it. Otherwise it
+ * returns NULL. Call it in a loop to handle all newly committed memberships. */
 const struct kz_held_membership *kz_memberships_commit(struct kz_memberships *memberships,
                                                        uint64_t commit);
 

@@ -10,20 +10,22 @@
 #error "the driver needs libraft 0.22.1: it relies on its struct layouts and ownership rules"
 #endif
 
-/* The version to set in a vote request and in its result. libraft ignores their `pre_vote` field if
- * the version is lower. */
+/* The value of the `version` field in libraft's RequestVote message and in its response. With a
+ * lower version, libraft would ignore the message's `pre_vote` field. */
 #define VOTE_VERSION 2
 
 /* A placeholder. libraft copies the sender's address from each message, but never uses it. */
 static const char *const peer_address = "peer";
 
-/* The offsets of one message type's fields in struct raft_message, in wire order. An offset of 0
- * ends a list. */
+/* Describes how one type of message is encoded. Each array gives the offsets of fields within
+ * struct raft_message, in the order in which they are sent. An offset of 0 ends the array. */
 struct layout {
     enum raft_message_type type;
-    /* The offsets of the terms and indexes. The first is that of the message's term. */
+    /* The offsets within struct raft_message of the 64-bit fields (terms and indexes) to encode.
+     * The sender's term comes first. */
     size_t numbers[5];
-    /* The offsets of two booleans, which are encoded as bits 0 and 1 of one 64-bit field. */
+    /* The offsets within struct raft_message of up to two boolean fields. On the wire, they are
+     * bits 0 and 1 of one 64-bit field. */
     size_t flags[2];
 };
 

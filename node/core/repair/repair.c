@@ -13,15 +13,16 @@
 
 #include <string.h>
 
-/* How long a repair waits for the peers' responses. A node that must halt also waits this long
- * first, so that it can still answer the peers' own repair requests. */
+/* The length of two waits: a repair waits this long for the peers' responses, and a node whose
+ * repair has failed waits this long before it halts. The second wait lets the node still answer the
+ * peers' own repair requests. */
 #define GRACE_MS 1000
 #define FETCH_MS 200 /* The interval between two requests to the peers. */
 /* The interval between two log messages about a repair that is still waiting. */
 #define LOG_MS 10000
-/* The maximum number of repairs of the same entry in a row for one disk read. If the read still
- * finds the entry corrupted after that, the node halts. */
-#define TIMES_MAX 3
+/* How many times one disk read may trigger a repair of the same entry. If the read finds the entry
+ * corrupted once more, the node halts. */
+#define REPAIRS_PER_READ_MAX 3
 
 /* ---- Serving a peer's fetch ---- */
 
@@ -91,8 +92,9 @@ void kz_repair_on_loaded(struct kz_core *core, const struct kz_pending_load *loa
         respond(core, load->peer, fetch, KZ_FETCHED_ABSENT, NULL, 0);
 }
 
-/* Handles LOAD, a disk read on behalf of a peer, which has found the corruption FAULT. The read is
- * dropped instead of waiting for the repair, because the peer will ask again. */
+/* Handles the corruption FAULT, found by the disk read LOAD while it was fetching data for a peer.
+ * If FAULT affects the requested data, the peer is told that this node's copy is corrupted. The
+ * read is then abandoned, because the peer will ask again. */
 static void respond_damaged(struct kz_core *core, struct kz_pending_load *load,
                             const struct kz_fault *fault)
 {
@@ -122,12 +124,12 @@ void kz_repair_finish(struct kz_core *core)
 
 /* Returns the slot for PEER's response in REPAIR, and allocates one if necessary. Returns NULL if
  * all slots are taken. */
-static struct kz_repair_response *help_of(struct kz_current_repair *repair, uint64_t peer)
+static struct kz_repair_response *response_slot(struct kz_current_repair *repair, uint64_t peer)
 {
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
-        struct kz_repair_response *help = &repair->responses[i];
-        if (help->peer == 0) help->peer = peer;
-        if (help->peer == peer) return help;
+        struct kz_repair_response *response = &repair->responses[i];
+        if (response->peer == 0) response->peer = peer;
+        if (response->peer == peer) return response;
     }
     return NULL;
 }
@@ -175,8 +177,8 @@ static void begin_repair(struct kz_core *core, const struct kz_fault *fault)
     kz_core_log(core, KZ_LEVEL_ERROR, "entry_damaged index=%llu place=%s",
                 (unsigned long long)fault->index, damage_name(repair));
 
-    /* If the entry is still in this node's in-memory cache, the cached copy is treated like a copy
-     * from a peer. */
+    /* This node's in-memory cache may still hold an intact copy of the entry. If so, record that
+     * copy as if a peer had sent it. */
     if (core->phase != KZ_RUNNING || is_results_repair(repair)) return;
     const struct kz_batch *cached = kz_driver_cached(core->driver, fault->index);
     if (cached == NULL) return;
@@ -194,7 +196,8 @@ void kz_repair_on_fault(struct kz_core *core, struct kz_pending_load *load,
     load->waits = true;
     if (fault->damage == KZ_DAMAGE_PAGES) {
         halt_beyond_repair(core, load->request.first);
-    } else if (load->times > TIMES_MAX) { /* Repairs do not help, so the cause lies elsewhere. */
+    } else if (load->times > REPAIRS_PER_READ_MAX) {
+        /* Repeated repairs have not fixed the entry, so the cause lies elsewhere. */
         halt_beyond_repair(core, fault->index);
     } else if (fault->damage == KZ_DAMAGE_NONE || fault->index > kz_extent_last(core)) {
         /* The entry has been repaired or dropped in the meantime. */
@@ -235,29 +238,30 @@ static void send_fetch(struct kz_core *core, struct kz_current_repair *repair)
     for (unsigned i = 0; i < members->count; i++) {
         uint64_t id = members->members[i].id;
         if (id == core->options.id) continue;
-        const struct kz_repair_response *help = help_of(repair, id);
-        if (help != NULL && help->state == KZ_COPY_RECEIVED) continue;
+        const struct kz_repair_response *response = response_slot(repair, id);
+        if (response != NULL && response->state == KZ_COPY_RECEIVED) continue;
         kz_peers_send(core, id, frame, kz_writer_size(&writer));
     }
     repair->asked_ms = core->now_ms;
 }
 
-/* Stores the entry or the results from FETCHED in HELP. An invalid entry counts as a corrupted
- * copy. */
-static void take_content(struct kz_repair_response *help, const struct kz_peer_fetched *fetched)
+/* Stores the data from a peer's message FETCHED in RESPONSE. The data is either one entry or a
+ * block of entries' results. If the entry is malformed or has the wrong term, RESPONSE is marked as
+ * KZ_COPY_DAMAGED instead. */
+static void take_content(struct kz_repair_response *response, const struct kz_peer_fetched *fetched)
 {
     const struct kz_peer_fetch *fetch = &fetched->fetch;
-    help->state = KZ_COPY_RECEIVED;
+    response->state = KZ_COPY_RECEIVED;
     if (fetch->results) {
-        help->results = kz_memory_resize(NULL, fetched->size);
-        memcpy(help->results, fetched->content, fetched->size);
+        response->results = kz_memory_resize(NULL, fetched->size);
+        memcpy(response->results, fetched->content, fetched->size);
         return;
     }
     enum kz_status status =
-        kz_batch_parse(fetch->index, 1, fetched->content, fetched->size, &help->entry);
-    if (status == KZ_OK && kz_batch_term(help->entry, 0) == fetch->term) return;
-    kz_batch_release(help->entry);
-    *help = (struct kz_repair_response){.peer = help->peer, .state = KZ_COPY_DAMAGED};
+        kz_batch_parse(fetch->index, 1, fetched->content, fetched->size, &response->entry);
+    if (status == KZ_OK && kz_batch_term(response->entry, 0) == fetch->term) return;
+    kz_batch_release(response->entry);
+    *response = (struct kz_repair_response){.peer = response->peer, .state = KZ_COPY_DAMAGED};
 }
 
 void kz_repair_on_fetched(struct kz_core *core, const struct kz_peer *peer,
@@ -273,12 +277,12 @@ void kz_repair_on_fetched(struct kz_core *core, const struct kz_peer *peer,
     if (repair->fault.index != fetched.fetch.index || repair->is_writing) return;
     const struct kz_peer_fetch asked = fetch_of(core, repair);
     if (fetched.fetch.count != asked.count || fetched.fetch.term != asked.term) return;
-    struct kz_repair_response *help = help_of(repair, peer->id);
-    if (help == NULL || help->state == KZ_COPY_RECEIVED) return;
+    struct kz_repair_response *response = response_slot(repair, peer->id);
+    if (response == NULL || response->state == KZ_COPY_RECEIVED) return;
     if (fetched.state == KZ_FETCHED_HERE)
-        take_content(help, &fetched);
+        take_content(response, &fetched);
     else
-        help->state = fetched.state == KZ_FETCHED_DAMAGED ? KZ_COPY_DAMAGED : KZ_COPY_ABSENT;
+        response->state = fetched.state == KZ_FETCHED_DAMAGED ? KZ_COPY_DAMAGED : KZ_COPY_ABSENT;
 }
 
 /* ---- Choosing a copy ---- */
@@ -288,7 +292,8 @@ struct response_tally {
     unsigned voters; /* The number of voters, including this node. */
     unsigned silent;
     unsigned given;
-    unsigned alike; /* The number of received copies that equal the one being considered. */
+    /* The number of voters whose copy equals a given reference copy (see count_responses()). */
+    unsigned alike;
     unsigned absent;
     unsigned damaged;
 };
@@ -303,10 +308,11 @@ static bool has_same_copy(const struct kz_current_repair *repair,
            memcmp(a->entry->bytes, b->entry->bytes, a->entry->size) == 0;
 }
 
-/* Counts the voters' responses, and the copies that equal LIKE. LIKE may be NULL. */
+/* Counts the voters' responses to REPAIR by kind. Unless REFERENCE is NULL, it also counts the
+ * voters that sent the same copy as REFERENCE. */
 static struct response_tally count_responses(const struct kz_core *core,
                                              struct kz_current_repair *repair,
-                                             const struct kz_repair_response *like)
+                                             const struct kz_repair_response *reference)
 {
     struct response_tally tally = {0};
     const struct kz_membership_fields *members = members_of(core);
@@ -315,41 +321,44 @@ static struct response_tally count_responses(const struct kz_core *core,
         if (member->role != KZ_VOTER) continue;
         tally.voters++;
         if (member->id == core->options.id) continue;
-        const struct kz_repair_response *help = help_of(repair, member->id);
-        enum kz_repair_response_state state = help == NULL ? KZ_COPY_AWAITED : help->state;
+        const struct kz_repair_response *response = response_slot(repair, member->id);
+        enum kz_repair_response_state state = response == NULL ? KZ_COPY_AWAITED : response->state;
         tally.silent += state == KZ_COPY_AWAITED;
         tally.given += state == KZ_COPY_RECEIVED;
         tally.absent += state == KZ_COPY_ABSENT;
         tally.damaged += state == KZ_COPY_DAMAGED;
-        tally.alike += help != NULL && like != NULL && has_same_copy(repair, like, help);
+        tally.alike +=
+            response != NULL && reference != NULL && has_same_copy(repair, reference, response);
     }
     return tally;
 }
 
-/* Returns a response whose copy can be accepted, or NULL if there is none yet. */
-static const struct kz_repair_response *choose(const struct kz_core *core,
-                                               struct kz_current_repair *repair)
+/* Returns a response whose copy of the corrupted data can be trusted, or NULL if there is none yet.
+ * A copy is trusted as soon as a majority of the voters has sent it. It is also trusted if no voter
+ * has sent a different one, once all voters have responded or GRACE_MS has passed. */
+static const struct kz_repair_response *choose_copy(const struct kz_core *core,
+                                                    struct kz_current_repair *repair)
 {
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
-        const struct kz_repair_response *help = &repair->responses[i];
-        if (help->state != KZ_COPY_RECEIVED) continue;
-        const struct response_tally responses = count_responses(core, repair, help);
+        const struct kz_repair_response *response = &repair->responses[i];
+        if (response->state != KZ_COPY_RECEIVED) continue;
+        const struct response_tally responses = count_responses(core, repair, response);
         bool is_over = responses.silent == 0 || core->now_ms - repair->begun_ms >= GRACE_MS;
         if (responses.alike > responses.voters / 2 ||
             (responses.alike == responses.given && is_over))
-            return help;
+            return response;
     }
     return NULL;
 }
 
 static void request_write(struct kz_core *core, struct kz_current_repair *repair,
-                          const struct kz_repair_response *help)
+                          const struct kz_repair_response *response)
 {
     repair->is_writing = true;
-    repair->source = help->peer;
+    repair->source = response->peer;
     core->repairing.request = (struct kz_repair_request){
         core->repairing.request.ticket + 1,
-        {.index = repair->fault.index, .entry = help->entry, .results = help->results}};
+        {.index = repair->fault.index, .entry = response->entry, .results = response->results}};
     core->repairing.request_count = 1;
 }
 
@@ -362,10 +371,12 @@ static bool was_never_committed(const struct kz_core *core, const struct kz_curr
            2 * responses->absent >= responses->voters;
 }
 
-/* Returns true if further waiting cannot yield a usable copy.
+/* Returns true if further waiting cannot yield a usable copy: the entry was never committed, or all
+ * voters have already responded.
  *
- * A repair of results is a special case. A voter that lacks the results will compute them when it
- * applies the entries. Waiting therefore still helps if a majority of the voters lacks them.
+ * There is one exception, when the corrupted data is a block of results (the stored outcomes of
+ * entries). A voter that lacks these results will compute them when it applies the entries. If a
+ * majority of the voters lacks them, waiting therefore still helps.
  */
 static bool is_hopeless(const struct kz_core *core, const struct kz_current_repair *repair,
                         const struct response_tally *responses)
@@ -438,10 +449,10 @@ void kz_repair_run(struct kz_core *core)
 {
     struct kz_current_repair *repair = &core->repairing.repair;
     if (repair->fault.index == 0 || repair->is_writing) return;
-    const struct kz_repair_response *help = choose(core, repair);
+    const struct kz_repair_response *response = choose_copy(core, repair);
     const struct response_tally responses = count_responses(core, repair, NULL);
-    if (help != NULL) {
-        request_write(core, repair, help);
+    if (response != NULL) {
+        request_write(core, repair, response);
     } else if (is_given_up(core, repair, &responses)) {
         halt_hopeless(core, repair, &responses);
     } else if (repair->asked_ms == 0 || core->now_ms - repair->asked_ms >= FETCH_MS) {
@@ -465,8 +476,8 @@ void kz_repair_on_repaired(struct kz_core *core, const struct kz_event *event)
         core->metrics.repaired++;
         end_repair(core);
         break;
-    /* Raft has removed the entry in the meantime. The repeated disk reads will find any corruption
-     * that remains. */
+    /* Raft truncated the log during the repair, so the corrupted entry no longer exists. The
+     * waiting disk reads are now repeated, and will find any other corruption. */
     case KZ_NOT_FOUND: end_repair(core); break;
     case KZ_NO_SPACE:
     case KZ_NO_MEMORY: repair->asked_ms = core->now_ms; break;

@@ -49,24 +49,24 @@ struct kz_current_repair {
     uint64_t begun_ms;
     uint64_t asked_ms;  /* The time of the last request to the peers, or 0 if none was sent. */
     uint64_t logged_ms; /* The time of the last log message about this repair. */
-    /* The time at which the peers' responses showed that no usable copy can be obtained, or 0 while
-     * one may still arrive. */
+    /* The time at which this node concluded from the peers' responses that none of them can supply
+     * an intact copy. It is 0 while such a copy may still arrive. */
     uint64_t hopeless_ms;
     struct kz_repair_response responses[KZ_MEMBERS_MAX];
 };
 
 struct kz_repair {
     struct kz_current_repair repair;
-    /* The most recent request to write an intact copy to the disk. `request_count` is 1 if it was
-     * made in the current step, and 0 otherwise. */
+    /* The latest request to write an intact copy to the disk. It is new only if `request_count` is
+     * 1. Each step of the core resets that count to 0. */
     struct kz_repair_request request;
     uint32_t request_count;
 };
 
 void kz_repair_finish(struct kz_core *core);
 
-/* Handles the corruption FAULT that the disk read LOAD has found. The read is repeated after the
- * repair, unless it was made on behalf of a peer. */
+/* Handles FAULT, a corruption that the disk read LOAD has found. If this node needs the data
+ * itself, the read is repeated after the repair. If the read was for a peer, it is abandoned. */
 void kz_repair_on_fault(struct kz_core *core, struct kz_pending_load *load,
                         const struct kz_fault *fault);
 void kz_repair_on_repaired(struct kz_core *core, const struct kz_event *event);
@@ -75,8 +75,9 @@ void kz_repair_on_fetched(struct kz_core *core, const struct kz_peer *peer,
 
 /* Handles PEER's request for an entry or for a block of results. */
 void kz_repair_on_fetch(struct kz_core *core, struct kz_peer *peer, const struct kz_frame *frame);
-/* Responds to a peer with the BATCH and RESULTS that the disk read LOAD has fetched for it. BATCH
- * is NULL if there is no such entry. */
+/* Completes a peer's request for an intact copy. The disk read LOAD has fetched the requested entry
+ * (BATCH) or the stored outcomes of entries (RESULTS), and this function sends them to the peer.
+ * BATCH is NULL if this node does not have the entry. */
 void kz_repair_on_loaded(struct kz_core *core, const struct kz_pending_load *load,
                          const struct kz_batch *batch, const uint8_t *results);
 

@@ -10,9 +10,10 @@
 #define CHUNK_SIZE  (256u * 1024)
 #define RETRY_MS    1000 /* The delay before a chunk that could not be read is tried again. */
 
-/* Returns the time in milliseconds that the scrub may spend on COUNT entries with a total of SIZE
- * bytes. */
-static uint64_t pace(const struct kz_core *core, uint64_t count, uint64_t size)
+/* Returns the delay in milliseconds that the scrub (the background check for corruption) adds after
+ * it has read COUNT entries with a total of SIZE bytes. The delay is short enough to meet both the
+ * target duration of a full pass and the minimum read speed. */
+static uint64_t chunk_delay_ms(const struct kz_core *core, uint64_t count, uint64_t size)
 {
     uint64_t wait = UINT64_MAX;
     if (core->options.scrub_pass_ms > 0)
@@ -53,7 +54,7 @@ void kz_scrub_on_loaded(struct kz_core *core, const struct kz_pending_load *load
     }
     scrub->next = kz_batch_end(batch);
     if (core->now_ms > scrub->due_ms + RETRY_MS) scrub->due_ms = core->now_ms;
-    scrub->due_ms += pace(core, batch->count, batch->size);
+    scrub->due_ms += chunk_delay_ms(core, batch->count, batch->size);
     if (scrub->next <= core->results.stored) return;
     core->metrics.scrub_passes++;
     core->metrics.scrub_last_ms = core->wall_ms;

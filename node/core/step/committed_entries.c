@@ -45,10 +45,10 @@ void kz_committed_run(struct kz_core *core)
     uint64_t committed = kz_driver_committed(core->driver);
     if (core->applied >= committed) return;
 
-    /* A step normally applies at most KZ_STEP_APPLIED_MAX entries. On a node that is far behind,
-     * that limit would let entries arrive faster than they are applied, and pile up in memory. Such
-     * a node therefore applies up to KZ_PENDING_MAX entries in a step. Some limit is still needed,
-     * because responses to the leader are sent only when the step ends. */
+    /* Choose how many entries to apply in this step. The normal limit is KZ_STEP_APPLIED_MAX. A
+     * node that is far behind may apply up to KZ_PENDING_MAX, or else entries would arrive faster
+     * than it applies them and pile up in memory. It still needs a limit, because it responds to
+     * the leader only at the end of a step. */
     uint64_t until = core->applied + KZ_STEP_APPLIED_MAX;
     if (committed > until + KZ_PENDING_MAX) until = committed - KZ_PENDING_MAX;
     if (until > core->applied + KZ_PENDING_MAX) until = core->applied + KZ_PENDING_MAX;

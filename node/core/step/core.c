@@ -73,9 +73,9 @@ static void init_parts(struct kz_core *core, const struct kz_core_options *optio
         core->comparison.digests = kz_state_comparison_digests(&core->options);
         core->machine_seed = options->seed;
     }
-    /* Clients' rights are rechecked whenever this value differs from `actors_index`. No real index
-     * equals UINT64_MAX, so this forces a check as soon as the node runs. That check covers the
-     * clients that connected during startup. */
+    /* Force a check of the clients' rights as soon as the node runs, to cover the clients that
+     * connected during startup. That check runs whenever this field differs from `actors_index`,
+     * which is a ledger index and can never be UINT64_MAX. */
     core->notified_actors_index = UINT64_MAX;
     core->dial_changed = true;
 }
@@ -137,14 +137,15 @@ static void on_leader_found(struct kz_core *core)
         kz_core_log(core, KZ_LEVEL_WARNING, "listens_elsewhere hint=\"%s\"", elsewhere);
 }
 
-/* Initializes the leader's state. This must run only once per term, because it forgets which
- * appended entries are still in flight. In particular, it must not run when the driver reports this
- * node as the leader again after a failed leadership transfer. */
+/* Initializes the state that this node needs as the leader. Call this only once per term, because
+ * it forgets which appended entries are still pending. A failed leadership transfer makes the Raft
+ * driver report this node as the leader again in the same term, and must not cause a second
+ * call. */
 static void begin_to_lead(struct kz_core *core)
 {
     core->metrics.elections++;
     core->scheduled.may_be_due = true;
-    core->scheduled.last_index = 0; /* No scheduled entry of an earlier term is pending. */
+    core->scheduled.last_index = 0; /* Forget timed entries proposed in an earlier term. */
     core->comparison.appended_index = 0;
     core->stamped = kz_driver_last_time(core->driver);
 }
@@ -258,8 +259,8 @@ static void begin_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms)
     core->vote_changed = false;
     kz_links_begin_step(&core->links);
     kz_storage_begin_step(core);
-    /* Forget the previous step's hash request without freeing it, because the I/O shell has taken
-     * ownership. */
+    /* Clear the previous step's request to compute checkpoint hashes. Do not free its memory, which
+     * now belongs to the I/O code that executes the request. */
     core->checkpoints.request = (struct kz_hash_request){.at = 0};
 }
 
@@ -325,7 +326,8 @@ void kz_core_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms,
                   const struct kz_event *events, uint32_t count, struct kz_update *out_update)
 {
     begin_step(core, now_ms, wall_ms);
-    /* Detect a jump of the wall clock before a leader's entries are checked against the clocks. */
+    /* Check first whether the wall clock has jumped. The events below may carry entries from the
+     * leader, whose timestamps are validated against clock readings that a jump makes invalid. */
     kz_timestamps_check_jump(core);
     for (uint32_t i = 0; i < count; i++) {
         if (!core->halted)

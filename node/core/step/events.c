@@ -205,7 +205,7 @@ static struct kz_link_state *add_link(struct kz_core *core, const struct kz_even
     struct kz_link_state *link = kz_links_add(&core->links, event->link, kind);
     link->key = event->key;
     link->is_local = event->is_local;
-    link->principal.as_of = UINT64_MAX; /* The principal is looked up when it is first needed. */
+    link->principal.as_of = UINT64_MAX; /* Forces a lookup of the client's rights on first use. */
     if (kind == KZ_LINK_CLIENT) kz_key_hash(link->key, link->key_hash);
     return link;
 }

@@ -37,8 +37,8 @@
 
 #include <string.h>
 
-/* How long peers must keep reporting that this node was removed before it halts. The delay is
- * needed because a reporting peer may have an outdated membership. */
+/* This node halts when peers have reported for this long that it was removed from the cluster. It
+ * does not halt at the first report, because that peer's list of members may be out of date. */
 #define REMOVED_MS 1000
 /* The minimum interval between two hellos to a peer. A hello is resent when its content changes. On
  * a busy node that happens in every step, which would waste the bandwidth of slow links. */
@@ -97,18 +97,21 @@ static bool names_key(const struct kz_membership_fields *members, uint64_t id)
     return member != NULL && kz_member_is_key(member->key);
 }
 
-/* Returns true if node ID is a new member whose key an admitted peer or an operator has reported. A
- * member is new if it was added after the last membership that this node has applied. */
-static bool is_vouched(const struct kz_core *core, uint64_t id)
+/* Returns true if node ID is a new member whose key is known from a trusted source: an admitted
+ * peer, or the --cluster option. "New" means added after the last membership that this node has
+ * applied. */
+static bool is_confirmed_new_member(const struct kz_core *core, uint64_t id)
 {
-    /* Node ids are assigned in increasing order, so an id up to `id_max` cannot belong to a new
-     * node. If such a node is not a member, it was removed, and its key is no longer valid. */
+    /* Node ids are assigned in increasing order, and `id_max` is the highest one in any applied
+     * membership. A non-member with an id up to `id_max` is therefore not new. It was removed, and
+     * its key is no longer valid. */
     if (id <= core->id_max) return false;
     return names_key(&core->dialed.fields, id) || names_key(&core->options.first, id);
 }
 
-/* Refuses a peer that claims to belong to a newer membership, which no other source has confirmed
- * yet. Returns false. */
+/* Logs a warning and refuses LINK, because the peer is not a known member. The peer claims that it
+ * joined the cluster recently, but neither another peer nor --cluster has confirmed that. Always
+ * returns false. */
 static bool refuse_unknown(struct kz_core *core, struct kz_link_state *link,
                            const struct kz_peer_hello *hello)
 {
@@ -123,17 +126,18 @@ static bool refuse_unknown(struct kz_core *core, struct kz_link_state *link,
                            own, other);
 }
 
-/* Returns true if the peer is in this node's last membership, has a ledger, and has a known key. A
- * starting node may have to fetch an intact copy of a corrupted entry from such a peer, even if the
- * two have never been connected. */
+/* Returns true if the sender of HELLO may be asked for intact copies of corrupted entries. It must
+ * be in this node's last membership, have a ledger, and have a known key. It need not have
+ * connected to this node before, because a starting node may depend on it for a repair. */
 static bool may_serve_repairs(const struct kz_core *core, const struct kz_peer_hello *hello)
 {
     return !hello->state.empty && names_key(&core->dialed.fields, hello->id) &&
            kz_pins_key(core, hello->id) != NULL;
 }
 
-/* Returns true if this node, which has a ledger, may admit the peer according to its membership.
- * Otherwise it refuses LINK. */
+/* Returns true if this node's list of members allows the sender of HELLO to connect. If not, it
+ * refuses LINK. This node must already have a ledger. PINNED is true if this node has recorded
+ * the peer's identity before. */
 static bool is_admitted(struct kz_core *core, struct kz_link_state *link,
                         const struct kz_peer_hello *hello, bool pinned)
 {
@@ -147,7 +151,7 @@ static bool is_admitted(struct kz_core *core, struct kz_link_state *link,
     const struct kz_member *member = kz_member_find(&members, hello->id);
     bool is_stranger = member == NULL && members.count > 0;
     if (is_stranger && hello->members_index > core->members_index)
-        return is_vouched(core, hello->id) || refuse_unknown(core, link, hello);
+        return is_confirmed_new_member(core, hello->id) || refuse_unknown(core, link, hello);
     if (is_stranger && pinned) return kz_peers_refuse_removed(core, link); /* A former member. */
     if (is_stranger) {
         unsigned long long other = hello->id;
@@ -223,7 +227,7 @@ static bool may_supply_ledger(struct kz_core *core, struct kz_link_state *link,
         const struct kz_member *member = &core->options.first.members[i];
         names_keys |= member->id != core->options.id && kz_member_is_key(member->key);
     }
-    if (!names_keys || pinned || is_vouched(core, hello->id)) return true;
+    if (!names_keys || pinned || is_confirmed_new_member(core, hello->id)) return true;
     return refuse_unknown(core, link, hello);
 }
 
@@ -239,9 +243,9 @@ static bool may_admit(struct kz_core *core, struct kz_link_state *link,
                                "and that its disk is mounted. If the data is lost, %s",
                                (unsigned long long)hello->id, hint_of(core, hello).text);
     }
-    /* A node that lost its data directory has a new key too, so it would also fail this key check.
-     * The directory is checked first, because that error message explains how to replace the
-     * node. */
+    /* This key check must come after the check of the data directory above. A node that lost its
+     * directory has also lost its key, and fails both checks. Only the first error message explains
+     * how to replace such a node. */
     if (!kz_pins_match(core, hello->id, link->key, why))
         return kz_peers_refuse(core, link, KZ_REFUSED_MISMATCH, "%s", why);
     if (!check_no_rollback(core, link, hello)) return false;
@@ -251,10 +255,13 @@ static bool may_admit(struct kz_core *core, struct kz_link_state *link,
     return is_admitted(core, link, hello, pinned != NULL);
 }
 
-/* Halts this node if a peer's hello shows that this node has lost its data. That is the case if
- * this node has no ledger, while the peer has one and remembers a different data directory for this
- * node's id. Such a node must not vote. It cannot wait for the peer to refuse it, because the peer
- * may send the ledger's first entry before the refusal. */
+/* Halts this node if HELLO shows that this node has lost its data directory. The evidence is that
+ * this node has no ledger, while the peer has one and remembers a different directory for this
+ * node's id.
+ *
+ * A node that lost its data must not vote. The peer will refuse it, but that may be too late: the
+ * peer may first send it the first entry of the ledger.
+ */
 static void check_own_incarnation(struct kz_core *core, const struct kz_peer_hello *hello)
 {
     if (core->phase != KZ_BOOTSTRAPPING || hello->state.empty || !kz_has_request(hello->known))
@@ -334,14 +341,15 @@ static bool majority_reports_rollback(const struct kz_core *core)
     return reports > kz_member_voters(members) / 2;
 }
 
-/* Handles PEER's report that this node's data directory was rolled back. Such a node must not vote,
- * so one report halts the process. A single peer may be faulty, however, so the directory is
- * permanently marked as unusable only if a majority reports the rollback. A starting node waits for
- * the responses of the other peers before it halts (see startup_replay.c).
+/* Handles PEER's report that this node's data directory was rolled back (replaced by an older
+ * copy). A rolled-back node must not vote, so:
+ * - One report halts the process. A node that is still starting first waits for the other peers'
+ *   responses (see startup_replay.c).
+ * - Reports from a majority also mark the directory as permanently unusable. One report is not
+ *   enough for that, because a single peer may be faulty.
  *
  * The report is ignored if PEER has already accepted a hello from this process. PEER found no
- * rollback at that time, and a directory cannot be rolled back while its node runs. PEER therefore
- * contradicts itself.
+ * rollback then, and a directory cannot be rolled back while its node runs.
  */
 static void on_rollback_reported(struct kz_core *core, struct kz_peer *peer, struct kz_text message)
 {
@@ -450,7 +458,7 @@ static void disconnect_removed(struct kz_core *core)
 
     for (uint32_t i = 0; i < core->peer_count; i++) {
         struct kz_peer *peer = &core->peers[i];
-        if (peer->accepted == NULL || is_vouched(core, peer->id)) continue;
+        if (peer->accepted == NULL || is_confirmed_new_member(core, peer->id)) continue;
         if (kz_member_find(&members, peer->id) == NULL)
             kz_peers_refuse_removed(core, peer->accepted);
     }
@@ -466,7 +474,8 @@ void kz_peer_admission_run(struct kz_core *core)
     }
     for (uint32_t i = 0; i < core->peer_count; i++) {
         struct kz_peer *peer = &core->peers[i];
-        /* Send nothing to a node that is about to be added. It was dialed only to learn its key. */
+        /* Skip peers without an outgoing link. Also skip a node that an operator is about to add to
+         * the cluster (`candidate`), because its link was opened only to learn its key. */
         if (peer->dialed == NULL || peer->id == core->candidate) continue;
         uint64_t asked_ms = peer->clock_asked_ms;
         bool asks = asked_ms == 0 || core->now_ms - asked_ms >= KZ_CLOCK_PERIOD_MS;

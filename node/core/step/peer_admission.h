@@ -13,13 +13,17 @@ void kz_peer_admission_on_hello(struct kz_core *core, struct kz_link_state *link
 /* Handles FRAME, in which a peer refuses this node. */
 void kz_peer_admission_on_refused(struct kz_core *core, const struct kz_link_state *link,
                                   const struct kz_frame *frame);
-/* Returns the highest durable term, vote and index that PEER has reported or acknowledged to this
- * node. */
+/* Returns the most advanced term, vote and log index that PEER has claimed to have on its disk.
+ * Both the peer's own reports and its acknowledgements of entries count as claims. */
 struct kz_durable kz_peer_admission_reported_durable(const struct kz_core *core,
                                                      const struct kz_peer *peer);
-/* Sends each peer this node's hello if its content has changed, the first entry if the peer's
- * ledger is empty, and a clock request once per second. Also disconnects members that were
- * removed. */
+/* Sends the messages that are due to each peer:
+ * - this node's hello (its identity and state), if the content has changed;
+ * - the first entry of the ledger, if the peer's ledger is empty;
+ * - a request for the peer's clock time, once per second.
+ *
+ * It also disconnects nodes that were removed from the cluster.
+ */
 void kz_peer_admission_run(struct kz_core *core);
 
 #endif

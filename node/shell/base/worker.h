@@ -41,8 +41,9 @@ struct kz_worker {
     uv_cond_t wanted;
     uv_async_t async;
     struct kz_jobs waiting;
-    /* The jobs that the thread has taken from `waiting` and will run next. A running job may remove
-     * some of them to do their work together with its own, and must then free them. */
+    /* The jobs that the thread has taken from `waiting` and will run next. The running job may
+     * merge some of these jobs into its own work. It must then remove them from this queue and free
+     * them. */
     struct kz_jobs taken;
     struct kz_jobs done;
     atomic_bool is_stopping;

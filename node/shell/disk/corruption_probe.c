@@ -21,10 +21,11 @@ static const int crash_signals[] = {SIGSEGV, SIGBUS, SIGABRT};
 
 /* ---- The child ---- */
 
-/* Handles a crash signal in the child. If the child really crashed, it raises the same signal
- * again, and the parent concludes that the ledger is corrupted. A signal that another process sent
- * says nothing about the ledger. In that case the child raises SIGKILL instead, so that the parent
- * does not report corruption. */
+/* Handles a crash signal in the child process that test-opens the ledger. There are two cases:
+ * - The child really crashed. The handler raises the same signal again, and the parent concludes
+ *   that the ledger is corrupted.
+ * - Another process sent the signal, which says nothing about the ledger. The handler raises
+ *   SIGKILL instead, which the parent does not treat as corruption. */
 static void on_crash(int number, siginfo_t *info, void *context)
 {
     (void)context;
@@ -73,8 +74,9 @@ static enum kz_status interpret(const char *directory, int result, const char *m
         if (status > KZ_OK) return kz_error_set(error, (enum kz_status)status, "%s", message);
         return cannot_check(directory, KZ_IO, message, error); /* The disk failed (SIGBUS). */
     }
-    /* Both a failed allocation and a corrupted LMDB page abort the process. Only the former prints
-     * this message (statemachine/base/infallible_allocation.h). */
+    /* The child aborts both when it runs out of memory and when LMDB meets a corrupted page. The
+     * two can be told apart, because only a failed allocation prints the message below (see
+     * statemachine/base/infallible_allocation.h). */
     if (strstr(message, "no memory is left") != NULL)
         return cannot_check(directory, KZ_NO_MEMORY, "no memory is left", error);
 

@@ -39,8 +39,9 @@ static enum kz_status make_identity(const struct kz_node_options *options,
     return KZ_OK;
 }
 
-/* Gives IDENTITY the node id from --id. This happens when a node first starts on a ledger that a
- * tool has prepared for a new cluster (`kezek-audit found` or a restore). */
+/* Sets the node id in IDENTITY to the value of --id. This is needed at the first start on a ledger
+ * that a tool has prepared for a new cluster, because such a ledger belongs to no node yet.
+ * `kezek-audit found` and a restore from a backup both produce such ledgers. */
 static enum kz_status assign_id(const struct kz_node_options *options, struct kz_identity *identity,
                                 struct kz_error *error)
 {
@@ -85,9 +86,9 @@ static enum kz_status check_cluster(const struct kz_node_options *options, bool 
                         options->data, stored, given);
 }
 
-/* Writes the instructions for replacing this node with a new one to OUT. The suggested id is one
- * more than the highest node id that is known. If IDENTITY lacks the node id or the cluster id, it
- * is taken from OPTIONS. */
+/* Writes to OUT the instructions for replacing this node with a new one. They suggest a new node id
+ * that is one more than the highest known id. The current node id and the cluster id come from
+ * IDENTITY, or from OPTIONS if IDENTITY lacks them. */
 static void make_hint(const struct kz_node_options *options, const struct kz_identity *identity,
                       char out[static KZ_REPLACEMENT_HINT_SIZE])
 {
@@ -162,10 +163,11 @@ static enum kz_status refuse_corrupted_ledger(const struct kz_node_options *opti
                         (int)(sizeof reason.text - strlen(hint) - 48), reason.text, hint);
 }
 
-/* Opens the ledger and the identity. An existing ledger is opened first. A new ledger is created
- * last, after all checks have passed. */
-static enum kz_status open_parts(const struct kz_node_options *options,
-                                 struct kz_directory *directory, struct kz_error *error)
+/* Opens the ledger and the node's identity file. An existing ledger is opened before the identity
+ * file. If there is no ledger, it is created only after all checks have passed. */
+static enum kz_status open_ledger_and_identity(const struct kz_node_options *options,
+                                               struct kz_directory *directory,
+                                               struct kz_error *error)
 {
     enum kz_status status = kz_probe_ledger(options->data, options->map_size, error);
     if (status == KZ_OK)
@@ -227,7 +229,7 @@ enum kz_status kz_directory_open(const struct kz_node_options *options,
     if (status == KZ_OK) status = kz_directory_lock(options->data, true, &directory.lock, error);
     if (status != KZ_OK) return status;
     status = kz_key_open(path, &directory.key, error);
-    if (status == KZ_OK) status = open_parts(options, &directory, error);
+    if (status == KZ_OK) status = open_ledger_and_identity(options, &directory, error);
     if (status != KZ_OK) {
         kz_directory_close(&directory);
         return status;

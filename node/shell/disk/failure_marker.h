@@ -15,8 +15,8 @@
  * failure is logged. */
 void kz_failure_marker_create(const char *directory);
 
-/* Returns true if the marker exists. In that case, it also logs a warning and removes the
- * marker. */
+/* Returns true if DIRECTORY contains the marker file, which means that the node's previous run had
+ * a disk failure. In that case, it also logs a warning and removes the file. */
 bool kz_failure_marker_take(const char *directory);
 
 #endif

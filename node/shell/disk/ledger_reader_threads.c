@@ -16,14 +16,14 @@ struct load_job {
     struct kz_fault fault; /* The location of the corruption, if `status` is KZ_CORRUPT. */
     struct kz_error error;
     struct kz_batch *batch;
-    /* The stored result (the outcome of applying it) of each entry that is read. Space is allocated
-     * only if results are requested. */
+    /* One byte for each entry that is read: the stored outcome of applying that entry. The array is
+     * empty unless the request asks for these results. */
     uint8_t results[];
 };
 
-/* Locates the corruption that made the ledger read LOAD fail. It examines only as many entries as
- * could have fit into the read's size limit. */
-static void examine(struct kz_log *log, struct load_job *load)
+/* Finds the corruption that made the ledger read LOAD fail, and stores its location in LOAD->fault.
+ * The search is limited to the entries that the read could have returned within its size limit. */
+static void locate_corruption(struct kz_log *log, struct load_job *load)
 {
     const struct kz_load_request *request = &load->request;
     uint64_t fits = request->size_max / (KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_HEADER_SIZE) + 1;
@@ -52,7 +52,7 @@ static void read_entries(void *context, struct kz_job *job)
         load->batch = NULL;
     }
     if (load->status == KZ_CORRUPT || load->status == KZ_MALFORMED || load->status == KZ_NEWER)
-        examine(loader->log, load);
+        locate_corruption(loader->log, load);
 }
 
 static void on_loaded(void *context, struct kz_job *job)

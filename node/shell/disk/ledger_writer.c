@@ -14,8 +14,8 @@
  * them as one group. */
 struct write {
     struct kz_job job;
-    /* The first write of the group. The result bytes of the other writes are appended to its
-     * `results`. */
+    /* The first write request of the group. Its array `results` (one outcome byte per applied
+     * entry) is extended with those of the other requests. */
     struct kz_write_request request;
     uint64_t ticket; /* The sequence number of the last write in the group. */
     uint32_t count;
@@ -44,8 +44,9 @@ struct maintenance {
 
 /* ---- Results of writes, on the loop thread ---- */
 
-/* Reports the outcome of a write to the core, and frees JOB. Each transaction produces one event,
- * and an additional earlier event if it has to wait for free space. */
+/* Reports the outcome of the write JOB to the node's core as an event, and frees JOB. A transaction
+ * that finds the disk full is reported twice: once when it starts to wait for free space, and again
+ * when it ends. */
 static void report_write(void *context, struct kz_job *job)
 {
     struct kz_ledger_writer *writer = context;
@@ -98,8 +99,8 @@ static bool fits(const struct write *write, size_t size, const struct kz_job *ne
     return request->batch == NULL || size + request->batch->size <= KZ_WRITE_GROUP_SIZE;
 }
 
-/* Appends the result bytes of NEXT (one for each applied entry) to those of REQUEST. Their entries
- * must follow without a gap. */
+/* Appends NEXT->results to REQUEST->results. Each array has one byte per applied entry, which
+ * records the entry's outcome. The entries of NEXT must directly follow those of REQUEST. */
 static void add_results(struct kz_write_request *request, const struct kz_write_request *next)
 {
     uint32_t count = request->result_count + next->result_count;
@@ -112,10 +113,11 @@ static void add_results(struct kz_write_request *request, const struct kz_write_
     request->result_count = count;
 }
 
-/* Merges the leading JOBS into WRITE for as long as they fit. Returns the number of batches that it
- * stored in OUT_BATCHES. */
-static uint32_t gather(struct write *write, struct kz_jobs *jobs,
-                       const struct kz_batch *out_batches[static GROUP_MAX])
+/* Builds a group commit. Removes jobs from the front of the queue JOBS and merges them into WRITE,
+ * until one does not fit. Stores the group's batches of entries in OUT_BATCHES, and returns the
+ * number of batches. */
+static uint32_t gather_group(struct write *write, struct kz_jobs *jobs,
+                             const struct kz_batch *out_batches[static GROUP_MAX])
 {
     const struct kz_batch *batch = write->request.batch;
     uint32_t batch_count = 0;
@@ -182,7 +184,7 @@ static void write_group(void *context, struct kz_job *job)
     struct kz_ledger_writer *writer = context;
     struct write *write = (struct write *)job;
     const struct kz_batch *batches[GROUP_MAX];
-    uint32_t batch_count = gather(write, &writer->worker.taken, batches);
+    uint32_t batch_count = gather_group(write, &writer->worker.taken, batches);
     const struct kz_log_write group = {.drop_from = write->request.drop_from,
                                        .batches = batches,
                                        .batch_count = batch_count,

@@ -40,8 +40,9 @@ struct kz_ledger_writer {
 void kz_ledger_writer_start(struct kz_ledger_writer *writer, uv_loop_t *loop, struct kz_log *log,
                             struct kz_inbox *inbox, struct kz_disk_metrics *metrics);
 
-/* Completes the queued writes, unless the disk is full, and moves the write-ahead log's records to
- * LMDB. Returns false if a write or sync failed in this last step, which is logged. */
+/* Stops the disk thread. It first completes the queued writes, unless the disk is full. It then
+ * moves the records of the write-ahead log to LMDB. If a write or sync fails during that move, it
+ * logs the failure and returns false. */
 bool kz_ledger_writer_finish(struct kz_ledger_writer *writer);
 
 /* Queues a repair, which runs in order with the writes. The memory that REQUEST points to must
@@ -54,8 +55,9 @@ void kz_ledger_writer_repair(struct kz_ledger_writer *writer,
  * that have occurred since the previous call. */
 void kz_ledger_writer_flush_wal(struct kz_ledger_writer *writer);
 
-/* Queues a write, and takes ownership of the array REQUEST->results. The core still owns the batch
- * of entries, and must keep it until KZ_EVENT_STORED. */
+/* Queues the ledger write REQUEST. The writer takes ownership of the array REQUEST->results. It
+ * only borrows REQUEST->batch, which the caller must keep until the event KZ_EVENT_STORED reports
+ * that the write is complete. */
 void kz_ledger_writer_submit(struct kz_ledger_writer *writer,
                              const struct kz_write_request *request);
 

@@ -38,22 +38,22 @@ void kz_disk_metrics_note_warnings(struct kz_disk_metrics *metrics,
                     warnings->count, warnings->last.text);
 }
 
-void kz_disk_metrics_note_readers(struct kz_disk_metrics *metrics, const struct kz_readers *found)
+void kz_disk_metrics_note_readers(struct kz_disk_metrics *metrics, const struct kz_readers *readers)
 {
-    metrics->held_bytes = found->held_bytes;
-    if (metrics->holder != 0 && found->process != metrics->holder) {
+    metrics->held_bytes = readers->held_bytes;
+    if (metrics->holder != 0 && readers->process != metrics->holder) {
         kz_logger_write(KZ_LEVEL_INFO, "pages_released process=%" PRId64, metrics->holder);
         metrics->holder = 0;
     }
-    if (found->held_bytes < KZ_HELD_PAGES_SIZE) return;
+    if (readers->held_bytes < KZ_HELD_PAGES_SIZE) return;
 
     uint64_t now_ms = uv_hrtime() / 1000000;
     if (metrics->holder != 0 && now_ms - metrics->holder_logged_ms < KZ_HELD_PAGES_AGAIN_MS) return;
-    metrics->holder = found->process;
+    metrics->holder = readers->process;
     metrics->holder_logged_ms = now_ms;
     kz_logger_write(KZ_LEVEL_WARNING,
                     "pages_held process=%" PRId64 " bytes=%" PRIu64
                     " hint=\"this process keeps a read transaction open on the ledger, so every "
                     "write makes the file grow: stop the process\"",
-                    found->process, found->held_bytes);
+                    readers->process, readers->held_bytes);
 }

@@ -38,14 +38,16 @@ struct kz_disk_metrics {
  * data that was synced: "vote" or "ledger". */
 void kz_disk_metrics_note_sync(struct kz_disk_metrics *metrics, const char *what, uint64_t took_ns);
 
-/* Logs and counts the failed writes and syncs that lost no data. */
+/* Logs WARNINGS and adds them to the metrics. Each warning is a disk write or sync that failed
+ * without losing data, which may be an early sign of a failing disk. */
 void kz_disk_metrics_note_warnings(struct kz_disk_metrics *metrics,
                                    const struct kz_log_warnings *warnings);
 
-/* Records FOUND, the outcome of a check for other processes that read the ledger file. Such a
- * process keeps LMDB from reusing pages, which makes the file grow. If it holds at least
- * KZ_HELD_PAGES_SIZE bytes, this logs its process id, and repeats the warning every
+/* Records READERS, the outcome of a check for other processes that are reading the ledger file.
+ * Such a process keeps LMDB from reusing free pages, so the file grows. If those pages total at
+ * least KZ_HELD_PAGES_SIZE bytes, a warning with the process id is logged every
  * KZ_HELD_PAGES_AGAIN_MS. */
-void kz_disk_metrics_note_readers(struct kz_disk_metrics *metrics, const struct kz_readers *found);
+void kz_disk_metrics_note_readers(struct kz_disk_metrics *metrics,
+                                  const struct kz_readers *readers);
 
 #endif

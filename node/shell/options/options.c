@@ -197,7 +197,9 @@ static enum kz_status on_setting(void *context, const struct kz_config_setting *
     return kz_option_parser_read_setting(&reading->parser, setting, error);
 }
 
-/* Uses the [cluster] section, if the file has one, as the value of `cluster`. */
+/* Runs after the last line of the configuration file. If the file has a [cluster] section, the
+ * nodes in that section become the value of the --cluster option. It is an error if the file also
+ * has a `cluster` key. */
 static enum kz_status finish_file(struct reading *reading, const char *path, struct kz_error *error)
 {
     if (reading->section.count == 0) return KZ_OK;
@@ -221,8 +223,8 @@ enum kz_status kz_node_options_parse_file(FILE *file, const char *path,
 }
 
 /* Resets the options to their defaults, and reads the file that --config names. The caller then
- * reads the command line a second time, so that it overrides the file. A wrong value in the file is
- * reported even if it would be overridden. */
+ * parses the command line again, so that its options override those in the file. An invalid value
+ * in the file is an error even if the command line overrides it. */
 static enum kz_status read_file(struct reading *reading, struct kz_error *error)
 {
     char path[KZ_PATH_SIZE];

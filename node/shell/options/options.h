@@ -17,9 +17,10 @@
 
 #define KZ_DEMO_RATE_MAX 100000
 
-/* The clock that gives entries their timestamps. In a demonstration it shows `instant_ms` at the
- * real time `anchor_ms` and runs `rate` times as fast as a real clock. All nodes with the same
- * three values therefore agree, also after a restart. */
+/* The clock that gives ledger entries their timestamps. This is normally the machine's wall clock,
+ * but --demo-clock selects an accelerated one for demonstrations:
+ *   shown time = instant_ms + rate * (real time - anchor_ms)
+ * Nodes that use the same three values show the same time, even after a restart. */
 struct kz_demo_clock {
     bool demo; /* False if the node uses the machine's wall clock. */
     int64_t instant_ms;
@@ -27,7 +28,8 @@ struct kz_demo_clock {
     int64_t anchor_ms;
 };
 
-/* An option that was not given and has no default is zero or empty. */
+/* The options of kezekd. An option that was not given has its default value, or is zero or empty if
+ * it has no default. */
 struct kz_node_options {
     uint64_t id;
     char data[KZ_PATH_SIZE];
@@ -49,7 +51,9 @@ struct kz_node_options {
     uint64_t scrub_days;
     /* The minimum speed of the background check for corruption, in MiB per second. */
     uint64_t scrub_rate;
-    uint64_t image_every; /* The node saves a state image when it stops, unless this is 0. */
+    /* If this is not 0, the node saves its state machine to a file at shutdown, for a fast restart.
+     * Despite the option's name, the value is not an interval. */
+    uint64_t image_every;
     /* The maximum share of the machine's memory for the state machine, in percent. */
     uint64_t state_memory;
     char config[KZ_PATH_SIZE];
@@ -93,8 +97,8 @@ void kz_node_options_print_help(FILE *out);
 enum kz_status kz_node_options_validate(const struct kz_node_options *options,
                                         struct kz_error *error);
 
-/* Checks the list of nodes against this node's ID and addresses. The errors have the same form as
- * those of kz_node_options_validate(). */
+/* Checks that the --cluster list agrees with this node's id and addresses. Errors: KZ_USAGE, with a
+ * message that begins with the name of the wrong option and a colon. */
 enum kz_status kz_node_options_validate_cluster(const struct kz_node_options *options,
                                                 struct kz_error *error);
 

@@ -15,7 +15,8 @@ static enum kz_status check_loopback(const struct kz_address *address, const cha
                         address->text, why);
 }
 
-/* Checks an address that is announced to clients or peers, who cannot connect to a wildcard. */
+/* Checks ADDRESS, the value of the option NAME, which clients or peers will connect to. It must not
+ * be a wildcard such as 0.0.0.0. With --demo-clock, it must be a loopback address. */
 static enum kz_status check_announced(const struct kz_node_options *options,
                                       const struct kz_address *address, const char *name,
                                       struct kz_error *error)

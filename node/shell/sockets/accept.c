@@ -16,10 +16,10 @@ static void refuse(struct link *link, const char *message)
     kz_link_drop(link);
 }
 
-/* Closes an unidentified connection on the peer port if necessary, so that such connections cannot
- * lock out the real peers. A connection is unidentified until it has sent a complete message. If
- * too many of them come from the address of the new LINK, the oldest of those is closed. Otherwise,
- * if the peer port is at its connection limit, the oldest one from any address is closed. */
+/* Makes room for the new LINK on the peer port, so that silent connections cannot lock out real
+ * peers. A connection is silent until it has sent a complete message. At most one is closed:
+ * - If LINK's IP address has too many silent connections, the oldest of those is closed.
+ * - Otherwise, if the port is at its connection limit, the oldest silent connection is closed. */
 static void evict_silent_peer(struct kz_sockets *sockets, const struct link *link)
 {
     bool is_full = sockets->metrics.open[KZ_SOCKET_PEER] >= KZ_PEER_CONNECTIONS_MAX;

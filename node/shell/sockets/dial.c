@@ -184,9 +184,9 @@ static void on_lost(struct link *link)
     link->dialed = NULL;
     peer->link = NULL;
     if (lasted) peer->wait_ms = KZ_DIAL_AGAIN_MS;
-    /* Stay with this address only if the connection completed its handshake and stayed open for a
-     * while. Otherwise try the peer's next address. An open connection alone proves nothing,
-     * because an unrelated server may accept it and then never respond. */
+    /* Try the peer's next address, unless this connection completed its TLS handshake and stayed
+     * open for a while. The handshake is required because an unrelated server at this address could
+     * also keep a connection open, without ever responding. */
     if (!lasted || link->tls == NULL) peer->tries++;
     dial_later(peer, was_connected ? KZ_DIAL_DISMISSED_MS : KZ_DIAL_REFUSED_MS);
 }

@@ -20,17 +20,17 @@
  * less than half of it. */
 #define KZ_HANDSHAKE_READ_SIZE 4096
 
-/* The TLS handshake of one connection. Its cryptography runs on a separate thread. The connection
- * owns this struct while it waits for input, and that thread owns it while it processes the
- * input. */
+/* The state of one connection's TLS handshake. The cryptography runs on a separate handshake
+ * thread, so this struct changes owners. The connection owns it while the handshake waits for
+ * input. The handshake thread owns it while that input is being processed. */
 struct kz_handshake {
     struct kz_job job;
     kz_link link;
     enum kz_tls_side side;
-    struct kz_tls *tls; /* The TLS session, or NULL before the first computation. */
+    struct kz_tls *tls; /* The TLS session, or NULL until the handshake thread has created it. */
     uint8_t arrived[KZ_HANDSHAKE_READ_SIZE];
-    /* The unprocessed bytes in `arrived`. Application data that follows the handshake remains
-     * here. */
+    /* The part of the buffer `arrived` that TLS has not consumed yet. After the handshake, it holds
+     * any application data that arrived with the last handshake message. */
     struct kz_tls_input input;
     struct kz_tls_output output;
     enum kz_status status;
@@ -68,8 +68,9 @@ struct link {
     LIST_ENTRY(link) accepted;
 
     struct kz_handshake *handshake; /* The handshake while it waits for input, or NULL. */
-    struct kz_handshake *computed;  /* The handshake while the handshake thread has it, or NULL. */
-    struct kz_tls *tls;             /* The TLS session, or NULL until the handshake is complete. */
+    /* The TLS handshake while the handshake thread is processing it, or NULL. */
+    struct kz_handshake *computed;
+    struct kz_tls *tls; /* The TLS session, or NULL until the handshake is complete. */
     /* TLS control messages, which are sent before the next application data. */
     struct kz_tls_output tls_control;
 
@@ -89,7 +90,9 @@ struct link {
     uint64_t opened_ms; /* The time at which TCP connected, or 0 before that. */
     uint64_t state_ms;  /* The time at which the link entered LINK_CONNECTING or LINK_ENDING. */
     uint64_t active_ms; /* The time at which bytes were last sent or received. */
-    uint64_t acknowledged_ms; /* For a peer, the last time at which TCP was not retransmitting. */
+    /* For a link to a peer, the last time at which TCP had nothing to retransmit. An old value
+     * means that the peer is unreachable. */
+    uint64_t acknowledged_ms;
     /* The time since which a frame or TLS record has been incomplete, or 0 if none is. */
     uint64_t partial_ms;
     uint64_t full_ms; /* The time at which `is_full` was set. */
@@ -131,8 +134,8 @@ struct kz_sockets {
     struct kz_sockets_options options;
     struct kz_sockets_metrics metrics;
     struct link **slots;
-    /* For each slot, the `origin` (a value derived from the remote IP address) of the client
-     * connection in it, or 0 if it holds none. */
+    /* An array parallel to `slots`, used to count the clients from one IP address. Each element is
+     * a key derived from the client's IP address, or 0 if the slot holds no client. */
     uint64_t *origins;
     uint32_t slot_count;
     uint32_t link_count;
@@ -154,8 +157,8 @@ struct kz_sockets {
     struct dialed_peer peers[KZ_MEMBERS_MAX];
 };
 
-/* The number of slots in the connection table that are reserved for peers. They hold the incoming
- * connections, the outgoing ones, and outgoing ones that are still closing. */
+/* The number of slots in the connection table that are reserved for links to other nodes. It covers
+ * incoming links, outgoing links, and old outgoing links that are still closing. */
 #define PEER_SLOTS (KZ_PEER_CONNECTIONS_MAX + 4 * KZ_MEMBERS_MAX)
 
 /* The functions below are grouped by source file. To avoid cycles, each file calls only functions
@@ -168,8 +171,8 @@ uint64_t kz_remote_address_of(const struct link *link);
 /* Returns true if the other side is on this machine, which means that its address is a loopback
  * address or equals the local address of the connection. */
 bool kz_remote_address_is_local(const struct link *link);
-/* The buffer size for kz_remote_address_text(), which writes the remote address and port to OUT and
- * returns OUT. */
+/* kz_remote_address_text() writes LINK's remote IP address and port to OUT as a string, and returns
+ * OUT. The constant is the required size of OUT. */
 #define KZ_REMOTE_ADDRESS_TEXT_SIZE 64
 const char *kz_remote_address_text(const struct link *link,
                                    char out[static KZ_REMOTE_ADDRESS_TEXT_SIZE]);
@@ -213,8 +216,8 @@ void kz_link_send_goodbye(struct link *link, const char *message);
 /* ---- tls_handshakes.c ---- */
 /* Adds the newly connected LINK to the connection counts, and starts its TLS handshake. */
 void kz_tls_handshake_begin(struct link *link);
-/* Advances HANDSHAKE with the input that has arrived, unless it was cancelled. A failure is stored
- * in its `status` and `error`. */
+/* Processes the bytes that have arrived for the TLS handshake HANDSHAKE. Does nothing if the
+ * handshake was cancelled. A failure is stored in HANDSHAKE->status and HANDSHAKE->error. */
 void kz_tls_handshake_compute(struct kz_handshake *handshake, struct kz_tls_context *context);
 
 /* ---- accept.c ---- */

@@ -35,7 +35,7 @@ uint64_t kz_remote_address_of(const struct link *link)
     uint64_t origin;
 
     memcpy(&origin, &host.s6_addr[IN6_IS_ADDR_V4MAPPED(&host) ? 8 : 0], sizeof origin);
-    return ~origin; /* Inverted, because [::1] would give 0, which means "no client". */
+    return ~origin; /* Inverted, because 0 is reserved, and the address ::1 would yield 0. */
 }
 
 bool kz_remote_address_is_local(const struct link *link)

@@ -30,9 +30,9 @@ uint32_t kz_sockets_clients_fitting(uint64_t limit, uint32_t connections)
     uint64_t available = limit - KZ_DESCRIPTORS_RESERVED;
     if (available >= kz_sockets_clients_size(connections)) return connections;
 
-    /* Not all available descriptors can go to connected clients, because connections that are still
-     * closing need some too. Those get half of the descriptors, but at most
-     * KZ_ENDING_CONNECTIONS_MAX. */
+    /* Connections that are still closing also need file descriptors. Reserve half of the available
+     * descriptors for them, but no more than KZ_ENDING_CONNECTIONS_MAX. Connected clients get the
+     * rest. */
     uint64_t half = available / 2;
     return (uint32_t)(half < KZ_ENDING_CONNECTIONS_MAX ? half
                                                        : available - KZ_ENDING_CONNECTIONS_MAX);
