@@ -62,11 +62,12 @@ enum amount {
     ONE,
     AS_REQUESTED,
     LISTED, /* The answer contains the count. */
-    PAGE,   /* The answer contains the count and the start of the next page. */
+    /* The answer contains its number of items, and where the next page of the list starts. */
+    PAGE,
 };
 
-/* Describes the answer to one kind of query: the type of its items, and the offset of the field in
- * struct kezek_answer that points to them. */
+/* Describes how to decode the answer to one kind of query. `item` is the type of the answer's
+ * items. `member` is the offset, in struct kezek_answer, of the pointer that receives them. */
 struct content {
     enum kz_item item;
     uint16_t item_size; /* The size of the public struct. */
@@ -168,8 +169,9 @@ static void read_item(struct decoder *decoder, enum kz_item item, void *out)
         ((struct kezek_places *)out)->state = "bulletin";
 }
 
-/* Returns the number of items in the answer. Marks the reader as failed if that many items are
- * impossible, which limits the memory that a malformed answer can make the client allocate. */
+/* Returns the number of items in the answer. Marks the reader as failed if the remaining bytes
+ * cannot hold that many items, or if a page has more items than were requested. A malformed answer
+ * therefore cannot make the client allocate much memory. */
 static uint32_t read_count(struct decoder *decoder, const struct content *content,
                            struct kezek_answer *answer)
 {

@@ -15,7 +15,7 @@
 
 #define READ_SIZE (256 * 1024)
 #define TURN_MS   1000
-#define AWAY_MS   50
+#define IDLE_MS   50
 
 #define NO_CONNECTION "the connection is NULL"
 /* The placeholder result code of a request that has not completed yet. KEZEK_CLOSED is free for
@@ -124,15 +124,15 @@ static bool receive(struct kezek_connection *connection)
     return true;
 }
 
-/* Passes the current time to the client, which may make requests time out. If the program has not
- * called the library for a while, a response may be waiting unread in the socket. The socket is
- * then read first, so that an answered request does not time out. Returns true if anything was
- * received. */
+/* Passes the current time to the client, which then fails the requests that have timed out. If the
+ * program has not called the library for a while, this function reads the socket first. Without
+ * that read, a request could time out although its response has already arrived. Returns true if
+ * anything was received. */
 static bool tick(struct kezek_connection *connection)
 {
     uint64_t now_ms = kezek_now_ms();
-    bool was_away = connection->socket >= 0 && now_ms >= connection->client->now_ms + AWAY_MS;
-    bool has_received = was_away && receive(connection);
+    bool was_idle = connection->socket >= 0 && now_ms >= connection->client->now_ms + IDLE_MS;
+    bool has_received = was_idle && receive(connection);
 
     kezek_client_on_tick(connection->client, now_ms);
     return has_received;
@@ -255,9 +255,10 @@ uint32_t kezek_connection_run(struct kezek_connection *connection, uint32_t wait
 
 /* ---- Blocking functions ---- */
 
-/* Performs I/O until the request's callback sets *CODE, which happens at the latest when the
- * request times out. If ERROR shows that the request could not even be started, this copies that
- * error to CODE, RETRY_MS and TEXT and returns at once. */
+/* Waits for the result of a request. ERROR is the result of starting that request. If it is a
+ * failure, it is copied to CODE, RETRY_MS and TEXT, and the function returns at once. If it is
+ * KEZEK_OK, the function performs I/O until the request's callback sets *CODE, at the latest when
+ * the request times out. */
 static void wait_for_result(struct kezek_connection *connection, const struct kezek_error *error,
                             enum kezek_code *code, uint32_t *retry_ms, char *text)
 {

@@ -47,20 +47,24 @@ struct pending_request {
     struct pending_request *next;
     uint8_t message; /* The message type: KZ_MESSAGE_SUBMIT, _QUERY or _CHANGE. */
     bool sent;       /* True if it was sent on the current connection and is unanswered. */
-    bool uncertain;  /* True if an earlier attempt may have been executed. */
-    /* True if the node responded that it is busy. Later requests may then be sent before this one
-     * is retried. */
+    /* True if the cluster may have executed an earlier attempt to send this request. */
+    bool uncertain;
+    /* True if the node responded to this request with "busy". While it waits for its retry, later
+     * requests may overtake it. */
     bool busy;
     bool cancelled;           /* True if the callback must not be called. */
     bool is_unsupported;      /* True if the node's protocol version is older than `version`. */
     uint32_t version;         /* The minimum protocol version for this request, or 0 for any. */
     const char *failure_text; /* The reason why the last attempt failed, or NULL if unknown. */
-    /* The id of the frame that carries the request. The node repeats it in its response. */
+    /* The id of the protocol frame that carries this request. The node's response has the same
+     * id. */
     uint64_t tag;
     uint32_t timeout_ms;
     uint64_t deadline_ms;
     uint64_t not_before_ms; /* The earliest time at which the request may be sent. */
-    const uint8_t *bytes;   /* The encoded frame or, for a command, the encoded ledger entry. */
+    /* The bytes to send. For a command, they are the encoded ledger entry. For any other request,
+     * they are a complete protocol frame. */
+    const uint8_t *bytes;
     size_t size;
     void *data; /* The argument for the callback. */
     /* Completes the request with the error CODE and the message TEXT, and frees it. */
@@ -80,15 +84,18 @@ struct reported_state {
 struct watch {
     bool on;
     bool sent;
-    uint64_t tag;   /* The frame id of the last WATCH message. */
-    uint64_t asked; /* The first ledger index that the last WATCH message requested. */
+    uint64_t tag; /* The frame id of the last WATCH message. */
+    /* The ledger index from which the last WATCH message asked the node to send entries. */
+    uint64_t asked;
     uint64_t next_index;
-    bool has_last; /* True if `last` holds the Merkle leaf hash of the entry before `next_index`. */
+    /* True if `last` is set. It then holds the hash of the entry at `next_index` - 1, which lets
+     * the client check that the node still has that same entry. */
+    bool has_last;
     uint8_t last[KZ_HASH_SIZE];
     kezek_entries_callback callback;
     void *data;
     struct kezek_watch_end end; /* The reason why the watch ended. */
-    char text[200];             /* The buffer for the message in `end`. */
+    char text[200];             /* The storage for the string `end.text`. */
 };
 
 struct kezek_client {
@@ -108,33 +115,37 @@ struct kezek_client {
     uint32_t failed_endpoints;
     /* A bit mask of the endpoints that were given to the adapter in the current attempt. */
     uint32_t tried_endpoints;
-    /* True if the client accepts a node whose ledger lags behind the other nodes. This is a last
-     * resort, after all endpoints have been tried without success. */
+    /* True if the client may use a node that lags behind the rest of the cluster. This is a last
+     * resort, and is enabled only after every endpoint has been tried without success. */
     bool accepts_lagging;
-    bool races;       /* True if the adapter connects to all endpoints at once. */
+    /* True if the adapter (the I/O code) connects to all endpoints at once, and keeps the first
+     * connection that succeeds. */
+    bool races;
     unsigned dialing; /* The number of addresses that the adapter is connecting to. */
     uint64_t dialed_ms;
     struct reported_state reported;
 
     enum phase phase;
     char address[KEZEK_ADDRESS_SIZE]; /* The address of the current or next connection. */
-    /* The leader's address if a node has redirected the client there, or else empty. */
+    /* The leader's address, if a node has told the client to reconnect to the leader. Otherwise it
+     * is empty. */
     char redirect[KEZEK_ADDRESS_SIZE];
-    /* The last WELCOME from the connected node, without the leader's address. */
+    /* The last WELCOME message (the reply to HELLO) from the connected node. Its `leader_client`
+     * address is cleared. */
     struct kz_welcome welcome;
     /* The deadline of the current phase, for the phases before PHASE_READY. */
     uint64_t until_ms;
     unsigned connect_timeouts; /* The number of consecutive connection attempts that timed out. */
-    /* The time that it took to establish the current connection. It is a measure of the distance to
-     * the node. */
+    /* How long it took to establish the current connection. The client uses this duration to
+     * estimate how far away the node is. */
     uint32_t distance_ms;
     /* The time that it took to connect to the leader after the last redirect. */
     uint32_t leader_distance_ms;
-    /* The time at which the client next tries all endpoints again to find a nearer node, or
-     * UINT64_MAX for never. */
+    /* The time at which the client will reconnect to all endpoints, in order to find a node that is
+     * nearer than the current one. It is UINT64_MAX if no such search is planned. */
     uint64_t search_at_ms;
-    /* The most recent interval between two searches for a nearer node, or 0 if none was
-     * scheduled. */
+    /* The delay before the most recently planned search for a nearer node, or 0 if none was
+     * planned. It doubles with each search, up to a limit. */
     uint32_t search_interval_ms;
     /* True if the connection was closed to search for a nearer node. */
     bool is_searching;
@@ -150,10 +161,12 @@ struct kezek_client {
     bool may_pipeline;
     uint64_t redirected_ms; /* The time at which the last redirect was followed. */
     unsigned failures;      /* The number of consecutive connections that failed. */
-    /* How many of those `failures` occurred because the server did not use Kezek's protocol. */
+    /* The number of consecutive failed connections (see `failures`) in which the server did not
+     * speak Kezek's protocol. */
     unsigned protocol_failures;
-    /* True if at least one of those `failures` was a refusal: the node rejected the client with a
-     * GOODBYE message, or it presented an untrusted key. */
+    /* True if one of the consecutive failed connections (see `failures`) ended in a refusal. Either
+     * the node rejected the client with a GOODBYE message, or the client rejected the node's
+     * untrusted key. */
     bool was_refused;
     /* The number of consecutive endpoints that presented an untrusted key. */
     unsigned untrusted_count;
@@ -165,7 +178,8 @@ struct kezek_client {
     char last_failure[TROUBLE_SIZE]; /* A message that says why the last connection ended. */
     /* The most recent reason that a node gave for not accepting commands. */
     char unavailable_text[KZ_REASON_SIZE_MAX];
-    /* The address of the last node that knew no leader. It is cleared when a leader is known. */
+    /* The address of the last node that the client left because that node knew no leader. The
+     * string is emptied as soon as any node reports a leader. */
     char leaderless[KEZEK_ADDRESS_SIZE];
 
     bool ended;
@@ -179,7 +193,8 @@ struct kezek_client {
     struct kz_buffer output;
 
     struct pending_request *requests;
-    /* The `next` pointer at the end of the list of requests, where a new request is appended. */
+    /* The tail of the list `requests`: the address of the NULL link at which the next request will
+     * be appended. */
     struct pending_request **end;
     struct pending_request *unsent;
     struct pending_request *unbegun;
@@ -220,7 +235,8 @@ size_t kz_session_output(struct kezek_client *client, const uint8_t **out_bytes)
 
 /* ---- endpoints.c ---- */
 
-/* Replaces the endpoints with the addresses of the current nodes in the trust store. */
+/* Replaces the client's endpoints with the node addresses in its trust store. Nodes whose keys have
+ * been retired are omitted. If no address remains, the endpoints are not changed. */
 void kz_endpoints_load_trusted(struct kezek_client *client);
 /* Marks the current address as failed, so that the other endpoints are tried before it. */
 void kz_endpoints_failed(struct kezek_client *client);
@@ -247,10 +263,12 @@ void kz_link_on_goodbye(struct kezek_client *client, const struct kz_frame *fram
 /* Returns true if the client may stay with the connected node: the node reports that it is the
  * leader, or the option `any_node` is set. */
 bool kz_link_leads(const struct kezek_client *client);
-/* Records that a frame that needs a response was added to the output. */
+/* Counts one more frame that awaits a response. Call it after adding such a frame to the output, so
+ * that the client can detect a node that stops responding. */
 void kz_link_sent(struct kezek_client *client);
-/* Checks the connection's timers. It abandons a node that does not respond or knows no leader, and
- * pings a node that has been silent. */
+/* Handles the connection's expired timers. It closes the connection if the attempt to connect timed
+ * out, if the node does not respond, or if the node knows no leader. It also pings a silent node,
+ * and starts a planned search for a nearer node. */
 void kz_link_check(struct kezek_client *client);
 uint64_t kz_link_deadline(const struct kezek_client *client);
 
@@ -263,15 +281,16 @@ void kz_pending_add(struct kezek_client *client, struct pending_request *pending
 /* Advances the client's clock to NOW_MS, and starts the timeouts of the requests that were added
  * since this function was last called. */
 void kz_pending_advance(struct kezek_client *client, uint64_t now_ms);
-/* Finds the request that was sent in a frame of the type MESSAGE with the id TAG, searching the
- * list from AT. Returns the list pointer that points to the request, or NULL if there is none, for
- * example because it has timed out. */
+/* Finds the pending request that was sent with the message type MESSAGE and the frame id TAG. The
+ * search starts at the list link AT. Returns the link that points to the request. Returns NULL if
+ * there is no such request, for example because it has timed out. */
 struct pending_request **kz_pending_find(struct pending_request **at, enum kz_message_type message,
                                          uint64_t tag);
-/* Removes the request at AT from the list and returns it. */
+/* Removes the request that the list link AT points to, and returns that request. */
 struct pending_request *kz_pending_take(struct kezek_client *client, struct pending_request **at);
-/* Schedules PENDING, which stays in the list, to be resent because the node responded with the
- * temporary failure CODE. The delay is RETRY_MS, or a short default if that is 0. */
+/* Schedules a retry of PENDING after the node responded with the temporary failure CODE. The
+ * request stays in the list, and is resent after RETRY_MS. If RETRY_MS is 0, a short default delay
+ * is used. WHY is stored as the reason for the failure. */
 void kz_pending_retry(struct kezek_client *client, struct pending_request *pending, uint8_t code,
                       const char *why, uint32_t retry_ms);
 /* Returns the first request that has not been sent, or NULL if all have been sent. */
@@ -287,17 +306,18 @@ void kz_pending_end(struct kezek_client *client, enum kezek_code code, const cha
 
 /* ---- answer_decode.c ---- */
 
-/* Copies FIELD from the internal struct FROM, which is a ledger entry or a query result, to TO,
- * which is a field of SIZE bytes in a public struct. Enum values become their names, on/off
- * settings become booleans, and strings are NUL-terminated. A string that is too long is truncated
- * at a character boundary. */
+/* Copies one FIELD from an internal struct to a struct of the public API. FROM points to the whole
+ * internal struct (a ledger entry or a query result). TO points to the destination member, which
+ * has SIZE bytes. Enum values become their names, on/off settings become booleans, and strings are
+ * NUL-terminated. A string that is too long is truncated at a character boundary. */
 void kz_copy_public_field(const struct kz_field *field, const void *from, void *to, size_t size);
 
 /* ---- command_convert.c ---- */
 
-/* Converts COMMAND into the ledger entry OUT, whose strings point into COMMAND. The family's secret
- * code (`code` in COMMAND) is cleared unless it must be sent along with the entry. Returns
- * KEZEK_OK, or KEZEK_USAGE with a message that lists all missing and invalid fields. */
+/* Converts COMMAND into the ledger entry OUT, whose strings then point into COMMAND. If the command
+ * sets a new family code (the family's secret), the entry gets only the code's hash, and
+ * `command->code` is cleared. Returns KEZEK_OK, or KEZEK_USAGE with a message that lists all
+ * missing and invalid fields. */
 enum kezek_code kz_command_entry(struct kezek_command *command, struct kz_entry *out,
                                  struct kezek_error *error);
 

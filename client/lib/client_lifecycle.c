@@ -40,19 +40,20 @@ static enum kz_status make_default_folder(char out_folder[static KZ_TRUSTED_PATH
     return kz_trust_store_make_directory(out_folder, error);
 }
 
-/* Opens the key file GIVEN. If GIVEN is NULL, uses $KEZEK_KEY or else the user's default key. If it
- * is empty, creates a key in memory. OUT_TRUST_PATH receives the trust store's directory next to
- * the key file, or an empty string for a key in memory. */
-static enum kz_status open_key(const char *given, struct kz_key **out_key,
+/* Opens the client's key from the file KEY_PATH. If KEY_PATH is NULL, the path is $KEZEK_KEY, or
+ * else that of the user's default key. If KEY_PATH is "", a temporary key is created in memory.
+ * OUT_TRUST_PATH receives the path of the trust store's directory, which is next to the key file,
+ * or "" for a temporary key. */
+static enum kz_status open_key(const char *key_path, struct kz_key **out_key,
                                char out_trust_path[static KZ_TRUSTED_PATH_SIZE],
                                struct kz_error *error)
 {
     char folder[KZ_TRUSTED_PATH_SIZE] = "";
     char path[KZ_TRUSTED_PATH_SIZE + 8];
-    const char *named = given != NULL ? given : variable("KEZEK_KEY");
+    const char *named = key_path != NULL ? key_path : variable("KEZEK_KEY");
 
     out_trust_path[0] = '\0';
-    if (given != NULL && given[0] == '\0') {
+    if (key_path != NULL && key_path[0] == '\0') {
         *out_key = kz_key_create();
         return *out_key != NULL ? KZ_OK : kz_error_set(error, KZ_NO_MEMORY, "out of memory");
     }

@@ -240,8 +240,8 @@ static enum kezek_code check_actor(const struct kz_actor_fields *actor, struct k
                    "64-digit hash with `kezek key show`");
 }
 
-/* Checks that a policy's `morning` hour is earlier in the day than its `evening` hour. The error
- * message shows both times, because the user may have changed only one of them. */
+/* Checks that the policy's time of day `morning` is earlier than its time of day `evening`. The
+ * error message shows both, because the user may have changed one without knowing the other. */
 static enum kezek_code check_policy(const struct kz_policy_fields *policy,
                                     struct kezek_error *error)
 {
@@ -256,9 +256,10 @@ static enum kezek_code check_policy(const struct kz_policy_fields *policy,
                    evening);
 }
 
-/* Handles the family's secret code in COMMAND. An entry TYPE that sets a new code gets only the
- * code's hash, in `secret_hash`. For a type that acts on behalf of the family, the code is
- * validated and kept, so that it can be sent along with the entry as authorization. */
+/* Processes the family code (the family's secret) in COMMAND, according to the entry's TYPE:
+ * - If TYPE sets a new code, stores the code's hash in `secret_hash` and clears the code.
+ * - If TYPE acts for the family, validates the code and keeps it, to be sent as authorization.
+ * - For any other TYPE, returns KEZEK_USAGE. */
 static enum kezek_code use_code(struct kezek_command *command, uint8_t type,
                                 struct kezek_error *error)
 {

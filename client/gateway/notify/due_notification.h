@@ -17,7 +17,8 @@ enum kz_notification {
     /* The deadline for choosing a kindergarten or for bringing the documents is today or
      * tomorrow. */
     KZ_NOTIFICATION_LAST_DAY,
-    /* The offered place was taken back, so the family will be first in line for the next one. */
+    /* The place that the family was offered has been taken back. The family is now first in line
+     * for the next free place. */
     KZ_NOTIFICATION_OWED,
     /* The child has waited for a year. The message asks if it still needs a place. */
     KZ_NOTIFICATION_YEAR,
@@ -28,26 +29,30 @@ enum kz_notification {
 
 /* The facts about an application that have already been sent to one notification address. */
 struct kz_notified_state {
-    /* Identifies the offer that was last reported, or is 0 if there is none. It is the ID of the
-     * bulletin (list of free places) that the family may choose from, or the ID of the referral
-     * with which the family got a place. */
+    /* Identifies the offer that the family was last notified of, or is 0 if there is none. For an
+     * invitation to choose a kindergarten, it is the ID of the bulletin (the list of free places).
+     * For a reserved place, it is the ID of the referral (the reservation). */
     uint64_t turn;
-    /* The deadline for which a reminder was sent, as a date, or 0 if none was sent. */
+    /* The date of the last deadline that the family was reminded of, or 0 if it has had no
+     * reminder. */
     int32_t last_day;
     bool year;
 };
 
-/* Returns the notification that is due for APPLICATION at the time in LOCAL. NOTIFIED holds the
- * facts that the family has already been sent, and OUT_NOTIFIED receives them updated with this
- * notification. APPLICATION must not be enrolled or withdrawn. The reminder of a deadline becomes
- * due on the day before it, at the territory's evening hour. */
+/* Returns the notification that is now due for APPLICATION, which must not be enrolled or
+ * withdrawn. LOCAL gives the territory's current time. NOTIFIED records what the family has already
+ * been told. OUT_NOTIFIED receives the record to store once this notification is sent.
+ *
+ * The reminder of a deadline becomes due on the evening before the deadline.
+ */
 enum kz_notification kz_notification_find(const struct kz_application_view *application,
                                           const struct kz_local *local,
                                           const struct kz_notified_state *notified,
                                           struct kz_notified_state *out_notified);
 
-/* Returns true if NOTIFICATION reports an event, and can therefore become too old to send. The
- * other notifications are accurate whenever they are sent. */
+/* Returns true if NOTIFICATION reports an event (an offer, or the loss of one), so that it should
+ * be dropped once the event is old. Returns false for reminders and other messages that are
+ * accurate whenever they are sent. */
 bool kz_notification_can_expire(enum kz_notification notification);
 
 #endif

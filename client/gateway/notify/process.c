@@ -54,8 +54,9 @@ static const struct kz_machine *current_state(void *context, int64_t *out_now)
     return process->has_begun && kz_mirror_is_current(process->mirror) ? machine : NULL;
 }
 
-/* Passes the changes of the last 24 hours to the dispatcher, because the previous process may have
- * exited before it sent their notifications. Then schedules a check of all subscriptions. */
+/* Runs at startup, because the previous notifier may have exited with notifications unsent. It
+ * tells the dispatcher which applications changed in the last 24 hours, and then schedules a check
+ * of all subscriptions. */
 static void check_recent_changes(struct process *process)
 {
     const struct kz_machine *machine = kz_mirror_machine(process->mirror);

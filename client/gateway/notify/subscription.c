@@ -6,7 +6,8 @@
 
 #include <stdlib.h>
 
-/* RFC 5321 limits a path to 256 characters, including its two angle brackets. */
+/* The maximum length of an e-mail address. RFC 5321 allows 256 characters, of which two are the
+ * angle brackets around the address. */
 #define MAIL_MAX      254
 #define LANGUAGES     3
 #define IS_CONFIRMED  1

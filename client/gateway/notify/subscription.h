@@ -55,8 +55,8 @@ enum kz_message_outcome {
 struct kz_subscription {
     uint64_t number;
     uint64_t application;
-    /* The first bytes of the hash of the family's secret code, as it was when the family
-     * subscribed. The subscription is erased if the application gets a new code. */
+    /* The truncated hash of the family code (the family's secret) that was used to subscribe. If
+     * the application later gets a different code, the subscription is erased. */
     uint8_t code[KZ_ID_SIZE];
     uint8_t token[KZ_ID_SIZE];
     uint8_t channel;
@@ -71,7 +71,8 @@ struct kz_subscription {
     char *address; /* The address, allocated with malloc(). */
 
     /* ---- The remaining fields exist only in memory, and are not saved to the file ---- */
-    /* The time of the last entry that changed the application, or 0 if there was no recent one. */
+    /* The time of the last ledger entry that changed the subscribed application, or 0 if it has not
+     * changed recently. The dispatcher uses it to avoid reporting old events. */
     int64_t changed_at;
     bool is_queued; /* True while the dispatcher has a job for this subscription. */
 };

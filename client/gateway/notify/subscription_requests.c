@@ -28,7 +28,8 @@ struct subscription_request {
     const json_t *json;
     const struct kz_machine *machine;
     uint64_t application;
-    uint8_t code[KZ_ID_SIZE]; /* The first bytes of the hash of the family code. */
+    /* The truncated hash of the family code, which is the secret that authorizes this request. */
+    uint8_t code[KZ_ID_SIZE];
     int64_t now;
 };
 
@@ -273,8 +274,9 @@ static json_t *confirm(const struct subscription_request *request)
         if (memcmp(subscription->token, token, sizeof token) != 0) continue;
         if (!subscription->is_confirmed) {
             subscription->is_confirmed = true;
-            /* The dispatcher skips events that are more than a day old. Treat the application as
-             * just changed, so that the new subscriber is still notified of its state. */
+            /* The dispatcher sends no notification about a change that is more than a day old. Mark
+             * the application as changed now, so that the new subscriber is told its current
+             * state. */
             subscription->changed_at = request->now;
             if (kz_subscription_store_put(handler->store, subscription, &error) != KZ_OK) {
                 subscription->is_confirmed = false;

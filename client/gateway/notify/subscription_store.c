@@ -198,8 +198,8 @@ static enum kz_status rewrite(struct kz_subscription_store *store, struct kz_err
 
     explicit_bzero(bytes, size);
     free(bytes);
-    /* Stop using the old file if it has been replaced. This can be so even after an error, if the
-     * rename succeeded and only the sync of the directory failed. */
+    /* Close the old file if the new one has replaced it. That can be the case even after an error,
+     * because the rename may have succeeded before the sync of the directory failed. */
     if (status == KZ_OK || !is_file_in_place(store)) abandon_file(store);
     if (status != KZ_OK) return status;
     store->file = open(store->path, O_WRONLY | O_CLOEXEC);
@@ -225,8 +225,8 @@ static enum kz_status append(struct kz_subscription_store *store,
         store->records++;
         return KZ_OK;
     }
-    /* If the truncation fails, the next record overwrites the partial one, or the next start drops
-     * it. */
+    /* Remove the partially written record. A failure here is harmless: either the next append
+     * overwrites the partial record, or it is discarded when the file is next loaded. */
     (void)!ftruncate(store->file, store->size);
     store->is_stale = true;
     return status;
@@ -309,9 +309,9 @@ static size_t load_records(struct kz_subscription_store *store, const uint8_t *b
     return end;
 }
 
-/* Loads the open file. After the last valid record, a crash can leave a partial record, or zeros if
- * the file system had already extended the file. A tail that is longer than the largest record
- * means corruption. */
+/* Loads all subscriptions from the open file. A short invalid tail after the last valid record is
+ * ignored, because a crash during an append can leave a partial record or zeros there. Returns
+ * KZ_CORRUPT if the invalid tail is longer than the largest possible record. */
 static enum kz_status read_file(struct kz_subscription_store *store, struct kz_error *error)
 {
     struct stat stat;

@@ -44,8 +44,8 @@ void kz_subscription_store_close(struct kz_subscription_store *store);
 struct kz_subscription *kz_subscription_store_add(struct kz_subscription_store *store,
                                                   uint64_t application);
 
-/* These two functions append the current state of SUBSCRIPTION to the file. The first also syncs
- * the file.
+/* These two functions append the current state of SUBSCRIPTION to the store's file.
+ * kz_subscription_store_put() then syncs the file to disk, and the other function does not.
  * Errors: KZ_IO, KZ_NO_SPACE. A failed write adds nothing to the file. */
 enum kz_status kz_subscription_store_put(struct kz_subscription_store *store,
                                          const struct kz_subscription *subscription,
@@ -54,9 +54,10 @@ enum kz_status kz_subscription_store_put_unsynced(struct kz_subscription_store *
                                                   const struct kz_subscription *subscription,
                                                   struct kz_error *error);
 
-/* Frees SUBSCRIPTION and records its erasure in the file.
- * Errors: KZ_IO, KZ_NO_SPACE. After an error the subscription reappears at the next start, unless
- * kz_subscription_store_compact() succeeds before then. */
+/* Frees SUBSCRIPTION, and appends a record to the file that marks it as erased.
+ * Errors: KZ_IO, KZ_NO_SPACE. After an error, the subscription is gone from memory but may still be
+ * in the file. It is then loaded again at the next start, unless kz_subscription_store_compact()
+ * has rewritten the file first. */
 enum kz_status kz_subscription_store_erase(struct kz_subscription_store *store,
                                            struct kz_subscription *subscription,
                                            struct kz_error *error);
@@ -76,10 +77,14 @@ unsigned kz_subscription_store_list(
 struct kz_subscription *kz_subscription_store_next(const struct kz_subscription_store *store,
                                                    uint32_t *cursor);
 
-/* Compacts the file by rewriting it, if it contains an erased subscription, lacks a record because
- * a write failed, or consists mostly of superseded records.
- * Errors: KZ_IO, KZ_NO_SPACE. After an error, the store keeps appending to the old file if that
- * file is still usable. Otherwise the next write first tries the rewrite again. */
+/* Rewrites the store's file from memory if any of the following is true:
+ * - The file still contains an erased subscription.
+ * - A failed write has left a record missing.
+ * - Most of the records have been superseded.
+ *
+ * Errors: KZ_IO, KZ_NO_SPACE. After an error, later writes append to the old file. If the old file
+ * is no longer usable, the next write retries the rewrite first.
+ */
 enum kz_status kz_subscription_store_compact(struct kz_subscription_store *store,
                                              struct kz_error *error);
 

@@ -13,7 +13,8 @@ struct kz_push;
 
 struct kz_push_options {
     const char *services; /* The comma-separated host names of the allowed push services. */
-    /* A test service on this machine and its certificate, as HOST:PORT,FILE, or NULL for none. */
+    /* A local push service to allow for testing, or NULL for none. The format is HOST:PORT,FILE,
+     * where FILE holds the TLS certificate to trust for that service. */
     const char *test;
     /* The path of the PEM file with the private key that signs push requests (VAPID). The file is
      * created if it is missing. */

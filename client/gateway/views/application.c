@@ -10,11 +10,12 @@
 
 #define RULES_WITH_WISHES 4
 
-/* The maximum number of siblings linked to one child. At most three are placed together. */
+/* The maximum number of siblings that are placed in the same kindergarten together with one child
+ * (rule R35). */
 #define TWINS_MAX 2
 
-/* Returns how many waiting applications of the group SET (such as a category) are ahead of POSITION
- * in the queue. */
+/* Returns how many waiting applications of one group are ahead of POSITION in the queue. SET
+ * selects the group, which is usually a category. CALLING holds the size of each group. */
 static uint32_t count_before(const struct kz_calling *calling, unsigned set, uint32_t position)
 {
     uint32_t low = 0;
@@ -53,8 +54,8 @@ static const char *next_message_key(const struct kz_machine *machine,
 {
     if (view->state != KZ_WAITING) return kz_enum_name(&kz_application_state_names, view->state);
     if (view->owed) return "owed";
-    /* If places are assigned by families' preferences, the position alone does not determine who
-     * gets a place tomorrow. */
+    /* If places are assigned by families' preferred kindergartens, a good position does not
+     * guarantee an offer tomorrow, so do not announce one. */
     if (by_wishes) return "waiting";
     return view->position <= calls_tomorrow(machine, view->queue) ? "first_tomorrow" : "waiting";
 }
@@ -97,9 +98,9 @@ static char *put_instant(char *out, const char *name, const struct kz_local *loc
     return put_string(out, name, kz_instant_write(time, local->territory.utc_offset_minutes, text));
 }
 
-/* Begins a nested JSON object called NAME. Every field is written with a leading comma, including
- * the first. OUT_BRACE receives the address of that first comma, which end_object() replaces with
- * the opening brace. */
+/* Begins a nested JSON object called NAME. The opening brace is not written yet. Every field is
+ * written with a leading comma, and end_object() later overwrites the first field's comma with the
+ * brace. OUT_BRACE receives the address of that comma. */
 static char *begin_object(char *out, const char *name, char **out_brace)
 {
     return *out_brace = kz_put_key(out, name);
@@ -180,9 +181,9 @@ static bool is_same_queue(const struct kz_queue_id *a, const struct kz_queue_id 
     return a->territory == b->territory && a->birth_year == b->birth_year && a->kind == b->kind;
 }
 
-/* Writes the application IDs of the siblings that should get the same kindergarten as APPLICATION
- * (rule R35). Each application links to at most one sibling in its `twin` field, so this follows up
- * to two links. */
+/* Writes the JSON array "twins": the application IDs of the siblings that should get the same
+ * kindergarten as APPLICATION (rule R35). The first sibling is the one in APPLICATION's `twin`
+ * field, and the second is the one in the first sibling's `twin` field. */
 static char *put_twins(char *out, const struct kz_machine *machine,
                        const struct kz_application_view *application)
 {

@@ -30,8 +30,9 @@ static int month_at(int64_t time, int32_t utc_offset_minutes)
  * The last element of `places` is the previous month. */
 struct history {
     uint32_t places[MONTHS];
-    /* The first month of the history. It is at most 12 months ago. The month in which the queue was
-     * created is excluded, because it is incomplete. */
+    /* The first month that has data, counted from January of the year 0. It is the month after the
+     * queue was created, but at most 12 months ago. The month of creation is left out because it is
+     * incomplete. */
     int first;
     int now;
 };
@@ -79,11 +80,11 @@ static uint32_t find_rates(const struct history *history, uint32_t *out_slow, ui
     return total;
 }
 
-/* Returns APPLICATION's rank, from 1, among the waiting applications of its own category.
- * Applications with the flag `owed` go before all categories, and are ranked only among
- * themselves. */
-static uint32_t count_ahead(const struct kz_machine *machine,
-                            const struct kz_application_view *application)
+/* Returns APPLICATION's rank, counted from 1, among the waiting applications of its group. The
+ * group is normally its category. Applications that are owed a turn (`owed`) form a separate group,
+ * which is ahead of all categories. */
+static uint32_t rank_in_group(const struct kz_machine *machine,
+                              const struct kz_application_view *application)
 {
     struct kz_calling calling;
     unsigned set = application->owed ? KZ_OWED : application->category;
@@ -120,7 +121,7 @@ json_t *kz_view_forecast(const struct kz_view *view, const struct kz_application
     if (!kz_local_read(view, application->queue.territory, &local)) return NULL;
     struct history history = read_history(&local, view->now, application->category, steps, count);
     uint32_t total = find_rates(&history, &slow, &fast);
-    uint32_t ahead = count_ahead(view->machine, application);
+    uint32_t ahead = rank_in_group(view->machine, application);
     json_t *response =
         json_pack("{sI sI sI sn sn sb so}", "application", (json_int_t)application->number, "index",
                   (json_int_t)kz_machine_applied(view->machine), "ahead", (json_int_t)ahead,
@@ -128,7 +129,8 @@ json_t *kz_view_forecast(const struct kz_view *view, const struct kz_application
     if (history.now - history.first < SPAN || total < PLACES_MIN || slow == 0 || fast == 0)
         return response;
 
-    /* Round the range outwards: the lower bound down, and the upper bound up. */
+    /* Compute the shortest and the longest expected wait, in months. Round the shortest down and
+     * the longest up. */
     uint32_t from = ahead * SPAN / fast;
     uint32_t to = (ahead * SPAN + slow - 1) / slow;
     int end_year = (history.now + (int)to) / 12;

@@ -7,8 +7,9 @@
 #include "client/gateway/views/view.h"
 #include "client/replay/explain/entry_queue_changes.h"
 
-/* Returns the forecast for APPLICATION, which must be waiting, in the schema Forecast of
- * openapi.json. STEPS are the COUNT recorded changes of its queue, in ledger order. */
+/* Returns an estimate of how long APPLICATION will still wait, as JSON in the schema Forecast of
+ * openapi.json. APPLICATION must be in the waiting state. STEPS is the history of its queue: an
+ * array of COUNT changes, oldest first. */
 json_t *kz_view_forecast(const struct kz_view *view, const struct kz_application_view *application,
                          const struct kz_step *steps, size_t count);
 

@@ -30,10 +30,11 @@ int64_t kz_local_time(const struct kz_local *local, int32_t date, int32_t minute
     return date * DAY_MS + (minutes - local->territory.utc_offset_minutes) * (int64_t)MINUTE_MS;
 }
 
-/* Returns the next time at which the local clock shows HOUR, given in minutes after midnight. */
-static int64_t next_time(const struct kz_local *local, int32_t hour)
+/* Returns the next instant at which the local clock shows TIME_OF_DAY. TIME_OF_DAY is in minutes
+ * after midnight, and the result is in milliseconds since 1970 UTC. */
+static int64_t next_time(const struct kz_local *local, int32_t time_of_day)
 {
-    return kz_local_time(local, local->date + (local->minutes >= hour), hour);
+    return kz_local_time(local, local->date + (local->minutes >= time_of_day), time_of_day);
 }
 
 bool kz_local_read(const struct kz_view *view, uint32_t territory, struct kz_local *out_local)

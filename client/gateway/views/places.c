@@ -7,9 +7,14 @@
 
 #include <stdlib.h>
 
-/* The stages of a free kindergarten place. A place is first reported, then published, then reserved
- * for the families whose turn it is (priority), and finally open to everybody. The enum has the
- * reverse order, because that is the order in which the lists are shown. */
+/* The stages of a free kindergarten place, in order of time:
+ * 1. PLACE_REPORTED: the kindergarten has reported it.
+ * 2. PLACE_PUBLISHED: it is in a published list.
+ * 3. PLACE_PRIORITY: it is reserved for the families whose turn it is.
+ * 4. PLACE_OPEN: any family may claim it.
+ *
+ * The enum lists them in reverse, which is the order in which they are displayed.
+ */
 enum place_state { PLACE_OPEN, PLACE_PRIORITY, PLACE_PUBLISHED, PLACE_REPORTED };
 
 static const char *const state_names[] = {"open", "priority", "published", "reported"};
@@ -33,8 +38,9 @@ static bool is_of_bulletin(const struct kz_places_view *place,
            place->kind == bulletin->queue.kind;
 }
 
-/* Finds the bulletin (published list) that contains PLACE, and sets PLACE's state from it. A linear
- * search is fast enough, because a territory has at most a few hundred bulletins. */
+/* Searches BULLETINS (published lists of free places) for the one that contains PLACE, and sets
+ * PLACE's `bulletin` and `state` accordingly. A linear search is fast enough, because a territory
+ * has at most a few hundred bulletins. */
 static void find_bulletin(struct place *place, const struct kz_bulletin_view *bulletins,
                           uint32_t count)
 {
@@ -59,9 +65,9 @@ static int compare(const void *a, const void *b)
     return one->view.kindergarten < other->view.kindergarten ? -1 : 1;
 }
 
-/* Counts TERRITORY's records of free places, in order to size an array. The number of kindergartens
- * gives no bound, because each kindergarten can have a separate record for every stage and every
- * published list. */
+/* Returns the number of records of free places in TERRITORY, so that the caller can allocate an
+ * array for them. There can be more records than kindergartens, because a kindergarten has a
+ * separate record for each stage of its places and for each published list. */
 static size_t count_places(const struct kz_machine *machine, uint32_t territory)
 {
     struct kz_places_view view;
@@ -105,14 +111,14 @@ static bool is_same_list(const struct place *one, const struct place *other)
            one->state == other->state && one->view.bulletin == other->view.bulletin;
 }
 
-/* Returns a JSON object that describes the list of free places that PLACE belongs to, without the
- * list's items.
+/* Returns a JSON object with the properties of the list of free places that contains PLACE. The
+ * caller adds the list's items.
  *
- * For a published list, `choose_at` says when families can start to choose. It cannot be computed
- * from the time of publication, which is not available here. Lists are published in the evening, so
- * the next morning is used.
+ * For a newly published list, the field `choose_at` says when families can start to choose. The
+ * time of publication is not available here, but lists are published in the evening, so the field
+ * is set to the next morning.
  */
-static json_t *list_head(const struct kz_local *local, const struct place *place)
+static json_t *describe_list(const struct kz_local *local, const struct place *place)
 {
     const struct kz_bulletin_view *bulletin = &place->bulletin;
     bool is_published = place->state == PLACE_PUBLISHED;
@@ -134,12 +140,13 @@ static json_t *list_head(const struct kz_local *local, const struct place *place
         (json_int_t)bulletin->grants);
 }
 
-/* Returns the list whose first item is at offset *NEXT in PLACES, and advances *NEXT past that
- * list. */
+/* Returns one public list of free places as JSON. The list consists of the consecutive items of
+ * PLACES, starting at index *NEXT, that have the same queue, stage and bulletin. Advances *NEXT
+ * past those items. */
 static json_t *list_of(const struct kz_local *local, const struct places *places, uint32_t *next)
 {
     const struct place *first = &places->items[*next];
-    json_t *list = list_head(local, first);
+    json_t *list = describe_list(local, first);
     json_t *items = json_array();
     json_int_t free_places = 0;
 

@@ -59,8 +59,9 @@ static const char *rule_of(enum kz_cause cause)
     return rules[cause];
 }
 
-/* Adds to OBJECT the values that the portal inserts into its localized explanation of MOVE, such as
- * the old and the new ratio between categories. */
+/* Adds the details of the position change MOVE to OBJECT. The portal inserts them into the sentence
+ * that explains the change to the family. For example, if the ratio between the categories changed,
+ * the details are the old and the new ratio. */
 static void add_values(const struct kz_move *move, json_t *object)
 {
     char old[24];
@@ -98,7 +99,8 @@ static json_t *move_of(const struct kz_day_cause *cause, bool with_family)
     return object;
 }
 
-/* Returns the JSON object for one day, which consists of the COUNT items in CAUSES. */
+/* Returns a JSON object that describes how an application's position changed during one day. CAUSES
+ * holds the COUNT reasons for that day's changes. */
 static json_t *day_of(const struct kz_day_cause *causes, size_t count, bool with_family)
 {
     json_t *moves = json_array();

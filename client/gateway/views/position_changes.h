@@ -7,15 +7,18 @@
 
 #include <jansson.h>
 
-/* Returns a JSON array of the days in CHANGES from the date FROM on, newest first. OUT_MORE is set
- * to whether there are earlier days. An application is suspended if its family lets too many offers
- * pass. The number of those offers is private, so it is included only if WITH_FAMILY is true. */
+/* Returns a JSON array with one item for each day in CHANGES on or after the date FROM, newest
+ * first. OUT_MORE is set to true if CHANGES also has earlier days.
+ *
+ * WITH_FAMILY is true if the reader is the application's own family. Only that reader sees how many
+ * offers the family let pass before the application was suspended.
+ */
 json_t *kz_position_changes_days(const struct kz_daily_summary *changes, int32_t from,
                                  bool with_family, bool *out_more);
 
-/* Returns the application's position at the start of DATE, or its first position if it joined
- * later. OUT_DATE receives the date of that position. Returns 0 if the application was not waiting
- * then. */
+/* Returns the application's queue position at the start of DATE, or 0 if it was not waiting then.
+ * If the application joined on or after DATE, returns the position at which it joined instead.
+ * OUT_DATE receives DATE in the first case, and the date of joining in the second. */
 uint32_t kz_position_changes_at(const struct kz_daily_summary *changes, int32_t date,
                                 int32_t *out_date);
 

@@ -6,7 +6,7 @@
 
 /* A location in a queue: a group of waiting applications (usually a category), and a zero-based
  * rank within that group. */
-struct spot {
+struct location {
     unsigned set;
     uint32_t rank;
 };
@@ -36,28 +36,29 @@ static uint32_t count_earlier(const struct kz_view *view, struct kz_queue_id que
     return low;
 }
 
-/* Returns the queue position of another application, given that the previewed application is at
- * SPOT. The other application is in the group SET. OTHER is its zero-based rank in that group,
- * without counting the previewed application. */
-static uint32_t position_beside(const struct kz_calling *calling, const struct spot *spot,
-                                unsigned set, uint32_t other)
+/* Returns the queue position of an application other than the previewed one. That application is in
+ * the group SET, where it has the zero-based rank OTHER if the previewed application is left out.
+ * PREVIEWED is the location of the previewed application. */
+static uint32_t position_of_other(const struct kz_calling *calling,
+                                  const struct location *previewed, unsigned set, uint32_t other)
 {
-    bool is_after = spot->set == set && other >= spot->rank;
+    bool is_after = previewed->set == set && other >= previewed->rank;
     return kz_calling_position(calling, set, is_after ? other + 1 : other);
 }
 
-/* Counts the other applications that move back (OUT_BACK) and forward (OUT_FORWARD) when the
- * previewed application moves from FROM to TO. If it was not waiting in this queue before, FROM has
- * the out-of-range set KZ_WAITING_SETS. */
-static void count_moved(const struct kz_calling *before, const struct spot *from,
-                        const struct kz_calling *after, const struct spot *to, uint32_t *out_back,
-                        uint32_t *out_forward)
+/* Counts how a move of the previewed application from FROM to TO affects the other applications.
+ * OUT_BACK is increased for each one that moves back, and OUT_FORWARD for each one that moves
+ * forward. If the previewed application was not waiting in this queue before, `from->set` is
+ * KZ_WAITING_SETS, which matches no group. */
+static void count_moved(const struct kz_calling *before, const struct location *from,
+                        const struct kz_calling *after, const struct location *to,
+                        uint32_t *out_back, uint32_t *out_forward)
 {
     for (unsigned set = 0; set < KZ_WAITING_SETS; set++) {
         uint32_t others = before->waiting[set] - (from->set == set ? 1 : 0);
         for (uint32_t other = 0; other < others; other++) {
-            uint32_t old = position_beside(before, from, set, other);
-            uint32_t new = position_beside(after, to, set, other);
+            uint32_t old = position_of_other(before, from, set, other);
+            uint32_t new = position_of_other(after, to, set, other);
             *out_back += new > old ? 1 : 0;
             *out_forward += new < old ? 1 : 0;
         }
@@ -70,8 +71,8 @@ json_t *kz_view_joining(const struct kz_view *view, const struct kz_joining *joi
     struct kz_queue_id queue = joining->queue;
     bool is_same_queue = moving->number != 0 && moving->queue.birth_year == queue.birth_year &&
                          moving->queue.kind == queue.kind;
-    struct spot from = {.set = KZ_WAITING_SETS};
-    struct spot to = {.set = is_same_queue && moving->owed ? KZ_OWED : joining->category};
+    struct location from = {.set = KZ_WAITING_SETS};
+    struct location to = {.set = is_same_queue && moving->owed ? KZ_OWED : joining->category};
     struct kz_calling before;
     struct kz_local local;
     uint32_t position = 1;
@@ -82,8 +83,8 @@ json_t *kz_view_joining(const struct kz_view *view, const struct kz_joining *joi
     if (!kz_local_read(view, queue.territory, &local)) return NULL;
     if (kz_machine_calling(view->machine, queue, &before)) {
         struct kz_calling after = before;
-        /* A new application gets a higher ID than all existing ones, so it loses ties on the
-         * date. */
+        /* Applications with the same date are ordered by ID. A new application would get the
+         * highest ID, so UINT64_MAX stands in for it. */
         uint64_t number = moving->number != 0 ? moving->number : UINT64_MAX;
         to.rank = count_earlier(view, queue, &before, to.set, joining->time, number);
         if (is_same_queue && moving->state == KZ_WAITING) {
@@ -91,9 +92,8 @@ json_t *kz_view_joining(const struct kz_view *view, const struct kz_joining *joi
             from.rank =
                 count_earlier(view, queue, &before, from.set, moving->applied_at, moving->number);
             after.waiting[from.set]--;
-            /* `to.rank` is the number of earlier applications in the group. If the application
-             * moves back within the same group, that number includes the application itself, at its
-             * old date. Subtract 1 to exclude it. */
+            /* If the application moves back within its own group, count_earlier() has counted the
+             * application itself, at its old date. Exclude it from the new rank. */
             if (to.set == from.set && to.rank > from.rank) to.rank--;
         }
         after.waiting[to.set]++;

@@ -60,8 +60,8 @@ json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue, uint
     char ratio[24];
 
     if (!kz_local_read(view, queue.territory, &local)) return NULL;
-    /* If nobody has ever joined the queue, this fails and leaves all counts in `calling` at
-     * zero. */
+    /* This call fails if nobody has ever joined the queue. The counts of waiting applications then
+     * stay zero, which is correct. */
     (void)kz_machine_calling(view->machine, queue, &calling);
     uint32_t total = count_waiting(&calling);
     uint32_t count =
@@ -89,15 +89,16 @@ json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue, uint
         has_more ? json_integer((json_int_t)first + count) : json_null(), "rows", rows);
 }
 
-/* A CSV export of a whole queue that is being written. If `csv` is set, the export is localized for
- * people. If `csv` is NULL, it is formatted for programs. */
-struct file {
+/* The state of an export of one queue as CSV. `csv` is the writer that localizes the file for
+ * people. If `csv` is NULL, the file is written directly to `out`, in a fixed format for
+ * programs. */
+struct csv_export {
     FILE *out;
     struct kz_csv *csv;
     int32_t utc_offset_minutes;
 };
 
-static void write_head(const struct file *file)
+static void write_head(const struct csv_export *file)
 {
     static const char *const columns[] = {"position", "application", "category", "applied"};
 
@@ -110,7 +111,7 @@ static void write_head(const struct file *file)
     kz_csv_end_row(file->csv);
 }
 
-static void write_row(const struct file *file, uint32_t position,
+static void write_row(const struct csv_export *file, uint32_t position,
                       const struct kz_application_view *application)
 {
     const char *category = kz_enum_name(&kz_category_names, application->category);
@@ -132,7 +133,7 @@ static void write_row(const struct file *file, uint32_t position,
 }
 
 static void write_order(const struct kz_view *view, struct kz_queue_id queue,
-                        const struct file *file)
+                        const struct csv_export *file)
 {
     uint64_t numbers[4096];
     struct kz_calling calling = {.cycle = 0};
@@ -157,8 +158,8 @@ char *kz_view_order_csv(const struct kz_view *view, struct kz_queue_id queue,
     char *text = NULL;
 
     if (!kz_local_read(view, queue.territory, &local)) return NULL;
-    struct file file = {.out = open_memstream(&text, out_size),
-                        .utc_offset_minutes = local.territory.utc_offset_minutes};
+    struct csv_export file = {.out = open_memstream(&text, out_size),
+                              .utc_offset_minutes = local.territory.utc_offset_minutes};
     if (file.out == NULL) return NULL;
     if (catalogue != NULL) {
         kz_csv_begin(&csv, file.out, catalogue);

@@ -23,8 +23,9 @@ static const json_t *find_contact(const struct kz_view *view, const char *group,
     return json_object_get(json_object_get(view->contacts, group), key);
 }
 
-/* Copies the fields NAMES to OBJECT, from the contact details of the territory or kindergarten with
- * the ID NUMBER. GROUP names the section of the contacts file. */
+/* Copies contact details from the operator's contacts file to OBJECT. GROUP is the file's section
+ * for territories or for kindergartens, and NUMBER is the ID to look up in it. NAMES is a
+ * NULL-terminated list of the fields to copy. */
 static void add_contacts(const struct kz_view *view, const char *group, uint32_t number,
                          const char *const *names, json_t *object)
 {

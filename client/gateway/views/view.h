@@ -65,19 +65,21 @@ json_t *kz_view_queues(const struct kz_view *view, uint32_t territory);
 /* Returns up to KZ_ORDER_PAGE waiting applications of QUEUE, starting at position FIRST. */
 json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue, uint32_t first);
 
-/* A proposed change to preview: an application that joins a queue, or moves within or between
- * queues. */
+/* A hypothetical change whose effect on a queue is to be previewed. Either a new application joins
+ * `queue`, or an existing one moves within `queue` or into it. */
 struct kz_joining {
     struct kz_queue_id queue;
     uint8_t category;
-    /* The application date to assume, in milliseconds since 1970 UTC. */
+    /* The application date that the previewed application would have, in milliseconds since 1970
+     * UTC. */
     int64_t time;
     /* The current state of the application that moves. Its `number` is 0 for a new application. */
     struct kz_application_view moving;
 };
 
-/* Returns the position that the application would get, and how many other applications would move
- * back and forward. The cost is linear in the length of the queue. */
+/* Previews the change JOINING. Returns a JSON object with the position that the application would
+ * get, and the numbers of other applications that would move back and forward in the queue. The
+ * cost is linear in the length of the queue. */
 json_t *kz_view_joining(const struct kz_view *view, const struct kz_joining *joining);
 
 /* Returns the whole of QUEUE as allocated CSV text of OUT_SIZE bytes, or NULL for an unknown
@@ -90,18 +92,19 @@ json_t *kz_view_bulletins(const struct kz_view *view, uint32_t territory);
 
 /* An application's position on an earlier date. */
 struct kz_past_position {
-    /* The date 30 days ago, or the date on which the application joined if that is later. */
+    /* The date of `position`. It is 30 days ago or, for a newer application, the day on which it
+     * joined the queue. */
     int32_t date;
-    /* The position at the start of `date`. If the application joined on that date, this is its
-     * first position. It is 0 if the application was not waiting. */
+    /* The application's queue position at the start of `date`, or 0 if it was not waiting then. For
+     * an application that joined on `date`, it is the position at which it joined. */
     uint32_t position;
 };
 
 /* The facts about an application that the state machine does not keep. */
 struct kz_view_history {
     struct kz_past_position past;
-    /* The index of the last ledger entry that a signed checkpoint covers, or 0 if no checkpoint
-     * covers the application yet. */
+    /* The index of the last ledger entry that the nodes have signed in a checkpoint. It is 0 if no
+     * signed checkpoint includes the application yet. */
     uint64_t proven;
     int64_t proven_time;
 };
@@ -113,8 +116,8 @@ bool kz_view_has_wishes(const struct kz_view *view);
 /* The buffer size for an application's JSON text, including the NUL. */
 #define KZ_APPLICATION_TEXT_SIZE 2048
 
-/* The kind of client that reads an application's details. Each kind sees everything that the
- * previous one sees, and more. */
+/* Who reads an application's details: the public, the staff responsible for it, or its own family.
+ * Each audience sees more details than the one before it. */
 enum kz_audience { KZ_ANYBODY, KZ_ITS_STAFF, KZ_ITS_FAMILY };
 
 /* Writes the details of APPLICATION that AUDIENCE may see to OUT as NUL-terminated JSON, and
@@ -130,8 +133,8 @@ size_t kz_view_application(const struct kz_view *view, const struct kz_local *lo
 json_t *kz_view_own_kindergarten(const struct kz_view *view, uint32_t kindergarten);
 json_t *kz_view_actor(const struct kz_actor_fields *actor);
 
-/* Returns the actors of TERRITORY, which its administrator may change, or all actors if TERRITORY
- * is 0. */
+/* Returns the actors (registered identities) of TERRITORY, or all actors if TERRITORY is 0. The
+ * actors of a territory are those that its administrator may change. */
 json_t *kz_view_actors(const struct kz_view *view, uint32_t territory);
 
 /* Finds the kindergarten NUMBER. Returns false if it does not exist. */

@@ -56,9 +56,10 @@ const struct kz_family_action *kz_family_model_next(const struct kz_family_model
 
 /* ---- Planning actions from the real timelines ---- */
 
-/* Returns true if an entry of TYPE is a family's own response to an offered place: it claims,
- * enrols or declines. ACT is then set to repeat that response. Returns false for any other entry,
- * such as one that marks an expired deadline. */
+/* Sets ACT to repeat a family's real response to an offered place. TYPE is the type of the real
+ * ledger entry. Returns true if that entry claims the place, enrols the child or declines the
+ * place. Returns false if the entry is not a family's action, for example if it marks an expired
+ * deadline. */
 static bool repeat_response(struct kz_family_action *act, uint8_t type)
 {
     switch (type) {
@@ -69,9 +70,10 @@ static bool repeat_response(struct kz_family_action *act, uint8_t type)
     }
 }
 
-/* Picks a real event for the simulation to reuse, from the events in which APPLICATION reached
- * STATE. Returns the first one that has not been reused yet, and marks it as reused. If all have
- * been reused, returns the last one. Returns NULL if the application never reached STATE. */
+/* Returns an event of the real ledger in which APPLICATION entered STATE, so that the simulation
+ * can repeat how the family responded to it. Successive calls return successive events, and mark
+ * each one as reused. When all are marked, the last one is returned again. Returns NULL if the
+ * application never entered STATE. */
 static struct kz_timeline_event *reuse_event(const struct kz_timelines *timelines,
                                              uint64_t application, uint8_t state)
 {
@@ -99,8 +101,8 @@ static void plan(struct kz_family_model *families, uint64_t application, uint8_t
         *example = event;
         act.kindergarten = event[1].kindergarten;
     } else if (event != NULL) {
-        /* The real family was still undecided when the ledger ended. The simulated family therefore
-         * waits at least as long as the real one had waited by then. */
+        /* The real ledger ends before the family responded to this offer. Delay the simulated
+         * response by the time that had already passed without one. */
         act.time += families->timelines->end - event->time;
     }
     if (*example == NULL) return;
@@ -176,8 +178,8 @@ void kz_family_model_begin(struct kz_family_model *families, const struct kz_tim
         kz_family_model_join(families, event->application, kz_machine_time(machine));
         if ((view.state == KZ_CALLED || view.state == KZ_REFERRED) &&
             repeat_response(&act, event->type))
-            /* The family was offered a place before the simulated period, so repeat its real
-             * response. */
+            /* The family already had an offer when the simulated period began. Schedule the
+             * response that it really gave. */
             push(families, act);
     }
 }
@@ -223,9 +225,10 @@ static bool make_wish(const struct kz_application_view *view, uint32_t kindergar
     return view->state == KZ_WAITING && view->wishes[0] == 0;
 }
 
-/* Tries to claim the kindergarten place that the family got in the real ledger. If it is not
- * available, plans another attempt for the next day. If the application is suspended (KZ_RESTING),
- * the family also asks to wait in the queue again. Returns true if OUT_ENTRY is to be appended. */
+/* Tries to claim the kindergarten place that the family got in the real ledger. If the claim is
+ * possible, writes it to OUT_ENTRY. If not, plans another attempt for the next day and, for a
+ * suspended application (KZ_RESTING), writes a request to rejoin the queue to OUT_ENTRY instead.
+ * Returns true if the caller must append OUT_ENTRY. */
 static bool look_for_place(struct kz_family_model *families, const struct kz_machine *machine,
                            const struct kz_application_view *view, struct kz_family_action act,
                            struct kz_entry *out_entry)

@@ -34,7 +34,8 @@ enum kz_family_action_kind {
 /* A planned action of a family. */
 struct kz_family_action {
     int64_t time;
-    /* The index of the real entry that this action repeats. It orders actions with equal times. */
+    /* The index of the entry in the real ledger that this action repeats. Actions with the same
+     * time are performed in the order of this index. */
     uint32_t index;
     uint32_t application;  /* The application's ID in the real ledger. */
     uint32_t kindergarten; /* The preferred kindergarten, or 0 for any. */
@@ -52,16 +53,18 @@ struct kz_family_model {
     struct kz_family_action *acts; /* The planned actions, as a heap with the earliest first. */
     uint32_t count;
     uint32_t capacity;
-    /* The examples for a family that has no real response of its own to repeat. Such a family
-     * imitates the response that the model repeated most recently. `call` is the example for being
-     * called to choose a kindergarten, and `referral` is the example for getting a place. Each is
-     * NULL until there is an example. */
+    /* The real events that the model replayed most recently, or NULL if there is none yet. In
+     * `call`, a family was invited to choose a kindergarten. In `referral`, a family got a place. A
+     * family that has no real response to repeat imitates the response that followed one of these
+     * events. */
     struct kz_timeline_event *call;
     struct kz_timeline_event *referral;
 };
 
-/* Initializes the model. MACHINE has the state at the start of TIMELINES. BY_WISHES is true if the
- * simulated settings assign places by wishes. TIMELINES and NUMBERS must outlive the model. */
+/* Initializes the model of families' behaviour. TIMELINES holds what each family really did, and
+ * MACHINE must hold the state from just before those events. NUMBERS maps real application IDs to
+ * simulated ones. BY_WISHES is true if the simulated settings assign places by families' preferred
+ * kindergartens. TIMELINES and NUMBERS must outlive the model. */
 void kz_family_model_begin(struct kz_family_model *families, const struct kz_timelines *timelines,
                            const struct kz_renumbering *numbers, const struct kz_machine *machine,
                            bool by_wishes);

@@ -58,7 +58,8 @@ static void give_place(struct kz_tally *tally, struct kz_free_place taken)
     remove_place(tally, place);
 }
 
-/* Removes COUNT places that a kindergarten retracted, the newest first. */
+/* Removes COUNT free places that a kindergarten had reported and has now withdrawn. Among the
+ * places with the same kindergarten and queue as PLACE, the newest are removed first. */
 static void retract_places(struct kz_tally *tally, struct kz_free_place place, uint32_t count)
 {
     for (uint32_t i = tally->count; i > 0 && count > 0; i--) {
@@ -100,9 +101,9 @@ static void begin_referral(struct kz_tally *tally, const struct kz_machine *mach
                                              today(tally, machine)});
 }
 
-/* Handles the end of a referral, which is a child's reservation of a kindergarten place. The place
- * becomes free again (rule R24), unless the child was enrolled, the place turned out not to exist
- * (rule R37), or the kindergarten is closed. */
+/* Updates the statistics when a child's referral (its reservation of a kindergarten place) ends.
+ * The place normally becomes free again (rule R24). It does not if the child was enrolled, if the
+ * place turned out not to exist (rule R37), or if the kindergarten is closed. */
 static void end_referral(struct kz_tally *tally, const struct kz_machine *machine,
                          const struct kz_entry *entry, const struct kz_machine_change *change)
 {

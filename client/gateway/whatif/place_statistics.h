@@ -25,8 +25,8 @@ struct kz_tally {
     uint64_t by_speed;
     /* The number of places that were given to a child who then did not enrol. */
     uint64_t returned;
-    /* A histogram of the places that were given to children, by the number of days that each had
-     * been vacant. */
+    /* A histogram of vacancy durations. Element N counts the kindergarten places that were given to
+     * a child after being vacant for N days. */
     uint64_t empty[KZ_TALLY_DAYS + 1];
     struct kz_free_place *free; /* The places that are free now, the oldest first. */
     uint32_t count;
@@ -35,11 +35,12 @@ struct kz_tally {
     struct kz_count_map referrals;
 };
 
-/* Initializes TALLY with the free places and referrals that TERRITORY has in MACHINE. Takes
- * O(applications) time. */
+/* Starts to collect statistics for TERRITORY. The initial free places and referrals (places
+ * reserved for a child) are read from MACHINE. Takes O(applications) time. */
 void kz_tally_begin(struct kz_tally *tally, const struct kz_machine *machine, uint32_t territory);
 
-/* Counts the accepted ENTRY, which is the last entry that MACHINE applied. */
+/* Updates the statistics with ENTRY. It must be the entry that MACHINE applied last, and the queue
+ * rules must have accepted it. */
 void kz_tally_take(struct kz_tally *tally, const struct kz_machine *machine,
                    const struct kz_entry *entry);
 

@@ -70,8 +70,8 @@ int kz_whatif_process_run(const char *data)
     if (ferror(stdin) != 0) status = kz_error_set(&error, KZ_IO, "cannot read standard input");
     if (status == KZ_OK && line.entry.type != KZ_POLICY) status = KZ_MALFORMED;
     if (status == KZ_OK) status = kz_log_open(data, KZ_LOG_READ_ONLY, 0, &log, &error);
-    /* kz_log_open() returns KZ_NOT_FOUND if the ledger is missing. The code below would take that
-     * status to mean that the territory's history is too short, so change it to KZ_IO. */
+    /* Report a missing ledger as KZ_IO. The code below reserves KZ_NOT_FOUND for a territory whose
+     * history is too short to simulate. */
     if (status == KZ_NOT_FOUND) status = KZ_IO;
     if (status == KZ_OK) {
         status = kz_whatif_run(data, log, &line.entry.policy, &whatif, &error);

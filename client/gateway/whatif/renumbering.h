@@ -20,7 +20,8 @@ struct kz_renumbering {
     uint32_t capacity;
 };
 
-/* Adds a pair. Both numbers must be greater than those of all earlier pairs. */
+/* Records that the application with the number REAL in the real ledger has the number SIMULATED in
+ * the simulation. Both numbers must increase from one call to the next. */
 void kz_renumbering_add(struct kz_renumbering *numbers, uint64_t real, uint64_t simulated);
 
 /* These two functions convert an application number from the real ledger to the simulation, and

@@ -25,8 +25,9 @@ static enum kz_result append(struct kz_rerun *rerun, const struct kz_entry *entr
     return KZ_RESULT_OK;
 }
 
-/* Appends the scheduled entries that are due at TIME, as a leader would. They publish free places
- * in the evening, open them in the morning, and offer them to families. */
+/* Appends the scheduled entries that are due at TIME, as the cluster's leader would. These entries
+ * publish free places in the evening, start each day in the morning, and offer places to
+ * families. */
 static void append_due_entries(struct kz_rerun *rerun, int64_t time)
 {
     struct kz_entry due[DUE_MAX];
@@ -44,8 +45,8 @@ static void append_and_call(struct kz_rerun *rerun, const struct kz_entry *entry
     if (kz_machine_is_calling(rerun->machine)) append_due_entries(rerun, entry->time);
 }
 
-/* Appends all scheduled entries and modelled family actions that precede the real ledger's entry
- * INDEX, whose time is TIME. */
+/* Advances the simulation to just before the real ledger's entry with this INDEX and TIME. It
+ * appends every scheduled entry and every simulated family action that is due by then. */
 static void advance_to(struct kz_rerun *rerun, int64_t time, uint64_t index)
 {
     struct kz_entry entry;
@@ -81,8 +82,9 @@ static bool is_skipped(const struct kz_rerun *rerun, uint64_t index, const struc
     return event != NULL && event->index == index;
 }
 
-/* Converts the application numbers in ENTRY to those of the simulation. In the entry types that
- * reach this function, every u64 field is an application number. */
+/* Replaces the real application IDs in ENTRY with the corresponding IDs in the simulation. It
+ * converts every 64-bit unsigned field, because the entries that the rerun copies use such fields
+ * only for application IDs. */
 static void renumber(const struct kz_rerun *rerun, struct kz_entry *entry)
 {
     const struct kz_schema *schema = kz_schema_of(entry->type);
@@ -98,9 +100,9 @@ void kz_rerun_take(struct kz_rerun *rerun, uint64_t index, const struct kz_entry
 {
     struct kz_entry entry = *real;
 
-    /* A running cluster appends scheduled entries every day, so a gap of more than a day means that
-     * it had no leader. The real ledger has no scheduled entries for that time, so the rerun
-     * generates none either. */
+    /* A leader appends scheduled entries every day. If two real entries are more than a day apart,
+     * the cluster therefore had no leader in between. Simulate the same outage by skipping the
+     * scheduled entries for that time. */
     if (real->time - rerun->last > DAY_MS)
         rerun->next_due = kz_machine_next_due(rerun->machine, real->time);
     rerun->last = real->time;

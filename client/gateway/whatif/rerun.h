@@ -15,15 +15,19 @@ struct kz_rerun {
     struct kz_renumbering numbers;
     struct kz_family_model families;
     struct kz_tally tally;
-    /* The time at which the next scheduled entry, such as the evening's publication, is due. */
+    /* The time at which the simulation must append its next scheduled entry, such as the evening's
+     * publication of free places. */
     int64_t next_due;
-    int64_t last; /* The time of the last entry from the real ledger. */
+    int64_t last; /* The time of the most recent real ledger entry that was passed to the rerun. */
 };
 
-/* Starts a rerun with the settings in POLICY. POLICY must specify every setting. MACHINE must hold
- * the state at the time at which TIMELINES begin. The arguments must outlive RERUN. Returns
- * KZ_RESULT_OK, or the reason why the queue rules refuse the settings. After a refusal, RERUN needs
- * no cleanup. */
+/* Starts to rerun a territory's history with the settings in POLICY, which must specify every
+ * setting. TIMELINES holds what each family really did, and MACHINE must hold the state from just
+ * before those events. All arguments must outlive RERUN.
+ *
+ * Returns KZ_RESULT_OK, or the reason why the queue rules refuse the settings. After a refusal,
+ * RERUN needs no cleanup.
+ */
 enum kz_result kz_rerun_begin(struct kz_rerun *rerun, struct kz_machine *machine,
                               struct kz_timelines *timelines,
                               const struct kz_policy_fields *policy);

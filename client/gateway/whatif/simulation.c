@@ -49,13 +49,15 @@ static enum kz_status read_entries(struct kz_log *log, uint64_t first, uint64_t 
 
 /* ---- First pass: the real history ---- */
 
-/* The state of the first pass, which replays the real history. The simulated period starts with the
- * territory's first `morning` entry (the daily opening of places) in the replayed range. */
+/* The state of the first pass, which replays the real history unchanged. This pass also finds the
+ * start of the period to simulate. The period starts at the first of the territory's daily
+ * `morning` entries that the pass encounters. */
 struct baseline {
     struct kz_machine *machine;
     struct kz_timelines timelines;
     struct kz_tally tally;
-    uint64_t first; /* The index of the first `morning` entry, or 0 if none has been seen yet. */
+    /* The ledger index at which the simulated period starts, or 0 until it has been found. */
+    uint64_t first;
     int32_t first_day;
     int32_t last_day;
 };
@@ -92,8 +94,9 @@ static struct kz_whatif_results read_results(const struct kz_tally *tally,
                                       .left = tally->count};
 }
 
-/* Finds the index of the ledger entry after which the replay of the real history starts. The replay
- * covers at most the last KZ_WHATIF_DAYS days and the last KZ_WHATIF_ENTRIES entries. */
+/* Finds where the replay of the real history starts. OUT_INDEX receives the index just before the
+ * first entry to replay. The replay ends at the entry LAST, and covers at most KZ_WHATIF_DAYS days
+ * and at most KZ_WHATIF_ENTRIES entries. */
 static enum kz_status find_start(struct kz_log *log, uint64_t last, uint64_t *out_index,
                                  struct kz_error *error)
 {

@@ -103,8 +103,8 @@ enum kezek_code {
     /* Every node presented an untrusted key, which may indicate a man-in-the-middle attack. The
      * message shows the expected and the presented key, and says what to do. */
     KEZEK_UNTRUSTED = 10,
-    /* The cluster no longer has an entry that it sent earlier, for example because the nodes were
-     * restored from a backup. */
+    /* A ledger entry that the client received earlier is no longer in the cluster's ledger. This
+     * can happen if the nodes were restored from a backup. */
     KEZEK_OTHER_LEDGER = 11,
 };
 
@@ -205,25 +205,26 @@ struct kezek_command {
      * is 0, the library uses the first actor that has the client's key. */
     uint32_t actor;
     uint32_t timeout_ms; /* The timeout, or 0 for the connection's timeout. */
-    /* If true, the command need not be ordered after the client's earlier commands. The leader can
-     * then refuse it without recording the refusal in the ledger. This suits commands that often
-     * fail, such as a family's attempt to claim a kindergarten place. The outcome of such a refusal
-     * has `as_of` instead of `index`. The cluster does not remember the refusal, so the same
-     * command may succeed later. */
+    /* If true, the leader may check this command without waiting for the client's earlier commands.
+     * If the check fails, the leader refuses the command without appending it to the ledger. The
+     * outcome then has `as_of` set instead of `index`, and the same command may succeed later. This
+     * suits commands that often fail, such as a family's attempt to claim a kindergarten place. */
     bool independent;
-    /* True if an earlier submission may have appended this command. A timeout is then reported as
-     * KEZEK_UNKNOWN, and never as KEZEK_UNAVAILABLE. The library sets this member, and
-     * kezek_submit() clears it when the outcome is known. */
+    /* True if an earlier submission may have appended this command to the ledger. While this is
+     * true, a timeout is reported as KEZEK_UNKNOWN and never as KEZEK_UNAVAILABLE, which would
+     * promise that nothing was appended. The library sets this member. kezek_submit() clears it
+     * once the outcome is known. */
     bool submitted;
     uint8_t never_read[2];
     uint32_t given; /* A bit mask of the fields that kezek_command_set() has set. */
     /* The request id, with which the cluster detects a retry of this command (R29). If it is all
      * zeros, the library generates one on submission. */
     uint8_t request[16];
-    /* The family's secret code (40 digits), or NULL. It is read when the command is submitted. For
-     * the types "application" and "secret", its hash becomes `secret_hash`. An actor with the role
-     * "portal" needs the code to act on an application, and so must give it for the types
-     * "withdraw", "claim", "decline", "ready", "rest" and "wish". */
+    /* The family code (the 40-digit secret on the family's receipt), or NULL. The library reads it
+     * when the command is submitted. Its use depends on the command's type:
+     * - "application" and "secret" set a new code. The library stores its hash in `secret_hash`.
+     * - "withdraw", "claim", "decline", "ready", "rest" and "wish" act for the family. If the actor
+     *   has the role "portal", it must give the code as authorization. */
     const char *code;
 
     uint64_t application, bulletin;
@@ -234,12 +235,13 @@ struct kezek_command {
     const char *kind;     /* "ordinary" or "correctional". */
     const char *category; /* "out_of_turn", "first_priority" or "general". */
     const char *role;     /* The role that an "actor" entry assigns, such as "clerk". */
-    /* How a policy counts `access_days`: in "working" or in "calendar" days. */
+    /* The unit of the policy setting `access_days`: "working" days or "calendar" days. That setting
+     * says how long newly published places are reserved for the families whose turn it is. */
     const char *access_unit;
     char name[124]; /* The NUL-terminated UTF-8 name of a territory or kindergarten. */
-    /* `child` is the child's pseudonym. All programs must use the same pseudonym for a child,
-     * because the child could otherwise enter the queue twice. Get it from the HTTP API with
-     * POST /api/v1/pseudonyms. */
+    /* `child` is the child's pseudonym, which is a keyed hash of its identity number. Get it from
+     * the HTTP API with POST /api/v1/pseudonyms. If programs used different pseudonyms for one
+     * child, that child could enter the queue twice. */
     uint8_t child[16], evidence[16], secret_hash[32], key_hash[32];
     uint8_t never_read_3[4];
     int64_t applied_at; /* The application date, in milliseconds since 1970 UTC. */
@@ -254,10 +256,12 @@ struct kezek_command {
     uint64_t twin;
     /* The kindergartens that the family wants, in order of preference (R31). 0 means no wish. */
     uint32_t first, second, third, fourth, fifth;
-    /* For the type "extend", the new deadline for enrolling, in days since 1970-01-01 (R36). */
+    /* For an "extend" command, the family's new deadline for enrolling the child at its
+     * kindergarten, in days since 1970-01-01 (rule R36). */
     int32_t last_day;
-    /* Two settings of a policy, which keep their values if omitted. `by_wishes` assigns places by
-     * families' preferences, and `halted` suspends the publication of free places (R11). */
+    /* Two settings of a "policy" command (rule R11). If `by_wishes` is true, places are assigned
+     * according to families' preferred kindergartens. If `halted` is true, no free places are
+     * published. A setting that the command omits keeps its current value. */
     bool by_wishes, halted;
     uint8_t reserved[6];
 };
@@ -273,15 +277,15 @@ KEZEK_API enum kezek_code kezek_command_set(struct kezek_command *command, const
 struct kezek_outcome {
     enum kezek_code code;
     uint32_t retry_ms; /* The suggested delay before a retry, or 0 if a retry cannot help. */
-    /* The result of applying the queue rules, such as "ok" or "no_place", or NULL if there is
-     * none. */
+    /* The result that the queue rules gave the command, such as "ok" or "no_place". It is NULL if
+     * there is no result, for example after a timeout. */
     const char *result;
     /* True if an earlier entry has the same request id. `index` and `result` then describe that
      * entry. */
     bool repeated;
     uint64_t index; /* The index of the entry, or 0 if there is no entry. */
-    /* If the command was refused without being appended to the ledger, the index of the last entry
-     * that had been applied when the command was checked. Otherwise 0. */
+    /* Set only if the command was refused without being appended to the ledger, and otherwise 0.
+     * The refusal was based on the state after the entry with this index. */
     uint64_t as_of;
     int64_t time;        /* The entry's time in milliseconds since 1970 UTC, or 0 if unknown. */
     uint8_t request[16]; /* The command's request id. */
@@ -342,14 +346,17 @@ enum kezek_question_what {
     /* Takes `territory`, `birth_year`, `kind`, `first` and `count` (at most 4,096), and sets
      * `queue` in the answer. */
     KEZEK_ASK_QUEUE = 4,
-    KEZEK_ASK_BULLETINS = 5, /* Takes `territory`, and sets `bulletins` in the answer. */
+    /* Takes `territory`, and sets `bulletins` (the published lists of free places) in the
+     * answer. */
+    KEZEK_ASK_BULLETINS = 5,
     KEZEK_ASK_REQUEST = 6,   /* Takes the request id `request`, and sets `outcome` in the answer. */
     KEZEK_ASK_TERRITORY = 7, /* Takes the ID `territory`, and sets `territory` in the answer. */
     KEZEK_ASK_PLACES = 8,    /* Takes `territory`, and sets `places` in the answer. */
     KEZEK_ASK_MEMBERS = 9,   /* Takes no parameters, and sets `members` in the answer. */
-    /* The following queries return one page of a list, in the order in which the items entered the
-     * ledger. `count` may be at most 1,024. To get the next page, repeat the query with the
-     * answer's `next` as `first`, until `next` is 0. A page may be empty before the list ends. */
+    /* The following queries return one page of a list. The items are in the order in which they
+     * entered the ledger, and the query's `count` may be at most 1,024. To get the next page, set
+     * `first` to the answer's `next` and repeat the query. The list ends only when `next` is 0,
+     * because an earlier page can be empty. */
     KEZEK_ASK_TERRITORIES = 10, /* Takes `first` and `count`, and sets `territories`. */
     /* Takes `territory`, `first` and `count`, and sets `kindergartens` in the answer. */
     KEZEK_ASK_KINDERGARTENS = 11,
@@ -383,8 +390,9 @@ struct kezek_question {
 
 /* The status of the responding node. */
 struct kezek_status {
-    /* The node's id, the leader's id (0 if unknown), the Raft term, the indexes of the last stored,
-     * committed and applied entries, the used size of the ledger's file, and the number of waiting
+    /* `node` is this node's id, `leader` is the leader's id (0 if unknown), and `term` is the Raft
+     * term. The three indexes are those of the last stored, committed and applied entry.
+     * `used_bytes` is the used size of the ledger's file. `waiting` counts the waiting
      * applications. */
     uint64_t node, leader, term, last_index, commit_index, applied_index, used_bytes, waiting;
     const char *role;    /* "follower", "candidate", "leader", "starting" or "halted". */
@@ -403,21 +411,23 @@ struct kezek_application {
     uint16_t birth_year;
     const char *kind, *category, *state;
     uint32_t position; /* The position in the queue, from 1, or 0 if it is not waiting. */
-    /* `owed` is true if the application goes before all categories, for example because a place
-     * that it was offered was taken back (R6). `by_grant` is true if the family got its place when
-     * its turn came, and not from the places that were open to all (R17). */
+    /* `owed` is true if the application is ahead of all categories in its queue (rule R6). This
+     * happens, for example, if a place that it was offered was taken back. `by_grant` is true if
+     * the family got its place because its turn came, and false if it took a place that was open to
+     * all families (rule R17). */
     bool owed, by_grant;
     /* The number of turns that the family did not use, up to 255. A turn is unused if the family
      * takes no place, declines its place or misses the deadline for enrolling (R27). */
     uint8_t unused;
     int64_t applied_at; /* The application date, in milliseconds since 1970 UTC. */
-    /* `bulletin` identifies the list of free places that a "called" application may choose from.
-     * `referral` identifies the reservation of a "referred" application's place. Each is 0 in other
-     * states. */
+    /* In the state "called", it is the family's turn to choose, and `bulletin` is the ID of the
+     * list of free places to choose from. In the state "referred", a place is reserved for the
+     * child, and `referral` is the ID of that reservation. In other states, each member is 0. */
     uint64_t bulletin, referral;
     uint32_t kindergarten; /* The kindergarten at which the child got a place, or 0. */
-    /* The last day of the state "called", "referred" or "paused", in days since 1970-01-01, or
-     * 0. */
+    /* The date on which the current state expires, in days since 1970-01-01. It is the last day to
+     * choose a place ("called"), to enrol ("referred"), or of a pause ("paused"). It is 0 in other
+     * states. */
     int32_t last_day;
     uint8_t child[16]; /* The child's pseudonym. */
 
@@ -433,16 +443,19 @@ struct kezek_application {
 /* The position of one application (R8). */
 struct kezek_position {
     uint32_t position; /* The position, from 1, or 0 if the application is not waiting. */
-    const char *state; /* The application's state, or NULL if it does not exist. */
+    /* The application's state, such as "waiting", or NULL if there is no such application. */
+    const char *state;
 };
 
 /* The totals of a queue, and a range of its waiting applications. */
 struct kezek_queue {
-    /* The first four members count the waiting applications. `owed` counts those that go before all
-     * categories (R6). The next three count the other applications, by category. The categories
-     * "first_priority" and "general" take turns in a repeating cycle, and `cycle` is its current
-     * step (R7). `calls_due` is the number of families that are still to be offered a place.
-     * `open_places` is the number of places that any family may claim. */
+    /* - `owed` counts the waiting applications that are ahead of all categories (rule R6).
+     * - `out_of_turn`, `first_priority` and `general` count the other waiting applications in each
+     *   of these three categories.
+     * - `cycle` is the current step of the repeating pattern in which the last two categories take
+     *   turns (rule R7).
+     * - `calls_due` is the number of families that are still to be offered a place.
+     * - `open_places` is the number of places that any family may claim. */
     uint32_t owed, out_of_turn, first_priority, general, cycle, calls_due, open_places;
     uint32_t count;
     /* The IDs of `count` waiting applications in queue order, from the requested position on. */
@@ -455,10 +468,12 @@ struct kezek_bulletin {
     uint64_t index; /* The index of the "publish" entry that created the bulletin. */
     uint16_t birth_year;
     const char *kind;
-    /* True if its places are reserved for the families whose turn it is (R23). False if they are
-     * published but cannot be claimed until the morning. */
+    /* True if the bulletin's places are now reserved for the families whose turn it is (rule R23).
+     * False if the bulletin was only just published, so that nobody can claim its places until the
+     * next morning. */
     bool in_priority;
-    /* The last day on which its places are reserved, in days since 1970-01-01, or 0. */
+    /* The last day on which the bulletin's places are reserved for the families whose turn it is,
+     * in days since 1970-01-01. It is 0 if that period has not begun. */
     int32_t last_day;
     uint32_t free_places, calls_due, grants;
     uint64_t reserved[4];
@@ -472,7 +487,9 @@ struct kezek_places {
     /* The stage of these places: "reported" (not published yet), "bulletin" (published in a
      * bulletin) or "open" (available to any family). */
     const char *state;
-    uint64_t bulletin; /* The bulletin's index if `state` is "bulletin", or else 0. */
+    /* The ID of the bulletin (published list) that contains these places, or 0 if `state` is not
+     * "bulletin". */
+    uint64_t bulletin;
     uint32_t free_places;
     uint64_t reserved[4];
 };
@@ -487,7 +504,9 @@ struct kezek_territory {
     const char *access_unit;
     int32_t referral_days, stop_list_days, unused_limit;
     bool register_closed;
-    bool by_wishes, halted; /* These two settings were added in version 1.1 of the library. */
+    /* `by_wishes` assigns places according to families' preferred kindergartens, and `halted`
+     * suspends the publication of free places. Both were added in version 1.1 of the library. */
+    bool by_wishes, halted;
     uint64_t reserved[4];
 };
 
@@ -514,18 +533,20 @@ struct kezek_member {
     uint64_t id;
     const char *role;              /* The member's role, such as "voter" or "standby". */
     char peer[KEZEK_ADDRESS_SIZE]; /* The address for other nodes. */
-    /* The address for clients that this node last reported, or else the one it was added with. */
+    /* The address at which clients reach this member. It is the address that the member last
+     * reported. If it has reported none, it is the address given when the member was added. */
     char client[KEZEK_ADDRESS_SIZE];
     uint8_t key[32]; /* The member's Ed25519 public key, or all zeros if unknown. */
     /* True if the member and the responding node are connected in both directions. */
     bool connected;
-    /* The highest ledger index that this node is known to have stored. Only the leader tracks it,
-     * so it is 0 if another node answered the query. */
+    /* The index of the last ledger entry that this member is known to have stored. Only the leader
+     * tracks this index, so it is 0 if the responding node is not the leader. */
     uint64_t match;
     /* The time on the member's clock in milliseconds since 1970 UTC, or 0 if unknown. */
     int64_t clock_ms;
     bool synchronized; /* True if the member's kernel reports that its clock is synchronized. */
-    /* The round-trip time from the responding node, or 0 if unknown or for that node itself. */
+    /* The round-trip time between the responding node and this member. It is 0 if the time is
+     * unknown, or if this member is the responding node. */
     uint64_t round_trip_ms;
     uint64_t reserved[3];
 };
@@ -546,8 +567,9 @@ struct kezek_answer {
     enum kezek_code code;
     uint32_t retry_ms; /* The suggested delay before a retry, or 0 if a retry cannot help. */
     uint64_t applied;  /* The index of the last ledger entry that the answer reflects. */
-    int64_t time;      /* The time of that entry, in milliseconds since 1970 UTC. */
-    char text[512];    /* An error message, if `code` is not KEZEK_OK. */
+    /* The time of the entry with the index `applied`, in milliseconds since 1970 UTC. */
+    int64_t time;
+    char text[512]; /* An error message, if `code` is not KEZEK_OK. */
     const struct kezek_status *status;
     const struct kezek_application *application;
     const struct kezek_queue *queue;
@@ -579,12 +601,12 @@ enum kezek_change_what {
     /* Removes the node. If it is the leader, it transfers its leadership first. */
     KEZEK_MEMBER_REMOVE = 3,
     KEZEK_LEADER_MOVE = 4, /* Makes the node the leader. */
-    /* Confirms that the nodes' clocks are right, although they are more than a day ahead of the
-     * last entry. After such a gap, the leader refuses writes until it gets this confirmation. No
-     * confirmation is needed if the clocks are synchronized. */
+    /* Confirms that the nodes' clocks are correct. If the clocks are more than a day ahead of the
+     * last ledger entry, the leader refuses writes until it receives this confirmation. Clocks that
+     * the kernel reports as synchronized need no confirmation. */
     KEZEK_CLOCK_ACCEPT = 5,
-    /* A leader with an older software version does not support the following two changes, and the
-     * request then fails with KEZEK_PROTOCOL. */
+    /* KEZEK_MEMBER_UPDATE and KEZEK_MEMBER_FIND fail with KEZEK_PROTOCOL if the leader runs a
+     * software version that is too old to support them. */
     KEZEK_MEMBER_UPDATE = 6, /* Changes the addresses of a member. */
     /* Checks that a node responds at the peer address, so that it can be added. */
     KEZEK_MEMBER_FIND = 7,
@@ -600,14 +622,15 @@ struct kezek_change {
     uint64_t node;       /* The id of the node, or 0 for KEZEK_CLOCK_ACCEPT. */
     /* The node's addresses as "host:port", for KEZEK_MEMBER_ADD, _UPDATE and _FIND. */
     const char *peer, *client;
-    /* The node's public key, for KEZEK_MEMBER_ADD and _FIND. If it is all zeros, the cluster uses
-     * the key that the node has presented to it. */
+    /* The node's public key, for KEZEK_MEMBER_ADD and KEZEK_MEMBER_FIND. If the key is all zeros,
+     * the cluster accepts the key that the node itself has presented. */
     uint8_t key[32];
 };
 
 /* The outcome of a cluster change. */
 struct kezek_changed {
-    /* KEZEK_OK if the requested state holds, or KEZEK_NOT_FOUND if there is no such member. */
+    /* KEZEK_OK if the change was made or was already in effect. Any other code is an error. For
+     * example, KEZEK_NOT_FOUND means that the node is not a member of the cluster. */
     enum kezek_code code;
     uint32_t retry_ms;  /* The suggested delay before a retry, or 0 if a retry cannot help. */
     const char *result; /* "not_allowed" if the actor is not authorized, or else NULL. */

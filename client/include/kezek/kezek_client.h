@@ -96,18 +96,22 @@ struct kezek_entry {
     size_t size;
 };
 
-/* Decodes the type, the actor, the request id and the fields of ENTRY into OUT_COMMAND, whose
- * `size` must be set. The entries that the leader appends on a schedule ("publish", "morning" and
- * "grant") are decoded in the same way as commands. The fields of the cluster's internal entries,
- * such as "membership", are not decoded. Returns KEZEK_OK, or KEZEK_PROTOCOL if the entry has a
- * newer format than this library supports. */
+/* Decodes ENTRY into OUT_COMMAND. Set the `size` member of OUT_COMMAND before the call.
+ *
+ * The type, the actor and the request id are always decoded. The other fields are decoded for
+ * commands and for the leader's scheduled entries ("publish", "morning" and "grant"), but not for
+ * the cluster's internal entries, such as "membership".
+ *
+ * Returns KEZEK_OK, or KEZEK_PROTOCOL if the entry's format is too new for this library.
+ */
 KEZEK_API enum kezek_code kezek_entry_read(const struct kezek_entry *entry,
                                            struct kezek_command *out_command,
                                            struct kezek_error *error);
 
-/* The callback of a watch, which receives COUNT consecutive entries. If ENTRIES is NULL, the watch
- * has ended, and kezek_client_watch_end() returns the reason. Otherwise, a COUNT of 0 means that
- * all entries applied so far have been delivered, and the watch continues with new entries. */
+/* The callback of a watch (a subscription to ledger entries). It is called in three cases:
+ * - COUNT is greater than 0: ENTRIES holds the next COUNT entries.
+ * - COUNT is 0 and ENTRIES is not NULL: the watch has caught up, and waits for new entries.
+ * - ENTRIES is NULL: the watch has ended, and kezek_client_watch_end() returns the reason. */
 typedef void (*kezek_entries_callback)(void *data, const struct kezek_entry *entries,
                                        uint32_t count);
 
@@ -118,9 +122,10 @@ KEZEK_API enum kezek_code kezek_client_watch(struct kezek_client *client, uint64
                                              kezek_entries_callback callback, void *data,
                                              struct kezek_error *error);
 
-/* Resumes a watch for a program that has stored the entries up to LAST. The watch delivers the
- * entries after LAST, provided that the cluster has the same entry at that index. Otherwise it ends
- * with KEZEK_OTHER_LEDGER. Only the members `index`, `record` and `size` of LAST are used. */
+/* Starts a watch that passes every entry after LAST to CALLBACK. LAST is the newest entry that the
+ * program has already stored, and only its members `index`, `record` and `size` are used. If the
+ * cluster's ledger does not have the same entry at that index, the watch ends with
+ * KEZEK_OTHER_LEDGER. */
 KEZEK_API enum kezek_code kezek_client_watch_after(struct kezek_client *client,
                                                    const struct kezek_entry *last,
                                                    kezek_entries_callback callback, void *data,
@@ -134,8 +139,9 @@ struct kezek_watch_end {
     const char *text;
     /* After KEZEK_OTHER_LEDGER, the index of the last entry that the program received. */
     uint64_t index;
-    /* After KEZEK_OTHER_LEDGER, the different entry that the cluster has at `index`, or NULL if its
-     * ledger ends earlier. The pointer is valid only during the callback. */
+    /* If `code` is KEZEK_OTHER_LEDGER, this is the entry that the cluster now has at `index`, in
+     * place of the one that the program received. It is NULL if the cluster's ledger ends before
+     * `index`. The pointer is valid only during the watch's callback. */
     const struct kezek_entry *other;
     uint64_t ledger_end; /* If `other` is NULL, the last index of the cluster's ledger. */
 };
@@ -185,14 +191,15 @@ enum kezek_want {
 KEZEK_API enum kezek_want kezek_client_want(struct kezek_client *client,
                                             char out_address[KEZEK_ADDRESS_SIZE]);
 
-/* These functions are for an adapter that can connect to several addresses at once, and so finds
- * the nearest node.
+/* These functions let an adapter find the nearest node by connecting to several addresses at once:
+ * 1. Call kezek_client_race() to enable this mode.
+ * 2. kezek_client_want() then returns one address per call, and finally KEZEK_WANT_NOTHING. Start a
+ *    connection attempt for each address.
+ * 3. Until an attempt succeeds, report each failed one with kezek_client_on_refused().
+ * 4. Report the first successful attempt with kezek_client_on_connected_to(). Close the other
+ *    attempts without reporting them.
  *
- * After kezek_client_race(), kezek_client_want() returns the addresses one after another, and then
- * KEZEK_WANT_NOTHING. The adapter keeps the first connection that is established, reports it with
- * kezek_client_on_connected_to(), and closes the others without reporting them. Until then, it
- * reports each failed attempt with kezek_client_on_refused(). KEZEK_WANT_CLOSE applies to all
- * remaining attempts.
+ * In this mode, KEZEK_WANT_CLOSE applies to all remaining attempts.
  */
 KEZEK_API void kezek_client_race(struct kezek_client *client);
 KEZEK_API void kezek_client_on_connected_to(struct kezek_client *client, uint64_t now_ms,
@@ -214,9 +221,10 @@ KEZEK_API void kezek_client_on_bytes(struct kezek_client *client, uint64_t now_m
 KEZEK_API size_t kezek_client_output(struct kezek_client *client, const uint8_t **out_bytes);
 KEZEK_API void kezek_client_on_sent(struct kezek_client *client, size_t size);
 
-/* Call kezek_client_on_tick() before each wait, and do not wait past the time that
- * kezek_client_deadline() returns. The deadline is UINT64_MAX if there is none, and 0 if a request
- * was started since the last tick. */
+/* These functions drive the client's timeouts. Before each wait for I/O, pass the current time to
+ * kezek_client_on_tick(). Then wait at most until the time that kezek_client_deadline() returns.
+ * That time is UINT64_MAX if no timer is running. It is 0 (do not wait) if a request was started
+ * after the last call of kezek_client_on_tick(). */
 KEZEK_API void kezek_client_on_tick(struct kezek_client *client, uint64_t now_ms);
 KEZEK_API uint64_t kezek_client_deadline(const struct kezek_client *client);
 

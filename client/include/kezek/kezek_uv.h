@@ -25,9 +25,9 @@ KEZEK_API struct kezek_uv *kezek_uv_open(struct uv_loop_s *loop,
 /* Returns the client of HANDLE, on which you start requests. */
 KEZEK_API struct kezek_client *kezek_uv_client(struct kezek_uv *handle);
 
-/* Closes HANDLE. This function may also be called from the client's callbacks. Once the loop has
- * closed the underlying libuv handles, all pending requests complete with KEZEK_CLOSED, CLOSED is
- * called with DATA unless it is NULL, and HANDLE is freed. */
+/* Starts to close HANDLE. It is safe to call this from the client's callbacks. The loop first
+ * closes the underlying libuv handles. All pending requests then complete with KEZEK_CLOSED, the
+ * callback CLOSED is called with DATA, and HANDLE is freed. CLOSED may be NULL. */
 KEZEK_API void kezek_uv_close(struct kezek_uv *handle, void (*closed)(void *data), void *data);
 
 #ifdef __cplusplus
