@@ -138,9 +138,9 @@ static enum kz_status append_to_lmdb(struct kz_log *log, const struct kz_log_wri
     struct kz_log_change change;
     enum kz_status status = kz_log_begin_change(log, size_of_write(log, write), error, &change);
     if (status != KZ_OK) return status;
-    /* An empty write only checks for free space, and that check has passed. The transaction is
-     * therefore aborted, not committed. Even an empty commit writes new pages, which makes the file
-     * grow if a reader keeps LMDB from reusing the old ones. */
+    /* The purpose of an empty write is to check for free space, and beginning the transaction has
+     * done that. Abort it, because even an empty commit writes new pages. Those would enlarge the
+     * file whenever a reader keeps LMDB from reusing old pages. */
     if (is_empty(write) && kz_wal_cache_is_empty(&log->wal_cache)) {
         kz_transaction_abort(&change.transaction);
         return KZ_OK;
@@ -185,10 +185,10 @@ void kz_log_add_to_cache(struct kz_log *log, const struct kz_log_write *write)
 /* Returns true if WRITE may be appended to the WAL. While the disk is full, every write goes to
  * LMDB instead, because only an LMDB transaction can detect that space is available again.
  *
- * Some disk space is reserved for use when the disk is full. The WAL's records may have to move to
- * LMDB at such a time, where they can take twice their size. The WAL is therefore limited to a
- * quarter of the reserve, so that the move uses at most half of the reserve. The other half remains
- * for entries that the node has already accepted.
+ * The WAL's content is also limited to a quarter of the reserve, which is the space set aside for a
+ * full disk. If the disk fills up, that content must still move to LMDB, where it can take twice as
+ * much space. The move therefore uses at most half of the reserve, and the other half remains for
+ * entries that the node has already accepted.
  */
 static bool may_use_wal(const struct kz_log *log, const struct kz_log_write *write)
 {

@@ -12,8 +12,8 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-/* When a ledger is opened for writing, each table gets a test write. The test adds this many bytes
- * and deletes them again. */
+/* Opening a ledger for writing tests each table, by adding this many bytes of rows and deleting
+ * them again. */
 #define TEST_WRITE_SIZE UINT64_C(16384)
 
 uint64_t kz_log_last_index(const struct kz_log *log)
@@ -68,8 +68,9 @@ struct kz_store *kz_log_store(const struct kz_log *log)
     return log->store;
 }
 
-/* Reports that the WAL has fewer than DURABLE_COUNT records. The user of a read-only program may
- * have no better copy of the ledger, so the message then explains how to open this one anyway. */
+/* Reports that the WAL has lost records, because it has fewer than DURABLE_COUNT. If the ledger was
+ * opened read-only, the message also explains how to continue without those records, because the
+ * user may have no other copy. */
 static enum kz_status report_lost_records(const struct kz_log *log, const char *directory,
                                           uint64_t durable_count, struct kz_error *error)
 {
@@ -83,9 +84,9 @@ static enum kz_status report_lost_records(const struct kz_log *log, const char *
                        : "");
 }
 
-/* Reads the WAL records that are not in LMDB yet, and keeps them in memory (the WAL cache). The WAL
- * is known to have held DURABLE_COUNT durable records. If it now has fewer, records were lost,
- * which is an error. */
+/* Loads the WAL records that are not in LMDB yet into memory (the WAL cache). DURABLE_COUNT is the
+ * number of records that are known to have been synced. If the WAL has fewer, records were lost,
+ * and the function fails. */
 static enum kz_status read_wal(struct kz_log *log, const char *directory, uint64_t durable_count,
                                struct kz_error *error)
 {
@@ -122,8 +123,8 @@ static enum kz_status read_wal(struct kz_log *log, const char *directory, uint64
     return kz_wal_file_sync(&log->wal.file, error);
 }
 
-/* Adds advice for the operator to ERROR, which says that the WAL or the file DIR/reached cannot be
- * read. */
+/* Extends the message in ERROR with advice for the operator, and returns KZ_IO. It is called when
+ * the WAL or the high-water mark (DIR/reached) cannot be read. */
 static enum kz_status refuse_unreadable(struct kz_error *error)
 {
     if (error == NULL) return KZ_IO;
@@ -135,8 +136,8 @@ static enum kz_status refuse_unreadable(struct kz_error *error)
                         reason.text);
 }
 
-/* Adds the WAL's records to the ledger. It then checks that no durable write is missing, by
- * comparing with the high-water mark, which records how far the ledger had been written. */
+/* Loads the WAL's records, and checks that no durable write is missing. The check uses the
+ * high-water mark, a separate file that records how far the ledger had been written. */
 static enum kz_status recover(struct kz_log *log, const char *directory, struct kz_error *error)
 {
     struct kz_high_water_mark mark = {0};
@@ -188,13 +189,13 @@ static enum kz_status test_table_write(struct kz_transaction *transaction,
     return status == KZ_OK ? kz_store_table_drop_from(transaction, table, last.key + 1) : status;
 }
 
-/* Performs a test write that touches the same pages as later writes will, but leaves all rows
- * unchanged.
+/* Tests the pages that later writes will use, with a write that leaves all rows unchanged.
  *
  * LMDB does not validate the pages that it writes to, so a corrupted page can crash the process.
- * With the test write, such a crash happens while the ledger is being opened. A node first opens
- * its ledger in a child process, so it survives the crash and can report it. A full disk is not
- * corruption, so it is not an error here.
+ * The test makes such a crash happen early, while the ledger is being opened. A node first opens
+ * its ledger in a child process, so only the child crashes, and the node reports the corruption.
+ *
+ * A full disk is not corruption, so it does not fail the test.
  */
 static enum kz_status try_to_write(struct kz_log *log, struct kz_error *error)
 {

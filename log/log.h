@@ -28,7 +28,7 @@ struct kz_log;
 enum kz_log_mode {
     KZ_LOG_CREATE,    /* Opens DIR/ledger, and creates it if it does not exist. */
     KZ_LOG_EXISTING,  /* Fails with KZ_NOT_FOUND if DIR/ledger does not exist. */
-    KZ_LOG_READ_ONLY, /* Like KZ_LOG_EXISTING, but never writes to the ledger. */
+    KZ_LOG_READ_ONLY, /* Opens an existing DIR/ledger, and never writes to it. */
 };
 
 /* Opens DIRECTORY/ledger. MAP_SIZE is the maximum size of the ledger, in bytes of address space. If
@@ -114,9 +114,9 @@ enum kz_status kz_log_flush_wal(struct kz_log *log, struct kz_error *error);
  * Errors: the same as for kz_log_append(). The records then stay in the WAL. */
 enum kz_status kz_log_disable_wal(struct kz_log *log, struct kz_error *error);
 
-/* Failed writes and syncs that lost no data but indicate a failing disk. There are two kinds: a
- * write to the WAL failed and went to LMDB instead, or the file DIR/reached, which records how far
- * the ledger was written, could not be updated. */
+/* A count of the I/O failures that lost no data but indicate a failing disk. There are two kinds:
+ * - An append to the WAL failed, and the data was written to LMDB instead.
+ * - The file DIR/reached, which records how far the ledger was written, could not be updated. */
 struct kz_log_warnings {
     uint64_t count;
     struct kz_error last;
@@ -145,10 +145,10 @@ enum kz_status kz_log_read_results(struct kz_log *log, uint64_t first, uint32_t 
 enum kz_status kz_log_read_leaves(struct kz_log *log, uint64_t first, uint32_t count,
                                   uint8_t (*out)[KZ_HASH_SIZE], struct kz_error *error);
 
-/* Reserves SIZE bytes of disk space, but at most an eighth of the ledger's maximum size. An append
- * uses this reserve if there is no other space. On a full disk, the node can therefore still store
- * the entries that it has already accepted, `barrier` entries and results. Call this before the
- * first append, or nothing is reserved. */
+/* Sets aside SIZE bytes of disk space as a reserve, but at most an eighth of the ledger's maximum
+ * size. Appends use the reserve only when the disk is full. The node can then still store the
+ * entries that it has already accepted, their results, and the `barrier` entries that begin a term
+ * or mark a checkpoint. There is no reserve by default, so call this before the first append. */
 void kz_log_set_reserve(struct kz_log *log, uint64_t size);
 
 /* Returns true if all the disk space set aside by kz_log_set_reserve() was still free at the last
@@ -176,7 +176,8 @@ enum kz_damage {
 
 struct kz_fault {
     enum kz_damage damage;
-    /* The index of the corrupted entry, or the first index of the corrupted block of results. */
+    /* The index of the corrupted entry. If a block of stored results is corrupted, it is the index
+     * of the first entry that the block covers. */
     uint64_t index;
     /* The number of results in the corrupted block, or 1 for other kinds of corruption. */
     uint32_t count;
@@ -190,13 +191,14 @@ struct kz_fault {
 enum kz_status kz_log_examine(struct kz_log *log, uint64_t first, uint32_t count, bool with_results,
                               struct kz_fault *out_fault, struct kz_error *error);
 
-/* The replacement data for the entry INDEX, or for the block of results that begins at INDEX. The
- * caller must have verified the data, because the ledger no longer has the original to compare it
- * with. */
+/* The correct data with which to overwrite corrupted data. It is either the entry INDEX, or the
+ * block of 1,024 results that begins with that entry. The caller must have verified the data,
+ * because the ledger has no intact copy to compare it with. */
 struct kz_log_repair {
     uint64_t index;
     struct kz_batch *entry; /* To repair an entry, a batch that holds only that entry. */
-    const uint8_t *results; /* To repair a block, all of its results; otherwise NULL. */
+    /* To repair a block of results, all 1,024 of them. It is NULL to repair an entry. */
+    const uint8_t *results;
 };
 
 /* Performs REPAIR in one transaction. Data that turns out to be intact is not changed. Only the

@@ -35,8 +35,8 @@ struct kz_log {
     bool is_full;
 };
 
-/* Returns true if WRITE, which must not drop entries, continues LOG without a gap and fits into the
- * WAL cache. */
+/* Returns true if WRITE continues LOG without a gap and fits into the WAL cache. The caller must
+ * not pass a write that truncates the ledger. */
 bool kz_log_can_cache(const struct kz_log *log, const struct kz_log_write *write);
 
 /* Adds WRITE to the WAL cache and the term index. WRITE must already be in the WAL, and
@@ -51,9 +51,9 @@ struct kz_log_change {
     struct kz_head head; /* The ledger's summary row, as the commit will store it. */
 };
 
-/* Begins a write of about SIZE bytes, and stores the content of the WAL cache in it. After an
- * error, the caller must not call kz_log_end_change().
- * Errors: KZ_POISONED, and those of kz_log_append(). */
+/* Begins an LMDB transaction for a write of about SIZE bytes, and copies the content of the WAL
+ * cache into the transaction. If this fails, do not call kz_log_end_change().
+ * Errors: KZ_POISONED (an earlier write failed), and those of kz_log_append(). */
 enum kz_status kz_log_begin_change(struct kz_log *log, uint64_t size, struct kz_error *error,
                                    struct kz_log_change *out_change);
 

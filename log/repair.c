@@ -13,15 +13,15 @@
 
 #include <inttypes.h>
 
-/* A repair checks this many entries before and after the repaired one. That is more than one LMDB
- * page holds. */
+/* A repair also checks this many entries on each side of the repaired entry. The number is larger
+ * than the number of entries in one LMDB page. */
 #define NEIGHBOURS 64
 #define WRITE_SIZE (UINT64_C(64) << 10) /* An upper bound on the bytes that one repair writes. */
 
 /* ---- Finding corruption ---- */
 
-/* Checks the entries FIRST … LAST. Returns KZ_NOT_FOUND if a row is corrupted or missing, and then
- * describes it in FAULT. */
+/* Checks the entries FIRST … LAST and, if WITH_RESULTS is true, their stored results. At the first
+ * corrupted or missing row, it describes that row in FAULT and returns KZ_NOT_FOUND. */
 static enum kz_status examine(struct kz_transaction *transaction, uint64_t first, uint64_t last,
                               bool with_results, struct kz_fault *fault)
 {
@@ -76,7 +76,7 @@ static enum kz_status dropped(const struct kz_log_change *change, uint64_t index
                         "entry %" PRIu64 " has been dropped in the meantime", index);
 }
 
-/* Counts the intact entries within NEIGHBOURS of INDEX, including INDEX itself. */
+/* Counts the intact entries in the range from INDEX − NEIGHBOURS to INDEX + NEIGHBOURS. */
 static enum kz_status count_intact(struct kz_log_change *change, uint64_t index,
                                    uint32_t *out_count)
 {

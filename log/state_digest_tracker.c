@@ -12,16 +12,19 @@
 #include <string.h>
 
 #define RESULTS_MIN 4096 /* The minimum capacity of the result buffer, in bytes. */
-/* The size in bytes of a stored point (an entry that a later digest may refer to): its index (8),
- * the version of the rules (4) and the hash of the state (16). */
+/* The size in bytes of one element of `points`. An element describes an entry that a later digest
+ * may refer to. It holds the entry's index (8 bytes), the version of the rules (4) and the hash of
+ * the state after the entry (16). */
 #define POINT_SIZE 28
 
 struct kz_digests {
     uint64_t interval;
-    uint64_t last;  /* The index of the entry that the last digest refers to. */
+    uint64_t last;  /* The index of the entry at which the latest digest's state hash was taken. */
     uint64_t noted; /* The index of the last recorded entry. */
     enum kz_entry_type noted_type;
-    uint64_t moved; /* The index of the last accepted entry of type `publish` or `morning`. */
+    /* The index of the last accepted `publish` or `morning` entry. These are a territory's daily
+     * scheduled entries. */
+    uint64_t moved;
     uint8_t *results;
     size_t capacity;
     uint32_t count;
@@ -99,7 +102,8 @@ bool kz_digests_has_positions(const struct kz_digests *digests, uint64_t waiting
     return kz_digests_has_moved(digests) || waiting <= KZ_DIGEST_WAITING_MAX;
 }
 
-/* Forgets the oldest COUNT points (entries that a later digest may refer to). */
+/* Removes the oldest COUNT elements of `points`, the list of entries that a later digest may refer
+ * to. */
 static void drop_points(struct kz_digests *digests, uint32_t count)
 {
     digests->count -= count;
@@ -136,8 +140,8 @@ bool kz_digests_next(const struct kz_digests *digests, struct kz_digest_value *o
     return true;
 }
 
-/* Records that the last digest refers to entry AT. What is stored about the entries up to AT is
- * discarded, because no later digest needs it. */
+/* Records that the latest digest covers the entries up to index AT. Later digests cover only later
+ * entries, so the results and state hashes that are stored for indexes up to AT are discarded. */
 static void move_to(struct kz_digests *digests, uint64_t at)
 {
     KZ_ASSERT(at > digests->last && at <= digests->noted);

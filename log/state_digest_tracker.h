@@ -34,8 +34,9 @@
 #define KZ_RULES_WITH_CHECKPOINTS 3
 
 #define KZ_DIGEST_INTERVAL 100000
-/* The maximum number of points (entries that a later digest may refer to) that the tracker
- * remembers. It exceeds the number of scheduled entries that a leader can have in flight. */
+/* The maximum number of state hashes that the tracker keeps for later digests. Each scheduled entry
+ * can add one, so the limit exceeds the number of scheduled entries that a leader can have in
+ * flight. */
 #define KZ_DIGEST_POINTS_MAX 8192
 /* If at most this many applications are waiting, every checkpoint includes the Merkle root of their
  * queue positions. */
@@ -43,12 +44,13 @@
 
 struct kz_digests;
 
-/* The values that a digest records about the entry with the index `at`. This module leaves `root`,
- * `queues` and `positions` zero; a node fills them in for a checkpoint. */
+/* The content of a digest: the hashes that describe the ledger and its state after the entry with
+ * the index `at`. Only a checkpoint uses `root`, `queues` and `positions`. The tracker leaves these
+ * three fields zero, and the node fills them in. */
 struct kz_digest_value {
     uint64_t at;
-    /* The value of `at` in the previous digest, or 0 if there is none. `results` is the hash of the
-     * results of the entries from `since` + 1 to `at`. */
+    /* The index up to which the previous digest covers the ledger, or 0 if this is the first
+     * digest. The field `results` hashes the results of the entries from `since` + 1 to `at`. */
     uint64_t since;
     uint32_t version; /* The version of the rules. */
     uint8_t state[KZ_ID_SIZE];
@@ -61,8 +63,9 @@ struct kz_digest_value {
 enum kz_digest_outcome {
     KZ_DIGEST_MATCH,
     KZ_DIGEST_MISMATCH, /* The local replay computed different values. */
-    /* The digest cannot be checked. The entry that it refers to is not eligible for a digest, is
-     * too old to be remembered, or is not later than the entry of the previous digest. */
+    /* The digest cannot be checked, because the tracker has no state hash for the entry that it
+     * refers to. Either no hash was taken at that entry, the hash is too old and was discarded, or
+     * an earlier digest already covers the entry. */
     KZ_DIGEST_UNKNOWN,
 };
 
@@ -73,47 +76,49 @@ void kz_digests_destroy(struct kz_digests *digests);     /* DIGESTS may be NULL.
 void kz_digests_record(struct kz_digests *digests, uint64_t index, enum kz_entry_type type,
                        enum kz_result result);
 
-/* Returns true if the last recorded entry is a point, which means that a later digest may refer to
- * it. RULES is the version of the rules in force after that entry. */
+/* Returns true if a later digest may refer to the last recorded entry, so that the state must be
+ * hashed now. RULES is the version of the rules in force after that entry. */
 bool kz_digests_is_point(const struct kz_digests *digests, uint32_t rules);
 
-/* Returns true if a new digest is due, because at least `interval` entries (see
- * kz_digests_create()) were recorded after the entry that the last digest refers to. */
+/* Returns true if a new digest is due. That is the case once the number of entries that no digest
+ * covers has reached the INTERVAL given to kz_digests_create(). */
 bool kz_digests_is_due(const struct kz_digests *digests);
 
-/* Returns true if an entry of type `publish` or `morning` (a territory's daily scheduled entries)
- * was accepted after the entry that the last digest refers to. */
+/* Returns true if an accepted `publish` or `morning` entry is not yet covered by a digest. These
+ * two types are a territory's daily scheduled entries. */
 bool kz_digests_has_moved(const struct kz_digests *digests);
 
 /* Returns true if a checkpoint of the last recorded entry must include the Merkle root of all queue
- * positions. That is the case if kz_digests_has_moved() is true, or if WAITING, the number of
- * waiting applications, is at most KZ_DIGEST_WAITING_MAX. */
+ * positions. It must in two cases:
+ * - An accepted `publish` or `morning` entry (the daily scheduled entries) is not yet covered by a
+ *   digest.
+ * - WAITING, the number of waiting applications, is at most KZ_DIGEST_WAITING_MAX. */
 bool kz_digests_has_positions(const struct kz_digests *digests, uint64_t waiting);
 
-/* Remembers the last recorded entry as a point, so that a later digest can refer to it. VERSION is
- * the version of the rules after that entry, and STATE is the hash of the state after it. */
+/* Stores STATE, the hash of the state after the last recorded entry, so that a later digest can
+ * refer to that entry. VERSION is the version of the rules in force after the entry. */
 void kz_digests_record_point(struct kz_digests *digests, uint32_t version,
                              const uint8_t state[static KZ_ID_SIZE]);
 
-/* Computes the values for the next digest, which refers to the newest point (entry that is eligible
- * for a digest). Returns false if no point is waiting for a digest. The cost is linear in the
- * number of entries that no digest covers yet. */
+/* Computes the content of the next digest, from the newest state hash that the tracker has stored.
+ * Returns false if no stored hash is waiting for a digest. The cost is linear in the number of
+ * entries that no digest covers yet. */
 bool kz_digests_next(const struct kz_digests *digests, struct kz_digest_value *out_value);
 
-/* Returns the index, the rules version and the hashes of the state and the results that ENTRY
- * contains, if it is a `digest` or `checkpoint` entry. For any other type of entry, the returned
- * `at` is 0. */
+/* Extracts the fields that `digest` and `checkpoint` entries have in common: the index `at`, the
+ * version of the rules, the state hash and the hash of the results. If ENTRY has another type, the
+ * returned `at` is 0. */
 struct kz_digest_fields kz_digests_claim(const struct kz_entry *entry);
 
-/* Compares CLAIMED, the values in a `digest` or `checkpoint` entry, with those of the local replay.
- * Call this before that entry itself is recorded.
+/* Compares the hashes that a `digest` or `checkpoint` entry states (CLAIMED) with those of the
+ * local replay. Call this before passing that entry to kz_digests_record().
  *
- * CLAIMED then counts as the last digest, even if its hashes are wrong, so the next digest must
- * refer to a later entry. There are two exceptions, which leave the tracker unchanged: the entry
- * `at` has not been recorded yet, or the previous digest already covers it.
+ * The tracker then treats all entries up to the index CLAIMED->at as covered, even if the hashes
+ * differ. It stays unchanged, however, if that index is already covered or has not been recorded
+ * yet.
  *
- * OUT_OWN receives the locally computed values, unless the function returns KZ_DIGEST_UNKNOWN. The
- * cost is linear in the number of entries that no digest covers yet.
+ * OUT_OWN receives the local hashes, unless the function returns KZ_DIGEST_UNKNOWN. The cost is
+ * linear in the number of entries that no digest covers yet.
  */
 enum kz_digest_outcome kz_digests_check(struct kz_digests *digests,
                                         const struct kz_digest_fields *claimed,
@@ -124,16 +129,15 @@ enum kz_digest_outcome kz_digests_check(struct kz_digests *digests,
 bool kz_digest_values_match(const struct kz_digest_value *a, const struct kz_digest_value *b);
 bool kz_digest_values_equal(const struct kz_digest_value *a, const struct kz_digest_value *b);
 
-/* Returns the index of the last recorded entry. */
+/* Returns the index of the last entry that was passed to kz_digests_record(). */
 uint64_t kz_digests_recorded_index(const struct kz_digests *digests);
 /* Returns the index of the entry that the last digest refers to, or 0 if there is no digest yet. */
 uint64_t kz_digests_last(const struct kz_digests *digests);
-/* Returns the number of points (entries that are eligible for a digest) that no digest covers
- * yet. */
+/* Returns the number of stored state hashes that are newer than the last digest. */
 uint32_t kz_digests_points(const struct kz_digests *digests);
 
-/* Writes the tracker to a state image, as three blocks with TAG. They hold its counters, the
- * entries that are eligible for a digest, and the results that no digest covers yet. */
+/* Writes the tracker to a state image, as three blocks that are labelled with TAG. The blocks hold
+ * the tracker's counters, its stored state hashes, and the results that no digest covers yet. */
 void kz_digests_save(const struct kz_digests *digests, uint32_t tag,
                      struct kz_image_writer *writer);
 

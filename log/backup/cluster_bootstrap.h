@@ -23,22 +23,25 @@ struct kz_cluster_bootstrap {
      * new cluster's nodes, so that the same bootstrap gets the same id on every machine. */
     uint8_t cluster[KZ_ID_SIZE];
     struct kz_membership_fields members;
-    /* The KZ_HASH_SIZE bytes of the new administrator's key hash, or NULL to create none. */
+    /* The hash of the new administrator's public key (KZ_HASH_SIZE bytes), or NULL if no
+     * administrator is to be created. */
     const uint8_t *administrator;
     uint32_t actor; /* The numeric ID that the new administrator gets in the ledger. */
     uint64_t index; /* The index of the new `membership` entry. */
     uint64_t term;
 };
 
-/* Fills in the cluster id, the index and the term of BOOTSTRAP. LOG may already end with the
- * entries of this bootstrap.
- * Errors: KZ_NOT_FOUND (the ledger is empty), KZ_USAGE (the requested id is that of LOG's current
- * cluster, so two clusters could run with the same id), and those of kz_log_read(). */
+/* Fills in BOOTSTRAP with the new cluster's id, and with the index and term of its `membership`
+ * entry. This also works if an earlier run of the same bootstrap has already appended its entries
+ * to LOG.
+ * Errors: KZ_NOT_FOUND (the ledger is empty), KZ_USAGE (the requested cluster id is the one that
+ * LOG already has, so two clusters would share it), and those of kz_log_read(). */
 enum kz_status kz_cluster_bootstrap_prepare(struct kz_cluster_bootstrap *bootstrap,
                                             struct kz_log *log, struct kz_error *error);
 
-/* Checks whether LOG already has the entries of BOOTSTRAP, which must have been prepared.
- * Errors: KZ_NOT_FOUND (it does not; ERROR may be unset), KZ_IO, KZ_NO_MEMORY. */
+/* Returns KZ_OK if LOG already contains the entries that BOOTSTRAP would append, and KZ_NOT_FOUND
+ * if it does not. In the latter case ERROR may be unset. Call kz_cluster_bootstrap_prepare() first.
+ * Errors: KZ_IO, KZ_NO_MEMORY. */
 enum kz_status kz_cluster_bootstrap_find(const struct kz_cluster_bootstrap *bootstrap,
                                          struct kz_log *log, struct kz_error *error);
 
@@ -49,8 +52,9 @@ enum kz_status kz_cluster_bootstrap_run(struct kz_cluster_bootstrap *bootstrap,
                                         const char *directory, struct kz_log *log,
                                         struct kz_error *error);
 
-/* The two steps of a bootstrap. The first appends its entries unless LOG already has them. The
- * second writes the identity file, with the new cluster id and term. */
+/* These two functions are the steps of a bootstrap. The first appends the new cluster's entries to
+ * LOG, unless they are already there. The second writes the identity file, with the new cluster id
+ * and term. */
 enum kz_status kz_cluster_bootstrap_append(struct kz_cluster_bootstrap *bootstrap,
                                            struct kz_log *log, struct kz_error *error);
 enum kz_status kz_cluster_bootstrap_write_identity(const struct kz_cluster_bootstrap *bootstrap,

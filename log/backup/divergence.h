@@ -12,14 +12,15 @@
 
 #include "log/log.h"
 
-/* Finds the last index, up to LAST, at which both ledgers have the same entry. OUT_SHARED is 0 if
- * there is none. If an entry is corrupted, only the terms are compared.
+/* Finds the last index, up to LAST, at which both ledgers have the same entry. OUT_SHARED receives
+ * that index, or 0 if there is none. If an entry is corrupted in either ledger, the two entries
+ * count as the same if their Raft terms are equal.
  * Errors: KZ_IO, KZ_NO_MEMORY. */
 enum kz_status kz_divergence_point_find(struct kz_log *one, struct kz_log *other, uint64_t last,
                                         uint64_t *out_shared, struct kz_error *error);
 
-/* Counts the commands, which are the entries with a request id, after SHARED and up to LAST.
- * Corrupted entries are not counted. Errors: KZ_IO, KZ_NO_MEMORY. */
+/* Counts the client commands among the entries SHARED + 1 to LAST of LOG. An entry is a command if
+ * it has a request id. Corrupted entries are not counted. Errors: KZ_IO, KZ_NO_MEMORY. */
 enum kz_status kz_divergence_point_count_commands(struct kz_log *log, uint64_t shared,
                                                   uint64_t last, uint64_t *out_count,
                                                   struct kz_error *error);

@@ -25,7 +25,8 @@ static uint32_t larger(uint32_t a, uint32_t b)
     return a > b ? a : b;
 }
 
-/* Decodes the record of ENTRY, and updates END with it. */
+/* Checks that the record of ENTRY can be decoded, and updates END, the summary of the entries read
+ * so far. */
 static enum kz_status check(struct kz_ledger_end *end, const struct kz_copied_entry *entry,
                             struct kz_error *error)
 {

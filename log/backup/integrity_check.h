@@ -18,10 +18,10 @@ struct kz_ledger_end {
     uint32_t actor;
 };
 
-/* Reads and checks all of LOG. The entries are also added to COPY, unless it is NULL. VERB, such as
- * "checked", labels the progress line on a terminal.
- * Errors: KZ_CORRUPT and KZ_NEWER (ERROR names the index), KZ_IO, KZ_NO_MEMORY, and those of
- * kz_ledger_copy_add(). */
+/* Reads and checks all of LOG. If COPY is not NULL, each entry is also added to that new ledger.
+ * VERB is the first word of the progress line on a terminal, such as "checked".
+ * Errors: KZ_CORRUPT and KZ_NEWER (ERROR names the index), KZ_IO, KZ_NO_MEMORY, and any error from
+ * writing to COPY. */
 enum kz_status kz_integrity_check_run(struct kz_log *log, const char *verb,
                                       struct kz_ledger_copy *copy, struct kz_ledger_end *out_end,
                                       struct kz_error *error);

@@ -16,8 +16,8 @@ struct kz_ledger_copy {
     struct kz_batch *batch; /* The entries that have not been written yet. */
     uint64_t last_index;
     uint64_t last_term;
-    /* True once an entry has arrived that was not applied and so has no result. Entries are applied
-     * in order, so no later entry may have a result. */
+    /* True once an entry without a result has been added. Such an entry was never applied. Entries
+     * are applied in order, so no later entry may have a result either. */
     bool is_tail;
     /* The number of entries at the beginning of the batch that have a result. */
     uint32_t result_count;

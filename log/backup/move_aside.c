@@ -13,7 +13,8 @@
 
 #define FOLDERS_MAX 1000
 
-/* The files and folders that are moved, in addition to the file `identity`. */
+/* The files and folders that are moved in addition to `identity`: the LMDB ledger, the write-ahead
+ * log, the high-water mark, the state images and the queue change index. */
 static const char *const parts[] = {"ledger", "journal", "reached", "state", "trail"};
 
 #define PART_COUNT (sizeof parts / sizeof parts[0])

@@ -86,11 +86,12 @@ void kz_restore_finish(struct kz_restore *restore)
     restore->former_batch = NULL;
 }
 
-/* Assigns an unused actor ID to the new administrator.
- * Errors: KZ_USAGE (the ledger's version of the rules does not allow a bootstrap to create an
- * administrator). */
-static enum kz_status number_administrator(struct kz_cluster_bootstrap *bootstrap,
-                                           const struct kz_ledger_end *end, struct kz_error *error)
+/* Assigns an unused actor ID to the new administrator, if BOOTSTRAP creates one.
+ * Errors: KZ_USAGE (the ledger's version of the rules is too old to create an administrator in a
+ * restore). */
+static enum kz_status assign_administrator_id(struct kz_cluster_bootstrap *bootstrap,
+                                              const struct kz_ledger_end *end,
+                                              struct kz_error *error)
 {
     if (bootstrap->administrator == NULL) return KZ_OK;
     bootstrap->actor = end->actor < UINT32_MAX ? end->actor + 1 : 1;
@@ -132,8 +133,9 @@ static bool is_same_single_node(const struct kz_restore *restore,
            existing->id == wanted->id && is_same_text(existing->peer, wanted->peer);
 }
 
-/* Appends the new cluster's `membership` entry to the ledger in DATA. The identity file is blank in
- * the meantime, so that no node can start there. */
+/* Restores a ledger that is already in the data directory, by appending the new cluster's
+ * `membership` entry. The identity file is blanked before the append and rewritten after it, so
+ * that no node can start on a half-restored directory. */
 static enum kz_status bootstrap_in_place(struct kz_restore *restore, struct kz_source *source,
                                          struct kz_error *error)
 {
@@ -175,9 +177,9 @@ static enum kz_status bootstrap_in_place(struct kz_restore *restore, struct kz_s
 /* Returns the index of the last entry in EXISTING that a restore must not discard silently.
  * Normally that is the ledger's last entry.
  *
- * The ledger may end with entries that an earlier restore appended. If IDENTITY has no node id, no
- * node has started on the ledger since then. Nobody depends on those entries, so they are
- * excluded.
+ * The exception is a ledger that an earlier restore produced and that no node has started on, so
+ * that IDENTITY has no node id. Nobody depends on the entries which that restore appended, so the
+ * index before them is returned.
  */
 static uint64_t find_last(const struct kz_log *existing, const struct kz_identity *identity)
 {
@@ -192,15 +194,14 @@ static uint64_t find_last(const struct kz_log *existing, const struct kz_identit
     return ends_with_bootstrap ? memberships[membership_count - 1] - 1 : last;
 }
 
-/* Checks that SOURCE may replace the EXISTING ledger in DATA.
+/* Checks that the ledger SOURCE may replace the ledger EXISTING.
  *
  * The restore is refused if EXISTING has client commands that SOURCE lacks. Those commands may have
  * been acknowledged, so only the operator can decide to discard them.
  *
- * Entries that the nodes generated, such as clock entries, can be generated again by the new
- * cluster. If SOURCE lacks only such entries, the restore is allowed in two cases:
- * - SOURCE has commands that EXISTING lacks.
- * - SOURCE is at least as recent as EXISTING.
+ * If no command would be lost, SOURCE can lack only entries that the nodes generated, and the new
+ * cluster can generate those again. The restore is then allowed if SOURCE has additional commands,
+ * or is at least as recent as EXISTING. An older SOURCE that adds no commands is refused.
  */
 static enum kz_status check_replaceable(const struct kz_restore *restore, struct kz_log *source,
                                         struct kz_log *existing, const struct kz_identity *identity,
@@ -213,8 +214,9 @@ static enum kz_status check_replaceable(const struct kz_restore *restore, struct
     uint64_t last = find_last(existing, identity);
     uint64_t term = kz_terms_find(runs, count, last);
     bool is_newer = term > end->term || (term == end->term && last > end->index);
-    /* If SOURCE has a later Raft term, the leader of that term may have overwritten the unapplied
-     * entries of EXISTING. In that case, only the applied entries of EXISTING are counted. */
+    /* Decide up to which index the commands in EXISTING count as worth keeping. Normally all do. If
+     * SOURCE has a later Raft term, however, that term's leader may have overwritten the unapplied
+     * entries of EXISTING, so only the applied ones count. */
     uint64_t counted = term < end->term ? kz_log_applied_index(existing) : last;
     uint64_t shared = 0;
     uint64_t existing_count = 0;
@@ -246,8 +248,9 @@ static enum kz_status check_replaceable(const struct kz_restore *restore, struct
                         data, last, term, restore->source, end->index, end->term, data, data, data);
 }
 
-/* Checks whether the ledger in DATA may be replaced, or whether this restore was already completed
- * there. A missing or corrupted ledger may always be replaced. */
+/* Checks that the ledger in the destination directory may be replaced. A missing or corrupted
+ * ledger always may. If the ledger is already the result of this restore, the function sets
+ * `was_done`, and writes the identity file if that step is still missing. */
 static enum kz_status check_existing(struct kz_restore *restore, struct kz_log *source,
                                      struct kz_error *error)
 {
@@ -292,7 +295,7 @@ static enum kz_status build_and_install(struct kz_restore *restore, const struct
     struct kz_cluster_bootstrap *bootstrap = &restore->bootstrap;
     enum kz_status status = kz_ledger_copy_create(draft->draft_path, &copy, error);
     if (status == KZ_OK) status = kz_integrity_check_run(log, "restored", copy, &end, error);
-    if (status == KZ_OK) status = number_administrator(bootstrap, &end, error);
+    if (status == KZ_OK) status = assign_administrator_id(bootstrap, &end, error);
     if (status == KZ_OK) status = kz_ledger_copy_finish(copy, error);
     if (status == KZ_OK)
         status = kz_cluster_bootstrap_append(bootstrap, kz_ledger_copy_log(copy), error);
@@ -326,7 +329,7 @@ enum kz_status kz_restore_run(struct kz_restore *restore, struct kz_source *sour
     enum kz_status status = kz_file_owner_become(restore->data, error);
     if (status == KZ_OK && is_in_place) {
         status = kz_integrity_check_run(source->log, "checked", NULL, &end, error);
-        if (status == KZ_OK) status = number_administrator(&restore->bootstrap, &end, error);
+        if (status == KZ_OK) status = assign_administrator_id(&restore->bootstrap, &end, error);
         if (status == KZ_OK) status = bootstrap_in_place(restore, source, error);
     } else if (status == KZ_OK) {
         status = copy_to_data(restore, source->log, error);

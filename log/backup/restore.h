@@ -32,12 +32,14 @@ struct kz_restore {
      * used. */
     struct kz_cluster_bootstrap bootstrap;
 
-    /* The restore sets the remaining fields, so that the caller can report them to the user. */
+    /* The fields from here on are outputs, which the caller can report to the user. */
     struct kz_ledger_end end; /* The last entry of SOURCE. */
     /* The number of entries at the end of SOURCE that have not been applied. */
     uint64_t unapplied_count;
-    bool was_done; /* True if DATA already belongs to the new cluster. */
-    /* The folder to which DATA's old content was moved, or an empty string if there was none. */
+    /* True if the directory `data` already belonged to the new cluster before this restore. */
+    bool was_done;
+    /* The folder to which the old content of `data` was moved, or an empty string if nothing was
+     * moved. */
     char moved_to[KZ_PATH_SIZE];
     /* The nodes of the old cluster, from the last `membership` entry in SOURCE. The count is 0 if
      * there is no such entry. */
@@ -55,8 +57,8 @@ enum kz_status kz_restore_begin(struct kz_restore *restore, struct kz_source *ou
                                 struct kz_error *error);
 
 /* Performs the restore, and closes SOURCE.
- * Errors: KZ_EXISTS (DATA is neither empty nor a node's directory, or it has entries that would be
- * lost), KZ_LOCKED, KZ_CORRUPT, KZ_NO_SPACE, KZ_IO. */
+ * Errors: KZ_EXISTS (the destination directory holds unrelated files, or entries that the restore
+ * would lose), KZ_LOCKED, KZ_CORRUPT, KZ_NO_SPACE, KZ_IO. */
 enum kz_status kz_restore_run(struct kz_restore *restore, struct kz_source *source,
                               struct kz_error *error);
 void kz_restore_finish(struct kz_restore *restore);

@@ -18,9 +18,9 @@ struct kz_staging {
     char draft_path[KZ_STAGING_PATH_SIZE];
 };
 
-/* Locks the directory PATH, creating it if necessary, and creates an empty subdirectory (the draft)
- * in which to build a ledger. A draft left by an interrupted run is removed. PATH must be empty or,
- * with MAY_BE_NODE, the directory of a node.
+/* Prepares the directory PATH for building a new ledger. It creates PATH if necessary, locks it,
+ * and creates an empty temporary subdirectory, replacing any that an interrupted run left. PATH
+ * must be empty, but if MAY_BE_NODE is true it may also be a node's data directory.
  * Errors: KZ_EXISTS (PATH holds something else), KZ_LOCKED, KZ_IO. */
 enum kz_status kz_staging_open(const char *path, bool may_be_node, struct kz_staging *out_directory,
                                struct kz_error *error);

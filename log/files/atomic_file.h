@@ -20,9 +20,9 @@ struct kz_atomic_file {
     mode_t mode;              /* The file's permissions. The umask does not apply. */
     const struct stat *owner; /* If not NULL, the file gets this user and group. */
     bool create_only;         /* If true, an existing file is kept, and that is not an error. */
-    /* True if no other process writes this file at the same time. The temporary file is then
-     * PATH.new, so the next write removes what a crash left behind. Otherwise it has a random
-     * name. */
+    /* True if no other process writes this file at the same time. A sole writer always names its
+     * temporary file PATH.new, so each write replaces any leftover from a crash. If this is false,
+     * the temporary file gets a random name. */
     bool is_sole_writer;
 };
 

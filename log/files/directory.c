@@ -79,8 +79,8 @@ enum kz_status kz_directory_make(const char *path, struct kz_error *error)
     }
     enum kz_status status = kz_path_join(path, "..", parent, error);
     if (status == KZ_OK) status = kz_directory_sync_entry(parent, path, error);
-    /* If the sync failed, the directory is removed again. Otherwise the next attempt would find it
-     * and assume that it is durable. */
+    /* Remove the new directory if the sync failed. If it stayed, the next attempt would find it and
+     * wrongly assume that it is durable. */
     if (status != KZ_OK) (void)rmdir(path);
     return status;
 }
@@ -138,9 +138,10 @@ static void write_pid(int file)
     }
 }
 
-/* Opens the lock file at PATH. With IS_READER, a file without write permission is opened read-only,
- * which is enough to lock it. Returns a descriptor, or -1 with errno set. EROFS means that there is
- * no lock file and that none can be created. */
+/* Opens or creates the lock file at PATH. It falls back to opening the file read-only, which is
+ * enough to lock it, if the file system is read-only or if IS_READER is true and write permission
+ * is denied. Returns a descriptor, or -1 with errno set. EROFS means that the file does not exist
+ * and cannot be created. */
 static int open_lock(const char *path, bool is_reader)
 {
     int file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, FILE_MODE);

@@ -15,10 +15,13 @@
 enum kz_status kz_path_join(const char *directory, const char *name,
                             char out_path[static KZ_PATH_SIZE], struct kz_error *error);
 
-/* Takes an exclusive lock on DIRECTORY/lock. With CREATE, the directory is created if it does not
- * exist. Pass OUT_LOCK to kz_directory_unlock(). Without CREATE, a read-only directory that has no
- * lock file is accepted unlocked, and OUT_LOCK is then -1.
- * Errors: KZ_LOCKED (ERROR names the process that holds the lock), KZ_NOT_FOUND, KZ_IO. */
+/* Takes an exclusive lock on DIRECTORY/lock. Pass OUT_LOCK to kz_directory_unlock() to release it.
+ *
+ * If CREATE is true, a missing directory is created. If it is false and the directory is read-only
+ * and has no lock file, the function succeeds without locking and sets OUT_LOCK to -1.
+ *
+ * Errors: KZ_LOCKED (ERROR names the process that holds the lock), KZ_NOT_FOUND, KZ_IO.
+ */
 enum kz_status kz_directory_lock(const char *directory, bool create, int *out_lock,
                                  struct kz_error *error);
 void kz_directory_unlock(int lock);

@@ -79,9 +79,13 @@ static enum kz_status create(const char *path, const uint8_t copy[static KZ_COPY
     return kz_atomic_file_write(path, &file, error);
 }
 
-/* Writes COPY over both halves of the open FILE, whose current bytes are OLD. If an earlier write
- * was interrupted, the first half may be the only intact one. It is then copied to the second half
- * before it is overwritten, so that a crash cannot destroy both. */
+/* Overwrites both halves of the open FILE with COPY, the first half first. OLD is the file's
+ * current content.
+ *
+ * After an interrupted write, the first half may be the only intact one, and a crash while
+ * overwriting it would leave none. So if the first half is intact and the second differs, the
+ * second is repaired beforehand.
+ */
 static enum kz_status rewrite(int file, const char *path, const char *name,
                               const uint8_t old[static KZ_SMALL_FILE_SIZE],
                               const uint8_t copy[static KZ_COPY_SIZE], struct kz_error *error)

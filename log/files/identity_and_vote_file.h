@@ -32,7 +32,9 @@ enum kz_status kz_node_file_write(const char *directory, const char *name,
                                   const uint8_t content[static KZ_CONTENT_SIZE],
                                   struct kz_error *error);
 
-/* These read and write DIRECTORY/identity. Their errors are those of the two functions above. */
+/* These read and durably write DIRECTORY/identity, which holds the node's identity, term and vote.
+ * Errors when reading: KZ_NOT_FOUND, KZ_CORRUPT, KZ_NEWER, KZ_IO. When writing: KZ_IO,
+ * KZ_NO_SPACE. */
 enum kz_status kz_identity_read(const char *directory, struct kz_identity *out_identity,
                                 struct kz_vote *out_vote, struct kz_error *error);
 enum kz_status kz_identity_write(const char *directory, const struct kz_identity *identity,

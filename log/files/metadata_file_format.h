@@ -38,8 +38,8 @@
 #define KZ_CONTENT_OFFSET  16
 #define KZ_CONTENT_SIZE    (KZ_COPY_SIZE - KZ_CONTENT_OFFSET - 8)
 
-/* Encodes CONTENT, with a header and a checksum, as one of the two copies that the file NAME
- * consists of. NAME has at most 8 characters. */
+/* Encodes CONTENT for the file NAME, adding a header and a checksum. The file stores OUT_COPY
+ * twice, for redundancy. NAME has at most 8 characters. */
 void kz_small_file_encode(const char *name, const uint8_t content[static KZ_CONTENT_SIZE],
                           uint8_t out_copy[static KZ_COPY_SIZE]);
 
@@ -47,8 +47,9 @@ void kz_small_file_encode(const char *name, const uint8_t content[static KZ_CONT
  * Errors: KZ_CORRUPT, KZ_NEWER (a newer format). */
 enum kz_status kz_small_file_check(const char *name, const uint8_t copy[static KZ_COPY_SIZE]);
 
-/* Finds the content in the BYTES of the file NAME. It comes from the first copy, or from the second
- * if the first is corrupted. OUT_CONTENT points to KZ_CONTENT_SIZE bytes inside BYTES.
+/* Validates BYTES, the whole file NAME, which stores its content twice. OUT_CONTENT receives a
+ * pointer to the KZ_CONTENT_SIZE bytes of content in the first copy, or in the second if the first
+ * is corrupted.
  * Errors: KZ_CORRUPT (both copies are corrupted), KZ_NEWER. */
 enum kz_status kz_small_file_decode(const char *name,
                                     const uint8_t bytes[static KZ_SMALL_FILE_SIZE],
@@ -76,7 +77,8 @@ struct kz_vote {
 void kz_identity_encode(const struct kz_identity *identity, const struct kz_vote *vote,
                         uint8_t out_content[static KZ_CONTENT_SIZE]);
 
-/* Decodes CONTENT. Returns false if kz_identity_encode() could not have written it. */
+/* Decodes the content of the identity file. Returns false if CONTENT is not a valid encoding of an
+ * identity and a vote. */
 bool kz_identity_decode(const uint8_t content[static KZ_CONTENT_SIZE],
                         struct kz_identity *out_identity, struct kz_vote *out_vote);
 

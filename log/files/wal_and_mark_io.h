@@ -49,7 +49,7 @@ enum kz_status kz_wal_file_read(const struct kz_append_file *file, size_t offset
  * stores each field in 8 bytes. */
 struct kz_high_water_mark {
     uint64_t transaction; /* The number of the last LMDB transaction. */
-    uint64_t records;     /* The number of WAL records written after that transaction. */
+    uint64_t records;     /* The number of WAL records written since the last LMDB commit. */
 };
 
 /* Reads the high-water mark from DIRECTORY/reached. A missing or corrupted file yields zeros,

@@ -43,8 +43,8 @@ struct kz_head {
     bool has_wal;
 };
 
-/* Reads and validates the head. Errors: KZ_MALFORMED (there is no head), KZ_NEWER, KZ_CORRUPT,
- * KZ_IO. */
+/* Reads and validates the ledger's summary row. Errors: KZ_MALFORMED (the row does not exist),
+ * KZ_NEWER (a newer format), KZ_CORRUPT, KZ_IO. */
 enum kz_status kz_head_read(struct kz_transaction *transaction, struct kz_head *out_head);
 enum kz_status kz_head_write(struct kz_transaction *transaction, struct kz_head *head);
 

@@ -59,8 +59,8 @@ static bool has_valid_checksum(const struct kz_row *row, size_t size)
 
 /* ---- All tables ---- */
 
-/* Returns true if ROW, which gives the first index of a Raft term, is intact and can follow the
- * terms that are already in TERM_INDEX. */
+/* Returns true if ROW of the table `runs` is intact and in order. Such a row holds a Raft term and
+ * that term's first index. Both must be greater than those of the last term in TERM_INDEX. */
 static bool is_next_run(const struct kz_term_index *term_index, const struct kz_row *row)
 {
     if (!has_valid_checksum(row, TERM_SIZE)) return false;
@@ -129,7 +129,8 @@ static uint64_t checksum(uint64_t index, const uint8_t *row, size_t size)
     return kz_hash64(row + CHECKSUM_SIZE, size - CHECKSUM_SIZE, index);
 }
 
-/* Writes entry I of BATCH into a row that PUT allocates. */
+/* Stores entry I of BATCH as a row of the table `entries`. PUT is the function that allocates the
+ * row, either by appending it or by replacing an existing one. */
 static enum kz_status write_row(struct kz_transaction *transaction, const struct kz_batch *batch,
                                 uint32_t i, kz_store_table_put *put)
 {
@@ -207,14 +208,15 @@ enum kz_status kz_entries_drop_from(struct kz_transaction *transaction, struct k
     return status;
 }
 
-/* Finds and validates the row of entry INDEX. If FOLLOWS is true, the cursor is on the previous
- * entry's row, so the next row is tried first. If that row has another key, which may be corrupted,
- * the entry is looked up by its index instead. */
-static enum kz_status find_row(struct kz_transaction *transaction, uint64_t index, bool follows,
-                               struct kz_row *out_row)
+/* Finds and validates the row of entry INDEX. If IS_SEQUENTIAL is true, the table's cursor is on
+ * the previous entry, so the function first tries to advance the cursor. A corrupted key can make
+ * that step arrive at the wrong row. The function then falls back to a lookup by INDEX. */
+static enum kz_status find_row(struct kz_transaction *transaction, uint64_t index,
+                               bool is_sequential, struct kz_row *out_row)
 {
-    enum kz_status status =
-        follows ? kz_store_table_next(transaction, KZ_STORE_TABLE_ENTRIES, out_row) : KZ_NOT_FOUND;
+    enum kz_status status = is_sequential
+                                ? kz_store_table_next(transaction, KZ_STORE_TABLE_ENTRIES, out_row)
+                                : KZ_NOT_FOUND;
     if (status == KZ_NOT_FOUND || (status == KZ_OK && out_row->key != index))
         status = kz_store_table_find(transaction, KZ_STORE_TABLE_ENTRIES, index, out_row);
     if (status == KZ_NOT_FOUND) return damaged(transaction, index, "it is missing");
@@ -245,9 +247,9 @@ static enum kz_status fill(struct kz_transaction *transaction, struct kz_batch *
     return KZ_OK;
 }
 
-/* Compares the Raft terms of BATCH with the table `runs`, which gives the first index of each term.
- * If the disk lost a page write, the page can still hold an old entry that a later leader replaced.
- * Such an entry has a valid checksum, so only its term reveals it. */
+/* Checks the Raft term of each entry in BATCH against the table `runs`, which gives the first index
+ * of each term. This detects a write that the disk lost. The page then still holds an old entry,
+ * which a later leader had replaced. The old entry has a valid checksum, but the wrong term. */
 static enum kz_status check_terms(struct kz_transaction *transaction, const struct kz_batch *batch)
 {
     for (uint32_t left = batch->count; left > 0;) {

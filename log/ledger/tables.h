@@ -29,8 +29,9 @@
 enum kz_status kz_tables_read_term_index(struct kz_transaction *transaction,
                                          struct kz_term_index *term_index);
 
-/* Checks that the tables end where the summary row HEAD says they do. TERM_INDEX must have been
- * read from the same tables. */
+/* Checks that the tables agree with HEAD, the ledger's summary row. It compares the last entry's
+ * index and term, the last block of results, and the numbers of terms and memberships. TERM_INDEX
+ * must have been read from the same tables. */
 enum kz_status kz_tables_check(struct kz_transaction *transaction, const struct kz_head *head,
                                const struct kz_term_index *term_index);
 
@@ -41,13 +42,14 @@ enum kz_status kz_tables_check(struct kz_transaction *transaction, const struct 
 enum kz_status kz_entries_append(struct kz_transaction *transaction, struct kz_head *head,
                                  const struct kz_batch *batch);
 
-/* Drops the entries from INDEX on, and their rows in the tables `runs` and `memberships`.
- * TERM_INDEX must cover all entries, and is not changed. */
+/* Truncates the ledger: deletes the entries from INDEX on, and their rows in the tables `runs` and
+ * `memberships`. TERM_INDEX must describe the ledger before the truncation, and is not changed. */
 enum kz_status kz_entries_drop_from(struct kz_transaction *transaction, struct kz_head *head,
                                     const struct kz_term_index *term_index, uint64_t index);
 
-/* Reads up to COUNT entries from FIRST on, as kz_log_read() does. Errors: KZ_NOT_FOUND (FIRST is
- * after the last entry). */
+/* Reads entries from index FIRST on into a new batch, and verifies their checksums and terms. The
+ * batch has at most COUNT entries, SIZE_MAX bytes and 64 MiB, but always includes entry FIRST.
+ * Errors: KZ_NOT_FOUND (FIRST is after the last entry). */
 enum kz_status kz_entries_read(struct kz_transaction *transaction, const struct kz_head *head,
                                uint64_t first, uint32_t count, size_t size_max,
                                struct kz_batch **out_batch);
@@ -59,9 +61,8 @@ enum kz_status kz_entries_find(struct kz_transaction *transaction,
 
 /* Repairs the row of one entry. ENTRY is a batch that holds only the correct entry. The existing
  * row may be corrupted, missing, or intact but from another term.
- * Errors: KZ_CORRUPT if the existing row is corrupted and its size differs from the correct size.
- * LMDB itself stores a row's size, so its own pages are then corrupted, and must not be written
- * to. */
+ * Errors: KZ_CORRUPT if the existing row is corrupted and also has the wrong size. A row's size is
+ * part of LMDB's page structure, so the page itself is then corrupted and is unsafe to write to. */
 enum kz_status kz_entries_restore(struct kz_transaction *transaction, const struct kz_batch *entry);
 
 /* ---- Results ---- */
@@ -70,7 +71,8 @@ enum kz_status kz_entries_restore(struct kz_transaction *transaction, const stru
 enum kz_status kz_blocks_append(struct kz_transaction *transaction, struct kz_head *head,
                                 const uint8_t *results, uint32_t count);
 
-/* Copies the results of COUNT entries from FIRST_INDEX on to OUT.
+/* Copies the results of COUNT consecutive entries to OUT, one byte each, starting with entry
+ * FIRST_INDEX.
  * Errors: KZ_NOT_FOUND (one of the entries has no stored result yet). */
 enum kz_status kz_blocks_read(struct kz_transaction *transaction, const struct kz_head *head,
                               uint64_t first_index, uint32_t count, uint8_t *out);
@@ -84,9 +86,10 @@ uint64_t kz_blocks_first(uint64_t index);
 enum kz_status kz_blocks_find(struct kz_transaction *transaction, uint64_t first_index,
                               struct kz_row *out_row);
 
-/* Rewrites the block at FIRST_INDEX with RESULTS, unless it is intact.
- * Errors: KZ_CORRUPT if the existing row does not have the size of a block. LMDB itself stores a
- * row's size, so its own pages are then corrupted, and must not be written to. */
+/* Repairs the block of results that begins with entry FIRST_INDEX, by overwriting it with RESULTS.
+ * An intact block is left unchanged.
+ * Errors: KZ_CORRUPT if the existing row has the wrong size. A row's size is part of LMDB's page
+ * structure, so the page itself is then corrupted and is unsafe to write to. */
 enum kz_status kz_blocks_restore(struct kz_transaction *transaction, uint64_t first_index,
                                  const uint8_t results[static KZ_RESULTS_PER_BLOCK]);
 

@@ -9,7 +9,8 @@
 
 uint64_t kz_terms_find(const struct kz_term_run *runs, uint32_t count, uint64_t index)
 {
-    /* The runs before LOW begin at or before INDEX, and the runs from HIGH on begin after it. */
+    /* A binary search. The elements of RUNS before LOW have a first index of at most INDEX, and
+     * those from HIGH on have a greater one. */
     uint32_t low = 0;
     uint32_t high = count;
     while (low < high) {

@@ -19,8 +19,9 @@ struct kz_term_index {
 
 void kz_term_index_finish(struct kz_term_index *term_index);
 
-/* These add to the index, respectively: a Raft term that begins at FIRST_INDEX, a `membership`
- * entry at INDEX, and all new terms and `membership` entries in BATCH. */
+/* These three functions extend TERM_INDEX. The first adds a Raft TERM that begins at FIRST_INDEX.
+ * The second adds the `membership` entry at INDEX. The third adds all new terms and `membership`
+ * entries that BATCH contains. */
 void kz_term_index_add_run(struct kz_term_index *term_index, uint64_t first_index, uint64_t term);
 void kz_term_index_add_membership(struct kz_term_index *term_index, uint64_t index);
 void kz_term_index_add(struct kz_term_index *term_index, const struct kz_batch *batch);

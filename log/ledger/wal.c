@@ -37,8 +37,8 @@ static size_t round_up(size_t size)
     return (size + ALIGNMENT - 1) & ~(ALIGNMENT - 1);
 }
 
-enum kz_status kz_wal_append(struct kz_wal *wal, uint64_t head, const struct kz_log_write *write,
-                             struct kz_error *error)
+enum kz_status kz_wal_append(struct kz_wal *wal, uint64_t checksum_seed,
+                             const struct kz_log_write *write, struct kz_error *error)
 {
     uint32_t count = 0;
     size_t size = HEADER_SIZE + write->result_count;
@@ -60,7 +60,7 @@ enum kz_status kz_wal_append(struct kz_wal *wal, uint64_t head, const struct kz_
         kz_write_bytes(&writer, write->batches[i]->bytes, write->batches[i]->size);
     kz_write_bytes(&writer, write->results, write->result_count);
     KZ_ASSERT(!writer.failed);
-    kz_put_u64(buffer, kz_hash64(buffer + CHECKSUM_SIZE, size - CHECKSUM_SIZE, head));
+    kz_put_u64(buffer, kz_hash64(buffer + CHECKSUM_SIZE, size - CHECKSUM_SIZE, checksum_seed));
     memset(buffer + size, 0, padded_size - size);
     enum kz_status status = kz_wal_file_write(&wal->file, wal->end, buffer, padded_size, error);
     if (status == KZ_OK) status = kz_wal_file_sync(&wal->file, error);
@@ -70,10 +70,10 @@ enum kz_status kz_wal_append(struct kz_wal *wal, uint64_t head, const struct kz_
     return KZ_OK;
 }
 
-/* Reads the record at OFFSET into the WAL's buffer. HEAD is the seed of its checksum.
+/* Reads the record at OFFSET into the WAL's buffer, and verifies its checksum with CHECKSUM_SEED.
  * Errors: KZ_NOT_FOUND (the bytes there are not a valid record), KZ_IO. */
-static enum kz_status read_at(struct kz_wal *wal, uint64_t head, size_t offset, size_t *out_size,
-                              struct kz_error *error)
+static enum kz_status read_at(struct kz_wal *wal, uint64_t checksum_seed, size_t offset,
+                              size_t *out_size, struct kz_error *error)
 {
     const struct kz_append_file *file = &wal->file;
     uint8_t *buffer = wal->buffer;
@@ -88,7 +88,8 @@ static enum kz_status read_at(struct kz_wal *wal, uint64_t head, size_t offset, 
         status =
             kz_wal_file_read(file, offset + ALIGNMENT, size - ALIGNMENT, buffer + ALIGNMENT, error);
     if (status != KZ_OK) return status;
-    if (kz_hash64(buffer + CHECKSUM_SIZE, size - CHECKSUM_SIZE, head) != kz_get_u64(buffer))
+    if (kz_hash64(buffer + CHECKSUM_SIZE, size - CHECKSUM_SIZE, checksum_seed) !=
+        kz_get_u64(buffer))
         return KZ_NOT_FOUND;
     *out_size = size;
     return KZ_OK;
@@ -97,13 +98,13 @@ static enum kz_status read_at(struct kz_wal *wal, uint64_t head, size_t offset, 
 /* Decides whether an invalid record is the normal end of the WAL or corruption. It searches the
  * rest of the file for a valid record. Returns KZ_NOT_FOUND if there is none, which means that the
  * WAL ends here. Returns KZ_CORRUPT if there is one, and KZ_IO if the file cannot be read. */
-static enum kz_status check_end(struct kz_wal *wal, uint64_t head, struct kz_error *error)
+static enum kz_status check_end(struct kz_wal *wal, uint64_t checksum_seed, struct kz_error *error)
 {
     size_t size = 0;
     enum kz_status status = KZ_NOT_FOUND;
     for (size_t at = wal->end + ALIGNMENT; at < wal->file.size && status == KZ_NOT_FOUND;
          at += ALIGNMENT)
-        status = read_at(wal, head, at, &size, error);
+        status = read_at(wal, checksum_seed, at, &size, error);
     return status == KZ_OK ? KZ_CORRUPT : status;
 }
 
@@ -127,15 +128,15 @@ static enum kz_status decode(const uint8_t *record, size_t size, uint32_t number
                           &out_record->entries);
 }
 
-enum kz_status kz_wal_next(struct kz_wal *wal, uint64_t head, struct kz_wal_record *out_record,
-                           struct kz_error *error)
+enum kz_status kz_wal_next(struct kz_wal *wal, uint64_t checksum_seed,
+                           struct kz_wal_record *out_record, struct kz_error *error)
 {
     size_t size = 0;
-    enum kz_status status = read_at(wal, head, wal->end, &size, error);
+    enum kz_status status = read_at(wal, checksum_seed, wal->end, &size, error);
     if (status == KZ_OK)
         status = decode(wal->buffer, size, wal->count, out_record);
     else if (status == KZ_NOT_FOUND)
-        status = check_end(wal, head, error);
+        status = check_end(wal, checksum_seed, error);
     if (status == KZ_NOT_FOUND || status == KZ_IO) return status;
     if (status == KZ_NEWER)
         return kz_error_set(error, status,

@@ -48,12 +48,16 @@ void kz_wal_close(struct kz_wal *wal); /* WAL may already be closed. */
 /* Rewinds the WAL, so that the next record is at the beginning of the file. */
 void kz_wal_rewind(struct kz_wal *wal);
 
-/* Appends WRITE as one record and syncs it. WRITE must not drop entries. HEAD is the checksum of
- * the ledger's summary row (log/ledger/summary_row.h). It seeds the record's checksum, so that the
- * record is valid only until the next LMDB commit. Errors: KZ_TOO_LARGE (the record does not fit;
- * ERROR is not set), KZ_IO, KZ_NO_SPACE. */
-enum kz_status kz_wal_append(struct kz_wal *wal, uint64_t head, const struct kz_log_write *write,
-                             struct kz_error *error);
+/* Appends WRITE as one record and syncs it. A record cannot express a truncation of the ledger, so
+ * WRITE must not remove existing entries.
+ *
+ * CHECKSUM_SEED seeds the record's checksum. Pass the checksum of the ledger's summary row
+ * (log/ledger/summary_row.h). Every LMDB commit changes that row, and so invalidates the record.
+ *
+ * Errors: KZ_TOO_LARGE (the record does not fit; ERROR is not set), KZ_IO, KZ_NO_SPACE.
+ */
+enum kz_status kz_wal_append(struct kz_wal *wal, uint64_t checksum_seed,
+                             const struct kz_log_write *write, struct kz_error *error);
 
 /* A decoded WAL record. */
 struct kz_wal_record {
@@ -65,11 +69,14 @@ struct kz_wal_record {
     uint32_t result_count;
 };
 
-/* Reads the next record. HEAD is the checksum of the ledger's summary row
- * (log/ledger/summary_row.h). Only records that were written with the same HEAD are valid. Errors:
- * KZ_NOT_FOUND (there are no more records), KZ_CORRUPT (the record is malformed, or it is invalid
- * and a valid one follows it), KZ_NEWER (only a newer version can read its entries), KZ_IO. */
-enum kz_status kz_wal_next(struct kz_wal *wal, uint64_t head, struct kz_wal_record *out_record,
-                           struct kz_error *error);
+/* Reads the next record. A record is valid only if it was appended with the same CHECKSUM_SEED,
+ * which is the checksum of the ledger's summary row (log/ledger/summary_row.h).
+ * Errors:
+ * - KZ_NOT_FOUND: there are no more records.
+ * - KZ_CORRUPT: the record is malformed, or it fails its checksum although a later record is valid.
+ * - KZ_NEWER: only a newer version of Kezek can read the record's entries.
+ * - KZ_IO. */
+enum kz_status kz_wal_next(struct kz_wal *wal, uint64_t checksum_seed,
+                           struct kz_wal_record *out_record, struct kz_error *error);
 
 #endif

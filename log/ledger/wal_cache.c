@@ -54,8 +54,8 @@ bool kz_wal_cache_is_empty(const struct kz_wal_cache *cache)
     return cache->entries->count == 0 && cache->result_count == 0;
 }
 
-/* Returns the index after the longest run of entries from FIRST on that fits into COUNT_MAX entries
- * and SIZE_MAX bytes. The run always includes FIRST. */
+/* Selects as many consecutive entries from index FIRST on as the limits COUNT_MAX and SIZE_MAX (in
+ * bytes) allow, but at least one. Returns the index after the last selected entry. */
 static uint64_t end_of(const struct kz_batch *entries, uint64_t first, uint32_t count_max,
                        size_t size_max)
 {

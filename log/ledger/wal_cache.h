@@ -24,25 +24,26 @@ struct kz_wal_cache {
 void kz_wal_cache_init(struct kz_wal_cache *cache);
 void kz_wal_cache_finish(struct kz_wal_cache *cache);
 
-/* Empties the cache. HEAD describes what LMDB holds, so the cache continues with the next entry and
- * the next result. */
+/* Empties the cache. HEAD is the ledger's summary row, which gives the last entry and the last
+ * result in LMDB. The next entry and result that are added to the cache must follow those. */
 void kz_wal_cache_reset(struct kz_wal_cache *cache, const struct kz_head *head);
 
-/* Adds the entries and results of WRITE, which must fit into the cache and must not drop
- * entries. */
+/* Adds the entries and results of WRITE, which must fit into the cache. The cache only grows, so
+ * WRITE must not truncate the ledger. */
 void kz_wal_cache_add(struct kz_wal_cache *cache, const struct kz_log_write *write);
 
 /* Returns true if the cache holds neither entries nor results. */
 bool kz_wal_cache_is_empty(const struct kz_wal_cache *cache);
 
-/* Copies entries from FIRST on into a new batch, as kz_log_read() does. Returns NULL if entry FIRST
- * is not in the cache. */
+/* Copies entries from index FIRST on into a new batch. The batch has at most COUNT_MAX entries and
+ * SIZE_MAX bytes, but always includes entry FIRST. Returns NULL if that entry is not in the
+ * cache. */
 struct kz_batch *kz_wal_cache_read(struct kz_wal_cache *cache, uint64_t first, uint32_t count_max,
                                    size_t size_max);
 
-/* Copies the results of COUNT entries from FIRST on, as far as they are cached, to the
- * corresponding offsets in OUT. Returns how many were copied. The cache holds the newest results,
- * so the copied ones are always at the end of the range. */
+/* Reads the cached part of a range of results. The range has COUNT entries and begins at index
+ * FIRST, and OUT has one byte for each of them. The cache holds only the newest results, so this
+ * function fills the end of OUT. Returns the number of bytes filled. */
 uint32_t kz_wal_cache_read_results(struct kz_wal_cache *cache, uint64_t first, uint32_t count,
                                    uint8_t *out);
 

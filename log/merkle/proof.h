@@ -35,13 +35,14 @@ struct kz_subtrees {
     void *data;
 };
 
-/* Computes the root of the first SIZE > 0 leaves. Reads up to 63 subtrees. */
+/* Computes the Merkle root of the first SIZE leaves, from the roots of up to 63 complete subtrees.
+ * SIZE must be positive. */
 enum kz_status kz_proof_root(const struct kz_subtrees *subtrees, uint64_t size,
                              uint8_t out_root[static KZ_LEAF_HASH_SIZE]);
 
 /* Builds the proof that the leaf with the index LEAF, counted from 0, is in the tree of the first
- * SIZE leaves. LEAF must be less than SIZE. The function reads the roots of subtrees that do not
- * overlap. Together, they contain all leaves except LEAF. */
+ * SIZE leaves. LEAF must be less than SIZE. The subtrees whose roots it reads from SUBTREES cover
+ * every other leaf exactly once. */
 enum kz_status kz_proof_include(const struct kz_subtrees *subtrees, uint64_t leaf, uint64_t size,
                                 struct kz_proof *out_proof);
 
@@ -76,8 +77,8 @@ void kz_cached_tree_finish(struct kz_cached_tree *tree);
 void kz_cached_tree_add(struct kz_cached_tree *tree, const uint8_t leaf[static KZ_LEAF_HASH_SIZE]);
 
 /* Returns the root of a complete subtree of 2^LEVEL leaves. NUMBER is its index among the subtrees
- * of that size, counted from 0 on the left. TREE must have all of its leaves. The pointer is valid
- * until the next leaf is added. */
+ * of that size, counted from 0 on the left. All leaves of that subtree must already be in TREE. The
+ * pointer is valid until the next leaf is added. */
 const uint8_t *kz_cached_tree_at(const struct kz_cached_tree *tree, unsigned level,
                                  uint64_t number);
 

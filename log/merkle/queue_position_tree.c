@@ -109,7 +109,7 @@ static enum kz_status read_queues(void *data, unsigned level, uint64_t number,
     return KZ_OK;
 }
 
-static void cache_list(struct kz_position_tree *kept, struct leaf_list *list)
+static void cache_list(struct kz_position_tree *position_tree, struct leaf_list *list)
 {
     const struct kz_positions_queue *queue = list->queue;
     const struct kz_subtrees subtrees = {read_list, list};
@@ -122,46 +122,47 @@ static void cache_list(struct kz_position_tree *kept, struct leaf_list *list)
     enum kz_status status = kz_proof_root(&subtrees, queue->count, hash);
     KZ_ASSERT(status == KZ_OK);
     hash_queue(queue, hash, list->leaf, hash);
-    kz_cached_tree_add(&kept->queues, hash);
+    kz_cached_tree_add(&position_tree->queues, hash);
 }
 
 struct kz_position_tree *kz_position_tree_create(const struct kz_positions_queue *queues,
                                                  uint32_t count)
 {
-    struct kz_position_tree *kept = kz_memory_zeroed(sizeof *kept + count * sizeof kept->lists[0]);
+    struct kz_position_tree *position_tree =
+        kz_memory_zeroed(sizeof *position_tree + count * sizeof position_tree->lists[0]);
 
-    kept->count = count;
+    position_tree->count = count;
     for (uint32_t i = 0; i < count; i++) {
-        kept->lists[i].queue = &queues[i];
-        cache_list(kept, &kept->lists[i]);
+        position_tree->lists[i].queue = &queues[i];
+        cache_list(position_tree, &position_tree->lists[i]);
     }
-    return kept;
+    return position_tree;
 }
 
-void kz_position_tree_destroy(struct kz_position_tree *kept)
+void kz_position_tree_destroy(struct kz_position_tree *position_tree)
 {
-    if (kept == NULL) return;
-    for (uint32_t i = 0; i < kept->count; i++)
-        kz_cached_tree_finish(&kept->lists[i].chunks);
-    kz_cached_tree_finish(&kept->queues);
-    free(kept);
+    if (position_tree == NULL) return;
+    for (uint32_t i = 0; i < position_tree->count; i++)
+        kz_cached_tree_finish(&position_tree->lists[i].chunks);
+    kz_cached_tree_finish(&position_tree->queues);
+    free(position_tree);
 }
 
-void kz_position_tree_root(struct kz_position_tree *kept,
+void kz_position_tree_root(struct kz_position_tree *position_tree,
                            uint8_t out_root[static KZ_LEAF_HASH_SIZE])
 {
-    const struct kz_subtrees subtrees = {read_queues, &kept->queues};
-    enum kz_status status = kz_proof_root(&subtrees, kept->count, out_root);
+    const struct kz_subtrees subtrees = {read_queues, &position_tree->queues};
+    enum kz_status status = kz_proof_root(&subtrees, position_tree->count, out_root);
     KZ_ASSERT(status == KZ_OK);
 }
 
-void kz_position_tree_prove(struct kz_position_tree *kept, uint32_t number, uint64_t position,
-                            struct kz_position_proof *out_proof)
+void kz_position_tree_prove(struct kz_position_tree *position_tree, uint32_t number,
+                            uint64_t position, struct kz_position_proof *out_proof)
 {
-    KZ_ASSERT(number < kept->count);
-    struct leaf_list *list = &kept->lists[number];
+    KZ_ASSERT(number < position_tree->count);
+    struct leaf_list *list = &position_tree->lists[number];
     const struct kz_subtrees of_list = {read_list, list};
-    const struct kz_subtrees of_queues = {read_queues, &kept->queues};
+    const struct kz_subtrees of_queues = {read_queues, &position_tree->queues};
 
     KZ_ASSERT(position > 0 && position <= list->queue->count);
     out_proof->application = list->queue->applications[position - 1];
@@ -171,7 +172,7 @@ void kz_position_tree_prove(struct kz_position_tree *kept, uint32_t number, uint
     enum kz_status status =
         kz_proof_include(&of_list, position - 1, list->queue->count, &out_proof->in_list);
     KZ_ASSERT(status == KZ_OK);
-    status = kz_proof_include(&of_queues, number, kept->count, &out_proof->in_queues);
+    status = kz_proof_include(&of_queues, number, position_tree->count, &out_proof->in_queues);
     KZ_ASSERT(status == KZ_OK);
 }
 

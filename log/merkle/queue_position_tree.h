@@ -29,8 +29,8 @@
 
 #define KZ_POSITIONS_LEAF_SIZE 48
 
-/* A queue with COUNT > 0 waiting applications. `applications` holds their IDs, in the order of
- * their positions. */
+/* One queue, which has at least one waiting application. `applications` holds the applications' IDs
+ * in queue order. */
 struct kz_positions_queue {
     uint32_t territory;
     uint16_t birth_year;
@@ -69,16 +69,18 @@ struct kz_position_tree;
  * outlive the tree. The cost is the same as that of kz_positions_root(). */
 struct kz_position_tree *kz_position_tree_create(const struct kz_positions_queue *queues,
                                                  uint32_t count);
-void kz_position_tree_destroy(struct kz_position_tree *kept); /* KEPT may be NULL. */
+/* POSITION_TREE may be NULL. */
+void kz_position_tree_destroy(struct kz_position_tree *position_tree);
 
-/* Computes the same root as kz_positions_root(). O(log COUNT). */
-void kz_position_tree_root(struct kz_position_tree *kept,
+/* Computes the Merkle root of all queue positions from the cached hashes. The cost is logarithmic
+ * in the number of queues. */
+void kz_position_tree_root(struct kz_position_tree *position_tree,
                            uint8_t out_root[static KZ_LEAF_HASH_SIZE]);
 
 /* Builds the proof for the application at POSITION (starting at 1) in one queue. NUMBER is that
  * queue's index in the array from which the tree was built. Costs up to 500 hashes. */
-void kz_position_tree_prove(struct kz_position_tree *kept, uint32_t number, uint64_t position,
-                            struct kz_position_proof *out_proof);
+void kz_position_tree_prove(struct kz_position_tree *position_tree, uint32_t number,
+                            uint64_t position, struct kz_position_proof *out_proof);
 
 /* Returns true if PROOF is valid for a position tree with COUNT queues and this ROOT. */
 bool kz_position_proof_is_valid(const struct kz_position_proof *proof, uint64_t count,

@@ -54,8 +54,9 @@ WITH_VECTORS static void compress(words state[static 8], words w[static 16])
         state[i] += last[i];
 }
 
-/* Pads a message (FIPS 180-4, section 5.1.1), and stores it in LANE of the two BLOCKS. Returns the
- * number of its last block, 0 or 1. */
+/* Builds the padded SHA-256 message for PREFIX and INPUT (FIPS 180-4, section 5.1.1), which takes
+ * one or two 64-byte blocks. Its words are stored in element LANE of the vectors in BLOCKS. Returns
+ * the index of the message's last block, 0 or 1. */
 static unsigned pad(uint8_t prefix, const struct kz_hash_input *input, unsigned lane,
                     words blocks[static 32])
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The hashes of a Merkle tree, in tiles of 256. A cached tree holds the root of each complete group
- * of 256 leaves, and the remaining leaves are hashed incrementally. */
+/* Keeps the hashes of a Merkle tree in tiles of 256 leaves. The root of each full tile is cached,
+ * and the leaves after the last full tile are hashed as they arrive. */
 #include "log/merkle/tiles.h"
 
 #include "log/merkle/tree.h"
@@ -14,7 +14,8 @@
 struct kz_tiles {
     kz_tiles_read_leaves *read_leaves;
     void *data;
-    /* A tree with one leaf for each complete tile, which is the root of that tile's 256 leaves. */
+    /* The upper part of the Merkle tree. Its leaves are the roots of the full tiles of 256
+     * leaves. */
     struct kz_cached_tree full;
     struct kz_tree last; /* The leaves after the last full tile. */
 };

@@ -31,7 +31,8 @@ typedef enum kz_status kz_tiles_read_leaves(void *data, uint64_t first, uint32_t
 struct kz_tiles *kz_tiles_create(kz_tiles_read_leaves *read_leaves, void *data);
 void kz_tiles_destroy(struct kz_tiles *tiles); /* TILES may be NULL. */
 
-/* Adds the next leaf. The callback must be able to read it before a tile or proof needs it. */
+/* Adds the hash of the next leaf. The tree does not store it, so the READ_LEAVES callback must be
+ * able to supply it whenever a tile or a proof is requested later. */
 void kz_tiles_add(struct kz_tiles *tiles, const uint8_t leaf[static KZ_LEAF_HASH_SIZE]);
 
 /* Adds 256 leaves at once, given only the ROOT of their subtree. kz_tiles_read() returns such roots

@@ -30,7 +30,9 @@ static bool read_count(const MDB_val *row, size_t *out_count)
     return *out_count == row->mv_size / sizeof *out_count - 1;
 }
 
-/* Sets one bit in MARKS for each page in ROW. Returns false if ROW is corrupted. */
+/* ROW is a row of LMDB's list of free pages. Sets the bit of each of its pages in the bitmap MARKS.
+ * Returns false if the row is corrupted, for example if a page is after LAST_PAGE or is already
+ * marked. */
 static bool mark(const MDB_val *row, uint64_t last_page, uint8_t *marks)
 {
     const uint8_t *bytes = row->mv_data;
@@ -65,8 +67,8 @@ int kz_free_pages_check(const struct kz_store *store, MDB_txn *txn)
     return code == MDB_NOTFOUND ? MDB_SUCCESS : code;
 }
 
-/* Counts the pages that the transactions FIRST … END − 1 freed, and stops once the count reaches
- * COUNT_MAX. Returns an LMDB code. */
+/* Counts the pages that were freed by the transactions with the ids FIRST to END − 1. Counting
+ * stops once it reaches COUNT_MAX. Returns an LMDB code. */
 static int count_free(MDB_txn *txn, size_t first, uint64_t end, uint64_t count_max,
                       uint64_t *out_count)
 {
@@ -163,8 +165,9 @@ static int extend(const struct kz_store *store, uint64_t old_size, uint64_t size
     return ftruncate(store->file, (off_t)size) == 0 ? 0 : errno;
 }
 
-/* Grows the data file from HAVE bytes to at least NEED bytes, and by STEP more if there is space.
- * Returns 0 or an errno. The errno is ENOSPC also if NEED exceeds the size of LMDB's memory map. */
+/* Grows the data file from HAVE bytes to NEED + STEP bytes, or only to NEED bytes if space is
+ * short. Returns 0 or an errno. It also returns ENOSPC if NEED exceeds the size of LMDB's memory
+ * map. */
 static int grow(const struct kz_store *store, uint64_t have, uint64_t need, uint64_t step)
 {
     if (need > store->map_size) return ENOSPC;
@@ -190,10 +193,9 @@ static int count_free_bytes(const struct kz_store *store, uint64_t size, uint64_
     return code;
 }
 
-/* Finds NEED bytes for a write on a nearly full disk. Normally the file has space for both the
- * write and a reserve. This function is called when the file cannot grow that far. It uses LMDB's
- * free pages if there are enough, and otherwise grows the file for the write alone. Returns an LMDB
- * code. */
+/* Finds NEED bytes for a write when the disk is too full to grow the file by both the write and the
+ * emergency reserve. If LMDB has enough reusable pages inside the file, the write uses those. If
+ * not, the file grows by just enough for the write. Returns an LMDB code. */
 static int take_from_reserve(struct kz_store *store, uint64_t have, uint64_t used, uint64_t need)
 {
     uint64_t free = 0;
@@ -202,9 +204,9 @@ static int take_from_reserve(struct kz_store *store, uint64_t have, uint64_t use
     uint64_t end = smaller(used + need, store->map_size);
     store->has_reserve = free >= need + store->reserve;
     if (free < need) return grow(store, have, end, 0);
-    /* There are enough free pages, but LMDB may still allocate a page after the end of the file,
-     * and then free it without writing it. The file must be long enough to include such a page, so
-     * extend its length. */
+    /* The write fits into reusable pages. Even so, LMDB may allocate a page beyond the end of the
+     * file and free it again without writing it. Such a page must lie within the file, so increase
+     * the file's length without allocating disk blocks. */
     return end <= have || ftruncate(store->file, (off_t)end) == 0 ? 0 : errno;
 }
 

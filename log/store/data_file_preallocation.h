@@ -15,8 +15,8 @@
 
 #include "log/store/store.h"
 
-/* An open read transaction keeps LMDB from reusing free pages. kz_readers_inspect() counts such
- * pages only up to this many bytes, so that it stays fast. */
+/* An open read transaction keeps LMDB from reusing free pages. kz_readers_inspect() adds up the
+ * size of those pages, and stops at this many bytes so that it stays fast. */
 #define KZ_HELD_BYTES_MAX (UINT64_C(1) << 30)
 
 struct kz_readers {
@@ -39,11 +39,14 @@ enum kz_status kz_readers_inspect(struct kz_store *store, struct kz_readers *out
  * one that does not exist. */
 int kz_free_pages_check(const struct kz_store *store, struct MDB_txn *txn);
 
-/* Ensures that there is space for a write of SIZE bytes. It also tries to set aside the reserve,
- * which is extra space for writes after the disk has filled up. kz_store_has_reserve() then reports
- * whether the reserve is available. If the file cannot grow, the reusable free pages inside it
- * count as space.
- * Errors: KZ_NO_SPACE, KZ_CORRUPT (the file's meta pages are corrupted), KZ_IO. */
+/* Grows the data file so that it has space for a write of SIZE bytes. If the file cannot grow, the
+ * reusable free pages inside it count as space.
+ *
+ * The function also tries to keep a reserve, which is extra space for writes on a full disk. A
+ * missing reserve is not an error, and is reported by kz_store_has_reserve().
+ *
+ * Errors: KZ_NO_SPACE, KZ_CORRUPT (the file's meta pages are corrupted), KZ_IO.
+ */
 enum kz_status kz_free_space_reserve(struct kz_store *store, uint64_t size, struct kz_error *error);
 
 #endif

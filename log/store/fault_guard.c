@@ -38,8 +38,9 @@ static void on_assertion(MDB_env *environment, const char *text)
     jump_back(JUMP_CORRUPT);
 }
 
-/* Handles a SIGBUS at ADDRESS, and returns only if the address is beyond the end of its file.
- * Otherwise the disk has failed or is full, and the read is abandoned or the process exits. */
+/* Handles a SIGBUS at ADDRESS that a failed or full disk caused. It abandons the current guarded
+ * LMDB read, or exits the process if there is none. If the cause is instead an access beyond the
+ * end of the file, the function just returns. */
 static void check_disk(const void *address)
 {
     struct kz_bus_error error;
@@ -49,10 +50,12 @@ static void check_disk(const void *address)
     kz_bus_error_exit(&error);
 }
 
-/* Handles SIGSEGV and SIGBUS. A fault during a guarded LMDB read abandons that read. After any
- * other fault, this restores the previous handler and returns, so that the access faults again and
- * reaches that handler. A signal that a process sent with kill() does not indicate corruption, so
- * it also goes to the previous handler. */
+/* Handles SIGSEGV and SIGBUS. There are three cases:
+ * - A fault during a guarded LMDB read abandons that read.
+ * - After a fault elsewhere, the previous handler is restored. The instruction then faults again
+ *   and reaches that handler.
+ * - A signal sent with kill() does not indicate corruption, and is resent to the previous
+ *   handler. */
 static void on_signal(int number, siginfo_t *info, void *context)
 {
     const struct sigaction *previous = number == SIGSEGV ? &previous_segv : &previous_bus;

@@ -32,7 +32,7 @@ enum kz_status kz_lmdb_status(int code)
     case MDB_BAD_TXN:
     case MDB_BAD_DBI:
     case MDB_BAD_VALSIZE:
-    case MDB_MAP_RESIZED: /* There is no other writer, so the meta pages must be wrong. */
+    case MDB_MAP_RESIZED: /* No other process can grow the map, so the meta pages are wrong. */
         return KZ_CORRUPT;
     default: return KZ_IO;
     }

@@ -18,8 +18,8 @@ struct kz_store {
     /* The size of the reserve in bytes. This space is set aside in addition to what the next write
      * needs, so that some writes still succeed after the disk has filled up. */
     uint64_t reserve;
-    /* The value of kz_store_used_bytes() at the last write. A decrease means that the file is
-     * corrupted. */
+    /* The number of bytes in use in the data file at the last write. This number never decreases
+     * unless the file is corrupted. */
     uint64_t used_before;
     bool has_reserve;
     char path[];

@@ -28,7 +28,7 @@ static bool tree_is_valid(const uint8_t *meta, size_t depth_offset, size_t root_
     return depth > 0 && depth <= DEPTH_MAX && root > 1 && root <= kz_get_u64(meta + 136);
 }
 
-/* Returns true if META is plausible as the content of the meta page NUMBER. */
+/* Returns true if the fields of META are plausible for LMDB's meta page NUMBER, which is 0 or 1. */
 static bool meta_is_valid(const uint8_t *meta, uint64_t number, uint32_t page_size)
 {
     return kz_get_u64(meta) == number && kz_get_u16(meta + 10) == PAGE_META &&
@@ -38,10 +38,10 @@ static bool meta_is_valid(const uint8_t *meta, uint64_t number, uint32_t page_si
            kz_get_u64(meta + 144) % 2 == number;
 }
 
-/* Returns the meta page that the last transaction wrote, or NULL if the transaction ids of the two
- * pages are not consecutive. The caller checks the B-tree roots only in this page, because a failed
- * write can leave the other page half updated. */
-static const uint8_t *last_of(const uint8_t *even, const uint8_t *odd)
+/* Returns the newer of LMDB's two meta pages, or NULL if their transaction ids are not consecutive.
+ * Only the newer page's B-tree roots are validated afterwards, because a failed write can leave the
+ * older page half updated. */
+static const uint8_t *newer_page(const uint8_t *even, const uint8_t *odd)
 {
     uint64_t even_transaction = kz_get_u64(even + 144);
     uint64_t odd_transaction = kz_get_u64(odd + 144);
@@ -98,7 +98,7 @@ static enum kz_status check(int file, const char *path, struct kz_error *error)
         if (status != KZ_OK) return status;
     } while (memcmp(&before, &pages, sizeof before) != 0);
 
-    const uint8_t *last = last_of(pages.even, pages.odd);
+    const uint8_t *last = newer_page(pages.even, pages.odd);
     if (!meta_is_valid(pages.even, 0, page_size) || !meta_is_valid(pages.odd, 1, page_size) ||
         last == NULL || !tree_is_valid(last, 46, 80) || !tree_is_valid(last, 94, 128)) {
         return kz_error_set(error, KZ_CORRUPT, "%s is damaged in its first two pages", path);

@@ -111,10 +111,11 @@ enum kz_status kz_transaction_commit(struct kz_transaction *transaction)
     const struct kz_store *store = transaction->store;
     enum kz_status status = kz_lmdb_fail(store, code, transaction->error);
     if (status == KZ_NO_SPACE && is_usable(store)) return status;
-    /* A full disk has two other effects on a commit. On a copy-on-write file system, even
-     * overwriting LMDB's meta page can fail, which leaves the store unusable. A write can also be
-     * cut short, which LMDB reports as EIO. In both cases, return KZ_IO with a message that names
-     * the full disk as the cause. */
+    /* A full disk can also make a commit fail in two less obvious ways:
+     * - On a copy-on-write file system, even overwriting LMDB's meta page can fail. The status is
+     *   KZ_NO_SPACE, but the store is no longer usable.
+     * - A write can be cut short, which LMDB reports as EIO.
+     * Both are returned as KZ_IO, with a message that names the full disk as the cause. */
     if (status != KZ_NO_SPACE && (code != EIO || !kz_disk_is_full(store->path))) return status;
     return kz_error_set(transaction->error, KZ_IO,
                         "ledger %s: a commit failed (%s), and the disk is full: free some space",
@@ -337,8 +338,8 @@ static int open_tables(struct kz_store *store, unsigned transaction_flags, unsig
     return code;
 }
 
-/* Checks the data file before LMDB opens it. LMDB would treat an empty file as a new environment,
- * and it trusts the meta pages. */
+/* Checks the data file before LMDB opens it. LMDB itself would mistake an empty file for a new
+ * database, and would not notice corruption in its two header (meta) pages. */
 static enum kz_status check_file(const char *path, struct kz_error *error)
 {
     char name[PATH_SIZE];

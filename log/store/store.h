@@ -14,9 +14,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* The tables. LMDB keeps the names of all tables in its unnamed main table. KZ_STORE_TABLE_HEAD,
- * which holds the ledger's summary row, is that main table and not a separate one. Every commit
- * writes the main table anyway, so the row adds no table to write. */
+/* The tables of the store. KZ_STORE_TABLE_HEAD holds the ledger's summary row. It is LMDB's unnamed
+ * main table, which also lists the names of the other tables. Every commit writes the main table
+ * anyway, so keeping the row there avoids writing one more table. */
 enum kz_store_table_id {
     KZ_STORE_TABLE_HEAD,
     KZ_STORE_TABLE_ENTRIES,
@@ -30,8 +30,9 @@ struct kz_store;
 struct MDB_txn;
 struct MDB_cursor;
 
-/* Opens the environment in the directory PATH. Unless READ_ONLY is set, it also validates LMDB's
- * list of free pages, which only a writer uses. MAP_SIZE is as for kz_log_open().
+/* Opens the LMDB environment in the directory PATH. Unless READ_ONLY is set, it also validates
+ * LMDB's list of free pages, which only a writer uses. MAP_SIZE is the maximum size of the store in
+ * bytes. 0 selects 1 TiB, or as much of that as the process can map.
  * Errors: KZ_NOT_FOUND (PATH does not exist), KZ_MALFORMED (PATH holds no ledger), KZ_CORRUPT,
  * KZ_NEWER, KZ_LOCKED, KZ_IO, KZ_NO_SPACE, KZ_NO_MEMORY. */
 enum kz_status kz_store_open(const char *path, bool read_only, uint64_t map_size,
@@ -45,18 +46,19 @@ void kz_store_close(struct kz_store *store); /* STORE may be NULL. */
 /* Returns the size of the data file up to the end of the last page in use, in bytes. */
 uint64_t kz_store_used_bytes(const struct kz_store *store);
 
-/* Sets aside SIZE bytes for writes on a full disk, as kz_log_set_reserve() describes. */
+/* Sets aside SIZE bytes of disk space, which writes use only when the disk is full. The amount is
+ * limited to an eighth of the store's maximum size. Call this before the first write. */
 void kz_store_set_reserve(struct kz_store *store, uint64_t size);
-/* Returns the number of bytes that are set aside for writes on a full disk. It is less than
- * requested if the ledger's maximum size is small. */
+/* Returns the number of bytes that are set aside for writes on a full disk. This is the requested
+ * size, but at most an eighth of the store's maximum size. */
 uint64_t kz_store_reserve(const struct kz_store *store);
-/* Returns true if the last write did not need the reserve, which is the space that is set aside for
- * writes on a full disk. The whole reserve was then still free. */
+/* Returns true if the whole reserve was still free at the last write. The reserve is the space that
+ * is set aside for writes on a full disk. */
 bool kz_store_has_reserve(const struct kz_store *store);
 
-/* A transaction, which the caller allocates and only one thread may use. A function that fails
- * writes a message to `error`. KZ_NOT_FOUND is the exception, because only the caller can say what
- * is missing. */
+/* A transaction. The caller allocates it, and only one thread may use it. A function that fails
+ * writes a message to `error`, except for KZ_NOT_FOUND: only the caller knows what the missing row
+ * means. */
 struct kz_transaction {
     struct kz_store *store;
     struct MDB_txn *txn;
@@ -91,8 +93,11 @@ enum kz_status kz_transaction_commit(struct kz_transaction *transaction);
 /* Aborts the transaction. It does nothing if the transaction has already ended. */
 void kz_transaction_abort(struct kz_transaction *transaction);
 
-/* These functions find, in this order: the row with KEY, the last row whose key is at most KEY, the
- * row after the one that was last found in TABLE, the first row, and the last row.
+/* Each of these five functions finds one row of TABLE:
+ * - find: the row with KEY.
+ * - find_up_to: the last row whose key is at most KEY.
+ * - next: the row after the one that was found last.
+ * - first, last: the rows with the lowest and the highest key.
  * Errors: KZ_NOT_FOUND, KZ_CORRUPT, KZ_IO. */
 enum kz_status kz_store_table_find(struct kz_transaction *transaction, enum kz_store_table_id table,
                                    uint64_t key, struct kz_row *out_row);

@@ -49,18 +49,20 @@ enum kz_event_type {
      * with `report_drained` in struct kz_outgoing. */
     KZ_EVENT_DRAINED,
     KZ_EVENT_CLOSED, /* The connection `link` was closed. */
-    /* All writes up to the write request `ticket` are durable. If the status is KZ_NO_SPACE, the
-     * writes succeeded only by using the emergency reserve of disk space. The disk is then full, so
-     * the node must not accept new commands. */
+    /* The write request with the number `ticket` is durable, and so are all earlier ones. The
+     * status KZ_NO_SPACE does not mean a failure here. It means that the writes had to use the
+     * emergency reserve of disk space, so the node must not accept new commands. */
     KZ_EVENT_STORED,
-    /* The write `ticket` failed with `status`. After KZ_NO_SPACE the I/O shell retries the write.
-     * After any other status the node halts. */
+    /* The write request with the number `ticket` failed with `status`. If that is KZ_NO_SPACE, the
+     * I/O shell retries the write. Any other status halts the node. */
     KZ_EVENT_STORE_FAILED,
     /* The disk read with the serial number `ticket` returned `batch` (and `results`, if requested),
      * or failed with `status`. With KZ_CORRUPT, `fault` identifies the corrupted data. */
     KZ_EVENT_LOADED,
-    KZ_EVENT_REPAIRED, /* The repair `ticket` is durable, or was rejected with `status`. */
-    KZ_EVENT_HASHED,   /* The last hash request has finished, and `hashes` holds its result. */
+    /* The request to repair corrupted data with the number `ticket` has finished. `status` says
+     * whether the repair is durable or was rejected. */
+    KZ_EVENT_REPAIRED,
+    KZ_EVENT_HASHED, /* The last hash request has finished, and `hashes` holds its result. */
     /* Reports whether the kernel considers this machine's clock synchronized. Until the first such
      * event, the core assumes that the clock is not synchronized. */
     KZ_EVENT_CLOCK,
@@ -76,7 +78,7 @@ enum kz_check {
     KZ_CHECK_VALID = 0,
     /* The signature is missing, or is not valid for this record, key and cluster. */
     KZ_CHECK_INVALID,
-    /* The signature is valid, but its time differs from the real clock by more than
+    /* The signature is valid, but the time of signing differs from the current time by more than
      * KZ_SIGNED_MS. */
     KZ_CHECK_STALE,
     KZ_CHECK_END,
@@ -93,8 +95,9 @@ struct kz_event {
     bool is_local;
     struct kz_frame frame;
     uint64_t ticket;
-    /* The event's status. For FRAME it is KZ_OK, or KZ_UNAVAILABLE for a SUBMIT that was not
-     * verified because too many signatures are waiting. The core then asks the client to retry. */
+    /* The event's status. For KZ_EVENT_FRAME it is normally KZ_OK. It is KZ_UNAVAILABLE if the
+     * frame submits commands and the queue for signature verification is full. The core then asks
+     * the client to retry. */
     enum kz_status status;
     /* For LOADED, the entries that were read. The core takes over this reference. */
     struct kz_batch *batch;
@@ -103,9 +106,9 @@ struct kz_event {
     struct kz_fault fault; /* For LOADED with the status KZ_CORRUPT, the data that is corrupted. */
     /* For STORED, the size of the ledger's file in bytes, or 0 if it is unknown. */
     uint64_t used_bytes;
-    /* For a FRAME with a SUBMIT, the results of verifying the signatures. The array has one enum
-     * kz_check for each command, including unsigned commands. It is NULL if the I/O shell verified
-     * no signatures. */
+    /* For a frame that submits commands, the results of verifying their signatures. The array has
+     * one enum kz_check for each command, including unsigned commands. It is NULL if the I/O shell
+     * verified no signatures. */
     const uint8_t *signature_checks;
     const struct kz_hashes *hashes; /* For HASHED, the computed hashes. */
     bool synchronized;              /* For CLOCK, true if the clock is synchronized. */
@@ -152,9 +155,9 @@ struct kz_load_request {
     bool is_quiet;
 };
 
-/* A request for the hashes that a checkpoint of the entry `at` needs: the Merkle root of the ledger
- * up to that entry, and the Merkle root of the positions of the applications that were waiting
- * then. The I/O shell responds with KZ_EVENT_HASHED. */
+/* A request to compute two Merkle roots for a checkpoint. The first covers the ledger up to the
+ * entry `at`. The second covers the queue positions of the applications that were waiting after
+ * that entry. The I/O shell responds with KZ_EVENT_HASHED. */
 struct kz_hash_request {
     /* The index of the last entry to hash, or 0 if there is no request. */
     uint64_t at;
@@ -165,11 +168,12 @@ struct kz_hash_request {
 
 struct kz_hashes {
     uint64_t at;
-    /* If reading the ledger failed, the index at which the failed read began. None of the hashes is
-     * then set. It is 0 on success. */
+    /* This is 0 on success. If reading the ledger failed, it is the index at which the failed read
+     * began, and none of the hashes is set. */
     uint64_t unread;
     uint8_t root[KZ_HASH_SIZE];
-    /* The number of queues whose positions were hashed. If it is 0, `positions` is all zero. */
+    /* The number of waiting queues that the Merkle root `positions` covers. If it is 0, `positions`
+     * is all zero. */
     uint32_t queues;
     uint8_t positions[KZ_HASH_SIZE];
 };
@@ -215,20 +219,21 @@ struct kz_update {
  * and similar functions. */
 struct kz_core_ledger {
     uint64_t last_index; /* The index of the last entry, or 0 if the ledger is empty. */
-    uint64_t applied;    /* The value of kz_log_applied_index(). */
+    uint64_t applied;    /* The index of the last entry whose result is stored on disk. */
     /* The Raft terms of all entries, as ranges of consecutive entries with the same term. The array
      * belongs to the ledger and is valid until the next append. */
     const struct kz_term_run *runs;
     uint32_t run_count;
     uint64_t used_bytes;
-    /* The last membership that can be read from the ledger. Its count is 0 if there is none. */
+    /* The cluster's members, from the last `membership` entry that is not corrupted. The list is
+     * empty if there is no such entry. */
     struct kz_membership_fields members;
 };
 
 struct kz_core_image;
 
-/* A node's preference for being the leader, in ascending order. A leader transfers its leadership
- * to a node with a higher value. */
+/* How much a node wants to be the leader, from least to most. A leader transfers its leadership to
+ * a node with a higher value. */
 enum kz_lead {
     /* The node is not ready to lead, for example because it is catching up. */
     KZ_LEAD_NOT_NOW = -2,
@@ -241,8 +246,9 @@ struct kz_core_options {
     uint64_t id;
     /* The strings in `self` and `first` must stay valid as long as the core exists. */
     struct kz_member self; /* This node's own addresses. */
-    /* The cluster members given with --cluster, for the first start. Once a ledger exists, the list
-     * still supplies the nodes' keys. The list is empty if `join` is set. */
+    /* The initial members of the cluster, from the option --cluster. The first start creates the
+     * cluster from this list, and later starts use it only for the nodes' keys. The list is empty
+     * if `join` is set. */
     struct kz_membership_fields first;
     /* If true, an empty node waits to be added to a cluster instead of bootstrapping one. */
     bool join;
@@ -255,8 +261,9 @@ struct kz_core_options {
     enum kz_lead lead;
     uint32_t election_timeout_ms;
     uint32_t heartbeat_ms;
-    /* The number of each actor's entries that the rules may refuse per minute before the actor is
-     * rate-limited, or 0 for KZ_REFUSALS_PER_MINUTE. */
+    /* A rate limit on failed commands. An actor (an authenticated user or program) is throttled
+     * once the rules have refused this many of its entries in a minute. 0 selects
+     * KZ_REFUSALS_PER_MINUTE. */
     uint32_t refusals_per_minute;
     /* The limit on the total number of commands in flight, or 0 for KZ_PENDING_MAX. */
     uint32_t pending_max;
@@ -284,8 +291,9 @@ struct kz_core_options {
     bool (*is_signed)(const uint8_t key[static KZ_PUBLIC_KEY_SIZE], const void *text, size_t size,
                       const uint8_t signature[static KZ_SIGNATURE_SIZE]);
     const void *sign_key;
-    /* True if entries are stamped by a demonstration clock, which runs `demo_rate` times as fast as
-     * real time. The check for jumps of the wall clock is scaled by that rate. */
+    /* True if the entries' timestamps come from a demonstration clock, which runs `demo_rate` times
+     * as fast as real time. The core allows for that rate when it checks whether the clock has
+     * jumped. */
     bool demo_clock;
     uint32_t demo_rate;
 };
@@ -301,8 +309,8 @@ enum kz_status kz_core_create(const struct kz_core_options *options, struct kz_c
 void kz_core_destroy(struct kz_core *core);
 
 /* Saves the state as a state image (see state_image.h). ENTRY is the last applied entry, as read
- * from the ledger. WRITE receives the image's bytes in order, and any error status that it returns
- * is passed on. The cost is proportional to the size of the state. */
+ * from the ledger. The callback WRITE receives the image's bytes in order. If it fails, this
+ * function returns its status. The cost is proportional to the size of the state. */
 enum kz_status kz_core_save(const struct kz_core *core, const struct kz_batch *entry, void *context,
                             enum kz_status (*write)(void *context, const void *bytes, size_t size));
 
@@ -347,8 +355,8 @@ struct kz_core_metrics {
     bool disk_full; /* True if commands are refused until disk space is freed. */
     /* True if new applications are refused because the state has reached `state_bytes_max`. */
     bool memory_full;
-    /* True if a scheduled entry (`publish`, `morning` or `grant`) is due and has not yet been
-     * applied on this node. */
+    /* True if an entry that the leader appends on a schedule (`publish`, `morning` or `grant`) is
+     * due, and this node has not applied it yet. */
     bool is_due;
     /* True if the ledger holds more than half of the maximum number of entries. */
     bool ledger_large;
@@ -365,11 +373,11 @@ struct kz_core_metrics {
     /* The number of commands, queries and changes that authorization refused, for each reason. */
     uint64_t authorization_failures[KZ_REASON_END];
     uint64_t replay_target; /* The index that the replay at startup has to reach. */
-    /* The nodes' state hashes are recorded in `checkpoint` and `digest` entries. This is the index
-     * at which the latest recorded hash was taken, or 0 if none is recorded. */
+    /* The index of the last entry that a `checkpoint` or `digest` entry covers, or 0 if there is
+     * none. Both types record a hash of the state after an earlier entry. */
     uint64_t digest_at;
-    /* The number of state hashes that were taken after `digest_at`, and are not yet recorded in a
-     * `checkpoint` or `digest` entry. */
+    /* The number of state hashes that this node has computed, and that are newer than the last one
+     * recorded in a `checkpoint` or `digest` entry. */
     uint32_t digests_due;
     /* The number of voters whose latest reported state hashes differ from this node's hashes for
      * the same index. */

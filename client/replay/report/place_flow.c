@@ -17,16 +17,17 @@ static void *extend(void *list, uint32_t count, size_t size)
     return realloc(list, (count == 0 ? 1 : 2 * (size_t)count) * size);
 }
 
-struct kz_territory_flow *kz_place_flow_territory(struct kz_place_flow *places, uint32_t number)
+struct kz_territory_flow *kz_place_flow_territory(struct kz_place_flow *places,
+                                                  uint32_t territory_id)
 {
-    uint32_t *ordinal = kz_count_map_at(&places->territory_of, number);
+    uint32_t *ordinal = kz_count_map_at(&places->territory_of, territory_id);
     if (ordinal == NULL) return NULL;
     if (*ordinal == 0) {
         struct kz_territory_flow *territories =
             extend(places->territories, places->territory_count, sizeof *territories);
         if (territories == NULL) return NULL;
         places->territories = territories;
-        territories[places->territory_count++] = (struct kz_territory_flow){.number = number};
+        territories[places->territory_count++] = (struct kz_territory_flow){.number = territory_id};
         *ordinal = places->territory_count;
     }
     return &places->territories[*ordinal - 1];
@@ -60,8 +61,8 @@ static bool count_kindergarten(struct kz_place_flow *places,
 
 /* ---- Places ---- */
 
-/* Counts a `vacancy` entry, which reports free places, or a `retract` entry, which withdraws
- * them. */
+/* Updates the number of free places in a kindergarten. A `vacancy` entry adds places, and a
+ * `retract` entry (IS_RETRACT) removes them. */
 static bool count_report(struct kz_place_flow *places, const struct kz_places_fields *fields,
                          bool is_retract)
 {
@@ -108,9 +109,11 @@ static bool refer(struct kz_place_flow *places, const struct kz_machine *machine
     return true;
 }
 
-/* Counts the end of a referral, which had reserved a place for a child. The child is either
- * enrolled, or the place becomes free again (rule R24). The place disappears instead if a clerk
- * revoked it as nonexistent (rule R37), or if its kindergarten is closed. */
+/* Updates the counts when a place stops being reserved for APPLICATION. There are three cases:
+ * - The child enrolled, so the place is used.
+ * - A clerk revoked the place as nonexistent (rule R37), or the kindergarten is closed, so the
+ *   place no longer exists.
+ * - In any other case, the place becomes free again (rule R24). */
 static bool end_referral(struct kz_place_flow *places, uint64_t application, bool is_enrolled,
                          bool is_revoked)
 {

@@ -27,7 +27,8 @@ struct kz_flow {
 struct kz_territory_flow {
     uint32_t number;
     struct kz_flow flow;
-    int32_t last_morning; /* The date of the last `morning` entry, or 0 if there was none. */
+    /* The date of the territory's last daily `morning` entry, or 0 if it has had none. */
+    int32_t last_morning;
 };
 
 struct kz_place_flow_kindergarten {
@@ -46,19 +47,21 @@ struct kz_place_flow {
     struct kz_count_map territory_of;
     /* Maps a kindergarten's id to its index in `kindergartens`, plus 1. */
     struct kz_count_map kindergarten_of;
-    /* Maps an application to the kindergarten that has reserved a place for it, as the index in
-     * `kindergartens` plus 1. The value is 0 if no place is reserved. */
+    /* Maps an application to the kindergarten that has reserved a place for it. The value is the
+     * kindergarten's index in `kindergartens` plus 1, or 0 if no place is reserved. */
     struct kz_count_map referral;
 };
 
-/* Counts the accepted ENTRY, which is the last entry that MACHINE applied. Returns false if memory
- * runs out. */
+/* Updates the counts of kindergarten places for ENTRY. It must be the last entry that MACHINE
+ * applied, and the rules must have accepted it. Returns false if memory runs out. */
 bool kz_place_flow_take(struct kz_place_flow *places, const struct kz_machine *machine,
                         const struct kz_entry *entry);
 
-/* Returns the counts of the territory with the id NUMBER, which must exist in the ledger, after
- * adding it to the list if necessary. Returns NULL if memory runs out. */
-struct kz_territory_flow *kz_place_flow_territory(struct kz_place_flow *places, uint32_t number);
+/* Looks up the territory TERRITORY_ID in PLACES, and adds it with zero counts if it is missing.
+ * Returns that territory's counts of kindergarten places, or NULL if memory runs out. The territory
+ * must exist in the ledger. */
+struct kz_territory_flow *kz_place_flow_territory(struct kz_place_flow *places,
+                                                  uint32_t territory_id);
 
 /* Starts a new reporting period. The places that are free or reserved now are carried over as
  * `before`, and the period's other totals are reset. */

@@ -19,7 +19,7 @@ static uint64_t free_places(const struct kz_machine *machine, uint32_t territory
     return sum;
 }
 
-struct kz_flow kz_section_flow(const struct kz_report_data *data, uint64_t *out_lost)
+struct kz_flow kz_section_flow(const struct kz_report_data *data, uint64_t *out_discrepancy)
 {
     const struct kz_place_flow *places = &data->statistics->places;
     struct kz_flow sum = {0};
@@ -35,7 +35,7 @@ struct kz_flow kz_section_flow(const struct kz_report_data *data, uint64_t *out_
         sum.referred += flow->referred;
         sum.free += found;
     }
-    *out_lost = lost;
+    *out_discrepancy = lost;
     return sum;
 }
 

@@ -11,10 +11,10 @@
 /* The maximum number of dates that are listed as having a late `morning` entry. */
 #define LATE_DATES_MAX 8
 
-/* The minimum number of calls (offers of a place) per territory for comparing the actual ratio
- * between the categories with the configured one. Every queue calls a first_priority application
- * first, which inflates that category's share in a small sample. */
-#define ENOUGH_IN_TURN 200
+/* The report compares the categories' actual shares of the offers with the configured ratio only if
+ * there were at least this many offers per territory. A smaller sample is biased, because every
+ * queue makes its first offer to the category first_priority. */
+#define RATIO_SAMPLE_MIN 200
 
 static const enum kz_category categories[] = {KZ_OUT_OF_TURN, KZ_FIRST_PRIORITY, KZ_GENERAL};
 
@@ -35,13 +35,14 @@ static void write_too_early(const struct kz_html *html, const char *tag)
 
 /* ---- Offers of places, by category ---- */
 
-/* Writes the caption NAME and a bar that is divided between two categories. The first_priority
- * category gets FIRST out of WHOLE, and the general category gets the rest. */
-static void write_order(const struct kz_html *html, const char *name, uint64_t first,
-                        uint64_t whole)
+/* Draws a bar that shows how TOTAL offers are split between two categories. The category
+ * first_priority has FIRST_PRIORITY of them, and the category general has the rest. CAPTION_KEY
+ * selects the caption from the message catalogue. */
+static void draw_category_shares(const struct kz_html *html, const char *caption_key,
+                                 uint64_t first_priority, uint64_t total)
 {
-    const struct kz_chart_segment parts[] = {{first, 1}, {whole - first, 3}};
-    kz_html_message(html, "p class=\"quiet\"", name);
+    const struct kz_chart_segment parts[] = {{first_priority, 1}, {total - first_priority, 3}};
+    kz_html_message(html, "p class=\"quiet\"", caption_key);
     kz_chart_bar(html, parts, 2, 36, true);
 }
 
@@ -67,12 +68,13 @@ void kz_section_turns(const struct kz_html *html, const struct kz_report_data *d
     }
     (void)fputs("</table>\n</div>\n<div class=\"keep\">\n", html->out);
     kz_html_message(html, "h3", "order");
-    if (period->in_turn < ENOUGH_IN_TURN * (uint64_t)statistics->places.territory_count) {
+    if (period->in_turn < RATIO_SAMPLE_MIN * (uint64_t)statistics->places.territory_count) {
         write_too_early(html, "p");
     } else {
         kz_html_count(html, "p", "order_note", period->in_turn);
-        write_order(html, "by_rule", period->in_turn_by_rule, period->in_turn * KZ_SHARE_WHOLE);
-        write_order(html, "in_fact", period->in_turn_first, period->in_turn);
+        draw_category_shares(html, "by_rule", period->in_turn_by_rule,
+                             period->in_turn * KZ_SHARE_WHOLE);
+        draw_category_shares(html, "in_fact", period->in_turn_first, period->in_turn);
         kz_chart_key(html, 1, "category", "first_priority");
         kz_chart_key(html, 3, "category", "general");
     }

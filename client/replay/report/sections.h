@@ -30,10 +30,10 @@ void kz_section_territories(const struct kz_html *html, const struct kz_report_d
 /* Writes the section on findings, which are the entries that an auditor should review. */
 void kz_section_findings(const struct kz_html *html, const struct kz_report_data *data);
 
-/* Returns the counts of kindergarten places, summed over all territories. The free places are
- * counted in two ways: from the state machine, and from the ledger's entries. The returned count is
- * the state machine's. OUT_LOST receives the difference between the two, which should be 0. */
-struct kz_flow kz_section_flow(const struct kz_report_data *data, uint64_t *out_lost);
+/* Returns the counts of kindergarten places, summed over all territories. The number of free places
+ * comes from the state machine. As a check, each territory's free places are also counted from the
+ * ledger's entries. OUT_DISCREPANCY receives the sum of the differences, which should be 0. */
+struct kz_flow kz_section_flow(const struct kz_report_data *data, uint64_t *out_discrepancy);
 
 /* Writes the name of TERRITORY. */
 void kz_section_territory_name(const struct kz_html *html, const struct kz_report_data *data,

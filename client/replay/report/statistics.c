@@ -18,8 +18,8 @@ static int32_t offset_of(const struct kz_machine *machine, uint32_t territory)
                                                                       : 0;
 }
 
-/* Returns the month of DATE, counted from January of KZ_FIRST_YEAR and clamped to the range of
- * KZ_MONTHS. */
+/* Returns the number of months from January of KZ_FIRST_YEAR to DATE, clamped to the range 0 to
+ * KZ_MONTHS − 1. */
 static uint32_t month_of(int32_t date)
 {
     int year = 0;
@@ -46,9 +46,9 @@ static uint32_t months_between(int32_t from, int32_t to)
 
 /* ---- Applications ---- */
 
-/* Counts the end of a call, which is an offer of a place to a family. The call was used if the
- * family got a place, and unused if it expired in a `morning` entry (rule R23, stage c). A call
- * that ends in another way, such as a withdrawal, is not counted. */
+/* Counts the outcome of a call, which is an offer of a place to a family. The call counts as used
+ * if the family got a place. It counts as unused if it expired, which happens in the daily
+ * `morning` entry (rule R23, stage c). Other outcomes, such as a withdrawal, are not counted. */
 static void end_call(struct kz_period *period, const struct kz_machine_change *change,
                      enum kz_entry_type type, int32_t date)
 {
@@ -71,8 +71,9 @@ static void count_change(struct kz_statistics *statistics, const struct kz_machi
     int32_t offset = offset_of(machine, after->queue.territory);
     int32_t minutes = 0;
     int32_t date = kz_date_at(entry->time, offset, &minutes);
-    /* A `grant` entry can assign a place at once, from the family's list of preferred
-     * kindergartens. That counts as an offer that was used. */
+    /* A `grant` entry normally offers a place and waits for the family. It can also assign a place
+     * at once, in one of the family's preferred kindergartens. That counts as an offer that was
+     * used. */
     bool is_placed = entry->type == KZ_GRANT && after->state == KZ_REFERRED;
     if (before->state == KZ_CALLED || is_placed) end_call(period, change, entry->type, date);
     if (after->state == KZ_ENROLLED) {
@@ -82,9 +83,12 @@ static void count_change(struct kz_statistics *statistics, const struct kz_machi
     }
 }
 
-/* Counts a call (an offer of a place), and records whether it was decided by the ratio between the
- * categories first_priority and general. That is the case if applications of both categories were
- * waiting, and no other application took precedence over them (rule R6). */
+/* Counts an offer of a place to a family.
+ *
+ * The categories first_priority and general share the offers in a configured ratio (rule R6). To
+ * check that ratio, the function separately counts the offers that it decided. These are the offers
+ * for which both categories had waiting applications, and no other application took precedence.
+ */
 static void count_call(struct kz_period *period, const struct kz_machine *machine)
 {
     uint32_t cursor = 0;
@@ -96,7 +100,8 @@ static void count_call(struct kz_period *period, const struct kz_machine *machin
     period->called[category]++;
     if (change.before.owed || category == KZ_OUT_OF_TURN) return;
     if (!kz_machine_calling(machine, change.before.queue, &calling)) return;
-    /* The called application has already left the waiting count, so add it back. */
+    /* The application that received the offer no longer counts as waiting. Add it back, to get the
+     * counts from just before the offer. */
     calling.waiting[category]++;
     if (calling.waiting[KZ_FIRST_PRIORITY] == 0 || calling.waiting[KZ_GENERAL] == 0) return;
 
@@ -116,8 +121,9 @@ static void count_late(struct kz_period *period, int32_t date, int32_t minutes)
     period->late++;
 }
 
-/* Counts a `morning` entry, and its delay after the scheduled hour. A territory's first such entry
- * never counts as late, because the territory may have been created in the middle of a day. */
+/* Counts a territory's daily `morning` entry, and records whether it came later than its scheduled
+ * time. A territory's first `morning` entry never counts as late, because the territory may have
+ * been created after that time of day. */
 static bool count_morning(struct kz_statistics *statistics, const struct kz_machine *machine,
                           const struct kz_entry *entry)
 {

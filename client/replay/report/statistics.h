@@ -17,12 +17,12 @@
 /* The delay from which a territory's daily `morning` entry counts as late. */
 #define KZ_LATE_MINUTES 1
 #define KZ_SHARE_WHOLE  1000000
-/* The minimum number of children for a waiting time to be reported. With fewer, it could reveal the
- * waiting time of one child. */
+/* A waiting time is reported only if it is based on at least this many children. A smaller sample
+ * could reveal how long one child waited. */
 #define KZ_WAITS_ENOUGH 10
 
-/* The number of calls (offers of a place to a family) that ended in one month, by whether the
- * family took a place. */
+/* The outcomes of the offers of a place that ended in one month. An offer is used if the family
+ * took a place, and unused if it expired. */
 struct kz_month {
     uint64_t used;
     uint64_t unused;
@@ -36,8 +36,8 @@ struct kz_late_date {
 
 /* The counts for the reporting period. */
 struct kz_period {
-    /* The timestamp of the period's first entry that has one. The entries that create a cluster
-     * have none. */
+    /* The first nonzero timestamp among the period's entries. The entries that create a cluster
+     * have the timestamp 0, and are skipped. */
     int64_t first_time;
 
     uint64_t called[KZ_CATEGORY_END];
@@ -45,13 +45,15 @@ struct kz_period {
     /* The number of enrolled children, by category and by whole months of waiting. */
     uint64_t waits[KZ_CATEGORY_END][KZ_WAITS];
 
-    /* The number of calls (offers of a place) that were decided by the ratio between first_priority
-     * and general. A call counts if applications of both categories were waiting, and no other
-     * application took precedence over them. */
+    /* The number of offers of a place that were decided by the configured ratio between the
+     * categories first_priority and general. The ratio decides only if both categories have waiting
+     * applications, and no other application takes precedence. */
     uint64_t in_turn;
-    uint64_t in_turn_first; /* How many of the `in_turn` calls went to first_priority. */
-    /* How many of the `in_turn` calls should have gone to first_priority according to the ratio. It
-     * is a fixed-point number, scaled by KZ_SHARE_WHOLE. */
+    /* Of the offers that the ratio between categories decided, the number that went to the category
+     * first_priority. */
+    uint64_t in_turn_first;
+    /* The value that `in_turn_first` would have if the offers had followed the configured ratio
+     * exactly. It is a fixed-point number, scaled by KZ_SHARE_WHOLE. */
     uint64_t in_turn_by_rule;
 
     struct kz_month months[KZ_MONTHS];
@@ -70,8 +72,9 @@ struct kz_statistics {
     struct kz_period period;
 };
 
-/* Counts ENTRY, which is the last entry that MACHINE applied and had this RESULT. STATISTICS must
- * be zeroed before the first entry. Returns false if memory runs out. */
+/* Updates STATISTICS for ENTRY, which must be the last entry that MACHINE applied. RESULT is the
+ * outcome of applying it. STATISTICS must be zeroed before the first call. Returns false if memory
+ * runs out. */
 bool kz_statistics_take(struct kz_statistics *statistics, const struct kz_machine *machine,
                         const struct kz_entry *entry, enum kz_result result);
 

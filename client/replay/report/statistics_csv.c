@@ -2,18 +2,18 @@
 /* Writes the report's statistics as CSV, one section after another. */
 #include "client/replay/report/statistics_csv.h"
 
-/* Ends a row with its last two cells: the message WHAT from the catalogue's group "report", and
- * NUMBER. */
-static void write_number(struct kz_csv *csv, const char *what, uint64_t number)
+/* Writes the last two cells of a row, and ends the row. The first cell is a translated label, which
+ * LABEL_KEY selects from the message catalogue's group "report". The second is NUMBER. */
+static void write_number(struct kz_csv *csv, const char *label_key, uint64_t number)
 {
-    kz_csv_message(csv, "report", what);
+    kz_csv_message(csv, "report", label_key);
     kz_csv_number(csv, number);
     kz_csv_end_row(csv);
 }
 
-/* Writes six counts of kindergarten places for each territory. The first two, the places carried
- * over and those newly reported, add up to the sum of the other four, which say what happened to
- * them. */
+/* Writes six counts of kindergarten places for each territory. Two say where the places came from:
+ * carried over or newly reported. Four say what became of them: used by an enrolled child,
+ * reserved, free or withdrawn. Both groups have the same total. */
 static void write_places(struct kz_csv *csv, const struct kz_report_data *data)
 {
     const struct kz_place_flow *places = &data->statistics->places;
@@ -37,27 +37,30 @@ static void write_places(struct kz_csv *csv, const struct kz_report_data *data)
     }
 }
 
-/* Writes one row of SECTION with a NUMBER for CATEGORY. */
-static void write_turn(struct kz_csv *csv, const char *section, enum kz_category category,
-                       const char *what, uint64_t number)
+/* Writes one row about a priority category. Its cells are the translated names of SECTION, CATEGORY
+ * and LABEL_KEY, followed by NUMBER. */
+static void write_category_row(struct kz_csv *csv, const char *section, enum kz_category category,
+                               const char *label_key, uint64_t number)
 {
     kz_csv_message(csv, "report", section);
     kz_csv_message(csv, "category", kz_enum_name(&kz_category_names, category));
-    write_number(csv, what, number);
+    write_number(csv, label_key, number);
 }
 
 static void write_turns(struct kz_csv *csv, const struct kz_statistics *statistics)
 {
     for (enum kz_category category = 0; category < KZ_CATEGORY_END; category++) {
-        write_turn(csv, "turns", category, "called", statistics->period.called[category]);
-        write_turn(csv, "turns", category, "enrolled_short", statistics->period.enrolled[category]);
-        write_turn(csv, "turns", category, "waiting", statistics->waiting[category]);
+        write_category_row(csv, "turns", category, "called", statistics->period.called[category]);
+        write_category_row(csv, "turns", category, "enrolled_short",
+                           statistics->period.enrolled[category]);
+        write_category_row(csv, "turns", category, "waiting", statistics->waiting[category]);
     }
     for (enum kz_category category = 0; category < KZ_CATEGORY_END; category++) {
         const uint64_t *waits = statistics->period.waits[category];
         if (kz_statistics_wait(waits, 5) == 0) continue;
-        write_turn(csv, "waits", category, "half_months", kz_statistics_wait(waits, 5));
-        write_turn(csv, "waits", category, "nine_of_ten_months", kz_statistics_wait(waits, 9));
+        write_category_row(csv, "waits", category, "half_months", kz_statistics_wait(waits, 5));
+        write_category_row(csv, "waits", category, "nine_of_ten_months",
+                           kz_statistics_wait(waits, 9));
     }
 }
 
