@@ -13,15 +13,15 @@
 
 #include "client/common/protocol/frame.h"
 
-/* The limits on commands and reads in flight.
+/* The limits on commands and reads in flight, in total and for one connection.
  *
  * The total is twice what a full benchmark keeps in flight (8 connections with 1,024 requests
  * each). It bounds the latency under overload, because no accepted request waits behind more
- * requests than this.
+ * requests than this. Clients whose key is not registered may fill only a quarter of the total, so
+ * that they cannot lock out registered clients.
  *
- * One connection may use half of the total, so that it cannot crowd out all others. For that limit,
- * a query counts once for each application that it asks about, because its cost grows accordingly.
- * Unknown clients may fill only a quarter of the total, so that they cannot lock out known ones.
+ * One connection may use half of the total, so that it cannot crowd out all others. Against this
+ * limit, a query about N applications counts as N requests, because it costs N lookups.
  */
 #define KZ_PENDING_MAX          16384
 #define KZ_PENDING_PER_LINK_MAX 8192
@@ -113,7 +113,8 @@
 /* How long the leader waits after a client's entry before it begins a checkpoint that covers the
  * entry. */
 #define KZ_CHECKPOINT_DELAY_MS 5000
-/* How long a checkpoint that a quorum has signed waits for the remaining signatures. */
+/* How long the leader waits for the signatures of all voters on a checkpoint, counted from when it
+ * applied the checkpoint's `barrier` entry. After this time, a majority is enough. */
 #define KZ_SIGNATURES_MS 1000
 /* The time after which an incomplete checkpoint is abandoned. */
 #define KZ_CHECKPOINT_TIMEOUT_MS 60000

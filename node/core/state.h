@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The complete state of a core. Each part is declared in the header of the module that owns it.
+/* The complete state of a node's core, the half of the node that performs no I/O. Each part is
+ * declared in the header of the module that owns it.
  *
  * Invariants:
- * 1. `driver` exists if and only if the phase is KZ_RUNNING.
- * 2. The state machine's applied index never exceeds the driver's committed index.
- * 3. The results of the entries after `results.stored` are in memory.
+ * 1. The Raft driver, `driver`, exists if and only if the phase is KZ_RUNNING.
+ * 2. The state machine's applied index never exceeds Raft's commit index.
+ * 3. If an applied entry's result is not yet durable, the result is in the buffer `results`.
  */
 #ifndef KZ_CORE_STATE_H
 #define KZ_CORE_STATE_H
@@ -77,8 +78,8 @@ struct kz_core {
     /* The last time at which a leader was known, or else the time at which Raft started. */
     uint64_t led_ms;
     bool is_leaderless; /* True if the current absence of a leader has been logged. */
-    /* True if this leader has already logged the warning `voter_far` (an election would need a
-     * distant voter) since it was elected. */
+    /* True if this leader has logged the warning `voter_far` since it was elected. The warning says
+     * that an election would need the vote of a node with a high network latency. */
     bool is_far_voter_logged;
 
     /* ---- Peers ---- */
@@ -90,7 +91,7 @@ struct kz_core {
     struct kz_peer peers[KZ_PEERS_MAX];
     uint32_t peer_count;
     struct kz_members members; /* The last applied membership. */
-    /* The index of the entry that holds `members`, or 0 if there is none. */
+    /* The ledger index of the last applied `membership` entry, or 0 if there is none. */
     uint64_t members_index;
     uint64_t id_max;          /* The highest node id in any membership that was ever applied. */
     struct kz_members dialed; /* The nodes to stay connected to (see membership_view.h). */
@@ -104,8 +105,8 @@ struct kz_core {
     /* The time since which peers have reported that this node was removed, or 0 if they have
      * not. */
     uint64_t removed_since_ms;
-    /* The status and message with which to halt, set when a peer first reports that this node's
-     * data directory was rolled back to an older copy. */
+    /* The error with which this node halts because its data directory was rolled back to an older
+     * copy. Its status is KZ_OK until a peer reports such a rollback. */
     struct kz_error rollback_report;
     bool dial_changed;
     /* The last time at which this node's hello messages were checked for changes. Setting it to 0
@@ -149,8 +150,8 @@ struct kz_core {
     /* ---- Clients ---- */
     struct kz_refusal_log refusal_log;
     uint64_t actors_index; /* The index of the last applied `actor` entry. */
-    /* The value of `actors_index` at the last check of the connected clients' rights. That check
-     * also notifies each client whose rights have changed. */
+    /* The value of `actors_index` when the connected clients' rights were last checked. If the two
+     * differ, a user account has changed since, and the affected clients must be notified. */
     uint64_t notified_actors_index;
     /* The value of `members_index` when clients were last notified of a membership change. */
     uint64_t notified_members_index;

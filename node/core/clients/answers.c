@@ -84,7 +84,8 @@ void kz_answers_on_applied(struct kz_core *core, uint64_t index, uint64_t term,
 
     const struct kz_waiter *waiter = kz_inflight_front(&core->inflight);
     if (waiter == NULL || waiter->index != index) return;
-    KZ_ASSERT(waiter->term == term); /* A lost leadership fails all uncommitted commands. */
+    /* The terms match, because a leader that steps down fails its uncommitted commands. */
+    KZ_ASSERT(waiter->term == term);
     const struct kz_answer answer = answer_of(core, index, outcome);
     const struct kz_waiter answered = kz_inflight_pop_front(&core->inflight);
     kz_submission_answer(core, answered.submission, answered.slot, &answer);

@@ -13,8 +13,8 @@
 void kz_submission_answer(struct kz_core *core, struct kz_submission *submission, uint16_t slot,
                           const struct kz_answer *answer);
 
-/* Sends OUTCOME to the client whose command became ENTRY, if that client waits on this node. ENTRY
- * was just applied, and has INDEX and TERM. */
+/* Handles ENTRY, which was just applied at INDEX in TERM. If the client that submitted ENTRY is
+ * waiting on this node, the client is answered with OUTCOME. */
 void kz_answers_on_applied(struct kz_core *core, uint64_t index, uint64_t term,
                            const struct kz_entry *entry, const struct kz_outcome *outcome);
 /* Returns true if ENTRY, submitted at TIME, has the request id of an applied entry. OUT_ANSWER then

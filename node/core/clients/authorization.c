@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Looks up a client's principal, authorizes its requests, and enforces the quotas on refusals.
+/* Identifies clients, authorizes their requests, and enforces the quotas on refused entries.
  *
- * Invariant: no client acts on behalf of another actor. For staff, an entry's actor must own the
- * key that signed it. For the role `portal`, the actor must own the key of the connection, and may
- * act on an application only with its family code.
+ * Invariant: a client can submit a command only as an actor (user account) whose key it holds.
+ * - A staff member must sign the command with the actor's key.
+ * - The gateway (the role `portal`) must connect with the actor's key. To act on a family's
+ *   application, it must also present the family code, the secret on that family's receipt.
  */
 #include "node/core/clients/authorization.h"
 
@@ -30,8 +31,9 @@ static const uint8_t rights_of[KZ_ROLE_END] = {
 /* ---- Principals ---- */
 
 /* Returns true if ACTOR is an administrator of all territories. Such an actor may run `kezek clock
- * accept`, which normally needs the operator role. The exception is needed for a cluster that has
- * no operator yet. Creating one is a write, and a clock problem blocks all writes. */
+ * accept`, like an operator. Without this right, a cluster that has no operator yet could not
+ * recover from a clock problem: the problem blocks all writes, including the creation of an
+ * operator. */
 static bool is_global_administrator(const struct kz_actor_fields *actor)
 {
     return actor->role == KZ_ADMINISTRATOR && actor->territory == 0;
@@ -155,7 +157,7 @@ static bool needs_code(const struct kz_entry *entry)
 static struct kz_denial check_family_code(const struct kz_core *core, const struct kz_entry *entry,
                                           const uint8_t *code)
 {
-    uint8_t secret[KZ_ID_SIZE]; /* The first bytes of the family code's hash. */
+    uint8_t secret[KZ_ID_SIZE]; /* The stored prefix of the hash of the correct family code. */
     uint8_t hash[KZ_SHA256_SIZE];
     if (!needs_code(entry)) return allowed;
     if (!kz_machine_secret(core->machine, kz_record_application(entry), secret))

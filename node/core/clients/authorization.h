@@ -27,9 +27,10 @@ enum kz_right {
 const struct kz_principal *kz_authorization_principal(const struct kz_core *core,
                                                       struct kz_link_state *link);
 
-/* Checks that the client on LINK has RIGHT. Returns KZ_REASON_NONE if it does, and
- * KZ_REASON_STARTING if the node cannot decide yet. Otherwise it counts a refusal and returns its
- * reason. */
+/* Checks that the client on LINK has RIGHT. Returns one of these:
+ * - KZ_REASON_NONE, if the client has the right.
+ * - KZ_REASON_STARTING, if the node is still starting and does not know all actors yet.
+ * - The reason why the client lacks the right. The failure is also counted and logged. */
 enum kz_reason kz_authorization_require(struct kz_core *core, struct kz_link_state *link,
                                         enum kz_right right);
 
@@ -48,8 +49,8 @@ struct kz_denial {
     enum kz_reason reason;
     /* The result for the client, or KZ_RESULT_OK if the command is not denied. */
     enum kz_result result;
-    /* True if the denial depends on the ledger's state. If this node is an outdated leader, the
-     * real leader might then decide differently. */
+    /* True if the denial depends on the ledger's state. Such a denial may be wrong if this node has
+     * lost its leadership without knowing it, because its state may then be stale. */
     bool depends_on_state;
 };
 
@@ -101,9 +102,9 @@ void kz_quota_count(struct kz_quota *quota, uint32_t actor, int64_t time);
  * may. */
 uint32_t kz_quota_wait_ms(const struct kz_quota *quota, uint32_t actor, int64_t time);
 
-/* Returns the actor whose quota is charged if ENTRY is refused. If ENTRY names an actor that does
- * not exist, actor 0 is charged. A client could otherwise get a fresh quota by inventing an actor
- * ID. */
+/* Returns the actor whose quota of refused entries is charged if the rules refuse ENTRY. This is
+ * the actor that ENTRY names, or actor 0 if no such actor exists. Inventing an actor ID therefore
+ * does not give a client a fresh quota. */
 uint32_t kz_quota_actor(const struct kz_core *core, const struct kz_entry *entry);
 
 #endif

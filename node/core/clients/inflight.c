@@ -128,7 +128,8 @@ const struct kz_waiter *kz_inflight_back(const struct kz_inflight *inflight)
                                   : &inflight->ring[slot_of(inflight, inflight->waiters - 1)];
 }
 
-/* Removes the waiter in SLOT from the index and the counters, and returns it. */
+/* Returns the waiting command in SLOT of the ring buffer, and stops tracking it: its request id
+ * leaves the hash index, and the counts of commands in flight are decremented. */
 static struct kz_waiter remove_waiter(struct kz_inflight *inflight, uint32_t slot)
 {
     const struct kz_waiter *waiter = &inflight->ring[slot];

@@ -4,15 +4,16 @@
  * - A submission represents one SUBMIT frame, and has a slot for the answer to each command.
  * - A waiter is a command that was appended to the log, and points to its submission. Waiters are
  *   kept in a ring buffer in ledger order, with a hash index by request id.
- * - A deferred command is checked again after a quorum has confirmed this node's leadership and the
- *   entries that it depends on are applied. Deferred commands are kept in order of arrival.
+ * - A deferred command has been neither appended nor refused yet. It waits until a quorum has
+ *   confirmed this node's leadership and the entries that it depends on are applied. It is then
+ *   checked again. Deferred commands are kept in order of arrival.
  *
  * Invariants:
  * 1. Waiters are ordered by ledger index. Each request id in the hash index belongs to one waiter.
  * 2. A submission is answered once, when all its slots are filled.
  * 3. The number of waiters and deferred commands together is at most `capacity`.
- * 4. `changing` counts the waiters that change an actor, indexed by the actor's number modulo
- *    KZ_CHANGING_COUNTERS.
+ * 4. `changing[n % KZ_CHANGING_COUNTERS]` counts every waiter that changes the actor (user account)
+ *    with the ID n.
  */
 #ifndef KZ_CLIENTS_INFLIGHT_H
 #define KZ_CLIENTS_INFLIGHT_H
@@ -34,7 +35,8 @@ struct kz_submitted {
     struct kz_command command;
     struct kz_submission *submission;
     uint16_t slot;
-    /* The result of verifying its signature, or KZ_CHECK_END if it was not verified. */
+    /* The result of verifying the command's signature. The value KZ_CHECK_END means that no
+     * verification was attempted. */
     enum kz_check checked;
 };
 

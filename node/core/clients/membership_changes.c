@@ -76,7 +76,9 @@ static bool is_settled(struct kz_core *core, const struct kz_change_waiting *wai
                        struct kz_changed *out_changed)
 {
     *out_changed = waiting->changed;
-    if (waiting->changed.code == KZ_ANSWER_REFUSED) { /* A newer leader might accept the change. */
+    if (waiting->changed.code == KZ_ANSWER_REFUSED) {
+        /* Send a refusal only after a quorum has confirmed this node's leadership, because a newer
+         * leader might accept the change. */
         if (kz_reads_confirmed_round(core) >= waiting->round) return true;
         *out_changed = retry_later(KZ_ANSWER_NOT_LEADER, KZ_REASON_NONE);
         return lost;
@@ -245,7 +247,6 @@ static bool add_key(const struct kz_core *core, struct kz_membership_fields *nex
     return false;
 }
 
-/* If Raft does not accept the entry now, the next step tries again. */
 void kz_changes_complete(struct kz_core *core)
 {
     if (core->phase != KZ_RUNNING || core->role != KZ_LEADER || core->stopping) return;

@@ -28,10 +28,10 @@ struct kz_change_waiting {
 struct kz_changes {
     struct kz_change_waiting waiting[KZ_CHANGES_MAX];
     uint32_t waiting_count;
-    /* A change of the voters must wait until a signed checkpoint covers the previous membership
-     * entry. This is the index of the membership entry that last caused such a wait. */
+    /* The index of the last `membership` entry that delayed a change of the voters. Such a change
+     * must wait until a signed checkpoint covers the preceding `membership` entry. */
     uint64_t unsigned_index;
-    /* The time at which the wait for a checkpoint of the entry `unsigned_index` began. */
+    /* The time at which a change of the voters began to wait for a signed checkpoint. */
     uint64_t unsigned_ms;
 };
 
@@ -40,11 +40,13 @@ void kz_changes_on_request(struct kz_core *core, struct kz_link_state *link,
 /* Responds to the waiting changes whose outcome is known. LOST is true if this node has just lost
  * its leadership, and therefore cannot learn the outcome of uncommitted changes. */
 void kz_changes_settle(struct kz_core *core, bool lost);
-/* Appends entries that an older or restored ledger may lack. The leader does this without a request
- * from an operator, in two cases:
- * - The rules are older than version 3. It appends a `version` entry for version 3, which every
- *   node supports.
- * - The membership lacks a node's key. It appends a membership with that key. */
+/* Lets the leader bring an older or restored ledger up to date, without a request from an operator:
+ * - If the ledger's rules are older than version 3, the leader appends a `version` entry for
+ *   version 3, which every node supports.
+ * - If the membership lacks a node's public key, the leader appends a membership with that key.
+ *
+ * If Raft does not accept the entry now, the next step tries again.
+ */
 void kz_changes_complete(struct kz_core *core);
 
 #endif

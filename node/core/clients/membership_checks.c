@@ -26,7 +26,8 @@ struct validation {
     struct kz_core *core;
     const struct kz_change *change;
     const struct kz_membership_fields *present;
-    /* The member of `present` that the change concerns, or NULL if the node is not a member. */
+    /* The current member that the change concerns, or NULL if the change names a node that is not a
+     * member. */
     const struct kz_member *member;
     /* The peer that the change concerns, or NULL if this node has never been connected to it. */
     const struct kz_peer *peer;
@@ -180,23 +181,25 @@ static bool check_key(const struct validation *context,
                   change->peer.bytes);
 }
 
-/* Validates an ADD or a FIND. A FIND is a dry run of an ADD: it checks that the new node responds
- * at its address, and changes nothing. */
+/* Validates a request to add a new node. For KZ_CHANGE_ADD, the node is added to the next
+ * membership as a standby. KZ_CHANGE_FIND is a dry run, which checks that the node responds at its
+ * address and changes nothing. */
 static void add(const struct validation *context)
 {
     const struct kz_change *change = context->change;
-    bool finds = change->what == KZ_CHANGE_FIND;
+    bool is_dry_run = change->what == KZ_CHANGE_FIND;
     struct kz_member standby = {
         .id = change->node, .role = KZ_STANDBY, .peer = change->peer, .client = change->client};
 
     if (!check_id(context)) return;
-    /* A FIND skips the check for addresses that are already in use. It is sent while the node that
-     * is being replaced is still a member, and the new node may reuse that node's addresses. */
-    if (!finds && !check_addresses(context)) return;
+    /* A dry run skips the check for addresses that are already in use. When a node is replaced, the
+     * dry run happens while the old node is still a member, and the new node may reuse the old
+     * node's addresses. */
+    if (!is_dry_run && !check_addresses(context)) return;
     if (!check_name(context)) return;
-    if (finds || !kz_member_is_key(change->key)) {
+    if (is_dry_run || !kz_member_is_key(change->key)) {
         if (!find_key(context, &standby)) return;
-        if (!check_key(context, standby.key) || finds) return;
+        if (!check_key(context, standby.key) || is_dry_run) return;
     } else {
         memcpy(standby.key, change->key, KZ_PUBLIC_KEY_SIZE);
     }
@@ -227,10 +230,11 @@ static void add_again(const struct validation *context)
                (number)member->id, next, next, (number)member->id);
 }
 
-/* Allows a voter to be added or removed only after a signed checkpoint covers the current
- * membership, so that auditors can follow each change of the signing keys (docs/internals/node.md,
- * "The chain of signers"). The wait ends after KZ_CHECKPOINT_TIMEOUT_MS, so that a cluster that
- * cannot produce checkpoints remains repairable. */
+/* Returns true if a voter may be added or removed now. A signed checkpoint must first cover the
+ * current membership, so that auditors can follow each change of the signing keys
+ * (docs/internals/node.md, "The chain of signers"). After KZ_CHECKPOINT_TIMEOUT_MS, the change is
+ * allowed without that checkpoint, so that a cluster that cannot produce checkpoints can still be
+ * repaired. */
 static bool check_signed(const struct validation *context)
 {
     const struct kz_core *core = context->core;
@@ -267,11 +271,11 @@ static void promote(const struct validation *context)
             KZ_VOTER;
 }
 
-/* The state of the voters other than the member that the change concerns. */
+/* The availability of the voters, not counting the member that is being removed or updated. */
 struct others {
     unsigned able; /* The number of voters that are connected and have free disk space. */
-    uint64_t away; /* The id of one voter that is not connected, or 0. */
-    uint64_t full; /* The id of one voter whose disk is full, or 0. */
+    uint64_t away; /* The id of any one disconnected voter, or 0 if all are connected. */
+    uint64_t full; /* The id of any one connected voter with a full disk, or 0 if there is none. */
 };
 
 static struct others count_others(const struct validation *context)
@@ -325,7 +329,9 @@ static void remove_member(const struct validation *context)
         }
         if (!check_signed(context) || !check_majority(context)) return;
     }
-    if (member->id == core->options.id) { /* A leader is removed by its successor. */
+    if (member->id == core->options.id) {
+        /* A leader never removes itself. It transfers its leadership, and the client then repeats
+         * the request at the new leader. */
         kz_driver_transfer(core->driver, core->now_ms, kz_leader_preference_find(core));
         reject(context, KZ_REASON_NO_LEADER, "%s", "");
         return;

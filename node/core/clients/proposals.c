@@ -3,21 +3,23 @@
  * holds decides a command's answer:
  *
  *    1. Too many commands are in flight.                          BUSY
- *    2. It is not exactly one record, or its type is reserved     MALFORMED
- *       for the clock or the cluster.
+ *    2. It is not exactly one record, or it has a type that       MALFORMED
+ *       only the leader may append.
  *    3. It duplicates an applied entry (rule R29).                REPEATED or REFUSED
  *    4. It duplicates a command in flight.                        deferred until that is applied
  *    5. It needs a version of the rules that is not in force.     UNAVAILABLE
  *    6. The client is not authorized (see authorization.h).       REFUSED, after confirmation
- *    7. It is independent, and the rules refuse it.               REFUSED, after confirmation
- *    8. An `actor` entry that changes its actor is in flight.     deferred until that is applied
+ *    7. The client marked it as independent of earlier commands,  REFUSED, after confirmation
+ *       and the rules refuse it.
+ *    8. An entry in flight changes its actor (user account).      deferred until that is applied
  *    9. Memory is exhausted. Applications are refused first.      UNAVAILABLE
  *   10. Its actor has too many refused entries in this minute.    BUSY
  *   11. Otherwise, the command is appended.                       APPLIED, once it is applied
  *
  * The answer in case 3 is final, because the original entry is committed (Raft thesis, section
- * 6.3). The refusals in cases 6 and 7 are linearizable reads (section 6.4). A quorum first confirms
- * this node's leadership. The command is then checked again, and is appended if it passes.
+ * 6.3). In cases 6 and 7, the refusal could be based on stale state. A quorum therefore first
+ * confirms that this node is still the leader, as for a linearizable read (section 6.4). The
+ * command is then checked again, and is appended if it passes.
  */
 #include "node/core/clients/proposals.h"
 
@@ -67,10 +69,11 @@ struct proposal {
     uint64_t last_index;    /* The ledger's last index, including the added entries. */
     uint64_t term;
     int64_t time;
-    /* The last confirmation round in which a quorum confirmed that this node is still the leader
-     * (see read_requests.h). */
+    /* The number of the latest round of messages in which a quorum confirmed that this node is
+     * still the leader. Deferred commands wait for such a confirmation. */
     uint64_t confirmed;
-    /* True if the state has reached its memory limit, so that new applications are refused. */
+    /* True if the state machine has reached its memory limit. New applications for a kindergarten
+     * place are then refused. */
     bool lacks_memory;
     /* True if the state has also used up the reserve, which is extra memory above that limit. All
      * commands are then refused, not only new applications. */
@@ -143,8 +146,9 @@ struct proposed_command {
     bool confirmed;
 };
 
-/* A placeholder that means that the command will be answered later. */
-static const struct kz_answer later = {.code = KZ_ANSWER_APPLIED};
+/* Not a real answer. A function returns it to indicate that the command was appended or deferred,
+ * and will be answered later. */
+static const struct kz_answer answer_pending = {.code = KZ_ANSWER_APPLIED};
 
 static struct kz_answer answer_with(enum kz_answer_code code, enum kz_reason reason,
                                     uint32_t retry_ms)
@@ -168,7 +172,7 @@ static struct kz_answer append_command(struct kz_core *core, struct proposal *pr
     memcpy(waiter.request, entry->request, KZ_ID_SIZE);
     kz_inflight_add(&core->inflight, &waiter);
     core->metrics.proposals++;
-    return later;
+    return answer_pending;
 }
 
 /* Postpones the decision on COMMAND until a quorum has confirmed that this node is still the
@@ -191,13 +195,15 @@ static struct kz_answer defer(struct kz_core *core, const struct proposal *propo
     if (given->code != NULL) kept->code = memcpy(deferred->bytes, given->code, KZ_CODE_SIZE);
     kept->record = memcpy(deferred->bytes + KZ_CODE_SIZE, given->record, given->size);
     kz_inflight_defer(&core->inflight, deferred);
-    return later;
+    return answer_pending;
 }
 
-/* Returns the reason to refuse COMMAND without appending it, if there is one. Authorization is
- * always checked. The queue rules are normally checked later, when the entry is applied, because
- * the entries in flight may change the outcome. They are checked here only if the client marked the
- * command as independent of its earlier commands. */
+/* Checks whether COMMAND must be refused without being appended. The returned denial has the result
+ * KZ_RESULT_OK if the command passes these checks:
+ * 1. The client must be authorized.
+ * 2. If the client marked the command as independent of its earlier commands, the queue rules must
+ *    accept it now. For any other command, the entries in flight may change the outcome, so the
+ *    rules are checked only when its entry is applied. */
 static struct kz_denial find_denial(struct kz_core *core, const struct proposed_command *command,
                                     const struct kz_entry *entry)
 {
@@ -227,8 +233,9 @@ static struct kz_answer busy_answer(struct kz_core *core)
     return answer_with(KZ_ANSWER_BUSY, KZ_REASON_PENDING, retry_ms);
 }
 
-/* Returns the answer to COMMAND according to the table at the top of this file, or `later` if the
- * command has to wait. */
+/* Validates COMMAND, and appends it to PROPOSAL if it passes. Returns the answer for the client, or
+ * `answer_pending` if the command was appended or deferred. The table at the top of this file lists
+ * the checks. */
 static struct kz_answer decide(struct kz_core *core, struct proposal *proposal,
                                const struct proposed_command *command, const struct kz_entry *entry)
 {
@@ -247,9 +254,9 @@ static struct kz_answer decide(struct kz_core *core, struct proposal *proposal,
     if (kz_machine_rules(core->machine) < kz_record_rules(entry))
         return answer_with(KZ_ANSWER_UNAVAILABLE, KZ_REASON_RULES, KZ_RETRY_MS);
 
-    /* A signature is verified when its command arrives, but only if the client is known at that
-     * time. If the client became known later, the signature is still unverified. The client then
-     * gets BUSY, so that it sends the command again. */
+    /* To save work, the node does not verify signatures from clients whose key it does not know. If
+     * the client's key was registered after the command arrived, the signature is therefore still
+     * unverified (KZ_CHECK_END). Answer BUSY, so that the client sends the command again. */
     const struct kz_denial denial = find_denial(core, command, entry);
     if (denial.reason == KZ_REASON_SIGNATURE && command->submitted.checked == KZ_CHECK_END)
         return answer_with(KZ_ANSWER_BUSY, KZ_REASON_PENDING, KZ_RETRY_MS);
@@ -276,7 +283,7 @@ static void process_command(struct kz_core *core, struct proposal *proposal,
                             const struct proposed_command *command, const struct kz_entry *entry)
 {
     const struct kz_answer answer = decide(core, proposal, command, entry);
-    if (answer.code != later.code)
+    if (answer.code != answer_pending.code)
         kz_submission_answer(core, command->submitted.submission, command->submitted.slot, &answer);
 }
 
@@ -338,9 +345,10 @@ static struct kz_answer closed_gate_answer(const struct kz_gate *gate,
                               .index = names_node ? gate->node : 0};
 }
 
-/* Processes one SUBMIT frame. PROPOSAL is NULL if GATE says that no entry may be appended. */
-static void take_submit(struct kz_core *core, const struct kz_gate *gate, struct proposal *proposal,
-                        const struct kz_event *submit)
+/* Processes the commands of one SUBMIT frame, and adds the accepted ones to PROPOSAL. If this node
+ * cannot append entries now, PROPOSAL is NULL, and every command fails with the reason in GATE. */
+static void process_submit(struct kz_core *core, const struct kz_gate *gate,
+                           struct proposal *proposal, const struct kz_event *submit)
 {
     struct kz_command_reader commands;
     struct kz_link_state *link = kz_links_find(&core->links, submit->link);
@@ -370,7 +378,7 @@ static bool is_confirmed(const struct kz_core *core, const struct proposal *prop
     return deferred->round <= proposal->confirmed && deferred->index <= core->applied;
 }
 
-static void take_deferred(struct kz_core *core, struct proposal *proposal)
+static void process_deferred(struct kz_core *core, struct proposal *proposal)
 {
     struct kz_inflight *inflight = &core->inflight;
     while (inflight->deferred > 0 && is_confirmed(core, proposal, inflight->first_deferred)) {
@@ -385,7 +393,7 @@ static void take_deferred(struct kz_core *core, struct proposal *proposal)
         decode(&command, proposal->time, &entry);
         if (command.link != NULL)
             process_command(core, proposal, &command, &entry);
-        else /* The client has disconnected, so the answer is never sent. */
+        else /* The client has disconnected. Fill the slot only so that the submission is freed. */
             kz_submission_answer(core, submitted->submission, submitted->slot,
                                  &(struct kz_answer){0});
         free(deferred);
@@ -411,12 +419,13 @@ void kz_proposals_fail_deferred(struct kz_core *core)
 
 /* ---- The step ---- */
 
-/* Raises the capacity of PROPOSAL to fit all commands of this step and the scheduled entries, whose
- * count is DUE. */
-static void reserve_capacity(const struct kz_core *core, struct proposal *proposal, uint32_t due)
+/* Raises the capacity of PROPOSAL, so that it fits this step's commands and DUE_COUNT scheduled
+ * entries. */
+static void reserve_capacity(const struct kz_core *core, struct proposal *proposal,
+                             uint32_t due_count)
 {
-    proposal->count_max += due;
-    proposal->size_max += (size_t)due * (KZ_ENTRY_PREFIX_SIZE + DUE_SIZE_MAX);
+    proposal->count_max += due_count;
+    proposal->size_max += (size_t)due_count * (KZ_ENTRY_PREFIX_SIZE + DUE_SIZE_MAX);
     const struct kz_deferred *deferred = core->inflight.first_deferred;
     for (uint32_t left = core->inflight.deferred; left > 0; left--, deferred = deferred->next) {
         if (!is_confirmed(core, proposal, deferred)) break;
@@ -432,33 +441,35 @@ static void reserve_capacity(const struct kz_core *core, struct proposal *propos
     }
 }
 
-/* Proposes the scheduled entries that are due, then a `checkpoint`, `barrier` or `version` entry if
- * one is due, and then the clients' commands. */
+/* Proposes one batch to Raft, which contains in this order:
+ * 1. The scheduled entries that are due.
+ * 2. One `checkpoint`, `barrier` or `version` entry, if one is due.
+ * 3. The clients' commands. */
 static void propose_all(struct kz_core *core, const struct kz_gate *gate)
 {
     struct proposal proposal = begin(core, kz_timestamps_time(core));
     proposal.lacks_memory = kz_storage_lacks_memory(core);
     proposal.lacks_reserve = kz_storage_lacks_reserve(core);
     proposal.confirmed = kz_reads_confirmed_round(core);
-    uint32_t due = kz_scheduled_entries_due(core, proposal.time);
-    uint64_t last_due = proposal.last_index + due;
-    struct kz_entry agreed;
-    bool has_agreed = kz_state_comparison_due(core, &agreed);
-    /* begin() reserved space for one entry of the maximum size. That space is needed only if a
-     * `checkpoint`, `barrier` or `version` entry is due. Otherwise it would waste memory for as
+    uint32_t due_count = kz_scheduled_entries_due(core, proposal.time);
+    uint64_t last_due = proposal.last_index + due_count;
+    struct kz_entry cluster_entry;
+    bool has_cluster_entry = kz_state_comparison_due(core, &cluster_entry);
+    /* begin() reserved space for one entry of the maximum size, in case a `checkpoint`, `barrier`
+     * or `version` entry is due. If none is due, give up that space. It would waste memory for as
      * long as the batch stays cached. */
-    if (!has_agreed) proposal.size_max = 0;
-    reserve_capacity(core, &proposal, due);
+    if (!has_cluster_entry) proposal.size_max = 0;
+    reserve_capacity(core, &proposal, due_count);
 
-    for (uint32_t i = 0; i < due; i++)
+    for (uint32_t i = 0; i < due_count; i++)
         append_entry(&proposal, &core->scheduled.entries[i]);
-    if (has_agreed) append_entry(&proposal, &agreed);
-    take_deferred(core, &proposal);
+    if (has_cluster_entry) append_entry(&proposal, &cluster_entry);
+    process_deferred(core, &proposal);
     for (uint32_t i = 0; i < core->submit_count; i++)
-        take_submit(core, gate, &proposal, core->submits[i]);
+        process_submit(core, gate, &proposal, core->submits[i]);
     if (proposal.batch == NULL || !propose(core, &proposal)) return;
-    if (due > 0) core->scheduled.last_index = last_due;
-    if (has_agreed) core->comparison.appended_index = last_due + 1;
+    if (due_count > 0) core->scheduled.last_index = last_due;
+    if (has_cluster_entry) core->comparison.appended_index = last_due + 1;
 }
 
 void kz_proposals_run(struct kz_core *core)
@@ -473,5 +484,5 @@ void kz_proposals_run(struct kz_core *core)
     }
     kz_proposals_fail_deferred(core);
     for (uint32_t i = 0; i < core->submit_count; i++)
-        take_submit(core, &gate, NULL, core->submits[i]);
+        process_submit(core, &gate, NULL, core->submits[i]);
 }

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The entries that a leader proposes to Raft. The scheduled entries that are due, a checkpoint and
- * the clients' commands of one step go into one batch with one timestamp. Each change to the
- * cluster has a batch of its own. */
+/* Proposes new entries to Raft on the leader. Each step proposes one batch whose entries share a
+ * timestamp. The batch holds the scheduled entries that are due, a checkpoint if one is ready, and
+ * the clients' commands. A change to the cluster is proposed in a separate batch. */
 #ifndef KZ_CLIENTS_PROPOSALS_H
 #define KZ_CLIENTS_PROPOSALS_H
 
 #include "node/core/core.h"
 
-/* Queues SUBMIT, the event of a SUBMIT frame, until the step has applied the committed entries. */
+/* Queues a client's SUBMIT frame, which arrived as the event SUBMIT. kz_proposals_run() processes
+ * the frame later in the same step, after the committed entries have been applied. */
 void kz_proposals_gather(struct kz_core *core, const struct kz_event *submit);
 /* Proposes one batch, with the scheduled entries that are due followed by the clients' commands of
  * this step. */

@@ -92,7 +92,8 @@ static void write_members(struct kz_core *core, uint32_t version, struct kz_writ
 }
 
 /* Returns true if the item that QUERY asks for exists, and sets OUT_SIZE to an upper bound on the
- * answer's size. This extends kz_replies_find() to the STATUS and MEMBERS queries. */
+ * answer's size. The node's status and the list of members always exist. All other items are looked
+ * up in the state machine. */
 static bool find(const struct kz_core *core, const struct kz_query *query, size_t *out_size)
 {
     if (query->what == KZ_QUERY_STATUS) {

@@ -11,12 +11,12 @@
  *
  * Invariants:
  * 1. Reads are queued in order of arrival, which is also the order of their rounds and indexes.
- *    First come the reads whose index is known, then those whose index was requested, and then,
- *    from `unasked` on, the rest.
+ *    First come the reads whose R is known, then those whose R was requested, and then those that
+ *    have no round yet.
  * 2. A round counts only in the term in which it was sent. Round numbers never decrease.
- * 3. During a leadership transfer, the driver reports that there is no leader, so no round begins.
- *    If the transfer fails, this node may resume as the leader of the same term. Its rounds from
- *    before the transfer then no longer count.
+ * 3. No round begins during a leadership transfer, because the Raft driver then reports that there
+ *    is no leader. If the transfer fails, this node may resume as the leader of the same term, but
+ *    its rounds from before the transfer no longer count.
  * 4. R is Raft's commit index, even if that entry is not yet durable on this node. A lower R would
  *    be unsafe, because a follower may already have shown that entry to a client.
  */
@@ -118,38 +118,37 @@ void kz_reads_check_ledger_end(struct kz_core *core, struct kz_link_state *link)
         link->watch.is_asked = add(core, &core->reads.waiting, link, &nothing, 1);
 }
 
-/* Responds to READ. IS_SURE is true if a leader confirmed the commit index in time. If it is false,
- * the read's query is refused.
- *
- * A read has no query if it was queued only to get the commit index for a client's WATCH request.
- * If IS_SURE is false, such a read is queued again later.
- */
+/* Completes READ. SUCCEEDED is false if the read timed out or this node lost its leadership.
+ * - If READ has a query, the query is answered on success, and refused on failure.
+ * - A read without a query checks for a watching client whether this node is up to date. The
+ *   outcome is recorded in the client's watch. After a failure, the check is repeated later. */
 static void respond(struct kz_core *core, struct kz_link_state *link, const struct kz_read *read,
-                    bool is_sure)
+                    bool succeeded)
 {
-    if (read->size > 0 && is_sure) {
+    if (read->size > 0 && succeeded) {
         kz_queries_answer(core, link, read->tag, read->body, read->size);
     } else if (read->size > 0) {
         kz_queries_refuse(core, link, read->tag, read->body[0], KZ_ANSWER_UNAVAILABLE,
                           KZ_REASON_NO_LEADER);
-    } else if (link->watch.tag == read->tag) { /* Ignore the read if a new WATCH was sent. */
+    } else if (link->watch.tag == read->tag) { /* The watch has not been replaced since. */
         link->watch.is_asked = false;
-        link->watch.is_sure = is_sure;
-        core->has_more |= is_sure; /* Run another step, to serve this watcher. */
+        link->watch.is_sure = succeeded;
+        core->has_more |= succeeded; /* Request another step, to resume the stream. */
     }
 }
 
-/* Removes the first read of QUEUE and responds to it. Returns its cost in lookups. */
-static uint32_t complete_first(struct kz_core *core, struct kz_read_queue *queue, bool is_sure)
+/* Removes the first read of QUEUE, and completes it as a success or a failure according to
+ * SUCCEEDED. Returns the read's cost, as the number of lookups in the state machine. */
+static uint32_t complete_first(struct kz_core *core, struct kz_read_queue *queue, bool succeeded)
 {
     struct kz_read *read = pop(&core->reads, queue);
     struct kz_link_state *link = kz_links_find(&core->links, read->link);
     uint32_t lookups = link != NULL ? read->lookups : 0;
     if (link != NULL) {
         link->pending -= lookups;
-        respond(core, link, read, is_sure);
+        respond(core, link, read, succeeded);
     }
-    core->metrics.reads += is_sure;
+    core->metrics.reads += succeeded;
     free(read);
     return lookups;
 }
@@ -172,8 +171,8 @@ void kz_reads_on_index_request(struct kz_core *core, struct kz_peer *peer, uint6
 
 void kz_reads_on_index(struct kz_core *core, struct kz_peer_pair pair)
 {
-    /* The response carries the number of the request that it answers. If this process has not used
-     * that number yet, the request was sent before this node restarted. Ignore the response. */
+    /* `pair.first` is the number of the request that the leader is answering. If this process has
+     * not used that number yet, the request dates from before a restart, so ignore the response. */
     if (pair.first > core->reads.round) return;
     for (struct kz_read *read = core->reads.waiting.first; read != NULL; read = read->next) {
         if (read == core->reads.unasked || read->round > pair.first) break;
@@ -222,11 +221,11 @@ static void send_confirms(struct kz_core *core)
     core->metrics.confirm_rounds++;
 }
 
-/* Starts the next round of messages, and assigns to it every read that has no round yet.
- * - On a leader, the round confirms the leadership, and INDEX is the read index.
- * - On a follower, the round asks the leader for the read index, and INDEX is 0.
+/* Assigns the next round number to every read that has none yet. On a leader, the round will
+ * confirm the leadership, and INDEX is the commit index that the reads must reflect. On a follower,
+ * the round will ask the leader for that index, and INDEX is 0.
  *
- * Returns true if anything waits for the new round. The caller must then send its messages.
+ * Returns true if the round is needed, in which case the caller must send its messages.
  */
 static bool begin_round(struct kz_core *core, uint64_t index)
 {
@@ -290,8 +289,8 @@ static void run_leader(struct kz_core *core)
         send_confirms(core);
     uint64_t confirmed = kz_reads_confirmed_round(core);
     if (confirmed > reads->confirmed) {
-        /* Deferred commands and membership changes may be waiting for this confirmation. The
-         * current step has already processed them, so request another step. */
+        /* Deferred commands and membership changes may be waiting for this confirmation. They were
+         * checked earlier in this step, so request another step to check them again. */
         core->has_more |= reads->requested_round > reads->confirmed;
         reads->confirmed = confirmed;
     }
@@ -319,7 +318,8 @@ static void run_follower(struct kz_core *core)
                        (struct kz_peer_pair){reads->round, 0});
 }
 
-/* Returns true if the first linearizable read exists and may be answered. */
+/* Returns true if the oldest waiting linearizable read may be answered now. Its read index must be
+ * applied and, on a leader, a quorum must have confirmed the leadership. */
 static bool may_answer_next(const struct kz_core *core)
 {
     const struct kz_read *read = core->reads.waiting.first;

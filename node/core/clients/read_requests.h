@@ -50,8 +50,8 @@ struct kz_read_queue {
 struct kz_reads {
     struct kz_read_queue local;
     struct kz_read_queue waiting; /* The linearizable reads. */
-    /* The first read in `waiting` for which no leadership confirmation or read index was requested
-     * yet, or NULL. */
+    /* The first read in `waiting` that is not yet assigned to a round of messages, or NULL. A
+     * leader uses the round to confirm its leadership, and a follower to ask for the read index. */
     struct kz_read *unasked;
     uint32_t count; /* The number of reads in both queues. */
     size_t bytes;
@@ -75,10 +75,10 @@ void kz_reads_init(struct kz_core *core);
 void kz_reads_finish(struct kz_core *core);
 void kz_reads_on_query(struct kz_core *core, struct kz_link_state *link,
                        const struct kz_frame *frame);
-/* Handles a watching client on LINK that claims to have an entry which this node lacks. Either this
- * node is lagging, or the cluster does not have that entry. To find out which, this function queues
- * a linearizable read. When the read completes, this node has applied every entry that any client
- * could have seen, and `watch.is_sure` is set. */
+/* Finds out whether this node is lagging, when the watching client on LINK claims to have an entry
+ * that this node lacks. The function queues a linearizable read without a query. When that read
+ * completes, this node has applied every entry that any client could have seen, and the watch is
+ * marked accordingly. If the entry is still missing then, the cluster does not have it. */
 void kz_reads_check_ledger_end(struct kz_core *core, struct kz_link_state *link);
 /* Handles a follower's request for the read index. */
 void kz_reads_on_index_request(struct kz_core *core, struct kz_peer *peer, uint64_t nonce);

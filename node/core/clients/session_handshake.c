@@ -85,8 +85,9 @@ void kz_sessions_welcome_all(struct kz_core *core)
     }
 }
 
-/* Sends the client on LINK a new WELCOME if its actor or role has changed. Disconnects the client
- * if it is watching the ledger and is no longer authorized to. */
+/* Re-evaluates the rights of the client on LINK. If its actor (user account) or role has changed,
+ * the client gets a new WELCOME message. If the client is streaming the ledger and has lost the
+ * right to do so, it is disconnected. */
 static void refresh_principal(struct kz_core *core, struct kz_link_state *link)
 {
     const struct kz_principal *previous = &link->reported_principal;

@@ -49,10 +49,12 @@ void kz_watchers_on_watch(struct kz_core *core, struct kz_link_state *link,
     memcpy(link->watch.last, last, KZ_HASH_SIZE);
 }
 
-/* Returns true if the client already has entry FROM of BATCH. A WATCH request can include the hash
- * of the client's last entry, and this function compares the entry with that hash. If they differ,
- * the caller sends the entry, so that the client detects the difference. */
-static bool is_known(struct kz_link_state *link, const struct kz_batch *batch, uint32_t from)
+/* Returns true if the client on LINK already has an identical copy of entry FROM of BATCH. The
+ * client proves this with the hash of its last entry, which is an optional part of a WATCH request.
+ * If that hash does not match, the caller sends the entry, so that the client detects the
+ * difference. */
+static bool client_has_entry(struct kz_link_state *link, const struct kz_batch *batch,
+                             uint32_t from)
 {
     uint32_t size;
     uint8_t hash[KZ_LEAF_HASH_SIZE];
@@ -63,15 +65,17 @@ static bool is_known(struct kz_link_state *link, const struct kz_batch *batch, u
     return memcmp(hash, link->watch.last, KZ_HASH_SIZE) == 0;
 }
 
-/* Sends one frame of at most SEND_MAX bytes, with as many of the entries FROM to TO − 1 of BATCH as
- * fit. If the watcher already has entry FROM, the function skips that entry and sends nothing.
- * RESULTS holds the batch's results, or is NULL to use those in memory. Returns the number of
- * entries sent or skipped. */
+/* Sends the entries FROM to TO − 1 of BATCH in one frame, as far as they fit into SEND_MAX bytes,
+ * and returns the number sent. RESULTS holds the entries' results, or is NULL if they are to be
+ * taken from the node's buffer of recent results.
+ *
+ * If the client already has entry FROM, the function only skips that entry, and returns 1.
+ */
 static uint32_t send_entries(struct kz_core *core, struct kz_link_state *link,
                              const struct kz_batch *batch, uint32_t from, uint32_t to,
                              const uint8_t *results)
 {
-    if (is_known(link, batch, from)) {
+    if (client_has_entry(link, batch, from)) {
         link->watch.next++;
         return 1;
     }

@@ -55,9 +55,9 @@ struct kz_gate kz_gate_of(struct kz_core *core)
     if (core->leader == 0) return closed(KZ_REASON_NO_LEADER);
     if (core->role != KZ_LEADER) return (struct kz_gate){.code = KZ_ANSWER_NOT_LEADER};
     if (!kz_driver_established(core->driver) || core->applied_term != core->term)
-        return closed(KZ_REASON_NO_LEADER); /* A quorum has not yet confirmed the new leader. */
-    /* Under older rules, the leader accepts no commands until it has upgraded the rules with a
-     * `version` entry (see membership_changes.h). */
+        return closed(KZ_REASON_NO_LEADER); /* No entry of this term is applied yet. */
+    /* The ledger's rules may predate checkpoints. The leader then first upgrades them with a
+     * `version` entry (see membership_changes.h), and accepts no commands until that is applied. */
     if (kz_machine_rules(core->machine) < KZ_RULES_WITH_CHECKPOINTS)
         return closed(KZ_REASON_NO_LEADER);
 
@@ -165,7 +165,8 @@ static uint64_t lateness_ms(struct kz_core *core)
  * keeps a lag near the threshold from making clients switch back and forth between nodes. */
 static bool is_lagging(const struct kz_core *core)
 {
-    uint64_t threshold = core->options.pending_max; /* Normal traffic can cause this much lag. */
+    /* Under normal load, a node can lag by as many entries as may be in flight. */
+    uint64_t threshold = core->options.pending_max;
     if (core->notified_behind) threshold /= 2;
     return kz_driver_leader_commit(core->driver) > core->applied + threshold;
 }

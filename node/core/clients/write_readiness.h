@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Determines whether this node and its cluster accept writes, and if not, why. kz_gate_of() returns
- * the decision as a code for answering commands, and kz_core_health() in core.h returns it as
- * text. */
+ * the decision as a response code for clients. kz_core_health() in core.h returns it as text for
+ * operators. */
 #ifndef KZ_CLIENTS_WRITE_READINESS_H
 #define KZ_CLIENTS_WRITE_READINESS_H
 

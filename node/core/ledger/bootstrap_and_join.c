@@ -1,23 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The first start of a node, in which it bootstraps a cluster with the other nodes or joins one. A
- * node is "empty" if it has no ledger yet.
+ * node is "empty" if it has no ledger yet. There are three cases.
  *
- * 1. An empty node waits for a hello from every other node in --cluster. If all are empty and have
- *    the same list, it computes the first entry, which lists all members with their peer and client
- *    addresses. It puts the hash of that entry into its own hello.
- * 2. The node waits until every other node has sent the same hash. It then durably stores term 1
- *    without a vote, stores the entry, and starts Raft.
- * 3. A peer may already have a ledger. That peer must know this node by its current data directory.
- *    If this node is an initial member and the membership has not changed since, the peer sends it
- *    the first entry. The node can then vote, which may be necessary to elect a leader. In all
- *    other cases, the node receives the whole ledger through Raft.
- * 4. A joining node waits until it has been added and the members connect to it. Raft delivers the
- *    membership first, so the node does not vote before its own ledger says that it is a voter.
+ * If all nodes are empty, they bootstrap a new cluster:
+ * 1. Each node waits for a hello with the same --cluster list from every other node in that list.
+ * 2. It computes the first entry, which lists all members with their peer and client addresses. It
+ *    puts the hash of that entry into its own hello.
+ * 3. It waits until every other node has sent the same hash. It then durably stores term 1 without
+ *    a vote, stores the entry, and starts Raft.
  *
- * Once a node has stored an entry, it sets a mark in its identity file (identity_pins.h). From then
- * on, it refuses to start without its ledger, term and vote. A failed write can leave a node with
- * entries but no mark. A node that has entries but has lost its term therefore refuses to start
- * even if the mark is missing.
+ * If a peer already has a ledger, that peer must know this node's current data directory. If this
+ * node is an initial member and the membership has never changed, the peer sends the first entry.
+ * This node can then vote, which may be necessary to elect a leader. If this node is not an initial
+ * member, or the membership has changed, it receives the whole ledger through Raft instead.
+ *
+ * A node that was started with --join waits until it has been added and the members connect to it.
+ * Raft delivers the membership first, so the node does not vote before its own ledger says that it
+ * is a voter.
+ *
+ * Once a node has stored an entry, it records that fact in its identity file (the "mark" in
+ * identity_pins.h). From then on, it refuses to start without its ledger, term and vote. A failed
+ * write can leave a node with entries but no mark. A node that has entries but has lost its term
+ * therefore refuses to start even if the mark is missing.
  */
 #include "node/core/ledger/bootstrap_and_join.h"
 
@@ -109,8 +113,9 @@ static void sink_vote(void *context, const struct kz_vote *vote)
     struct kz_core *core = context;
     core->vote = *vote;
     core->vote_changed = true;
-    /* Send a new hello at once. The peers remember the vote, so that they can detect a later
-     * rollback of this node's disk (identity_pins.h). */
+    /* Report the new vote to the peers at once, by forcing a check for changed hello messages. The
+     * peers remember the vote, so that they can detect a later rollback of this node's disk
+     * (identity_pins.h). */
     core->hellos_checked_ms = 0;
 }
 
@@ -130,7 +135,9 @@ static void sink_load(void *context, uint64_t first, uint32_t count_max, size_t 
         .purpose = KZ_LOAD_DRIVER,
         .request = {.first = first, .count_max = count_max, .size_max = size_max}};
     uint64_t ticket = kz_storage_load(context, &load);
-    KZ_ASSERT(ticket != 0); /* Slots are reserved for Raft's one disk read per peer. */
+    /* The request cannot fail: Raft has at most one disk read in progress for each peer, and enough
+     * slots are reserved for those reads. */
+    KZ_ASSERT(ticket != 0);
 }
 
 void kz_bootstrap_start_raft(struct kz_core *core, const struct kz_driver_start *start)
@@ -244,7 +251,8 @@ void kz_bootstrap_run(struct kz_core *core)
     memset(core->own.first, 0, KZ_ID_SIZE);
     if (!first_members(core, &members)) return;
     hash_members(&members, core->own.first);
-    for (unsigned i = 0; i < members.count; i++) { /* All nodes must report the same hash. */
+    /* Wait until every other node has reported the same hash of the first entry. */
+    for (unsigned i = 0; i < members.count; i++) {
         if (members.members[i].id == core->options.id) continue;
         const struct kz_peer *peer = kz_peers_find(core, members.members[i].id);
         if (memcmp(peer->state.first, core->own.first, KZ_ID_SIZE) != 0) return;

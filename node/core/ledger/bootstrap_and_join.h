@@ -9,7 +9,8 @@
 struct kz_driver_start;
 struct kz_peer;
 
-/* Checks that the node's key, identity, vote and ledger belong together. Call this first. */
+/* Checks that the node's key, identity file, stored vote and ledger are consistent with each other.
+ * Call this at startup, before the other functions in this file. */
 enum kz_status kz_bootstrap_check(struct kz_core *core, struct kz_error *error);
 /* Returns true if this node has not stored any entry. */
 bool kz_bootstrap_is_empty(const struct kz_core *core);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Extends the ledger's Merkle tree up to the entry that a checkpoint refers to. It then computes
- * the root of that tree, and the Merkle root of the waiting applications' queue positions. */
+/* Computes the two Merkle roots of a checkpoint. One covers the ledger's entries, and comes from a
+ * tree that each call extends with the new entries. The other covers the queue positions of the
+ * waiting applications. */
 #include "node/core/ledger/checkpoint_merkle_roots.h"
 
 #include "log/log.h"

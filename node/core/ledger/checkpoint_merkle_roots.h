@@ -10,11 +10,15 @@
 
 #include <stdatomic.h>
 
-/* Computes the hashes that REQUEST asks for, and releases the memory that REQUEST points to. TREE
- * is the Merkle tree of the entries of LOG that earlier calls have hashed. The first call can take
- * a minute, so the work is abandoned once IS_STOPPING is set.
- * Errors: the same as for kz_log_read_leaves(). OUT_HASHES then has the first index that was not
- * hashed. */
+/* Computes a checkpoint's two Merkle roots: that of the entries of LOG up to `request->at`, and
+ * that of the queue positions in REQUEST. It then frees REQUEST's copy of the queues.
+ *
+ * TREE holds the entries that earlier calls have hashed, and this call adds the newer ones. The
+ * first call can take a minute, so it ends early if IS_STOPPING becomes true. After an early end or
+ * an error, `out_hashes->unread` is the index of the first entry that was not hashed.
+ *
+ * Errors from reading LOG: KZ_NOT_FOUND, KZ_CORRUPT, KZ_IO, KZ_NO_MEMORY.
+ */
 enum kz_status kz_checkpoint_hashing_run(struct kz_hash_request *request, struct kz_log *log,
                                          struct kz_tree *tree, const atomic_bool *is_stopping,
                                          struct kz_hashes *out_hashes, struct kz_error *error);

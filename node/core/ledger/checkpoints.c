@@ -1,34 +1,32 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Creates signed checkpoints. A checkpoint goes through these steps:
- * 1. The leader appends a `barrier` entry, called the point, which the checkpoint will refer to.
- * 2. Each voter that applies the barrier hashes its state, the ledger up to the barrier, and the
- *    queue positions of the waiting applications. It reports these hashes, called the point's
- *    value, to the other voters.
- * 3. When a majority has reported the same value as a voter, that voter signs the value and reports
- *    its signature.
- * 4. The leader appends the value with the signatures of a majority. It also includes those of all
- *    other voters that sign within a second. The extra signatures help a verifier that has an older
- *    list of the nodes' keys.
+ * 1. The leader appends a `barrier` entry, which marks the index that the checkpoint will cover.
+ * 2. Each voter applies the barrier. It then hashes its state, the ledger up to the barrier, and
+ *    the queue positions of the waiting applications. It reports these hashes to the other voters.
+ * 3. Once a majority has reported the same hashes, each voter that has those hashes signs them and
+ *    reports its signature.
+ * 4. The leader appends a `checkpoint` entry with the hashes and the signatures of at least a
+ *    majority. It waits for the other voters until one second after it applied the barrier, because
+ *    their signatures help a verifier that has an older list of the nodes' keys.
  *
- * The leader appends a point at these times:
- * - After a `publish` or `morning`, once all entries that it made due have been appended.
+ * The leader appends a barrier at these times:
+ * - After a daily `publish` or `morning` entry, once all entries that it made due are appended.
  * - After many entries.
  * - A few seconds after a client's entry.
  * - At once after a membership change, because the next change of the voters must wait for that
  *   checkpoint.
+ * - After its election, because every new leader begins with a barrier.
+ * - When the previous barrier got no checkpoint. This happens if nodes restart and lose their
+ *   hashes, or if they cannot compute them until a corrupted entry is repaired.
  *
- * A point that gets no checkpoint is replaced by a newer one. This happens if nodes restart and
- * lose the point's value, or if they cannot compute it until a corrupted entry is repaired. A new
- * leader also begins with a new point.
- *
- * No node signs two different values for one entry:
- * - While a process runs, each point that it signs has a higher index than the previous one.
- * - A node signs a point only after it has stored the barrier's result. After a restart, the
- *   startup replay therefore includes every barrier that the node may have signed. A node never
- *   signs a barrier that it applied during this replay.
+ * No node signs two different checkpoints for the same barrier:
+ * - While a process runs, it signs barriers only in the order of increasing indexes.
+ * - A node signs only after it has stored the barrier's result. After a restart, the startup replay
+ *   therefore includes every barrier that the node may have signed. A node never signs a barrier
+ *   that it applied during this replay.
  *
  * The exception is a node whose stored results were corrupted. It may apply some barriers after the
- * replay, and sign them again. Even then, it signs only a value that a majority has reported.
+ * replay, and sign them again. Even then, it signs only hashes that a majority has reported.
  */
 #include "node/core/ledger/checkpoints.h"
 
@@ -51,7 +49,7 @@ void kz_checkpoints_cancel_request(struct kz_core *core)
     core->checkpoints.request.at = 0;
 }
 
-static bool is_open(const struct kz_core *core)
+static bool is_in_progress(const struct kz_core *core)
 {
     return core->checkpoints.point > kz_digests_last(core->comparison.digests);
 }
@@ -60,10 +58,11 @@ static bool is_open(const struct kz_core *core)
  * KZ_CHECKPOINT_TIMEOUT_MS. */
 static bool is_overdue(const struct kz_core *core)
 {
-    return is_open(core) && core->now_ms >= core->checkpoints.point_ms + KZ_CHECKPOINT_TIMEOUT_MS;
+    return is_in_progress(core) &&
+           core->now_ms >= core->checkpoints.point_ms + KZ_CHECKPOINT_TIMEOUT_MS;
 }
 
-static void begin_point(struct kz_core *core)
+static void begin_checkpoint(struct kz_core *core)
 {
     struct kz_checkpoints *checkpoints = &core->checkpoints;
     if (is_overdue(core))
@@ -74,8 +73,8 @@ static void begin_point(struct kz_core *core)
     checkpoints->point = core->applied;
     checkpoints->point_ms = core->now_ms;
     checkpoints->unproven_ms = 0;
-    /* Cancel any pending hash request. There is one if an earlier barrier was applied in the same
-     * step. */
+    /* An earlier barrier in this step may already have requested Merkle roots. Only the newest
+     * barrier gets a checkpoint, so cancel that request. */
     kz_checkpoints_cancel_request(core);
     if (!kz_member_votes(kz_core_members(core), core->options.id)) return;
 
@@ -96,7 +95,7 @@ void kz_checkpoints_applied(struct kz_core *core, const struct kz_entry *entry)
          * for it, and so could not sign it. */
         checkpoints->point = 0;
     } else if (entry->type == KZ_BARRIER) {
-        begin_point(core);
+        begin_checkpoint(core);
     } else if (!kz_type_is_cluster(entry->type) && checkpoints->unproven_ms == 0) {
         checkpoints->unproven_ms = core->now_ms;
     }
@@ -118,7 +117,7 @@ bool kz_checkpoints_want_point(const struct kz_core *core)
     uint64_t unproven_ms = core->checkpoints.unproven_ms;
     if (!is_key_in_ledger(core)) return false;
     if (core->checkpoints.point == 0) return true;
-    if (is_open(core)) return is_overdue(core);
+    if (is_in_progress(core)) return is_overdue(core);
     if (unproven_ms != 0 && core->now_ms >= unproven_ms + KZ_CHECKPOINT_DELAY_MS) return true;
     if (kz_digests_has_moved(digests)) return kz_scheduled_entries_is_idle(core);
     return kz_digests_is_due(digests);
@@ -126,13 +125,13 @@ bool kz_checkpoints_want_point(const struct kz_core *core)
 
 /* ---- Hashes ---- */
 
-bool kz_checkpoints_complete(const struct kz_core *core, struct kz_digest_value *value)
+bool kz_checkpoints_complete(const struct kz_core *core, struct kz_digest_value *hashes)
 {
-    const struct kz_hashes *hashes = &core->checkpoints.hashes;
-    if (value->at == 0 || value->at != hashes->at) return false;
-    memcpy(value->root, hashes->root, KZ_HASH_SIZE);
-    value->queues = hashes->queues;
-    memcpy(value->positions, hashes->positions, KZ_HASH_SIZE);
+    const struct kz_hashes *roots = &core->checkpoints.hashes;
+    if (hashes->at == 0 || hashes->at != roots->at) return false;
+    memcpy(hashes->root, roots->root, KZ_HASH_SIZE);
+    hashes->queues = roots->queues;
+    memcpy(hashes->positions, roots->positions, KZ_HASH_SIZE);
     return true;
 }
 
@@ -148,34 +147,34 @@ void kz_checkpoints_on_unread(struct kz_core *core, uint64_t first)
 
 /* ---- Signatures ---- */
 
-static struct kz_checkpoint_fields fields_of(const struct kz_digest_value *value)
+static struct kz_checkpoint_fields fields_of(const struct kz_digest_value *hashes)
 {
     struct kz_checkpoint_fields fields = {
-        .at = value->at, .version = value->version, .queues = value->queues};
-    memcpy(fields.state, value->state, KZ_ID_SIZE);
-    memcpy(fields.results, value->results, KZ_HASH_SIZE);
-    memcpy(fields.root, value->root, KZ_HASH_SIZE);
-    memcpy(fields.positions, value->positions, KZ_HASH_SIZE);
+        .at = hashes->at, .version = hashes->version, .queues = hashes->queues};
+    memcpy(fields.state, hashes->state, KZ_ID_SIZE);
+    memcpy(fields.results, hashes->results, KZ_HASH_SIZE);
+    memcpy(fields.root, hashes->root, KZ_HASH_SIZE);
+    memcpy(fields.positions, hashes->positions, KZ_HASH_SIZE);
     return fields;
 }
 
-bool kz_checkpoints_sign(struct kz_core *core, const struct kz_digest_value *value)
+bool kz_checkpoints_sign(struct kz_core *core, const struct kz_digest_value *hashes)
 {
     struct kz_checkpoints *checkpoints = &core->checkpoints;
     char text[KZ_CHECKPOINT_TEXT_SIZE];
-    if (value->at <= checkpoints->signed_at || value->at > core->results.stored) return false;
+    if (hashes->at <= checkpoints->signed_at || hashes->at > core->results.stored) return false;
     if (!is_key_in_ledger(core)) return false;
 
-    const struct kz_checkpoint_fields fields = fields_of(value);
+    const struct kz_checkpoint_fields fields = fields_of(hashes);
     size_t size = kz_checkpoint_text(kz_core_members(core)->cluster, &fields, text, sizeof(text));
-    checkpoints->signed_at = value->at;
+    checkpoints->signed_at = hashes->at;
     return core->options.sign(core->options.sign_key, text, size, checkpoints->signature);
 }
 
-void kz_checkpoints_gather(struct kz_core *core, const struct kz_digest_value *value)
+void kz_checkpoints_gather(struct kz_core *core, const struct kz_digest_value *hashes)
 {
     const struct kz_membership_fields *members = kz_core_members(core);
-    struct kz_checkpoint_fields fields = fields_of(value);
+    struct kz_checkpoint_fields fields = fields_of(hashes);
     char text[KZ_CHECKPOINT_TEXT_SIZE];
     size_t size = kz_checkpoint_text(members->cluster, &fields, text, sizeof(text));
     for (unsigned i = 0; i < members->count; i++) {
@@ -184,7 +183,7 @@ void kz_checkpoints_gather(struct kz_core *core, const struct kz_digest_value *v
         if (member->role != KZ_VOTER) continue;
         if (member->id != core->options.id) {
             const struct kz_peer *peer = kz_peers_find(core, member->id);
-            if (peer == NULL || !kz_digest_values_equal(&peer->reported, value)) continue;
+            if (peer == NULL || !kz_digest_values_equal(&peer->reported, hashes)) continue;
             signature = peer->signature;
         }
         if (!core->options.is_signed(member->key, text, size, signature)) continue;
@@ -197,10 +196,10 @@ void kz_checkpoints_gather(struct kz_core *core, const struct kz_digest_value *v
     core->checkpoints.signed_fields = fields;
 }
 
-bool kz_checkpoints_is_signed(const struct kz_core *core, const struct kz_digest_value *value)
+bool kz_checkpoints_is_signed(const struct kz_core *core, const struct kz_digest_value *hashes)
 {
     const struct kz_checkpoint_fields *fields = &core->checkpoints.signed_fields;
-    if (fields->count == 0 || fields->at != value->at) return false;
+    if (fields->count == 0 || fields->at != hashes->at) return false;
     return fields->count == kz_member_voters(kz_core_members(core)) ||
            core->now_ms >= core->checkpoints.point_ms + KZ_SIGNATURES_MS;
 }

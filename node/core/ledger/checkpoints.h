@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The creation of signed checkpoints. A checkpoint refers to a `barrier` entry, called its *point*,
- * and attests the state at that entry. This module chooses the points, adds the Merkle roots of the
- * ledger and of all queue positions, and collects the voters' signatures.
- * digest_and_version_agreement.c describes how the nodes agree on the hashes, which are called the
- * checkpoint's *value*. */
+/* The creation of signed checkpoints. A checkpoint holds hashes of the state and of the ledger as
+ * of one `barrier` entry, an entry without fields that only marks an index. This module decides
+ * when to append a barrier, supplies the Merkle roots of the ledger and of all queue positions, and
+ * collects the voters' signatures. digest_and_version_agreement.c describes how the nodes agree on
+ * the hashes. */
 #ifndef KZ_LEDGER_CHECKPOINTS_H
 #define KZ_LEDGER_CHECKPOINTS_H
 
@@ -11,20 +11,22 @@
 #include "node/core/core.h"
 
 struct kz_checkpoints {
-    /* The index of the newest `barrier` entry, which the next checkpoint will refer to. Barriers in
-     * the startup replay do not count. The index is 0 if no barrier was applied since Raft started
-     * or since the last membership change. */
+    /* The index of the newest applied `barrier` entry. The next checkpoint will cover the ledger up
+     * to this index. It is 0 until a barrier is applied after the startup replay, and each
+     * membership change resets it to 0. */
     uint64_t point;
-    uint64_t point_ms; /* The time at which the barrier `point` was applied. */
-    /* The time at which the first command or scheduled entry after the barrier `point` was applied,
-     * or 0 if there was none. Such an entry needs a later checkpoint. */
+    uint64_t point_ms; /* The time at which this node applied the newest `barrier` entry. */
+    /* The time since which an applied entry has been waiting for the next checkpoint to begin, or 0
+     * if no entry is waiting. Only clients' commands and scheduled entries count. */
     uint64_t unproven_ms;
-    /* The hash request of the current step. Its `at` is 0 if there is none. */
+    /* This step's request to the I/O shell to compute the Merkle roots for a checkpoint.
+     * `request.at` is 0 if the step makes no such request. */
     struct kz_hash_request request;
-    /* The latest hashes that the I/O shell has computed. Their `at` is 0 if there are none. */
+    /* The Merkle roots that the I/O shell computed most recently. `hashes.at` is the index of the
+     * last entry that they cover, or 0 if none were computed yet. */
     struct kz_hashes hashes;
-    /* The serial number of the disk read that rereads entries which could not be hashed, or 0 if
-     * none is in progress. */
+    /* If the entries for a checkpoint cannot be hashed, they are read from the disk again to locate
+     * the corruption. This is the serial number of that read, or 0 if none is in progress. */
     uint64_t load;
     /* The index of the barrier whose checkpoint this node signed last. */
     uint64_t signed_at;
@@ -35,26 +37,32 @@ struct kz_checkpoints {
     struct kz_checkpoint_fields signed_fields;
 };
 
-/* Cancels the current step's hash request. */
+/* Withdraws this step's request to the I/O shell to compute Merkle roots, and frees the request's
+ * memory. */
 void kz_checkpoints_cancel_request(struct kz_core *core);
 /* Updates the checkpoint state after ENTRY was applied. If ENTRY is a barrier, this starts a new
  * checkpoint and requests the hashes for it. */
 void kz_checkpoints_applied(struct kz_core *core, const struct kz_entry *entry);
-/* Adds the Merkle roots of the ledger and of the queue positions to VALUE, which holds the hashes
- * for a checkpoint. Returns false if the roots have not been computed for the entry that VALUE
- * refers to. */
-bool kz_checkpoints_complete(const struct kz_core *core, struct kz_digest_value *value);
+/* Completes a checkpoint's HASHES by filling in two Merkle roots: that of the ledger and that of
+ * the queue positions. Returns false, and changes nothing, if the roots for the ledger index
+ * `hashes->at` are not available. */
+bool kz_checkpoints_complete(const struct kz_core *core, struct kz_digest_value *hashes);
 /* Handles a failure to hash the entries from FIRST on. It reads them from the disk again through
  * the normal path, which detects corruption and starts a repair. */
 void kz_checkpoints_on_unread(struct kz_core *core, uint64_t first);
-/* Signs the checkpoint with the hashes in VALUE, on which a majority of the voters agrees. Returns
- * false if this node must not sign it, or must not sign it yet. */
-bool kz_checkpoints_sign(struct kz_core *core, const struct kz_digest_value *value);
-/* Collects the voters' signatures of VALUE, and keeps them if they come from a majority. */
-void kz_checkpoints_gather(struct kz_core *core, const struct kz_digest_value *value);
-/* Returns true if this leader should append the checkpoint of VALUE now. That is the case if all
- * voters have signed it, or if a majority has and the others have had KZ_SIGNATURES_MS to do so. */
-bool kz_checkpoints_is_signed(const struct kz_core *core, const struct kz_digest_value *value);
+/* Signs a checkpoint's HASHES, on which a majority of the voters must already agree. Returns true
+ * if it made a signature. It does not sign in these cases:
+ * - This node has already signed a checkpoint for the same or a later index.
+ * - The result of the checkpoint's `barrier` entry is not yet durable on this node.
+ * - The ledger does not yet contain the cluster's id and this node's key. */
+bool kz_checkpoints_sign(struct kz_core *core, const struct kz_digest_value *hashes);
+/* Collects and verifies the voters' signatures of a checkpoint's HASHES. If a majority has signed,
+ * it stores the signed checkpoint in `signed_fields`, from where the leader appends it. */
+void kz_checkpoints_gather(struct kz_core *core, const struct kz_digest_value *hashes);
+/* Returns true if the checkpoint with HASHES has enough signatures for this leader to append it. At
+ * first, all voters must have signed. From KZ_SIGNATURES_MS after the checkpoint's `barrier` entry
+ * was applied, a majority is enough. */
+bool kz_checkpoints_is_signed(const struct kz_core *core, const struct kz_digest_value *hashes);
 /* Returns true if this leader should start a new checkpoint now, by appending a `barrier` entry. */
 bool kz_checkpoints_want_point(const struct kz_core *core);
 

@@ -3,24 +3,26 @@
  * of the rules (`version` entries).
  *
  * Checkpoints:
- * 1. Each voter hashes its state and ledger at the newest `barrier` entry. It reports these hashes,
- *    called its "value", to all other voters, on each new link and after each checkpoint. A new
- *    leader therefore does not need to ask for them.
- * 2. A voter halts if a majority of the voters has reported a different value. If all have reported
- *    and no value has a majority, all halt. A voter that does not report blocks nothing.
- * 3. The voters sign the majority's value (checkpoints.c).
- * 4. The leader appends the checkpoint. Every node that applies this entry compares it with its own
- *    value, and halts if they differ. The `digest` entries of older ledgers are compared too.
+ * 1. Each voter hashes its state and ledger as of the newest `barrier` entry. It reports these
+ *    hashes to all other voters, on each new link and after each checkpoint. A new leader therefore
+ *    does not need to ask for them.
+ * 2. A voter halts if a majority of the voters agrees on hashes that differ from its own. If all
+ *    voters have reported and no majority agrees, all halt. No node waits for a voter that does not
+ *    report.
+ * 3. The voters sign the majority's hashes (checkpoints.c).
+ * 4. The leader appends the checkpoint. Every node that applies this entry compares the entry's
+ *    hashes with its own, and halts if they differ. The `digest` entries of older ledgers are
+ *    compared too.
  *
  * Rules: when all members are connected to the leader and support a newer version than the one in
  * force, the leader appends a `version` entry. A node that does not support that version halts
  * (apply.c).
  *
  * Invariants:
- * 1. Two values are compared only if they refer to the same index and cover the same results.
- * 2. A step compares the reports before it sends any response. A node that halts because of them
- *    serves nothing more, but waits until its own report is delivered, because the others may need
- *    that report to halt too.
+ * 1. Two nodes' hashes are compared only if they cover the same range of entries.
+ * 2. A step compares the reports before it sends any response. If the comparison halts the node,
+ *    the node stops serving clients at once. It delays its exit so that its own report is
+ *    delivered, because the other voters may need that report to halt too.
  */
 #include "node/core/ledger/digest_and_version_agreement.h"
 
@@ -84,10 +86,10 @@ static void halt_against(struct kz_core *core, const struct kz_digest_value *own
 
 /* ---- Verifying applied entries ---- */
 
-/* Returns the hashes in ENTRY, which is a `digest` or `checkpoint` entry. Each such entry attests
- * the state at some ledger index. SINCE is the index that the previous one attested. */
-static struct kz_digest_value value_of(const struct kz_entry *entry,
-                                       const struct kz_digest_fields *claim, uint64_t since)
+/* Returns the hashes that ENTRY, a `digest` or `checkpoint` entry, records. CLAIM holds the fields
+ * that both entry types have. SINCE is the last index that the previous such entry covered. */
+static struct kz_digest_value hashes_in_entry(const struct kz_entry *entry,
+                                              const struct kz_digest_fields *claim, uint64_t since)
 {
     struct kz_digest_value value = {.at = claim->at, .since = since, .version = claim->version};
     memcpy(value.state, claim->state, KZ_ID_SIZE);
@@ -124,7 +126,7 @@ static bool verify_entry(struct kz_core *core, uint64_t index, const struct kz_e
                     (unsigned long long)index, (unsigned long long)claim->at);
         return true;
     }
-    const struct kz_digest_value claimed = value_of(entry, claim, own.since);
+    const struct kz_digest_value claimed = hashes_in_entry(entry, claim, own.since);
     if (outcome == KZ_DIGEST_MISMATCH) {
         halt_against(core, &own, &claimed);
         return false;
@@ -182,8 +184,9 @@ void kz_state_comparison_on_hashed(struct kz_core *core, const struct kz_hashes 
     }
     core->checkpoints.hashes = *hashes;
     core->comparison.stale = true;
-    /* The checkpoint entry may already have been applied, because the other voters can complete it
-     * without this node. Its Merkle roots could not be compared then, so compare them now. */
+    /* The other voters can complete a checkpoint while this node is still computing its Merkle
+     * roots. This node may therefore have applied the `checkpoint` entry without comparing the
+     * roots. Compare them now. */
     verify_hashes(core);
 }
 

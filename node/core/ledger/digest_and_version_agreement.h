@@ -13,32 +13,34 @@ struct kz_peer;
 
 struct kz_state_comparison {
     struct kz_digests *digests;
-    /* This node's hashes of its state and ledger for the next checkpoint. The field `at` is 0 if
-     * there are none. */
+    /* This node's hashes of its state and ledger for the next checkpoint. `own.at` is the ledger
+     * index that they cover, or 0 if the hashes are not available. */
     struct kz_digest_value own;
-    /* The hashes in the last `checkpoint` or `digest` entry that was checked. The field `at` is 0
-     * if there was no such entry. */
+    /* The hashes from the newest `checkpoint` entry (`digest` in older ledgers) that this node has
+     * compared with its own state. `verified.at` is 0 if it has compared none. */
     struct kz_digest_value verified;
-    /* The index of the last `checkpoint`, `barrier` or `version` entry that this leader
-     * appended. */
+    /* The index of the last `checkpoint`, `barrier` or `version` entry that this leader appended.
+     * The leader appends no further entry of these types until that one is applied. */
     uint64_t appended_index;
     bool stale; /* True if `own` must be recomputed. */
     /* True if a peer's reported hashes or this node's own have changed, so that the next step must
      * compare them. */
     bool needs_evaluation;
-    /* True if a majority of the voters has reported the same hashes as those in `own`. */
+    /* True if a majority of the voters has reported the same checkpoint hashes as this node. */
     bool agreed;
-    bool is_signed; /* True if this node has signed `own`. */
+    bool is_signed; /* True if this node has signed its hashes for the next checkpoint. */
 };
 
 /* Returns a new tracker of state hashes (log/state_digest_tracker.h) for a node that has not
  * applied any entry. */
 struct kz_digests *kz_state_comparison_digests(const struct kz_core_options *options);
-/* Records that entry INDEX was applied with RESULT, and verifies it if it is a `digest` or
- * `checkpoint`. Returns false if the node has halted. */
+/* Adds the RESULT of ENTRY, which was just applied at INDEX, to this node's hashes for the next
+ * checkpoint. If ENTRY is itself a `checkpoint` or `digest`, the function first compares the hashes
+ * in ENTRY with this node's. If they differ, it halts the node and returns false. */
 bool kz_state_comparison_applied(struct kz_core *core, uint64_t index, const struct kz_entry *entry,
                                  enum kz_result result);
-/* Handles the HASHES that the I/O shell has computed for a hash request (checkpoints.h). */
+/* Receives the Merkle roots that the I/O shell has computed for a checkpoint. If HASHES reports a
+ * read error instead, the affected entries are read again to locate the corruption. */
 void kz_state_comparison_on_hashed(struct kz_core *core, const struct kz_hashes *hashes);
 void kz_state_comparison_on_report(struct kz_core *core, struct kz_link_state *link,
                                    struct kz_peer *peer, const struct kz_frame *frame);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Answers queries about the ledger's extent from the Raft driver or, before Raft runs, from the
- * description of the ledger at startup. */
+/* Returns the ledger's last index, commit index and terms. While Raft runs, they come from the Raft
+ * driver. Before that, they come from the values that were read from the disk at startup. */
 #include "node/core/ledger/extent.h"
 
 #include "node/core/raft/driver.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Transfers the leadership to a node with a higher `lead` setting (Raft thesis, section 3.10).
- * Elections ignore the setting, so a less preferred node can win. That node transfers the
+/* Transfers the leadership to a node that the option `lead` prefers (Raft thesis, section 3.10).
+ * Elections ignore the option, so a less preferred node can win. The winner then transfers the
  * leadership a moment later.
  *
  * - Each node decides for itself whether it is ready to lead. While it is not, it reports
@@ -8,9 +8,9 @@
  * - A preferred node may fail each time that it takes over. To limit the interruptions, a leader
  *   pauses between transfers. The pause starts at PAUSE_MS and doubles up to CALM_MS (ten minutes).
  *   It is reset after CALM_MS without a transfer.
- * - An operator's `leader move` overrides the setting for MOVED_MS, or until the new or the
- *   previous leader is restarted. The previous leader keeps the other nodes informed of the
- *   move.
+ * - An operator can choose a leader with `kezek leader move`. That choice overrides the option for
+ *   MOVED_MS (one hour), or until the new or the previous leader is restarted. The previous leader
+ *   announces the choice in its hello messages.
  */
 #include "node/core/ledger/leader_preference.h"
 
@@ -61,7 +61,8 @@ void kz_leader_preference_on_moved(struct kz_core *core, uint64_t node)
 {
     core->leader_preference.moved_to = node;
     core->leader_preference.moved_until = core->now_ms + MOVED_MS;
-    /* Send a new HELLO at once, so that NODE learns of the move before it leads. */
+    /* Force a new hello message at once. It tells NODE that an operator chose it, so that NODE does
+     * not pass the leadership on to a preferred node. */
     core->hellos_checked_ms = 0;
 }
 

@@ -32,8 +32,9 @@ void kz_leader_preference_run(struct kz_core *core);
 
 /* Records that an operator is moving the leadership from this node to NODE. */
 void kz_leader_preference_on_moved(struct kz_core *core, uint64_t node);
-/* Returns true while the leadership should stay where an operator moved it. This node reports that
- * to its peers, so that the new leader does not hand over to a preferred node. */
+/* Returns true if an operator recently moved the leadership away from this node, and that choice
+ * still applies. This node reports the fact to its peers, so that the chosen leader does not pass
+ * the leadership on to a node that the option `lead` prefers. */
 bool kz_leader_preference_keeps_leader(const struct kz_core *core);
 
 #endif

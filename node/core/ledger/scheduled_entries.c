@@ -41,9 +41,10 @@ void kz_scheduled_entries_applied(struct kz_core *core, uint64_t index, enum kz_
                                   enum kz_result result)
 {
     struct kz_scheduled_entries *schedule = &core->scheduled;
-    schedule->may_be_due |=
-        type == KZ_TERRITORY || type == KZ_POLICY || kz_type_is_clock(type) ||
-        kz_machine_is_calling(core->machine); /* A `grant` entry can be due at any hour. */
+    /* Changed settings or a scheduled entry can make another entry due. So can any entry that
+     * leaves a place to be offered to a family, because `grant` entries have no fixed hour. */
+    schedule->may_be_due |= type == KZ_TERRITORY || type == KZ_POLICY || kz_type_is_clock(type) ||
+                            kz_machine_is_calling(core->machine);
     if (!kz_type_is_clock(type)) return;
 
     schedule->accepted |= result == KZ_RESULT_OK;

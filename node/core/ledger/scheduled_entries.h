@@ -9,8 +9,9 @@
 struct kz_scheduled_entries {
     struct kz_entry *entries; /* A buffer for the entries that are due at the same time. */
     uint64_t last_index;      /* The index of the last scheduled entry that this node appended. */
-    /* True if an entry may be due even before `next_due`, so that the state machine must be asked.
-     * It is also set when this node becomes the leader. */
+    /* True if the state machine must be asked for due entries without waiting for the time
+     * `next_due`. It is set when an applied entry may have made another one due, and when this node
+     * becomes the leader. */
     bool may_be_due;
     /* The wall-clock time at which the next `publish` or `morning` entry may become due. */
     int64_t next_due;
@@ -21,10 +22,12 @@ struct kz_scheduled_entries {
     bool accepted;
 };
 
-/* Fills `entries` with the entries that are due at TIME, and returns their number. It also returns
- * 0 while an earlier batch is in flight, or during the wait after a refused batch. */
+/* Writes the scheduled entries that are due at TIME to `core->scheduled.entries`, and returns their
+ * number. It returns 0 without checking while the previous batch of scheduled entries is not yet
+ * applied, and for one second after the rules refused that whole batch. */
 uint32_t kz_scheduled_entries_due(struct kz_core *core, int64_t time);
-/* Returns true if all entries that were due at the last check have been applied. */
+/* Returns true if the scheduler has no work left: every entry that it appended has been applied,
+ * and nothing since its last check may have made another entry due. */
 bool kz_scheduled_entries_is_idle(const struct kz_core *core);
 /* Updates the schedule after entry INDEX of TYPE was applied with RESULT. */
 void kz_scheduled_entries_applied(struct kz_core *core, uint64_t index, enum kz_entry_type type,

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Replays the ledger when a node starts. The replay begins after the state image, if there is one,
- * and ends at the ledger's applied index. It applies each entry, and compares the result with the
- * stored one. The later entries are kept for Raft, which either commits or discards them.
+ * and ends at the last entry that was applied before the restart. It applies each entry, and
+ * compares the result with the stored one. The later entries are kept for Raft, which either
+ * commits or discards them.
  *
- * Raft starts once every other member has accepted this node's HELLO, or after two election
- * timeouts. This wait protects against a rollback of the data directory. It gives a peer that
- * remembers a later state of this node the time to refuse it, before this node can vote.
+ * Raft starts once every other member has accepted this node's hello, or after two election
+ * timeouts. The wait matters if this node's data directory was rolled back to an older copy. The
+ * peers remember how far this node had come, so they can refuse it before it votes.
  */
 #include "node/core/ledger/startup_replay.h"
 

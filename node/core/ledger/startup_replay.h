@@ -18,8 +18,9 @@ struct kz_startup_replay {
 /* Begins or continues the replay. Starts Raft once the whole ledger is read and the other nodes
  * have had time to report a rollback of this node's data directory. */
 void kz_startup_replay_run(struct kz_core *core);
-/* Handles the next BATCH of entries. RESULTS are their stored results, if they were applied before.
- * BATCH is NULL if the entries could not be read. */
+/* Handles the next BATCH of entries that was read from the disk. If the entries were applied before
+ * the restart, they are applied again and must produce the stored RESULTS. Later entries are kept
+ * for Raft. A BATCH of NULL means that the read failed, which halts the node. */
 void kz_startup_replay_on_loaded(struct kz_core *core, struct kz_batch *batch,
                                  const uint8_t *results);
 void kz_startup_replay_finish(struct kz_core *core);

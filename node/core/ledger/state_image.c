@@ -47,7 +47,7 @@ static enum kz_status damaged(struct kz_error *error, enum kz_status status)
     return kz_error_set(error, KZ_CORRUPT, "it is damaged");
 }
 
-/* Returns the hash of the only record in ENTRY. */
+/* Returns the hash of a ledger entry's record. ENTRY is a batch that holds only that entry. */
 static struct kz_hash128 hash_of(const struct kz_batch *entry)
 {
     uint32_t size;

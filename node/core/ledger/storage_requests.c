@@ -17,8 +17,8 @@
 #define RESULTS_RING    (UINT32_C(1) << 20)
 #define RESULTS_WAIT_MS 200
 #define PROBE_MS        1000 /* The interval between two probes for free space on a full disk. */
-/* The number of slots for disk reads that watching clients and peers may not use, so that Raft and
- * the scrub always find a free one. */
+/* The number of slots for disk reads that are kept free for Raft and the scrub (the background
+ * check for corruption). Reads for watching clients and for peers cannot use these slots. */
 #define LOADS_RESERVED 20
 
 void kz_storage_init(struct kz_core *core, uint64_t applied)
@@ -48,17 +48,17 @@ void kz_storage_begin_step(struct kz_core *core)
 
 void kz_storage_write(struct kz_core *core, uint64_t drop_from, struct kz_batch *batch)
 {
-    struct kz_storage *storing = &core->storage;
-    storing->write_requests =
-        kz_memory_reserve(storing->write_requests, storing->write_request_count,
-                          &storing->write_request_capacity, sizeof(storing->write_requests[0]));
-    storing->writes = kz_memory_reserve(storing->writes, storing->write_count,
-                                        &storing->write_capacity, sizeof(storing->writes[0]));
+    struct kz_storage *storage = &core->storage;
+    storage->write_requests =
+        kz_memory_reserve(storage->write_requests, storage->write_request_count,
+                          &storage->write_request_capacity, sizeof(storage->write_requests[0]));
+    storage->writes = kz_memory_reserve(storage->writes, storage->write_count,
+                                        &storage->write_capacity, sizeof(storage->writes[0]));
     if (batch != NULL) kz_batch_retain(batch);
-    uint64_t ticket = ++storing->last_ticket;
-    storing->write_requests[storing->write_request_count++] =
+    uint64_t ticket = ++storage->last_ticket;
+    storage->write_requests[storage->write_request_count++] =
         (struct kz_write_request){.ticket = ticket, .drop_from = drop_from, .batch = batch};
-    storing->writes[storing->write_count++] =
+    storage->writes[storage->write_count++] =
         (struct kz_pending_write){.ticket = ticket, .batch = batch};
 }
 
@@ -81,19 +81,19 @@ static void set_disk_full(struct kz_core *core, bool full, bool is_stalled)
 
 struct kz_batch *kz_storage_on_stored(struct kz_core *core, const struct kz_event *event)
 {
-    struct kz_storage *storing = &core->storage;
+    struct kz_storage *storage = &core->storage;
     struct kz_batch *last = NULL;
     uint32_t done = 0;
-    while (done < storing->write_count && storing->writes[done].ticket <= event->ticket) {
-        const struct kz_pending_write *write = &storing->writes[done++];
+    while (done < storage->write_count && storage->writes[done].ticket <= event->ticket) {
+        const struct kz_pending_write *write = &storage->writes[done++];
         if (write->results_end > 0) core->results.stored = write->results_end - 1;
         if (write->batch == NULL) continue;
         kz_batch_release(last);
         last = write->batch;
     }
-    storing->write_count -= done;
-    memmove(storing->writes, storing->writes + done,
-            storing->write_count * sizeof(storing->writes[0]));
+    storage->write_count -= done;
+    memmove(storage->writes, storage->writes + done,
+            storage->write_count * sizeof(storage->writes[0]));
     if (event->used_bytes > 0) core->used_bytes = event->used_bytes;
     set_disk_full(core, event->status == KZ_NO_SPACE, false);
     return last;
@@ -157,7 +157,7 @@ uint64_t kz_storage_full_node(struct kz_core *core)
     const struct kz_peer_state *leader = state_of(core, core->leader);
     unsigned majority = kz_member_voters(members) / 2 + 1;
     unsigned with_space = 0;
-    unsigned storing = 0;
+    unsigned storage = 0;
     uint64_t full = 0;
     uint64_t stalled = 0;
     if (leader != NULL && leader->disk_full) return core->leader;
@@ -166,12 +166,12 @@ uint64_t kz_storage_full_node(struct kz_core *core)
         if (member->role != KZ_VOTER) continue;
         const struct kz_peer_state *state = state_of(core, member->id);
         with_space += state == NULL || !state->disk_full;
-        storing += state != NULL && !state->disk_stalled;
+        storage += state != NULL && !state->disk_stalled;
         if (full == 0 && state != NULL && state->disk_full) full = member->id;
         if (stalled == 0 && state != NULL && state->disk_stalled) stalled = member->id;
     }
     if (with_space < majority) return full;
-    return storing < majority ? stalled : 0;
+    return storage < majority ? stalled : 0;
 }
 
 bool kz_storage_lacks_memory(struct kz_core *core)
@@ -195,14 +195,14 @@ bool kz_storage_lacks_reserve(const struct kz_core *core)
 
 void kz_storage_check(struct kz_core *core)
 {
-    struct kz_storage *storing = &core->storage;
+    struct kz_storage *storage = &core->storage;
     check_memory(core);
     bool full = core->own.disk_full || core->own.memory_full;
     if (full && kz_driver_established(core->driver)) kz_leader_preference_yield(core);
     if (!core->own.disk_full) return;
 
-    if (storing->write_count > 0 || core->now_ms - storing->probed_ms < PROBE_MS) return;
-    storing->probed_ms = core->now_ms;
+    if (storage->write_count > 0 || core->now_ms - storage->probed_ms < PROBE_MS) return;
+    storage->probed_ms = core->now_ms;
     kz_storage_write(core, 0, NULL);
 }
 
@@ -223,24 +223,24 @@ bool kz_storage_result_of(const struct kz_core *core, uint64_t index, uint8_t *o
     return *out_result != KZ_RESULT_NONE;
 }
 
-void kz_storage_flush(struct kz_core *core, bool now)
+void kz_storage_flush(struct kz_core *core, bool immediately)
 {
-    struct kz_storage *storing = &core->storage;
+    struct kz_storage *storage = &core->storage;
     struct kz_results *results = &core->results;
     uint64_t count = core->applied - results->requested;
     if (core->phase != KZ_RUNNING || count == 0) return;
-    if (storing->write_request_count == 0) {
-        if (!now && core->now_ms - results->waiting_since_ms < RESULTS_WAIT_MS) return;
+    if (storage->write_request_count == 0) {
+        if (!immediately && core->now_ms - results->waiting_since_ms < RESULTS_WAIT_MS) return;
         kz_storage_write(core, 0, NULL);
     }
-    struct kz_write_request *order = &storing->write_requests[storing->write_request_count - 1];
+    struct kz_write_request *request = &storage->write_requests[storage->write_request_count - 1];
     uint64_t first = results->requested + 1;
-    order->result_first = first;
-    order->result_count = (uint32_t)count;
-    order->results = kz_memory_resize(NULL, count);
+    request->result_first = first;
+    request->result_count = (uint32_t)count;
+    request->results = kz_memory_resize(NULL, count);
     for (uint64_t i = 0; i < count; i++)
-        order->results[i] = results->ring[(first + i) % RESULTS_RING];
-    storing->writes[storing->write_count - 1].results_end = core->applied + 1;
+        request->results[i] = results->ring[(first + i) % RESULTS_RING];
+    storage->writes[storage->write_count - 1].results_end = core->applied + 1;
     results->requested = core->applied;
 }
 
@@ -248,17 +248,17 @@ void kz_storage_flush(struct kz_core *core, bool now)
 
 uint64_t kz_storage_load(struct kz_core *core, const struct kz_pending_load *load)
 {
-    struct kz_storage *storing = &core->storage;
-    struct kz_pending_load *slot = storing->loads;
+    struct kz_storage *storage = &core->storage;
+    struct kz_pending_load *slot = storage->loads;
     const struct kz_pending_load *end = slot + KZ_LOADS_MAX;
     if (load->purpose == KZ_LOAD_WATCH || load->purpose == KZ_LOAD_PEER) end -= LOADS_RESERVED;
     while (slot < end && slot->request.ticket != 0)
         slot++;
-    if (slot == end || storing->load_request_count == KZ_LOADS_MAX) return 0;
+    if (slot == end || storage->load_request_count == KZ_LOADS_MAX) return 0;
 
     *slot = *load;
-    slot->request.ticket = ++storing->last_load;
-    storing->load_requests[storing->load_request_count++] = slot->request;
+    slot->request.ticket = ++storage->last_load;
+    storage->load_requests[storage->load_request_count++] = slot->request;
     return slot->request.ticket;
 }
 
@@ -274,8 +274,8 @@ struct kz_pending_load *kz_storage_find_load(struct kz_core *core, uint64_t tick
 
 void kz_storage_repeat_load(struct kz_core *core, struct kz_pending_load *load)
 {
-    struct kz_storage *storing = &core->storage;
-    KZ_ASSERT(storing->load_request_count < KZ_LOADS_MAX); /* Each slot has at most one request. */
+    struct kz_storage *storage = &core->storage;
+    KZ_ASSERT(storage->load_request_count < KZ_LOADS_MAX); /* Each slot has at most one request. */
     load->waits = false;
-    storing->load_requests[storing->load_request_count++] = load->request;
+    storage->load_requests[storage->load_request_count++] = load->request;
 }

@@ -28,8 +28,8 @@ enum kz_load_purpose {
     KZ_LOAD_REPLAY,
     KZ_LOAD_PEER,  /* A peer needs the entries to repair its corrupted copy. */
     KZ_LOAD_SCRUB, /* The background check for corruption verifies that the entries can be read. */
-    /* The entries could not be hashed for a checkpoint. Reading them again detects the corruption
-     * and starts a repair. */
+    /* The entries could not be hashed for a checkpoint. They are read again, so that any corruption
+     * is located and repaired. */
     KZ_LOAD_HASH,
 };
 
@@ -40,10 +40,10 @@ struct kz_pending_load {
     kz_link link;               /* For KZ_LOAD_WATCH, the watcher's connection. */
     uint64_t peer;              /* For KZ_LOAD_PEER, the peer's id. */
     struct kz_peer_fetch fetch; /* For KZ_LOAD_PEER, the peer's request. */
-    /* The index of the entry that this disk read last found corrupted, or 0 if it has found no
-     * corruption. */
+    /* The index of the corrupted entry at which this disk read last failed, or 0 if the read has
+     * not met any corruption. */
     uint64_t fault;
-    /* The number of consecutive attempts that found the entry `fault` corrupted. */
+    /* The number of times in a row that this disk read has failed at the same corrupted entry. */
     uint32_t times;
     bool waits; /* True while this disk read waits for a corrupted entry to be repaired. */
 };
@@ -92,9 +92,9 @@ void kz_storage_on_failed(struct kz_core *core, const struct kz_event *event);
 /* Returns the id of a node whose full disk prevents the cluster from accepting new entries, as far
  * as this node knows, or 0 if there is enough space. */
 uint64_t kz_storage_full_node(struct kz_core *core);
-/* Returns true if memory is too short for new applications. That is the case if this node's state
- * has reached its memory limit. It is also the case if the voters that are still below their limits
- * do not form a quorum. */
+/* Returns true if new applications for a kindergarten place must be refused for lack of memory.
+ * That is the case if this node has reached its memory limit, or if so many voters have reached
+ * theirs that the remaining voters are not a quorum. */
 bool kz_storage_lacks_memory(struct kz_core *core);
 /* Returns true if this node's state has reached 1.5 times its memory limit. At the limit itself,
  * only new applications are refused. Other commands still use memory, because their request ids are
@@ -108,10 +108,10 @@ void kz_storage_check(struct kz_core *core);
 void kz_storage_result(struct kz_core *core, uint64_t index, enum kz_result result);
 /* Returns true if the result of entry INDEX is in the buffer, and copies it to OUT_RESULT. */
 bool kz_storage_result_of(const struct kz_core *core, uint64_t index, uint8_t *out_result);
-/* Requests a write of the buffered results. They join a write of the current step if there is one.
- * Otherwise they get their own write once they have waited long enough, or at once if NOW is
- * true. */
-void kz_storage_flush(struct kz_core *core, bool now);
+/* Requests that the buffered results of applied entries be written to the disk. If this step
+ * already has a write, the results are added to it. If not, they get a separate write: at once if
+ * IMMEDIATELY is true, or else after they have waited for 200 ms. */
+void kz_storage_flush(struct kz_core *core, bool immediately);
 
 /* Requests the disk read that LOAD describes. Returns its serial number (ticket), or 0 if too many
  * reads are in progress. */

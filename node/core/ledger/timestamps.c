@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The timestamps of entries, which never decrease. A leader stamps entries only while both of these
- * conditions hold:
- * 1. A majority of the voters' clocks agrees with its own (clock_skew.h).
- * 2. Its clock is at most 24 hours after the last entry, or the kernels of a majority report that
- *    their clocks are synchronized.
+/* The timestamps of entries, which never decrease. A leader appends entries with a new timestamp
+ * only while both of these conditions hold:
+ * 1. The clocks of a majority of the voters agree with the leader's clock (clock_skew.h).
+ * 2. The leader's clock is at most 24 hours after the last entry, or the kernels of a majority
+ *    report that their clocks are synchronized.
  *
- * If only the second condition fails, an operator checks the clocks and accepts the time
- * (KZ_CHANGE_CLOCK), which appends an entry with the new time. Every node evaluates the leader's
- * clock, so that each can explain why nothing is being written.
+ * If only the second condition fails, an operator checks the clocks and runs `kezek clock accept`,
+ * which appends an entry with the new time. Every node evaluates the leader's clock, so that each
+ * can explain why nothing is being written.
  *
  * If the clocks ran ahead and were then corrected, the last entry has a timestamp in the future.
  * Until the clocks reach that time, new entries repeat the timestamp, and no scheduled entry
- * becomes due. Each node therefore makes two comparisons with the clocks of a majority: one for the
- * last entry's timestamp, and one for its own clock.
+ * becomes due. To warn of this, each node compares both the last entry's timestamp and its own
+ * clock with the clocks of a majority.
  */
 #include "node/core/ledger/timestamps.h"
 

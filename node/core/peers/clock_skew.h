@@ -66,10 +66,10 @@ const struct kz_clock_reading *kz_clock_read(const struct kz_clock *clock, uint6
 bool kz_clock_agrees(const struct kz_clock *clock, uint64_t now_ms,
                      const struct kz_membership_fields *members, uint64_t id, bool synchronized);
 
-/* Returns the median time on the clocks of the voters in MEMBERS. A majority of the clocks shows
- * this time or an earlier one. A clock without a valid reading counts as later than all others.
- * WALL_MS is this node's current wall-clock time. Returns INT64_MAX unless a majority of the clocks
- * has a valid reading. */
+/* Returns the median wall-clock time of the voters in MEMBERS, which is the earliest time that a
+ * majority of their clocks has not passed. A clock without a valid reading counts as infinitely far
+ * ahead, so the result is INT64_MAX unless a majority has valid readings. WALL_MS is this node's
+ * current wall-clock time. */
 int64_t kz_clock_majority(const struct kz_clock *clock, uint64_t now_ms, int64_t wall_ms,
                           const struct kz_membership_fields *members);
 

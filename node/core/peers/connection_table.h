@@ -27,19 +27,19 @@ struct kz_watch {
     /* The serial number of the disk read in progress for this watch, or 0 if there is none. */
     uint64_t load;
     bool caught_up; /* True if the client was notified that it has caught up. */
-    uint32_t slot;  /* The index of this link in kz_links.watching. */
-    /* True if the client already has the entry with the index `next`. `last` is then the Merkle
-     * leaf hash of the client's copy, which is compared with this node's copy before streaming
-     * begins. */
+    uint32_t slot;  /* The array index of the watcher's link in kz_links.watching. */
+    /* True if the client claims that it already has the entry with the index `next`, and sent that
+     * entry's Merkle leaf hash (`last`). The node compares the hash with its own copy of the entry
+     * before it begins to stream. */
     bool has_next;
     uint8_t last[KZ_HASH_SIZE];
-    /* True while this node asks the leader for the commit index (see clients/read_requests.h). That
-     * is necessary when the client has the entry `next` and this node does not. The response shows
-     * whether this node is only lagging. */
+    /* True while this node is asking the leader for the commit index, to find out whether it is
+     * lagging. It asks when the watching client claims to have an entry that this node lacks (see
+     * clients/read_requests.h). */
     bool is_asked;
-    /* True once this node has applied the entries up to the commit index that the leader confirmed.
-     * It then has every entry that a client could have seen. If it still lacks the client's entry
-     * `next`, that entry was lost in a rollback. */
+    /* True once this node has obtained the leader's commit index and applied all entries up to it.
+     * The node then has every entry that a client could have seen. If the watching client has an
+     * entry that is still missing here, the cluster lost that entry in a rollback. */
     bool is_sure;
 };
 
@@ -87,11 +87,11 @@ struct kz_link_state {
      * unanswered queries. */
     uint32_t pending;
     uint32_t slot; /* The index of this link in kz_links.all. */
-    /* One more than the index of this link in the array kz_links.dirty, or 0 if the link has
-     * nothing to send. */
+    /* If this link has data to send, its position in the array kz_links.dirty, counted from 1. It
+     * is 0 if the link has nothing to send. */
     uint32_t dirty;
-    /* On a link between nodes, the count of messages sent (outgoing link) or received (incoming
-     * link). It supplies the messages' sequence numbers. */
+    /* The sequence number of the last message on a link between nodes. Messages are numbered from
+     * 1, and the receiver refuses the link if a number is skipped or repeated. */
     uint64_t numbered;
     /* The hash of the last hello sent on this link, which avoids sending the same one again. */
     uint64_t hello_hash;
@@ -155,7 +155,8 @@ void kz_links_written(struct kz_links *links, struct kz_link_state *link,
 
 void kz_links_begin_step(struct kz_links *links);
 
-/* Moves the links' buffers to `outgoing`, for the I/O shell. */
+/* Ends a step by moving each link's unsent data to the array `links->outgoing`, from which the I/O
+ * shell sends it. */
 void kz_links_end_step(struct kz_links *links);
 
 #endif

@@ -27,9 +27,9 @@ const struct kz_pinned_peer *kz_pins_find(const struct kz_core *core, uint64_t i
     return NULL;
 }
 
-/* Returns true if MEMBERS belongs to another cluster. This happens if this cluster was restored
- * from the other cluster's ledger. The nodes in MEMBERS may then have the same ids as this
- * cluster's nodes, but they have different keys. */
+/* Returns true if the membership MEMBERS carries another cluster's id. A ledger contains such
+ * memberships if it was restored from that cluster's backup. Their keys must be ignored, because
+ * the same node id can have a different key in each cluster. */
 static bool is_foreign(const struct kz_core *core, const struct kz_membership_fields *members)
 {
     return kz_has_request(members->cluster) &&
@@ -44,8 +44,8 @@ const uint8_t *kz_pins_key(const struct kz_core *core, uint64_t id)
         const struct kz_member *member = kz_member_find(known[i], id);
         if (member == NULL || id == core->candidate || is_foreign(core, known[i])) continue;
         if (kz_member_is_key(member->key)) return member->key;
-        /* This membership lists the node without a key. Skip the remaining memberships, because
-         * their keys may be outdated if this ledger was restored from a backup. */
+        /* This membership lists the node without a key. Do not look in the lower-priority
+         * memberships: after a restore from a backup, their keys may be outdated. */
         break;
     }
     const struct kz_pinned_peer *pin = kz_pins_find(core, id);

@@ -9,10 +9,10 @@
  * If neither names a key, it is taken from the pin, which records the key that the node first
  * presented.
  *
- * The "mark" is this node's pin for itself, and is set as soon as its first entry is durable. From
- * then on, an empty ledger means that data was lost, and the node refuses to start. When the
- * directory is found to be rolled back, the mark's incarnation is set to zero. No process may then
- * start from the directory.
+ * A node also stores a pin for itself, called the "mark", as soon as its first entry is durable. If
+ * a node has a mark but an empty ledger, it has lost data, and it refuses to start. If its peers
+ * detect that its directory was rolled back, the node sets the mark's incarnation to zero. No
+ * process can start from that directory again.
  */
 #ifndef KZ_PEERS_IDENTITY_PINS_H
 #define KZ_PEERS_IDENTITY_PINS_H
@@ -37,12 +37,13 @@
 struct kz_durable {
     uint64_t term;
     uint64_t voted_for; /* The node that was voted for in `term`, or 0 if there was no vote. */
-    /* The index of the last durable entry if that entry is of `term`, or else 0. */
+    /* The index of the node's last durable entry. It is 0 if that entry is from an earlier term
+     * than `term`. */
     uint64_t index;
 };
 
-/* Returns true if NOW is less than the progress that the same node reported EARLIER. This never
- * happens with an intact disk. */
+/* Returns true if a node's progress (its term, vote and last index) has gone backwards from the
+ * report EARLIER to the report NOW. This never happens with an intact disk. */
 bool kz_durable_has_regressed(const struct kz_durable *now, const struct kz_durable *earlier);
 
 /* Returns the pin of node ID, which is the stored record of its key and data directory, or NULL if

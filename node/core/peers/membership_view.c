@@ -159,7 +159,8 @@ void kz_members_elsewhere(const struct kz_core *core, char out[static KZ_ELSEWHE
     const struct kz_member *known = kz_member_find(kz_core_members(core), core->options.id);
     out[0] = '\0';
     if (known == NULL) return;
-    /* A restored ledger has no client addresses. The nodes learn them from each other's hellos. */
+    /* A restored ledger lists no client addresses, because the nodes learn them from each other's
+     * hello messages. A missing client address therefore counts as a match. */
     const struct kz_text client = known->client.size > 0 ? known->client : own->client;
     if (kz_member_same_text(known->peer, own->peer) && kz_member_same_text(client, own->client))
         return;

@@ -42,8 +42,8 @@ void kz_members_known(const struct kz_core *core, struct kz_membership_fields *o
 /* Records MEMBERS, the content of entry INDEX, as the applied membership. */
 void kz_members_on_applied(struct kz_core *core, uint64_t index,
                            const struct kz_membership_fields *members);
-/* Handles a peer's report of MEMBERS, the content of entry INDEX. If the membership is new to this
- * node, its members are dialed. */
+/* Handles a peer's report that the ledger entry INDEX holds the membership MEMBERS. If this node
+ * does not know that membership yet, it connects to the nodes in MEMBERS. */
 void kz_members_on_reported(struct kz_core *core, uint64_t index,
                             const struct kz_membership_fields *members);
 /* Keeps connecting to MEMBER for DURATION_MS. An operator wants to add that node to the cluster,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Encodes and decodes the messages between nodes that peer_messages.h specifies. A small field is
- * read and written as one number, together with the reserved bytes after it. */
+/* Encodes and decodes the messages between nodes that peer_messages.h specifies. If reserved zero
+ * bytes follow a field, the code treats the field and those bytes as one wider little-endian
+ * integer. */
 #include "node/core/peers/peer_messages.h"
 
 #include "client/common/protocol/common_fields.h"
@@ -11,7 +12,9 @@
 #define FLAG_SYNCHRONIZED 4
 #define FLAG_MEMORY_FULL  8
 #define FLAG_DISK_STALLED 16
-#define FLAGS_LEAD        96 /* The preference for leading, as a two-bit index into `leads`. */
+#define FLAGS_LEAD                                                                                \
+    96 /* The mask of bits 5 and 6, which hold the sender's preference for being the leader as an \
+          index into `leads`. */
 #define LEAD_SHIFT        5
 #define FLAG_KEEPS_LEADER 128
 #define MESSAGE_SIZE_MAX  512

@@ -137,8 +137,8 @@ enum kz_refusal {
 struct kz_peer_state {
     /* The node's durable progress, or all zero if it has not reported any. */
     struct kz_durable durable;
-    /* While a cluster is bootstrapped, the hash of the first entry that the node would write. All
-     * nodes must agree on it. */
+    /* During the bootstrap of a new cluster, the hash of the ledger's first entry as the node has
+     * computed it. The entry is written only after all nodes have reported the same hash. */
     uint8_t first[KZ_ID_SIZE];
     bool empty; /* True if the node has no ledger yet. */
     /* True if the node's disk is full, so that the node has begun to use its emergency reserve of
@@ -156,8 +156,8 @@ struct kz_peer_state {
     bool keeps_leader;
     enum kz_lead lead; /* The node's current preference for being the leader. */
     uint8_t rules;     /* The newest version of the rules that the node supports. */
-    /* The newest version of these messages that the node supports, or 0 before its first hello. The
-     * encoder always writes KZ_PEER_VERSION. */
+    /* The newest version of the peer protocol that the node supports, or 0 until its first hello
+     * has arrived. The encoder ignores this field, and always writes KZ_PEER_VERSION. */
     uint32_t version;
 };
 
@@ -172,11 +172,13 @@ struct kz_peer_hello {
     struct kz_text peer;
     struct kz_text client;
     uint64_t members_index;
-    /* The membership in the entry `members_index`. Its count is 0 if there is none. */
+    /* The sender's last applied membership, which is the ledger entry `members_index`. It has no
+     * members if the sender has not applied one. */
     struct kz_membership_fields members;
 };
 
-/* The body of a message that consists of one or two numbers. */
+/* The body of a small peer message that holds only one or two 64-bit numbers, such as a term and a
+ * nonce. The table at the top of this file gives their meaning for each message type. */
 struct kz_peer_pair {
     uint64_t first;
     uint64_t second; /* The second number, or 0 if the message has only one. */
@@ -231,8 +233,9 @@ enum kz_status kz_peer_pair_decode(const struct kz_frame *frame, struct kz_peer_
  * the message has no entry. */
 enum kz_status kz_peer_first_entry_decode(const struct kz_frame *frame,
                                           struct kz_membership_fields *out_members);
-/* Decodes a voter's report of its checkpoint hashes. If the report comes from a node that predates
- * checkpoints, `at` in OUT_VALUE is 0, and the caller must ignore it. */
+/* Decodes a voter's report of its checkpoint hashes. Nodes of version 0.1.0 send reports that are
+ * not about checkpoints. For such a report, `out_value->at` is 0, and the caller must ignore the
+ * report. */
 enum kz_status kz_peer_digest_report_decode(const struct kz_frame *frame,
                                             struct kz_digest_value *out_value,
                                             uint8_t out_signature[static KZ_SIGNATURE_SIZE]);
