@@ -18,8 +18,8 @@ enum {
     MESSAGES = 1 << KZ_COMMAND_MESSAGES,
 };
 
-/* Expands to the table columns of a text option: its parse function, the field of `options` that
- * receives the text, and the size of that field. */
+/* Expands to the initializers of struct kz_option for a string option that is stored in
+ * `options->member`: the parse function, the destination buffer, and the size of that buffer. */
 #define TEXT(member) kz_option_text_copy, options->member, .max = sizeof options->member
 
 static enum kz_status parse_listener(const struct kz_option *option, const char *text,

@@ -113,10 +113,13 @@ static bool is_skipped(int code)
     return kz_file_classify(code) == KZ_USAGE || code == EPERM;
 }
 
-/* Loads all files below the directory PATH, following symbolic links. It skips hidden files, broken
- * links, cycles and inaccessible subdirectories such as lost+found. fts(3) and nftw(3) are not
- * used, because they treat a failed readdir() as the end of a directory. KZ_PATH_SIZE bounds the
- * depth of the recursion. */
+/* Recursively loads all files below the directory PATH, following symbolic links. Skips hidden
+ * files, broken links, cycles, and inaccessible subdirectories such as lost+found. The maximum path
+ * length, KZ_PATH_SIZE, bounds the recursion.
+ *
+ * fts(3) and nftw(3) are not used, because they mistake a failed readdir() for the end of a
+ * directory.
+ */
 static enum kz_status load_tree(struct kz_files *files, const char *path,
                                 const struct ancestor *self, size_t root_size,
                                 struct kz_error *error)
@@ -186,13 +189,13 @@ static struct kz_file *find_exact(const struct kz_files *files, char *path)
     return bsearch(&key, files->items, files->count, sizeof key, compare);
 }
 
-/* Returns the content of the file whose path is FILE's path plus ENDING. Its `bytes` are NULL if
- * there is no such file. */
+/* Returns the content of FILE's compressed copy, whose path is FILE's path plus SUFFIX (".gz" or
+ * ".br"). If there is no such copy, the result's `bytes` is NULL. */
 static struct kz_file_bytes find_compressed(const struct kz_files *files,
-                                            const struct kz_file *file, const char *ending)
+                                            const struct kz_file *file, const char *suffix)
 {
     char path[PATH_SIZE];
-    int size = snprintf(path, sizeof path, "%s%s", file->path, ending);
+    int size = snprintf(path, sizeof path, "%s%s", file->path, suffix);
     const struct kz_file *found = size < PATH_SIZE ? find_exact(files, path) : NULL;
     static const struct kz_file_bytes none;
     return found == NULL ? none : found->plain;

@@ -38,10 +38,13 @@ enum kz_status kz_files_open(const char *directory, struct kz_files **out_files,
                              struct kz_error *error);
 void kz_files_close(struct kz_files *files); /* Frees FILES, which may be NULL. */
 
-/* Returns the file for the URL path PATH, or NULL if there is none. It tries PATH, PATH.html and
- * PATH/index.html. Trailing segments that begin with a digit or name a kind of queue are parameters
- * for the page's script, and are ignored. For example, "/kk/places/1" finds the page
- * "/kk/places". */
+/* Returns the file for the URL path PATH, or NULL if there is none. Tries PATH, PATH.html and
+ * PATH/index.html.
+ *
+ * A path may end with parameters for the page's JavaScript, which are ignored here. A segment is
+ * such a parameter if it begins with a digit or names a kind of queue, such as "ordinary". For
+ * example, "/kk/places/1" finds the page "/kk/places".
+ */
 const struct kz_file *kz_files_find(const struct kz_files *files, const char *path);
 
 #endif

@@ -28,8 +28,9 @@ static int on_key(void *context, const char *section, const char *key, const cha
     return 0;
 }
 
-/* Writes the message for errno to ERROR. The returned status distinguishes a wrong path, which the
- * operator must correct, from a failure that may be temporary. */
+/* Reports in ERROR that the operation VERB failed on PATH, with the reason from errno. Returns
+ * KZ_USAGE if the path or its permissions are wrong, which the operator must correct. Returns KZ_IO
+ * for any other failure, which may be temporary. */
 static enum kz_status fail_to_read(const char *verb, const char *path, struct kz_error *error)
 {
     int code = errno;

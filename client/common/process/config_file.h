@@ -28,8 +28,12 @@ typedef enum kz_status kz_config_setting_fn(void *context, const struct kz_confi
 enum kz_status kz_config_file_parse(FILE *file, const char *path, kz_config_setting_fn *on_setting,
                                     void *context, struct kz_error *error);
 
-/* Opens the file at PATH and parses it like kz_config_file_parse(). If the file cannot be opened,
- * returns the status that kz_file_classify() assigns to errno. */
+/* Opens the file at PATH, and calls ON_SETTING for each setting in it, until one is rejected.
+ *
+ * Errors:
+ * - KZ_USAGE: the path or its permissions are wrong, or a line is malformed, too long or rejected.
+ * - KZ_IO: opening or reading the file failed for another reason.
+ */
 enum kz_status kz_config_file_read(const char *path, kz_config_setting_fn *on_setting,
                                    void *context, struct kz_error *error);
 

@@ -27,6 +27,6 @@ char *kz_ini_lines_next(char *out, int size, void *stream)
         return NULL;
     }
     skip_rest(lines->file);
-    out[length - 1] = '\n'; /* Without a newline, newer inih versions would read on. */
+    out[length - 1] = '\n'; /* End the truncated line, or newer inih versions read more of it. */
     return out;
 }

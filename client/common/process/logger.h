@@ -25,8 +25,9 @@
 void kz_logger_write(enum kz_logger_level level, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
-/* Logs a warning that any unauthenticated client can trigger. Such warnings have a lower rate
- * limit, KZ_LOGGER_UNTRUSTED_LINES_PER_SECOND, so that they cannot displace other log lines. */
+/* Logs a warning that an unauthenticated client can trigger at will. Such warnings are dropped at a
+ * lower rate limit (KZ_LOGGER_UNTRUSTED_LINES_PER_SECOND) than other lines. A flood of them
+ * therefore leaves room for the other lines. */
 void kz_logger_write_untrusted(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 #endif

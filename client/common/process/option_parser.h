@@ -57,9 +57,10 @@ struct kz_option_parser {
     unsigned lines[KZ_OPTIONS_MAX];
 };
 
-/* Initializes PARSER with the options of one subcommand, and stores their default values. TABLE has
- * COUNT options, and COMMAND is the subcommand's bit in their `commands` masks. A program without
- * subcommands passes 0. */
+/* Initializes PARSER for one subcommand, and sets that subcommand's options to their defaults.
+ * TABLE lists the program's COUNT options. Each option has a bit mask, `commands`, of the
+ * subcommands that accept it, and COMMAND is this subcommand's bit. A program without subcommands
+ * passes 0. */
 void kz_option_parser_init(struct kz_option_parser *parser, const char *help_command,
                            const struct kz_option *table, size_t count, unsigned command);
 
@@ -103,8 +104,9 @@ kz_option_parse_fn kz_option_switch;
 /* Parses a decimal number between the option's `min` and `max` into a uint64_t. */
 kz_option_parse_fn kz_option_number;
 
-/* Stores a pointer to the text, which must not be empty, in a const char *. This cannot be used
- * with a configuration file, whose text is valid only while it is being parsed. */
+/* Parses a nonempty string option into a const char *, without copying the text. Do not use it for
+ * an option that a configuration file can set, because the file's text does not outlive the
+ * parsing. */
 kz_option_parse_fn kz_option_text;
 
 /* Copies the text, which must not be empty, to a char array of `max` bytes. The values of a
@@ -115,7 +117,8 @@ kz_option_parse_fn kz_option_text_copy;
 enum kz_status kz_option_reject(const struct kz_option *option, const char *text,
                                 const char *expected, struct kz_error *error);
 
-/* Puts "NAME: " before the message in ERROR, for a parse function. Returns KZ_USAGE. */
+/* Prefixes the message in ERROR with "NAME: ", where NAME is an option's name. Returns KZ_USAGE, so
+ * that an option's parse function can return the result directly. */
 enum kz_status kz_option_prefix_error(const char *name, struct kz_error *error);
 
 /* Parses the SIZE bytes at TEXT as a decimal number without a sign. Returns true if they are a

@@ -22,8 +22,8 @@ enum kz_change_what {
     KZ_CHANGE_CLOCK = 5,
     /* The following changes require message version 2. */
     KZ_CHANGE_UPDATE = 6, /* Changes the addresses of the member `node`. */
-    /* Checks that a node responds at the given peer address, as a preparation for adding it as
-     * `node`. */
+    /* Checks that a new node responds at the address `peer`, before it is added to the cluster with
+     * the ID `node`. */
     KZ_CHANGE_FIND = 7,
     KZ_CHANGE_END,
 };
@@ -45,8 +45,8 @@ struct kz_changed {
     /* An enum kz_answer_code, but never REPEATED or MALFORMED. APPLIED means that the cluster is
      * now in the requested state. */
     uint8_t code;
-    /* An enum kz_result, which is `not_allowed` if the actor is not authorized, and otherwise
-     * `ok`. */
+    /* An enum kz_result. It is `not_allowed` if the client is not authorized to make the change,
+     * and `ok` in all other cases. */
     uint8_t result;
     uint8_t reason; /* An enum kz_reason that says why the change was not made. */
     uint32_t retry_ms;

@@ -223,25 +223,25 @@ enum kz_status kz_results_decode(const struct kz_frame *frame, struct kz_answer 
 }
 
 void kz_watch_encode(struct kz_writer *writer, uint64_t tag, uint64_t first_index,
-                     const uint8_t *last)
+                     const uint8_t *previous_hash)
 {
     uint8_t *frame = kz_wire_begin_frame(writer);
     kz_write_u64(writer, first_index);
-    if (last != NULL) kz_write_bytes(writer, last, KZ_HASH_SIZE);
+    if (previous_hash != NULL) kz_write_bytes(writer, previous_hash, KZ_HASH_SIZE);
     kz_wire_seal_frame(writer, frame, KZ_MESSAGE_WATCH, tag);
 }
 
 enum kz_status kz_watch_decode(const struct kz_frame *frame, uint64_t *out_first_index,
-                               const uint8_t **out_last)
+                               const uint8_t **out_previous_hash)
 {
     struct kz_reader reader = kz_wire_open_frame(frame, KZ_MESSAGE_WATCH);
     uint64_t first_index = kz_read_u64(&reader);
-    bool has_last = kz_reader_left(&reader) > 0;
-    const uint8_t *last = has_last ? kz_read_bytes(&reader, KZ_HASH_SIZE) : NULL;
-    if (!kz_reader_done(&reader) || first_index < (has_last ? 2 : 1)) return KZ_MALFORMED;
+    bool has_previous_hash = kz_reader_left(&reader) > 0;
+    const uint8_t *previous_hash = has_previous_hash ? kz_read_bytes(&reader, KZ_HASH_SIZE) : NULL;
+    if (!kz_reader_done(&reader) || first_index < (has_previous_hash ? 2 : 1)) return KZ_MALFORMED;
 
     *out_first_index = first_index;
-    *out_last = last;
+    *out_previous_hash = previous_hash;
     return KZ_OK;
 }
 

@@ -80,12 +80,13 @@ enum kz_answer_code {
     KZ_ANSWER_APPLIED = 0, /* The command was appended as entry `index`, with `result`. */
     /* The command is a retry of the earlier entry `index`, whose result was `result`. */
     KZ_ANSWER_REPEATED = 1,
-    /* Nothing was appended, for one of three reasons:
+    /* The command was refused, and no entry was appended. There are three possible causes:
      * - The request id was already used for a different command.
      * - The client is not authorized.
-     * - The command is marked `independent`, and the rules refuse it in the state after entry
-     *   `index`.
-     * The next four codes, up to UNAVAILABLE, also mean that nothing was appended. */
+     * - The command has the flag `independent`, so the leader checked it before appending it, and
+     *   the queue rules refused it. `index` is the last entry applied before that check.
+     * The codes MALFORMED, NOT_LEADER, BUSY and UNAVAILABLE also mean that no entry was
+     * appended. */
     KZ_ANSWER_REFUSED = 2,
     KZ_ANSWER_MALFORMED = 3, /* The record is invalid, or clients cannot submit its type. */
     /* This node is not the leader. Retry at the leader, whose address is in the WELCOME message. */
@@ -102,15 +103,17 @@ enum kz_answer_code {
 
 struct kz_answer {
     uint8_t code;
-    uint8_t result; /* An enum kz_result, for APPLIED, REPEATED and REFUSED. */
-    /* An enum kz_reason that explains the codes UNAVAILABLE, MALFORMED and BUSY. It is also set if
-     * the code is REFUSED because the client is not authorized. In that case, `result` is
-     * `not_allowed`. */
+    uint8_t result; /* An enum kz_result. It is set if `code` is APPLIED, REPEATED or REFUSED. */
+    /* An enum kz_reason that says why the command was not executed. It is set in two cases:
+     * - `code` is UNAVAILABLE, MALFORMED or BUSY.
+     * - `code` is REFUSED because the client is not authorized. `result` is then `not_allowed`. */
     uint8_t reason;
     uint32_t retry_ms;
-    /* The ledger index of the command's entry. If the code is UNAVAILABLE, this field instead holds
-     * the ID of the node that has the problem, or 0 if the problem is not in a single node. Message
-     * version 1 always sends 0 in place of that ID. */
+    /* Normally the ledger index of the command's entry.
+     *
+     * If `code` is UNAVAILABLE, the field is reused for the ID of the node that has the problem. It
+     * is then 0 if no single node is at fault, or if the client uses message version 1.
+     */
     uint64_t index;
     int64_t time; /* The time of entry `index` for APPLIED, and otherwise 0. */
 };
@@ -123,22 +126,24 @@ enum kz_reason {
     KZ_REASON_DISK_FULL,
     KZ_REASON_STARTING,    /* The node is still reading its ledger. */
     KZ_REASON_LEDGER_FULL, /* The ledger has almost 2^32 entries. */
-    KZ_REASON_REFUSALS,    /* Too many of this actor's entries were refused in this minute. */
-    KZ_REASON_PENDING,     /* Too many commands are in flight. */
-    KZ_REASON_RECORD,      /* The command is not exactly one valid record. */
-    KZ_REASON_TYPE,        /* Only the cluster itself may write entries of this type. */
+    /* This actor (client identity) had too many entries refused in the current minute. */
+    KZ_REASON_REFUSALS,
+    KZ_REASON_PENDING, /* Too many commands are in flight. */
+    KZ_REASON_RECORD,  /* The command is not exactly one valid record. */
+    KZ_REASON_TYPE,    /* Only the cluster itself may write entries of this type. */
     KZ_REASON_STOPPING,
     KZ_REASON_MEMBERS = 11,   /* The membership change is invalid. The message says why. */
     KZ_REASON_NO_MEMBER = 12, /* No member has the given id. */
     KZ_REASON_CHANGING = 13,  /* An earlier change is not committed yet. */
     /* The node named in the change is not connected, or has not caught up with the ledger. */
     KZ_REASON_BEHIND = 14,
-    /* The last entry is more than 24 hours old and the nodes' clocks are not synchronized, so the
-     * clocks may have jumped ahead. An operator must confirm the time. */
+    /* The nodes' clocks may have jumped ahead: they are more than 24 hours past the last entry's
+     * time, and they are not synchronized. An operator must confirm that the time is correct. */
     KZ_REASON_CLOCK_STEP = 15,
     /* Memory is running out. New applications are refused first, and eventually all commands. */
     KZ_REASON_MEMORY_FULL = 16,
-    /* The reasons from 17 to 25 are authorization failures, and accompany the code REFUSED. */
+    /* The reasons from 17 to 25 mean that the client is not authorized. They are sent with
+     * KZ_ANSWER_REFUSED. An "actor" is a client identity in the ledger, with a key and a role. */
     KZ_REASON_NO_ACTOR = 17,  /* No actor has the connection's key. */
     KZ_REASON_OTHER_KEY = 18, /* The key does not belong to the command's actor. */
     KZ_REASON_ROLE = 19,      /* The actor's role does not permit this request. */
@@ -226,8 +231,9 @@ void kz_results_encode(struct kz_writer *writer, uint64_t tag, const struct kz_a
 enum kz_status kz_results_decode(const struct kz_frame *frame, struct kz_answer *out_answers,
                                  uint16_t capacity, uint16_t *out_count);
 
-/* The kinds of query. The body of a QUERY consists of the kind (u8), the flag `local` (u8), two
- * zero bytes, and then the parameters that are listed here for each kind. */
+/* The kinds of query. The body of a QUERY message consists of the kind (u8), the flag `local` of
+ * struct kz_query (u8), two zero bytes, and the parameters. The comment on each kind below lists
+ * its parameters. */
 enum kz_query_what {
     KZ_QUERY_STATUS = 1,      /* No parameters. */
     KZ_QUERY_APPLICATION = 2, /* u64 application number. */
@@ -241,11 +247,12 @@ enum kz_query_what {
     /* u32 territory. The answer lists the free places in each kindergarten. */
     KZ_QUERY_PLACES = 8,
     KZ_QUERY_MEMBERS = 9, /* No parameters. */
-    /* The following three queries return one page of a list. Their parameters are three u32 values:
-     * the territory, the ordinal of the first object, and how many objects to examine. */
+    /* TERRITORIES, KINDERGARTENS and ACTORS each return one page of a list. The list is in order of
+     * creation. Each query has three u32 parameters: a territory, the place in the list at which
+     * the page starts, and the number of list elements that the page covers. */
     KZ_QUERY_TERRITORIES = 10,
-    /* This query lists the kindergartens of the given territory. For TERRITORIES and ACTORS, the
-     * territory parameter is 0. */
+    /* KINDERGARTENS returns only the kindergartens of the territory in its first parameter.
+     * TERRITORIES and ACTORS do not filter by territory, and require that parameter to be 0. */
     KZ_QUERY_KINDERGARTENS = 11,
     KZ_QUERY_ACTORS = 12,
     KZ_QUERY_END,
@@ -260,12 +267,12 @@ struct kz_query {
     uint32_t territory;
     uint16_t birth_year; /* The birth year, for QUEUE. */
     uint8_t kind;        /* The kind of the queue, for QUEUE. */
-    uint8_t zero;        /* The reserved byte after the kind, for QUEUE. */
-    /* For QUEUE, the first position to return. For a paged list, the ordinal of the first object to
-     * examine. Both count from 1. */
+    uint8_t zero;        /* A reserved byte in a QUEUE query. It must be 0. */
+    /* Where the answer starts, counted from 1. For QUEUE, this is a queue position. For
+     * TERRITORIES, KINDERGARTENS and ACTORS, it is a place in the list, in order of creation. */
     uint32_t first;
-    /* For QUEUE and POSITIONS, how many applications are requested. For a paged list, how many
-     * objects to examine. */
+    /* For QUEUE and POSITIONS, the number of applications requested. For TERRITORIES, KINDERGARTENS
+     * and ACTORS, the number of list elements that the page covers. */
     uint32_t count;
     uint8_t request[KZ_ID_SIZE]; /* The request id, for REQUEST. */
     /* For POSITIONS, an array of `count` application IDs, each a little-endian u64. */
@@ -288,9 +295,9 @@ struct kz_answer_header {
     int64_t time;
 };
 
-/* To encode an ANSWER, call kz_answer_begin(), write the content (result_fields.h), and call
- * kz_message_finish(). To decode one, call kz_answer_decode() and read the content from OUT_CONTENT
- * until the reader is done. */
+/* To encode an ANSWER message, call kz_answer_begin(), write the result items (see
+ * result_fields.h), and call kz_message_finish(). To decode one, call kz_answer_decode(), and then
+ * read items from OUT_CONTENT until no bytes remain. */
 void kz_answer_begin(struct kz_message_writer *answer, struct kz_writer *writer,
                      const struct kz_answer_header *header);
 enum kz_status kz_answer_decode(const struct kz_frame *frame, struct kz_answer_header *out_header,
@@ -299,12 +306,12 @@ enum kz_status kz_answer_decode(const struct kz_frame *frame, struct kz_answer_h
 /* The WATCH and ENTRIES messages. A client sends WATCH to subscribe to the ledger from a given
  * index, and the node sends the entries in ENTRIES messages.
  *
- * In a WATCH, LAST is the Merkle leaf hash (KZ_HASH_SIZE bytes) of the entry before the first
- * requested one. It lets the node check that the client has the same ledger. LAST is NULL if the
- * client sends no hash. A node with message version 1 does not accept the hash.
+ * A WATCH may include PREVIOUS_HASH, the Merkle leaf hash (KZ_HASH_SIZE bytes) of the entry just
+ * before that index. The node uses it to check that the client has the same ledger. Pass NULL to
+ * omit the hash. A node with message version 1 does not accept one.
  *
- * An empty ENTRIES message means that the client has caught up: all applied entries, up to
- * `first_index` − 1, have been sent.
+ * An ENTRIES message without entries means that the client has caught up. The node has then sent
+ * every entry that it has applied, and the last of them has the index `first_index` − 1.
  */
 struct kz_entries_reader {
     struct kz_reader reader;
@@ -314,9 +321,9 @@ struct kz_entries_reader {
 };
 
 void kz_watch_encode(struct kz_writer *writer, uint64_t tag, uint64_t first_index,
-                     const uint8_t *last);
+                     const uint8_t *previous_hash);
 enum kz_status kz_watch_decode(const struct kz_frame *frame, uint64_t *out_first_index,
-                               const uint8_t **out_last);
+                               const uint8_t **out_previous_hash);
 void kz_entries_begin(struct kz_message_writer *entries, struct kz_writer *writer,
                       uint64_t first_index);
 /* Adds an entry to the message. Returns false, without adding it, if the frame is full. */

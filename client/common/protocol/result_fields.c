@@ -14,37 +14,41 @@
 static const char *const node_roles[] = {"follower", "candidate", "leader", "starting", "halted"};
 static const struct kz_enum_names node_role_names = {node_roles, 5};
 
-/* The states of a group of free kindergarten places. Places that belong to a bulletin (a published
- * batch) have no state of their own: they are sent as "open" with a nonzero `bulletin`. */
+/* The states of free kindergarten places in an answer. Places are "reported" until they are
+ * published, and "open" afterwards. Published places that still belong to a bulletin (one evening's
+ * list of places) are also "open". A nonzero `bulletin` field distinguishes them. */
 static const char *const place_states[] = {"open", "reported"};
 static const struct kz_enum_names place_state_names = {place_states, 2};
 
 /* ---- The table ---- */
 
-/* Defines a field of an item. The field is named `from` in the internal struct `node`, and `to` in
- * libkezek's public struct `exported`. The remaining arguments are the message version that
- * introduced the field, and any further initializers for struct kz_field. */
-#define ITEM(node, exported, shape, from, to, ...)                                          \
-    {                                                                                       \
-        .field = {.name = #to,                                                              \
-                  .type = KZ_FIELD_TYPE_##shape,                                            \
-                  .offset = offsetof(struct node, from),                                    \
-                  .since = __VA_ARGS__},                                                    \
-        .offset = offsetof(struct exported, to), .size = sizeof(((struct exported *)0)->to) \
+/* Defines one field of a query result, and maps it from an internal struct to libkezek's public
+ * struct. The field is `internal_member` in the former, and `public_member` in the latter. The
+ * variadic arguments are the message version that added the field, and then any other initializers
+ * for struct kz_field. */
+#define ITEM(internal_struct, public_struct, field_type, internal_member, public_member, ...) \
+    {                                                                                         \
+        .field = {.name = #public_member,                                                     \
+                  .type = KZ_FIELD_TYPE_##field_type,                                         \
+                  .offset = offsetof(struct internal_struct, internal_member),                \
+                  .since = __VA_ARGS__},                                                      \
+        .offset = offsetof(struct public_struct, public_member),                              \
+        .size = sizeof(((struct public_struct *)0)->public_member)                            \
     }
-/* Defines a field that libkezek converts with special code instead of copying it. */
-#define SPECIAL(node, shape, from, ...)            \
-    {                                              \
-        .field = {                                 \
-            .name = #from,                         \
-            .type = KZ_FIELD_TYPE_##shape,         \
-            .offset = offsetof(struct node, from), \
-            .since = __VA_ARGS__                   \
-        }                                          \
+/* Defines a field of a query result that cannot simply be copied to libkezek's public struct.
+ * libkezek has separate code to convert each such field. */
+#define SPECIAL(internal_struct, field_type, internal_member, ...)       \
+    {                                                                    \
+        .field = {                                                       \
+            .name = #internal_member,                                    \
+            .type = KZ_FIELD_TYPE_##field_type,                          \
+            .offset = offsetof(struct internal_struct, internal_member), \
+            .since = __VA_ARGS__                                         \
+        }                                                                \
     }
 
-#define STATUS(shape, member, ...) \
-    ITEM(kz_status_view, kezek_status, shape, member, member, __VA_ARGS__)
+#define STATUS(field_type, member, ...) \
+    ITEM(kz_status_view, kezek_status, field_type, member, member, __VA_ARGS__)
 static const struct kz_item_field status_fields[] = {
     STATUS(U64, node, 1),
     STATUS(U64, leader, 1),
@@ -61,8 +65,9 @@ static const struct kz_item_field status_fields[] = {
     SPECIAL(kz_status_view, TEXT, health, 2, .max = KZ_STATUS_HEALTH_SIZE_MAX),
 };
 
-#define APPLICATION(shape, from, to, ...) \
-    ITEM(kz_application_view, kezek_application, shape, from, to, __VA_ARGS__)
+#define APPLICATION(field_type, internal_member, public_member, ...)                         \
+    ITEM(kz_application_view, kezek_application, field_type, internal_member, public_member, \
+         __VA_ARGS__)
 static const struct kz_item_field application_fields[] = {
     APPLICATION(U64, number, number, 1),
     APPLICATION(U32, queue.territory, territory, 1),
@@ -85,23 +90,23 @@ static const struct kz_item_field application_fields[] = {
     APPLICATION(U32, wishes, wishes, 2),
 };
 
-#define POSITION(shape, member, ...) \
-    ITEM(kz_position_view, kezek_position, shape, member, member, __VA_ARGS__)
+#define POSITION(field_type, member, ...) \
+    ITEM(kz_position_view, kezek_position, field_type, member, member, __VA_ARGS__)
 static const struct kz_item_field position_fields[] = {
     POSITION(U32, position, 1),
     POSITION(ENUM, state, 1, .names = &kz_application_state_names, .optional = true),
 };
 
-#define QUEUE(shape, member, ...) \
-    ITEM(kz_queue_view, kezek_queue, shape, member, member, __VA_ARGS__)
+#define QUEUE(field_type, member, ...) \
+    ITEM(kz_queue_view, kezek_queue, field_type, member, member, __VA_ARGS__)
 static const struct kz_item_field queue_fields[] = {
     QUEUE(U32, owed, 1),        QUEUE(U32, out_of_turn, 1), QUEUE(U32, first_priority, 1),
     QUEUE(U32, general, 1),     QUEUE(U32, cycle, 1),       QUEUE(U32, calls_due, 1),
     QUEUE(U32, open_places, 1),
 };
 
-#define BULLETIN(shape, from, to, ...) \
-    ITEM(kz_bulletin_view, kezek_bulletin, shape, from, to, __VA_ARGS__)
+#define BULLETIN(field_type, internal_member, public_member, ...) \
+    ITEM(kz_bulletin_view, kezek_bulletin, field_type, internal_member, public_member, __VA_ARGS__)
 static const struct kz_item_field bulletin_fields[] = {
     BULLETIN(U64, index, index, 1),
     BULLETIN(U16, queue.birth_year, birth_year, 1),
@@ -113,8 +118,8 @@ static const struct kz_item_field bulletin_fields[] = {
     BULLETIN(U32, grants, grants, 1),
 };
 
-#define PLACES(shape, from, to, ...) \
-    ITEM(kz_places_view, kezek_places, shape, from, to, __VA_ARGS__)
+#define PLACES(field_type, internal_member, public_member, ...) \
+    ITEM(kz_places_view, kezek_places, field_type, internal_member, public_member, __VA_ARGS__)
 static const struct kz_item_field places_fields[] = {
     PLACES(U32, kindergarten, kindergarten, 1),
     PLACES(U16, birth_year, birth_year, 1),
@@ -124,16 +129,17 @@ static const struct kz_item_field places_fields[] = {
     PLACES(U32, free_places, free_places, 1),
 };
 
-#define REQUEST(shape, member, ...) \
-    ITEM(kz_request_view, kezek_outcome, shape, member, member, __VA_ARGS__)
+#define REQUEST(field_type, member, ...) \
+    ITEM(kz_request_view, kezek_outcome, field_type, member, member, __VA_ARGS__)
 static const struct kz_item_field request_fields[] = {
     REQUEST(U64, index, 1),
     REQUEST(ENUM, result, 1, .names = &kz_result_names),
 };
 
-#define TERRITORY(shape, from, to, ...) \
-    ITEM(kz_territory_view, kezek_territory, shape, from, to, __VA_ARGS__)
-#define POLICY(shape, member, ...) TERRITORY(shape, policy.member, member, __VA_ARGS__)
+#define TERRITORY(field_type, internal_member, public_member, ...)                       \
+    ITEM(kz_territory_view, kezek_territory, field_type, internal_member, public_member, \
+         __VA_ARGS__)
+#define POLICY(field_type, member, ...) TERRITORY(field_type, policy.member, member, __VA_ARGS__)
 static const struct kz_item_field territory_fields[] = {
     TERRITORY(U32, territory.territory, territory, 1),
     TERRITORY(I32, territory.utc_offset_minutes, utc_offset_minutes, 1),
@@ -152,8 +158,8 @@ static const struct kz_item_field territory_fields[] = {
     POLICY(SETTING, halted, 2),
 };
 
-#define KINDERGARTEN(shape, member, ...) \
-    ITEM(kz_kindergarten_fields, kezek_kindergarten, shape, member, member, __VA_ARGS__)
+#define KINDERGARTEN(field_type, member, ...) \
+    ITEM(kz_kindergarten_fields, kezek_kindergarten, field_type, member, member, __VA_ARGS__)
 static const struct kz_item_field kindergarten_fields[] = {
     KINDERGARTEN(U32, kindergarten, 1),
     KINDERGARTEN(U32, territory, 1),
@@ -161,16 +167,16 @@ static const struct kz_item_field kindergarten_fields[] = {
     KINDERGARTEN(TEXT, name, 1, .max = KZ_NAME_SIZE_MAX),
 };
 
-#define ACTOR(shape, member, ...) \
-    ITEM(kz_actor_fields, kezek_actor, shape, member, member, __VA_ARGS__)
+#define ACTOR(field_type, member, ...) \
+    ITEM(kz_actor_fields, kezek_actor, field_type, member, member, __VA_ARGS__)
 static const struct kz_item_field actor_fields[] = {
     ACTOR(U32, number, 1),    ACTOR(ENUM, role, 1, .names = &kz_role_names),
     ACTOR(U32, territory, 1), ACTOR(U32, kindergarten, 1),
     ACTOR(HASH, key_hash, 1),
 };
 
-#define MEMBERS(shape, member, ...) \
-    ITEM(kz_members_view, kezek_members, shape, member, member, __VA_ARGS__)
+#define MEMBERS(field_type, member, ...) \
+    ITEM(kz_members_view, kezek_members, field_type, member, member, __VA_ARGS__)
 static const struct kz_item_field members_fields[] = {
     MEMBERS(U64, node, 1),
     MEMBERS(U64, leader, 1),
@@ -179,8 +185,8 @@ static const struct kz_item_field members_fields[] = {
     SPECIAL(kz_members_view, U8, clock_trouble, 1),
 };
 
-#define MEMBER(shape, from, to, ...) \
-    ITEM(kz_member_view, kezek_member, shape, from, to, __VA_ARGS__)
+#define MEMBER(field_type, internal_member, public_member, ...) \
+    ITEM(kz_member_view, kezek_member, field_type, internal_member, public_member, __VA_ARGS__)
 static const struct kz_item_field member_fields[] = {
     MEMBER(U64, member.id, id, 1),
     MEMBER(U64, match, match, 1),
@@ -217,8 +223,8 @@ const struct kz_item_table kz_items[KZ_ITEM_END] = {
 
 /* ---- The codec ---- */
 
-/* Returns how many values a field holds. This is 1, unless the field is a numeric array in
- * libkezek's public struct. */
+/* Returns the number of elements in the field that ROW describes. This is the array's length for an
+ * array of numbers, and 1 for any other field. */
 static unsigned count_of(const struct kz_item_field *row)
 {
     const struct kz_field_type *form = &kz_field_types[row->field.type];

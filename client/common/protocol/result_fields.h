@@ -32,13 +32,15 @@ enum kz_item {
 };
 
 struct kz_item_field {
-    /* The field's name, type and other properties. Here, `offset` is relative to the item's
-     * internal struct (union kz_item_view), and `since` is the message version that added the
-     * field. If `optional` is set, the value 0 means "none", as does 255 for an enum. */
+    /* The field's name, type and other properties:
+     * - `field.offset` is its offset in the internal struct (union kz_item_view).
+     * - `field.since` is the message version that added it.
+     * - If `field.optional` is set, one value means "none": 255 for an enum, and 0 for other
+     *   types. */
     struct kz_field field;
     uint16_t offset; /* The offset of the same field in libkezek's public struct (kezek.h). */
-    /* The size of the field in libkezek's public struct, or 0 if libkezek converts the field with
-     * special code instead of copying it. */
+    /* The size of the field in libkezek's public struct. It is 0 if the field cannot simply be
+     * copied to that struct, and libkezek has separate code to convert it. */
     uint16_t size;
 };
 
@@ -74,7 +76,7 @@ struct kz_status_view {
 
 struct kz_position_view {
     uint32_t position;
-    uint8_t state; /* The application's state, or 255 if it does not exist. */
+    uint8_t state; /* The application's state, or 255 if there is no such application. */
 };
 
 struct kz_request_view {

@@ -13,8 +13,9 @@
 
 /* ---- Looking up and sizing ---- */
 
-/* Returns true if the application exists. It calls kz_machine_secret(), which takes O(1) time,
- * because kz_machine_application() would also compute the position in the queue. */
+/* Returns true if the application exists. The secret is not needed: kz_machine_secret() is used
+ * only because it takes O(1) time. kz_machine_application() is slower, because it also computes the
+ * application's queue position. */
 static bool has_application(const struct kz_machine *machine, uint64_t number)
 {
     uint8_t secret[KZ_ID_SIZE];
@@ -48,9 +49,9 @@ static size_t list_size(const struct kz_query *query, enum kz_item item, uint32_
     return 4 + (count < max ? count : max) * kz_item_size_max(item, query->version);
 }
 
-/* Counts the items in the answer to a PLACES query. The count cannot be derived from the number of
- * kindergartens, because each kindergarten has a separate item for each group of its free places:
- * unpublished, open to anybody, or in one of the published bulletins. */
+/* Counts the items in the answer to a PLACES query, up to the number that fits into one frame. One
+ * kindergarten can have several items, because its free places are grouped: those not published
+ * yet, those open to anybody, and those in each bulletin (one evening's published list). */
 static uint32_t count_places(const struct kz_machine *machine, const struct kz_query *query)
 {
     struct kz_places_view view;
@@ -198,17 +199,17 @@ static void write_territory(const struct kz_machine *machine, const struct kz_qu
     write_one(query, &view, writer);
 }
 
-/* Reads one territory, actor or kindergarten, depending on QUERY. SLOT is its ordinal in order of
- * creation, counted from 1. Returns false if SLOT is past the last one. */
-static bool find_item(const struct kz_machine *machine, const struct kz_query *query, uint32_t slot,
-                      union kz_item_view *out_view)
+/* Reads one territory, actor or kindergarten, whichever QUERY lists. ORDINAL selects the object by
+ * order of creation, where 1 is the oldest. Returns false if ORDINAL is past the last object. */
+static bool find_item(const struct kz_machine *machine, const struct kz_query *query,
+                      uint32_t ordinal, union kz_item_view *out_view)
 {
     switch (query->what) {
     case KZ_QUERY_TERRITORIES:
-        return kz_machine_territory_at(machine, slot, &out_view->territory.territory,
+        return kz_machine_territory_at(machine, ordinal, &out_view->territory.territory,
                                        &out_view->territory.policy);
-    case KZ_QUERY_ACTORS: return kz_machine_actor_at(machine, slot, &out_view->actor);
-    default: return kz_machine_kindergarten_at(machine, slot, &out_view->kindergarten);
+    case KZ_QUERY_ACTORS: return kz_machine_actor_at(machine, ordinal, &out_view->actor);
+    default: return kz_machine_kindergarten_at(machine, ordinal, &out_view->kindergarten);
     }
 }
 

@@ -24,19 +24,20 @@ struct waiter {
     struct waiter *next;
 };
 
-/* The state of the ledger scan. While a scan is running, only the worker thread may access the
- * field `read` and the fields after it. */
+/* The state of the ledger scan that finds when each actor (a registered key) was last active. While
+ * a scan is running, the fields from the last scanned index onwards belong to the worker thread,
+ * and no other thread may access them. */
 struct kz_device_activity {
     uv_work_t work;
     struct waiter *waiters;
     bool is_busy; /* True during a scan, and while the waiting requests get their responses. */
     struct kz_log *log;
-    uint64_t stored;      /* The index of the entry at which the scan stops. */
+    uint64_t stored;      /* The index of the last entry to scan. */
     uint64_t read;        /* The index of the last entry that was scanned. */
     struct device *items; /* The actors, sorted by number. */
     uint32_t count;
     uint32_t capacity;
-    struct kz_error error; /* The reason why the scan stopped before `stored`, if it did. */
+    struct kz_error error; /* The error that ended the scan early, if there was one. */
 };
 
 struct kz_device_activity *kz_device_activity_create(void)

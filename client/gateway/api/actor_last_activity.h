@@ -20,9 +20,10 @@ void kz_device_activity_destroy(struct kz_device_activity *devices);
  * If the ledger cannot be read, it sends the error response `busy` instead. */
 void kz_device_activity_scan(struct kz_call *call, void (*respond)(struct kz_call *call));
 
-/* Gets the times at which actor NUMBER was authorized (OUT_SINCE) and last wrote an entry
- * (OUT_LAST). A time is 0 if the ledger on disk has no such entry. Call this only from the RESPOND
- * callback. */
+/* Gets two times for the actor (registered key) with the ID NUMBER. OUT_SINCE receives the time of
+ * its authorization, and OUT_LAST the time of the last entry that it wrote. A time is 0 if the
+ * ledger on disk has no such entry. Call this only from the callback of
+ * kz_device_activity_scan(). */
 void kz_device_activity_get(const struct kz_device_activity *devices, uint32_t number,
                             int64_t *out_since, int64_t *out_last);
 

@@ -144,9 +144,9 @@ void kz_application_describe(const struct kz_call *call, const json_t *applicati
     const struct kz_placeholder fillings[] = {{"n", ahead}, {"date", date}};
     kz_catalogue_format(catalogue, "listed", state, NULL, 0, out_position, 64);
     if (position > 0) (void)snprintf(out_position, 64, "%" JSON_INTEGER_FORMAT, position);
-    /* This text is public. The usual message for a referred application (one that has a
-     * kindergarten place) contains the deadline for enrolling, which only the family may see. Such
-     * an application therefore shows only the name of its state. */
+    /* A "referred" application has been given a kindergarten place. Its usual message contains the
+     * deadline for enrolling, which only the family may see. OUT_NEXT is public, so for such an
+     * application it receives only the name of the state. */
     bool is_referred = strcmp(state, "referred") == 0;
     kz_catalogue_format(catalogue, is_referred ? "listed" : "state", message_key, fillings, 2,
                         out_next, 512);

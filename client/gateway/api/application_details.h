@@ -12,8 +12,9 @@
 size_t kz_application_write(const struct kz_call *call, uint64_t number, bool with_family,
                             char out[static KZ_APPLICATION_TEXT_SIZE]);
 
-/* Like kz_application_write(), but returns a new JSON value that can be embedded in another one.
- * Returns NULL if the application does not exist. */
+/* Returns the application with the ID NUMBER as a new JSON value, in the schema Application of
+ * openapi.json. If WITH_FAMILY is true, the value includes the private details that the family may
+ * see. Returns NULL if the application does not exist. */
 json_t *kz_application_read(const struct kz_call *call, uint64_t number, bool with_family);
 
 /* Returns the position changes of application NUMBER in the last DAYS days, or all of them if DAYS

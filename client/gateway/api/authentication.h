@@ -16,9 +16,11 @@ const char *kz_auth_authenticate(struct kz_call *call);
 bool kz_auth_key_has_role(const struct kz_call *call, const uint8_t key_hash[static KZ_HASH_SIZE],
                           enum kz_role role);
 
-/* Returns true if the staff key that signed the request has ROLE in TERRITORY. A TERRITORY of 0
- * requires the role in all territories. The role `kindergarten` is checked against KINDERGARTEN
- * instead. An administrator also has the role of a clerk. */
+/* Returns true if the staff key that signed the request has ROLE. An administrator also counts as a
+ * clerk.
+ * - For KZ_ROLE_KINDERGARTEN, the key must have the role at KINDERGARTEN. TERRITORY is ignored.
+ * - For any other role, the key must have the role in TERRITORY. If TERRITORY is 0, the key must
+ *   have it in all territories. */
 bool kz_auth_has_role(const struct kz_call *call, enum kz_role role, uint32_t territory,
                       uint32_t kindergarten);
 

@@ -20,8 +20,9 @@ struct kz_cached;
 struct kz_api_principal {
     /* True if the client presented the secret code of the application that the URL path names. */
     bool is_family;
-    /* True if the request has a valid signature in an "Authorization: Staff" header or a signed
-     * command. This does not imply that the signing key has any role. */
+    /* True if a valid signature authenticates the request, either in an "Authorization: Staff"
+     * header or on a command in the body. Any key can sign, so its role must be checked
+     * separately. */
     bool is_staff;
     /* True if a registered partner sent the request, possibly on behalf of a family. */
     bool is_partner;
@@ -60,8 +61,9 @@ bool kz_call_is_mirror_ready(const struct kz_call *call);
  * error `not_found`. */
 void kz_reply(struct kz_call *call, unsigned status, json_t *json);
 
-/* Like kz_reply() with status 200, for public data. The body is stored in the response cache, so
- * that identical requests can share it for a second. */
+/* Responds with status 200 and the public data JSON, and takes ownership of JSON. The body is
+ * cached, so that identical requests can reuse it for a second. If JSON is NULL, the response is
+ * the error `not_found`. */
 void kz_reply_public(struct kz_call *call, json_t *json);
 
 /* Responds with TEXT, which is serialized JSON and is copied. If IS_PUBLIC, the headers allow
@@ -91,11 +93,13 @@ struct kz_problem {
     uint32_t retry_ms;
     /* The request id with which the client can look up the outcome of its write. */
     const uint8_t *request;
-    /* The time that fills {date} and {hour} in the title, in milliseconds since 1970. */
+    /* A time that the error's title mentions, in milliseconds since 1970, or 0 if there is none. It
+     * replaces the placeholders {date} and {hour} in the title. */
     int64_t at;
     uint32_t territory; /* The territory in whose local time `at` is shown. */
-    /* The current version of the resource, if the request was based on an outdated copy, or else
-     * NULL. The response takes ownership of it. */
+    /* If the request was refused because the client's copy of a resource was outdated, this is the
+     * current version of that resource. It is NULL for other errors. The response takes
+     * ownership. */
     json_t *now;
 };
 

@@ -28,9 +28,10 @@ struct kz_cluster_clock {
 
 static void on_timer(uv_timer_t *timer);
 
-/* Records that the node's clock showed SAMPLE_MS at the monotonic time SAMPLE_NS, and updates the
- * estimate of that clock's speed. A single jump forward would look like a high speed, so the
- * estimate is the lowest of the last three measurements. */
+/* Records that a node's clock showed SAMPLE_MS at the local monotonic time SAMPLE_NS. Also updates
+ * the estimated speed of the node's clock, which can run faster than real time in a demo. The
+ * estimate is the lowest of the last three measured speeds, so that a single jump of the clock is
+ * not mistaken for a high speed. */
 static void add_sample(struct kz_cluster_clock *clock, uint64_t sample_ns, int64_t sample_ms)
 {
     double passed_ms = (double)(sample_ns - clock->sample_ns) / 1e6;

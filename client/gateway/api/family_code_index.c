@@ -11,8 +11,9 @@
 
 #define SEGMENT_SHIFT 12
 
-/* The index. Every application with an ID up to `last` is indexed under its current family code.
- * Replaced codes stay in the index, so a lookup checks each match against the state machine. */
+/* An index from families' secret codes to their applications. It covers the applications with IDs
+ * up to `last`. When a family's code is replaced, the new code is added but the old one is not
+ * removed. A lookup therefore checks each match against the state machine. */
 struct kz_code_index {
     struct kz_table numbers; /* The IDs of the indexed applications. */
     struct kz_index index;   /* Maps the hash of a code to a slot of `numbers`. */
@@ -34,22 +35,22 @@ void kz_code_index_destroy(struct kz_code_index *codes)
     free(codes);
 }
 
-/* Returns the index key for SECRET, the stored hash of a code. The key is 0 for an application
- * without a code. */
-static uint64_t hash_of(const uint8_t secret[static KZ_ID_SIZE])
+/* Returns the hash table key for CODE_HASH, which is the hash of a family's secret code as the
+ * ledger stores it. Returns 0 if the application has no code. */
+static uint64_t key_of(const uint8_t code_hash[static KZ_ID_SIZE])
 {
     uint64_t hash;
-    memcpy(&hash, secret, sizeof hash);
+    memcpy(&hash, code_hash, sizeof hash);
     return hash;
 }
 
 static void add(struct kz_code_index *codes, uint64_t number,
                 const uint8_t secret[static KZ_ID_SIZE])
 {
-    if (hash_of(secret) == 0) return;
+    if (key_of(secret) == 0) return;
     uint32_t slot = kz_table_add(&codes->numbers);
     memcpy(kz_table_at(&codes->numbers, slot), &number, sizeof number);
-    kz_index_add(&codes->index, hash_of(secret), slot);
+    kz_index_add(&codes->index, key_of(secret), slot);
 }
 
 void kz_code_index_update(struct kz_code_index *codes, const struct kz_mirror_entry *entry)
@@ -75,8 +76,8 @@ uint64_t kz_code_index_find(struct kz_code_index *codes, const struct kz_machine
                             const uint8_t hash[static KZ_HASH_SIZE])
 {
     catch_up(codes, machine);
-    if (hash_of(hash) == 0) return 0;
-    struct kz_index_search search = kz_index_begin_search(&codes->index, hash_of(hash));
+    if (key_of(hash) == 0) return 0;
+    struct kz_index_search search = kz_index_begin_search(&codes->index, key_of(hash));
     for (uint32_t slot; (slot = kz_index_next(&search)) != KZ_NO_SLOT;) {
         uint8_t secret[KZ_ID_SIZE];
         uint64_t number;

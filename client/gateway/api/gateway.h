@@ -56,8 +56,8 @@ struct kz_gateway {
     struct kz_whatif_launcher *whatif;
     struct kz_catalogue *catalogues[KZ_LANGUAGE_END];
     json_t *contacts; /* The operator's file of contact details, or NULL if none is configured. */
-    /* A cache that saves a disk read for each proof: `proven` is the index of a ledger entry, and
-     * `proven_time` is that entry's timestamp. */
+    /* The index and the timestamp of the ledger entry that was last read for a proof. Most proofs
+     * need the timestamp of the same entry, so caching it saves a disk read. */
     uint64_t proven;
     int64_t proven_time;
     const char *cluster_file;

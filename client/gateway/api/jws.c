@@ -12,8 +12,9 @@
 #define PART_SIZE_MAX 4096
 #define NUMBER_SIZE   32
 
-/* A supported type of key. `head` holds the DER bytes that precede the key's coordinates in its
- * SubjectPublicKeyInfo. For P-256, the last of these bytes marks the point as uncompressed. */
+/* A supported type of public key. The DER encoding of such a key (SubjectPublicKeyInfo) is a fixed
+ * prefix, which is stored here, followed by the key's coordinates. For P-256, the prefix ends with
+ * the byte that marks an uncompressed curve point. */
 struct key_type {
     const char *algorithm;
     const char *curve;
@@ -112,9 +113,10 @@ static bool matches_request(const json_t *payload, const struct kz_http_request 
     return strcmp(query, request->query) == 0;
 }
 
-/* Verifies the parts of a JWS. SIGNED_TEXT is the start of the token, and SIGNATURE_TEXT points to
- * the signature inside it. Returns NULL if the JWS is valid, or else an error message. */
-static const char *check_parts(const json_t *header, const json_t *payload, const char *signed_text,
+/* Verifies a JSON Web Signature (JWS) token, whose HEADER and PAYLOAD are already decoded. TOKEN is
+ * the whole token, and SIGNATURE_TEXT points to its last part, the signature. Returns NULL if the
+ * token is valid for REQUEST, or else an error message. */
+static const char *check_parts(const json_t *header, const json_t *payload, const char *token,
                                const char *signature_text, const struct kz_http_request *request,
                                int64_t now_s, uint8_t out_key_hash[static 32])
 {
@@ -129,8 +131,8 @@ static const char *check_parts(const json_t *header, const json_t *payload, cons
     if (!read_base64url(signature_text, strlen(signature_text), signature, sizeof signature,
                         &size) ||
         size != sizeof signature ||
-        !kz_signature_verify(spki, spki_size, signed_text,
-                             (size_t)(signature_text - 1 - signed_text), signature))
+        !kz_signature_verify(spki, spki_size, token, (size_t)(signature_text - 1 - token),
+                             signature))
         return "the JWS signature does not match its contents and key";
     if (!matches_request(payload, request))
         return "the JWS was signed for another request: its method and path, including the query, "

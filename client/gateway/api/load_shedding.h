@@ -15,8 +15,9 @@ struct kz_load {
     uint64_t spent_ns; /* The CPU time used since the start of the window. */
 };
 
-/* Returns true if the thread has used more than BUDGET_MS of CPU time in the current window. The
- * check is cheap. Call it for every request, because a new window can begin only during a check. */
+/* Returns true if the thread has used more than BUDGET_MS of CPU time in the current one-second
+ * window. This function also starts the next window when a second has passed, so call it for every
+ * request. It is cheap. */
 bool kz_load_exceeds(struct kz_load *load, uint32_t budget_ms);
 
 #endif

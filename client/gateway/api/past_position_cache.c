@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Computes past positions by replaying the recorded changes ("steps") of a queue. The waiting
- * children are divided into sets: one for each category, and one for those who must be offered a
- * place first. Each set has a Fenwick tree over all children, ordered by date of application, so a
- * child's rank in its set is computed in O(log n) time. */
+/* Computes the positions that children had in a queue on a past date, by replaying the queue's
+ * recorded changes (struct kz_step).
+ *
+ * The waiting children are divided into sets. There is one set for each category (level of
+ * priority), and one for the children who must be offered a place first. A child's position follows
+ * from its rank in its set, by date of application. Each set has a Fenwick tree (an array of prefix
+ * sums) over all children, which gives that rank in O(log n) time.
+ */
 #include "client/gateway/api/past_position_cache.h"
 
 #include "statemachine/base/allocator.h"
@@ -14,15 +18,15 @@
 
 #define BUCKETS 1024
 
-/* Marks a child whose past position is unknown. The child was in another queue at that time, and
- * moved to this one later. */
+/* The past position of a child who was in another queue on the past date. Replaying this queue
+ * cannot determine that position. */
 #define UNKNOWN UINT32_MAX
 
 struct child {
     int64_t applied_at;
     uint32_t application;
-    /* The child's group among the waiting children (usually its category), or KZ_NOT_WAITING, at
-     * the current point of the replay. */
+    /* The waiting children are divided into sets, mostly by category (level of priority). This is
+     * the child's set after the changes replayed so far, or KZ_NOT_WAITING if it is in none. */
     uint32_t set;
     struct kz_past_position past;
 };
@@ -94,7 +98,7 @@ static void collect(struct queue *queue, const struct kz_step *steps, uint32_t c
     }
     qsort(children, found, sizeof *children, compare);
     queue->count = 0;
-    for (uint32_t i = 0; i < found; i++) /* Remove duplicates: a child may join twice. */
+    for (uint32_t i = 0; i < found; i++) /* Keep each child once, even if it rejoined. */
         if (i == 0 || compare(&children[i - 1], &children[i]) != 0)
             children[queue->count++] = children[i];
     free(queue->children);
@@ -103,46 +107,48 @@ static void collect(struct queue *queue, const struct kz_step *steps, uint32_t c
 
 /* ---- Replaying the queue's recorded changes ---- */
 
-struct walk {
+struct replay {
     struct queue *queue;
     struct kz_calling calling;
-    /* One Fenwick tree for each set of waiting children, indexed from 1. */
+    /* One Fenwick tree for each set of waiting children, which counts the set's members.
+     * `sums[i][set]` is node i of the tree for `set`, and i starts at 1. */
     uint32_t (*sums)[KZ_WAITING_SETS];
 };
 
-static void count_child(struct walk *walk, const struct child *child, uint32_t by)
+static void count_child(struct replay *replay, const struct child *child, uint32_t by)
 {
     if (child->set == KZ_NOT_WAITING) return;
-    walk->calling.waiting[child->set] += by;
-    for (size_t i = (size_t)(child - walk->queue->children) + 1; i <= walk->queue->count;
+    replay->calling.waiting[child->set] += by;
+    for (size_t i = (size_t)(child - replay->queue->children) + 1; i <= replay->queue->count;
          i += i & -i)
-        walk->sums[i][child->set] += by;
+        replay->sums[i][child->set] += by;
 }
 
-static struct child *apply_step(struct walk *walk, const struct kz_step *step)
+static struct child *apply_step(struct replay *replay, const struct kz_step *step)
 {
-    walk->calling.cycle = step->cycle;
-    walk->calling.first_priority = step->first_priority;
-    walk->calling.general = step->general;
+    replay->calling.cycle = step->cycle;
+    replay->calling.first_priority = step->first_priority;
+    replay->calling.general = step->general;
     if (step->application == 0) return NULL;
-    struct child *child = find_child(walk->queue, step->applied_at, step->application);
+    struct child *child = find_child(replay->queue, step->applied_at, step->application);
     KZ_ASSERT(child != NULL);
-    /* Adding UINT32_MAX wraps around, so this subtracts 1 from the child's old set. */
-    count_child(walk, child, UINT32_MAX);
+    /* Move the child from its old set to its new one. The counts are unsigned, so adding UINT32_MAX
+     * subtracts 1. */
+    count_child(replay, child, UINT32_MAX);
     child->set = step->set_after;
-    count_child(walk, child, 1);
+    count_child(replay, child, 1);
     return child;
 }
 
-static void record_position(const struct walk *walk, struct child *child, int32_t date)
+static void record_position(const struct replay *replay, struct child *child, int32_t date)
 {
     uint32_t rank = 0;
 
     child->past = (struct kz_past_position){.date = date};
     if (child->set == KZ_NOT_WAITING) return;
-    for (size_t i = (size_t)(child - walk->queue->children); i > 0; i -= i & -i)
-        rank += walk->sums[i][child->set];
-    child->past.position = kz_calling_position(&walk->calling, child->set, rank);
+    for (size_t i = (size_t)(child - replay->queue->children); i > 0; i -= i & -i)
+        rank += replay->sums[i][child->set];
+    child->past.position = kz_calling_position(&replay->calling, child->set, rank);
 }
 
 static int32_t date_of(const struct kz_step *step)
@@ -154,22 +160,22 @@ static int32_t date_of(const struct kz_step *step)
 static void compute_positions(struct queue *queue, const struct kz_step *steps, uint32_t count)
 {
     int32_t then = queue->today - KZ_PAST_DAYS;
-    struct walk walk = {.queue = queue};
+    struct replay replay = {.queue = queue};
     uint32_t i = 0;
 
     collect(queue, steps, count);
-    walk.sums = kz_allocator_system.allocate(NULL, (queue->count + 1) * sizeof *walk.sums);
+    replay.sums = kz_allocator_system.allocate(NULL, (queue->count + 1) * sizeof *replay.sums);
     for (; i < count && date_of(&steps[i]) < then; i++)
-        (void)apply_step(&walk, &steps[i]);
+        (void)apply_step(&replay, &steps[i]);
     for (uint32_t slot = 0; slot < queue->count; slot++)
-        record_position(&walk, &queue->children[slot], then);
+        record_position(&replay, &queue->children[slot], then);
     for (; i < count; i++) {
-        struct child *child = apply_step(&walk, &steps[i]);
+        struct child *child = apply_step(&replay, &steps[i]);
         if (!is_arrival(&steps[i])) continue;
-        record_position(&walk, child, date_of(&steps[i]));
+        record_position(&replay, child, date_of(&steps[i]));
         if (steps[i].type != KZ_APPLICATION) child->past.position = UNKNOWN;
     }
-    free(walk.sums);
+    free(replay.sums);
 }
 
 /* ---- Lookups ---- */
@@ -205,7 +211,7 @@ bool kz_past_positions_find(struct kz_past_positions *cache, struct kz_mirror *m
         queue->last = kz_mirror_applied(mirror);
         compute_positions(queue, steps, count);
     }
-    if (application->number > queue->last) { /* The application was created today. */
+    if (application->number > queue->last) { /* It is newer than today's cached positions. */
         *out_past = (struct kz_past_position){.date = today};
         return true;
     }

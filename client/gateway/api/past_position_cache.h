@@ -14,10 +14,13 @@ struct kz_past_positions;
 struct kz_past_positions *kz_past_positions_create(void);
 void kz_past_positions_destroy(struct kz_past_positions *cache);
 
-/* Finds the position that APPLICATION had 30 days before TODAY. Returns false if it has moved from
- * another queue since then, in which case the caller must replay the application's own history. A
- * lookup costs O(log n). The day's first lookup in a queue costs O(n log n), which is about 20 ms
- * for 100,000 children. */
+/* Writes to OUT_PAST the queue position that APPLICATION had 30 days before TODAY. Returns false if
+ * the application was in a different queue on that date. The caller must then compute the position
+ * from the application's own history.
+ *
+ * A lookup costs O(log n) for a queue of n children. The first lookup in a queue on each day fills
+ * the cache. That costs O(n log n), or about 20 ms for 100,000 children.
+ */
 bool kz_past_positions_find(struct kz_past_positions *cache, struct kz_mirror *mirror,
                             const struct kz_application_view *application, int32_t today,
                             struct kz_past_position *out_past);

@@ -12,8 +12,8 @@ static bool is_same_queue(struct kz_queue_id a, struct kz_queue_id b)
     return a.territory == b.territory && a.birth_year == b.birth_year && a.kind == b.kind;
 }
 
-/* Finds the bulletin (list of free places) that the ledger entry INDEX published for QUEUE. Returns
- * false if there is none. */
+/* Finds the bulletin of QUEUE that was published by ledger entry INDEX. A bulletin is one evening's
+ * list of free kindergarten places. Returns false if there is no such bulletin. */
 static bool find_bulletin(const struct kz_machine *machine, struct kz_queue_id queue,
                           uint64_t index, struct kz_bulletin_view *out_bulletin)
 {

@@ -6,17 +6,20 @@
 
 #include "client/gateway/api/call.h"
 
-/* Returns true if APPLICATION must wait until the next morning to claim a place at KINDERGARTEN,
- * because the only free places there were published in the evening and are not open yet. */
+/* Returns true if APPLICATION must wait until the next morning to claim a place at KINDERGARTEN.
+ * Free places are published in the evening, but can be claimed only from the next morning. The
+ * function returns false if the kindergarten also has a place that the application can claim
+ * now. */
 bool kz_opening_is_awaited(const struct kz_view *view, uint64_t application, uint32_t kindergarten);
 
-/* Returns true if families cannot claim today's places yet, although the opening hour has come.
- * This is the case until the leader has appended the `morning` entry, which opens the places, and
- * the `grant` entries, which give families access to them. */
+/* Returns true if the daily opening hour has come, but the leader has not finished opening the free
+ * kindergarten places. The leader opens them by appending a `morning` entry, and then one `grant`
+ * entry for each family whose turn it is to choose a place. */
 bool kz_opening_is_due(const struct kz_view *view);
 
-/* If PROBLEM says that a claim came too early (error code `not_yet` or `no_access`), adds the time
- * from which APPLICATION can claim the place at KINDERGARTEN. */
+/* Adds to the error PROBLEM the time from which APPLICATION can claim a place at KINDERGARTEN. A
+ * time is added only for the error codes `not_yet` and `no_access`, which mean that the family
+ * claimed the place too early. */
 void kz_opening_describe(const struct kz_view *view, uint64_t application, uint32_t kindergarten,
                          struct kz_problem *problem);
 

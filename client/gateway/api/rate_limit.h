@@ -12,7 +12,8 @@ enum kz_limit {
     KZ_LIMIT_APPLICATIONS_OF_CHILD,
     KZ_LIMIT_APPLICATIONS_OF_ADDRESS,
     KZ_LIMIT_CLAIMS, /* Refused attempts to claim a kindergarten place, per application. */
-    /* Lookups of a child's identity number that found no match, per application or staff key. */
+    /* Failed lookups of a child's identity number. They are counted for each application and for
+     * each staff key, to prevent guessing. */
     KZ_LIMIT_MISSES,
     KZ_LIMIT_PSEUDONYMS, /* Pseudonyms computed for an administrator or a partner. */
     /* Messages that ask a family to confirm an address, per address and per application. */
@@ -31,13 +32,15 @@ void kz_rate_limit_set_max(struct kz_rate_limit *limits, enum kz_limit limit, ui
 /* Returns the maximum number of uses per window. */
 uint32_t kz_rate_limit_max(const struct kz_rate_limit *limits, enum kz_limit limit);
 
-/* Counts one use for the subject, which is identified by the SIZE bytes at SUBJECT. Count only
- * requests that were actually processed, so that retries do not lock a client out. */
+/* Counts one use against LIMIT for SUBJECT, which is SIZE bytes that identify, for example, a
+ * client. Call this only for a request that was actually processed. If unprocessed attempts were
+ * counted too, a client could lock itself out by retrying. */
 void kz_rate_limit_count(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
                          size_t size, uint64_t now_ms);
 
-/* Counts TIMES uses at once and returns 0, if the limit allows that many. Otherwise counts nothing,
- * and returns the milliseconds until SUBJECT's window ends. */
+/* Tries to count TIMES uses against LIMIT for SUBJECT. If all of them fit within the limit, counts
+ * them and returns 0. If they do not, counts none of them, and returns the milliseconds until the
+ * subject's count is reset. */
 uint32_t kz_rate_limit_take(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
                             size_t size, uint32_t times, uint64_t now_ms);
 

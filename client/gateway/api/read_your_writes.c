@@ -110,9 +110,10 @@ static void on_status(void *data, const struct kezek_answer *answer)
     kz_mirror_wait(awaited->gateway->mirror, awaited->index, on_applied, awaited);
 }
 
-/* Queries the cluster's last index, because the entry that the client has seen has not reached the
- * mirror yet. If the cluster has the entry, this gateway is merely lagging and keeps waiting. If it
- * does not, the client saw a different ledger, and waiting for that entry is pointless. */
+/* Asks the cluster for its last index. This runs when a client has seen an entry that the mirror
+ * still lacks after QUERY_MS. If the cluster has that entry, the mirror is only lagging, and the
+ * wait continues. If the cluster lacks it too, the client saw a different ledger, and the gateway
+ * waits only for the cluster's last entry. */
 static void on_query_due(uv_timer_t *timer)
 {
     static const struct kezek_question query = {sizeof query, .what = KEZEK_ASK_STATUS};

@@ -11,15 +11,19 @@
 void kz_await_entry(struct kz_gateway *gateway, uint64_t index,
                     void (*done)(void *data, bool is_applied), void *data);
 
-/* Like kz_await_entry(), for the entry that the cluster has just acknowledged in OUTCOME. If the
- * cluster was restored from a backup, the mirror may hold a different entry at that index. In that
- * case DONE is called with false. */
+/* Waits until the mirror has applied the entry that the cluster acknowledged in OUTCOME, and then
+ * calls DONE once with DATA. IS_APPLIED is false if the wait timed out. It is also false if the
+ * mirror has a different entry at that index, which can happen after the cluster is restored from a
+ * backup. */
 void kz_await_written(struct kz_gateway *gateway, const struct kezek_outcome *outcome,
                       void (*done)(void *data, bool is_applied), void *data);
 
-/* Like kz_await_entry(), for an INDEX that an HTTP client says it has seen. If the cluster's ledger
- * ends before INDEX, for example after a restore from a backup, that entry may never arrive. The
- * function then waits only for the cluster's last entry. */
+/* Waits until the mirror has applied entry INDEX, which an HTTP client says it has seen. Then calls
+ * DONE once with DATA. IS_APPLIED is false if the wait timed out.
+ *
+ * The cluster's ledger may end before INDEX, for example after a restore from a backup. In that
+ * case, the function waits only for the cluster's last entry.
+ */
 void kz_await_seen(struct kz_gateway *gateway, uint64_t index,
                    void (*done)(void *data, bool is_applied), void *data);
 

@@ -24,9 +24,9 @@ void kz_recent_destroy(struct kz_recent *recent)
     free(recent);
 }
 
-/* Returns the ID of the application that ENTRY concerns, or 0 if there is none. It also returns 0
- * for a `secret` entry, which replaces a family's secret code, so that the public does not learn
- * which family got a new code. */
+/* Returns the ID of the application that ENTRY concerns, or 0 if there is none. An entry that
+ * replaces a family's secret code (KZ_SECRET) also yields 0. The result is published, and the
+ * public must not learn which family got a new code. */
 static uint64_t application_of(const struct kz_entry *entry, uint64_t index)
 {
     if (entry->type == KZ_APPLICATION) return index;

@@ -196,9 +196,9 @@ static const char *detail_of(const char *code)
     return NULL;
 }
 
-/* Writes the localized title for the error CODE. In the translation catalogue, the four refusals
- * that families commonly see are in the section `answer`, and all other codes are in the section
- * `problem`. */
+/* Writes the title of the error CODE in the client's language. The translations are grouped into
+ * sections. The section `answer` has the four errors that families commonly see, and the section
+ * `problem` has all others. */
 static void write_title(const struct kz_call *call, const char *code, const char *date,
                         const char *hour, char *out, size_t capacity)
 {
@@ -213,8 +213,9 @@ static void write_title(const struct kz_call *call, const char *code, const char
                         capacity);
 }
 
-/* Adds the error's localized title to the response body JSON. The date and hour in the title are
- * also added as separate JSON fields, for pages that build their own text. */
+/* Adds the localized title of PROBLEM to the response body JSON. If PROBLEM has a time, its date
+ * and hour appear in the title. They are also added as the fields `date` and `hour`, for pages that
+ * build their own text. */
 static void add_title(const struct kz_call *call, const struct kz_problem *problem, json_t *json)
 {
     const struct kz_view view = kz_call_view(call);
@@ -251,10 +252,10 @@ void kz_reply_problem(struct kz_call *call, const struct kz_problem *problem)
         (void)json_object_set_new(json, "request", json_string(request));
     }
     if (problem->now != NULL) (void)json_object_set_new(json, "now", problem->now);
-    /* Clients rely on the Kezek-Index header never going backwards. To ensure this, a request that
-     * is routed to a handler first waits until the mirror has reached the last index that the
-     * client saw. Other requests do not wait, so the mirror's index could be lower. Their responses
-     * therefore omit the header. */
+    /* The Kezek-Index header gives the index of the mirror's last entry, and a client must never
+     * see it decrease. A request that reaches a handler has first waited for the mirror to reach
+     * the client's last index, so the header is safe. Any other request has not waited, so its
+     * response omits the header. */
     if (call->run != NULL && status < 500) write_private_headers(call, headers);
     size_t size = strlen(headers);
     if (problem->allow != NULL)

@@ -30,8 +30,8 @@ struct route {
     enum kz_http_method method;
     const char *path;
     void (*run)(struct kz_call *call);
-    /* True if anonymous requests to this endpoint are served from the response cache when possible.
-     * On a cache miss, an overloaded gateway refuses them. */
+    /* True if anonymous requests to this endpoint may be answered from the response cache. If the
+     * gateway is overloaded and the cache has no response, such a request is refused. */
     bool is_shared;
 };
 
@@ -209,9 +209,9 @@ static bool reply_from_cache(struct kz_call *call, uint32_t age_ms)
     return cached != NULL;
 }
 
-/* Returns the reason why the gateway cannot serve CALL now, or NULL if it can. If an error has
- * stopped the mirror from following the cluster, the gateway still serves reads from the last
- * state, but refuses writes. */
+/* Returns the reason why the gateway cannot serve CALL now, or NULL if it can. After an error has
+ * stopped the updates of the gateway's mirror of the ledger, writes are refused. Reads are still
+ * served, from the last state that the mirror reached. */
 static const char *unavailable_reason(const struct route *route, const struct kz_call *call)
 {
     const char *reason = NULL;

@@ -38,9 +38,10 @@ const char *kz_signed_read(const struct kz_call *call, enum kz_entry_type type,
         signature_size != sizeof signature)
         return "signature: must be 64 bytes, in base64";
 
-    /* The browser put the time of signing into the record's header, but the cluster expects it in
-     * the signature trailer. Append that trailer, and clear the time in the header. See "The
-     * signature" in docs/reference/ledger-format.md. */
+    /* Convert the record to the form that the cluster expects. The browser stored the time of
+     * signing in the record's header. Append a trailer with that time, the key and the signature,
+     * and then clear the time in the header. See "The signature" in
+     * docs/reference/ledger-format.md. */
     struct kz_writer tail = kz_writer_init(record + size, KZ_TRAILER_SIZE_MAX);
     kz_write_u64(&tail, (uint64_t)kz_record_time(record));
     kz_write_u8(&tail, (uint8_t)key_size);
@@ -94,13 +95,16 @@ static bool are_settings_as_seen(const struct kz_call *call, const struct kz_pol
 }
 
 /* Returns true if the application still has the values that the user saw on the screen. The request
- * body gives those values in the object `seen`. A field that `seen` omits is normally not compared.
- * If a request from staff omits a field marked `is_needed`, however, that counts as a mismatch. */
+ * body gives those values in the object `seen`. If there is no such object, nothing is compared.
+ *
+ * In a request from staff, `seen` must include the fields that the table below marks as required. A
+ * missing one counts as a mismatch. Any other field is compared only if `seen` includes it.
+ */
 static bool is_as_seen(const struct kz_call *call)
 {
     static const struct {
         const char *name;
-        bool is_needed;
+        bool is_required;
     } fields[] = {
         {"state", true},     {"category", true},    {"birth_year", true},
         {"kind", true},      {"applied_at", false}, {"referral", false},
@@ -116,7 +120,7 @@ static bool is_as_seen(const struct kz_call *call)
     if (family != NULL) (void)json_object_update_missing(now, family);
     for (size_t i = 0; now != NULL && i < sizeof fields / sizeof fields[0]; i++) {
         const json_t *value = json_object_get(seen, fields[i].name);
-        if (value == NULL && !(fields[i].is_needed && call->principal.is_staff)) continue;
+        if (value == NULL && !(fields[i].is_required && call->principal.is_staff)) continue;
         is_same = is_same && json_equal(value, json_object_get(now, fields[i].name));
     }
     json_decref(now);

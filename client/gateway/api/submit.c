@@ -47,8 +47,8 @@ struct kz_write *kz_write_begin_random(struct kz_call *call, struct kezek_client
 
     write->call = call;
     write->client = client;
-    /* If this fails, the id stays zero, and libkezek generates one when the command is
-     * submitted. */
+    /* Generate a random request id. A failure can be ignored: the id then stays zero, and libkezek
+     * generates one when the command is submitted. */
     (void)kezek_draw_request(write->request, NULL);
     return write;
 }

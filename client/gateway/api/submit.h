@@ -14,14 +14,15 @@ struct kz_write {
     uint64_t index;   /* The index of the ledger entry that the command produced. */
     bool is_repeated; /* True if this is a retry, and the entry already existed. */
     void (*done)(struct kz_write *write);
-    /* An optional callback for when the cluster has accepted or refused the command. It is not
-     * called for a retry of a command that is already in the ledger. */
+    /* An optional callback that runs as soon as the cluster has accepted or refused the command. It
+     * does not run if the command is a retry whose first attempt is already in the ledger. */
     void (*on_decided)(struct kz_write *write);
     uint8_t child[KZ_ID_SIZE]; /* The child's pseudonym, if the command creates an application. */
-    /* The new actor's ID, if the command registers an actor (a key with a role). */
+    /* Some commands register an actor, which is a public key with a role. For such a command, this
+     * is the new actor's ID. */
     uint32_t number;
-    /* If the command is a claim that a clerk signed, the kindergarten whose place is claimed.
-     * Otherwise 0. */
+    /* If the command is a clerk's signed request for a family's kindergarten place, this is the
+     * kindergarten's ID. It is 0 for all other commands. */
     uint32_t kindergarten;
 };
 
@@ -37,14 +38,15 @@ struct kz_write *kz_write_begin(struct kz_call *call);
  * through the libkezek client CLIENT. */
 struct kz_write *kz_write_begin_random(struct kz_call *call, struct kezek_client *client);
 
-/* Submits COMMAND with the write's request id. When the mirror has applied the entry, DONE is
- * called, and must respond with kz_write_reply(). On any failure, an error response is sent
- * instead. */
+/* Submits COMMAND to the cluster, with the request id of WRITE. On success, waits until the
+ * gateway's mirror has applied the new entry, and then calls DONE. DONE must respond with
+ * kz_write_reply(). On failure, sends an error response and does not call DONE. */
 void kz_write_submit(struct kz_write *write, struct kezek_command *command,
                      void (*done)(struct kz_write *write));
 
-/* Like kz_write_submit(), for a record that staff signed. The record contains its own request
- * id. */
+/* Submits RECORD, an encoded command that staff signed, with the request id that RECORD contains.
+ * On success, waits until the gateway's mirror has applied the new entry, and then calls DONE,
+ * which must respond. On failure, sends an error response and does not call DONE. */
 void kz_write_submit_record(struct kz_write *write, const uint8_t *record, size_t size,
                             void (*done)(struct kz_write *write));
 
@@ -59,7 +61,8 @@ void kz_write_reply_problem(struct kz_write *write, const struct kz_problem *pro
 bool kz_write_is_in_ledger(const struct kz_call *call, const uint8_t request[static KZ_ID_SIZE],
                            uint64_t *out_index, enum kz_result *out_result);
 
-/* Sends the error response for an unsuccessful OUTCOME, and frees WRITE. */
+/* Converts OUTCOME, libkezek's report of a failed command, to an HTTP error response. Sends that
+ * response and frees WRITE. */
 void kz_write_reply_outcome(struct kz_write *write, const struct kezek_outcome *outcome);
 
 #endif

@@ -25,9 +25,9 @@ struct kz_address_limits {
     uint16_t counts[KZ_ADDRESS_LIMITS_BUCKETS];
 };
 
-/* Counts the connection TCP against its client's address. Returns false if that address is over its
- * limit. The connection is counted in either case, so the caller must call
- * kz_address_limits_leave() later. */
+/* Increments the count of open connections for the client address of TCP, and describes that client
+ * in OUT_CLIENT. Returns false if the address now exceeds its limit. The count is incremented even
+ * then, so the caller must always call kz_address_limits_leave() later. */
 bool kz_address_limits_enter(struct kz_address_limits *limits, const uv_tcp_t *tcp,
                              struct kz_http_client *out_client);
 void kz_address_limits_leave(struct kz_address_limits *limits, const struct kz_http_client *client);

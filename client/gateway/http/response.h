@@ -14,10 +14,16 @@ struct kz_http_response {
     size_t size;
 };
 
-/* Each function serializes RESPONSE into an allocated buffer of OUT_SIZE bytes, and returns the
- * buffer. EXTRA_HEADERS are further header lines, each ending with CR LF. CLOSES adds "Connection:
- * close". IS_HEAD omits the body but keeps its Content-Length. The stream variant writes only the
- * status line and headers, without a Content-Length. */
+/* Both functions serialize RESPONSE into an allocated buffer. They return the buffer, and write its
+ * size to OUT_SIZE. EXTRA_HEADERS are further header lines, each ending with CR LF.
+ *
+ * kz_http_response_write() writes a complete response. If CLOSES is true, it adds the header
+ * "Connection: close". If IS_HEAD is true (for a HEAD request), it omits the body but keeps the
+ * Content-Length.
+ *
+ * kz_http_response_write_stream() writes only the status line and the headers, without a
+ * Content-Length.
+ */
 char *kz_http_response_write(const struct kz_http_response *response, const char *extra_headers,
                              bool closes, bool is_head, size_t *out_size);
 char *kz_http_response_write_stream(const struct kz_http_response *response,

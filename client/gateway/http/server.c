@@ -35,7 +35,7 @@ struct kz_exchange {
     struct kz_http_client client;
     char network[KZ_HTTP_ADDRESS_SIZE]; /* The buffer for the result of kz_exchange_address(). */
     enum exchange_phase phase;
-    bool is_owned; /* True while the handler has not responded yet. */
+    bool is_owned; /* True from when the handler receives the request until it responds. */
     unsigned handles;
     bool closes; /* True if the connection is closed after the current response. */
     char *sending;
@@ -257,8 +257,8 @@ static void on_written(uv_write_t *write, int status)
     }
 }
 
-/* Sends the SIZE bytes at `sending`. libuv writes immediately as much as the socket accepts,
- * without waiting for the next loop iteration. */
+/* Sends the first SIZE bytes of `exchange->sending`, the serialized response. libuv writes as much
+ * as the socket accepts at once, without waiting for the next iteration of the event loop. */
 static void write_response(struct kz_exchange *exchange, size_t size)
 {
     uv_buf_t buffer = uv_buf_init(exchange->sending, (unsigned)size);
@@ -340,7 +340,8 @@ void kz_exchange_stream(struct kz_exchange *exchange, const struct kz_http_respo
     exchange->on_disconnect = on_disconnect;
     exchange->data = data;
     exchange->phase = PHASE_STREAMING;
-    /* Stop reading, in order to restart below with the callback for streams. */
+    /* An event stream needs a different read callback. Stop reading here, and restart below with
+     * on_stream_read(). */
     (void)uv_read_stop((uv_stream_t *)&exchange->tcp);
     exchange->server->metrics.listeners++;
     if (kz_exchange_send(exchange, bytes, size) &&
@@ -394,9 +395,9 @@ static void on_connection(uv_stream_t *listener, int status)
     (void)uv_timer_init(server->options.loop, &exchange->timer);
     exchange->tcp.data = exchange->timer.data = exchange;
     exchange->handles = 2;
-    /* Closing a connection decrements the count for its address, unless the client is local. This
-     * connection has not been counted yet, and may be closed before it is. Mark it as local until
-     * then, so that such a close decrements nothing. */
+    /* Connections are counted for each client address, except for local clients. If accepting fails
+     * below, this connection is closed without having been counted. Mark it as local for now, so
+     * that closing it does not decrement any count. */
     exchange->client.is_local = true;
     exchange->server = server;
     exchange->next = server->exchanges;

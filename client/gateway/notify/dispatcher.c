@@ -33,7 +33,8 @@ struct notification_job {
     unsigned attempts;
     uint64_t due_ms;                   /* The time of the next retry, on the event loop's clock. */
     enum kz_notification notification; /* The notification that is in flight. */
-    /* The value to store in the subscription's `notified` field once the notification is sent. */
+    /* What the family will have been told once this notification is sent. After sending, it is
+     * stored in the subscription, so that the same news is not sent again. */
     struct kz_notified_state notified;
 };
 
@@ -55,8 +56,7 @@ struct kz_dispatcher {
     bool has_store_error;
     bool is_stopping;
     unsigned open_timers;
-    /* The numbers of messages that were sent, were retried and failed since the last summary was
-     * logged. */
+    /* Message counts since the last summary was logged: successful sends, retries and failures. */
     uint64_t sent;
     uint64_t retried;
     uint64_t failed;
@@ -134,9 +134,11 @@ struct context {
     int64_t now;
 };
 
-/* Reads the state of the application of SUBSCRIPTION. Returns false if the subscription is
- * obsolete: the application has ended, its family code has changed, or the subscription was not
- * confirmed in time. */
+/* Fills OUT with the current state of the application that SUBSCRIPTION is for. Returns false if
+ * the subscription is obsolete, for one of these reasons:
+ * - The child has enrolled, or the application was withdrawn.
+ * - The family's secret code has been replaced.
+ * - The family did not confirm its notification address in time. */
 static bool read_context(const struct kz_subscription *subscription,
                          const struct kz_machine *machine, int64_t now, struct context *out)
 {
@@ -171,10 +173,13 @@ static bool is_equal(const struct kz_notified_state *a, const struct kz_notified
     return a->turn == b->turn && a->last_day == b->last_day && a->year == b->year;
 }
 
-/* Returns the notification that is due for SUBSCRIPTION. OUT_NOTIFIED receives the value that the
- * subscription's `notified` field must have once it is sent. A notification about an event, such as
- * the offer of a place, is skipped as outdated if the application last changed more than a day
- * ago. */
+/* Returns the notification that is due for SUBSCRIPTION. OUT_NOTIFIED receives the record of what
+ * the family will then have been told. The caller stores that record in the subscription after
+ * sending.
+ *
+ * News of an event, such as the offer of a place, expires. It is skipped if the application last
+ * changed more than a day ago.
+ */
 static enum kz_notification find_due(struct kz_dispatcher *dispatcher,
                                      struct kz_subscription *subscription,
                                      const struct context *context,

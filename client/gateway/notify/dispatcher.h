@@ -66,15 +66,16 @@ void kz_dispatcher_close(struct kz_dispatcher *dispatcher);
 void kz_dispatcher_application_changed(struct kz_dispatcher *dispatcher, uint64_t application,
                                        int64_t time);
 
-/* Schedules a check of all subscriptions. This finds the reminders that depend only on the date (a
- * deadline, or a year of waiting) and the applications that have ended. */
+/* Schedules a check of all subscriptions. The check sends the reminders that become due as time
+ * passes: a deadline is near, or the child has waited for a year. It also finds the subscriptions
+ * whose applications have ended. */
 void kz_dispatcher_check_all(struct kz_dispatcher *dispatcher);
 
 /* Schedules a check of SUBSCRIPTION, for example because it was just added or confirmed. */
 void kz_dispatcher_check(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription);
 
-/* Records that SUBSCRIPTION has been notified of its application's current state, without sending a
- * message. This is used when the family is viewing its page and therefore already knows that
+/* Marks SUBSCRIPTION as up to date, so that no message is sent about its application's current
+ * state. Call this when the family is viewing the application's page, and so already knows that
  * state. */
 void kz_dispatcher_mark_notified(struct kz_dispatcher *dispatcher,
                                  struct kz_subscription *subscription);

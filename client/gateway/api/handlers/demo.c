@@ -10,7 +10,8 @@
 #include <stdio.h>
 #include <string.h>
 
-/* The demo clock jumps to this many milliseconds before the next evening or morning hour. */
+/* A demo can move its clock to the next daily event: the evening publication of free places, or
+ * their opening in the morning. The clock is set to this many milliseconds before the event. */
 #define LEAD_MS 10000
 
 /* ---- Devices ---- */
@@ -46,8 +47,9 @@ static const char *read_device(const json_t *body, struct kezek_command *command
     return NULL;
 }
 
-/* Returns an unused actor ID. The ledger may not yet contain an ID that was just given to a
- * concurrent request. The static variable therefore remembers the last ID that was returned. */
+/* Returns an unused ID for a new actor (a registered key). It is higher than every actor ID in the
+ * ledger. It is also higher than the ID that was returned last, which a concurrent request may not
+ * have written to the ledger yet. */
 static uint32_t next_number(const struct kz_gateway *gateway)
 {
     static uint32_t last;
@@ -59,7 +61,8 @@ static uint32_t next_number(const struct kz_gateway *gateway)
     return ++last;
 }
 
-/* Finds an existing actor with the same key, role and scope as COMMAND. */
+/* Finds an actor (a registered key) with the same key, role, territory and kindergarten as the one
+ * that COMMAND would register. Returns false if there is none. */
 static bool find_same(const struct kz_gateway *gateway, const struct kezek_command *command,
                       struct kz_actor_fields *out_actor)
 {
@@ -135,9 +138,9 @@ void kz_post_demo_clock(struct kz_call *call)
         kz_reply_error(call, "unknown_territory", "territory: must be a territory number");
         return;
     }
-    /* If a morning is requested but an evening comes first, the clock jumps only to that evening.
-     * Free places are published in the evening (rule R22). Jumping past it would skip that day's
-     * publication. */
+    /* Never jump past an evening, because free places are published then (rule R22) and that day's
+     * publication would be skipped. If the request asks for the next morning but an evening comes
+     * first, jump to that evening instead. */
     bool is_evening = strcmp(to, "evening") == 0 || local.next_evening < local.next_morning;
     int64_t wanted = (is_evening ? local.next_evening : local.next_morning) - LEAD_MS;
     if (wanted < view.now) wanted = view.now;

@@ -17,9 +17,9 @@
 /* The interval for sending changed lists of free places and changed application states. */
 #define STATE_MS 1000
 
-/* The interval that replaces STATE_MS under heavy load. */
+/* Under heavy load, changes in free places and applications are sent only at this interval. */
 #define BUSY_STATE_MS 5000
-/* The gateway is under heavy load if it uses more than this CPU time per second. */
+/* The load counts as heavy above this many milliseconds of CPU time per second. */
 #define BUSY_MS       300
 #define KEEP_ALIVE_MS 15000 /* The idle time before a keep-alive event. */
 /* The maximum number of ledger entries that one client is sent in one timer tick. */
@@ -30,8 +30,9 @@ static const char alive[] = "event: alive\ndata:\n\n";
 struct listener {
     struct kz_events *events;
     struct kz_exchange *exchange;
-    /* The index of the next ledger entry to send, or 0 if this client wants no entries. The
-     * portal's pages, for example, want only free places and queue positions. */
+    /* The index of the next ledger entry to send to this client, or 0 if the client did not
+     * subscribe to entries. The portal's pages, for example, subscribe only to free places and
+     * queue positions. */
     uint64_t next_index;
     /* The territory to watch. If it is 0, the listener gets the entries of all territories, and no
      * lists of free places. */
@@ -55,8 +56,9 @@ struct kz_events {
     bool has_diverged;
     /* The time of the last check for changes in free places and application states. */
     uint64_t states_ms;
-    /* The territory that `list` describes. `list` caches the JSON list of free places that was
-     * built last, so that clients who watch the same territory can share it. */
+    /* A cache of one territory's free kindergarten places, shared by the clients that watch that
+     * territory. The three fields are the territory's ID, the hash of the JSON list, and the
+     * list. */
     uint32_t list_territory;
     uint64_t list_hash;
     char *list;
@@ -79,8 +81,11 @@ static void on_gone(void *data)
     free(listener);
 }
 
-/* Sends one event. Its id is the index of the last entry that was sent, so a client that reconnects
- * with this id misses no entry. Returns false if the listener has disconnected. */
+/* Sends the server-sent event NAME with DATA. Returns false if the listener has disconnected.
+ *
+ * The event's id is the index of the last ledger entry that the listener has been sent. A client
+ * that reconnects presents this id, and so resumes without missing an entry.
+ */
 static bool send_event(struct listener *listener, const char *name, const char *data)
 {
     const struct kz_gateway *gateway = listener->events->gateway;
@@ -220,9 +225,9 @@ static bool send_position(struct listener *listener)
 
 /* ---- The timer ---- */
 
-/* Sends the event `again`, which makes pages reload their data. It is sent when the mirror is found
- * to differ from the cluster's ledger. It is sent again when the two agree once more. After either
- * change, anything that a page shows may be wrong. */
+/* Tells all open pages to reload their data, by sending the event `again`. This happens when the
+ * mirror starts to differ from the cluster's ledger, and also when the two match once more. In both
+ * cases, the data that the pages loaded earlier may be wrong. */
 static void report_divergence(struct kz_events *events)
 {
     bool has_diverged = kz_mirror_cluster_mismatch(events->gateway->mirror, NULL) != KZ_OK;

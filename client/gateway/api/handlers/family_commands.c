@@ -17,9 +17,10 @@
 
 /* ---- Creating an application ---- */
 
-/* Refunds one failed search to the clerk's rate limit. Before a clerk creates an application, the
- * clerk normally searches for the child and finds nothing. That counts as a failed search. Without
- * the refund, this ordinary work would use up the limit. */
+/* Refunds one failed search to the clerk's rate limit. Searches that find no child are
+ * rate-limited. But a clerk normally makes one such search before creating each application, to
+ * check that the child has none yet. Without the refund, this routine check would use up the
+ * limit. */
 static void refund_search(const struct kz_write *write)
 {
     const struct kz_call *call = write->call;
@@ -78,8 +79,9 @@ static const char *read_application(const json_t *body, struct kezek_command *co
     return NULL;
 }
 
-/* If SUBJECT has reached LIMIT, responds with `too_many` and returns true. UNIT describes the limit
- * in the error message. A retry of a request that is already in the ledger is never refused. */
+/* Enforces the rate limit LIMIT for SUBJECT. If the limit has been reached, responds with
+ * `too_many` and returns true. UNIT ends the error message, as in "the limit is 5 UNIT". A retry is
+ * exempt if its first attempt is already in the ledger. */
 static bool refuse_if_limited(struct kz_write *write, enum kz_limit limit, const void *subject,
                               size_t size, const char *unit)
 {
@@ -97,9 +99,9 @@ static bool refuse_if_limited(struct kz_write *write, enum kz_limit limit, const
     return true;
 }
 
-/* Applies the rate limit of the request's sender. The sender is the partner (a company's program)
- * if one signed the request, and otherwise the client's IP address. Returns true if it has
- * responded with `too_many`. */
+/* Enforces the rate limit of whoever sent a new application. A partner (a company's program) is
+ * limited by its key, and any other client by its IP address. If the limit has been reached,
+ * responds with `too_many` and returns true. */
 static bool refuse_if_sender_limited(struct kz_write *write)
 {
     const struct kz_api_principal *principal = &write->call->principal;
@@ -229,9 +231,9 @@ static void on_changed(struct kz_write *write)
                              (json_int_t)write->index));
 }
 
-/* Submits a command of TYPE for the application in the path. A family's request uses COMMAND, in
- * which the caller has set the fields specific to TYPE. A request from staff contains a signed
- * record instead. */
+/* Submits a command of TYPE for the application that the URL path names. If staff sent the request,
+ * its body contains a complete signed command, and COMMAND is ignored. If a family sent it, COMMAND
+ * is submitted. The caller must have set the fields of COMMAND that are specific to TYPE. */
 static void write_change(struct kz_call *call, enum kz_entry_type type,
                          struct kezek_command *command)
 {
@@ -308,7 +310,8 @@ void kz_post_wish(struct kz_call *call)
     write_change(call, KZ_WISH, &command);
 }
 
-/* Only clerks and administrators may send the following commands, so they are always signed. */
+/* The following handlers are only for clerks and administrators, so each one requires a command
+ * with a staff signature. */
 void kz_post_reclassify(struct kz_call *call)
 {
     kz_signed_submit(call, KZ_RECLASSIFY, on_changed);

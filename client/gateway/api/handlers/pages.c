@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define DATA_DAYS       30 /* A page embeds the position changes of this many days. */
+#define DATA_DAYS       30 /* How many days of history a position page includes. */
 #define DEPARTMENT_SIZE 512
 #define DEPARTMENT      "<!--kezek:department-->"
 
@@ -141,9 +141,9 @@ static void write_department(const struct kz_view *view, uint32_t territory,
     json_decref(details);
 }
 
-/* Responds with any page other than the one that shows an application's position. The page names a
- * territory's education department as a contact. The first number in the URL path, if there is one,
- * selects that territory. */
+/* Responds with FILE. In an HTML page, first fills in the contact details of a territory's
+ * education department. The territory's ID is the first number in the URL path, if there is one.
+ * The page that shows an application's queue position is served by another function. */
 static void serve_page(struct kz_call *call, const struct kz_file *file, unsigned status)
 {
     char department[DEPARTMENT_SIZE];
@@ -188,10 +188,10 @@ static char *write_data(json_t *data)
     return block;
 }
 
-/* Writes the HTML element that displays POSITION, with the CSS classes that the page's script would
- * use. POSITION is either a queue position, which is shown large, or the name of a state, which is
- * shown smaller. */
-static void write_large(const char *position, char out[static 128])
+/* Writes a <span> that displays POSITION, with the same CSS classes as the page's JavaScript uses.
+ * POSITION is normally a queue position, which is shown in large type. For an application without a
+ * position, it is the name of the application's state, which is shown in smaller type. */
+static void write_position_span(const char *position, char out[static 128])
 {
     bool is_number = position[0] >= '1' && position[0] <= '9';
     const char *css_class = is_number ? strlen(position) > 3 ? "number long" : "number" : "word";
@@ -217,7 +217,7 @@ static void serve_position_page(struct kz_call *call, const struct kz_file *file
         territory = (uint32_t)json_integer_value(json_object_get(application, "territory"));
         (void)snprintf(number_text, sizeof number_text, "%" PRIu64, number);
         kz_application_describe(call, application, position, next);
-        write_large(position, large);
+        write_position_span(position, large);
         (void)json_object_set_new(data, "changes", kz_application_changes(call, number, DATA_DAYS));
         (void)json_object_set_new(data, "territory", kz_view_territory(&view, territory));
     }

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Handles POST /api/v1/applications/N/claim, with which a family takes a free kindergarten place. A
- * request that arrives right at the morning opening hour is delayed until the leader has appended
- * the entries that give families access to that day's places. */
+/* Handles POST /api/v1/applications/N/claim, with which a family takes a free kindergarten place.
+ *
+ * New places open at a fixed hour each morning, when the leader appends the entries that give
+ * families access to them. A request that arrives just before those entries would be refused, so it
+ * is delayed until they have been appended.
+ */
 #include "client/gateway/api/handlers/place_claims.h"
 
 #include "client/gateway/api/place_availability_times.h"
@@ -15,10 +18,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* How often delayed claims check whether the morning's places have opened. */
+/* New kindergarten places open each morning, and a request that arrives just before that is
+ * delayed. This is the interval for checking whether the places have opened. */
 #define POLL_MS  10
 #define EARLY_MS 1000
-/* The longest time that a claim waits for the places to open. It is then submitted anyway. */
+/* The longest delay of a request that waits for the morning's kindergarten places to open. After
+ * this time, the request is submitted even if they have not opened. */
 #define WAIT_MS 5000
 
 struct claim {
@@ -27,15 +32,17 @@ struct claim {
     unsigned count;
     unsigned at; /* The index in `wishes` of the kindergarten that is being tried. */
     uint32_t wishes[KZ_WISHES_MAX];
-    /* The error code to report if every kindergarten refuses the claim, or NULL if none has refused
-     * yet. If the codes differ, this is the one that gives the family the best chance of a place
-     * later. */
+    /* The error code to report if the family gets a place at none of its chosen kindergartens. It
+     * is NULL until the first attempt fails. Of several codes, the most hopeful one is kept: for
+     * example, "not open yet" is preferred to "no free place". */
     const char *refusal;
     uint32_t refused_by; /* The kindergarten to which `refusal` applies. */
     uint64_t since_ms;
     uint8_t requests[KZ_WISHES_MAX][KZ_ID_SIZE];
     struct kezek_command command;
-    bool is_waiting; /* True while the request is delayed until the morning's places have opened. */
+    /* True while the request is delayed because today's new kindergarten places are about to
+     * open. */
+    bool is_waiting;
     struct claim *next;
     struct claim *previous;
 };
@@ -43,7 +50,8 @@ struct claim {
 /* The requests for a kindergarten place that are in progress, in order of arrival. */
 struct kz_claims {
     struct kz_gateway *gateway;
-    uv_timer_t timer; /* A timer that runs while any request is delayed until the places open. */
+    /* Runs while any request is delayed, and checks whether today's new places have opened. */
+    uv_timer_t timer;
     struct claim *first;
     struct claim *last;
     unsigned waiting;
@@ -139,7 +147,8 @@ static bool can_try_next(const char *code)
     return false;
 }
 
-/* Ranks the refusal CODE by the family's chance of getting the place later. Higher is better. */
+/* Ranks the error CODE of a refused request for a place. A higher rank means that the family has a
+ * better chance of getting the place later. */
 static int refusal_rank(const char *code)
 {
     if (strcmp(code, "not_yet") == 0) return 2;
@@ -163,8 +172,9 @@ static void refuse_wish(struct claim *claim, const char *code)
     }
 }
 
-/* Responds to a claim whose entry did not reach the mirror in time. */
-static void give_up(struct claim *claim)
+/* Responds with the error `unknown`. Called when the gateway's mirror has not caught up with the
+ * cluster in time, so that the gateway cannot report the outcome of CLAIM. */
+static void reply_outcome_unknown(struct claim *claim)
 {
     kz_write_reply_error(finish(claim), "unknown",
                          "the cluster stored the entry, but the gateway has not received it yet");
@@ -177,19 +187,19 @@ static void on_claim_applied(void *data, bool is_applied)
     if (is_applied) {
         succeed(claim, claim->at, claim->write->index);
     } else {
-        give_up(claim);
+        reply_outcome_unknown(claim);
     }
 }
 
-/* Handles the refusal `wrong_state`, once the mirror has caught up with the leader. The cause may
- * be that an earlier attempt of the same HTTP request already got a place. In that case the
- * response reports that success, and not the refusal. */
+/* Called after the leader has refused a claim with `wrong_state`, when the wait for the mirror to
+ * catch up has ended. The application's state may be wrong only because an earlier attempt of this
+ * HTTP request already got a place. If the mirror shows such an attempt, report its success. */
 static void on_refusal_applied(void *data, bool is_applied)
 {
     struct claim *claim = data;
 
     if (!is_applied) {
-        give_up(claim);
+        reply_outcome_unknown(claim);
     } else if (!reply_if_succeeded_before(claim)) {
         refuse_wish(claim, "wrong_state");
     }
@@ -241,9 +251,9 @@ static void try_wish(struct claim *claim)
 
 /* ---- Waiting for the morning ---- */
 
-/* Returns true if the leader is due to append the entries that open the morning's places, either
- * now or within EARLY_MS. The margin allows for small differences between clocks. Without it, a
- * family that claims exactly on the hour could be refused for being early. */
+/* Returns true if the leader must open today's new kindergarten places now or within EARLY_MS, and
+ * has not done so yet. EARLY_MS allows for small differences between clocks. Without that margin, a
+ * request sent exactly at the opening hour could be refused as too early. */
 static bool is_morning_due(const struct claim *claim)
 {
     struct kz_view view = kz_call_view(claim->write->call);
@@ -252,8 +262,9 @@ static bool is_morning_due(const struct claim *claim)
     return kz_opening_is_due(&view);
 }
 
-/* Submits the delayed claims, in order of arrival, once the morning's places have opened. A claim
- * that has waited for WAIT_MS is submitted in any case. */
+/* Submits the delayed requests, in order of arrival, once the leader has opened today's new
+ * kindergarten places. A request that has waited for WAIT_MS is submitted even if the places have
+ * not opened. */
 static void on_timer(uv_timer_t *timer)
 {
     struct kz_claims *claims = timer->data;

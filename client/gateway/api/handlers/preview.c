@@ -27,9 +27,12 @@ static bool read_number(const struct kz_call *call, const char *name, int64_t *o
     return end != text && *end == '\0';
 }
 
-/* Reads the application date to preview. It comes from the query parameter `applied_ms`, or else
- * from the parameter `date`, which means the start of that day. If both are absent, an existing
- * application keeps its own date. Returns false if the date is invalid or missing. */
+/* Sets `joining->time` to the date of application that the preview assumes. The first of these
+ * sources that exists is used:
+ * 1. The query parameter `applied_ms`.
+ * 2. The start of the day in the query parameter `date`.
+ * 3. The application's own date, if the preview is for an existing application.
+ * Returns false if the date is invalid, or if there is no source. */
 static bool read_time(const struct kz_call *call, const struct kz_view *view,
                       struct kz_joining *joining)
 {

@@ -18,8 +18,9 @@
 
 /* ---- Checkpoints ---- */
 
-/* Returns the time of entry INDEX, or 0 if it cannot be read. The last result is cached, because
- * nearly all requests concern the latest checkpoint. */
+/* Returns the timestamp of ledger entry INDEX, or 0 if the entry cannot be read. The last result is
+ * cached, because nearly all calls ask for the same entry: the last one that the latest checkpoint
+ * covers. */
 static int64_t time_of(struct kz_gateway *gateway, uint64_t index)
 {
     struct kz_log *log = kz_mirror_log(gateway->mirror);
@@ -31,7 +32,7 @@ static int64_t time_of(struct kz_gateway *gateway, uint64_t index)
     if (gateway->proven == index) return gateway->proven_time;
     enum kz_status status = kz_log_read(log, index, 1, READ_SIZE, &batch, &error);
     if (status != KZ_OK) {
-        /* An entry that is not stored yet is not an error. */
+        /* KZ_NOT_FOUND only means that the entry is not on disk yet, so it is not a disk error. */
         if (status != KZ_NOT_FOUND) kz_mirror_note_disk_error(gateway->mirror, &error);
         return 0;
     }
@@ -128,11 +129,12 @@ void kz_get_tile(struct kz_call *call)
 
 /* ---- Proofs ---- */
 
-/* Parses two numbers from the proof TEXT (see client/replay/proof/proof_text.h). OUT_POSITION
- * receives the proved queue position, or 0 if TEXT proves a ledger entry instead. OUT_AT receives
- * the index of the last entry that the checkpoint covers, which is on the line after the cluster
- * id. */
-static bool read_proof(const char *text, uint64_t *out_position, uint64_t *out_at)
+/* Extracts two numbers from the proof TEXT, whose format is in client/replay/proof/proof_text.h.
+ * - OUT_POSITION receives the queue position that TEXT proves. It is 0 if TEXT proves a ledger
+ *   entry instead of a position.
+ * - OUT_LAST_INDEX receives the index of the last entry that the signed checkpoint in TEXT covers.
+ *   This index is on the line after the cluster id. */
+static bool read_proof(const char *text, uint64_t *out_position, uint64_t *out_last_index)
 {
     const char *line = strchr(text, '\n');
     const char *position = line == NULL ? NULL : strchr(line, ' ');
@@ -141,7 +143,7 @@ static bool read_proof(const char *text, uint64_t *out_position, uint64_t *out_a
 
     if (position == NULL || at == NULL) return false;
     *out_position = strtoull(position, NULL, 10);
-    *out_at = strtoull(at, NULL, 10);
+    *out_last_index = strtoull(at, NULL, 10);
     return true;
 }
 
@@ -152,9 +154,9 @@ static void find_call(void *context, const struct kz_step *step, const struct kz
     if (move->cause == KZ_CAUSE_OWN_CALLED) *index = step->index;
 }
 
-/* Writes the proof of a waiting application's queue position. An application whose family has been
- * called to choose a place no longer has a position. For it, the function proves the ledger entry
- * that records the call. */
+/* Writes a proof of the queue position of the application VIEW. When it is a family's turn to
+ * choose a place (state KZ_CALLED), its application has no position any more. In that case, the
+ * function instead proves the ledger entry that gave the family its turn. */
 static enum kz_status prove(struct kz_mirror *mirror, const struct kz_application_view *view,
                             char out_text[static KZ_PROOF_TEXT_SIZE])
 {
@@ -177,9 +179,10 @@ static json_t *instant_of(const struct kz_call *call, uint64_t index, uint32_t t
     return kz_json_instant(&local, time);
 }
 
-/* Sends the error response when there is no proof. If the application reached its current state
- * after the last signed checkpoint, a proof becomes available with the next one. The response then
- * includes the time of the last checkpoint. */
+/* Sends the error response for an application that has no proof. Proofs are based on signed
+ * checkpoints. In the states KZ_WAITING and KZ_CALLED, the next checkpoint will provide a proof.
+ * The error is then `busy`, and includes the time of the latest checkpoint. In any other state, the
+ * error is `wrong_state`. */
 static void refuse_proof(struct kz_call *call, const struct kz_application_view *view)
 {
     struct kz_gateway *gateway = call->gateway;

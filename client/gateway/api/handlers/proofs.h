@@ -6,10 +6,13 @@
 
 #include "client/gateway/api/call.h"
 
-/* Finds the latest signed checkpoint that can prove the application VIEW. For a waiting
- * application, the checkpoint must also sign the queue positions. Returns the index of the last
- * entry that the checkpoint covers, and writes that entry's time to OUT_TIME. Returns 0 if the
- * application is newer than the checkpoint, or if the time cannot be read. */
+/* Returns the ledger index as of which the application VIEW can be proved, and writes the time of
+ * that entry to OUT_TIME. This is the last index that the latest signed checkpoint covers. For a
+ * waiting application, only checkpoints that include the queue positions count.
+ *
+ * Returns 0 if there is no such checkpoint, if the application was created after it, or if the time
+ * cannot be read.
+ */
 uint64_t kz_proofs_last_covered(struct kz_gateway *gateway, const struct kz_application_view *view,
                                 int64_t *out_time);
 

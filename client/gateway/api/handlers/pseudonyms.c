@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Two handlers, which partners and the import of an existing queue use. One converts children's
- * identity numbers to pseudonyms, and the other finds the existing applications for a list of
- * pseudonyms. */
+/* Two handlers that work with pseudonyms, which are keyed hashes of children's identity numbers.
+ * The first converts identity numbers to pseudonyms. The second finds the existing applications for
+ * a list of pseudonyms. Both are used by partners' programs and by the import of an existing
+ * waiting list. */
 #include "client/gateway/api/authentication.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/rate_limit.h"
@@ -20,7 +21,8 @@
  * response is sent when the last result arrives. */
 struct batch {
     struct kz_call *call;
-    const uint8_t *subject; /* The hash of the key whose rate limit is charged. */
+    /* The hash of the client's public key. It identifies the client for the rate limit. */
+    const uint8_t *subject;
     size_t count;
     size_t waiting;
     bool is_busy; /* True if the pseudonym server was busy or unavailable for any of the numbers. */
@@ -53,8 +55,8 @@ static void reply(struct batch *batch)
     free(batch);
 }
 
-/* Stores the pseudonym server's response for one identity number. A number that yielded no
- * pseudonym does not count against the rate limit. */
+/* Stores the pseudonym server's response for one identity number. The number was charged to the
+ * client's rate limit in advance, so the charge is refunded if no pseudonym was returned. */
 static void on_pseudonym(void *data, enum kz_pseudonym_result answer,
                          const uint8_t child[static KZ_PSEUDONYM_SIZE])
 {
@@ -79,7 +81,7 @@ static void request_pseudonyms(struct kz_call *call, const json_t *numbers, cons
     batch->call = call;
     batch->subject = subject;
     batch->count = batch->waiting = count;
-    /* The callback for the last identity number frees the batch. */
+    /* The last call of on_pseudonym() frees the batch, so do not use it after this loop. */
     for (size_t i = 0; i < count; i++) {
         batch->items[i].batch = batch;
         kz_pseudonyms_request(call->gateway->pseudonyms,

@@ -18,7 +18,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define EXPORT_BUDGET_MS 300 /* CSV exports are refused above this CPU time per second. */
+#define EXPORT_BUDGET_MS 300 /* Above this many ms of CPU time per second, refuse exports. */
 
 /* ---- The gateway ---- */
 
@@ -73,9 +73,10 @@ void kz_get_sentences(struct kz_call *call)
     kz_reply_public(call, response);
 }
 
-/* Finds the ledger entry that was written with the idempotency key KEY. A request for a
- * kindergarten place can produce one entry for each kindergarten that was tried, each with a
- * request id derived from KEY. The last of these entries holds the outcome. */
+/* Finds the ledger entry that holds the outcome of the HTTP request with the idempotency key KEY.
+ * Most requests produce one entry. A request for a kindergarten place can produce several, one for
+ * each kindergarten tried, with request ids derived from KEY. The function returns the last of
+ * them. */
 static bool find_request(const struct kz_view *view, const uint8_t key[static KZ_ID_SIZE],
                          uint64_t *out_index, enum kz_result *out_result)
 {
@@ -137,8 +138,9 @@ void kz_get_queues(struct kz_call *call)
     kz_reply_public(call, kz_view_queues(&view, (uint32_t)call->numbers[0]));
 }
 
-/* Responds with the whole of QUEUE as CSV. With a CATALOGUE, the file is localized for people. If
- * CATALOGUE is NULL, it is formatted for programs. */
+/* Responds with all of QUEUE as a CSV file. If CATALOGUE (the translations for one language) is
+ * given, the file is localized for human readers. If it is NULL, the file is formatted for
+ * programs. */
 static void reply_csv(struct kz_call *call, struct kz_queue_id queue,
                       const struct kz_catalogue *catalogue)
 {

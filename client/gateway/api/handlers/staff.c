@@ -65,8 +65,8 @@ static uint32_t territory_of_administrator(const struct kz_call *call)
     return territory;
 }
 
-/* Returns the date of TIME in ACTOR's territory, or JSON null if TIME is 0. For an actor of all
- * territories, the first territory's time zone is used. */
+/* Converts TIME to a local date in the time zone of ACTOR's territory. If ACTOR is not restricted
+ * to one territory, uses the time zone of the first territory. Returns JSON null if TIME is 0. */
 static json_t *day_of(const struct kz_view *view, const json_t *actor, int64_t time)
 {
     struct kz_territory_fields first = {.territory = 0};
@@ -94,8 +94,9 @@ static void reply_actors(struct kz_call *call)
         int64_t since = 0;
         int64_t last = 0;
         kz_device_activity_get(call->gateway->devices, (uint32_t)number, &since, &last);
-        /* `since` is 0 if the entry that registered the actor is not on disk yet. Such an entry is
-         * very recent, so the current time is used. */
+        /* `since` is the time at which the actor was registered. It is 0 if the ledger entry of
+         * that registration is not on disk yet. The entry is then very recent, so use the current
+         * time. */
         if (since == 0) since = view.now;
         (void)json_object_set_new(actor, "since", day_of(&view, actor, since));
         (void)json_object_set_new(actor, "last_entry", day_of(&view, actor, last));
@@ -194,10 +195,14 @@ void kz_post_retraction(struct kz_call *call)
 
 /* ---- Identity numbers ---- */
 
-/* Returns true if the rate limit lets SUBJECT (a staff key or an application) look up another
- * identity number. Otherwise sends an error response. Without this limit, a client could try all
- * identity numbers and learn which child each application belongs to. */
-static bool may_guess(struct kz_call *call, const void *subject, size_t size)
+/* Returns true if SUBJECT may look up another child's identity number. SUBJECT is a staff key or an
+ * application. If it has reached its limit of failed lookups, or there is no pseudonym server,
+ * sends an error response and returns false.
+ *
+ * Without the limit, a client could try all identity numbers and learn which child each application
+ * belongs to.
+ */
+static bool may_look_up_child(struct kz_call *call, const void *subject, size_t size)
 {
     struct kz_gateway *gateway = call->gateway;
 
@@ -293,7 +298,7 @@ void kz_post_search(struct kz_call *call)
     if (!require_staff(call)) return;
     if (!is_clerk(call)) {
         kz_reply_error(call, "not_allowed", "only clerks may use this endpoint");
-    } else if (may_guess(call, call->principal.key_hash, KZ_HASH_SIZE)) {
+    } else if (may_look_up_child(call, call->principal.key_hash, KZ_HASH_SIZE)) {
         request_pseudonym(call, on_searched);
     }
 }
@@ -316,7 +321,7 @@ void kz_post_compare(struct kz_call *call)
                        "Authorization: a family code or a staff JWS is required");
     } else if (!kz_auth_may_see_private(call, call->numbers[0])) {
         kz_reply_error(call, "not_allowed", NULL);
-    } else if (may_guess(call, &call->numbers[0], sizeof call->numbers[0])) {
+    } else if (may_look_up_child(call, &call->numbers[0], sizeof call->numbers[0])) {
         request_pseudonym(call, on_compared);
     }
 }
@@ -345,9 +350,9 @@ static void on_enrol_compared(void *data, enum kz_pseudonym_result answer,
     kz_reply_error(call, "other_child", NULL);
 }
 
-/* Enrols a child, after checking that the identity number in the request is that child's. The staff
- * signature is verified first, because the response would otherwise reveal to anyone whether an
- * identity number belongs to this application. */
+/* Enrols a child in a kindergarten. The handler first verifies the staff signature, and then checks
+ * that the identity number in the request belongs to the application's child. In the opposite
+ * order, an unauthenticated client could learn from the error whether the number matches. */
 void kz_post_enrol(struct kz_call *call)
 {
     struct kz_signed_command command;
@@ -371,7 +376,7 @@ void kz_post_enrol(struct kz_call *call)
                      kz_auth_has_role(call, KZ_ADMINISTRATOR, view.queue.territory, 0);
     if (!may_enrol && view.state == KZ_REFERRED) {
         kz_reply_error(call, "not_allowed", "the child is referred to another kindergarten");
-    } else if (may_guess(call, call->principal.key_hash, KZ_HASH_SIZE)) {
+    } else if (may_look_up_child(call, call->principal.key_hash, KZ_HASH_SIZE)) {
         request_pseudonym(call, on_enrol_compared);
     }
 }

@@ -27,10 +27,10 @@ static void on_simulated(void *data, int code, char *text, size_t size)
     }
 }
 
-/* Returns an allocated line of JSON for a `policy` command, which changes a territory's settings to
- * those in the request body. If the settings are invalid, sends an error response and returns
- * NULL. */
-static char *make_line(struct kz_call *call)
+/* Builds the command whose effect is to be simulated: a `policy` command that gives a territory the
+ * settings in the request body. Returns the command as an allocated line of JSON. If the settings
+ * are invalid, sends an error response and returns NULL. */
+static char *make_policy_command(struct kz_call *call)
 {
     static struct kz_line line;
     struct kz_error error = {.text = "a setting is out of range (docs/reference/rules.md, R11)"};
@@ -58,7 +58,7 @@ void kz_post_trial(struct kz_call *call)
     } else if (!kz_local_read(&view, (uint32_t)call->numbers[0], &local)) {
         kz_reply_error(call, "unknown_territory", NULL);
     } else {
-        char *line = make_line(call);
+        char *line = make_policy_command(call);
         if (line != NULL && !kz_whatif_launcher_begin(call->gateway->whatif, line, strlen(line),
                                                       on_simulated, call))
             kz_reply_error(call, "busy", "another what-if simulation is running; retry later");
