@@ -6,7 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
-/* How long a node may be silent while a response is due. After that, it is abandoned. */
+/* The client disconnects from a node that sends nothing for this long while a request is waiting
+ * for its response. */
 #define STALL_MS 3000
 /* How long a node may be silent while a response is due, before the client pings it. */
 #define PING_MS 1500
@@ -51,9 +52,9 @@ void kz_link_open(struct kezek_client *client)
     }
 }
 
-/* Records REASON as the message for the latest connection failure. An earlier attempt may have
- * reached another node that knew no leader. The message then names that node too, because a missing
- * leader explains the outage better than one failed connection. The user can also ask that node
+/* Records a failed connection, with REASON as the message for the user. If an earlier attempt
+ * reached a different node that knew no leader, the message also names that earlier node. A missing
+ * leader explains an outage better than one failed connection, and the user can ask the named node
  * which of its peers are down. */
 void kz_link_record_failure(struct kezek_client *client, const char *reason)
 {
@@ -64,9 +65,9 @@ void kz_link_record_failure(struct kezek_client *client, const char *reason)
                    client->address, reason,
                    is_leaderless ? "; run `kezek endpoint health` for details" : "");
     client->failures++;
-    /* The lost connection was established, so its node may be nearby and may return soon. The
-     * client periodically searches for a nearer node. Reset that search to its shortest
-     * interval. */
+    /* A working connection was lost, so the client may have to use a more distant node. It
+     * periodically searches for a nearer one, at growing intervals. Reset the interval to its
+     * minimum, because the lost node may be back soon. */
     if (client->phase == PHASE_READY) client->search_interval_ms = 0;
     kz_endpoints_failed(client);
 }
@@ -208,7 +209,8 @@ void kz_link_on_welcome(struct kezek_client *client, const struct kz_frame *fram
     }
     client->phase = PHASE_READY;
     client->welcome = welcome;
-    /* The address points into the received frame, which is about to be discarded. */
+    /* Clear the leader's address in the saved copy of the message. It points into the received
+     * frame, which is about to be discarded. */
     client->welcome.leader_client = (struct kz_text){NULL, 0};
     if (welcome.leader != 0) client->leaderless[0] = '\0';
     if (kz_link_leads(client)) {
@@ -236,7 +238,7 @@ void kz_link_on_members(struct kezek_client *client, const struct kz_frame *fram
     struct kz_reader reader;
 
     if (kz_answer_decode(frame, &header, &reader) != KZ_OK || header.code != KZ_ANSWER_APPLIED)
-        return; /* The next connection repeats the query. */
+        return; /* The client queries the members again when it next connects. */
     kz_item_read_members(&reader, client->welcome.version, &view);
     if (!kz_reader_done(&reader)) return;
     const uint8_t *key = kz_tls_peer_key(client->tls);
@@ -272,12 +274,12 @@ void kz_link_sent(struct kezek_client *client)
     if (client->unanswered++ == 0) client->quiet_since_ms = client->now_ms;
 }
 
-/* Returns the time at which to abandon a node that knows no leader, or UINT64_MAX to stay with it.
- * The client waits briefly first, because an election may be in progress, and the node reports its
- * winner immediately.
+/* Returns the time at which to disconnect from a node that knows no leader, or UINT64_MAX to stay
+ * connected. The time includes a short wait, because an election may be in progress and the node
+ * will report the winner at once.
  *
- * A client with the option `any_node` does not need a leader. If it has already tried all other
- * endpoints without success, it stays with this node. It does not stay if it is watching for new
+ * A client with the option `any_node` does not need a leader, so it stays connected if it has
+ * already tried all other endpoints without success. The exception is a client that watches for new
  * entries, because a node without a leader receives none.
  */
 static uint64_t leaderless_until(const struct kezek_client *client)

@@ -113,7 +113,7 @@ void kz_pending_on_closed(struct kezek_client *client)
          pending = pending->next) {
         pending->uncertain |= pending->sent;
         pending->sent = false;
-        if (!pending->busy) pending->not_before_ms = 0; /* It can go to the next node at once. */
+        if (!pending->busy) pending->not_before_ms = 0; /* Resend without a delay. */
     }
     client->unsent = client->requests;
 }

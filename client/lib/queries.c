@@ -81,8 +81,8 @@ enum kezek_code kz_client_query_read(const struct kezek_question *given,
         (kind == NULL ||
          !kz_enum_name_find(&kz_kind_names, kind, strlen(kind), &out->query.kind))) {
         struct kezek_command command = {sizeof command, .type = "application"};
-        /* The kind is invalid. To report this with the same message as for a command, try to set
-         * the kind on a dummy command, and return that error. */
+        /* The kind of queue is missing or unknown. Commands have a `kind` field too. Setting it on
+         * a dummy command fails, and so produces the same error message as for a command. */
         return kezek_command_set(&command, "kind", kind, error);
     }
     return KEZEK_OK;
@@ -162,7 +162,7 @@ void kz_queries_on_answer(struct kezek_client *client, const struct kz_frame *fr
     struct pending_request **at = kz_pending_find(&client->requests, KZ_MESSAGE_QUERY, frame->tag);
     struct kz_answer_header header;
     struct kz_reader reader;
-    if (at == NULL) return; /* It answers a ping, or a query that has timed out. */
+    if (at == NULL) return; /* This is the response to a ping or to a timed-out query. */
 
     struct question *question = (struct question *)*at;
     if (kz_answer_decode(frame, &header, &reader) != KZ_OK || header.what != question->what) {

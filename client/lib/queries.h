@@ -31,11 +31,14 @@ struct kz_answer_storage {
     } list;
 };
 
-/* Decodes the content of an answer into CONTENTS, and points the matching field of OUT_ANSWER to
- * it. WHAT is the kind of query (enum kezek_question_what), ASKED is the number of items that the
- * query requested, and VERSION is the connection's protocol version. CONTENTS must be zeroed or
- * hold the previous answer, which is freed. Returns KEZEK_OK, KEZEK_NO_MEMORY, or KEZEK_PROTOCOL if
- * the content is malformed or has the wrong number of items. */
+/* Decodes the body of a query response from READER. CONTENTS receives the decoded items, and
+ * OUT_ANSWER is pointed to them. CONTENTS must be zeroed or hold the previous response, which is
+ * freed. WHAT is the kind of query (enum kezek_question_what), ASKED is the number of items that it
+ * requested, and VERSION is the connection's protocol version.
+ *
+ * Returns KEZEK_OK, KEZEK_NO_MEMORY, or KEZEK_PROTOCOL if the body is malformed or has the wrong
+ * number of items.
+ */
 enum kezek_code kz_answer_storage_decode(uint8_t what, uint32_t asked, uint32_t version,
                                          struct kz_reader *reader,
                                          struct kz_answer_storage *contents,

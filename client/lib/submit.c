@@ -19,13 +19,15 @@ struct pending_command {
     /* True if `code` holds a family's secret code, which is sent along with the record. */
     bool has_code;
     uint8_t code[KZ_CODE_SIZE];
-    /* True if a node has already rejected the command once for lacking a signature. Signatures
-     * become mandatory when the ledger registers its first actor (user), and the client may not
-     * have known of that yet. */
+    /* True if a node has already rejected this command for lacking a signature. The client then
+     * signs and resends it, but only once. Such a rejection is normal if signatures have just
+     * become mandatory, which happens when the ledger registers its first actor (user). */
     bool unsigned_once;
     uint16_t frame_index; /* The command's index in its SUBMIT frame, from 0. */
     uint16_t count;       /* The number of commands in that frame. */
-    uint16_t sent_size;   /* The size of the record in `sent`, or 0 if it was never sent. */
+    /* The size of `sent`, which is the record as it was last sent, with any signature. It is 0 if
+     * the command was never sent. */
+    uint16_t sent_size;
     const uint8_t *sent;
     uint8_t record[]; /* The record, followed by space for a signed copy. */
 };
@@ -144,10 +146,10 @@ static bool needs_signature(const struct kezek_client *client, const uint8_t *re
            size + KZ_TRAILER_SIZE_MAX <= KZ_RECORD_SIZE_MAX;
 }
 
-/* Writes a signed copy of the record in SENT to BUFFER, and points SENT to it. BUFFER must be
- * KZ_TRAILER_SIZE_MAX bytes larger than the record. A signature is valid for only a few minutes, so
- * a command is signed again each time it is sent. */
-static void sign(const struct kezek_client *client, struct kz_command *sent, uint8_t *buffer)
+/* Copies the record of COMMAND to BUFFER, appends the client's signature, and points COMMAND to the
+ * signed copy. BUFFER must be KZ_TRAILER_SIZE_MAX bytes larger than the record. A signature is
+ * valid for only a few minutes, so a command is signed again each time it is sent. */
+static void sign(const struct kezek_client *client, struct kz_command *command, uint8_t *buffer)
 {
     uint8_t text[KZ_SIGNED_TEXT_SIZE_MAX];
     uint8_t key[KZ_KEY_SPKI_SIZE];
@@ -162,18 +164,18 @@ static void sign(const struct kezek_client *client, struct kz_command *sent, uin
         .bytes = bytes,
     };
     size_t text_size = kz_record_signed_text(
-        sent->record, sent->size, client->trust_store.cluster.id, signature.signed_at, text);
+        command->record, command->size, client->trust_store.cluster.id, signature.signed_at, text);
     kz_key_spki(kz_key_public(client->key), key);
     /* If signing fails, the command is sent unsigned, and the node rejects it. */
     if (!kz_key_sign(client->key, text, text_size, bytes)) return;
-    memcpy(buffer, sent->record, sent->size);
-    sent->record = buffer;
-    sent->size = (uint16_t)kz_record_add_signature(buffer, sent->size, &signature);
+    memcpy(buffer, command->record, command->size);
+    command->record = buffer;
+    command->size = (uint16_t)kz_record_add_signature(buffer, command->size, &signature);
 }
 
-/* Adds COMMAND to the SUBMIT frame. If the command does not name an actor (its author), it gets the
- * actor that the client is authenticated as, and keeps it for all retries. Returns false if the
- * frame is full. */
+/* Adds COMMAND to the SUBMIT frame, or returns false if the frame is full. If the command names no
+ * author, its author is set to the actor (user) that this client is authenticated as. All retries
+ * of the command keep that author. */
 static bool add(const struct kezek_client *client, struct kz_message_writer *submit,
                 struct pending_command *command)
 {
@@ -247,8 +249,9 @@ static void copy_reason(const struct kz_answer *answer, struct kezek_outcome *ou
     (void)snprintf(outcome->text, sizeof outcome->text, "%s", kz_reason_text(answer->reason));
 }
 
-/* Handles a BUSY response. If the command would time out before the retry time that the node
- * suggests, fills OUTCOME and returns true. */
+/* Decides whether to give up on a command after a BUSY response, in which the node suggests a retry
+ * delay. If the command would time out during that delay, fills OUTCOME and returns true. Returns
+ * false if the command should be retried. */
 static bool is_final_busy(const struct kezek_client *client, const struct pending_request *pending,
                           const struct kz_answer *answer, struct kezek_outcome *outcome)
 {
@@ -322,7 +325,9 @@ static const char *retry_reason(struct kezek_client *client, const struct kz_ans
     return client->unavailable_text;
 }
 
-/* Handles the response to the command at AT. The command stays in the list if it must be resent. */
+/* Handles the node's response to one command. AT points to the command's link in the list of
+ * pending requests. A final response completes the command and removes it from the list. Any other
+ * response schedules a retry. */
 static void handle_answer(struct kezek_client *client, struct pending_request **at,
                           const struct kz_answer *answer)
 {
@@ -330,7 +335,7 @@ static void handle_answer(struct kezek_client *client, struct pending_request **
     struct kezek_outcome outcome;
 
     client->may_pipeline =
-        answer->reason == KZ_REASON_MEMORY_FULL || /* The node still takes other commands. */
+        answer->reason == KZ_REASON_MEMORY_FULL || /* Only some commands are refused. */
         (answer->code != KZ_ANSWER_NOT_LEADER && answer->code != KZ_ANSWER_UNAVAILABLE &&
          answer->code != KZ_ANSWER_UNKNOWN);
     pending->sent = false;

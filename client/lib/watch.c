@@ -139,8 +139,10 @@ static bool read_entry(struct kz_entries_reader *reader, uint64_t index,
     return true;
 }
 
-/* Reads the entry that precedes `next_index` and stores its hash. If it differs from the entry that
- * the client received earlier, ends the watch and returns false. */
+/* Checks that the node's ledger continues the entries that the client already has. The node has
+ * sent the entry before `next_index` for this purpose. If the client received a different entry at
+ * that index earlier, ends the watch and returns false. If not, stores the entry's hash and returns
+ * true. */
 static bool check_previous(struct kezek_client *client, struct kz_entries_reader *reader)
 {
     struct watch *watch = &client->watch;

@@ -71,8 +71,9 @@ static enum kz_status load_cluster(struct kz_trust_store *store, const char *nam
     return KZ_OK;
 }
 
-/* Creates the link that assigns ADDRESS to the trusted cluster. If this fails, the next connection
- * to the address counts as a first use again. */
+/* Records that ADDRESS belongs to the trusted cluster, by creating a symbolic link named ADDRESS to
+ * the cluster file. A failure is ignored. The next client that connects to ADDRESS then treats it
+ * as a new address. */
 static void link_address(const struct kz_trust_store *store, const char *address)
 {
     char path[KZ_TRUSTED_PATH_SIZE];
@@ -118,11 +119,13 @@ static bool is_equal(const struct kz_trusted_node *a, const struct kz_trusted_no
            memcmp(a->key, b->key, KZ_KEY_SIZE) == 0;
 }
 
-/* Merges NODE into CLUSTER, and returns true if that changed anything.
+/* Adds NODE to CLUSTER, or updates the stored node that has the same key. Returns true if CLUSTER
+ * changed.
  *
- * NODE may have a key that CLUSTER lists as retired. If NODE's id is greater than the stored id,
- * NODE is a new node that reuses the key, and the key becomes valid again. Otherwise NODE is
- * outdated information and is ignored, because a new node always gets a greater id.
+ * If the key is stored as retired, the node ids decide, because a new node always gets a greater id
+ * than all earlier ones. If NODE's id is greater than the stored id, a new node is reusing the key,
+ * and the key becomes valid again. If it is not greater, NODE is outdated information and is
+ * ignored.
  */
 static bool merge_node(struct kz_trusted_cluster *cluster, const struct kz_trusted_node *node)
 {
@@ -246,8 +249,8 @@ enum kz_status kz_trust_store_init(struct kz_trust_store *store, const char *pat
     bool has_directory = directory != NULL && directory[0] != '\0' &&
                          strlen(directory) + NAME_SIZE < KZ_TRUSTED_PATH_SIZE;
     if (status != KZ_OK || !has_directory) return status;
-    /* If this user cannot access the directory, it cannot have saved updates there, so there is
-     * nothing to read. */
+    /* The directory holds saved updates to the cluster file. A user without access to it cannot
+     * have saved any, so the lack of access is not an error. */
     if (access(directory, X_OK) != 0 && (errno == EACCES || errno == ENOTDIR)) return KZ_OK;
     (void)snprintf(store->updates_path, sizeof store->updates_path, "%s/%s.news", directory,
                    kz_hex_write(store->cluster.id, KZ_ID_SIZE, id));
@@ -284,7 +287,8 @@ static enum kz_status refuse_cluster(const struct kz_trust_store *store,
                         kz_hex_write(store->cluster.id, KZ_ID_SIZE, ours), advice);
 }
 
-/* Returns the current key that is stored for the id of NODE, or NULL if there is none. */
+/* Returns the key that NODE is expected to present, which is the unretired key that CLUSTER lists
+ * for NODE's id. Returns NULL if there is none. */
 static const uint8_t *find_expected(const struct kz_trusted_cluster *cluster,
                                     const struct kz_node_identity *node)
 {
@@ -311,7 +315,9 @@ static enum kz_status refuse_key(const struct kz_trust_store *store,
                         kz_hex_write(node->key, KZ_KEY_SIZE, theirs), node->id, ours, advice);
 }
 
-/* Accepts NODE, whose key is unknown, only if its id and its address are also unknown. */
+/* Decides whether to accept NODE, whose key is not in the trust store. If the store already knows
+ * NODE's id or address, NODE may be an impostor and is rejected. If both are new, NODE is
+ * accepted. */
 static enum kz_status check_unknown_node(const struct kz_trust_store *store,
                                          const struct kz_node_identity *node,
                                          struct kz_error *error)

@@ -20,7 +20,8 @@
 #include "client/lib/trust/cluster_file.h"
 
 struct kz_trust_store {
-    /* The directory of the store, or an empty string if nothing is saved there. */
+    /* The directory in which trusted clusters are saved on first use. It is an empty string if the
+     * user specified a cluster file, or if keys are kept only in memory. */
     char directory[KZ_TRUSTED_PATH_SIZE];
     /* The path of the cluster file, or an empty string if there is none. */
     char path[KZ_TRUSTED_PATH_SIZE];
@@ -28,7 +29,8 @@ struct kz_trust_store {
     /* The file that stores membership updates if the user's cluster file is read-only, or an empty
      * string if updates cannot be saved. */
     char updates_path[KZ_TRUSTED_PATH_SIZE];
-    /* The trusted cluster. Its `count` is 0 until one is known. */
+    /* The id and the node keys of the cluster that the client trusts. `cluster.count` is 0 if no
+     * cluster is trusted yet. */
     struct kz_trusted_cluster cluster;
 };
 
@@ -46,10 +48,14 @@ struct kz_node_identity {
  * kz_directory_make(). */
 enum kz_status kz_trust_store_make_directory(const char *path, struct kz_error *error);
 
-/* Initializes STORE from the cluster file at PATH and its updates in DIRECTORY. If PATH is NULL,
- * clusters are trusted on first use and saved in DIRECTORY. If there is no directory either, they
- * are kept only in memory. Errors: KZ_USAGE if a path is too long, and those of
- * kz_cluster_file_read(). */
+/* Initializes STORE in one of three modes:
+ * - If PATH is given, the store trusts the cluster file at PATH, together with any membership
+ *   updates that were saved for it in DIRECTORY.
+ * - If only DIRECTORY is given, a cluster is trusted on first use and saved in DIRECTORY.
+ * - If both are NULL, a cluster is trusted on first use and kept only in memory.
+ *
+ * Errors: KZ_USAGE if a path is too long, and those of kz_cluster_file_read().
+ */
 enum kz_status kz_trust_store_init(struct kz_trust_store *store, const char *path,
                                    const char *directory, struct kz_error *error);
 

@@ -8,9 +8,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Returns the index of the summary line into which the position change MOVE is merged, or the
- * number of lines if it starts a new one. Only changes that other applications caused are merged. A
- * change of the queue's calling ratio, or of the application itself, always gets its own line. */
+/* Returns the index of the summary line into which the position change MOVE must be merged, or
+ * `summary->count` if MOVE needs a new line. Only changes that other applications caused are
+ * merged. A change to the application itself always gets a new line, and so does a new ratio
+ * between the queue's categories. */
 static size_t find(const struct kz_daily_summary *summary, const struct kz_move *move)
 {
     size_t i = move->cause < KZ_CAUSE_RATIO ? summary->since : summary->count;

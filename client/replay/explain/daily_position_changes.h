@@ -13,8 +13,9 @@ struct kz_day_cause {
     int64_t time; /* The time of the first entry with this cause. */
     uint32_t first_index;
     uint32_t last_index;
-    /* The first position change with this cause. Its `count` is the total over all the changes that
-     * were merged into this line. */
+    /* The first of the position changes that were merged into this summary line. Only its `count`
+     * (the number of applications that caused it) is updated, to the total of all the merged
+     * changes. */
     struct kz_move move;
     /* The application's positions before and after this line. In reality, changes with different
      * causes are interleaved during the day. These positions are calculated as if all changes of
@@ -23,9 +24,9 @@ struct kz_day_cause {
     int32_t after;
     /* The change of position (after − before), or 0 if the application entered or left a queue. */
     int32_t by;
-    /* True if at least one of the merged changes was larger than its direct cause. For example, one
-     * application ahead left the queue, but the position moved by two. This can happen because two
-     * categories take turns (see kz_move_has_between()). */
+    /* True if any of the merged changes moved the position by more than the number of applications
+     * that caused it. For example, one application ahead left the queue, but the position improved
+     * by two. This can happen because two categories take turns. */
     bool has_between;
 };
 
@@ -34,8 +35,8 @@ struct kz_daily_summary {
     struct kz_day_cause *causes;
     size_t count;
     size_t capacity;
-    /* The index of the first line that can still absorb further position changes. Earlier lines are
-     * final. */
+    /* A new position change can be merged only into a line at or after this index in `causes`.
+     * Earlier lines are final, for example because they belong to an earlier day. */
     size_t since;
 };
 

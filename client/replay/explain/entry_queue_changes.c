@@ -8,7 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Appends STEP, after filling in the current state of its queue and its territory. */
+/* Completes STEP and appends it to STEPS. MACHINE supplies the missing fields: the entry's index
+ * and time, the order in which the queue's categories take turns, and the territory's UTC offset.
+ * Returns false if memory runs out. */
 static bool add(struct kz_steps *steps, const struct kz_machine *machine, struct kz_step step)
 {
     if (steps->count == steps->capacity) {
@@ -93,8 +95,9 @@ static bool add_change(struct kz_steps *steps, const struct kz_machine *machine,
     return add_to(steps, machine, after->queue, step);
 }
 
-/* Appends a step for every queue of TERRITORY after a `policy` entry. The policy sets the ratio in
- * which the categories take turns, so the entry may have changed positions in any queue. */
+/* Appends one step for each queue of TERRITORY, after a `policy` entry has changed the territory's
+ * settings. One setting is the ratio in which the categories are offered places, and a new ratio
+ * can change positions in every queue. */
 static bool add_ratio(struct kz_steps *steps, const struct kz_machine *machine, uint32_t territory)
 {
     const struct kz_step step = {.type = KZ_POLICY,
@@ -114,8 +117,9 @@ static bool add_ratio(struct kz_steps *steps, const struct kz_machine *machine, 
     return true;
 }
 
-/* Returns the stage of a `morning` entry (rule R23) that STEP belongs to: 0 if a referral lapses, 1
- * if a pause ends, or 2 if a grant ends unused. */
+/* A `morning` entry processes expired deadlines in three stages (rule R23). Returns the stage that
+ * produced STEP: 0 if an assigned place lapsed, 1 if an application's pause ended, or 2 if an offer
+ * to choose a place ended unused. */
 static int stage_of(const struct kz_step *step)
 {
     switch (step->state_before) {

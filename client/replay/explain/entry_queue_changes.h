@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Converts the effect of a ledger entry on the queues into steps. A step is one elementary change:
- * an application enters a queue, leaves it or changes within it, or the ratio in which the queue
- * calls its categories changes.
+/* Converts the effect of a ledger entry on the queues into steps. A step is one elementary change.
+ * Either one application enters a queue, leaves it or changes within it, or the queue gets a new
+ * ratio in which its categories are offered places.
  *
  * Invariants:
- * 1. Everything that changes a position is a step, and so is every change of an application's
- *    state. An application that gets a different date or queue leaves in one step and enters in the
- *    next.
- * 2. The steps of a `morning` entry are in the order of its stages (rule R23): referrals that
- *    lapse, pauses that end, and grants that end unused, each sorted by application number.
- * 3. In a `grant` entry, the step of the called application precedes the steps of its twins.
+ * 1. Every change of a position or of an application's state has a step. An application that gets a
+ *    different date or queue leaves in one step and enters in the next.
+ * 2. A `morning` entry processes expired deadlines in three stages (rule R23): assigned places that
+ *    lapse, pauses that end, and offers that end unused. Its steps are sorted by stage, and then by
+ *    application number.
+ * 3. A `grant` entry offers places to one application. That application's step precedes the steps
+ *    of its twins.
  */
 #ifndef KZ_EXPLAIN_ENTRY_QUEUE_CHANGES_H
 #define KZ_EXPLAIN_ENTRY_QUEUE_CHANGES_H
@@ -18,7 +19,8 @@
 
 #include <stdbool.h>
 
-/* The value of `set_before` or `set_after` for an application that is not waiting. */
+/* The value of a step's `set_before` or `set_after` (the group in which an application waits) for
+ * an application that is not waiting at all. */
 #define KZ_NOT_WAITING KZ_WAITING_SETS
 /* The pseudo-state of an application that is not in this queue. It is used before the step in which
  * the application enters the queue, and after the step in which it leaves. */
@@ -30,19 +32,23 @@ struct kz_step {
     int64_t time; /* The time of the entry. */
     int64_t applied_at;
     uint32_t index; /* The index of the entry. */
-    /* The application's id, or 0 if the step changes the queue's calling ratio. */
+    /* The id of the application that changed. It is 0 if the step instead changes the ratio in
+     * which the queue's categories are offered places. */
     uint32_t application;
-    uint32_t territory; /* This field and the next two identify the queue. */
+    uint32_t territory; /* The queue is identified by `territory`, `birth_year` and `kind`. */
     uint16_t birth_year;
     uint8_t kind;
     uint8_t type;         /* The type of the entry. */
     uint8_t state_before; /* The application's state in this queue, before and after the step. */
     uint8_t state_after;
-    /* The group in which the application waits, before and after the step. It is the application's
-     * category, KZ_OWED if it must be called ahead of all categories, or KZ_NOT_WAITING. */
+    /* The group in which the application waits, before and after the step. This is normally its
+     * category. It is KZ_OWED if the application is owed an offer and comes before all categories,
+     * and KZ_NOT_WAITING if it has no position. */
     uint8_t set_before;
     uint8_t set_after;
-    /* This field and the following ones hold the values after the step. */
+    /* The remaining fields hold values as of the end of the step. `category` and `unused` (the
+     * number of unused offers) describe the application. The next three describe how the queue's
+     * categories take turns, as in struct kz_calling. */
     uint8_t category;
     uint8_t unused;
     uint16_t cycle;

@@ -12,27 +12,30 @@
 struct kz_explainer {
     uint64_t application;
     int64_t applied_at;
-    /* The values that determine positions in the application's queue: the number of waiting
-     * applications in each group, the ratio between the categories, and the progress through that
-     * ratio's cycle. */
+    /* The values that determine positions in the application's queue: how many applications wait in
+     * each category, the ratio in which the categories take turns, and whose turn is next. */
     struct kz_calling calling;
-    /* For each group of waiting applications (one per category, plus KZ_OWED), the number that
-     * applied earlier than this one. */
+    /* The number of waiting applications that applied earlier than the one being explained, for
+     * each category. The extra element KZ_OWED counts those that are owed an offer and therefore
+     * come before all categories. */
     uint32_t ahead[KZ_WAITING_SETS];
-    /* The index of the entry in which the application enters the queue. */
+    /* The index of the ledger entry with which the application entered its current queue. */
     uint32_t since;
-    /* The group in which the application waits: a category, KZ_OWED or KZ_NOT_WAITING. */
+    /* The group in which the application waits. This is normally its category. It is KZ_OWED if the
+     * application is owed an offer and comes before all categories, and KZ_NOT_WAITING if it has no
+     * position. */
     uint8_t set;
-    /* The saved position of this application. A change of queue or date takes two steps, in which
-     * an application leaves and then enters again. The position is saved at the first step, so that
-     * both are reported as one change. */
+    /* The position of the explained application just before an application was taken out of the
+     * queue. A change of queue or date is recorded as two steps: a removal and an insertion. The
+     * position is saved at the removal, so that both steps can be reported as one position
+     * change. */
     uint32_t position_before;
     /* The position changes that the current entry has caused so far. */
     struct kz_move moves[KZ_MOVES_MAX];
     uint32_t move_count;
-    /* The cause of the last position change, which decides whether the next change is merged with
-     * it. This is always the cause as other applications see it (`others` in struct causes), and
-     * never a KZ_CAUSE_OWN_… value. */
+    /* The cause of the newest element of `moves`. The next position change is merged into that
+     * element if it has the same cause. The cause is stored as it would be reported to other
+     * applications, so it is never a KZ_CAUSE_OWN_… value. */
     enum kz_cause last;
 };
 
@@ -108,8 +111,9 @@ void kz_explainer_destroy(struct kz_explainer *explainer)
     free(explainer);
 }
 
-/* The cause of a queue change from two points of view: `own` explains it to the application that
- * changed, and `others` explains it to every other application in the queue. */
+/* The two ways to report the cause of one queue change. `own` is reported to the application that
+ * changed ("you withdrew"). `others` is reported to every other application in the queue ("another
+ * family withdrew"). */
 struct causes {
     enum kz_cause others;
     enum kz_cause own;
@@ -127,9 +131,11 @@ static struct causes causes_in_morning(const struct kz_step *step)
     }
 }
 
-/* A `grant` entry can change an application in three ways. The application gets a place at once
- * from its list of preferred kindergartens, or it moves to the front because its twin was called,
- * or it is itself called to choose a place. */
+/* Returns the causes for STEP of a `grant` entry, which offers places to the next application in
+ * the queue. The application's new state shows what happened to it:
+ * - KZ_REFERRED: it was assigned a place in one of its preferred kindergartens.
+ * - KZ_WAITING: it moved to the front of the queue, because its twin received the offer.
+ * - Any other state: the family was invited to choose a place. */
 static struct causes causes_in_grant(const struct kz_step *step)
 {
     switch (step->state_after) {
@@ -139,8 +145,9 @@ static struct causes causes_in_grant(const struct kz_step *step)
     }
 }
 
-/* Returns why a new application is ahead of the one that is being explained. If both wait in the
- * same category, the reason is its earlier application date. Otherwise it is its category. */
+/* STEP adds a new application to the queue. Returns the reason why the new application is ahead of
+ * the one being explained. If both wait in the same category, the new one has an earlier
+ * application date. If not, it is ahead because of its category. */
 static enum kz_cause cause_of_joining(const struct kz_explainer *explainer,
                                       const struct kz_step *step)
 {
@@ -202,27 +209,28 @@ static void count_step(struct kz_explainer *explainer, const struct kz_step *ste
     calling->general = step->general;
 }
 
-/* Appends the position change MOVE. If the previous change has the same cause, MOVE is merged into
- * that change instead.
+/* Appends the position change MOVE to the explainer's list, or merges it into the last element if
+ * both have the same cause.
  *
- * The comparison uses OTHERS, which is the cause as other applications see it. If one entry does
- * the same thing to this application and to others, consecutive changes are therefore still
- * merged.
+ * The causes are compared by MERGE_KEY, which is MOVE's cause as it is reported to other
+ * applications. A change to the explained application is therefore merged with an adjacent change
+ * of the same kind to another application.
  */
-static void add(struct kz_explainer *explainer, enum kz_cause others, struct kz_move move)
+static void add(struct kz_explainer *explainer, enum kz_cause merge_key, struct kz_move move)
 {
-    if (explainer->move_count > 0 && explainer->last == others) {
+    if (explainer->move_count > 0 && explainer->last == merge_key) {
         explainer->moves[explainer->move_count - 1].after = move.after;
         explainer->moves[explainer->move_count - 1].count += move.count;
         return;
     }
     KZ_ASSERT(explainer->move_count < KZ_MOVES_MAX);
-    explainer->last = others;
+    explainer->last = merge_key;
     explainer->moves[explainer->move_count++] = move;
 }
 
-/* Adds a second line to the explanation if STEP ended the application's offer of a place (its grant
- * or referral) and, as a consequence, put the application into the state `paused` or `resting`. */
+/* When an offer of a place ends, the application may be suspended instead of waiting again: for
+ * some days (KZ_PAUSED), or until the family says that it is ready (KZ_RESTING). If STEP had this
+ * consequence, adds a separate line for it to the explanation. */
 static void add_consequence(struct kz_explainer *explainer, const struct kz_step *step,
                             struct kz_move move)
 {
@@ -234,12 +242,12 @@ static void add_consequence(struct kz_explainer *explainer, const struct kz_step
         add(explainer, KZ_CAUSE_END, move);
 }
 
-void kz_explainer_enter(struct kz_explainer *explainer, const struct kz_step *coming)
+void kz_explainer_enter(struct kz_explainer *explainer, const struct kz_step *entering)
 {
     memset(&explainer->calling, 0, sizeof explainer->calling);
     memset(explainer->ahead, 0, sizeof explainer->ahead);
-    explainer->since = coming->index;
-    explainer->applied_at = coming->applied_at;
+    explainer->since = entering->index;
+    explainer->applied_at = entering->applied_at;
     explainer->set = KZ_NOT_WAITING;
 }
 
@@ -258,9 +266,9 @@ static void add_own_step(struct kz_explainer *explainer, const struct kz_step *s
 bool kz_explainer_take(struct kz_explainer *explainer, const struct kz_step *step)
 {
     bool leaves = step->state_after == KZ_NOT_HERE && step->application != 0;
-    /* Decide whether the step belongs to the application's current stay in this queue, which began
-     * at the entry `since`. The application may also have had an earlier stay in the same queue.
-     * The steps of an earlier stay are treated as if they belonged to another application. */
+    /* The application may have left this queue once and entered it again later. Only the steps
+     * since it last entered, at the ledger index `since`, count as its own. Its earlier steps are
+     * treated as those of another application. */
     bool is_own = step->application == explainer->application &&
                   (step->index > explainer->since || (step->index == explainer->since && !leaves));
     /* The application is not waiting, so it has no position that the step could change. */

@@ -12,15 +12,17 @@
 
 #include "client/replay/explain/entry_queue_changes.h"
 
-/* The cause of a position change. The values are in three groups, in this order: changes to other
- * applications, a change of the queue's calling ratio, and changes to the application itself
- * (KZ_CAUSE_OWN_…). */
+/* The reason why an application's position changed. The values form three groups, in this order:
+ * 1. Something happened to another application in the same queue.
+ * 2. KZ_CAUSE_RATIO: the ratio in which the categories are offered places changed.
+ * 3. KZ_CAUSE_OWN_…: something happened to the application itself. */
 enum kz_cause {
     KZ_CAUSE_CALLED,
     KZ_CAUSE_TOOK_OPEN,
     KZ_CAUSE_WITHDREW,
     KZ_CAUSE_RESTED,
-    /* This cause and the next two are in the order of enum kz_category. */
+    /* A new application joined ahead because of its category. These three causes must stay in the
+     * order of enum kz_category, because the code adds the category to the first one. */
     KZ_CAUSE_JOINED_OUT_OF_TURN,
     KZ_CAUSE_JOINED_FIRST_PRIORITY,
     KZ_CAUSE_JOINED_GENERAL,
@@ -72,12 +74,16 @@ struct kz_move {
     /* The positions before and after the move. 0 means that the application is not waiting. */
     uint32_t before;
     uint32_t after;
-    /* The number of other applications that caused this position change. For KZ_CAUSE_OWN_RESTING,
-     * it is instead the number of times that the family missed its turn. */
+    /* The number of other applications that caused this position change. For KZ_CAUSE_OWN_RESTING
+     * (the application stopped receiving offers), it is instead the number of offers that the
+     * family has left unused. */
     uint32_t count;
-    uint8_t category; /* The new category, for KZ_CAUSE_OWN_RECLASSIFIED. */
-    /* The ratio in which first_priority and general applications are offered places, before the
-     * move (these two fields) and after it (the next two). */
+    /* The application's new category, if the cause is KZ_CAUSE_OWN_RECLASSIFIED (a change of
+     * category). */
+    uint8_t category;
+    /* The categories `first_priority` and `general` take turns to be offered places, in a fixed
+     * ratio such as 1:3. The two `old_` fields hold that ratio before this position change, and the
+     * other two hold it afterwards. */
     uint32_t old_first_priority;
     uint32_t old_general;
     uint32_t first_priority;
@@ -85,17 +91,18 @@ struct kz_move {
 };
 
 /* Returns true if the position changed by more than the number of applications that caused MOVE.
- * The explanation then adds a note.
+ * The explanation that the family reads then includes a note about the difference.
  *
- * For example, one application leaves the queue, but the position improves by two. This is possible
- * because the queue interleaves two categories in a fixed ratio. An application that advances
- * within its own category can thereby also overtake applications of the other category.
+ * For example, one application ahead leaves the queue, but the position improves by two. This is
+ * possible because two categories take turns in a fixed ratio. By moving up within its own
+ * category, an application can reach an earlier turn, and so also pass applications of the other
+ * category.
  */
 bool kz_move_has_between(const struct kz_move *move);
 
-/* The maximum number of moves (position changes with distinct causes) that one entry can produce.
- * It allows for the three stages of a `morning` entry and for the changes to the application
- * itself. */
+/* The maximum number of position changes (struct kz_move) that one ledger entry can produce for one
+ * application. A `morning` entry produces the most, because it processes three kinds of expired
+ * deadlines. Each kind can affect both the application itself and others in its queue. */
 #define KZ_MOVES_MAX 8
 
 struct kz_explainer;
@@ -105,10 +112,11 @@ struct kz_explainer *kz_explainer_create(uint64_t application);
 /* Frees EXPLAINER, which may be NULL. */
 void kz_explainer_destroy(struct kz_explainer *explainer);
 
-/* Resets the explainer for a new queue. COMING is the step (queue change) in which the application
- * enters that queue. The caller must then pass all steps of that queue to kz_explainer_take(),
- * starting with the queue's first step. */
-void kz_explainer_enter(struct kz_explainer *explainer, const struct kz_step *coming);
+/* Resets the explainer for the next queue in the application's history. ENTERING is the step (one
+ * recorded queue change) in which the application enters that queue. The caller must then pass all
+ * steps of that queue to kz_explainer_take(). This includes the steps before ENTERING, which are
+ * needed to count the applications ahead. */
+void kz_explainer_enter(struct kz_explainer *explainer, const struct kz_step *entering);
 
 /* Processes STEP, the next change to the queue. Returns true if the application left the queue in
  * order to enter another queue, or the same one with a new application date. The caller must then

@@ -25,15 +25,17 @@ static void report_moves(const struct traversal *traversal, const struct kz_step
         traversal->visit(traversal->context, step, &moves[i]);
 }
 
-/* Passes the recorded changes (steps) of one QUEUE to the explainer, up to the ledger index `to`.
- * If the application moves to another queue or gets a new date, the function stops there, and
- * returns the step with which the application re-enters a queue. Otherwise it returns NULL. */
+/* Passes the recorded changes (steps) of QUEUE to the explainer, up to the ledger index
+ * `traversal->to`, and returns NULL. Stops early if the application is taken out of the queue to
+ * get another queue or a new date. In that case, returns the step that inserts the application
+ * again. */
 static const struct kz_step *follow(const struct traversal *traversal, struct kz_queue_id queue)
 {
     const struct kz_step *rows = traversal->changes->rows;
     const struct kz_change_row_list *list = kz_change_rows_find(&traversal->changes->lists, queue);
-    /* The previous step. One entry can have several steps, and its position changes are reported
-     * together. They are therefore reported only when a step of the next entry is reached. */
+    /* The previous step. The position changes of one ledger entry are reported together, but an
+     * entry can have several steps. The loop compares each step with this one to detect where an
+     * entry ends. */
     const struct kz_step *last = NULL;
     KZ_ASSERT(list != NULL);
     for (uint32_t i = 0; i < list->count; i++) {
@@ -43,8 +45,8 @@ static const struct kz_step *follow(const struct traversal *traversal, struct kz
         if (step->index > traversal->to) break;
         if (last != NULL && last->index != step->index) report_moves(traversal, last);
         last = step;
-        /* An application that changes its queue or its date leaves and re-enters in two adjacent
-         * steps. */
+        /* A result of true means that this step took the application out of the queue, to give it
+         * another queue or date. The step that inserts it again is always the next row. */
         if (kz_explainer_take(traversal->explainer, step)) return step + 1;
     }
     if (last != NULL) report_moves(traversal, last);

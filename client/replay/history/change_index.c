@@ -103,8 +103,9 @@ static struct seal read_seal(const struct kz_change_index *changes, uint32_t row
     return seal;
 }
 
-/* Validates the checksum of the seal (commit record) at ROW. If it is correct, adds the rows since
- * the previous seal to the lists of their queues and returns true. */
+/* The row at ROW is a commit record (seal), which holds a checksum of the rows since the previous
+ * commit record. Returns false if that checksum is wrong. If it is right, adds each of those rows
+ * to the in-memory list of its queue and returns true. */
 static bool take_sealed(struct kz_change_index *changes, uint32_t row)
 {
     struct seal seal = read_seal(changes, row);
@@ -210,8 +211,9 @@ bool kz_change_index_is_open(const char *data)
     return is_open;
 }
 
-/* Returns true if the errno value CODE means that the disk works, but this process lacks the
- * permission, the space or the lock to use the file. */
+/* Returns true if the errno value CODE means that this process cannot use the file although the
+ * disk works. For example, permission is denied, the disk is full, or another process holds the
+ * lock. */
 static bool is_unavailable(int code)
 {
     return kz_file_classify(code) == KZ_USAGE || code == EPERM || code == EROFS || code == ENOSPC ||
@@ -246,7 +248,8 @@ static enum kz_status open_copy(const char *path, int *out_file, struct kz_error
     return status;
 }
 
-/* Opens and locks the file at PATH, or opens a copy if it is unavailable. */
+/* Opens and locks the index file at PATH. If another process holds the lock, or this process lacks
+ * the permission or the space to write the file, opens a private copy in memory instead. */
 static enum kz_status open_file(const char *path, int *out_file, struct kz_error *error)
 {
     int file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);

@@ -46,8 +46,10 @@ struct kz_change_index {
     struct kz_step *rows; /* The memory-mapped rows. The first row is the header. */
     uint32_t count;
     uint32_t capacity;
-    uint32_t sealed;   /* The number of rows up to and including the last seal (commit record). */
-    uint64_t checksum; /* The checksum in the last seal. It seeds the checksum of the next one. */
+    uint32_t sealed; /* The number of rows up to and including the last seal (commit record). */
+    /* The checksum in the file's last commit record (seal). It is the seed for the checksum in the
+     * next one, so the checksums form a chain. */
+    uint64_t checksum;
     /* The index of the last ledger entry whose changes are committed by a seal, or 0 if there is
      * none. */
     uint64_t end;

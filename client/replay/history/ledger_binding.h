@@ -12,7 +12,8 @@
 #include <stdint.h>
 
 struct kz_ledger_binding {
-    /* The device of the ledger file. The next fields are its inode and its creation time. */
+    /* The ledger file is identified by its device number, its inode number and its creation
+     * time. */
     uint64_t device;
     uint64_t inode;
     int64_t created_s;

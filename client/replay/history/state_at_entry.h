@@ -29,8 +29,9 @@ struct kz_history_state {
 enum kz_status kz_history_state_open(const char *data, struct kz_log *log, uint64_t at,
                                      struct kz_history_state *out_state, struct kz_error *error);
 
-/* Opens the newest state image at or before the entry AT, without replaying anything. Returns false
- * if there is no such image. */
+/* Loads the newest saved state (state image) of the ledger LOG at or before the entry AT. DATA is
+ * the ledger's data directory. No entries are replayed, so OUT_STATE may be older than AT. Returns
+ * false if there is no such image. */
 bool kz_history_state_near(const char *data, struct kz_log *log, uint64_t at,
                            struct kz_history_state *out_state);
 
@@ -40,9 +41,10 @@ typedef enum kz_status (*kz_history_state_visit)(void *context, const struct kz_
                                                  const struct kz_entry *entry,
                                                  struct kz_error *error);
 
-/* Applies the entries of LOG that follow STATE, up to and including the index TO. VISIT may be
- * NULL.
- * Errors: those of kz_history_state_open() and of VISIT. */
+/* Advances STATE by applying the next entries of LOG, up to and including the index TO. Calls VISIT
+ * after each entry, unless VISIT is NULL.
+ * Errors: KZ_NOT_FOUND if LOG ends before TO, KZ_CORRUPT, KZ_NEWER, KZ_IO or KZ_NO_MEMORY if an
+ * entry cannot be read or applied, and any error that VISIT returns. */
 enum kz_status kz_history_state_advance(struct kz_history_state *state, struct kz_log *log,
                                         uint64_t to, kz_history_state_visit visit, void *context,
                                         struct kz_error *error);

@@ -58,15 +58,16 @@ enum kz_status kz_history_image_save(const void *what, void *context,
 
 /* ---- Opening ---- */
 
-/* Returns true if the image with HEADER was made from the ledger LOG in the directory DATA, and its
- * last applied entry equals that ledger's entry INDEX. */
-static bool matches_ledger(const struct mirror_image_header *header, const char *data,
+/* Returns true if the image with HEADER belongs to the ledger LOG. The header must identify the
+ * ledger file in DIRECTORY. It must also describe LOG's entry at INDEX, with the same term and
+ * record hash. */
+static bool matches_ledger(const struct mirror_image_header *header, const char *directory,
                            struct kz_log *log, uint64_t index, struct kz_error *error)
 {
     struct kz_batch *batch = NULL;
     struct kz_ledger_binding ledger;
     uint32_t size = 0;
-    if (kz_ledger_binding_read(data, &ledger, error) != KZ_OK ||
+    if (kz_ledger_binding_read(directory, &ledger, error) != KZ_OK ||
         memcmp(&ledger, &header->ledger, sizeof ledger) != 0 || header->index != index ||
         kz_log_read(log, index, 1, SIZE_MAX, &batch, error) != KZ_OK)
         return false;
@@ -112,16 +113,17 @@ static bool open_machine(struct kz_image_reader *reader, const struct mirror_ima
            memcmp(state, header->state, sizeof state) == 0;
 }
 
-static bool open_image(const char *data, struct kz_log *log, uint64_t index, struct kz_arena *arena,
-                       struct kz_history_image *image, struct kz_error *error)
+static bool open_image(const char *directory, struct kz_log *log, uint64_t index,
+                       struct kz_arena *arena, struct kz_history_image *image,
+                       struct kz_error *error)
 {
     struct kz_image_file file;
     struct kz_image_reader reader;
-    if (kz_image_files_read(data, index, arena, &file, error) != KZ_OK ||
+    if (kz_image_files_read(directory, index, arena, &file, error) != KZ_OK ||
         kz_image_reader_init(&reader, file.area, file.size, &image->seed) != KZ_OK)
         return false;
     const struct mirror_image_header *header = kz_image_read(&reader, TAG_HEADER, sizeof *header);
-    if (header == NULL || !matches_ledger(header, data, log, index, error)) return false;
+    if (header == NULL || !matches_ledger(header, directory, log, index, error)) return false;
     image->index = index;
     image->term = header->term;
     image->record = header->record;
@@ -132,17 +134,17 @@ static bool open_image(const char *data, struct kz_log *log, uint64_t index, str
            open_machine(&reader, header, arena, image);
 }
 
-bool kz_history_image_open(const char *data, struct kz_log *log, uint64_t at,
+bool kz_history_image_open(const char *directory, struct kz_log *log, uint64_t at,
                            struct kz_arena *arena, struct kz_history_image *out_image,
                            struct kz_error *warning)
 {
     uint64_t indexes[KZ_IMAGE_FILES_MAX];
-    unsigned count = kz_image_files_list(data, indexes, warning);
+    unsigned count = kz_image_files_list(directory, indexes, warning);
     for (unsigned i = 0; i < count; i++) {
         struct kz_history_image image = {.index = 0};
         struct kz_error error = {.status = KZ_OK};
         if (indexes[i] > at) continue;
-        if (open_image(data, log, indexes[i], arena, &image, &error)) {
+        if (open_image(directory, log, indexes[i], arena, &image, &error)) {
             *out_image = image;
             return true;
         }

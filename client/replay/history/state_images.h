@@ -37,17 +37,22 @@ struct kz_history_image {
     struct kz_tiles *tiles;
 };
 
-/* Serializes IMAGE, which is a struct kz_history_image, by calling WRITE. This function is a
- * kz_fork_writer_save callback. */
+/* Serializes IMAGE, which must point to a struct kz_history_image. Each piece of the output is
+ * passed to WRITE, together with CONTEXT. IMAGE is a void pointer so that this function can be the
+ * callback of the forked child that writes the file. */
 enum kz_status kz_history_image_save(const void *image, void *context,
                                      enum kz_status (*write)(void *context, const void *bytes,
                                                              size_t size));
 
-/* Opens the newest image at or before the entry AT for the ledger LOG in the directory DATA. It is
- * read into ARENA, which must be empty. Returns false if there is no usable image. An image or a
- * directory that cannot be read is skipped, and is reported in WARNING unless that is NULL. The
- * cost is O(state), about 0.05 s for a million applications. */
-bool kz_history_image_open(const char *data, struct kz_log *log, uint64_t at,
+/* Loads the newest usable image of the ledger LOG at or before the entry AT. DIRECTORY holds the
+ * ledger and its images. The image is read into ARENA, which must be empty. Returns false if there
+ * is no such image.
+ *
+ * If an image or DIRECTORY cannot be read, it is skipped and WARNING, which may be NULL, receives
+ * the reason. The cost is linear in the size of the state, about 0.05 s for a million
+ * applications.
+ */
+bool kz_history_image_open(const char *directory, struct kz_log *log, uint64_t at,
                            struct kz_arena *arena, struct kz_history_image *out_image,
                            struct kz_error *warning);
 

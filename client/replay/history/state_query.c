@@ -24,7 +24,9 @@ static void fail(struct kezek_answer *answer, enum kezek_code code, const char *
     (void)snprintf(answer->text, sizeof answer->text, "%s", text);
 }
 
-/* Encodes the response of SIZE bytes as a node would, and decodes it as a client would. */
+/* Fills `session->answer` with the response to the session's query. The response is encoded with
+ * the node's code and then decoded with the client's, so it is the same as a node's would be. SIZE
+ * is the size of the encoded response. */
 static enum kezek_code reply(struct kz_state_query *session, size_t size)
 {
     const struct kz_query *query = &session->asked.query;

@@ -19,10 +19,10 @@ struct kz_state_query {
 void kz_state_query_init(struct kz_state_query *session, const struct kz_machine *machine);
 void kz_state_query_finish(struct kz_state_query *session);
 
-/* Responds to QUESTION as of the state's last entry. DATA is the struct kz_state_query, so that
- * this function can serve as a callback (client/lib/queries.h). The result is never NULL, and is
- * valid until the next query. Its code is KEZEK_USAGE for KEZEK_ASK_STATUS and KEZEK_ASK_MEMBERS,
- * which need a running node. */
+/* Runs the query QUESTION against the local state machine. DATA must point to a struct
+ * kz_state_query. It is a void pointer so that this function can be a kz_local_query_handler. The
+ * result is never NULL, and is valid until the next query. The queries KEZEK_ASK_STATUS and
+ * KEZEK_ASK_MEMBERS need a running node, so they fail with KEZEK_USAGE. */
 const struct kezek_answer *kz_state_query_answer(void *data, const struct kezek_question *question);
 
 #endif

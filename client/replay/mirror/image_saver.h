@@ -4,11 +4,11 @@
  * milliseconds.
  *
  * Invariants:
- * 1. Only one image is written at a time. It is kept once the child has exited successfully and the
- *    image's last entry is stored in the ledger.
- * 2. At most KZ_SAVED_IMAGES_MAX images are kept. When there are more, every second one is removed
- *    and the interval doubles. Every second image is also removed when the disk is short of
- *    space.
+ * 1. Only one image is written at a time. It gets its final file name only after the child has
+ *    succeeded and the ledger has stored all the entries that the image reflects.
+ * 2. At most KZ_SAVED_IMAGES_MAX images are kept. When there are more, every second image is
+ *    removed and the interval between images doubles. Every second image is also removed when the
+ *    disk is short of space.
  */
 #ifndef KZ_MIRROR_IMAGE_SAVER_H
 #define KZ_MIRROR_IMAGE_SAVER_H
@@ -36,12 +36,13 @@ struct kz_image_saver {
     void *context;
 };
 
-/* Starts SAVER, whose callbacks must already be set. DATA must outlive it. EVERY is the number of
- * entries between two images, or 0 for the default of 500,000. LAST is the entry index of the image
- * that the mirror started from, or 0 if it used none.
+/* Starts SAVER, whose callbacks must already be set. DATA is the mirror's data directory, and the
+ * string must outlive SAVER. EVERY is the number of entries between two images, or 0 for the
+ * default of 500,000. LAST is the entry index of the image that the mirror started from, or 0 if it
+ * used none.
  *
- * A mirror starts from its newest usable image. Any image file after LAST is therefore unusable,
- * and will be written again.
+ * The mirror started from its newest usable image, so any existing image with an index above LAST
+ * is unusable. The saver writes such images again.
  */
 void kz_image_saver_start(struct kz_image_saver *saver, uv_loop_t *loop, const char *data,
                           uint64_t every, uint64_t last);
@@ -57,8 +58,8 @@ void kz_image_saver_save(struct kz_image_saver *saver, const struct kz_history_i
  * name. */
 void kz_image_saver_note_stored(struct kz_image_saver *saver, uint64_t stored);
 
-/* Kills the child, if one is running, and removes its unfinished image. The caller must close the
- * handle `ended`. */
+/* Kills the child process that writes an image, if one is running, and removes the unfinished
+ * image. The caller must still close the saver's libuv handle for SIGCHLD. */
 void kz_image_saver_finish(struct kz_image_saver *saver);
 
 #endif

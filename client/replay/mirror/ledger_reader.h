@@ -10,7 +10,8 @@
 
 /* A run of consecutive entries, with the result and the Merkle leaf hash of each. */
 struct kz_mirror_chunk {
-    /* The entries. NULL means the end of the range, or a failure if `error` is set. */
+    /* The entries of the chunk. It is NULL when reading has ended, either because all requested
+     * entries were read or because of the failure in `error`. */
     struct kz_batch *batch;
     uint8_t *results;
     uint8_t (*leaves)[KZ_HASH_SIZE];

@@ -35,7 +35,8 @@ struct kz_mirror_writer {
     bool is_draining;
     uint64_t stored;       /* The index of the last entry on disk. */
     struct kz_error error; /* The outcome of the last completed write. */
-    /* The outcome of the write in progress. The pool thread owns it. */
+    /* The outcome of the write in progress. Only the thread that performs the write may access this
+     * field until the write completes. */
     struct kz_error written;
     /* The non-fatal I/O errors that occurred during the last completed write. */
     struct kz_log_warnings warnings;

@@ -13,7 +13,8 @@
 
 #define UNSTORED_MAX ((size_t)64 << 20) /* Receiving pauses above this many unstored bytes. */
 #define UNSTORED_LOW ((size_t)8 << 20)  /* Receiving resumes at this many unstored bytes. */
-/* The number of rows for which the queue change index keeps disk space allocated in advance. */
+/* The queue change index keeps disk space allocated for this many more rows. If that space is not
+ * available, the mirror pauses receiving entries. */
 #define RESERVED_STEPS 65536
 #define RETRY_MS       5000 /* The retry interval after a full disk. */
 
@@ -123,19 +124,20 @@ static void on_cluster_mismatch(void *data, uint64_t ledger_end,
     if (error.status != before) log_event(mirror, KZ_LEVEL_ERROR, mirror->cluster_mismatch.text);
 }
 
-/* Handles the news that the nodes have the mirror's last entry. If they lacked it before, this
- * clears the recorded mismatch and logs the recovery. */
-static void rejoin(struct kz_mirror *mirror)
+/* Called whenever a node confirms that its ledger contains the mirror's last entry. If the nodes
+ * were known to lack that entry, clears the recorded mismatch and logs the recovery. */
+static void clear_cluster_mismatch(struct kz_mirror *mirror)
 {
     if (mirror->cluster_mismatch.status == KZ_OK) return;
     mirror->cluster_mismatch = (struct kz_error){.status = KZ_OK};
     log_event(mirror, KZ_LEVEL_INFO, "the nodes have the entries of this copy again");
 }
 
-/* Stops the mirror because the entry at OFFSET in BATCH, which the node sent with RESULT, failed
- * verification. */
-static void refuse(struct kz_mirror *mirror, const struct kz_batch *batch, uint32_t offset,
-                   uint8_t result, const struct kz_error *error)
+/* Saves a divergence report and stops the mirror, because the entry at OFFSET in BATCH failed
+ * verification. RESULT is the result that the node reported for the entry, and ERROR describes the
+ * failure. */
+static void stop_at_divergence(struct kz_mirror *mirror, const struct kz_batch *batch,
+                               uint32_t offset, uint8_t result, const struct kz_error *error)
 {
     uint8_t buffer[KZ_RECORD_SIZE_MAX];
     struct kz_divergence_report difference = {
@@ -186,10 +188,10 @@ static void pause_receiving(struct kz_mirror *mirror)
     kz_receiver_stop(&mirror->receiver);
 }
 
-/* Saves an image of the state after BATCH, if one is due. The queue change index is committed
- * (sealed) up to the same entry first, because a restart can only use an image whose entries are
- * all in that index. */
-static void save(struct kz_mirror *mirror, const struct kz_batch *batch)
+/* Saves a state image if one is due. BATCH must end with the last applied entry. The queue change
+ * index is first committed up to that entry, because a restart ignores any image that is ahead of
+ * the index. */
+static void save_image_if_due(struct kz_mirror *mirror, const struct kz_batch *batch)
 {
     struct kz_error error;
     if (batch->count == 0 || !kz_image_saver_is_due(&mirror->saver, kz_batch_end(batch) - 1))
@@ -210,7 +212,7 @@ static void on_saver_free(void *data)
     const struct kz_batch *last = mirror->receiver.last;
     if (last != NULL && !mirror->is_closing && mirror->stopped.status == KZ_OK &&
         kz_batch_end(last) - 1 == kz_mirror_applied(mirror))
-        save(mirror, last);
+        save_image_if_due(mirror, last);
 }
 
 static void proceed_closing(struct kz_mirror *mirror);
@@ -235,9 +237,10 @@ static void on_checkpoint_state(void *context, void *data, struct kz_history_sta
     }
 }
 
-/* Starts to verify the last checkpoint that signs queue positions. The prover compares it with the
- * mirror's own positions as of that checkpoint. The mirror keeps no copy of its positions while it
- * is catching up. If the copy is missing, the state at that checkpoint is rebuilt first. */
+/* Starts to check that the queue positions in the newest checkpoint that signs positions equal the
+ * mirror's own. This needs the waiting applications as of that checkpoint. Normally the replica has
+ * kept a copy of them. It makes no copies while it is catching up, and in that case the earlier
+ * state is first rebuilt from the ledger. */
 static void prove_positions(struct kz_mirror *mirror)
 {
     struct kz_replica *replica = &mirror->replica;
@@ -258,7 +261,7 @@ static void prove_positions(struct kz_mirror *mirror)
 
 static void on_current(void *data)
 {
-    rejoin(data);
+    clear_cluster_mismatch(data);
     prove_positions(data);
 }
 
@@ -276,9 +279,9 @@ static void on_agreed_state(void *context, void *data, struct kz_history_state *
     if (mirror->is_closing) proceed_closing(mirror);
 }
 
-/* Undoes the entry at which the mirror diverged from the nodes. That entry has already been
- * applied, so this waits until all earlier entries are stored, and then rebuilds the state from
- * them. */
+/* Undoes the entry at which the mirror diverged from the nodes. That entry was applied to the
+ * state, but is not stored in the ledger. The state is therefore rebuilt from the stored entries.
+ * Does nothing until all the entries before the diverging one are on disk. */
 static void roll_back(struct kz_mirror *mirror)
 {
     uint64_t agreed = mirror->writer.stored;
@@ -295,16 +298,16 @@ static void on_batch(void *data, struct kz_batch *batch, const uint8_t *results)
     struct kz_mirror *mirror = data;
     uint32_t taken = 0;
     struct kz_error error = {.status = KZ_OK};
-    rejoin(mirror);
+    clear_cluster_mismatch(mirror);
     mirror->replica.copies_waiting = mirror->receiver.is_current;
     enum kz_status status = kz_replica_take(&mirror->replica, batch, results, NULL, &taken, &error);
     if (status == KZ_MISMATCH) {
-        refuse(mirror, batch, taken, results[taken], &error);
+        stop_at_divergence(mirror, batch, taken, results[taken], &error);
     } else if (status != KZ_OK) {
         stop(mirror, &error);
     }
     if (taken < batch->count) batch = cut(batch, taken);
-    if (status == KZ_OK) save(mirror, batch);
+    if (status == KZ_OK) save_image_if_due(mirror, batch);
     kz_mirror_writer_put(&mirror->writer, batch, results);
     prove_positions(mirror);
     if (status != KZ_OK) {
@@ -362,7 +365,7 @@ static void on_chunk(void *data, const struct kz_mirror_chunk *chunk)
         (void)kz_mirror_reader_stop(&mirror->reader);
         stop(mirror, &error);
     } else {
-        save(mirror, chunk->batch);
+        save_image_if_due(mirror, chunk->batch);
         kz_image_saver_note_stored(&mirror->saver, mirror->writer.stored);
     }
     kz_index_waits_complete(&mirror->waits, kz_mirror_applied(mirror));
@@ -416,7 +419,8 @@ static void proceed_closing(struct kz_mirror *mirror)
  * not have to rebuild its newest rows. */
 static void seal(struct kz_mirror *mirror)
 {
-    struct kz_error error; /* Ignored, because the next start rebuilds the missing rows. */
+    /* A failure is ignored: the next start rebuilds the uncommitted rows of the index. */
+    struct kz_error error;
     const struct kz_batch *last = mirror->receiver.last;
     if (last != NULL && kz_batch_end(last) - 1 == kz_mirror_applied(mirror))
         (void)kz_change_index_seal(&mirror->directory.changes, last, &error);
@@ -440,7 +444,7 @@ static void refuse_positions(struct kz_mirror *mirror, const struct kz_error *er
     struct kz_divergence_report difference = {
         .index = index, .text = error->text, .node = mirror->receiver.node};
     if (kz_log_read(mirror->directory.log, index, 1, SIZE_MAX, &batch, &failure) != KZ_OK) {
-        stop(mirror, error); /* The checkpoint entry is not on disk yet, so no report is saved. */
+        stop(mirror, error); /* No report is saved: the checkpoint cannot be read from disk yet. */
         return;
     }
     difference.sent.term = difference.own.term = kz_batch_term(batch, 0);

@@ -89,10 +89,10 @@ uint64_t kz_mirror_applied(const struct kz_mirror *mirror);
 /* Returns true if the mirror has caught up with its node and is still connected. */
 bool kz_mirror_is_current(const struct kz_mirror *mirror);
 
-/* Counts a failed read, write or sync in the mirror's directory that does not stop the mirror, and
- * logs a warning at most once a second. The mirror calls this for its auxiliary files: state
- * images, the queue change index and the ledger's high-water mark. Callers use it when their own
- * reads of kz_mirror_log() fail. */
+/* Counts a non-fatal I/O error in the mirror's directory, and logs a warning at most once a second.
+ * The mirror itself calls this when it cannot read, write or sync an auxiliary file: a state image,
+ * the queue change index, or the file that records how far the ledger was written. The mirror's
+ * owner calls this when it fails to read the ledger that kz_mirror_log() returns. */
 void kz_mirror_note_disk_error(struct kz_mirror *mirror, const struct kz_error *error);
 uint64_t kz_mirror_disk_error_count(const struct kz_mirror *mirror);
 
@@ -105,11 +105,12 @@ uint64_t kz_mirror_disk_error_count(const struct kz_mirror *mirror);
 enum kz_status kz_mirror_stopped(const struct kz_mirror *mirror, const char **out_text);
 
 /* Reports whether the nodes lack the mirror's last entry, for example because they were restored
- * from a backup. The mirror's state then differs from the cluster's, and must not be shown to
- * users. OUT_TEXT, which may be NULL, receives recovery instructions. The result is:
+ * from a backup. In that case the mirror's state differs from the cluster's, and must not be shown
+ * to users. OUT_TEXT, which may be NULL, receives recovery instructions. The result is:
  * - KZ_OK if no mismatch is known.
- * - KZ_NOT_FOUND if the nodes' ledger ends before that entry.
- * - KZ_MISMATCH if the nodes have a different entry at that index. Both versions were saved. */
+ * - KZ_NOT_FOUND if the nodes' ledger ends before the mirror's last entry.
+ * - KZ_MISMATCH if the nodes have a different entry at that index. Both versions of the entry were
+ *   saved to a file in the mirror's directory. */
 enum kz_status kz_mirror_cluster_mismatch(const struct kz_mirror *mirror, const char **out_text);
 
 /* Calls CALLBACK once, as soon as the entry INDEX is applied, or immediately if it already is. This
@@ -137,11 +138,15 @@ bool kz_mirror_steps(struct kz_mirror *mirror, struct kz_queue_id queue,
 typedef void (*kz_mirror_state_callback)(void *data, const struct kz_machine *machine,
                                          const struct kz_error *error);
 
-/* Rebuilds the state after the entry AT on the thread pool, and then calls CALLBACK, possibly after
- * kz_mirror_close() was called. AT must not exceed kz_mirror_stored(). This takes a few tenths of a
- * second. Use client/replay/history/time_search.h to find AT for a given time, and
+/* Rebuilds the state as of the entry AT, and passes it to CALLBACK. AT must not exceed
+ * kz_mirror_stored(). The work runs on the thread pool and takes a few tenths of a second. CALLBACK
+ * is called even if kz_mirror_close() is called in the meantime.
+ *
+ * Use client/replay/history/time_search.h to find AT for a given time, and
  * client/replay/history/state_query.h to run queries on the state.
- * Errors: CALLBACK receives those of kz_history_state_open(). */
+ *
+ * Errors: CALLBACK receives those of kz_history_state_open().
+ */
 void kz_mirror_state_at(struct kz_mirror *mirror, uint64_t at, kz_mirror_state_callback callback,
                         void *data);
 
@@ -149,8 +154,9 @@ void kz_mirror_state_at(struct kz_mirror *mirror, uint64_t at, kz_mirror_state_c
  * until control returns to the event loop. */
 const struct kz_verified_checkpoint *kz_mirror_checkpoint(const struct kz_mirror *mirror);
 
-/* Like kz_mirror_checkpoint(), but returns the last verified checkpoint that also signs the
- * applications' queue positions. */
+/* Returns the last verified checkpoint that signs the applications' queue positions, which only
+ * some checkpoints do. Its `entry` is 0 if there is none yet. The pointer is valid until control
+ * returns to the event loop. */
 const struct kz_verified_checkpoint *kz_mirror_positions_checkpoint(const struct kz_mirror *mirror);
 
 /* Writes a proof that the last verified checkpoint includes the entry INDEX. This takes about 20

@@ -25,7 +25,8 @@ struct kz_mirror {
     struct kz_prover prover;
     struct kz_image_saver saver;
     uint32_t rebuild_count; /* The number of earlier states that are being rebuilt. */
-    /* Called after an earlier state was rebuilt, so that a pending close can continue. */
+    /* Called when the thread pool has finished rebuilding an earlier state. kz_mirror_close() waits
+     * for such work, so this callback lets the closing continue. */
     void (*on_ended)(void *mirror);
     /* True while receiving is paused, because too many entries are unstored or the disk is full. */
     bool is_paused;

@@ -6,8 +6,9 @@
 
 #include <string.h>
 
-/* After a mismatch, fills `own` with the checkpoint that the mirror's own positions would produce,
- * for the divergence report. */
+/* Called when the nodes signed queue positions that differ from the mirror's. Copies their
+ * checkpoint to `prover->own`, and replaces the hash of the positions with the mirror's hash. The
+ * divergence report shows both versions. */
 static void compute_expected(struct kz_prover *prover)
 {
     const struct kz_waiting_copy *waiting = &prover->waiting;
@@ -43,14 +44,14 @@ static void on_made(uv_work_t *work, int status)
     prover->on_made(prover->data, &prover->error);
 }
 
-void kz_prover_take(struct kz_prover *prover, const struct kz_verified_checkpoint *vouched,
+void kz_prover_take(struct kz_prover *prover, const struct kz_verified_checkpoint *to_check,
                     struct kz_waiting_copy *waiting)
 {
     if (prover->is_busy) return;
     prover->is_busy = true;
-    prover->entry_made = vouched->entry;
-    prover->checkpoint = vouched->checkpoint;
-    memcpy(prover->cluster, vouched->cluster, sizeof prover->cluster);
+    prover->entry_made = to_check->entry;
+    prover->checkpoint = to_check->checkpoint;
+    memcpy(prover->cluster, to_check->cluster, sizeof prover->cluster);
     prover->waiting = *waiting;
     *waiting = (struct kz_waiting_copy){0};
     prover->work.data = prover;

@@ -17,13 +17,16 @@ struct kz_prover {
     struct kz_proved_positions *positions;
     uint64_t entry; /* The index of the checkpoint entry that signs `positions`. */
     bool is_busy;
-    /* The pool thread owns the following fields, up to `error`, while `is_busy` is set. */
+    /* The inputs and results of the verification in progress, from this field to `error`. The
+     * thread pool owns them while `is_busy` is set. This field is the ledger index of the
+     * checkpoint being verified. */
     uint64_t entry_made;
     uint8_t cluster[KZ_ID_SIZE];
     struct kz_checkpoint_fields checkpoint;
     struct kz_waiting_copy waiting;
     struct kz_proved_positions *made;
-    /* After a mismatch, the values that the checkpoint should have had. */
+    /* The checkpoint as it would be with the mirror's own queue positions. It is set only if the
+     * nodes signed different positions. */
     struct kz_checkpoint_fields own;
     struct kz_error error;
     /* Called on the loop after each verification. The status is KZ_MISMATCH if the nodes signed
@@ -32,10 +35,11 @@ struct kz_prover {
     void *data;
 };
 
-/* Starts to verify that the checkpoint VOUCHED signs the positions in WAITING, which is the
- * mirror's copy of the waiting applications at that checkpoint. Takes ownership of WAITING. Does
- * nothing while the previous verification is in progress. */
-void kz_prover_take(struct kz_prover *prover, const struct kz_verified_checkpoint *vouched,
+/* Starts to check, on the thread pool, that the checkpoint TO_CHECK signs the same queue positions
+ * as the mirror computed. WAITING is the mirror's copy of the waiting applications as of that
+ * checkpoint, and the prover takes ownership of it. If the previous check is still running, this
+ * does nothing and the caller keeps WAITING. */
+void kz_prover_take(struct kz_prover *prover, const struct kz_verified_checkpoint *to_check,
                     struct kz_waiting_copy *waiting);
 
 /* Frees the prover's memory. No verification may be in progress. */

@@ -24,8 +24,8 @@ static uint8_t result_of(const char *name)
     return result;
 }
 
-/* Returns a report that pairs the node's ENTRY with the mirror's entry at the same index, if it has
- * one. */
+/* Returns a divergence report for ENTRY, which the node sent. TEXT describes the divergence. If the
+ * mirror has its own entry at the same index, the report includes that entry too. */
 static struct kz_divergence_report compare(const struct kz_receiver *receiver,
                                            const struct kezek_entry *entry, const char *text)
 {
@@ -103,8 +103,8 @@ static void on_end(struct kz_receiver *receiver, const struct kezek_watch_end *e
 static void on_entries(void *data, const struct kezek_entry *entries, uint32_t count)
 {
     struct kz_receiver *receiver = data;
-    /* The receiver may have been stopped while libkezek was still delivering the entries of one
-     * message. */
+    /* libkezek can call this function several times for one network message. An earlier call may
+     * have stopped the receiver, and the remaining entries are then ignored. */
     if (receiver->handle == NULL) return;
     if (entries == NULL) {
         on_end(receiver, kezek_client_watch_end(kezek_uv_client(receiver->handle)));

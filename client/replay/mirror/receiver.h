@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Receives the applied entries, in order, from any node of the cluster.
  *
- * Invariant: each batch begins directly after the mirror's last entry. Batches are received only if
- * the nodes' ledger contains that same entry. Otherwise the receiver keeps retrying until the nodes
- * have it.
+ * Invariant: each batch begins directly after the mirror's last entry. If the nodes' ledger does
+ * not contain that last entry, nothing is received, and the receiver retries until it does.
  */
 #ifndef KZ_MIRROR_RECEIVER_H
 #define KZ_MIRROR_RECEIVER_H
@@ -30,8 +29,9 @@ struct kz_receiver {
     void (*on_current)(void *data); /* Called when the mirror has caught up with the node. */
     /* Called when the node sends an entry that cannot follow the mirror's entries. */
     void (*on_difference)(void *data, const struct kz_divergence_report *difference);
-    /* Called when the nodes lack the mirror's last entry. If DIFFERENCE is NULL, their ledger ends
-     * at LEDGER_END. Otherwise, they have a different entry at that index. */
+    /* Called when the nodes lack the mirror's last entry. If they have a different entry at the
+     * same index, DIFFERENCE holds both versions. If their ledger is shorter than the mirror's,
+     * DIFFERENCE is NULL and LEDGER_END is their last index. */
     void (*on_cluster_mismatch)(void *data, uint64_t ledger_end,
                                 const struct kz_divergence_report *difference);
     void (*on_event)(void *data, enum kz_logger_level level, const char *text);

@@ -10,8 +10,8 @@
 #include <sys/random.h>
 
 #define PREFETCH_COUNT 16 /* The number of entries that are decoded and prefetched together. */
-/* The number of entries after which the queue change index is committed (sealed). Rows that are not
- * committed at a crash are rebuilt at the next start. */
+/* The queue change index is committed to its file each time that about this many entries have been
+ * applied. After a crash, the next start rebuilds the rows that were not committed. */
 #define SEAL_EVERY 65536
 
 static uint64_t generate_seed(void)
@@ -130,7 +130,7 @@ static enum kz_status verify(struct kz_replica *replica, const struct kz_mirror_
     };
     enum kz_status status = kz_checkpoint_verifier_take(replica->verifier, &examined, error);
     if (status == KZ_CORRUPT)
-        status = error->status = KZ_MISMATCH; /* The node's data is wrong, not the local copy. */
+        status = error->status = KZ_MISMATCH; /* The node is at fault, not the mirror's disk. */
     if (status == KZ_OK && entry->type == KZ_BARRIER) copy_waiting(replica, applied->index);
     return status;
 }

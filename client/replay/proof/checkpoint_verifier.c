@@ -11,9 +11,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The number of recent `barrier` entries whose values are kept. A checkpoint normally refers to the
- * newest barrier, but it can refer to an earlier one if the leader changed in between. */
-#define POINTS_KEPT 4
+/* The number of recent `barrier` entries for which the Merkle root and the members are kept. A
+ * checkpoint normally signs the ledger as of the newest barrier. It can use an older one if the
+ * leader changed before the checkpoint was written. */
+#define BARRIERS_KEPT 4
 
 struct signing_member {
     uint64_t id;
@@ -26,9 +27,9 @@ struct members {
     struct signing_member items[KZ_MEMBERS_MAX];
 };
 
-/* The Merkle root and the cluster members as of a `barrier` entry, which a later checkpoint may
- * refer to. */
-struct checkpoint_point {
+/* The Merkle root and the cluster members as of one `barrier` entry. A later checkpoint signs the
+ * ledger up to that entry, so these are kept in order to verify it. */
+struct barrier_info {
     uint64_t at; /* The barrier's index, or 0 if this slot is unused. */
     uint8_t root[KZ_HASH_SIZE];
     struct members members;
@@ -37,17 +38,21 @@ struct checkpoint_point {
 struct kz_checkpoint_verifier {
     const struct kz_trusted_cluster *cluster_file;
     struct kz_digests *digests;
-    struct checkpoint_point points[POINTS_KEPT];
-    unsigned next_point;
+    struct barrier_info barriers[BARRIERS_KEPT];
+    unsigned next_barrier;
     uint8_t cluster[KZ_ID_SIZE]; /* The current cluster id. */
     struct members members;      /* The current cluster members. */
-    /* The cluster members that the last trusted checkpoint vouches for. */
+    /* The cluster members as of the last trusted checkpoint. That checkpoint authenticates their
+     * keys, so they are trusted to sign the next one. */
     struct members learned;
-    /* The values that the last `digest` or `checkpoint` entry should have contained. */
+    /* The hashes that the last `digest` or `checkpoint` entry should have contained, according to
+     * the local replay. */
     struct kz_checkpoint_fields expected;
     /* The last checkpoint that is correctly signed with the node keys that the ledger lists. */
     struct kz_verified_checkpoint last;
-    struct kz_verified_checkpoint trusted; /* The last valid checkpoint that is also trusted. */
+    /* The last valid checkpoint whose signers can be traced back to the cluster file. Without a
+     * cluster file, it is the same as `last`. */
+    struct kz_verified_checkpoint trusted;
     /* The last trusted checkpoint that also signs the queue positions. */
     struct kz_verified_checkpoint with_positions;
 };
@@ -194,11 +199,11 @@ static enum kz_status report_root_mismatch(const struct kz_checkpoint_verifier *
                         from, at < index ? at : index, index);
 }
 
-static const struct checkpoint_point *find_point(const struct kz_checkpoint_verifier *verifier,
-                                                 uint64_t at)
+static const struct barrier_info *find_barrier(const struct kz_checkpoint_verifier *verifier,
+                                               uint64_t at)
 {
-    for (unsigned i = 0; i < POINTS_KEPT; i++) {
-        if (verifier->points[i].at == at) return &verifier->points[i];
+    for (unsigned i = 0; i < BARRIERS_KEPT; i++) {
+        if (verifier->barriers[i].at == at) return &verifier->barriers[i];
     }
     return NULL;
 }
@@ -206,15 +211,15 @@ static const struct checkpoint_point *find_point(const struct kz_checkpoint_veri
 /* ---- 3. The results and the state ---- */
 
 static void record_expected(struct kz_checkpoint_verifier *verifier,
-                            const struct kz_digest_value *value)
+                            const struct kz_digest_value *computed)
 {
-    const struct checkpoint_point *point = find_point(verifier, value->at);
+    const struct barrier_info *barrier = find_barrier(verifier, computed->at);
     struct kz_checkpoint_fields *expected = &verifier->expected;
-    expected->at = value->at;
-    expected->version = value->version;
-    memcpy(expected->state, value->state, KZ_ID_SIZE);
-    memcpy(expected->results, value->results, KZ_HASH_SIZE);
-    if (point != NULL) memcpy(expected->root, point->root, KZ_HASH_SIZE);
+    expected->at = computed->at;
+    expected->version = computed->version;
+    memcpy(expected->state, computed->state, KZ_ID_SIZE);
+    memcpy(expected->results, computed->results, KZ_HASH_SIZE);
+    if (barrier != NULL) memcpy(expected->root, barrier->root, KZ_HASH_SIZE);
 }
 
 static enum kz_status check_claim(struct kz_checkpoint_verifier *verifier, uint64_t index,
@@ -248,14 +253,13 @@ static enum kz_status check_claim(struct kz_checkpoint_verifier *verifier, uint6
 
 /* ---- Trust, and the processing of entries ---- */
 
-/* Returns true if a checkpoint that the voters in NOW signed can be trusted, given that the members
- * in BEFORE are trusted. The voters may differ by at most one change: a non-voting member of BEFORE
- * was promoted, or a voter was removed. A cluster makes at most one such change between two
- * checkpoints (docs/internals/node.md, "The chain of signers").
- *
- * NOW must also have at least two voters. Otherwise, one of two trusted voters could forge the
- * removal of the other, and then sign checkpoints alone.
- */
+/* Returns true if the voters in NOW can be trusted to sign a checkpoint, given that the members in
+ * BEFORE are trusted. Two conditions must hold:
+ * 1. The voters differ by at most one change: a non-voting member of BEFORE was promoted, or a
+ *    voter was removed. A cluster makes at most one such change between two checkpoints
+ *    (docs/internals/node.md, "The chain of signers").
+ * 2. NOW has at least two voters. If one were enough, either voter of a two-node cluster could
+ *    forge the removal of the other, and then sign checkpoints alone. */
 static bool is_successor(const struct members *before, const struct members *now)
 {
     unsigned voters = 0;
@@ -292,12 +296,12 @@ static bool is_trusted(const struct kz_checkpoint_verifier *verifier,
            is_successor(&verifier->learned, &verifier->members);
 }
 
-/* Records the valid CHECKPOINT, which refers to the barrier entry POINT. If the checkpoint is
- * trusted, so are all entries up to that barrier. The cluster members as of the barrier are then
- * trusted to sign the next checkpoint. A member that was added after the barrier is not trusted
- * yet, because no checkpoint covers its `membership` entry. */
+/* Records that CHECKPOINT, the entry at INDEX, is valid. It signs the ledger up to the earlier
+ * entry BARRIER. If its signers are trusted, the cluster members as of BARRIER become trusted to
+ * sign the next checkpoint. A member that joined after BARRIER does not, because no checkpoint
+ * covers the entry that added it yet. */
 static void record_valid(struct kz_checkpoint_verifier *verifier, uint64_t index,
-                         const struct checkpoint_point *point,
+                         const struct barrier_info *barrier,
                          const struct kz_checkpoint_fields *checkpoint, struct kz_signers signers)
 {
     struct kz_verified_checkpoint *last = &verifier->last;
@@ -305,10 +309,10 @@ static void record_valid(struct kz_checkpoint_verifier *verifier, uint64_t index
     last->checkpoint = *checkpoint;
     last->signers = signers;
     memcpy(last->cluster, verifier->cluster, KZ_ID_SIZE);
-    struct kz_verified_checkpoint vouched = *last;
-    if (!is_trusted(verifier, &vouched)) return;
-    verifier->trusted = vouched;
-    verifier->learned = point->members;
+    struct kz_verified_checkpoint to_trust = *last;
+    if (!is_trusted(verifier, &to_trust)) return;
+    verifier->trusted = to_trust;
+    verifier->learned = barrier->members;
     if (checkpoint->queues > 0) verifier->with_positions = verifier->trusted;
 }
 
@@ -319,17 +323,17 @@ static enum kz_status check_checkpoint(struct kz_checkpoint_verifier *verifier, 
 {
     struct kz_signers signers;
     struct kz_checkpoint_fields *expected = &verifier->expected;
-    const struct checkpoint_point *point = find_point(verifier, checkpoint->at);
+    const struct barrier_info *barrier = find_barrier(verifier, checkpoint->at);
 
     enum kz_status status = check_signatures(verifier, index, checkpoint, &signers, error);
     if (status != KZ_OK) return status;
     status = check_claim(verifier, index, claimed, error);
-    if (point == NULL || memcmp(point->root, checkpoint->root, KZ_HASH_SIZE) != 0)
+    if (barrier == NULL || memcmp(barrier->root, checkpoint->root, KZ_HASH_SIZE) != 0)
         return report_root_mismatch(verifier, index, checkpoint->at, error);
     if (status != KZ_OK) return status;
     expected->queues = checkpoint->queues;
     memcpy(expected->positions, checkpoint->positions, KZ_HASH_SIZE);
-    record_valid(verifier, index, point, checkpoint, signers);
+    record_valid(verifier, index, barrier, checkpoint, signers);
     return KZ_OK;
 }
 
@@ -350,21 +354,21 @@ static void record_members(struct kz_checkpoint_verifier *verifier,
     }
 }
 
-static void record_point(struct kz_checkpoint_verifier *verifier,
-                         const struct kz_verifier_entry *entry)
+static void record_barrier(struct kz_checkpoint_verifier *verifier,
+                           const struct kz_verifier_entry *entry)
 {
     uint8_t state[KZ_ID_SIZE];
     uint32_t rules = kz_machine_rules(entry->machine);
-    struct checkpoint_point *point = &verifier->points[verifier->next_point];
+    struct barrier_info *barrier = &verifier->barriers[verifier->next_barrier];
 
     kz_machine_digest(entry->machine, state);
     kz_digests_record_point(verifier->digests, rules, state);
     if (rules < KZ_RULES_WITH_CHECKPOINTS) return;
     KZ_ASSERT(entry->root != NULL);
-    verifier->next_point = (verifier->next_point + 1) % POINTS_KEPT;
-    point->at = entry->index;
-    memcpy(point->root, entry->root, KZ_HASH_SIZE);
-    point->members = verifier->members;
+    verifier->next_barrier = (verifier->next_barrier + 1) % BARRIERS_KEPT;
+    barrier->at = entry->index;
+    memcpy(barrier->root, entry->root, KZ_HASH_SIZE);
+    barrier->members = verifier->members;
 }
 
 enum kz_status kz_checkpoint_verifier_take(struct kz_checkpoint_verifier *verifier,
@@ -385,7 +389,7 @@ enum kz_status kz_checkpoint_verifier_take(struct kz_checkpoint_verifier *verifi
     if (entry->entry->type == KZ_MEMBERSHIP) record_members(verifier, &entry->entry->membership);
     kz_digests_record(verifier->digests, entry->index, entry->entry->type, entry->result);
     if (kz_digests_is_point(verifier->digests, kz_machine_rules(entry->machine)))
-        record_point(verifier, entry);
+        record_barrier(verifier, entry);
     return KZ_OK;
 }
 
@@ -393,12 +397,14 @@ enum kz_status kz_checkpoint_verifier_take(struct kz_checkpoint_verifier *verifi
 
 #define TAG_VERIFIER 0x33415845U /* The ASCII characters "EXA3". */
 
-/* The saved state. It is stored in its in-memory layout, because an image is read only by the
- * version of the program that wrote it. */
+/* The verifier's state as it is stored in a state image. The struct is written without encoding,
+ * because only the program version that wrote an image reads it. */
 struct saved {
-    uint64_t points[POINTS_KEPT]; /* The ledger index of each recorded barrier. */
-    uint8_t roots[POINTS_KEPT][KZ_HASH_SIZE];
-    uint64_t next_point;
+    /* The ledger indexes of the recent `barrier` entries, up to which a later checkpoint may sign
+     * the ledger. */
+    uint64_t barriers[BARRIERS_KEPT];
+    uint8_t roots[BARRIERS_KEPT][KZ_HASH_SIZE];
+    uint64_t next_barrier;
     struct members members;
     uint8_t cluster[KZ_ID_SIZE];
     struct kz_verified_checkpoint last;
@@ -411,11 +417,11 @@ void kz_checkpoint_verifier_save(const struct kz_checkpoint_verifier *verifier,
 {
     struct saved saved;
     memset(&saved, 0, sizeof saved);
-    for (unsigned i = 0; i < POINTS_KEPT; i++) {
-        saved.points[i] = verifier->points[i].at;
-        memcpy(saved.roots[i], verifier->points[i].root, KZ_HASH_SIZE);
+    for (unsigned i = 0; i < BARRIERS_KEPT; i++) {
+        saved.barriers[i] = verifier->barriers[i].at;
+        memcpy(saved.roots[i], verifier->barriers[i].root, KZ_HASH_SIZE);
     }
-    saved.next_point = verifier->next_point;
+    saved.next_barrier = verifier->next_barrier;
     saved.members = verifier->members;
     memcpy(saved.cluster, verifier->cluster, KZ_ID_SIZE);
     saved.last = verifier->last;
@@ -429,13 +435,14 @@ bool kz_checkpoint_verifier_restore(struct kz_checkpoint_verifier *verifier,
                                     struct kz_image_reader *reader)
 {
     const struct saved *saved = kz_image_read(reader, TAG_VERIFIER, sizeof *saved);
-    if (saved == NULL || saved->members.count > KZ_MEMBERS_MAX || saved->next_point >= POINTS_KEPT)
+    if (saved == NULL || saved->members.count > KZ_MEMBERS_MAX ||
+        saved->next_barrier >= BARRIERS_KEPT)
         return false;
-    for (unsigned i = 0; i < POINTS_KEPT; i++) {
-        verifier->points[i] = (struct checkpoint_point){.at = saved->points[i]};
-        memcpy(verifier->points[i].root, saved->roots[i], KZ_HASH_SIZE);
+    for (unsigned i = 0; i < BARRIERS_KEPT; i++) {
+        verifier->barriers[i] = (struct barrier_info){.at = saved->barriers[i]};
+        memcpy(verifier->barriers[i].root, saved->roots[i], KZ_HASH_SIZE);
     }
-    verifier->next_point = (unsigned)saved->next_point;
+    verifier->next_barrier = (unsigned)saved->next_barrier;
     verifier->members = saved->members;
     memcpy(verifier->cluster, saved->cluster, KZ_ID_SIZE);
     verifier->last = saved->last;

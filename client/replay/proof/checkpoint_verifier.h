@@ -1,18 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Verifies the checkpoints of a ledger while an auditor or a mirror replays its entries. Each
- * checkpoint describes the ledger as of an earlier `barrier` entry, whose index is in its field
- * `at`. A checkpoint is valid if:
+/* Verifies the checkpoints of a ledger while an auditor or a mirror replays its entries. A
+ * checkpoint is an entry in which the nodes sign hashes of the ledger and its state. The hashes are
+ * taken at an earlier marker entry, called a `barrier`. A checkpoint is valid if:
  *
  * 1. a majority of the voters signed it, with the keys that the ledger lists for them;
  * 2. the Merkle root of the entries up to its barrier equals the signed root;
- * 3. the signed hashes of the entries' results, of the state and of the queue positions equal those
- *    of the local replay at its barrier.
+ * 3. the local replay, at the barrier, has the same hashes of the entries' results, of the state
+ *    and of the queue positions.
  *
- * The caller verifies the positions, because hashing them is slow and is done on another thread. If
- * condition 1 holds and condition 2 does not, an entry after the previous checkpoint's barrier was
- * changed, added or removed after the signing. A valid checkpoint vouches for all entries up to its
- * barrier. Older ledgers have unsigned `digest` entries instead of checkpoints, and only condition
- * 3 applies to those.
+ * A valid checkpoint authenticates all entries up to its barrier. If condition 1 holds but
+ * condition 2 does not, somebody changed, added or removed an entry after the nodes signed. That
+ * entry lies after the previous checkpoint's barrier.
+ *
+ * The hash of the positions is slow to compute, so the caller checks it on another thread. Older
+ * ledgers have unsigned `digest` entries instead of checkpoints. Only condition 3 applies to
+ * those.
  */
 #ifndef KZ_PROOF_CHECKPOINT_VERIFIER_H
 #define KZ_PROOF_CHECKPOINT_VERIFIER_H
@@ -29,8 +31,9 @@ struct kz_verifier_entry {
     const struct kz_entry *entry;
     enum kz_result result;
     const struct kz_machine *machine; /* The state after the entry. */
-    /* The Merkle root of all entries up to and including this one. It is required only for a
-     * `barrier` entry, because checkpoints refer only to those. */
+    /* The Merkle root of all entries up to and including this one. The caller must set it for a
+     * `barrier` entry, which marks the part of the ledger that a later checkpoint signs. It is not
+     * needed for other entries. */
     const uint8_t *root;
 };
 
@@ -40,8 +43,9 @@ struct kz_verified_checkpoint {
     uint8_t cluster[KZ_ID_SIZE];
     struct kz_checkpoint_fields checkpoint;
     struct kz_signers signers;
-    /* True if the checkpoint is trusted only through newer node keys that were learned from the
-     * ledger. False if a majority of the nodes in the cluster file signed it. */
+    /* False if a majority of the nodes in the user's cluster file signed the checkpoint. True if
+     * the checkpoint is trusted only because of newer node keys, which the verifier learned from
+     * the ledger. */
     bool is_learned;
 };
 
@@ -63,16 +67,18 @@ kz_checkpoint_verifier_create(const struct kz_trusted_cluster *cluster_file);
 /* Frees VERIFIER, which may be NULL. */
 void kz_checkpoint_verifier_destroy(struct kz_checkpoint_verifier *verifier);
 
-/* Processes the next entry. A checkpoint takes 0.1 ms for each signature.
- * Errors: KZ_CORRUPT (verification failed; ERROR names the entry, or the range that contains it),
- * KZ_NEWER (the entry requires newer rules), KZ_NO_MEMORY. */
+/* Passes the next applied ENTRY to the verifier, which verifies it if it is a `checkpoint` or
+ * `digest` entry. A checkpoint takes 0.1 ms for each signature.
+ * Errors: KZ_CORRUPT if verification fails (ERROR names the bad entry, or a range that contains
+ * it), KZ_NEWER if the entry requires newer rules than this program supports, and KZ_NO_MEMORY. */
 enum kz_status kz_checkpoint_verifier_take(struct kz_checkpoint_verifier *verifier,
                                            const struct kz_verifier_entry *entry,
                                            struct kz_error *error);
 
-/* Returns true if the queue positions must be hashed at the most recent entry, because a checkpoint
- * for that entry would sign them. Not every checkpoint signs the positions. The most recent entry
- * must be a `barrier`, and MACHINE must have applied it. */
+/* Call this right after MACHINE and VERIFIER have processed a `barrier` entry, which marks the
+ * state that a later checkpoint signs. Only some checkpoints also sign the queue positions. Returns
+ * true if the checkpoint for this barrier will. The caller must then hash the current positions in
+ * order to verify it. */
 bool kz_checkpoint_verifier_wants_positions(const struct kz_checkpoint_verifier *verifier,
                                             const struct kz_machine *machine);
 
@@ -80,17 +86,19 @@ bool kz_checkpoint_verifier_wants_positions(const struct kz_checkpoint_verifier 
  * is valid until the next entry. */
 const uint8_t *kz_checkpoint_verifier_cluster(const struct kz_checkpoint_verifier *verifier);
 
-/* Returns the expected content of the last `digest` or `checkpoint` entry, according to the local
- * replay. The field `at` is the ledger index that the entry refers to. The hashes are those that
- * the replay computed at that index. There are no signatures.
+/* Returns what the last `digest` or `checkpoint` entry should have contained, according to the
+ * local replay. Such an entry holds hashes of the ledger and the state as of an earlier index. The
+ * result has that index in `at`, the locally computed hashes, and no signatures.
  *
  * All fields are zero if the replay recorded no hashes at that index. The pointer is valid until
- * the next entry.
+ * the verifier processes another entry.
  */
 const struct kz_checkpoint_fields *
 kz_checkpoint_verifier_expected(const struct kz_checkpoint_verifier *verifier);
 
-/* Returns the last trusted checkpoint. The pointer is valid until the next entry. */
+/* Returns the last valid checkpoint whose signers are trusted, either through the cluster file or,
+ * if there is none, because the ledger lists them. Its `entry` is 0 if there is no such checkpoint.
+ * The pointer is valid until the verifier processes another entry. */
 const struct kz_verified_checkpoint *
 kz_checkpoint_verifier_last_trusted(const struct kz_checkpoint_verifier *verifier);
 
@@ -105,9 +113,9 @@ kz_checkpoint_verifier_last_with_positions(const struct kz_checkpoint_verifier *
 
 /* ---- Saving in a state image, so that verification can resume from the image ---- */
 
-/* Writes the state of VERIFIER to a state image. The voters that were learned from trusted
- * checkpoints are omitted, because they are needed only when verifying against a cluster file. Does
- * not allocate memory. */
+/* Writes the state of VERIFIER to a state image, without allocating memory. The image omits the
+ * list of members whose keys were authenticated by earlier checkpoints. Only a verifier that has a
+ * cluster file needs that list. */
 void kz_checkpoint_verifier_save(const struct kz_checkpoint_verifier *verifier,
                                  struct kz_image_writer *writer);
 

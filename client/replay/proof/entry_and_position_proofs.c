@@ -59,7 +59,8 @@ struct kz_proved_positions {
     struct kz_waiting_copy state;
     const struct kz_allocator *allocator;
     struct kz_position_tree *kept;
-    /* The offsets into state.applications, sorted by the application number at each offset. */
+    /* A lookup table for binary search. It holds every index of the array `state.applications`, in
+     * the order of the application numbers that are stored there. */
     uint32_t *offsets;
 };
 
@@ -125,7 +126,7 @@ static enum kz_status report_mismatch(const struct kz_checkpoint_fields *checkpo
 
 enum kz_status kz_proved_positions_create(const uint8_t cluster[static KZ_ID_SIZE],
                                           const struct kz_checkpoint_fields *checkpoint,
-                                          struct kz_waiting_copy *state,
+                                          struct kz_waiting_copy *waiting,
                                           const struct kz_allocator *allocator,
                                           struct kz_proved_positions **out_positions,
                                           struct kz_error *error)
@@ -135,15 +136,15 @@ enum kz_status kz_proved_positions_create(const uint8_t cluster[static KZ_ID_SIZ
     if (checkpoint->queues == 0)
         return kz_error_set(error, KZ_MISMATCH,
                             "the checkpoint of entry %" PRIu64 " has no positions", checkpoint->at);
-    if (checkpoint->queues != state->count) return report_mismatch(checkpoint, error);
+    if (checkpoint->queues != waiting->count) return report_mismatch(checkpoint, error);
     struct kz_proved_positions *positions = calloc(1, sizeof *positions);
     if (positions == NULL) return no_memory(error);
 
     memcpy(positions->cluster, cluster, KZ_ID_SIZE);
     positions->checkpoint = *checkpoint;
     positions->allocator = allocator;
-    positions->kept = kz_position_tree_create(state->queues, state->count);
-    positions->offsets = sort(state);
+    positions->kept = kz_position_tree_create(waiting->queues, waiting->count);
+    positions->offsets = sort(waiting);
     if (positions->offsets == NULL) {
         kz_proved_positions_destroy(positions);
         return no_memory(error);
@@ -153,8 +154,8 @@ enum kz_status kz_proved_positions_create(const uint8_t cluster[static KZ_ID_SIZ
         kz_proved_positions_destroy(positions);
         return report_mismatch(checkpoint, error);
     }
-    positions->state = *state;
-    *state = (struct kz_waiting_copy){0};
+    positions->state = *waiting;
+    *waiting = (struct kz_waiting_copy){0};
     *out_positions = positions;
     return KZ_OK;
 }

@@ -8,9 +8,9 @@
 #include "log/tlog_tiles.h"
 #include "statemachine/positions/waiting_list_copy.h"
 
-/* Writes a proof that CHECKPOINT includes the entry INDEX of LOG to OUT_TEXT, as a zero-terminated
- * text. INDEX must be at most CHECKPOINT->at. TILES is the Merkle tree of LOG, and must cover at
- * least the same entries as the checkpoint. Takes about 20 µs.
+/* Creates a proof that the entry INDEX of LOG is among the entries that CHECKPOINT signs, which are
+ * those up to CHECKPOINT->at. The proof is written to OUT_TEXT as a zero-terminated text. TILES is
+ * the Merkle tree of LOG, and must include all the signed entries. Takes about 20 µs.
  * Errors: KZ_NOT_FOUND (the checkpoint does not cover INDEX), KZ_CORRUPT, KZ_IO, KZ_NO_MEMORY. */
 enum kz_status kz_prove_entry(struct kz_log *log, struct kz_tiles *tiles,
                               const uint8_t cluster[static KZ_ID_SIZE],
@@ -21,15 +21,20 @@ enum kz_status kz_prove_entry(struct kz_log *log, struct kz_tiles *tiles,
  * be created. */
 struct kz_proved_positions;
 
-/* Hashes the positions in STATE, which lists the waiting applications after the entry
- * CHECKPOINT->at. Takes ownership of STATE and copies CHECKPOINT. Each application costs 0.4 µs and
- * 5 bytes of memory. Any thread can call this function, but only one thread at a time may create
- * proofs from the result.
- * Errors: KZ_MISMATCH (the checkpoint has different positions, or none), KZ_NO_MEMORY. After an
- * error the caller still owns STATE. */
+/* Builds the Merkle tree of the queue positions in WAITING, and checks that CHECKPOINT signs its
+ * root. WAITING must list the waiting applications as of the ledger index CHECKPOINT->at. On
+ * success, OUT_POSITIONS receives the tree, which takes ownership of WAITING and keeps a copy of
+ * CHECKPOINT.
+ *
+ * Each application costs 0.4 µs and 5 bytes of memory. Any thread can call this function, but only
+ * one thread at a time may create proofs from the tree.
+ *
+ * Errors: KZ_MISMATCH (the checkpoint signs different positions, or none), KZ_NO_MEMORY. After an
+ * error the caller still owns WAITING.
+ */
 enum kz_status kz_proved_positions_create(const uint8_t cluster[static KZ_ID_SIZE],
                                           const struct kz_checkpoint_fields *checkpoint,
-                                          struct kz_waiting_copy *state,
+                                          struct kz_waiting_copy *waiting,
                                           const struct kz_allocator *allocator,
                                           struct kz_proved_positions **out_positions,
                                           struct kz_error *error);

@@ -69,9 +69,11 @@ size_t kz_proof_text_of_position(const uint8_t cluster[static KZ_ID_SIZE],
 enum kz_status kz_proof_text_parse(const char *text, size_t size, struct kz_proof_text *out_proof,
                                    struct kz_error *error);
 
-/* Verifies the signatures and hashes of PROOF with the keys in CLUSTER_FILE.
- * Errors: those of kz_signed_checkpoint_check(), KZ_CORRUPT (the hashes do not lead to the signed
- * root), KZ_NO_MEMORY. */
+/* Verifies PROOF. A majority of the nodes in CLUSTER_FILE must have signed the checkpoint that
+ * PROOF contains, and the hashes in PROOF must lead to the Merkle root in that checkpoint.
+ * OUT_SIGNERS receives the number of nodes that signed.
+ * Errors: KZ_MISMATCH if the proof belongs to another cluster, KZ_CORRUPT if a signature is
+ * invalid, there are too few signatures or the hashes lead to another root, and KZ_NO_MEMORY. */
 enum kz_status kz_proof_text_check(const struct kz_proof_text *proof,
                                    const struct kz_trusted_cluster *cluster_file,
                                    struct kz_signers *out_signers, struct kz_error *error);

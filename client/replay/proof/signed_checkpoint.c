@@ -131,13 +131,15 @@ void kz_signed_checkpoint_read(struct kz_proof_reader *reader,
 
 /* The results of verifying a checkpoint's signatures. */
 struct signature_tally {
-    /* The ids of the nodes whose signatures count, without duplicates. */
+    /* The ids of the nodes that signed with a key that was not yet retired at the checkpoint. Each
+     * id appears once. */
     uint64_t signers[KZ_TRUSTED_NODES_MAX];
     unsigned count;
-    /* The number of signatures by keys in the cluster file, including retired keys. */
+    /* The number of signatures that were made with a key from the cluster file, whether that key is
+     * current or retired. */
     unsigned known;
-    /* A node that signed with a key that was already retired at this checkpoint, or NULL if there
-     * is none. */
+    /* A node whose signature does not count, because its key was retired before the entry that the
+     * checkpoint signs. It is NULL if there is no such node. */
     const struct kz_trusted_node *retired;
 };
 
@@ -177,8 +179,8 @@ struct kz_signers kz_signers_count(const struct kz_checkpoint_fields *checkpoint
     return signers;
 }
 
-/* Looks for a signature by the key of NODE and records it in TALLY. Returns false if there is one
- * and it is invalid. */
+/* Verifies NODE's signature in CHECKPOINT over the signed TEXT, and records it in TALLY. Returns
+ * false if the signature is invalid. Returns true if it is valid, or if NODE did not sign. */
 static bool check_node(const struct kz_signed_checkpoint *checkpoint, const char *text,
                        size_t text_size, const struct kz_trusted_node *node,
                        struct signature_tally *tally)

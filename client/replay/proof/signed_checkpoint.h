@@ -26,8 +26,8 @@ struct kz_note_signature {
 
 struct kz_signed_checkpoint {
     uint8_t cluster[KZ_ID_SIZE];
-    /* The signed fields. Their signature `count` is 0, because the signatures are kept in
-     * `signatures` below. */
+    /* The content of the checkpoint, without its signatures (`fields.count` is 0). The signatures
+     * are in the array `signatures` below. */
     struct kz_checkpoint_fields fields;
     unsigned count;
     struct kz_note_signature signatures[KZ_MEMBERS_MAX];
@@ -36,7 +36,8 @@ struct kz_signed_checkpoint {
 /* The number of nodes that signed a checkpoint, and the number that could have signed. */
 struct kz_signers {
     unsigned signers;
-    /* The number of nodes whose key is not retired. A majority is more than half of them. */
+    /* The number of nodes that are entitled to sign, which excludes nodes with a retired key. A
+     * checkpoint needs signatures from more than half of this number. */
     unsigned nodes;
 };
 

@@ -12,7 +12,8 @@
 /* The author of an entry is normally recorded as the role (enum kz_role) that its actor had at the
  * time. These values extend that enum for entries that no registered actor wrote. */
 enum kz_author_kind {
-    /* The leader, for its scheduled entries: `publish`, `morning` and `grant`. */
+    /* The Raft leader, as the author of the entries that it appends automatically on a schedule:
+     * `publish`, `morning` and `grant`. */
     KZ_AUTHOR_CLOCK = KZ_ROLE_END,
     /* The cluster itself, for entries such as `membership` or `version`. */
     KZ_AUTHOR_CLUSTER,
@@ -40,8 +41,8 @@ struct kz_action {
     uint8_t type;
     uint8_t result;
     uint8_t author; /* A value of enum kz_role or enum kz_author_kind. */
-    /* The application's category before the entry, or KZ_CATEGORY_END if the entry does not change
-     * a category. */
+    /* The application's category before the entry. If the entry does not change a category, this is
+     * KZ_CATEGORY_END, which means "none". */
     uint8_t before;
     /* The category that the entry requested, even if the rules refused it, or KZ_CATEGORY_END if it
      * requested none. */
@@ -52,21 +53,24 @@ struct kz_action {
     uint32_t kindergarten;
     int32_t places;
     uint64_t application;
-    uint64_t twin;      /* In a `twin` entry, the id of the sibling's application. */
-    int64_t applied_at; /* The date of application that the entry states. */
+    uint64_t twin; /* In a `twin` entry, the id of the sibling's application. */
+    /* The time at which the family applied, as given in an `application` or `redate` entry. */
+    int64_t applied_at;
     /* In an `extend` entry, the family's new deadline for bringing its documents. */
     int32_t last_day;
 };
 
-/* The state that is carried from one entry to the next. A zeroed struct is the initial state. */
+/* The facts about earlier entries that are needed to summarize the next one. A zeroed struct is the
+ * state before the first entry. */
 struct kz_actions {
     bool has_actors;
     /* Maps each application that has been assigned a place to the id of that kindergarten. */
     struct kz_count_map referrals;
 };
 
-/* Builds the action for ENTRY, which is the last entry that MACHINE applied and had this RESULT.
- * WRITER is as for kz_author_of(). Returns false if memory runs out. */
+/* Writes a summary of ENTRY to OUT_ACTION. ENTRY is the last entry that MACHINE applied, and RESULT
+ * is its result. WRITER is the actor (user) that submitted the entry, as registered just before it,
+ * or NULL if there was no such actor. Returns false if memory runs out. */
 bool kz_actions_read(struct kz_actions *actions, const struct kz_machine *machine,
                      const struct kz_entry *entry, enum kz_result result,
                      const struct kz_actor_fields *writer, struct kz_action *out_action);

@@ -61,7 +61,8 @@ static void mark(struct finding_check *check, enum kz_finding_kind kind)
     check->kinds |= UINT32_C(1) << kind;
 }
 
-/* Sets the value of KEY to NUMBER and returns the previous value. */
+/* Stores NUMBER under KEY in MAP, and returns the previous value, or 0 if there was none. If memory
+ * runs out, sets `check->failed` and returns 0. */
 static uint32_t exchange(struct finding_check *check, struct kz_count_map *map, uint32_t key,
                          uint32_t number)
 {
@@ -135,9 +136,10 @@ static void check_places(struct finding_check *check)
     }
 }
 
-/* Checks whether a `territory` entry changes the UTC offset in the daytime, between the policy's
- * `morning` and `evening` hours. The local time is computed with the old offset, because that
- * offset determined when the day's places became available. */
+/* Records a finding if a `territory` entry changes the territory's UTC offset in the daytime.
+ * Daytime lies between the `morning` and `evening` hours in the territory's settings. The entry's
+ * local time is computed with the old offset, because the day's schedule of offering places was
+ * based on it. */
 static void check_utc_offset(struct finding_check *check)
 {
     int32_t minutes = 0;

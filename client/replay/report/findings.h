@@ -35,8 +35,9 @@ enum kz_finding_kind {
     KZ_FINDING_DECLINED,
     KZ_FINDING_NOT_ALLOWED,
     KZ_FINDING_REFUSED,
-    /* A scheduled entry (`publish`, `morning` or `grant`) that the rules refused. A correct leader
-     * never writes one. */
+    /* An entry that the leader writes on a schedule (`publish`, `morning` or `grant`) was refused
+     * by the rules. This indicates a faulty leader, because a correct leader writes only scheduled
+     * entries that the rules accept. */
     KZ_FINDING_CLOCK_REFUSED,
     /* A territory's UTC offset was changed in the daytime, between the `morning` and `evening`
      * hours of its policy. */
@@ -65,17 +66,20 @@ struct kz_findings {
     size_t count;
 
     struct kz_actions actions;
-    /* Maps a territory to 1 once the import of its old waiting list has ended. */
+    /* Marks the territories that have finished importing the waiting list that they kept before
+     * Kezek. The key is the territory's id, and the value is 1. */
     struct kz_count_map begun;
-    /* Maps a territory to its UTC offset in minutes, plus a constant that makes the value
-     * positive. */
+    /* Maps a territory to its UTC offset in minutes. A constant is added to make each stored value
+     * positive, because the map uses 0 to mean "absent". */
     struct kz_count_map offsets;
     /* Maps a date to its kind (working day or day off), if a `calendar` entry has set it. */
     struct kz_count_map days;
-    /* Maps a kindergarten's id to a sequence number that starts at 1. */
+    /* Numbers the kindergartens 1, 2, 3 and so on: maps a kindergarten's id to its number. Unlike
+     * the ids, these numbers are small enough to be a part of the keys of the next map. */
     struct kz_count_map kindergartens;
     /* The time, in seconds, at which a kindergarten last reported free places for a queue. The key
-     * combines the kindergarten's sequence number with the queue's birth year and kind. */
+     * combines the kindergarten's number from `kindergartens` with the queue's birth year and kind
+     * (ordinary or special-needs). */
     struct kz_count_map reported;
     /* Maps an application to the number of assigned places that the family has declined. */
     struct kz_count_map declined;
@@ -91,7 +95,8 @@ bool kz_findings_take(struct kz_findings *findings, const struct kz_machine *mac
                       const struct kz_actor_fields *writer, struct kz_action *out_action,
                       uint32_t *out_kinds);
 
-/* Discards the findings so far, but keeps the state that is needed to detect later ones. */
+/* Discards the findings that were collected so far, at the start of the period to be audited. Keeps
+ * the facts from earlier entries that are needed to detect later findings. */
 void kz_findings_begin(struct kz_findings *findings);
 void kz_findings_finish(struct kz_findings *findings);
 

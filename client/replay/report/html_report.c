@@ -43,15 +43,15 @@ static void write_time(const struct kz_html *html, const struct kz_report_data *
     kz_html_fill(html, "p", name, fillings, 2);
 }
 
-/* Writes one item of the list of checks: the icon SIGN, the message NAME, and the message DETAIL
- * with NUMBER. */
-static void write_check(const struct kz_html *html, const char *class, const char *sign,
-                        const char *name, const char *detail, uint64_t number)
+/* Writes one item of the report's list of audit checks. ICON is an SVG path. TITLE and DETAIL are
+ * the names of two messages in the catalogue, and NUMBER is substituted into the DETAIL message. */
+static void write_check(const struct kz_html *html, const char *class, const char *icon,
+                        const char *title, const char *detail, uint64_t number)
 {
     (void)fprintf(html->out,
                   "<li class=\"%s\"><svg width=\"24\" height=\"24\" aria-hidden=\"true\">%s</svg>",
-                  class, sign);
-    kz_html_message(html, "b", name);
+                  class, icon);
+    kz_html_message(html, "b", title);
     (void)fputs("<br>", html->out);
     kz_html_count(html, "small", detail, number);
     (void)fputs("</li>\n", html->out);
@@ -69,8 +69,9 @@ static void write_names(const struct kz_html *html, const struct kz_report_data 
     (void)fputs("</p>\n", html->out);
 }
 
-/* Returns true if the nodes' signatures cover all entries. Only then does the report show any check
- * in green, because a forged ledger could pass all the other checks. */
+/* Returns true if the nodes' signatures cover all entries. If they do not, the report shows no
+ * audit check in green, because only the signatures distinguish a real ledger from a consistent
+ * forgery. */
 static bool is_proven(const struct kz_report_data *data)
 {
     return data->signed_up_to >= data->statistics->last_index;

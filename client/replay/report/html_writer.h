@@ -27,9 +27,10 @@ void kz_html_share(const struct kz_html *html, uint64_t part, uint64_t whole,
 /* Writes SIZE bytes of TEXT, escaped for HTML. */
 void kz_html_text(const struct kz_html *html, const char *text, size_t size);
 
-/* These three functions write the element TAG, which may include attributes, with the message NAME
- * from the catalogue's group "report". The second substitutes NUMBER for {n}, and the third
- * substitutes the COUNT FILLINGS for their placeholders. */
+/* These three functions write an HTML element whose text is the message NAME from the catalogue's
+ * group "report". TAG is the element's name, and may include attributes. kz_html_count()
+ * substitutes NUMBER for the placeholder {n}. kz_html_fill() substitutes each of the COUNT FILLINGS
+ * for its placeholder. */
 void kz_html_message(const struct kz_html *html, const char *tag, const char *name);
 void kz_html_count(const struct kz_html *html, const char *tag, const char *name, uint64_t number);
 void kz_html_fill(const struct kz_html *html, const char *tag, const char *name,
