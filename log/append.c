@@ -93,7 +93,7 @@ enum kz_status kz_log_end_change(struct kz_log_change *change, enum kz_status st
     uint64_t number = kz_transaction_number(&change->transaction);
     bool is_tried = status == KZ_OK;
     change->head.has_wal = log->uses_wal;
-    if (status == KZ_OK) status = kz_head_write(&change->transaction, &change->head);
+    if (status == KZ_OK) status = kz_summary_row_write(&change->transaction, &change->head);
     if (status == KZ_OK) {
         log->sync_count++;
         status = kz_transaction_commit(&change->transaction);
@@ -114,7 +114,7 @@ enum kz_status kz_log_end_change(struct kz_log_change *change, enum kz_status st
 static enum kz_status apply_write(struct kz_log_change *change, const struct kz_log_write *write)
 {
     struct kz_transaction *transaction = &change->transaction;
-    struct kz_head *head = &change->head;
+    struct kz_summary_row *head = &change->head;
     enum kz_status status = KZ_OK;
     KZ_ASSERT(write->drop_from == 0 || write->drop_from > head->applied_index);
     KZ_ASSERT(write->result_count == 0 || write->result_first == head->applied_index + 1);

@@ -15,7 +15,7 @@ struct kz_batch *kz_batch_create(uint64_t first_index, uint32_t count_max, size_
     KZ_ASSERT(capacity <= UINT32_MAX);
 
     size_t offsets_size = (size_t)count_max * sizeof(uint32_t);
-    struct kz_batch *batch = kz_memory_resize(NULL, sizeof *batch + offsets_size + capacity);
+    struct kz_batch *batch = kz_alloc_resize(NULL, sizeof *batch + offsets_size + capacity);
     uint32_t *offsets = (uint32_t *)(batch + 1);
     *batch = (struct kz_batch){
         .first_index = first_index,

@@ -165,7 +165,7 @@ static enum kz_status load(struct kz_log *log, const char *directory, struct kz_
     if (status != KZ_OK) return status;
 
     log->transaction = kz_transaction_number(&transaction);
-    status = kz_head_read(&transaction, &log->head);
+    status = kz_summary_row_read(&transaction, &log->head);
     if (status == KZ_OK) status = kz_tables_read_term_index(&transaction, &log->term_index);
     if (status == KZ_OK) status = kz_tables_check(&transaction, &log->head, &log->term_index);
     kz_wal_cache_reset(&log->wal_cache, &log->head);
@@ -224,7 +224,7 @@ static enum kz_status create(const char *directory, const char *path, uint64_t m
 
     status = kz_transaction_begin_write(store, 0, error, &transaction);
     if (status == KZ_OK) {
-        status = kz_head_write(&transaction, &(struct kz_head){0});
+        status = kz_summary_row_write(&transaction, &(struct kz_summary_row){0});
         if (status == KZ_OK) status = kz_transaction_commit(&transaction);
         kz_transaction_abort(&transaction);
     }
@@ -245,7 +245,7 @@ enum kz_status kz_log_open(const char *directory, enum kz_log_mode mode, uint64_
         status = create(directory, path, map_size, error);
     if (status != KZ_OK) return status;
 
-    struct kz_log *log = kz_memory_zeroed(sizeof *log);
+    struct kz_log *log = kz_alloc_zeroed(sizeof *log);
     log->read_only = mode == KZ_LOG_READ_ONLY;
     log->mark_file.descriptor = -1;
     log->wal.file.descriptor = -1;

@@ -14,7 +14,7 @@
 
 struct kz_log {
     struct kz_store *store;
-    struct kz_head head; /* The ledger's summary row, as of the last LMDB commit. */
+    struct kz_summary_row head; /* The ledger's summary row, as of the last LMDB commit. */
     /* The Raft terms of all entries and the indexes of the `membership` entries. It covers the
      * entries in LMDB and those that are only in the WAL. */
     struct kz_term_index term_index;
@@ -48,7 +48,7 @@ void kz_log_add_to_cache(struct kz_log *log, const struct kz_log_write *write);
 struct kz_log_change {
     struct kz_log *log;
     struct kz_transaction transaction;
-    struct kz_head head; /* The ledger's summary row, as the commit will store it. */
+    struct kz_summary_row head; /* The ledger's summary row, as the commit will store it. */
 };
 
 /* Begins an LMDB transaction for a write of about SIZE bytes, and copies the content of the WAL

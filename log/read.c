@@ -16,11 +16,11 @@ enum kz_status kz_log_read(struct kz_log *log, uint64_t first, uint32_t count_ma
     *out_batch = kz_wal_cache_read(&log->wal_cache, first, count_max, size_max);
     if (*out_batch != NULL) return KZ_OK;
 
-    struct kz_head head;
+    struct kz_summary_row head;
     struct kz_transaction transaction;
     enum kz_status status = kz_transaction_begin_read(log->store, error, &transaction);
     if (status != KZ_OK) return status;
-    status = kz_head_read(&transaction, &head);
+    status = kz_summary_row_read(&transaction, &head);
     if (status == KZ_OK)
         status = kz_entries_read(&transaction, &head, first, count_max, size_max, out_batch);
     kz_transaction_abort(&transaction);
@@ -61,11 +61,11 @@ enum kz_status kz_log_read_results(struct kz_log *log, uint64_t first, uint32_t 
     count -= kz_wal_cache_read_results(&log->wal_cache, first, count, out);
     if (count == 0) return KZ_OK;
 
-    struct kz_head head;
+    struct kz_summary_row head;
     struct kz_transaction transaction;
     enum kz_status status = kz_transaction_begin_read(log->store, error, &transaction);
     if (status != KZ_OK) return status;
-    status = kz_head_read(&transaction, &head);
+    status = kz_summary_row_read(&transaction, &head);
     if (status == KZ_OK) status = kz_blocks_read(&transaction, &head, first, count, out);
     kz_transaction_abort(&transaction);
     return status;

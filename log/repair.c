@@ -25,9 +25,9 @@
 static enum kz_status examine(struct kz_transaction *transaction, uint64_t first, uint64_t last,
                               bool with_results, struct kz_fault *fault)
 {
-    struct kz_head head;
+    struct kz_summary_row head;
     struct kz_term_index term_index = {0};
-    enum kz_status status = kz_head_read(transaction, &head);
+    enum kz_status status = kz_summary_row_read(transaction, &head);
     if (status != KZ_OK) return status;
 
     if (last > head.last_index) last = head.last_index;

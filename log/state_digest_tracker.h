@@ -86,7 +86,7 @@ bool kz_digests_is_due(const struct kz_digests *digests);
 
 /* Returns true if an accepted `publish` or `morning` entry is not yet covered by a digest. These
  * two types are a territory's daily scheduled entries. */
-bool kz_digests_has_moved(const struct kz_digests *digests);
+bool kz_digests_has_uncovered_daily_entry(const struct kz_digests *digests);
 
 /* Returns true if a checkpoint of the last recorded entry must include the Merkle root of all queue
  * positions. It must in two cases:
@@ -108,7 +108,7 @@ bool kz_digests_next(const struct kz_digests *digests, struct kz_digest_value *o
 /* Extracts the fields that `digest` and `checkpoint` entries have in common: the index `at`, the
  * version of the rules, the state hash and the hash of the results. If ENTRY has another type, the
  * returned `at` is 0. */
-struct kz_digest_fields kz_digests_claim(const struct kz_entry *entry);
+struct kz_digest_fields kz_digests_fields_of(const struct kz_entry *entry);
 
 /* Compares the hashes that a `digest` or `checkpoint` entry states (CLAIMED) with those of the
  * local replay. Call this before passing that entry to kz_digests_record().
@@ -124,9 +124,11 @@ enum kz_digest_outcome kz_digests_check(struct kz_digests *digests,
                                         const struct kz_digest_fields *claimed,
                                         struct kz_digest_value *out_own);
 
-/* kz_digest_values_match() returns true if A and B cover the same range of entries, so that they
- * can be compared. kz_digest_values_equal() returns true if all their fields are equal. */
-bool kz_digest_values_match(const struct kz_digest_value *a, const struct kz_digest_value *b);
+/* kz_digest_values_have_same_range() returns true if A and B cover the same range of entries, so
+ * that they can be compared. kz_digest_values_equal() returns true if all their fields are equal.
+ */
+bool kz_digest_values_have_same_range(const struct kz_digest_value *a,
+                                      const struct kz_digest_value *b);
 bool kz_digest_values_equal(const struct kz_digest_value *a, const struct kz_digest_value *b);
 
 /* Returns the index of the last entry that was passed to kz_digests_record(). */
@@ -134,7 +136,7 @@ uint64_t kz_digests_recorded_index(const struct kz_digests *digests);
 /* Returns the index of the entry that the last digest refers to, or 0 if there is no digest yet. */
 uint64_t kz_digests_last(const struct kz_digests *digests);
 /* Returns the number of stored state hashes that are newer than the last digest. */
-uint32_t kz_digests_points(const struct kz_digests *digests);
+uint32_t kz_digests_pending_count(const struct kz_digests *digests);
 
 /* Writes the tracker to a state image, as three blocks that are labelled with TAG. The blocks hold
  * the tracker's counters, its stored state hashes, and the results that no digest covers yet. */

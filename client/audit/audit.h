@@ -72,6 +72,6 @@ struct kz_catalogue *kz_audit_open_language(const char **language);
 /* ---- open_ledger.c ---- */
 
 /* Opens the ledger in the directory PATH. Returns an exit code, and prints any error. */
-int kz_audit_open(const char *path, enum kz_log_mode mode, struct kz_source *out_source);
+int kz_audit_open(const char *path, enum kz_log_mode mode, struct kz_ledger_access *out_source);
 
 #endif

@@ -22,10 +22,10 @@
  * were waiting at that barrier. The Merkle root of their positions must equal the root in the
  * checkpoint. */
 struct positions_check {
-    uint64_t at; /* The index of the barrier entry, or 0 if this struct is unused. */
+    uint64_t barrier_index; /* The index of the barrier entry, or 0 if this struct is unused. */
     struct kz_waiting_copy waiting;
     /* The index of the checkpoint entry, or 0 until the replay reaches that entry. */
-    uint64_t entry;
+    uint64_t checkpoint_index;
     uint8_t claimed[KZ_HASH_SIZE];
     /* The hash of each queue in `waiting`. It is NULL until the replay reaches the checkpoint
      * entry. */
@@ -39,7 +39,7 @@ struct kz_checkpoint_checks {
     struct kz_checkpoint_verifier *verifier;
     unsigned next;
     struct positions_check
-        points[PENDING_CHECKS_MAX]; /* A ring buffer. The element at index `next` is the oldest. */
+        pending[PENDING_CHECKS_MAX]; /* A ring buffer. The element at index `next` is the oldest. */
 };
 
 struct kz_checkpoint_checks *kz_checkpoint_checks_create(const struct kz_trusted_cluster *trusted)
@@ -108,11 +108,12 @@ static bool positions_match(struct positions_check *check)
 static enum kz_status finish_check(struct positions_check *check, struct kz_error *error)
 {
     const struct kz_allocator *allocator = &kz_allocator_system;
-    enum kz_status status = positions_match(check) ? KZ_OK : fail_positions(check->entry, error);
+    enum kz_status status =
+        positions_match(check) ? KZ_OK : fail_positions(check->checkpoint_index, error);
     allocator->release(allocator->context, check->hashes,
                        check->waiting.count * sizeof *check->hashes);
     kz_waiting_release(&check->waiting, allocator);
-    *check = (struct positions_check){.at = 0};
+    *check = (struct positions_check){.barrier_index = 0};
     return status;
 }
 
@@ -121,13 +122,13 @@ static enum kz_status finish_check(struct positions_check *check, struct kz_erro
 static enum kz_status copy_positions(struct kz_checkpoint_checks *checks,
                                      const struct kz_replay_step *step, struct kz_error *error)
 {
-    struct positions_check *check = &checks->points[checks->next];
+    struct positions_check *check = &checks->pending[checks->next];
     if (!kz_checkpoint_verifier_wants_positions(checks->verifier, step->machine)) return KZ_OK;
     enum kz_status status = finish_check(check, error);
     if (status != KZ_OK) return status;
 
     checks->next = (checks->next + 1) % PENDING_CHECKS_MAX;
-    check->at = step->index;
+    check->barrier_index = step->index;
     kz_waiting_capture(step->machine, &kz_allocator_system, &check->waiting);
     return KZ_OK;
 }
@@ -137,13 +138,14 @@ static enum kz_status compare(struct kz_checkpoint_checks *checks, uint64_t entr
 {
     struct positions_check *check = NULL;
     for (unsigned i = 0; i < PENDING_CHECKS_MAX; i++) {
-        if (checks->points[i].at == checkpoint->at) check = &checks->points[i];
+        if (checks->pending[i].barrier_index == checkpoint->at) check = &checks->pending[i];
     }
     uint64_t queues = check == NULL ? 0 : check->waiting.count;
     if (checkpoint->queues != queues) return fail_positions(entry, error);
     if (queues == 0) return KZ_OK;
-    KZ_ASSERT(check->entry == 0); /* A duplicate checkpoint would have been rejected earlier. */
-    check->entry = entry;
+    KZ_ASSERT(check->checkpoint_index ==
+              0); /* A duplicate checkpoint would have been rejected earlier. */
+    check->checkpoint_index = entry;
     memcpy(check->claimed, checkpoint->positions, KZ_HASH_SIZE);
     start_hashing(check);
     return KZ_OK;
@@ -169,7 +171,7 @@ enum kz_status kz_checkpoint_checks_finish(struct kz_checkpoint_checks *checks,
 {
     enum kz_status status = KZ_OK;
     for (unsigned i = 0; i < PENDING_CHECKS_MAX; i++) {
-        struct positions_check *check = &checks->points[(checks->next + i) % PENDING_CHECKS_MAX];
+        struct positions_check *check = &checks->pending[(checks->next + i) % PENDING_CHECKS_MAX];
         struct kz_error later;
         enum kz_status check_status = finish_check(check, status == KZ_OK ? error : &later);
         if (status == KZ_OK) status = check_status;

@@ -125,7 +125,7 @@ static enum kz_status print_step(void *context, const struct kz_replay_step *ste
                          &action))
         return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the entry");
     if (step->index == printer->index)
-        kz_describe_line(printer->catalogue, step->machine, &action, stdout);
+        kz_action_text_line(printer->catalogue, step->machine, &action, stdout);
     return KZ_OK;
 }
 
@@ -206,9 +206,9 @@ static int print_both_directions(struct kz_log *log,
     return print_crossing(log, swapped, catalogue);
 }
 
-int kz_passed_by_explain(struct kz_log *log, const struct kz_change_index *changes,
-                         uint64_t application, uint64_t passing, uint64_t to,
-                         const struct kz_catalogue *catalogue)
+int kz_overtaking_explain(struct kz_log *log, const struct kz_change_index *changes,
+                          uint64_t application, uint64_t passing, uint64_t to,
+                          const struct kz_catalogue *catalogue)
 {
     int exit_code = KZ_EXIT_OK;
     struct position_history histories[2] = {{.application = application}, {.application = passing}};

@@ -12,8 +12,8 @@
  * The output names the entry's author, and shows the two positions before and after the entry.
  * CHANGES is the index that lists how each entry of LOG changed the queues. Reports any error, and
  * returns an exit code. */
-int kz_passed_by_explain(struct kz_log *log, const struct kz_change_index *changes,
-                         uint64_t application, uint64_t passing, uint64_t to,
-                         const struct kz_catalogue *catalogue);
+int kz_overtaking_explain(struct kz_log *log, const struct kz_change_index *changes,
+                          uint64_t application, uint64_t passing, uint64_t to,
+                          const struct kz_catalogue *catalogue);
 
 #endif

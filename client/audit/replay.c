@@ -142,7 +142,7 @@ enum kz_status kz_replay_run(const struct kz_replay *replay, struct kz_machine *
 int kz_replay_to(const char *data, const struct kz_when *when, uint32_t territory,
                  kz_replay_visit on_step, void *context, struct kz_machine **out_machine)
 {
-    struct kz_source source;
+    struct kz_ledger_access source;
     int exit_code = kz_audit_open(data, KZ_LOG_READ_ONLY, &source);
     if (exit_code != KZ_EXIT_OK) return exit_code;
 
@@ -158,6 +158,6 @@ int kz_replay_to(const char *data, const struct kz_when *when, uint32_t territor
         if (kz_replay_run(&replay, out_machine, &error) != KZ_OK)
             exit_code = kz_report_error(&error);
     }
-    kz_source_close(&source);
+    kz_ledger_access_close(&source);
     return exit_code;
 }

@@ -98,7 +98,7 @@ void kz_saved_proof_take(struct kz_saved_proof *saved, const struct kz_replay_st
                          const struct kz_verified_checkpoint *last_trusted)
 {
     if (saved->path == NULL || step->index != saved->proof->checkpoint.fields.at) return;
-    saved->vouched = last_trusted->entry == 0 ? 0 : last_trusted->checkpoint.at;
+    saved->confirmed_count = last_trusted->entry == 0 ? 0 : last_trusted->checkpoint.at;
     saved->differs = step->root == NULL ||
                      memcmp(step->root, saved->proof->checkpoint.fields.root, KZ_HASH_SIZE) != 0;
 }
@@ -124,5 +124,5 @@ enum kz_status kz_saved_proof_evaluate(const struct kz_saved_proof *saved, uint6
     return kz_error_set(error, KZ_CORRUPT,
                         "an entry from %" PRIu64 " to %" PRIu64
                         " is bad: one was changed, added or removed after the nodes signed %s",
-                        saved->vouched + 1, at, saved->path);
+                        saved->confirmed_count + 1, at, saved->path);
 }

@@ -31,7 +31,7 @@ struct kz_saved_proof {
     /* The number of entries at the start of the ledger that its own trusted checkpoints confirm.
      * Only checkpoints among the entries that the proof covers are counted. If the ledger differs
      * from the proof, the modified entry comes after the confirmed ones. */
-    uint64_t vouched;
+    uint64_t confirmed_count;
     bool differs;
 };
 

@@ -64,7 +64,8 @@ static uint64_t search(struct kz_log *log, const struct kz_read_ahead_chunk *chu
  * image (saved state) from before LIMIT. If there is one, sets CLOCK to the territory's UTC offset
  * in that image, and returns the index after the image. Returns 1 if there is no such image or the
  * ledger cannot be read. */
-static uint64_t skip_to_image(const struct kz_source *source, int64_t limit, struct clock *clock)
+static uint64_t skip_to_image(const struct kz_ledger_access *source, int64_t limit,
+                              struct clock *clock)
 {
     uint64_t index = 0;
     struct kz_error error;
@@ -88,7 +89,7 @@ static uint64_t skip_to_image(const struct kz_source *source, int64_t limit, str
 /* Finds the first entry at or after the local time LIMIT, or the index after the last entry if
  * there is none. LIMIT is in the UTC offset of WHEN, or in that of TERRITORY if WHEN has no offset.
  * Reports any error, and returns an exit code. */
-static int find(const struct kz_source *source, const struct kz_when *when, int64_t limit,
+static int find(const struct kz_ledger_access *source, const struct kz_when *when, int64_t limit,
                 uint32_t territory, uint64_t *out_index)
 {
     struct clock clock = {territory, when->utc_offset_minutes, when->has_offset};
@@ -122,7 +123,7 @@ static int find(const struct kz_source *source, const struct kz_when *when, int6
  * A time without a UTC offset is read as UTC+14, which gives the earliest instant that it can mean.
  * This avoids false warnings, but misses a ledger that ends only a few hours before WHEN.
  */
-static void warn_if_past_end(const struct kz_source *source, const struct kz_when *when)
+static void warn_if_past_end(const struct kz_ledger_access *source, const struct kz_when *when)
 {
     uint64_t next = 0;
     struct kz_error error;
@@ -133,7 +134,7 @@ static void warn_if_past_end(const struct kz_source *source, const struct kz_whe
         kz_report("the ledger ends before that time, at entry %" PRIu64, last);
 }
 
-int kz_when_find_last(const struct kz_source *source, const struct kz_when *when,
+int kz_when_find_last(const struct kz_ledger_access *source, const struct kz_when *when,
                       uint32_t territory, uint64_t *out_index)
 {
     uint64_t last = kz_log_last_index(source->log);
@@ -158,7 +159,7 @@ int kz_when_find_last(const struct kz_source *source, const struct kz_when *when
     return KZ_EXIT_OK;
 }
 
-int kz_when_find_first(const struct kz_source *source, const struct kz_when *when,
+int kz_when_find_first(const struct kz_ledger_access *source, const struct kz_when *when,
                        uint32_t territory, uint64_t *out_index)
 {
     if (when->is_time) return find(source, when, when->begin, territory, out_index);

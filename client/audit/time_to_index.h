@@ -20,7 +20,7 @@
  * images (saved states), the scan starts at the nearest earlier one. Reports any error, and returns
  * an exit code.
  */
-int kz_when_find_last(const struct kz_source *source, const struct kz_when *when,
+int kz_when_find_last(const struct kz_ledger_access *source, const struct kz_when *when,
                       uint32_t territory, uint64_t *out_index);
 
 /* Converts WHEN to the index of the first entry of a range.
@@ -32,7 +32,7 @@ int kz_when_find_last(const struct kz_source *source, const struct kz_when *when
  * A period without a UTC offset is local time in TERRITORY, or in the ledger's first territory if
  * TERRITORY is 0. Reports any error, and returns an exit code.
  */
-int kz_when_find_first(const struct kz_source *source, const struct kz_when *when,
+int kz_when_find_first(const struct kz_ledger_access *source, const struct kz_when *when,
                        uint32_t territory, uint64_t *out_index);
 
 /* Finds the territory of application NUMBER. An application's number is the index of the entry in

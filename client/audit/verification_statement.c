@@ -42,7 +42,7 @@ static void print_hex(const char *name, const uint8_t *bytes, size_t size, const
 
 static enum kz_status print_signed(const struct kz_statement *statement, struct kz_error *error)
 {
-    const struct kz_verified_checkpoint *last_trusted = statement->vouched;
+    const struct kz_verified_checkpoint *last_trusted = statement->last_trusted;
     const struct kz_checkpoint_fields *checkpoint = &last_trusted->checkpoint;
     bool by_ledger = statement->cluster_file == NULL || last_trusted->is_learned;
     char time[TIME_SIZE];
@@ -95,7 +95,8 @@ enum kz_status kz_statement_print(const struct kz_statement *statement, struct k
 {
     static const uint8_t none[KZ_ID_SIZE];
     uint64_t last = kz_log_last_index(statement->log);
-    uint64_t signed_up_to = statement->vouched->entry == 0 ? 0 : statement->vouched->checkpoint.at;
+    uint64_t signed_up_to =
+        statement->last_trusted->entry == 0 ? 0 : statement->last_trusted->checkpoint.at;
     char first_time[TIME_SIZE];
     char last_time[TIME_SIZE];
 

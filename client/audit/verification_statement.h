@@ -17,7 +17,7 @@ struct kz_statement {
     /* The path of the cluster file with the trusted node keys, or NULL if the keys were taken from
      * the ledger itself. */
     const char *cluster_file;
-    const struct kz_verified_checkpoint *vouched;
+    const struct kz_verified_checkpoint *last_trusted;
 };
 
 /* Prints the statement on standard output. Errors: those of kz_log_read(). */

@@ -366,7 +366,7 @@ struct row_builder {
     const struct cli *cli;
     const uint64_t *numbers; /* For `kezek position`, the IDs of the requested applications. */
     /* For `kezek position`, the count of requested applications that do not exist. */
-    unsigned unknown;
+    unsigned not_found_count;
     /* True to sort the rows by their first value, which must be a number. */
     bool by_number;
     const char *empty_message; /* The message to print if there are no rows, or NULL. */

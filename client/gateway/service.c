@@ -283,7 +283,7 @@ int kz_serve(const struct kz_gateway_options *options)
     if (options->messages[0] != '\0')
         gateway->notifier = kz_ipc_client_open(&service.loop, options->messages);
     gateway->claims = kz_claims_create(gateway);
-    gateway->devices = kz_device_activity_create();
+    gateway->devices = kz_actor_activity_create();
     if (!listen_for_browsers(&service)) return 1;
     (void)uv_run(&service.loop, UV_RUN_DEFAULT);
 
@@ -292,7 +292,7 @@ int kz_serve(const struct kz_gateway_options *options)
     kz_past_positions_destroy(gateway->past_positions);
     kz_rate_limit_destroy(gateway->limits);
     kz_claims_destroy(gateway->claims);
-    kz_device_activity_destroy(gateway->devices);
+    kz_actor_activity_destroy(gateway->devices);
     kz_events_destroy(gateway->events);
     kz_code_index_destroy(gateway->codes);
     kz_whatif_launcher_destroy(gateway->whatif);

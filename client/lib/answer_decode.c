@@ -99,8 +99,8 @@ static const struct content table[] = {
 /* The state of decoding one answer. */
 struct decoder {
     struct kz_reader *reader;
-    uint32_t version; /* The protocol version that is used on the connection. */
-    uint32_t asked;   /* The number of items that the query requested. */
+    uint32_t version;         /* The protocol version that is used on the connection. */
+    uint32_t requested_count; /* The number of items that the query requested. */
     struct kz_answer_storage *contents;
 };
 
@@ -126,7 +126,7 @@ static void read_numbers(struct decoder *decoder, struct kezek_queue *out)
     uint64_t *numbers = decoder->contents->list.numbers;
 
     out->count = kz_read_u32(reader);
-    if (out->count > decoder->asked) reader->failed = true;
+    if (out->count > decoder->requested_count) reader->failed = true;
     for (uint32_t i = 0; !reader->failed && i < out->count; i++)
         numbers[i] = kz_read_u64(reader);
     out->numbers = numbers;
@@ -179,10 +179,11 @@ static uint32_t read_count(struct decoder *decoder, const struct content *conten
 
     if (content->amount == ONE) return 1;
     if (content->amount == PAGE) answer->next = kz_read_u32(reader);
-    answer->count = content->amount == AS_REQUESTED ? decoder->asked : kz_read_u32(reader);
+    answer->count =
+        content->amount == AS_REQUESTED ? decoder->requested_count : kz_read_u32(reader);
     if (answer->count >
             kz_reader_left(reader) / kz_item_size_min(content->item, decoder->version) ||
-        (content->amount == PAGE && answer->count > decoder->asked))
+        (content->amount == PAGE && answer->count > decoder->requested_count))
         reader->failed = true;
     return answer->count;
 }

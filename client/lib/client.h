@@ -86,7 +86,7 @@ struct watch {
     bool sent;
     uint64_t tag; /* The frame id of the last WATCH message. */
     /* The ledger index from which the last WATCH message asked the node to send entries. */
-    uint64_t asked;
+    uint64_t requested_index;
     uint64_t next_index;
     /* True if `last` is set. It then holds the hash of the entry at `next_index` - 1, which lets
      * the client check that the node still has that same entry. */
@@ -120,7 +120,7 @@ struct kezek_client {
     bool accepts_lagging;
     /* True if the adapter (the I/O code) connects to all endpoints at once, and keeps the first
      * connection that succeeds. */
-    bool races;
+    bool connects_to_all;
     unsigned dialing; /* The number of addresses that the adapter is connecting to. */
     uint64_t dialed_ms;
     struct reported_state reported;

@@ -74,7 +74,7 @@ static uint64_t connect_timeout_ms(const struct kezek_client *client)
 
 void kezek_client_race(struct kezek_client *client)
 {
-    if (client != NULL) client->races = true;
+    if (client != NULL) client->connects_to_all = true;
 }
 
 enum kezek_want kezek_client_want(struct kezek_client *client, char out_address[KEZEK_ADDRESS_SIZE])
@@ -84,7 +84,8 @@ enum kezek_want kezek_client_want(struct kezek_client *client, char out_address[
         client->phase = PHASE_CLOSED;
         return KEZEK_WANT_CLOSE;
     }
-    bool wants_more = client->phase == PHASE_CONNECTING && client->races && !client->was_redirected;
+    bool wants_more =
+        client->phase == PHASE_CONNECTING && client->connects_to_all && !client->was_redirected;
     if (client->phase == PHASE_IDLE && client->now_ms >= client->until_ms) {
         select_first(client);
         client->phase = PHASE_CONNECTING;

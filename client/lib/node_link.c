@@ -166,7 +166,7 @@ static void query_members(struct kezek_client *client)
  * key, so that clients that lost the same node do not all return to it at once. */
 static void schedule_search(struct kezek_client *client)
 {
-    if (!client->options.any_node || !client->races || client->endpoint_count == 1 ||
+    if (!client->options.any_node || !client->connects_to_all || client->endpoint_count == 1 ||
         client->distance_ms <= NEAR_MS)
         return;
     uint32_t after =

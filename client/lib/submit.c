@@ -22,7 +22,7 @@ struct pending_command {
     /* True if a node has already rejected this command for lacking a signature. The client then
      * signs and resends it, but only once. Such a rejection is normal if signatures have just
      * become mandatory, which happens when the ledger registers its first actor (user). */
-    bool unsigned_once;
+    bool was_rejected_unsigned;
     uint16_t frame_index; /* The command's index in its SUBMIT frame, from 0. */
     uint16_t count;       /* The number of commands in that frame. */
     /* The size of `sent`, which is the record as it was last sent, with any signature. It is 0 if
@@ -269,10 +269,10 @@ static bool is_final_busy(const struct kezek_client *client, const struct pendin
 static bool must_resend_signed(struct kezek_client *client, struct pending_command *command,
                                const struct kz_answer *answer)
 {
-    if (answer->reason != KZ_REASON_NOT_SIGNED || command->unsigned_once) return false;
+    if (answer->reason != KZ_REASON_NOT_SIGNED || command->was_rejected_unsigned) return false;
 
     client->welcome.has_actors = true;
-    command->unsigned_once = true;
+    command->was_rejected_unsigned = true;
     return true;
 }
 

@@ -67,8 +67,8 @@ void kz_watch_send(struct kezek_client *client)
     struct kz_writer writer = kz_writer_init(frame, sizeof frame);
     bool sends_hash = watch->has_last && client->welcome.version >= VERSION_WITH_HASH;
     watch->tag = client->next_tag++;
-    watch->asked = watch->next_index - (watch->next_index > 1 && !sends_hash);
-    kz_watch_encode(&writer, watch->tag, watch->asked, sends_hash ? watch->last : NULL);
+    watch->requested_index = watch->next_index - (watch->next_index > 1 && !sends_hash);
+    kz_watch_encode(&writer, watch->tag, watch->requested_index, sends_hash ? watch->last : NULL);
     watch->sent = kz_buffer_add(&client->output, frame, kz_writer_size(&writer));
 }
 
@@ -184,7 +184,7 @@ void kz_watch_on_entries(struct kezek_client *client, const struct kz_frame *fra
         return;
     }
     bool is_last = reader.first_index == watch->next_index - 1;
-    if (reader.count == 0 && watch->has_last && reader.first_index < watch->asked) {
+    if (reader.count == 0 && watch->has_last && reader.first_index < watch->requested_index) {
         end_diverged(client, NULL, reader.first_index - 1);
     } else if (reader.first_index != watch->next_index && !is_last) {
         kz_link_close(client, "the node sent entries out of sequence");

@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum kz_status kz_file_owner_become(const char *directory, struct kz_error *error)
+enum kz_status kz_effective_user_become_owner(const char *directory, struct kz_error *error)
 {
     struct stat info;
     if (getuid() != 0) return KZ_OK;
@@ -17,11 +17,11 @@ enum kz_status kz_file_owner_become(const char *directory, struct kz_error *erro
         return errno == ENOENT ? KZ_OK : kz_file_fail("read", directory, error);
     /* The switch can fail in a container in which the directory's owner has no user id. The failure
      * is ignored, and new files then belong to root. */
-    if (setegid(info.st_gid) == 0 && seteuid(info.st_uid) != 0) kz_file_owner_end();
+    if (setegid(info.st_gid) == 0 && seteuid(info.st_uid) != 0) kz_effective_user_restore();
     return KZ_OK;
 }
 
-void kz_file_owner_end(void)
+void kz_effective_user_restore(void)
 {
     if (getuid() != 0) return;
     int failed = seteuid(0);

@@ -7,11 +7,11 @@
 #include "statemachine/base/status.h"
 
 /* Sets the effective user and group to those of DIRECTORY, if the process runs as root and the
- * directory exists. Until kz_file_owner_end(), the process has only that owner's permissions.
- * Errors: KZ_IO. */
-enum kz_status kz_file_owner_become(const char *directory, struct kz_error *error);
+ * directory exists. Until kz_effective_user_restore(), the process has only that owner's
+ * permissions. Errors: KZ_IO. */
+enum kz_status kz_effective_user_become_owner(const char *directory, struct kz_error *error);
 
 /* Restores root's privileges, if the process was started as root. */
-void kz_file_owner_end(void);
+void kz_effective_user_restore(void);
 
 #endif

@@ -14,7 +14,7 @@
 struct scan {
     struct kz_log *log;
     /* The destination of the entries, or NULL if they are only checked. */
-    struct kz_ledger_copy *copy;
+    struct kz_ledger_builder *copy;
     struct kz_ledger_end end;
     struct kz_progress_line progress;
     uint8_t results[CHUNK_COUNT];
@@ -70,7 +70,7 @@ static enum kz_status check_batch(struct scan *scan, const struct kz_batch *batc
         entry.record = kz_batch_record(batch, i, &entry.size);
         status = check(&scan->end, &entry, error);
         if (status == KZ_OK && scan->copy != NULL)
-            status = kz_ledger_copy_add(scan->copy, &entry, error);
+            status = kz_ledger_builder_add(scan->copy, &entry, error);
     }
     return status;
 }
@@ -92,7 +92,7 @@ static enum kz_status run(struct scan *scan, struct kz_error *error)
 }
 
 enum kz_status kz_integrity_check_run(struct kz_log *log, const char *verb,
-                                      struct kz_ledger_copy *copy, struct kz_ledger_end *out_end,
+                                      struct kz_ledger_builder *copy, struct kz_ledger_end *out_end,
                                       struct kz_error *error)
 {
     struct scan *scan = calloc(1, sizeof *scan);

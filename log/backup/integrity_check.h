@@ -23,7 +23,7 @@ struct kz_ledger_end {
  * Errors: KZ_CORRUPT and KZ_NEWER (ERROR names the index), KZ_IO, KZ_NO_MEMORY, and any error from
  * writing to COPY. */
 enum kz_status kz_integrity_check_run(struct kz_log *log, const char *verb,
-                                      struct kz_ledger_copy *copy, struct kz_ledger_end *out_end,
+                                      struct kz_ledger_builder *copy, struct kz_ledger_end *out_end,
                                       struct kz_error *error);
 
 #endif

@@ -11,7 +11,7 @@
 #define BATCH_COUNT 16384
 #define BATCH_SIZE  (4u << 20)
 
-struct kz_ledger_copy {
+struct kz_ledger_builder {
     struct kz_log *log;
     struct kz_batch *batch; /* The entries that have not been written yet. */
     uint64_t last_index;
@@ -24,10 +24,10 @@ struct kz_ledger_copy {
     uint8_t results[BATCH_COUNT];
 };
 
-enum kz_status kz_ledger_copy_create(const char *directory, struct kz_ledger_copy **out_copy,
-                                     struct kz_error *error)
+enum kz_status kz_ledger_builder_create(const char *directory, struct kz_ledger_builder **out_copy,
+                                        struct kz_error *error)
 {
-    struct kz_ledger_copy *copy = calloc(1, sizeof *copy);
+    struct kz_ledger_builder *copy = calloc(1, sizeof *copy);
     if (copy == NULL)
         return kz_error_set(error, KZ_NO_MEMORY, "not enough memory to copy the ledger");
 
@@ -41,7 +41,7 @@ enum kz_status kz_ledger_copy_create(const char *directory, struct kz_ledger_cop
     return KZ_OK;
 }
 
-void kz_ledger_copy_destroy(struct kz_ledger_copy *copy)
+void kz_ledger_builder_destroy(struct kz_ledger_builder *copy)
 {
     if (copy == NULL) return;
     kz_batch_release(copy->batch);
@@ -49,17 +49,17 @@ void kz_ledger_copy_destroy(struct kz_ledger_copy *copy)
     free(copy);
 }
 
-uint64_t kz_ledger_copy_last_index(const struct kz_ledger_copy *copy)
+uint64_t kz_ledger_builder_last_index(const struct kz_ledger_builder *copy)
 {
     return copy->last_index;
 }
 
-struct kz_log *kz_ledger_copy_log(struct kz_ledger_copy *copy)
+struct kz_log *kz_ledger_builder_log(struct kz_ledger_builder *copy)
 {
     return copy->log;
 }
 
-enum kz_status kz_ledger_copy_finish(struct kz_ledger_copy *copy, struct kz_error *error)
+enum kz_status kz_ledger_builder_finish(struct kz_ledger_builder *copy, struct kz_error *error)
 {
     struct kz_batch *batch = copy->batch;
     if (batch->count == 0) return KZ_OK;
@@ -84,8 +84,8 @@ static enum kz_status reject(struct kz_error *error, enum kz_status status, uint
     return kz_error_set(error, status, "entry %" PRIu64 " %s", index, what);
 }
 
-static enum kz_status check(const struct kz_ledger_copy *copy, const struct kz_copied_entry *entry,
-                            struct kz_error *error)
+static enum kz_status check(const struct kz_ledger_builder *copy,
+                            const struct kz_copied_entry *entry, struct kz_error *error)
 {
     struct kz_entry decoded;
     if (entry->index != copy->last_index + 1) {
@@ -110,15 +110,15 @@ static enum kz_status check(const struct kz_ledger_copy *copy, const struct kz_c
     return KZ_OK;
 }
 
-enum kz_status kz_ledger_copy_add(struct kz_ledger_copy *copy, const struct kz_copied_entry *entry,
-                                  struct kz_error *error)
+enum kz_status kz_ledger_builder_add(struct kz_ledger_builder *copy,
+                                     const struct kz_copied_entry *entry, struct kz_error *error)
 {
     enum kz_status status = check(copy, entry, error);
     if (status != KZ_OK) return status;
 
     uint8_t *buffer = kz_batch_add(copy->batch, entry->term, entry->size);
     if (buffer == NULL) {
-        status = kz_ledger_copy_finish(copy, error);
+        status = kz_ledger_builder_finish(copy, error);
         if (status != KZ_OK) return status;
         buffer = kz_batch_add(copy->batch, entry->term, entry->size);
         KZ_ASSERT(buffer != NULL);

@@ -17,23 +17,23 @@ struct kz_copied_entry {
     uint8_t result; /* KZ_RESULT_NONE if the entry has not been applied. */
 };
 
-struct kz_ledger_copy;
+struct kz_ledger_builder;
 
 /* Creates a ledger in DIRECTORY, which must not have one. Errors: those of kz_log_open(). */
-enum kz_status kz_ledger_copy_create(const char *directory, struct kz_ledger_copy **out_copy,
-                                     struct kz_error *error);
-void kz_ledger_copy_destroy(struct kz_ledger_copy *copy); /* COPY may be NULL. */
+enum kz_status kz_ledger_builder_create(const char *directory, struct kz_ledger_builder **out_copy,
+                                        struct kz_error *error);
+void kz_ledger_builder_destroy(struct kz_ledger_builder *copy); /* COPY may be NULL. */
 
-/* Adds the next entry. It is guaranteed to be durable only after kz_ledger_copy_finish().
+/* Adds the next entry. It is guaranteed to be durable only after kz_ledger_builder_finish().
  * Errors: KZ_CORRUPT and KZ_NEWER (ERROR names the index), and those of kz_log_append(). */
-enum kz_status kz_ledger_copy_add(struct kz_ledger_copy *copy, const struct kz_copied_entry *entry,
-                                  struct kz_error *error);
+enum kz_status kz_ledger_builder_add(struct kz_ledger_builder *copy,
+                                     const struct kz_copied_entry *entry, struct kz_error *error);
 
 /* Writes the buffered entries to the ledger, durably. */
-enum kz_status kz_ledger_copy_finish(struct kz_ledger_copy *copy, struct kz_error *error);
+enum kz_status kz_ledger_builder_finish(struct kz_ledger_builder *copy, struct kz_error *error);
 
 /* Returns the index of the last entry that was added, or 0 if there is none. */
-uint64_t kz_ledger_copy_last_index(const struct kz_ledger_copy *copy);
-struct kz_log *kz_ledger_copy_log(struct kz_ledger_copy *copy);
+uint64_t kz_ledger_builder_last_index(const struct kz_ledger_builder *copy);
+struct kz_log *kz_ledger_builder_log(struct kz_ledger_builder *copy);
 
 #endif

@@ -14,11 +14,11 @@ static enum kz_status refuse_reading(const char *path, struct kz_error *error)
                         path, path);
 }
 
-enum kz_status kz_source_open(const char *path, enum kz_log_mode mode, struct kz_source *out_source,
-                              struct kz_error *error)
+enum kz_status kz_ledger_access_open(const char *path, enum kz_log_mode mode,
+                                     struct kz_ledger_access *out_source, struct kz_error *error)
 {
     char name[KZ_PATH_SIZE];
-    struct kz_source source = {.path = path, .lock = -1};
+    struct kz_ledger_access source = {.path = path, .lock = -1};
     enum kz_status status = kz_path_join(path, "ledger", name, error);
     if (status != KZ_OK) return status;
     /* Check that PATH holds a ledger before locking it. Locking creates a lock file, which must not
@@ -42,11 +42,11 @@ enum kz_status kz_source_open(const char *path, enum kz_log_mode mode, struct kz
     return KZ_OK;
 }
 
-enum kz_status kz_source_open_live(const char *path, struct kz_source *out_source,
-                                   struct kz_error *error)
+enum kz_status kz_ledger_access_open_live(const char *path, struct kz_ledger_access *out_source,
+                                          struct kz_error *error)
 {
     char name[KZ_PATH_SIZE];
-    struct kz_source source = {.path = path, .lock = -1};
+    struct kz_ledger_access source = {.path = path, .lock = -1};
     enum kz_status status = kz_path_join(path, "ledger/lock.mdb", name, error);
     if (status != KZ_OK) return status;
     /* Reading a ledger that is in use needs write access to LMDB's lock file, because a reader must
@@ -62,7 +62,7 @@ enum kz_status kz_source_open_live(const char *path, struct kz_source *out_sourc
     return status;
 }
 
-void kz_source_close(struct kz_source *source)
+void kz_ledger_access_close(struct kz_ledger_access *source)
 {
     kz_log_close(source->log);
     kz_directory_unlock(source->lock);

@@ -6,7 +6,7 @@
 
 #include "log/log.h"
 
-struct kz_source {
+struct kz_ledger_access {
     const char *path; /* The directory's path. The string belongs to the caller. */
     int lock;
     struct kz_log *log;
@@ -14,15 +14,15 @@ struct kz_source {
 
 /* Locks PATH and opens its ledger. Errors: KZ_NOT_FOUND (PATH holds no ledger), and those of
  * kz_directory_lock() and kz_log_open(). */
-enum kz_status kz_source_open(const char *path, enum kz_log_mode mode, struct kz_source *out_source,
-                              struct kz_error *error);
+enum kz_status kz_ledger_access_open(const char *path, enum kz_log_mode mode,
+                                     struct kz_ledger_access *out_source, struct kz_error *error);
 
 /* Opens the ledger in PATH for reading, without locking the directory, while another process
  * appends to it. kz_log_last_index() and similar functions describe the ledger as it was at
  * opening.
  * Errors: KZ_LOCKED (this user may not write to LMDB's lock file), and those of kz_log_open(). */
-enum kz_status kz_source_open_live(const char *path, struct kz_source *out_source,
-                                   struct kz_error *error);
-void kz_source_close(struct kz_source *source);
+enum kz_status kz_ledger_access_open_live(const char *path, struct kz_ledger_access *out_source,
+                                          struct kz_error *error);
+void kz_ledger_access_close(struct kz_ledger_access *source);
 
 #endif

@@ -58,11 +58,12 @@ static enum kz_status read_end(struct kz_restore *restore, struct kz_log *log,
     return KZ_OK;
 }
 
-enum kz_status kz_restore_begin(struct kz_restore *restore, struct kz_source *out_source,
+enum kz_status kz_restore_begin(struct kz_restore *restore, struct kz_ledger_access *out_source,
                                 struct kz_error *error)
 {
     struct kz_cluster_bootstrap *bootstrap = &restore->bootstrap;
-    enum kz_status status = kz_source_open(restore->source, KZ_LOG_READ_ONLY, out_source, error);
+    enum kz_status status =
+        kz_ledger_access_open(restore->source, KZ_LOG_READ_ONLY, out_source, error);
     if (status != KZ_OK) return status;
 
     struct kz_log *log = out_source->log;
@@ -76,7 +77,7 @@ enum kz_status kz_restore_begin(struct kz_restore *restore, struct kz_source *ou
     }
     if (status == KZ_OK) status = kz_cluster_bootstrap_prepare(bootstrap, log, error);
     if (status == KZ_OK) status = read_end(restore, log, error);
-    if (status != KZ_OK) kz_source_close(out_source);
+    if (status != KZ_OK) kz_ledger_access_close(out_source);
     return status;
 }
 
@@ -136,8 +137,8 @@ static bool is_same_single_node(const struct kz_restore *restore,
 /* Restores a ledger that is already in the data directory, by appending the new cluster's
  * `membership` entry. The identity file is blanked before the append and rewritten after it, so
  * that no node can start on a half-restored directory. */
-static enum kz_status bootstrap_in_place(struct kz_restore *restore, struct kz_source *source,
-                                         struct kz_error *error)
+static enum kz_status bootstrap_in_place(struct kz_restore *restore,
+                                         struct kz_ledger_access *source, struct kz_error *error)
 {
     const char *data = restore->data;
     const struct kz_identity blank = {.id = 0};
@@ -290,16 +291,16 @@ static enum kz_status check_existing(struct kz_restore *restore, struct kz_log *
 static enum kz_status build_and_install(struct kz_restore *restore, const struct kz_staging *draft,
                                         struct kz_log *log, struct kz_error *error)
 {
-    struct kz_ledger_copy *copy = NULL;
+    struct kz_ledger_builder *copy = NULL;
     struct kz_ledger_end end;
     struct kz_cluster_bootstrap *bootstrap = &restore->bootstrap;
-    enum kz_status status = kz_ledger_copy_create(draft->draft_path, &copy, error);
+    enum kz_status status = kz_ledger_builder_create(draft->draft_path, &copy, error);
     if (status == KZ_OK) status = kz_integrity_check_run(log, "restored", copy, &end, error);
     if (status == KZ_OK) status = assign_administrator_id(bootstrap, &end, error);
-    if (status == KZ_OK) status = kz_ledger_copy_finish(copy, error);
+    if (status == KZ_OK) status = kz_ledger_builder_finish(copy, error);
     if (status == KZ_OK)
-        status = kz_cluster_bootstrap_append(bootstrap, kz_ledger_copy_log(copy), error);
-    kz_ledger_copy_destroy(copy);
+        status = kz_cluster_bootstrap_append(bootstrap, kz_ledger_builder_log(copy), error);
+    kz_ledger_builder_destroy(copy);
     if (status == KZ_OK) status = kz_move_aside(draft->path, restore->moved_to, error);
     if (status == KZ_OK) status = kz_staging_commit(draft, error);
     if (status == KZ_OK)
@@ -321,12 +322,12 @@ static enum kz_status copy_to_data(struct kz_restore *restore, struct kz_log *lo
     return status;
 }
 
-enum kz_status kz_restore_run(struct kz_restore *restore, struct kz_source *source,
+enum kz_status kz_restore_run(struct kz_restore *restore, struct kz_ledger_access *source,
                               struct kz_error *error)
 {
     struct kz_ledger_end end;
     bool is_in_place = is_same_directory(restore->source, restore->data);
-    enum kz_status status = kz_file_owner_become(restore->data, error);
+    enum kz_status status = kz_effective_user_become_owner(restore->data, error);
     if (status == KZ_OK && is_in_place) {
         status = kz_integrity_check_run(source->log, "checked", NULL, &end, error);
         if (status == KZ_OK) status = assign_administrator_id(&restore->bootstrap, &end, error);
@@ -334,7 +335,7 @@ enum kz_status kz_restore_run(struct kz_restore *restore, struct kz_source *sour
     } else if (status == KZ_OK) {
         status = copy_to_data(restore, source->log, error);
     }
-    kz_file_owner_end();
-    kz_source_close(source);
+    kz_effective_user_restore();
+    kz_ledger_access_close(source);
     return status;
 }

@@ -52,14 +52,14 @@ struct kz_restore {
 /* Opens the source ledger, reads the old cluster's nodes from it, and prepares the bootstrap of the
  * new cluster.
  * Errors: KZ_USAGE (neither the caller nor the ledger lists any nodes), and those of
- * kz_source_open() and kz_cluster_bootstrap_prepare(). */
-enum kz_status kz_restore_begin(struct kz_restore *restore, struct kz_source *out_source,
+ * kz_ledger_access_open() and kz_cluster_bootstrap_prepare(). */
+enum kz_status kz_restore_begin(struct kz_restore *restore, struct kz_ledger_access *out_source,
                                 struct kz_error *error);
 
 /* Performs the restore, and closes SOURCE.
  * Errors: KZ_EXISTS (the destination directory holds unrelated files, or entries that the restore
  * would lose), KZ_LOCKED, KZ_CORRUPT, KZ_NO_SPACE, KZ_IO. */
-enum kz_status kz_restore_run(struct kz_restore *restore, struct kz_source *source,
+enum kz_status kz_restore_run(struct kz_restore *restore, struct kz_ledger_access *source,
                               struct kz_error *error);
 void kz_restore_finish(struct kz_restore *restore);
 

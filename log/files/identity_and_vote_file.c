@@ -16,20 +16,20 @@
 
 /* Reads the open FILE into OUT. A file that is too short is padded with zeros, which the later
  * validation rejects. */
-static enum kz_status read_bytes(int file, const char *path, uint8_t out[static KZ_SMALL_FILE_SIZE],
-                                 struct kz_error *error)
+static enum kz_status read_bytes(int file, const char *path,
+                                 uint8_t out[static KZ_METADATA_FILE_SIZE], struct kz_error *error)
 {
     size_t size = 0;
-    memset(out, 0, KZ_SMALL_FILE_SIZE);
-    return kz_file_read_at(file, path, 0, KZ_SMALL_FILE_SIZE, out, &size, error);
+    memset(out, 0, KZ_METADATA_FILE_SIZE);
+    return kz_file_read_at(file, path, 0, KZ_METADATA_FILE_SIZE, out, &size, error);
 }
 
-enum kz_status kz_node_file_read(const char *directory, const char *name,
-                                 uint8_t out_content[static KZ_CONTENT_SIZE],
-                                 struct kz_error *error)
+enum kz_status kz_metadata_file_read(const char *directory, const char *name,
+                                     uint8_t out_content[static KZ_CONTENT_SIZE],
+                                     struct kz_error *error)
 {
     char path[KZ_PATH_SIZE];
-    uint8_t bytes[KZ_SMALL_FILE_SIZE];
+    uint8_t bytes[KZ_METADATA_FILE_SIZE];
     const uint8_t *content = NULL;
     enum kz_status status = kz_path_join(directory, name, path, error);
     if (status != KZ_OK) return status;
@@ -39,7 +39,7 @@ enum kz_status kz_node_file_read(const char *directory, const char *name,
     status = read_bytes(file, path, bytes, error);
     (void)close(file);
     if (status != KZ_OK) return status;
-    status = kz_small_file_decode(name, bytes, &content);
+    status = kz_metadata_file_decode(name, bytes, &content);
     if (status == KZ_NEWER) {
         return kz_error_set(error, status,
                             "%s was written by a later version of Kezek: start that version", path);
@@ -71,7 +71,7 @@ static enum kz_status write_both(int file, const char *path,
 static enum kz_status create(const char *path, const uint8_t copy[static KZ_COPY_SIZE],
                              struct kz_error *error)
 {
-    uint8_t bytes[KZ_SMALL_FILE_SIZE];
+    uint8_t bytes[KZ_METADATA_FILE_SIZE];
     memcpy(bytes, copy, KZ_COPY_SIZE);
     memcpy(bytes + KZ_COPY_SIZE, copy, KZ_COPY_SIZE);
     const struct kz_atomic_file file = {
@@ -87,26 +87,26 @@ static enum kz_status create(const char *path, const uint8_t copy[static KZ_COPY
  * second is repaired beforehand.
  */
 static enum kz_status rewrite(int file, const char *path, const char *name,
-                              const uint8_t old[static KZ_SMALL_FILE_SIZE],
+                              const uint8_t old[static KZ_METADATA_FILE_SIZE],
                               const uint8_t copy[static KZ_COPY_SIZE], struct kz_error *error)
 {
     enum kz_status status = KZ_OK;
-    if (kz_small_file_check(name, old) == KZ_OK &&
+    if (kz_metadata_file_check(name, old) == KZ_OK &&
         memcmp(old, old + KZ_COPY_SIZE, KZ_COPY_SIZE) != 0) {
         status = write_copy(file, path, 1, old, error);
     }
     return status == KZ_OK ? write_both(file, path, copy, error) : status;
 }
 
-enum kz_status kz_node_file_write(const char *directory, const char *name,
-                                  const uint8_t content[static KZ_CONTENT_SIZE],
-                                  struct kz_error *error)
+enum kz_status kz_metadata_file_write(const char *directory, const char *name,
+                                      const uint8_t content[static KZ_CONTENT_SIZE],
+                                      struct kz_error *error)
 {
     char path[KZ_PATH_SIZE];
-    uint8_t old[KZ_SMALL_FILE_SIZE];
+    uint8_t old[KZ_METADATA_FILE_SIZE];
     uint8_t copy[KZ_COPY_SIZE];
     const uint8_t *old_content = NULL;
-    kz_small_file_encode(name, content, copy);
+    kz_metadata_file_encode(name, content, copy);
     enum kz_status status = kz_path_join(directory, name, path, error);
     if (status != KZ_OK) return status;
     int file = open(path, O_RDWR | O_CLOEXEC);
@@ -115,7 +115,7 @@ enum kz_status kz_node_file_write(const char *directory, const char *name,
 
     status = read_bytes(file, path, old, error);
     if (status == KZ_OK) {
-        bool is_intact = kz_small_file_decode(name, old, &old_content) == KZ_OK;
+        bool is_intact = kz_metadata_file_decode(name, old, &old_content) == KZ_OK;
         status =
             is_intact ? rewrite(file, path, name, old, copy, error) : create(path, copy, error);
     }
@@ -127,7 +127,7 @@ enum kz_status kz_identity_read(const char *directory, struct kz_identity *out_i
                                 struct kz_vote *out_vote, struct kz_error *error)
 {
     uint8_t content[KZ_CONTENT_SIZE];
-    enum kz_status status = kz_node_file_read(directory, "identity", content, error);
+    enum kz_status status = kz_metadata_file_read(directory, "identity", content, error);
     if (status != KZ_OK || kz_identity_decode(content, out_identity, out_vote)) return status;
     return kz_error_set(error, KZ_CORRUPT, "%s/identity is damaged", directory);
 }
@@ -137,5 +137,5 @@ enum kz_status kz_identity_write(const char *directory, const struct kz_identity
 {
     uint8_t content[KZ_CONTENT_SIZE];
     kz_identity_encode(identity, vote, content);
-    return kz_node_file_write(directory, "identity", content, error);
+    return kz_metadata_file_write(directory, "identity", content, error);
 }

@@ -21,16 +21,16 @@
 
 /* Reads the content of the small file DIRECTORY/NAME. Errors: KZ_NOT_FOUND, KZ_CORRUPT, KZ_NEWER,
  * KZ_IO. */
-enum kz_status kz_node_file_read(const char *directory, const char *name,
-                                 uint8_t out_content[static KZ_CONTENT_SIZE],
-                                 struct kz_error *error);
+enum kz_status kz_metadata_file_read(const char *directory, const char *name,
+                                     uint8_t out_content[static KZ_CONTENT_SIZE],
+                                     struct kz_error *error);
 
 /* Writes CONTENT durably to DIRECTORY/NAME. After a crash or an error, the file holds either the
  * old or the new content.
  * Errors: KZ_IO, KZ_NO_SPACE (only if the file is missing or corrupted and must be created). */
-enum kz_status kz_node_file_write(const char *directory, const char *name,
-                                  const uint8_t content[static KZ_CONTENT_SIZE],
-                                  struct kz_error *error);
+enum kz_status kz_metadata_file_write(const char *directory, const char *name,
+                                      const uint8_t content[static KZ_CONTENT_SIZE],
+                                      struct kz_error *error);
 
 /* These read and durably write DIRECTORY/identity, which holds the node's identity, term and vote.
  * Errors when reading: KZ_NOT_FOUND, KZ_CORRUPT, KZ_NEWER, KZ_IO. When writing: KZ_IO,

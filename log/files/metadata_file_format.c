@@ -25,15 +25,15 @@ static void encode_header(const char *name, uint8_t out[static KZ_CONTENT_OFFSET
     kz_put_u32(out + NAME_SIZE, VERSION);
 }
 
-void kz_small_file_encode(const char *name, const uint8_t content[static KZ_CONTENT_SIZE],
-                          uint8_t out_copy[static KZ_COPY_SIZE])
+void kz_metadata_file_encode(const char *name, const uint8_t content[static KZ_CONTENT_SIZE],
+                             uint8_t out_copy[static KZ_COPY_SIZE])
 {
     encode_header(name, out_copy);
     memcpy(out_copy + KZ_CONTENT_OFFSET, content, KZ_CONTENT_SIZE);
     kz_put_u64(out_copy + SUM_OFFSET, kz_checksum(out_copy, SUM_OFFSET));
 }
 
-enum kz_status kz_small_file_check(const char *name, const uint8_t copy[static KZ_COPY_SIZE])
+enum kz_status kz_metadata_file_check(const char *name, const uint8_t copy[static KZ_COPY_SIZE])
 {
     uint8_t header[KZ_CONTENT_OFFSET];
     encode_header(name, header);
@@ -43,15 +43,15 @@ enum kz_status kz_small_file_check(const char *name, const uint8_t copy[static K
     return memcmp(copy, header, sizeof header) == 0 ? KZ_OK : KZ_CORRUPT;
 }
 
-enum kz_status kz_small_file_decode(const char *name,
-                                    const uint8_t bytes[static KZ_SMALL_FILE_SIZE],
-                                    const uint8_t **out_content)
+enum kz_status kz_metadata_file_decode(const char *name,
+                                       const uint8_t bytes[static KZ_METADATA_FILE_SIZE],
+                                       const uint8_t **out_content)
 {
     const uint8_t *copy = bytes;
-    enum kz_status status = kz_small_file_check(name, copy);
+    enum kz_status status = kz_metadata_file_check(name, copy);
     if (status == KZ_CORRUPT) {
         copy += KZ_COPY_SIZE;
-        status = kz_small_file_check(name, copy);
+        status = kz_metadata_file_check(name, copy);
     }
     if (status == KZ_OK) *out_content = copy + KZ_CONTENT_OFFSET;
     return status;

@@ -33,27 +33,27 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define KZ_COPY_SIZE       4096
-#define KZ_SMALL_FILE_SIZE (2 * KZ_COPY_SIZE)
-#define KZ_CONTENT_OFFSET  16
-#define KZ_CONTENT_SIZE    (KZ_COPY_SIZE - KZ_CONTENT_OFFSET - 8)
+#define KZ_COPY_SIZE          4096
+#define KZ_METADATA_FILE_SIZE (2 * KZ_COPY_SIZE)
+#define KZ_CONTENT_OFFSET     16
+#define KZ_CONTENT_SIZE       (KZ_COPY_SIZE - KZ_CONTENT_OFFSET - 8)
 
 /* Encodes CONTENT for the file NAME, adding a header and a checksum. The file stores OUT_COPY
  * twice, for redundancy. NAME has at most 8 characters. */
-void kz_small_file_encode(const char *name, const uint8_t content[static KZ_CONTENT_SIZE],
-                          uint8_t out_copy[static KZ_COPY_SIZE]);
+void kz_metadata_file_encode(const char *name, const uint8_t content[static KZ_CONTENT_SIZE],
+                             uint8_t out_copy[static KZ_COPY_SIZE]);
 
 /* Validates the header and the checksum of one of the two copies in the file NAME.
  * Errors: KZ_CORRUPT, KZ_NEWER (a newer format). */
-enum kz_status kz_small_file_check(const char *name, const uint8_t copy[static KZ_COPY_SIZE]);
+enum kz_status kz_metadata_file_check(const char *name, const uint8_t copy[static KZ_COPY_SIZE]);
 
 /* Validates BYTES, the whole file NAME, which stores its content twice. OUT_CONTENT receives a
  * pointer to the KZ_CONTENT_SIZE bytes of content in the first copy, or in the second if the first
  * is corrupted.
  * Errors: KZ_CORRUPT (both copies are corrupted), KZ_NEWER. */
-enum kz_status kz_small_file_decode(const char *name,
-                                    const uint8_t bytes[static KZ_SMALL_FILE_SIZE],
-                                    const uint8_t **out_content);
+enum kz_status kz_metadata_file_decode(const char *name,
+                                       const uint8_t bytes[static KZ_METADATA_FILE_SIZE],
+                                       const uint8_t **out_content);
 
 struct kz_pinned_peer {
     uint64_t id;

@@ -97,7 +97,7 @@ enum kz_status kz_high_water_mark_read(const char *directory, struct kz_high_wat
 {
     uint8_t content[KZ_CONTENT_SIZE] = {0};
     struct kz_error reason;
-    enum kz_status status = kz_node_file_read(directory, MARK_FILE_NAME, content, &reason);
+    enum kz_status status = kz_metadata_file_read(directory, MARK_FILE_NAME, content, &reason);
     if (status != KZ_OK && status != KZ_NOT_FOUND && status != KZ_CORRUPT)
         return kz_error_set(error, status, "%s", reason.text);
     *out_mark = (struct kz_high_water_mark){kz_get_u64(content), kz_get_u64(content + 8)};
@@ -125,6 +125,6 @@ enum kz_status kz_high_water_mark_write(const struct kz_append_file *file,
     uint8_t content[KZ_CONTENT_SIZE] = {0};
     kz_put_u64(content, mark.transaction);
     kz_put_u64(content + 8, mark.records);
-    kz_small_file_encode(MARK_FILE_NAME, content, copy);
+    kz_metadata_file_encode(MARK_FILE_NAME, content, copy);
     return kz_file_write_at(file->descriptor, file->path, 0, copy, sizeof copy, error);
 }

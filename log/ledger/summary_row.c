@@ -17,14 +17,14 @@ static const uint8_t magic[MAGIC_SIZE] = "KZLEDGER";
 
 /* Returns the number of entries whose results are stored in HEAD rather than in the table
  * `results`. */
-static size_t result_count(const struct kz_head *head)
+static size_t result_count(const struct kz_summary_row *head)
 {
     return head->applied_index % KZ_RESULTS_PER_BLOCK;
 }
 
 /* Decodes ROW, whose magic number and version have been checked. Returns false if the row is
  * corrupted or was not written by the transaction with the number TRANSACTION. */
-static bool decode(const struct kz_row *row, uint64_t transaction, struct kz_head *out_head)
+static bool decode(const struct kz_row *row, uint64_t transaction, struct kz_summary_row *out_head)
 {
     if (row->size < FIELDS_SIZE + CHECKSUM_SIZE || row->size > ROW_SIZE_MAX) return false;
     size_t summed = row->size - CHECKSUM_SIZE;
@@ -45,7 +45,8 @@ static bool decode(const struct kz_row *row, uint64_t transaction, struct kz_hea
     return true;
 }
 
-enum kz_status kz_head_read(struct kz_transaction *transaction, struct kz_head *out_head)
+enum kz_status kz_summary_row_read(struct kz_transaction *transaction,
+                                   struct kz_summary_row *out_head)
 {
     struct kz_row row;
     struct kz_error *error = transaction->error;
@@ -72,7 +73,7 @@ enum kz_status kz_head_read(struct kz_transaction *transaction, struct kz_head *
     return KZ_OK;
 }
 
-enum kz_status kz_head_write(struct kz_transaction *transaction, struct kz_head *head)
+enum kz_status kz_summary_row_write(struct kz_transaction *transaction, struct kz_summary_row *head)
 {
     KZ_ASSERT(head->applied_index <= head->last_index);
     KZ_ASSERT(head->run_count <= head->last_index && head->membership_count <= head->last_index);

@@ -29,7 +29,7 @@
 #define KZ_LEDGER_VERSION_WITH_WAL 3
 #define KZ_RESULTS_PER_BLOCK       1024
 
-struct kz_head {
+struct kz_summary_row {
     uint64_t last_index;
     uint64_t last_term;
     uint64_t applied_index;
@@ -45,7 +45,9 @@ struct kz_head {
 
 /* Reads and validates the ledger's summary row. Errors: KZ_MALFORMED (the row does not exist),
  * KZ_NEWER (a newer format), KZ_CORRUPT, KZ_IO. */
-enum kz_status kz_head_read(struct kz_transaction *transaction, struct kz_head *out_head);
-enum kz_status kz_head_write(struct kz_transaction *transaction, struct kz_head *head);
+enum kz_status kz_summary_row_read(struct kz_transaction *transaction,
+                                   struct kz_summary_row *out_head);
+enum kz_status kz_summary_row_write(struct kz_transaction *transaction,
+                                    struct kz_summary_row *head);
 
 #endif

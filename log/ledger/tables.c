@@ -91,7 +91,8 @@ enum kz_status kz_tables_read_term_index(struct kz_transaction *transaction,
     return status == KZ_NOT_FOUND ? KZ_OK : status;
 }
 
-enum kz_status kz_tables_check(struct kz_transaction *transaction, const struct kz_head *head,
+enum kz_status kz_tables_check(struct kz_transaction *transaction,
+                               const struct kz_summary_row *head,
                                const struct kz_term_index *term_index)
 {
     struct kz_row row = {.key = 0};
@@ -162,7 +163,7 @@ static const char *find_fault(const struct kz_row *row, uint64_t index)
     return kz_get_u64(row->bytes + CHECKSUM_SIZE) == 0 ? "it has no term" : NULL;
 }
 
-enum kz_status kz_entries_append(struct kz_transaction *transaction, struct kz_head *head,
+enum kz_status kz_entries_append(struct kz_transaction *transaction, struct kz_summary_row *head,
                                  const struct kz_batch *batch)
 {
     enum kz_status status = KZ_OK;
@@ -190,7 +191,7 @@ enum kz_status kz_entries_append(struct kz_transaction *transaction, struct kz_h
     return status;
 }
 
-enum kz_status kz_entries_drop_from(struct kz_transaction *transaction, struct kz_head *head,
+enum kz_status kz_entries_drop_from(struct kz_transaction *transaction, struct kz_summary_row *head,
                                     const struct kz_term_index *term_index, uint64_t index)
 {
     KZ_ASSERT(index > head->applied_index && index <= head->last_index);
@@ -268,9 +269,9 @@ static enum kz_status check_terms(struct kz_transaction *transaction, const stru
     return KZ_OK;
 }
 
-enum kz_status kz_entries_read(struct kz_transaction *transaction, const struct kz_head *head,
-                               uint64_t first, uint32_t count, size_t size_max,
-                               struct kz_batch **out_batch)
+enum kz_status kz_entries_read(struct kz_transaction *transaction,
+                               const struct kz_summary_row *head, uint64_t first, uint32_t count,
+                               size_t size_max, struct kz_batch **out_batch)
 {
     if (first > head->last_index) return past_the_end(transaction, first, head->last_index);
     if (count > head->last_index - first) count = (uint32_t)(head->last_index - first + 1);
@@ -335,7 +336,7 @@ static enum kz_status damaged_block(const struct kz_transaction *transaction, ui
                         first + KZ_RESULTS_PER_BLOCK - 1);
 }
 
-enum kz_status kz_blocks_append(struct kz_transaction *transaction, struct kz_head *head,
+enum kz_status kz_blocks_append(struct kz_transaction *transaction, struct kz_summary_row *head,
                                 const uint8_t *results, uint32_t count)
 {
     KZ_ASSERT(count <= head->last_index - head->applied_index);
@@ -369,7 +370,7 @@ enum kz_status kz_blocks_find(struct kz_transaction *transaction, uint64_t first
     return is_intact ? KZ_OK : KZ_NOT_FOUND;
 }
 
-enum kz_status kz_blocks_read(struct kz_transaction *transaction, const struct kz_head *head,
+enum kz_status kz_blocks_read(struct kz_transaction *transaction, const struct kz_summary_row *head,
                               uint64_t first_index, uint32_t count, uint8_t *out)
 {
     if (first_index - 1 > head->applied_index || count > head->applied_index - (first_index - 1))

@@ -32,27 +32,28 @@ enum kz_status kz_tables_read_term_index(struct kz_transaction *transaction,
 /* Checks that the tables agree with HEAD, the ledger's summary row. It compares the last entry's
  * index and term, the last block of results, and the numbers of terms and memberships. TERM_INDEX
  * must have been read from the same tables. */
-enum kz_status kz_tables_check(struct kz_transaction *transaction, const struct kz_head *head,
+enum kz_status kz_tables_check(struct kz_transaction *transaction,
+                               const struct kz_summary_row *head,
                                const struct kz_term_index *term_index);
 
 /* ---- Entries ---- */
 
 /* Appends the entries of BATCH. An entry that begins a Raft term also gets a row in the table
  * `runs`, and a `membership` entry gets one in the table `memberships`. */
-enum kz_status kz_entries_append(struct kz_transaction *transaction, struct kz_head *head,
+enum kz_status kz_entries_append(struct kz_transaction *transaction, struct kz_summary_row *head,
                                  const struct kz_batch *batch);
 
 /* Truncates the ledger: deletes the entries from INDEX on, and their rows in the tables `runs` and
  * `memberships`. TERM_INDEX must describe the ledger before the truncation, and is not changed. */
-enum kz_status kz_entries_drop_from(struct kz_transaction *transaction, struct kz_head *head,
+enum kz_status kz_entries_drop_from(struct kz_transaction *transaction, struct kz_summary_row *head,
                                     const struct kz_term_index *term_index, uint64_t index);
 
 /* Reads entries from index FIRST on into a new batch, and verifies their checksums and terms. The
  * batch has at most COUNT entries, SIZE_MAX bytes and 64 MiB, but always includes entry FIRST.
  * Errors: KZ_NOT_FOUND (FIRST is after the last entry). */
-enum kz_status kz_entries_read(struct kz_transaction *transaction, const struct kz_head *head,
-                               uint64_t first, uint32_t count, size_t size_max,
-                               struct kz_batch **out_batch);
+enum kz_status kz_entries_read(struct kz_transaction *transaction,
+                               const struct kz_summary_row *head, uint64_t first, uint32_t count,
+                               size_t size_max, struct kz_batch **out_batch);
 
 /* Checks that entry INDEX has an intact row with the term that TERM_INDEX specifies.
  * Errors: KZ_NOT_FOUND (there is no such row). */
@@ -68,13 +69,13 @@ enum kz_status kz_entries_restore(struct kz_transaction *transaction, const stru
 /* ---- Results ---- */
 
 /* Appends COUNT results after the last stored result. */
-enum kz_status kz_blocks_append(struct kz_transaction *transaction, struct kz_head *head,
+enum kz_status kz_blocks_append(struct kz_transaction *transaction, struct kz_summary_row *head,
                                 const uint8_t *results, uint32_t count);
 
 /* Copies the results of COUNT consecutive entries to OUT, one byte each, starting with entry
  * FIRST_INDEX.
  * Errors: KZ_NOT_FOUND (one of the entries has no stored result yet). */
-enum kz_status kz_blocks_read(struct kz_transaction *transaction, const struct kz_head *head,
+enum kz_status kz_blocks_read(struct kz_transaction *transaction, const struct kz_summary_row *head,
                               uint64_t first_index, uint32_t count, uint8_t *out);
 
 /* Results are stored in blocks of 1,024. Returns the index of the first entry in the block that

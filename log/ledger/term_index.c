@@ -39,16 +39,16 @@ uint64_t kz_term_index_term(const struct kz_term_index *term_index, uint64_t ind
 void kz_term_index_add_run(struct kz_term_index *term_index, uint64_t first_index, uint64_t term)
 {
     KZ_ASSERT(term > kz_term_index_term(term_index, first_index));
-    term_index->runs = kz_memory_reserve(term_index->runs, term_index->run_count,
-                                         &term_index->run_capacity, sizeof *term_index->runs);
+    term_index->runs = kz_alloc_reserve(term_index->runs, term_index->run_count,
+                                        &term_index->run_capacity, sizeof *term_index->runs);
     term_index->runs[term_index->run_count++] = (struct kz_term_run){first_index, term};
 }
 
 void kz_term_index_add_membership(struct kz_term_index *term_index, uint64_t index)
 {
     term_index->memberships =
-        kz_memory_reserve(term_index->memberships, term_index->membership_count,
-                          &term_index->membership_capacity, sizeof *term_index->memberships);
+        kz_alloc_reserve(term_index->memberships, term_index->membership_count,
+                         &term_index->membership_capacity, sizeof *term_index->memberships);
     term_index->memberships[term_index->membership_count++] = index;
 }
 

@@ -22,7 +22,7 @@ void kz_wal_cache_finish(struct kz_wal_cache *cache)
     kz_batch_release(cache->entries);
 }
 
-void kz_wal_cache_reset(struct kz_wal_cache *cache, const struct kz_head *head)
+void kz_wal_cache_reset(struct kz_wal_cache *cache, const struct kz_summary_row *head)
 {
     (void)pthread_mutex_lock(&cache->mutex);
     cache->entries->first_index = head->last_index + 1;

@@ -26,7 +26,7 @@ void kz_wal_cache_finish(struct kz_wal_cache *cache);
 
 /* Empties the cache. HEAD is the ledger's summary row, which gives the last entry and the last
  * result in LMDB. The next entry and result that are added to the cache must follow those. */
-void kz_wal_cache_reset(struct kz_wal_cache *cache, const struct kz_head *head);
+void kz_wal_cache_reset(struct kz_wal_cache *cache, const struct kz_summary_row *head);
 
 /* Adds the entries and results of WRITE, which must fit into the cache. The cache only grows, so
  * WRITE must not truncate the ledger. */

@@ -109,7 +109,7 @@ void kz_cached_tree_add(struct kz_cached_tree *tree, const uint8_t leaf[static K
     uint64_t number = tree->size;
 
     if ((number & (number - 1)) == 0) /* The array is full, so double it. */
-        tree->hashes = kz_memory_resize(tree->hashes, (4 * number + 1) * sizeof *tree->hashes);
+        tree->hashes = kz_alloc_resize(tree->hashes, (4 * number + 1) * sizeof *tree->hashes);
     memcpy(slot_of(tree, 0, number), leaf, KZ_LEAF_HASH_SIZE);
     for (unsigned level = 0; (number & 1) != 0; level++, number /= 2)
         kz_hash_node(slot_of(tree, level, number - 1), slot_of(tree, level, number),

@@ -129,7 +129,7 @@ struct kz_position_tree *kz_position_tree_create(const struct kz_positions_queue
                                                  uint32_t count)
 {
     struct kz_position_tree *position_tree =
-        kz_memory_zeroed(sizeof *position_tree + count * sizeof position_tree->lists[0]);
+        kz_alloc_zeroed(sizeof *position_tree + count * sizeof position_tree->lists[0]);
 
     position_tree->count = count;
     for (uint32_t i = 0; i < count; i++) {

@@ -22,7 +22,7 @@ struct kz_tiles {
 
 struct kz_tiles *kz_tiles_create(kz_tiles_read_leaves *read_leaves, void *data)
 {
-    struct kz_tiles *tiles = kz_memory_zeroed(sizeof *tiles);
+    struct kz_tiles *tiles = kz_alloc_zeroed(sizeof *tiles);
 
     tiles->read_leaves = read_leaves;
     tiles->data = data;

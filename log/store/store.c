@@ -281,7 +281,7 @@ static int open_with_map(struct kz_store *store, unsigned flags, uint64_t map_si
 
 static struct kz_store *allocate(const char *path)
 {
-    struct kz_store *store = kz_memory_zeroed(sizeof *store + strlen(path) + 1);
+    struct kz_store *store = kz_alloc_zeroed(sizeof *store + strlen(path) + 1);
     memcpy(store->path, path, strlen(path) + 1);
     store->lock_file = -1;
     store->has_reserve = true;

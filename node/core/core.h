@@ -170,7 +170,7 @@ struct kz_hashes {
     uint64_t at;
     /* This is 0 on success. If reading the ledger failed, it is the index at which the failed read
      * began, and none of the hashes is set. */
-    uint64_t unread;
+    uint64_t failed_index;
     uint8_t root[KZ_HASH_SIZE];
     /* The number of waiting queues that the Merkle root `positions` covers. If it is 0, `positions`
      * is all zero. */
@@ -244,12 +244,12 @@ enum kz_lead {
 
 struct kz_core_options {
     uint64_t id;
-    /* The strings in `self` and `first` must stay valid as long as the core exists. */
+    /* The strings in `self` and `initial_members` must stay valid as long as the core exists. */
     struct kz_member self; /* This node's own addresses. */
     /* The initial members of the cluster, from the option --cluster. The first start creates the
      * cluster from this list, and later starts use it only for the nodes' keys. The list is empty
      * if `join` is set. */
-    struct kz_membership_fields first;
+    struct kz_membership_fields initial_members;
     /* If true, an empty node waits to be added to a cluster instead of bootstrapping one. */
     bool join;
     /* The identity that was read from the data directory, or created for it. */
@@ -301,8 +301,9 @@ struct kz_core_options {
 /* Creates a core.
  *
  * Errors:
- *   KZ_USAGE                 the ledger is empty, and the node neither joins nor is in `first`
- *   KZ_MISMATCH, KZ_CORRUPT  the data directory fails the checks of kz_bootstrap_check()
+ *   KZ_USAGE                 the ledger is empty, and the node neither joins nor is in
+ * `initial_members` KZ_MISMATCH, KZ_CORRUPT  the data directory fails the checks of
+ * kz_bootstrap_check()
  */
 enum kz_status kz_core_create(const struct kz_core_options *options, struct kz_core **out_core,
                               struct kz_error *error);

@@ -125,7 +125,7 @@ struct kz_core {
     /* The size in bytes of the state image that was loaded at startup, or 0 if none was. The state
      * machine keeps using the image's memory, so this counts towards the size of the state. */
     uint64_t image_size;
-    struct kz_state_comparison comparison;
+    struct kz_agreement comparison;
     struct kz_checkpoints checkpoints;
     struct kz_scheduled_entries scheduled;
     int64_t stamped; /* The timestamp of the last entry in this leader's log. */

@@ -39,7 +39,7 @@ struct node {
     struct kz_sockets *sockets;
     struct kz_admin admin;
     struct kz_ledger_writer writer;
-    struct kz_loader loader;
+    struct kz_ledger_reader loader;
     struct kz_signature_pool signature_pool;
     /* The node's metrics. write_page() fills in those that other components maintain. */
     struct kz_node_metrics metrics;
@@ -151,8 +151,8 @@ static void execute_update(struct node *node, const struct kz_update *update)
     for (uint32_t i = 0; i < update->outgoing_count; i++)
         kz_sockets_send(node->sockets, &update->outgoing[i]);
     for (uint32_t i = 0; i < update->load_count; i++)
-        kz_loader_submit(&node->loader, &update->loads[i]);
-    if (update->hash.at != 0) kz_loader_hash(&node->loader, &update->hash);
+        kz_ledger_reader_submit(&node->loader, &update->loads[i]);
+    if (update->hash.at != 0) kz_ledger_reader_hash(&node->loader, &update->hash);
     for (uint32_t i = 0; i < update->close_count; i++)
         kz_sockets_close(node->sockets, update->closes[i]);
     if (update->dial != NULL)
@@ -324,7 +324,8 @@ static enum kz_status create_core(struct node *node)
     core.self.client = kz_address_text(&options->client);
     for (uint8_t i = 0; i < options->cluster.count; i++) {
         const struct kz_roster_member *member = &options->cluster.members[i];
-        core.first.members[core.first.count++] = voter_of(member->id, &member->peer, member->key);
+        core.initial_members.members[core.initial_members.count++] =
+            voter_of(member->id, &member->peer, member->key);
     }
     core.ledger.runs = kz_log_term_runs(directory->log, &core.ledger.run_count);
     int failed = getentropy(&core.seed, sizeof core.seed);
@@ -349,7 +350,7 @@ static void start_workers(struct node *node)
     uint32_t spare_cores = cores > 3 ? cores - 2 : 1;
 
     kz_ledger_writer_start(&node->writer, &node->loop, log, &node->inbox, &node->metrics.disk);
-    kz_loader_start(&node->loader, &node->loop, log, &node->inbox);
+    kz_ledger_reader_start(&node->loader, &node->loop, log, &node->inbox);
     kz_signature_pool_start(&node->signature_pool, &node->loop, &node->inbox,
                             node->directory->identity.cluster, spare_cores);
 }
@@ -437,12 +438,12 @@ static void finish(struct node *node)
  * this allocator reports the reason. */
 static void *allocate(size_t size)
 {
-    return kz_memory_resize(NULL, size);
+    return kz_alloc_resize(NULL, size);
 }
 
 static void *allocate_zeroed(size_t count, size_t size)
 {
-    return kz_memory_zeroed(count * size);
+    return kz_alloc_zeroed(count * size);
 }
 
 enum kz_status kz_loop_run(const struct kz_node_options *options, struct kz_directory *directory,
@@ -457,7 +458,7 @@ enum kz_status kz_loop_run(const struct kz_node_options *options, struct kz_dire
     enum kz_status status =
         kz_sockets_reserve_descriptors((uint32_t)options->connections, &connections, error);
     if (status != KZ_OK) return status;
-    (void)uv_replace_allocator(allocate, kz_memory_resize, allocate_zeroed, free);
+    (void)uv_replace_allocator(allocate, kz_alloc_resize, allocate_zeroed, free);
     int failed = uv_loop_init(&node.loop);
     if (failed != 0)
         return kz_error_set(error, KZ_IO, "cannot create an event loop: %s", uv_strerror(failed));

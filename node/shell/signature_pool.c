@@ -110,7 +110,7 @@ static bool has_signature(struct kz_command_reader commands)
 static void enqueue(struct kz_signature_pool *pool, const struct kz_event *event)
 {
     const struct kz_frame *frame = &event->frame;
-    struct signature_job *check = kz_memory_resize(NULL, size_of(frame));
+    struct signature_job *check = kz_alloc_resize(NULL, size_of(frame));
     uint8_t *body = check->verdicts + count_of(frame);
 
     *check = (struct signature_job){.link = event->link, .frame = *frame};

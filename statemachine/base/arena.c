@@ -132,7 +132,7 @@ static void release(void *context, void *memory, size_t size)
 
 struct kz_arena *kz_arena_create(void)
 {
-    struct kz_arena *arena = kz_memory_zeroed(sizeof *arena);
+    struct kz_arena *arena = kz_alloc_zeroed(sizeof *arena);
     arena->allocator = (struct kz_allocator){arena, allocate, release};
     return arena;
 }

@@ -20,45 +20,45 @@ static uint32_t count_bits(uint64_t bits)
     return (uint32_t)(bits * 0x0101010101010101U >> 56);
 }
 
-static struct kz_number_word *word_at(const struct kz_machine *machine, uint32_t index)
+static struct kz_slot_map_word *word_at(const struct kz_machine *machine, uint32_t index)
 {
     return kz_table_at(&machine->numbers, index / 64);
 }
 
-void kz_number_extend(struct kz_machine *machine, uint32_t index)
+void kz_slot_map_extend(struct kz_machine *machine, uint32_t index)
 {
     while (machine->numbers.used <= index / 64) {
         uint32_t slot = kz_table_add(&machine->numbers);
-        struct kz_number_word *word = kz_table_at(&machine->numbers, slot);
+        struct kz_slot_map_word *word = kz_table_at(&machine->numbers, slot);
         word->before = machine->applications.used;
     }
 }
 
-void kz_number_set(struct kz_machine *machine, uint32_t index)
+void kz_slot_map_set(struct kz_machine *machine, uint32_t index)
 {
     word_at(machine, index)->bits |= UINT64_C(1) << index % 64;
-    KZ_ASSERT(kz_number_find(machine, index) == machine->applications.used - 1);
+    KZ_ASSERT(kz_slot_map_find(machine, index) == machine->applications.used - 1);
 }
 
-uint32_t kz_number_find(const struct kz_machine *machine, uint64_t number)
+uint32_t kz_slot_map_find(const struct kz_machine *machine, uint64_t number)
 {
     if (number / 64 >= machine->numbers.used) return KZ_NO_SLOT;
 
-    const struct kz_number_word *word = word_at(machine, (uint32_t)number);
+    const struct kz_slot_map_word *word = word_at(machine, (uint32_t)number);
     uint64_t bit = UINT64_C(1) << number % 64;
     return (word->bits & bit) == 0 ? KZ_NO_SLOT : word->before + count_bits(word->bits & (bit - 1));
 }
 
-void kz_number_prefetch(const struct kz_machine *machine, uint64_t number)
+void kz_slot_map_prefetch(const struct kz_machine *machine, uint64_t number)
 {
     if (number / 64 < machine->numbers.used) kz_prefetch(word_at(machine, (uint32_t)number));
 }
 
-uint32_t kz_number_rank(const struct kz_machine *machine, uint64_t number)
+uint32_t kz_slot_map_rank(const struct kz_machine *machine, uint64_t number)
 {
     if (number / 64 >= machine->numbers.used) return machine->applications.used;
 
-    const struct kz_number_word *word = word_at(machine, (uint32_t)number);
+    const struct kz_slot_map_word *word = word_at(machine, (uint32_t)number);
     uint64_t up_to = UINT64_MAX >> (63 - number % 64);
     return word->before + count_bits(word->bits & up_to);
 }

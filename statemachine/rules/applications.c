@@ -60,7 +60,7 @@ struct kz_application *kz_application_unlink(struct kz_machine *machine, uint32_
     struct kz_application *application = kz_application_at(machine, slot);
     kz_digest_touch(machine, KZ_OBJECT_APPLICATION, slot, &application->marks);
     update_sets(machine, slot, false);
-    kz_queue_unsettle(machine, application->queue);
+    kz_queue_schedule_bulletin_check(machine, application->queue);
     return application;
 }
 
@@ -129,9 +129,10 @@ void kz_application_wait_or_rest(struct kz_machine *machine, uint32_t slot)
 static bool is_duplicate(const struct kz_machine *machine, struct kz_rule_context *context,
                          const uint8_t child[static KZ_ID_SIZE], uint32_t territory, uint8_t kind)
 {
-    context->children = kz_index_begin_search(&machine->child_index, kz_id_hash(machine, child));
-    uint32_t slot = kz_index_next(&context->children);
-    for (; slot != KZ_NO_SLOT; slot = kz_index_next(&context->children)) {
+    context->child_search =
+        kz_index_begin_search(&machine->child_index, kz_id_hash(machine, child));
+    uint32_t slot = kz_index_next(&context->child_search);
+    for (; slot != KZ_NO_SLOT; slot = kz_index_next(&context->child_search)) {
         const struct kz_application *other = kz_application_at(machine, slot);
         if (slot == context->application || memcmp(other->child, child, KZ_ID_SIZE) != 0) continue;
         const struct kz_queue *queue = kz_queue_at(machine, other->queue);
@@ -181,8 +182,8 @@ void kz_execute_application(struct kz_machine *machine, const struct kz_rule_con
     application->category = fields->category;
     application->state = KZ_WAITING;
     memcpy(application->secret, fields->secret_hash, sizeof application->secret);
-    kz_number_set(machine, context->index);
-    kz_index_add_at(&machine->child_index, &context->children, slot);
+    kz_slot_map_set(machine, context->index);
+    kz_index_add_at(&machine->child_index, &context->child_search, slot);
     kz_application_link(machine, slot);
 }
 
@@ -248,7 +249,7 @@ enum kz_result kz_validate_reinstate(const struct kz_machine *machine,
 
 void kz_execute_reinstate(struct kz_machine *machine, const struct kz_rule_context *context)
 {
-    kz_index_add_at(&machine->child_index, &context->children, context->application);
+    kz_index_add_at(&machine->child_index, &context->child_search, context->application);
     kz_application_enter(machine, context->application, KZ_WAITING);
 }
 

@@ -103,7 +103,7 @@ void kz_bulletin_take(struct kz_machine *machine, uint32_t share_slot, uint64_t 
     kz_digest_touch(machine, KZ_OBJECT_SHARE, share_slot, &share->marks);
     share->free -= count;
     bulletin->free -= count;
-    kz_queue_unsettle(machine, bulletin->queue);
+    kz_queue_schedule_bulletin_check(machine, bulletin->queue);
 }
 
 void kz_bulletin_set_calls_due(struct kz_machine *machine, uint32_t slot, uint32_t calls_due)
@@ -115,7 +115,7 @@ void kz_bulletin_set_calls_due(struct kz_machine *machine, uint32_t slot, uint32
     queue->calls_due += calls_due - bulletin->calls_due;
     bulletin->calls_due = calls_due;
     kz_queue_update_calling(machine, bulletin->queue);
-    kz_queue_unsettle(machine, bulletin->queue);
+    kz_queue_schedule_bulletin_check(machine, bulletin->queue);
 }
 
 void kz_bulletin_reduce_calls(struct kz_machine *machine, uint32_t slot)

@@ -227,9 +227,9 @@ static void begin_bulletin(struct kz_turns *turns)
 {
     const struct kz_ranked *bulletins = &turns->queue->bulletins;
     turns->bulletin = KZ_NO_SLOT;
-    while (turns->left == 0 && turns->next_bulletin < bulletins->count) {
+    while (turns->calls_left == 0 && turns->next_bulletin < bulletins->count) {
         turns->bulletin = kz_slot_at(turns->machine, bulletins, turns->next_bulletin++);
-        turns->left = kz_bulletin_at(turns->machine, turns->bulletin)->calls_due;
+        turns->calls_left = kz_bulletin_at(turns->machine, turns->bulletin)->calls_due;
     }
 }
 
@@ -247,10 +247,10 @@ bool kz_turns_begin(struct kz_turns *turns, const struct kz_machine *machine,
         machine->scratch->firsts[set].count = 0;
     /* Places that anybody may claim are assigned before the published batches of places (R25b). The
      * number of such offers is not known in advance, so it is set to the maximum. */
-    if (kz_queue_has_sought_places(machine, queue)) turns->left = UINT32_MAX;
+    if (kz_queue_has_sought_places(machine, queue)) turns->calls_left = UINT32_MAX;
     begin_bulletin(turns);
-    if (turns->by_wishes && turns->left > 0) copy_offers(turns);
-    return turns->left > 0;
+    if (turns->by_wishes && turns->calls_left > 0) copy_offers(turns);
+    return turns->calls_left > 0;
 }
 
 uint64_t kz_turns_bulletin(const struct kz_turns *turns)
@@ -263,7 +263,7 @@ bool kz_turns_next(struct kz_turns *turns, struct kz_turn *out_turn)
 {
     unsigned set = 0;
     struct kz_turn turn = {.bulletin = turns->bulletin, .place = KZ_NO_SLOT, .share = KZ_NO_SLOT};
-    if (turns->left == 0) return false;
+    if (turns->calls_left == 0) return false;
     struct kz_rank_key next = find_next(turns, &set, &turn.cycle);
     if (next.slot == KZ_NO_SLOT) return false;
 
@@ -274,9 +274,9 @@ bool kz_turns_next(struct kz_turns *turns, struct kz_turn *out_turn)
     else
         turns->called[set]++;
     turns->cycle = turn.cycle;
-    turns->left--;
-    if (turns->left == 0 && !turns->by_wishes) begin_bulletin(turns);
-    if (preferences->twin != 0) turns->left = 0;
+    turns->calls_left--;
+    if (turns->calls_left == 0 && !turns->by_wishes) begin_bulletin(turns);
+    if (preferences->twin != 0) turns->calls_left = 0;
     *out_turn = turn;
     return true;
 }

@@ -62,7 +62,7 @@ static uint32_t find(const struct kz_machine *machine, const uint8_t id[static K
     return slot;
 }
 
-void kz_request_expire(struct kz_machine *machine, int64_t now)
+void kz_dedup_expire(struct kz_machine *machine, int64_t now)
 {
     for (int i = 0; i < EXPIRED_PER_ENTRY_MAX && machine->oldest_request != KZ_NO_SLOT; i++) {
         uint32_t slot = machine->oldest_request;
@@ -77,8 +77,8 @@ void kz_request_expire(struct kz_machine *machine, int64_t now)
     }
 }
 
-void kz_request_remember(struct kz_machine *machine, const struct kz_index_search *search,
-                         uint32_t index, const struct kz_entry *entry, enum kz_result result)
+void kz_dedup_remember(struct kz_machine *machine, const struct kz_index_search *search,
+                       uint32_t index, const struct kz_entry *entry, enum kz_result result)
 {
     uint32_t slot = kz_table_add(&machine->requests);
     struct kz_request *request = kz_request_at(machine, slot);
@@ -98,17 +98,17 @@ void kz_request_remember(struct kz_machine *machine, const struct kz_index_searc
     machine->newest_request = slot;
 }
 
-bool kz_request_is_tracked(const struct kz_entry *entry)
+bool kz_dedup_is_tracked(const struct kz_entry *entry)
 {
     return kz_has_request(entry->request) && !kz_type_is_clock(entry->type) &&
            !kz_type_is_cluster(entry->type);
 }
 
-bool kz_request_is_duplicate(const struct kz_machine *machine, const struct kz_entry *entry,
-                             int64_t now, struct kz_index_search *out_search,
-                             struct kz_outcome *out_outcome)
+bool kz_dedup_is_duplicate(const struct kz_machine *machine, const struct kz_entry *entry,
+                           int64_t now, struct kz_index_search *out_search,
+                           struct kz_outcome *out_outcome)
 {
-    if (!kz_request_is_tracked(entry)) return false;
+    if (!kz_dedup_is_tracked(entry)) return false;
     uint32_t slot = find(machine, entry->request, now, out_search);
     if (slot == KZ_NO_SLOT) return false;
 
@@ -126,7 +126,7 @@ bool kz_machine_is_duplicate(const struct kz_machine *machine, const struct kz_e
                              int64_t now, struct kz_outcome *out_outcome)
 {
     struct kz_index_search search;
-    return kz_request_is_duplicate(machine, entry, now, &search, out_outcome);
+    return kz_dedup_is_duplicate(machine, entry, now, &search, out_outcome);
 }
 
 bool kz_machine_request(const struct kz_machine *machine, const uint8_t request[static KZ_ID_SIZE],

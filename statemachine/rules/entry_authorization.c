@@ -44,7 +44,7 @@ static bool role_allows(const struct kz_machine *machine, const struct kz_rule *
     if (actor == NULL) return is_bootstrap_administrator(machine, entry);
     if ((rule->roles >> actor->role & 1) == 0) return false;
     if (entry->type == KZ_ACTOR && machine->rules >= 2) return true;
-    if (rule->everywhere) return actor->territory == 0;
+    if (rule->needs_global_administrator) return actor->territory == 0;
     if (actor->role == KZ_PORTAL && entry->type == KZ_APPLICATION)
         return portal_may_apply(machine, &entry->application);
     return true;
@@ -57,7 +57,7 @@ static enum kz_result find_twin_and_wishes(const struct kz_machine *machine,
                                            struct kz_rule_context *context)
 {
     if (entry->type == KZ_TWIN && entry->twin.twin != 0) {
-        context->twin = kz_number_find(machine, entry->twin.twin);
+        context->twin = kz_slot_map_find(machine, entry->twin.twin);
         if (context->twin == KZ_NO_SLOT) return KZ_RESULT_UNKNOWN_APPLICATION;
     }
     for (unsigned i = 0; entry->type == KZ_WISH && i < KZ_WISHES_MAX; i++) {
@@ -76,18 +76,18 @@ static enum kz_result find_twin_and_wishes(const struct kz_machine *machine,
 static enum kz_result find_named(const struct kz_machine *machine, const struct kz_rule *rule,
                                  const struct kz_entry *entry, struct kz_rule_context *context)
 {
-    if (rule->territory != 0) {
-        uint32_t number = number_at(entry, rule->territory);
+    if (rule->territory_offset != 0) {
+        uint32_t number = number_at(entry, rule->territory_offset);
         bool may_be_all = entry->type == KZ_ACTOR && number == 0;
         if (!may_be_all) context->territory = kz_territory_find(machine, number);
         if (!may_be_all && context->territory == KZ_NO_SLOT) return KZ_RESULT_UNKNOWN_TERRITORY;
     }
     if (rule->states != 0) {
-        context->application = kz_number_find(machine, kz_record_application(entry));
+        context->application = kz_slot_map_find(machine, kz_record_application(entry));
         if (context->application == KZ_NO_SLOT) return KZ_RESULT_UNKNOWN_APPLICATION;
     }
-    if (rule->kindergarten != 0) {
-        uint32_t number = number_at(entry, rule->kindergarten);
+    if (rule->kindergarten_offset != 0) {
+        uint32_t number = number_at(entry, rule->kindergarten_offset);
         if (number != 0) context->kindergarten = kz_kindergarten_find(machine, number);
         if (number != 0 && context->kindergarten == KZ_NO_SLOT)
             return KZ_RESULT_UNKNOWN_KINDERGARTEN;
@@ -170,9 +170,8 @@ static bool register_allows(const struct kz_machine *machine, const struct kz_ru
     return !kz_territory_at(machine, context->territory)->policy.register_closed;
 }
 
-enum kz_result kz_permission_check(const struct kz_machine *machine, const struct kz_rule *rule,
-                                   const struct kz_entry *entry,
-                                   struct kz_rule_context *out_context)
+enum kz_result kz_entry_authorize(const struct kz_machine *machine, const struct kz_rule *rule,
+                                  const struct kz_entry *entry, struct kz_rule_context *out_context)
 {
     struct kz_rule_context context = {.entry = entry,
                                       .territory = KZ_NO_SLOT,

@@ -29,21 +29,21 @@ void *kz_vector_push(const struct kz_allocator *allocator, struct kz_vector *vec
 /* Grows the bitmap that maps application IDs to table slots, so that it has a bit for INDEX. An
  * application's ID is the ledger index of the entry that created it. Call this function before
  * applying the entry at INDEX. */
-void kz_number_extend(struct kz_machine *machine, uint32_t index);
+void kz_slot_map_extend(struct kz_machine *machine, uint32_t index);
 
 /* Records that the ledger entry at INDEX created the application that was last added to the table.
- * INDEX must be the index that was last passed to kz_number_extend(). */
-void kz_number_set(struct kz_machine *machine, uint32_t index);
+ * INDEX must be the index that was last passed to kz_slot_map_extend(). */
+void kz_slot_map_set(struct kz_machine *machine, uint32_t index);
 
 /* Returns the table slot of the application with the ID NUMBER, or KZ_NO_SLOT if there is no such
  * application. Takes O(1) time. */
-uint32_t kz_number_find(const struct kz_machine *machine, uint64_t number);
+uint32_t kz_slot_map_find(const struct kz_machine *machine, uint64_t number);
 
-/* Prefetches the memory that kz_number_find() will read for NUMBER. */
-void kz_number_prefetch(const struct kz_machine *machine, uint64_t number);
+/* Prefetches the memory that kz_slot_map_find() will read for NUMBER. */
+void kz_slot_map_prefetch(const struct kz_machine *machine, uint64_t number);
 
 /* Returns how many applications have an ID less than or equal to NUMBER. Takes O(1) time. */
-uint32_t kz_number_rank(const struct kz_machine *machine, uint64_t number);
+uint32_t kz_slot_map_rank(const struct kz_machine *machine, uint64_t number);
 
 /* ---- object_lookup.c: finding records by their keys ---- */
 
@@ -137,28 +137,28 @@ int32_t kz_calendar_working_day(const struct kz_machine *machine, int32_t date, 
 /* ---- deduplication.c: duplicate requests (R29) ---- */
 
 /* Removes a bounded number of the remembered requests that have expired at time NOW. */
-void kz_request_expire(struct kz_machine *machine, int64_t now);
+void kz_dedup_expire(struct kz_machine *machine, int64_t now);
 
 /* Returns true if ENTRY is subject to deduplication (R29): it has a request id, and is of a type
  * that clients submit. */
-bool kz_request_is_tracked(const struct kz_entry *entry);
+bool kz_dedup_is_tracked(const struct kz_entry *entry);
 
 /* Returns true if an earlier entry had the same request id as ENTRY, and that id is still
  * remembered at time NOW (R29). The result in OUT_OUTCOME is then `repeated` if both entries have
  * the same type and fields, and `conflict` if they differ.
  *
  * If the id is not remembered, the function returns false, and OUT_SEARCH records where
- * kz_request_remember() can insert the id into the hash index. If ENTRY is not subject to
+ * kz_dedup_remember() can insert the id into the hash index. If ENTRY is not subject to
  * deduplication, the function returns false and sets neither output.
  */
-bool kz_request_is_duplicate(const struct kz_machine *machine, const struct kz_entry *entry,
-                             int64_t now, struct kz_index_search *out_search,
-                             struct kz_outcome *out_outcome);
+bool kz_dedup_is_duplicate(const struct kz_machine *machine, const struct kz_entry *entry,
+                           int64_t now, struct kz_index_search *out_search,
+                           struct kz_outcome *out_outcome);
 
 /* Remembers the request id of ENTRY, with the entry's INDEX and RESULT. SEARCH must come from
- * kz_request_is_duplicate() for the same entry. */
-void kz_request_remember(struct kz_machine *machine, const struct kz_index_search *search,
-                         uint32_t index, const struct kz_entry *entry, enum kz_result result);
+ * kz_dedup_is_duplicate() for the same entry. */
+void kz_dedup_remember(struct kz_machine *machine, const struct kz_index_search *search,
+                       uint32_t index, const struct kz_entry *entry, enum kz_result result);
 
 /* ---- queue_ranking.c: the order of a queue, and positions (R5 to R8) ---- */
 
@@ -184,7 +184,7 @@ void kz_queue_update_calling(struct kz_machine *machine, uint32_t slot);
 /* Schedules a check of the queue's bulletins (published batches of places). After the current
  * entry, kz_bulletin_settle() will end those that are no longer reserved for anybody (R25a). Call
  * this function after changing the queue's waiting applications, free places or policy. */
-void kz_queue_unsettle(struct kz_machine *machine, uint32_t slot);
+void kz_queue_schedule_bulletin_check(struct kz_machine *machine, uint32_t slot);
 
 /* Returns the position (R8) of the application at SLOT, counted from 1, or 0 if it is not
  * waiting. */
@@ -279,7 +279,7 @@ struct kz_turns {
     /* The index, in the queue's list of bulletins, of the bulletin to continue with. */
     uint32_t next_bulletin;
     /* How many more applications are to be offered a place from the current bulletin. */
-    uint32_t left;
+    uint32_t calls_left;
     uint32_t cycle;
     bool by_wishes;
     /* How many applications the iterator has already selected from each set of waiting
@@ -418,10 +418,10 @@ struct kz_rule {
     void (*execute)(struct kz_machine *machine, const struct kz_rule_context *context);
     /* The offset in struct kz_entry of a territory ID that must be looked up. If no territory has
      * that ID, the entry is refused. The offset is 0 if the entry type needs no such lookup. */
-    uint16_t territory;
+    uint16_t territory_offset;
     /* The offset in struct kz_entry of a kindergarten ID that must be looked up. If no kindergarten
      * has that ID, the entry is refused. The offset is 0 if the entry type needs no such lookup. */
-    uint16_t kindergarten;
+    uint16_t kindergarten_offset;
     /* A bit mask of the states that the entry's application may be in. In any other state, the
      * result is `wrong_state`. The mask is KZ_IN_ANY if `validate` checks the state itself, and 0
      * if the entry type does not refer to an application. */
@@ -429,7 +429,7 @@ struct kz_rule {
     /* The roles that may write the entry, as a mask with one bit per enum kz_role. */
     uint8_t roles;
     /* True if only an administrator of all territories may write the entry. */
-    bool everywhere;
+    bool needs_global_administrator;
     /* The version of the rules that introduced the type. In earlier versions, the entry is
      * `invalid`. */
     uint8_t since;
@@ -440,9 +440,9 @@ struct kz_rule {
  * 1. The actor's role may write this type of entry (`not_allowed`).
  * 2. The objects exist (`unknown_territory` and similar results).
  * 3. The objects are in the actor's own territory or kindergarten (`not_allowed`). */
-enum kz_result kz_permission_check(const struct kz_machine *machine, const struct kz_rule *rule,
-                                   const struct kz_entry *entry,
-                                   struct kz_rule_context *out_context);
+enum kz_result kz_entry_authorize(const struct kz_machine *machine, const struct kz_rule *rule,
+                                  const struct kz_entry *entry,
+                                  struct kz_rule_context *out_context);
 
 /* ---- actors.c: actors and their keys ---- */
 

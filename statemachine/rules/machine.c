@@ -27,33 +27,37 @@
 #define AT(member)    offsetof(struct kz_entry, member)
 
 static const struct kz_rule rules[KZ_ENTRY_TYPE_END] = {
-    [KZ_TERRITORY] = {EXECUTE(territory), .roles = ADMINISTRATOR, .everywhere = true},
-    [KZ_POLICY] = {RULE(policy), .territory = AT(policy.territory), .roles = ADMINISTRATOR},
-    [KZ_CALENDAR] = {EXECUTE(calendar), .roles = ADMINISTRATOR, .everywhere = true},
-    [KZ_KINDERGARTEN] = {RULE(kindergarten), .territory = AT(kindergarten.territory),
+    [KZ_TERRITORY] = {EXECUTE(territory), .roles = ADMINISTRATOR,
+                      .needs_global_administrator = true},
+    [KZ_POLICY] = {RULE(policy), .territory_offset = AT(policy.territory), .roles = ADMINISTRATOR},
+    [KZ_CALENDAR] = {EXECUTE(calendar), .roles = ADMINISTRATOR, .needs_global_administrator = true},
+    [KZ_KINDERGARTEN] = {RULE(kindergarten), .territory_offset = AT(kindergarten.territory),
                          .roles = ADMINISTRATOR},
-    [KZ_ACTOR] = {RULE(actor), .territory = AT(actor_entry.territory),
-                  .kindergarten = AT(actor_entry.kindergarten), .roles = ADMINISTRATOR,
-                  .everywhere = true},
-    [KZ_APPLICATION] = {RULE(application), .territory = AT(application.territory), .roles = FAMILY},
+    [KZ_ACTOR] = {RULE(actor), .territory_offset = AT(actor_entry.territory),
+                  .kindergarten_offset = AT(actor_entry.kindergarten), .roles = ADMINISTRATOR,
+                  .needs_global_administrator = true},
+    [KZ_APPLICATION] = {RULE(application), .territory_offset = AT(application.territory),
+                        .roles = FAMILY},
     [KZ_RECLASSIFY] = {EXECUTE(reclassify), .states = KZ_IN_LIVE & ~KZ_IN(KZ_REFERRED),
                        .roles = STAFF},
     [KZ_CORRECT] = {RULE(correct), .states = KZ_IN_ANY, .roles = STAFF},
     [KZ_WITHDRAW] = {EXECUTE(withdraw), .states = KZ_IN_LIVE, .roles = FAMILY},
     [KZ_REINSTATE] = {RULE(reinstate), .states = KZ_IN_ENDED, .roles = STAFF},
-    [KZ_CLAIM] = {RULE(claim), .kindergarten = AT(claim.kindergarten), .roles = FAMILY,
+    [KZ_CLAIM] = {RULE(claim), .kindergarten_offset = AT(claim.kindergarten), .roles = FAMILY,
                   .states = KZ_IN(KZ_WAITING) | KZ_IN(KZ_CALLED) | KZ_IN(KZ_RESTING)},
     [KZ_DECLINE] = {EXECUTE(decline), .states = KZ_IN(KZ_REFERRED), .roles = FAMILY},
     [KZ_READY] = {EXECUTE(ready), .states = KZ_IN(KZ_RESTING), .roles = FAMILY},
-    [KZ_VACANCY] = {RULE(vacancy), .kindergarten = AT(places.kindergarten), .roles = KINDERGARTEN},
-    [KZ_RETRACT] = {RULE(retract), .kindergarten = AT(places.kindergarten), .roles = KINDERGARTEN},
+    [KZ_VACANCY] = {RULE(vacancy), .kindergarten_offset = AT(places.kindergarten),
+                    .roles = KINDERGARTEN},
+    [KZ_RETRACT] = {RULE(retract), .kindergarten_offset = AT(places.kindergarten),
+                    .roles = KINDERGARTEN},
     [KZ_ENROL] = {EXECUTE(enrol), .states = KZ_IN(KZ_REFERRED), .roles = KINDERGARTEN},
     [KZ_PUBLISH] = {.validate = kz_validate_clock,
                     EXECUTE(publish),
-                    .territory = AT(clock.territory)},
+                    .territory_offset = AT(clock.territory)},
     [KZ_MORNING] = {.validate = kz_validate_clock,
                     EXECUTE(morning),
-                    .territory = AT(clock.territory)},
+                    .territory_offset = AT(clock.territory)},
     [KZ_GRANT] = {RULE(grant), .states = KZ_IN_ANY},
     [KZ_SECRET] = {EXECUTE(secret), .states = KZ_IN_LIVE, .roles = STAFF, .since = 2},
     [KZ_REST] = {EXECUTE(rest), .states = KZ_IN(KZ_WAITING) | KZ_IN(KZ_CALLED), .roles = FAMILY,
@@ -83,7 +87,7 @@ static enum kz_result validate(const struct kz_machine *machine, const struct kz
     if (machine->rules < rule->since || is_policy_too_new(machine, entry)) return KZ_RESULT_INVALID;
     KZ_ASSERT(rule->execute != NULL);
 
-    enum kz_result refusal = kz_permission_check(machine, rule, entry, out_context);
+    enum kz_result refusal = kz_entry_authorize(machine, rule, entry, out_context);
     if (refusal != KZ_RESULT_OK) return refusal;
     if (!kz_entry_in_range(entry)) return KZ_RESULT_INVALID;
     if (rule->states != 0 &&
@@ -133,13 +137,13 @@ enum kz_status kz_machine_apply(struct kz_machine *machine, uint64_t index,
     machine->applied = index;
     machine->time = entry->time;
     machine->touched.count = 0;
-    kz_number_extend(machine, (uint32_t)index);
-    kz_request_expire(machine, entry->time);
+    kz_slot_map_extend(machine, (uint32_t)index);
+    kz_dedup_expire(machine, entry->time);
     if (entry->type == KZ_VERSION_ENTRY && entry->version.rules > machine->rules)
         kz_digest_begin_rules(machine, entry->version.rules);
     struct kz_outcome outcome = {KZ_RESULT_OK, KZ_RESULT_OK, index};
     struct kz_index_search search = {0};
-    if (kz_request_is_duplicate(machine, entry, entry->time, &search, &outcome)) {
+    if (kz_dedup_is_duplicate(machine, entry, entry->time, &search, &outcome)) {
         if (outcome.result == KZ_RESULT_CONFLICT) outcome.first_index = index;
     } else if (!kz_type_is_cluster(entry->type)) {
         struct kz_rule_context context;
@@ -147,8 +151,8 @@ enum kz_status kz_machine_apply(struct kz_machine *machine, uint64_t index,
         outcome.first_result = outcome.result;
         context.index = (uint32_t)index;
         if (outcome.result == KZ_RESULT_OK) execute(machine, &context);
-        if (kz_request_is_tracked(entry))
-            kz_request_remember(machine, &search, (uint32_t)index, entry, outcome.result);
+        if (kz_dedup_is_tracked(entry))
+            kz_dedup_remember(machine, &search, (uint32_t)index, entry, outcome.result);
     }
     machine->is_newly_bootstrapped =
         entry->type == KZ_MEMBERSHIP && update_cluster_id(machine, entry);

@@ -198,7 +198,7 @@ uint32_t kz_machine_queue_order(const struct kz_machine *machine, struct kz_queu
 /* Returns how many records kz_machine_next_bulletin() and kz_machine_next_places() examine in a
  * full iteration over TERRITORY. This measures the cost of listing the territory's free places.
  * Records that currently have no free places are counted too. */
-uint32_t kz_machine_inventory(const struct kz_machine *machine, uint32_t territory);
+uint32_t kz_machine_listing_cost(const struct kz_machine *machine, uint32_t territory);
 
 /* Each call of these iterators stores the next item of TERRITORY in OUT_VIEW, or returns false at
  * the end. CURSOR must start at 0.

@@ -42,7 +42,7 @@ static const struct {
     TABLE(applications, application, MOST_SHIFT),
     TABLE(preferences, preferences, MANY_SHIFT),
     TABLE(requests, request, MOST_SHIFT),
-    TABLE(numbers, number_word, MOST_SHIFT),
+    TABLE(numbers, slot_map_word, MOST_SHIFT),
 };
 
 static const size_t indexes[] = {

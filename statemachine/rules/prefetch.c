@@ -36,14 +36,14 @@ static void prefetch_group(const struct kz_machine *machine, const struct kz_ent
     for (uint32_t i = 0; i < count; i++) {
         const struct kz_entry *entry = &entries[i];
         numbers[i] = kz_record_application(entry);
-        if (numbers[i] != 0) kz_number_prefetch(machine, numbers[i]);
-        if (kz_request_is_tracked(entry))
+        if (numbers[i] != 0) kz_slot_map_prefetch(machine, numbers[i]);
+        if (kz_dedup_is_tracked(entry))
             kz_index_prefetch(&machine->request_index, kz_id_hash(machine, entry->request));
         if (entry->type == KZ_APPLICATION)
             kz_index_prefetch(&machine->child_index, kz_id_hash(machine, entry->application.child));
     }
     for (uint32_t i = 0; i < count; i++) {
-        slots[i] = numbers[i] == 0 ? KZ_NO_SLOT : kz_number_find(machine, numbers[i]);
+        slots[i] = numbers[i] == 0 ? KZ_NO_SLOT : kz_slot_map_find(machine, numbers[i]);
         if (slots[i] != KZ_NO_SLOT) prefetch_application(kz_application_at(machine, slots[i]));
     }
     for (uint32_t i = 0; i < count; i++) {

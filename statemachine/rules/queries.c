@@ -12,7 +12,7 @@ static uint32_t clamp(uint64_t count)
 bool kz_machine_application(const struct kz_machine *machine, uint64_t number,
                             struct kz_application_view *out_view)
 {
-    uint32_t slot = kz_number_find(machine, number);
+    uint32_t slot = kz_slot_map_find(machine, number);
     if (slot == KZ_NO_SLOT) return false;
 
     const struct kz_application *application = kz_application_at(machine, slot);
@@ -49,7 +49,7 @@ bool kz_machine_application(const struct kz_machine *machine, uint64_t number,
 bool kz_machine_secret(const struct kz_machine *machine, uint64_t number,
                        uint8_t out_secret[static KZ_ID_SIZE])
 {
-    uint32_t slot = kz_number_find(machine, number);
+    uint32_t slot = kz_slot_map_find(machine, number);
     if (slot == KZ_NO_SLOT) return false;
     memcpy(out_secret, kz_application_at(machine, slot)->secret, KZ_ID_SIZE);
     return true;
@@ -57,7 +57,7 @@ bool kz_machine_secret(const struct kz_machine *machine, uint64_t number,
 
 uint64_t kz_machine_next_application(const struct kz_machine *machine, uint64_t after)
 {
-    uint32_t slot = kz_number_rank(machine, after);
+    uint32_t slot = kz_slot_map_rank(machine, after);
     return slot < machine->applications.used ? kz_application_at(machine, slot)->number : 0;
 }
 
@@ -147,7 +147,7 @@ static const struct kz_territory *territory_or_empty(const struct kz_machine *ma
     return slot == KZ_NO_SLOT ? &empty : kz_territory_at(machine, slot);
 }
 
-uint32_t kz_machine_inventory(const struct kz_machine *machine, uint32_t territory)
+uint32_t kz_machine_listing_cost(const struct kz_machine *machine, uint32_t territory)
 {
     const struct kz_territory *found = territory_or_empty(machine, territory);
     return found->bulletins.count + found->places.count;

@@ -37,7 +37,7 @@ void kz_queue_update_calling(struct kz_machine *machine, uint32_t slot)
     kz_set_change(machine, &machine->calling, key, is_calling);
 }
 
-void kz_queue_unsettle(struct kz_machine *machine, uint32_t slot)
+void kz_queue_schedule_bulletin_check(struct kz_machine *machine, uint32_t slot)
 {
     struct kz_queue *queue = kz_queue_at(machine, slot);
     if (queue->bulletins.count == 0 || (queue->marks & KZ_MARK_UNSETTLED) != 0) return;

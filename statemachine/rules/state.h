@@ -224,7 +224,7 @@ _Static_assert(sizeof(struct kz_request) == 44, "requests are kept for 400 days 
 /* One word of the bitmap that marks which ledger entries created an application. BITS has one bit
  * for each of 64 consecutive entries. BEFORE is the number of applications that all earlier entries
  * created. */
-struct KZ_DENSE kz_number_word {
+struct KZ_DENSE kz_slot_map_word {
     uint64_t bits;
     uint32_t before;
 };
@@ -427,7 +427,7 @@ struct kz_rule_context {
     /* Validating an `application` or a `reinstate` entry looks up the child in `child_index`. This
      * field remembers where that search ended, so that the child can be inserted without a second
      * search. */
-    struct kz_index_search children;
+    struct kz_index_search child_search;
 };
 
 /* Combines a queue's birth year and kind into one sort key. Within a year, the kind `correctional`

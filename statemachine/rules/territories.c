@@ -59,7 +59,7 @@ static void update_queues(struct kz_machine *machine, const struct kz_territory 
         kz_digest_touch(machine, KZ_OBJECT_QUEUE, slot, &queue->marks);
         queue->cycle %= length;
         kz_queue_update_calling(machine, slot);
-        kz_queue_unsettle(machine, slot);
+        kz_queue_schedule_bulletin_check(machine, slot);
     }
 }
 

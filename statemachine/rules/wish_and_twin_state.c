@@ -86,7 +86,7 @@ unsigned kz_preferences_twins(const struct kz_machine *machine, uint32_t applica
 
     for (unsigned i = 0; i < KZ_TWINS_MAX; i++) {
         uint32_t named = kz_preferences_of(machine, twin)->twin;
-        twin = named == 0 ? KZ_NO_SLOT : kz_number_find(machine, named);
+        twin = named == 0 ? KZ_NO_SLOT : kz_slot_map_find(machine, named);
         if (twin == KZ_NO_SLOT || twin == application) break;
         if (kz_application_at(machine, twin)->queue == queue) out_twins[count++] = twin;
     }

@@ -13,12 +13,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    static uint8_t bytes[KZ_SMALL_FILE_SIZE];
+    static uint8_t bytes[KZ_METADATA_FILE_SIZE];
     uint8_t again[KZ_CONTENT_SIZE];
     const uint8_t *content = NULL;
     struct kz_identity identity;
     struct kz_vote vote;
-    if (size == 0 || size - 1 > KZ_SMALL_FILE_SIZE) return 0;
+    if (size == 0 || size - 1 > KZ_METADATA_FILE_SIZE) return 0;
 
     size_t half = (size - 1) / 2;
     memset(bytes, 0, sizeof bytes);
@@ -28,7 +28,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         if ((data[0] & 1 << i) == 0) continue;
         kz_put_u64(copy + KZ_COPY_SIZE - 8, kz_checksum(copy, KZ_COPY_SIZE - 8));
     }
-    if (kz_small_file_decode("identity", bytes, &content) != KZ_OK) return 0;
+    if (kz_metadata_file_decode("identity", bytes, &content) != KZ_OK) return 0;
     if (!kz_identity_decode(content, &identity, &vote)) return 0;
     kz_identity_encode(&identity, &vote, again);
     KZ_ASSERT(memcmp(again, content, KZ_CONTENT_SIZE) == 0);

@@ -210,7 +210,7 @@ static void the_oldest_points_make_room(void **state)
         kz_digests_record(digests, index, KZ_CLAIM, KZ_RESULT_OK);
         kz_digests_record_point(digests, 1, digest);
     }
-    assert_int_equal(kz_digests_points(digests), KZ_DIGEST_POINTS_MAX);
+    assert_int_equal(kz_digests_pending_count(digests), KZ_DIGEST_POINTS_MAX);
     struct kz_digest_value value;
     assert_true(kz_digests_next(digests, &value));
     assert_int_equal(value.at, KZ_DIGEST_POINTS_MAX + 5);
@@ -275,7 +275,7 @@ static void checkpoints_are_about_the_newest_barrier(void **state)
     entry.checkpoint.version = 3;
     memcpy(entry.checkpoint.state, digest, KZ_ID_SIZE);
     kz_sha256("\0\0", 2, entry.checkpoint.results);
-    const struct kz_digest_fields claim = kz_digests_claim(&entry);
+    const struct kz_digest_fields claim = kz_digests_fields_of(&entry);
     assert_int_equal(kz_digests_check(digests, &claim, &value), KZ_DIGEST_MATCH);
     assert_false(kz_digests_has_positions(digests, 10001)); /* it had them */
     assert_true(kz_digests_has_positions(digests, 10000));
@@ -299,7 +299,7 @@ static void values_are_compared_whole(void **state)
         other.queues += what == 6;
         other.positions[0] ^= what == 7;
         assert_false(kz_digest_values_equal(&value, &other));
-        assert_int_equal(kz_digest_values_match(&value, &other), what > 1);
+        assert_int_equal(kz_digest_values_have_same_range(&value, &other), what > 1);
     }
 }
 

@@ -374,17 +374,17 @@ static void a_newer_format_is_told_apart(void **state)
 }
 
 /* Writes HEAD with right checksums into a ledger of 100 entries. Returns: what opening it says. */
-static enum kz_status status_with_head(const struct kz_head *head)
+static enum kz_status status_with_head(const struct kz_summary_row *head)
 {
     char path[PATH_SIZE + 64];
-    struct kz_head written = *head;
+    struct kz_summary_row written = *head;
     struct kz_store *store = NULL;
     struct kz_transaction transaction;
     struct kz_error error = {.text = ""};
     (void)snprintf(path, sizeof path, "%s/ledger", directory);
     assert_int_equal(kz_store_open(path, false, 0, &store, &error), KZ_OK);
     assert_int_equal(kz_transaction_begin_write(store, 0, &error, &transaction), KZ_OK);
-    assert_int_equal(kz_head_write(&transaction, &written), KZ_OK);
+    assert_int_equal(kz_summary_row_write(&transaction, &written), KZ_OK);
     assert_int_equal(kz_transaction_commit(&transaction), KZ_OK);
     kz_store_close(store);
     return status_of_opening(KZ_LOG_EXISTING);
@@ -401,9 +401,9 @@ static void a_head_that_differs_from_the_tables_is_found(void **state)
     assert_int_equal(kz_log_append(log, &apply, NULL), KZ_OK);
     kz_log_close(log);
 
-    const struct kz_head right = {1100, 5, 1040, 2, 23, {0}, 0, false};
+    const struct kz_summary_row right = {1100, 5, 1040, 2, 23, {0}, 0, false};
     assert_int_equal(status_with_head(&right), KZ_OK);
-    const struct kz_head wrong[] = {
+    const struct kz_summary_row wrong[] = {
         {1101, 5, 1040, 2, 23, {0}, 0, false}, {1099, 5, 1040, 2, 23, {0}, 0, false},
         {1100, 4, 1040, 2, 23, {0}, 0, false}, {1100, 5, 1023, 2, 23, {0}, 0, false},
         {1100, 5, 1040, 1, 23, {0}, 0, false}, {1100, 5, 1040, 3, 23, {0}, 0, false},

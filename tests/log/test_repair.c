@@ -193,18 +193,18 @@ static void an_entry_is_repaired_by_one_of_its_term(void **state)
 static void put_older(const struct kz_batch *entry)
 {
     char path[PATH_SIZE + 32];
-    struct kz_head head;
+    struct kz_summary_row head;
     struct kz_store *store = NULL;
     struct kz_transaction transaction;
     struct kz_error error = {.text = ""};
     (void)snprintf(path, sizeof path, "%s/ledger", directory);
     assert_int_equal(kz_store_open(path, false, 0, &store, &error), KZ_OK);
     assert_int_equal(kz_transaction_begin_read(store, &error, &transaction), KZ_OK);
-    assert_int_equal(kz_head_read(&transaction, &head), KZ_OK);
+    assert_int_equal(kz_summary_row_read(&transaction, &head), KZ_OK);
     kz_transaction_abort(&transaction);
     assert_int_equal(kz_transaction_begin_write(store, 0, &error, &transaction), KZ_OK);
     assert_int_equal(kz_entries_restore(&transaction, entry), KZ_OK);
-    assert_int_equal(kz_head_write(&transaction, &head), KZ_OK);
+    assert_int_equal(kz_summary_row_write(&transaction, &head), KZ_OK);
     assert_int_equal(kz_transaction_commit(&transaction), KZ_OK);
     kz_store_close(store);
 }

@@ -46,10 +46,10 @@ static FILE *open_file(const char *mode)
     return file;
 }
 
-static void get_bytes(uint8_t out[static KZ_SMALL_FILE_SIZE])
+static void get_bytes(uint8_t out[static KZ_METADATA_FILE_SIZE])
 {
     FILE *file = open_file("rb");
-    assert_int_equal(fread(out, 1, KZ_SMALL_FILE_SIZE, file), KZ_SMALL_FILE_SIZE);
+    assert_int_equal(fread(out, 1, KZ_METADATA_FILE_SIZE, file), KZ_METADATA_FILE_SIZE);
     assert_int_equal(fgetc(file), EOF);
     (void)fclose(file);
 }
@@ -64,13 +64,13 @@ static void put_bytes(const uint8_t *bytes, size_t size)
 static void put_content(const uint8_t content[static KZ_CONTENT_SIZE])
 {
     struct kz_error error;
-    assert_int_equal(kz_node_file_write(directory, NAME, content, &error), KZ_OK);
+    assert_int_equal(kz_metadata_file_write(directory, NAME, content, &error), KZ_OK);
 }
 
 static enum kz_status status_of_reading(uint8_t out[static KZ_CONTENT_SIZE])
 {
     struct kz_error error = {.text = ""};
-    enum kz_status status = kz_node_file_read(directory, NAME, out, &error);
+    enum kz_status status = kz_metadata_file_read(directory, NAME, out, &error);
     if (status != KZ_OK) assert_non_null(strstr(error.text, NAME));
     return status;
 }
@@ -99,7 +99,7 @@ static void content_is_read_as_written(void **state)
 static void the_bytes_are_the_documented_ones(void **state)
 {
     (void)state;
-    uint8_t bytes[KZ_SMALL_FILE_SIZE];
+    uint8_t bytes[KZ_METADATA_FILE_SIZE];
     put_content(old_content);
     put_content(new_content);
     get_bytes(bytes);
@@ -121,7 +121,7 @@ static void a_write_whose_nth_call_fails_leaves_one_of_the_two(void **state)
             put_content(old_content);
             call_errno = codes[i];
             calls_left = n;
-            status = kz_node_file_write(directory, NAME, new_content, &error);
+            status = kz_metadata_file_write(directory, NAME, new_content, &error);
             calls_left = -1;
             if (status != KZ_OK) assert_non_null(strstr(error.text, NAME));
             assert_true(holds(new_content) || (status != KZ_OK && holds(old_content)));
@@ -132,10 +132,10 @@ static void a_write_whose_nth_call_fails_leaves_one_of_the_two(void **state)
 
 /* Makes what a write of NEXT over the file's bytes BEFORE leaves when it stops after CUT bytes of
  * the copy WHICH. */
-static void tear(const uint8_t before[static KZ_SMALL_FILE_SIZE],
+static void tear(const uint8_t before[static KZ_METADATA_FILE_SIZE],
                  const uint8_t next[static KZ_COPY_SIZE], size_t which, size_t cut)
 {
-    uint8_t bytes[KZ_SMALL_FILE_SIZE];
+    uint8_t bytes[KZ_METADATA_FILE_SIZE];
     memcpy(bytes, before, sizeof bytes);
     if (which == 1) memcpy(bytes, next, KZ_COPY_SIZE);
     memcpy(bytes + which * KZ_COPY_SIZE, next, cut);
@@ -146,11 +146,11 @@ static void tear(const uint8_t before[static KZ_SMALL_FILE_SIZE],
 static void a_write_torn_at_any_byte_leaves_one_of_the_two(void **state)
 {
     (void)state;
-    uint8_t before[KZ_SMALL_FILE_SIZE];
+    uint8_t before[KZ_METADATA_FILE_SIZE];
     uint8_t next[KZ_COPY_SIZE];
     put_content(old_content);
     get_bytes(before);
-    kz_small_file_encode(NAME, new_content, next);
+    kz_metadata_file_encode(NAME, new_content, next);
     for (size_t which = 0; which < 2; which++) {
         for (size_t cut = 0; cut <= KZ_COPY_SIZE; cut += cut < 64 ? 1 : 16) {
             bool is_new = which == 1 || cut == KZ_COPY_SIZE;
@@ -160,7 +160,7 @@ static void a_write_torn_at_any_byte_leaves_one_of_the_two(void **state)
 
             struct kz_error error;
             writes_torn = true;
-            assert_int_equal(kz_node_file_write(directory, NAME, other_content, &error), KZ_IO);
+            assert_int_equal(kz_metadata_file_write(directory, NAME, other_content, &error), KZ_IO);
             writes_torn = false;
             assert_true(holds(content));
         }
@@ -170,8 +170,8 @@ static void a_write_torn_at_any_byte_leaves_one_of_the_two(void **state)
 static void damage_to_either_copy_loses_nothing_and_the_next_write_heals_it(void **state)
 {
     (void)state;
-    for (size_t at = 0; at < KZ_SMALL_FILE_SIZE; at += 149) {
-        uint8_t bytes[KZ_SMALL_FILE_SIZE];
+    for (size_t at = 0; at < KZ_METADATA_FILE_SIZE; at += 149) {
+        uint8_t bytes[KZ_METADATA_FILE_SIZE];
         put_content(old_content);
         get_bytes(bytes);
         bytes[at] ^= 0x10;
@@ -188,7 +188,7 @@ static void damage_to_either_copy_loses_nothing_and_the_next_write_heals_it(void
 static void damage_to_both_copies_is_told(void **state)
 {
     (void)state;
-    uint8_t bytes[KZ_SMALL_FILE_SIZE];
+    uint8_t bytes[KZ_METADATA_FILE_SIZE];
     uint8_t found[KZ_CONTENT_SIZE];
     put_content(old_content);
     get_bytes(bytes);
@@ -205,7 +205,7 @@ static void a_file_of_another_name_is_damaged(void **state)
     (void)state;
     uint8_t copy[KZ_COPY_SIZE];
     uint8_t found[KZ_CONTENT_SIZE];
-    kz_small_file_encode("identity", old_content, copy);
+    kz_metadata_file_encode("identity", old_content, copy);
     put_bytes(copy, sizeof copy);
     assert_int_equal(status_of_reading(found), KZ_CORRUPT);
 }
@@ -215,7 +215,7 @@ static void a_later_format_is_told(void **state)
     (void)state;
     uint8_t copy[KZ_COPY_SIZE];
     uint8_t found[KZ_CONTENT_SIZE];
-    kz_small_file_encode(NAME, old_content, copy);
+    kz_metadata_file_encode(NAME, old_content, copy);
     copy[8] = 2;
     kz_put_u64(copy + KZ_COPY_SIZE - 8, kz_checksum(copy, KZ_COPY_SIZE - 8));
     put_bytes(copy, sizeof copy);

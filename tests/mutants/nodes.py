@@ -52,7 +52,7 @@ MUTANTS = [
     ("old-copy-votes: an old copy of a whole directory is taken in",
      "if (!kz_durable_has_regressed(now, &reported)) return true;", "return true;"),
     ("reordered-link: messages are heard in whatever order they come, and late ones are believed",
-     "if (frame->tag != link->numbered + 1) {", "if (false) {",
+     "if (frame->tag != link->last_sequence + 1) {", "if (false) {",
      "if (result->rejected == 0 || result->term != driver->led_term) return;", "return;",
      "if (raft_state(&driver->raft) != RAFT_CANDIDATE) return false;", "return true;"),
     ("year-ahead: a leader stamps by its own clock alone",

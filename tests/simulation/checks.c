@@ -149,7 +149,7 @@ static void commit_entry(struct kz_checks *checks, const struct kz_sim_entry *st
     if (checks->count == checks->capacity) {
         checks->capacity = checks->capacity * 2 + 256;
         checks->committed =
-            kz_memory_resize(checks->committed, checks->capacity * sizeof(checks->committed[0]));
+            kz_alloc_resize(checks->committed, checks->capacity * sizeof(checks->committed[0]));
     }
     struct kz_entry entry;
     struct kz_committed *committed = &checks->committed[checks->count++];

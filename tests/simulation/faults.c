@@ -85,7 +85,7 @@ static uint64_t draw(uint64_t *state, uint64_t below)
 static void add(struct kz_plan *plan, const struct kz_sim_fault *fault)
 {
     plan->faults =
-        kz_memory_reserve(plan->faults, plan->count, &plan->capacity, sizeof(*plan->faults));
+        kz_alloc_reserve(plan->faults, plan->count, &plan->capacity, sizeof(*plan->faults));
     uint32_t at = plan->count++;
     for (; at > 0 && plan->faults[at - 1].at_ms > fault->at_ms; at--)
         plan->faults[at] = plan->faults[at - 1];

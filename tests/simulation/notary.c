@@ -39,7 +39,7 @@ static const char *judge(struct kz_notary *notary, const struct kz_machine *mach
                          const struct kz_entry *entry)
 {
     const struct kz_checkpoint_fields *checkpoint = &entry->checkpoint;
-    const struct kz_digest_fields claim = kz_digests_claim(entry);
+    const struct kz_digest_fields claim = kz_digests_fields_of(entry);
     struct kz_digest_value own;
     if (claim.at == 0) return NULL;
     if ((entry->type == KZ_CHECKPOINT) != (kz_machine_rules(machine) >= KZ_RULES_WITH_CHECKPOINTS))
@@ -75,8 +75,8 @@ static void note_point(struct kz_notary *notary, const struct kz_machine *machin
     hashes.queues = waiting.count;
     if (waiting.count > 0) kz_positions_root(waiting.queues, waiting.count, hashes.positions);
     kz_waiting_release(&waiting, &kz_allocator_system);
-    notary->points = kz_memory_reserve(notary->points, notary->point_count, &notary->point_capacity,
-                                       sizeof(notary->points[0]));
+    notary->points = kz_alloc_reserve(notary->points, notary->point_count, &notary->point_capacity,
+                                      sizeof(notary->points[0]));
     notary->points[notary->point_count++] = hashes;
 }
 

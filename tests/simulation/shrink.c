@@ -9,7 +9,7 @@
 static void leave_out(const struct kz_plan *plan, uint32_t from, uint32_t to, struct kz_plan *out)
 {
     *out = *plan;
-    out->faults = kz_memory_resize(NULL, (plan->count + 1) * sizeof(*out->faults));
+    out->faults = kz_alloc_resize(NULL, (plan->count + 1) * sizeof(*out->faults));
     memcpy(out->faults, plan->faults, from * sizeof(*out->faults));
     memcpy(out->faults + from, plan->faults + to, (plan->count - to) * sizeof(*out->faults));
     out->count = plan->count - (to - from);

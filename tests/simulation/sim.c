@@ -55,12 +55,12 @@ void kz_sim_event(struct kz_sim_node *node, const struct kz_event *event, void *
         free(garbage);
         return;
     }
-    node->events = kz_memory_reserve(node->events, node->event_count, &node->event_capacity,
-                                     sizeof(node->events[0]));
+    node->events = kz_alloc_reserve(node->events, node->event_count, &node->event_capacity,
+                                    sizeof(node->events[0]));
     node->events[node->event_count++] = *event;
     if (garbage == NULL) return;
-    node->garbage = kz_memory_reserve(node->garbage, node->garbage_count, &node->garbage_capacity,
-                                      sizeof(node->garbage[0]));
+    node->garbage = kz_alloc_reserve(node->garbage, node->garbage_count, &node->garbage_capacity,
+                                     sizeof(node->garbage[0]));
     node->garbage[node->garbage_count++] = garbage;
 }
 
@@ -76,7 +76,7 @@ static void forget_events(struct kz_sim_node *node)
 
 static void add_order(struct kz_sim *sim, struct kz_sim_node *node, const struct kz_sim_order *made)
 {
-    struct kz_sim_order *order = kz_memory_resize(NULL, sizeof(*order));
+    struct kz_sim_order *order = kz_alloc_resize(NULL, sizeof(*order));
     *order = *made;
     order->next = NULL;
     order->done_ms =
@@ -117,7 +117,7 @@ static void complete_load(struct kz_sim_node *node, const struct kz_load_request
         kz_sim_event(node, &event, NULL);
         return;
     }
-    uint8_t *results = load->with_results ? kz_memory_resize(NULL, load->count_max) : NULL;
+    uint8_t *results = load->with_results ? kz_alloc_resize(NULL, load->count_max) : NULL;
     event.status = kz_sim_disk_read(&node->disk, load, &event.batch, results, &error);
     if (event.status == KZ_CORRUPT) kz_sim_disk_examine(&node->disk, load, &event.fault);
     if (event.status != KZ_OK) event.batch = NULL;
@@ -136,8 +136,8 @@ static void hash(struct kz_sim_node *node, struct kz_hash_request order)
 {
     static const atomic_bool never;
     struct kz_error error;
-    struct kz_hashes *hashes = kz_memory_zeroed(sizeof(*hashes));
-    (void)kz_checkpoint_hashing_run(&order, node->disk.log, &node->tree, &never, hashes, &error);
+    struct kz_hashes *hashes = kz_alloc_zeroed(sizeof(*hashes));
+    (void)kz_checkpoint_roots_compute(&order, node->disk.log, &node->tree, &never, hashes, &error);
     hashes->root[0] ^= node->lies;
     const struct kz_event event = {.type = KZ_EVENT_HASHED, .hashes = hashes};
     kz_sim_event(node, &event, hashes);
@@ -182,7 +182,7 @@ static void check_digest(struct kz_sim *sim, const struct kz_sim_node *node)
     static const uint8_t unknown[KZ_ID_SIZE];
     if (applied >= sim->digests_capacity) {
         uint64_t capacity = applied * 2 + 64;
-        sim->digests = kz_memory_resize(sim->digests, capacity * KZ_ID_SIZE);
+        sim->digests = kz_alloc_resize(sim->digests, capacity * KZ_ID_SIZE);
         memset(sim->digests + sim->digests_capacity, 0,
                (capacity - sim->digests_capacity) * KZ_ID_SIZE);
         sim->digests_capacity = capacity;
@@ -403,7 +403,8 @@ void kz_sim_start(struct kz_sim *sim, uint64_t id)
         address(node->addresses[i][1], 'c', i);
         if (is_first ? options.join || i > sim->options.founders : !sim->options.names_keys)
             continue;
-        struct kz_member *member = &options.first.members[options.first.count++];
+        struct kz_member *member =
+            &options.initial_members.members[options.initial_members.count++];
         *member =
             (struct kz_member){.id = i, .role = KZ_VOTER, .peer = text(node->addresses[i][0])};
         if (sim->options.names_keys) memcpy(member->key, sim->nodes[i].key, KZ_PUBLIC_KEY_SIZE);

@@ -31,11 +31,11 @@ static void list_entry(struct kz_sim_disk *disk, uint64_t term, const uint8_t *r
 {
     if (disk->last == disk->capacity) {
         disk->capacity = disk->capacity * 2 + 64;
-        disk->entries = kz_memory_resize(disk->entries, disk->capacity * sizeof(disk->entries[0]));
-        disk->results = kz_memory_resize(disk->results, disk->capacity);
+        disk->entries = kz_alloc_resize(disk->entries, disk->capacity * sizeof(disk->entries[0]));
+        disk->results = kz_alloc_resize(disk->results, disk->capacity);
     }
     struct kz_sim_entry *entry = &disk->entries[disk->last++];
-    *entry = (struct kz_sim_entry){term, size, kz_memory_resize(NULL, size)};
+    *entry = (struct kz_sim_entry){term, size, kz_alloc_resize(NULL, size)};
     memcpy(entry->record, record, size);
 }
 
@@ -50,7 +50,7 @@ static void list_batch(struct kz_sim_disk *disk, const struct kz_batch *batch)
             struct kz_sim_entry *entry = &disk->entries[index - 1];
             entry->term = kz_batch_term(batch, i);
             entry->size = size;
-            entry->record = kz_memory_resize(entry->record, size);
+            entry->record = kz_alloc_resize(entry->record, size);
             memcpy(entry->record, record, size);
         } else {
             KZ_ASSERT(index == disk->last + 1);
@@ -120,7 +120,7 @@ static enum kz_status format_medium(const struct kz_sim_disk *disk, struct kz_er
     ledger_path(disk, path);
     enum kz_status status = kz_store_create(path, 0, &store, error);
     if (status == KZ_OK) status = kz_transaction_begin_write(store, 0, error, &transaction);
-    if (status == KZ_OK) status = kz_head_write(&transaction, &(struct kz_head){0});
+    if (status == KZ_OK) status = kz_summary_row_write(&transaction, &(struct kz_summary_row){0});
     if (status == KZ_OK) status = kz_transaction_commit(&transaction);
     kz_store_close(store);
     return status;

@@ -15,7 +15,7 @@ static enum kz_status append(void *context, const void *bytes, size_t size)
     if (size == 0) return KZ_OK; /* of no image at all */
     if (image->size + size > image->capacity) {
         image->capacity = 2 * (image->size + size);
-        image->bytes = kz_memory_resize(image->bytes, image->capacity);
+        image->bytes = kz_alloc_resize(image->bytes, image->capacity);
     }
     memcpy(image->bytes + image->size, bytes, size);
     image->size += size;
@@ -76,7 +76,7 @@ struct kz_core_image *kz_sim_image_open(struct kz_sim_node *node,
     if (saved->index == 0) return NULL;
     if (kz_sim_disk_read(&node->disk, &order, &entry, NULL, &node->image_refused) != KZ_OK)
         entry = kz_batch_create(saved->index, 1, KZ_RECORD_SIZE_MAX);
-    node->area = kz_memory_resize(NULL, saved->size);
+    node->area = kz_alloc_resize(NULL, saved->size);
     memcpy(node->area, saved->bytes, saved->size);
     if (kz_core_image_open(node->area, saved->size, options, entry, &image, &node->image_refused) ==
         KZ_OK) {

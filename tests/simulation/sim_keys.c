@@ -75,7 +75,7 @@ static void note_text(struct kz_sim_node *node, const char *text, size_t size)
         return;
     }
     node->texts =
-        kz_memory_reserve(node->texts, node->text_count, &node->text_capacity, sizeof(made));
+        kz_alloc_reserve(node->texts, node->text_count, &node->text_capacity, sizeof(made));
     node->texts[node->text_count++] = made;
 }
 

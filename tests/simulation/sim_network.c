@@ -32,7 +32,7 @@ static uint32_t trip(const struct kz_sim *sim, uint64_t a, uint64_t b)
 struct kz_sim_connection *kz_sim_network_connect(struct kz_sim *sim, uint64_t from, uint64_t to,
                                                  struct kz_sim_client *client)
 {
-    struct kz_sim_connection *connection = kz_memory_resize(NULL, sizeof(*connection));
+    struct kz_sim_connection *connection = kz_alloc_resize(NULL, sizeof(*connection));
     *connection = (struct kz_sim_connection){
         .ends = {{.node = from, .link = sim->next_link}, {.node = to, .link = sim->next_link + 1}},
         .stands_ms = sim->now_ms + 1 + kz_sim_random(sim, sim->options.latency_ms) +
@@ -172,7 +172,7 @@ void kz_sim_break_one(struct kz_sim *sim)
 void kz_sim_network_post(struct kz_sim *sim, struct kz_sim_connection *connection, int which,
                          const uint8_t *bytes, size_t size, bool tell_drained)
 {
-    struct kz_sim_message *message = kz_memory_resize(NULL, sizeof(*message) + size);
+    struct kz_sim_message *message = kz_alloc_resize(NULL, sizeof(*message) + size);
     uint64_t arrives = sim->now_ms + 1 + kz_sim_random(sim, sim->options.latency_ms) +
                        sim->out_ms[connection->ends[1 - which].node] +
                        sim->in_ms[connection->ends[which].node];
@@ -203,7 +203,7 @@ static void disturb(struct kz_sim *sim, struct kz_sim_connection *connection)
         return;
     }
     size_t size = sizeof(**last) + (*last)->size;
-    struct kz_sim_message *copy = kz_memory_resize(NULL, size);
+    struct kz_sim_message *copy = kz_alloc_resize(NULL, size);
     memcpy(copy, *last, size);
     copy->arrives_ms += late_ms;
     copy->tell_drained = false;
@@ -257,7 +257,7 @@ static uint8_t *check(const struct kz_sim *sim, const struct kz_sim_node *node,
     if (!kz_core_verifies_signatures_for(node->core, kz_sim_actor_key(client->actor),
                                          !client->is_remote))
         return body;
-    body = kz_memory_resize(body, size + commands.count);
+    body = kz_alloc_resize(body, size + commands.count);
     uint8_t *verdict = body + size;
     event->signature_checks = verdict;
     event->frame.body = body;
@@ -284,7 +284,7 @@ static void deliver_to_node(struct kz_sim *sim, const struct kz_sim_connection *
             kz_sim_event(node, &event, NULL);
             return;
         }
-        uint8_t *body = kz_memory_resize(NULL, event.frame.body_size + 1);
+        uint8_t *body = kz_alloc_resize(NULL, event.frame.body_size + 1);
         memcpy(body, event.frame.body, event.frame.body_size);
         event.frame.body = body;
         if (connection->client != NULL && node->core != NULL)
@@ -296,7 +296,7 @@ static void deliver_to_node(struct kz_sim *sim, const struct kz_sim_connection *
 
 static void deliver_to_client(struct kz_sim_client *client, const struct kz_sim_message *message)
 {
-    client->inbox = kz_memory_resize(client->inbox, client->inbox_size + message->size);
+    client->inbox = kz_alloc_resize(client->inbox, client->inbox_size + message->size);
     memcpy(client->inbox + client->inbox_size, message->bytes, message->size);
     client->inbox_size += message->size;
 }

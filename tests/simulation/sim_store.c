@@ -18,7 +18,7 @@ static struct kz_sim_medium *media;
 struct kz_sim_medium *kz_sim_medium_create(void)
 {
     static int made;
-    struct kz_sim_medium *medium = kz_memory_resize(NULL, sizeof *medium);
+    struct kz_sim_medium *medium = kz_alloc_resize(NULL, sizeof *medium);
     *medium = (struct kz_sim_medium){.next = media};
     medium->number = ++made;
     (void)snprintf(medium->directory, sizeof medium->directory, "medium-%d", medium->number);
@@ -32,10 +32,10 @@ struct kz_sim_medium *kz_sim_medium_copy(const struct kz_sim_medium *medium)
     struct kz_sim_medium *copy = kz_sim_medium_create();
     for (int i = 0; i < KZ_STORE_TABLE_END; i++) {
         const struct table *table = &medium->tables[i];
-        struct row *rows = kz_memory_resize(NULL, (table->count + 1) * sizeof(struct row));
+        struct row *rows = kz_alloc_resize(NULL, (table->count + 1) * sizeof(struct row));
         for (uint32_t j = 0; j < table->count; j++) {
             rows[j] = table->rows[j];
-            rows[j].bytes = kz_memory_resize(NULL, rows[j].size + 1);
+            rows[j].bytes = kz_alloc_resize(NULL, rows[j].size + 1);
             memcpy(rows[j].bytes, table->rows[j].bytes, rows[j].size);
         }
         copy->tables[i] =
@@ -151,8 +151,7 @@ static bool has_row(const struct table *table, uint32_t place, uint64_t key)
 
 static void insert(struct table *table, uint32_t place, struct row row)
 {
-    table->rows =
-        kz_memory_reserve(table->rows, table->count, &table->capacity, sizeof(struct row));
+    table->rows = kz_alloc_reserve(table->rows, table->count, &table->capacity, sizeof(struct row));
     memmove(table->rows + place + 1, table->rows + place,
             (table->count - place) * sizeof(struct row));
     table->rows[place] = row;
@@ -219,8 +218,8 @@ unsigned kz_sim_medium_damages(const struct kz_sim_medium *medium)
 
 static void remember(struct kz_sim_medium *medium, enum kz_store_table_id table, struct row row)
 {
-    medium->undo = kz_memory_reserve(medium->undo, medium->undo_count, &medium->undo_capacity,
-                                     sizeof(struct undo));
+    medium->undo = kz_alloc_reserve(medium->undo, medium->undo_count, &medium->undo_capacity,
+                                    sizeof(struct undo));
     medium->undo[medium->undo_count++] = (struct undo){table, row};
 }
 
@@ -379,7 +378,7 @@ enum kz_status kz_store_table_replace(struct kz_transaction *transaction,
     if (has_row(rows, place, key)) old = take_out(rows, place);
     remember(transaction->store->medium, table, old);
 
-    struct row row = {key, (uint32_t)size, kz_memory_resize(NULL, size)};
+    struct row row = {key, (uint32_t)size, kz_alloc_resize(NULL, size)};
     insert(rows, place, row);
     *out_room = row.bytes;
     return KZ_OK;
@@ -417,7 +416,7 @@ static enum kz_status open_medium(const char *path, struct kz_store **out_store,
         medium = medium->next;
     if (medium == NULL) return kz_error_set(error, KZ_NOT_FOUND, "%s is no medium", path);
 
-    struct kz_store *store = kz_memory_resize(NULL, sizeof *store);
+    struct kz_store *store = kz_alloc_resize(NULL, sizeof *store);
     store->medium = medium;
     *out_store = store;
     return KZ_OK;

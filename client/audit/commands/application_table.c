@@ -91,10 +91,10 @@ static void write_origin(struct kz_csv *csv, const struct kz_action *origin,
 {
     char author[AUTHOR_SIZE];
     char child[2 * KZ_ID_SIZE + 1];
-    kz_describe_author(csv->catalogue, origin, author, sizeof author);
+    kz_action_text_author(csv->catalogue, origin, author, sizeof author);
     kz_csv_time(csv, origin->time, origin->utc_offset_minutes);
     kz_csv_text(csv, author, strlen(author));
-    kz_describe_evidence(csv, origin);
+    kz_action_text_evidence(csv, origin);
     kz_hex_write(view->child, KZ_ID_SIZE, child);
     kz_csv_text(csv, child, strlen(child));
 }

@@ -24,10 +24,10 @@ int kz_audit_bootstrap(const struct kz_audit_command *self, int count, char **ar
     if (!kz_audit_read_options(self, options, 3, count, arguments, &exit_code)) return exit_code;
     struct kz_error error = {.text = ""};
     if (kz_cluster_id_parse("--cluster-id", cluster, bootstrap.cluster, &error) != KZ_OK ||
-        kz_members_read(members, &bootstrap.members, &error) != KZ_OK) {
+        kz_addresses_parse_membership(members, &bootstrap.members, &error) != KZ_OK) {
         return kz_report_error(&error);
     }
-    struct kz_source directory;
+    struct kz_ledger_access directory;
     exit_code = kz_audit_open(data, KZ_LOG_EXISTING, &directory);
     if (exit_code != KZ_EXIT_OK) return exit_code;
     if (kz_cluster_bootstrap_run(&bootstrap, data, directory.log, &error) == KZ_OK) {
@@ -37,6 +37,6 @@ int kz_audit_bootstrap(const struct kz_audit_command *self, int count, char **ar
     } else {
         exit_code = kz_report_error(&error);
     }
-    kz_source_close(&directory);
+    kz_ledger_access_close(&directory);
     return exit_code;
 }

@@ -12,7 +12,7 @@
 /* One of the two ledgers, and the state of its reader. */
 struct side {
     const char *path;
-    struct kz_source source;
+    struct kz_ledger_access source;
     struct kz_read_ahead *reader;
     struct kz_read_ahead_chunk chunk; /* The chunk that was read last. */
     uint32_t used;                    /* The number of entries already taken from that chunk. */
@@ -123,7 +123,7 @@ static void close_side(struct side *side)
 {
     kz_read_ahead_chunk_finish(&side->chunk);
     if (side->reader != NULL) kz_read_ahead_stop(side->reader);
-    kz_source_close(&side->source);
+    kz_ledger_access_close(&side->source);
 }
 
 int kz_audit_compare(const struct kz_audit_command *self, int count, char **arguments)

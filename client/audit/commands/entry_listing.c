@@ -40,12 +40,12 @@ static enum kz_status write_step(void *context, const struct kz_replay_step *ste
         return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the entry listing");
     if (step->index < entry_listing->from) return KZ_OK;
     if (entry_listing->territory != 0 && entry_listing->territory != action.territory) return KZ_OK;
-    kz_describe_row(&entry_listing->csv, step->machine, &action, kinds);
+    kz_action_text_row(&entry_listing->csv, step->machine, &action, kinds);
     entry_listing->rows++;
     return KZ_OK;
 }
 
-static int write(const struct kz_source *source, const struct listing_request *request,
+static int write(const struct kz_ledger_access *source, const struct listing_request *request,
                  struct entry_listing *entry_listing)
 {
     uint64_t to = 0;
@@ -57,7 +57,7 @@ static int write(const struct kz_source *source, const struct listing_request *r
         exit_code = kz_when_find_last(source, &request->to, territory, &to);
     if (exit_code != KZ_EXIT_OK) return exit_code;
 
-    kz_describe_columns(&entry_listing->csv);
+    kz_action_text_columns(&entry_listing->csv);
     const struct kz_replay replay = {.log = source->log,
                                      .to = to,
                                      .verb = "read",
@@ -89,14 +89,14 @@ int kz_audit_entry_listing(const struct kz_audit_command *self, int count, char 
 
     struct kz_catalogue *catalogue = kz_audit_open_language(&request.language);
     if (catalogue == NULL) return KZ_EXIT_USAGE;
-    struct kz_source source;
+    struct kz_ledger_access source;
     exit_code = kz_audit_open(request.data, KZ_LOG_READ_ONLY, &source);
     if (exit_code == KZ_EXIT_OK) {
         struct entry_listing entry_listing = {.territory = request.territory};
         kz_csv_begin(&entry_listing.csv, stdout, catalogue);
         exit_code = write(&source, &request, &entry_listing);
         kz_findings_finish(&entry_listing.findings);
-        kz_source_close(&source);
+        kz_ledger_access_close(&source);
     }
     kz_catalogue_close(catalogue);
     return exit_code;

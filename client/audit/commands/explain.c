@@ -124,7 +124,7 @@ static void print_move(struct explanation *explanation, const struct kz_step *st
                        const struct kz_move *move)
 {
     char text[TEXT_SIZE];
-    describe_move(explanation->catalogue, move, kz_move_has_between(move), text);
+    describe_move(explanation->catalogue, move, kz_move_exceeds_count(move), text);
     if (explanation->is_json) {
         print_json(step, move, text);
         return;
@@ -147,7 +147,7 @@ static void print_day(const struct kz_catalogue *catalogue, const struct kz_day_
         char by[NUMBER_SIZE] = "";
         char text[TEXT_SIZE];
         if (causes[i].by != 0) (void)snprintf(by, sizeof by, "%+" PRId32, causes[i].by);
-        describe_move(catalogue, &causes[i].move, causes[i].has_between, text);
+        describe_move(catalogue, &causes[i].move, causes[i].exceeds_count, text);
         if (i == 0) (void)printf("%s  %6s  %6s  %6s  %s\n", date, before, after, by, text);
         if (i > 0) (void)printf("%34s  %s\n", by, text);
     }
@@ -189,7 +189,7 @@ static void finish(struct explanation *explanation)
                   explanation->lines);
 }
 
-static int explain(const struct kz_source *source, const struct explain_request *request,
+static int explain(const struct kz_ledger_access *source, const struct explain_request *request,
                    struct explanation *explanation)
 {
     uint64_t to = 0;
@@ -216,8 +216,8 @@ static int explain(const struct kz_source *source, const struct explain_request 
     if (kz_audit_open_change_index(request->data, source->log, to, &changes, &error) != KZ_OK)
         return kz_report_error(&error);
     if (request->passed_by != 0) {
-        exit_code = kz_passed_by_explain(source->log, &changes, request->application,
-                                         request->passed_by, to, explanation->catalogue);
+        exit_code = kz_overtaking_explain(source->log, &changes, request->application,
+                                          request->passed_by, to, explanation->catalogue);
         kz_change_index_close(&changes);
         return exit_code;
     }
@@ -234,7 +234,7 @@ static int explain(const struct kz_source *source, const struct explain_request 
 
 static int run(const struct explain_request *request, const struct kz_catalogue *catalogue)
 {
-    struct kz_source directory;
+    struct kz_ledger_access directory;
     int exit_code = kz_audit_open(request->data, KZ_LOG_READ_ONLY, &directory);
     if (exit_code != KZ_EXIT_OK) return exit_code;
 
@@ -243,7 +243,7 @@ static int run(const struct explain_request *request, const struct kz_catalogue 
                                       .by_day = request->by != NULL};
     exit_code = explain(&directory, request, &explanation);
     kz_daily_summary_finish(&explanation.days);
-    kz_source_close(&directory);
+    kz_ledger_access_close(&directory);
     return exit_code;
 }
 

@@ -147,7 +147,7 @@ static enum kz_status write_all(struct export_writer *writer, struct kz_read_ahe
     return status == KZ_NOT_FOUND ? KZ_OK : status;
 }
 
-static int export_to(int file, const struct kz_source *directory, uint64_t from, uint64_t to)
+static int export_to(int file, const struct kz_ledger_access *directory, uint64_t from, uint64_t to)
 {
     struct kz_error error = {.text = ""};
     struct kz_read_ahead *reader = NULL;
@@ -181,7 +181,7 @@ static int export_to(int file, const struct kz_source *directory, uint64_t from,
 }
 
 /* Exports to the file OUT, which is created or truncated, or to standard output if OUT is NULL. */
-static int export_directory(const struct kz_source *directory, uint64_t from, uint64_t to,
+static int export_directory(const struct kz_ledger_access *directory, uint64_t from, uint64_t to,
                             const char *out)
 {
     if (out == NULL) return export_to(STDOUT_FILENO, directory, from, to);
@@ -200,7 +200,7 @@ static int export_directory(const struct kz_source *directory, uint64_t from, ui
     return exit_code;
 }
 
-static int export_range(const struct kz_source *directory, const struct kz_when *first,
+static int export_range(const struct kz_ledger_access *directory, const struct kz_when *first,
                         const struct kz_when *last, const char *out)
 {
     uint64_t from = 0;
@@ -232,10 +232,10 @@ int kz_audit_export(const struct kz_audit_command *self, int count, char **argum
     };
     if (!kz_audit_read_options(self, options, 4, count, arguments, &exit_code)) return exit_code;
 
-    struct kz_source directory;
+    struct kz_ledger_access directory;
     exit_code = kz_audit_open(data, KZ_LOG_READ_ONLY, &directory);
     if (exit_code != KZ_EXIT_OK) return exit_code;
     exit_code = export_range(&directory, &first, &last, out);
-    kz_source_close(&directory);
+    kz_ledger_access_close(&directory);
     return exit_code;
 }

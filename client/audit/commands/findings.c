@@ -23,7 +23,7 @@ static enum kz_status take_step(void *context, const struct kz_replay_step *step
     struct collector *collector = context;
     struct kz_action action;
     uint32_t kinds = 0;
-    if (step->index == collector->from) kz_findings_begin(&collector->findings);
+    if (step->index == collector->from) kz_findings_clear(&collector->findings);
     if (kz_findings_take(&collector->findings, step->machine, step->entry, step->result,
                          step->writer, &action, &kinds))
         return KZ_OK;
@@ -35,7 +35,7 @@ static void print_finding(const struct kz_catalogue *catalogue, const struct kz_
 {
     char text[HEADING_SIZE];
     for (uint64_t i = 0; i < finding->count && i < KZ_FINDING_ACTIONS_MAX; i++)
-        kz_describe_line(catalogue, machine, &finding->actions[i], stdout);
+        kz_action_text_line(catalogue, machine, &finding->actions[i], stdout);
     if (finding->count <= KZ_FINDING_ACTIONS_MAX) return;
 
     char number[24];
@@ -62,7 +62,7 @@ static void print_kind(const struct kz_catalogue *catalogue, const struct kz_mac
     (void)printf("\n");
 }
 
-static int find(const struct kz_source *source, const struct kz_catalogue *catalogue,
+static int find(const struct kz_ledger_access *source, const struct kz_catalogue *catalogue,
                 const struct kz_when *from, const struct kz_when *to, struct collector *collector)
 {
     uint64_t last = 0;
@@ -107,13 +107,13 @@ int kz_audit_findings(const struct kz_audit_command *self, int count, char **arg
 
     struct kz_catalogue *catalogue = kz_audit_open_language(&language);
     if (catalogue == NULL) return KZ_EXIT_USAGE;
-    struct kz_source source;
+    struct kz_ledger_access source;
     exit_code = kz_audit_open(data, KZ_LOG_READ_ONLY, &source);
     if (exit_code == KZ_EXIT_OK) {
         struct collector collector = {.findings.territory = (uint32_t)territory};
         exit_code = find(&source, catalogue, &from, &to, &collector);
         kz_findings_finish(&collector.findings);
-        kz_source_close(&source);
+        kz_ledger_access_close(&source);
     }
     kz_catalogue_close(catalogue);
     return exit_code;

@@ -44,7 +44,7 @@ static enum kz_status compute_root(struct kz_log *log, uint64_t at,
     return KZ_OK;
 }
 
-static int print_root(const struct kz_source *source, const struct kz_when *when)
+static int print_root(const struct kz_ledger_access *source, const struct kz_when *when)
 {
     uint64_t at = 0;
     int exit_code = kz_when_find_last(source, when, 0, &at);
@@ -72,10 +72,10 @@ int kz_audit_root(const struct kz_audit_command *self, int count, char **argumen
     };
     if (!kz_audit_read_options(self, options, 2, count, arguments, &exit_code)) return exit_code;
 
-    struct kz_source directory;
+    struct kz_ledger_access directory;
     exit_code = kz_audit_open(data, KZ_LOG_READ_ONLY, &directory);
     if (exit_code != KZ_EXIT_OK) return exit_code;
     exit_code = print_root(&directory, &when);
-    kz_source_close(&directory);
+    kz_ledger_access_close(&directory);
     return exit_code;
 }

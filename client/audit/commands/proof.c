@@ -178,7 +178,7 @@ static enum kz_status prove_position(struct kz_log *log, uint64_t at,
     return status;
 }
 
-static int print_proof(const struct kz_source *source, const struct proof_request *request)
+static int print_proof(const struct kz_ledger_access *source, const struct proof_request *request)
 {
     uint64_t at = 0;
     char text[KZ_PROOF_TEXT_SIZE];
@@ -213,10 +213,10 @@ int kz_audit_proof(const struct kz_audit_command *self, int count, char **argume
         return KZ_EXIT_USAGE;
     }
 
-    struct kz_source source;
+    struct kz_ledger_access source;
     exit_code = kz_audit_open(request.data, KZ_LOG_READ_ONLY, &source);
     if (exit_code != KZ_EXIT_OK) return exit_code;
     exit_code = print_proof(&source, &request);
-    kz_source_close(&source);
+    kz_ledger_access_close(&source);
     return exit_code;
 }

@@ -60,7 +60,7 @@ void kz_audit_print_queries(FILE *out)
 /* ---- Running a query ---- */
 
 /* Returns the territory that the query refers to, or 0 if it refers to none. */
-static uint32_t territory_of(const struct cli *cli, const struct kz_source *source)
+static uint32_t territory_of(const struct cli *cli, const struct kz_ledger_access *source)
 {
     uint32_t territory = 0;
     struct kz_error error;
@@ -80,7 +80,7 @@ static struct kezek_connection *connect_to_state(void *data)
 }
 
 static int run_query(const struct cli *given, const struct subcommand *query,
-                     const struct kz_source *source)
+                     const struct kz_ledger_access *source)
 {
     uint64_t at = 0;
     struct cli cli = *given;
@@ -127,10 +127,10 @@ int kz_audit_query(int count, char **arguments)
     const char *data = kz_cli_value(&cli, "data");
     if (data == NULL) return kz_cli_fail_usage(&query);
 
-    struct kz_source source;
+    struct kz_ledger_access source;
     int exit_code = kz_audit_open(data, KZ_LOG_READ_ONLY, &source);
     if (exit_code != KZ_EXIT_OK) return exit_code;
     exit_code = run_query(&cli, &query, &source);
-    kz_source_close(&source);
+    kz_ledger_access_close(&source);
     return exit_code;
 }

@@ -51,11 +51,12 @@ static enum kz_status read_step(void *context, const struct kz_replay_step *step
     if (step->root != NULL) memcpy(collector->root, step->root, sizeof collector->root);
     if (step->index == collector->from) {
         kz_statistics_begin(&collector->statistics);
-        kz_findings_begin(&collector->findings);
+        kz_findings_clear(&collector->findings);
     }
     struct kz_action action;
     uint32_t kinds = 0;
-    if (!kz_statistics_take(&collector->statistics, step->machine, step->entry, step->result) ||
+    if (!kz_statistics_add_entry(&collector->statistics, step->machine, step->entry,
+                                 step->result) ||
         !kz_findings_take(&collector->findings, step->machine, step->entry, step->result,
                           step->writer, &action, &kinds))
         return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the statistics");
@@ -170,7 +171,7 @@ static int find_signed(struct kz_log *log, const char *cluster_file, uint64_t to
     return status == KZ_OK ? KZ_EXIT_OK : fail_report(&error);
 }
 
-static int report(const struct kz_source *source, const struct kz_catalogue *catalogue,
+static int report(const struct kz_ledger_access *source, const struct kz_catalogue *catalogue,
                   const struct report_request *request)
 {
     uint64_t from = 0;
@@ -230,11 +231,11 @@ int kz_audit_report(const struct kz_audit_command *self, int count, char **argum
 
     struct kz_catalogue *catalogue = kz_audit_open_language(&request.language);
     if (catalogue == NULL) return KZ_EXIT_USAGE;
-    struct kz_source source;
+    struct kz_ledger_access source;
     exit_code = kz_audit_open(request.data, KZ_LOG_READ_ONLY, &source);
     if (exit_code == KZ_EXIT_OK) {
         exit_code = report(&source, catalogue, &request);
-        kz_source_close(&source);
+        kz_ledger_access_close(&source);
     }
     kz_catalogue_close(catalogue);
     return exit_code;

@@ -188,7 +188,7 @@ static enum kz_status print_findings(struct kz_log *log, const struct verificati
         .cluster = kz_checkpoint_verifier_cluster(verification->verifier),
         .root = verification->root,
         .cluster_file = request->cluster_file,
-        .vouched = kz_checkpoint_verifier_last_trusted(verification->verifier)};
+        .last_trusted = kz_checkpoint_verifier_last_trusted(verification->verifier)};
     if (finding == NULL)
         print_counts(log, verification, request);
     else
@@ -200,7 +200,7 @@ static int verify(const struct verify_request *request, struct verification *ver
 {
     struct kz_error error = {.text = ""};
     struct kz_error unread;
-    struct kz_source directory;
+    struct kz_ledger_access directory;
     int exit_code = kz_audit_open(request->data, KZ_LOG_READ_ONLY, &directory);
     if (exit_code != KZ_EXIT_OK) return exit_code;
 
@@ -211,7 +211,7 @@ static int verify(const struct verify_request *request, struct verification *ver
     else if (status == KZ_CORRUPT)
         (void)print_findings(directory.log, verification, request, error.text, &unread);
     if (status != KZ_OK) exit_code = kz_report_error(&error);
-    kz_source_close(&directory);
+    kz_ledger_access_close(&directory);
     return exit_code;
 }
 

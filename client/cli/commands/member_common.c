@@ -46,7 +46,7 @@ void kz_member_wait(struct kezek_connection *connection, uint32_t ms)
 
 /* ---- Requesting a change ---- */
 
-int kz_member_fail(const struct kezek_change *change, const struct kezek_changed *reply)
+int kz_member_check_reply(const struct kezek_change *change, const struct kezek_changed *reply)
 {
     switch (reply->code) {
     case KEZEK_OK: return EXIT_OK;
@@ -65,7 +65,7 @@ int kz_member_change(struct kezek_connection *connection, const struct kezek_cha
                      struct kezek_changed *out_changed)
 {
     *out_changed = *kezek_change_cluster(connection, change);
-    return kz_member_fail(change, out_changed);
+    return kz_member_check_reply(change, out_changed);
 }
 
 /* ---- A cluster without a leader ---- */

@@ -28,7 +28,7 @@ void kz_member_wait(struct kezek_connection *connection, uint32_t ms);
 
 /* Checks REPLY, the cluster's response to the requested CHANGE. Returns EXIT_OK if the change
  * succeeded. If it failed, reports the error and returns the matching exit code. */
-int kz_member_fail(const struct kezek_change *change, const struct kezek_changed *reply);
+int kz_member_check_reply(const struct kezek_change *change, const struct kezek_changed *reply);
 /* Requests CHANGE and waits for the outcome. Reports any error, and returns an exit code. */
 int kz_member_change(struct kezek_connection *connection, const struct kezek_change *change,
                      struct kezek_changed *out_changed);

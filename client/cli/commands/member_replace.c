@@ -42,7 +42,7 @@ static int find_new(const struct replacement *job)
     struct kezek_change change = job->added;
     change.what = KEZEK_MEMBER_FIND;
     const struct kezek_changed *found = kezek_change_cluster(job->connection, &change);
-    return found->code == KEZEK_PROTOCOL ? EXIT_OK : kz_member_fail(&change, found);
+    return found->code == KEZEK_PROTOCOL ? EXIT_OK : kz_member_check_reply(&change, found);
 }
 
 static int remove_old(const struct replacement *job)

@@ -81,13 +81,13 @@ static int print(const struct cli *cli, const struct kz_restore *operation)
 static enum kz_status restore(struct kz_restore *operation, struct kz_node_config *configuration,
                               struct kz_error *error)
 {
-    struct kz_source source;
+    struct kz_ledger_access source;
     enum kz_status status = kz_restore_begin(operation, &source, error);
     if (status != KZ_OK) return status;
     if (configuration != NULL) {
         status = kz_node_config_check(configuration, &operation->bootstrap.members, error);
         if (status != KZ_OK) {
-            kz_source_close(&source);
+            kz_ledger_access_close(&source);
             return status;
         }
     }
@@ -114,7 +114,7 @@ static enum kz_status parse_bootstrap(const struct cli *cli, struct kz_cluster_b
     if (cluster != NULL)
         status = kz_cluster_id_parse("--cluster-id", cluster, bootstrap->cluster, error);
     if (status == KZ_OK && members != NULL)
-        status = kz_members_read(members, &bootstrap->members, error);
+        status = kz_addresses_parse_membership(members, &bootstrap->members, error);
     return status;
 }
 

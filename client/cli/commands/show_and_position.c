@@ -87,7 +87,7 @@ static void add_positions(struct row_builder *builder, const struct kezek_answer
         kz_cli_add_fields(builder->cli, row, KZ_ITEM_POSITION, &positions[i], "…", 0);
         kz_cli_add(row, "as_of", json_integer((json_int_t)answer->applied));
         (void)json_array_append_new(builder->rows, row);
-        builder->unknown += positions[i].state == NULL;
+        builder->not_found_count += positions[i].state == NULL;
     }
 }
 
@@ -116,9 +116,9 @@ int kz_cli_position(const struct cli *cli, const struct subcommand *self)
     if (question.count == 0) return kz_cli_fail_usage(self);
     int code =
         kz_cli_query(cli, &question, add_positions, &builder, question.count == 1, "application");
-    if (code != EXIT_OK || builder.unknown == 0) return code;
+    if (code != EXIT_OK || builder.not_found_count == 0) return code;
     if (question.count == 1)
         return kz_cli_fail(EXIT_NOT_FOUND, "there is no application %" PRIu64, numbers[0]);
-    return kz_cli_fail(EXIT_NOT_FOUND, "%u of these %u applications do not exist", builder.unknown,
-                       question.count);
+    return kz_cli_fail(EXIT_NOT_FOUND, "%u of these %u applications do not exist",
+                       builder.not_found_count, question.count);
 }

@@ -61,26 +61,27 @@ static void print_contents(const struct cli *cli, const char *directory,
 int kz_cli_snapshot_status(const struct cli *cli, const struct subcommand *self)
 {
     struct kz_error error = {.text = ""};
-    struct kz_source source = {.lock = -1};
+    struct kz_ledger_access source = {.lock = -1};
     struct kz_ledger_end end = {.index = 0};
     const char *directory = directory_of(cli, self);
 
     if (directory == NULL) return EXIT_USAGE;
-    if (kz_source_open(directory, KZ_LOG_READ_ONLY, &source, &error) != KZ_OK)
+    if (kz_ledger_access_open(directory, KZ_LOG_READ_ONLY, &source, &error) != KZ_OK)
         return kz_cli_fail_ledger(&error);
     enum kz_status status = kz_integrity_check_run(source.log, "checked", NULL, &end, &error);
     if (status == KZ_OK) print_contents(cli, directory, &end, source.log);
-    kz_source_close(&source);
+    kz_ledger_access_close(&source);
     return status == KZ_OK ? EXIT_OK : kz_cli_fail_ledger(&error);
 }
 
 /* ---- save ---- */
 
 struct save {
-    struct kz_ledger_copy *copy;
+    struct kz_ledger_builder *copy;
     const struct kezek_client *client;
-    uint64_t to;        /* The index of the last entry to save. */
-    uint64_t open_last; /* The index of the node's last entry, which may not be committed yet. */
+    uint64_t to; /* The index of the last entry to save. */
+    uint64_t
+        node_last_index; /* The index of the node's last entry, which may not be committed yet. */
     enum kz_status status;
     struct kz_error error;
     struct kz_progress_line progress;
@@ -89,7 +90,7 @@ struct save {
 
 static bool is_done(const struct save *save)
 {
-    return save->status != KZ_OK || kz_ledger_copy_last_index(save->copy) >= save->to;
+    return save->status != KZ_OK || kz_ledger_builder_last_index(save->copy) >= save->to;
 }
 
 static void on_entries(void *data, const struct kezek_entry *entries, uint32_t count)
@@ -115,7 +116,7 @@ static void on_entries(void *data, const struct kezek_entry *entries, uint32_t c
                                         entry.index, entries[i].result);
             return;
         }
-        save->status = kz_ledger_copy_add(save->copy, &entry, &save->error);
+        save->status = kz_ledger_builder_add(save->copy, &entry, &save->error);
         kz_progress_line_show(&save->progress, entry.index);
     }
     if (count > 0) save->last_ms = kezek_now_ms();
@@ -137,15 +138,15 @@ static enum kz_status receive(const struct cli *cli, struct kezek_connection *co
     while (!is_done(save)) {
         kezek_connection_turn(connection, TURN_MS);
         if (kezek_now_ms() - save->last_ms < stall_timeout_ms) continue;
-        save->status =
-            kz_error_set(&save->error, KZ_UNAVAILABLE,
-                         "no entry arrived for %" PRIu64 " s after entry %" PRIu64 " of %" PRIu64
-                         "; nothing was saved",
-                         stall_timeout_ms / 1000, kz_ledger_copy_last_index(save->copy), save->to);
+        save->status = kz_error_set(&save->error, KZ_UNAVAILABLE,
+                                    "no entry arrived for %" PRIu64 " s after entry %" PRIu64
+                                    " of %" PRIu64 "; nothing was saved",
+                                    stall_timeout_ms / 1000,
+                                    kz_ledger_builder_last_index(save->copy), save->to);
     }
     kz_progress_line_end(&save->progress);
     if (save->status != KZ_OK) return save->status;
-    return kz_ledger_copy_finish(save->copy, &save->error);
+    return kz_ledger_builder_finish(save->copy, &save->error);
 }
 
 /* Receives the ledger into the STAGING directory, reads it back with all integrity checks, and
@@ -154,15 +155,17 @@ static enum kz_status save_to(const struct cli *cli, struct kezek_connection *co
                               const struct kz_staging *staging, struct save *save)
 {
     struct kz_ledger_end end = {.index = 0};
-    enum kz_status status = kz_ledger_copy_create(staging->draft_path, &save->copy, &save->error);
+    enum kz_status status =
+        kz_ledger_builder_create(staging->draft_path, &save->copy, &save->error);
     if (status == KZ_OK) status = receive(cli, connection, save);
     if (status == KZ_OK) {
-        status = kz_integrity_check_run(kz_ledger_copy_log(save->copy), "checked", NULL, &end,
+        status = kz_integrity_check_run(kz_ledger_builder_log(save->copy), "checked", NULL, &end,
                                         &save->error);
     }
     if (status == KZ_OK) status = kz_staging_commit(staging, &save->error);
-    if (status == KZ_OK) print_contents(cli, staging->path, &end, kz_ledger_copy_log(save->copy));
-    kz_ledger_copy_destroy(save->copy);
+    if (status == KZ_OK)
+        print_contents(cli, staging->path, &end, kz_ledger_builder_log(save->copy));
+    kz_ledger_builder_destroy(save->copy);
     return status;
 }
 
@@ -175,7 +178,7 @@ static int query_indexes(const struct cli *cli, struct kezek_connection *connect
     const struct kezek_answer *answer = kezek_ask(connection, &question);
     if (answer->code != KEZEK_OK) return kz_cli_fail_answer(answer);
     save->to = answer->applied;
-    save->open_last = answer->status->last_index;
+    save->node_last_index = answer->status->last_index;
     return EXIT_OK;
 }
 
@@ -184,13 +187,13 @@ static int query_indexes(const struct cli *cli, struct kezek_connection *connect
  * never committed, and only a copy of the stopped node's directory preserves them. */
 static void warn_of_omitted_entries(const struct save *save)
 {
-    if (save->open_last <= save->to) return;
+    if (save->node_last_index <= save->to) return;
     (void)kz_cli_fail(
         EXIT_OK,
         "left out: entries %" PRIu64 " to %" PRIu64
         " of this node, which are not known to be committed. If the quorum is lost, stop the node "
         "and save its directory, which includes them: kezek snapshot save NEWDIR --data DIR",
-        save->to + 1, save->open_last);
+        save->to + 1, save->node_last_index);
 }
 
 /* Copies all of LOG, including entries that were not applied, into the STAGING directory, and moves
@@ -199,13 +202,13 @@ static enum kz_status copy_to(const struct cli *cli, const struct kz_staging *st
                               struct kz_log *log, struct kz_error *error)
 {
     struct kz_ledger_end end = {.index = 0};
-    struct kz_ledger_copy *copy = NULL;
-    enum kz_status status = kz_ledger_copy_create(staging->draft_path, &copy, error);
+    struct kz_ledger_builder *copy = NULL;
+    enum kz_status status = kz_ledger_builder_create(staging->draft_path, &copy, error);
     if (status == KZ_OK) status = kz_integrity_check_run(log, "saved", copy, &end, error);
-    if (status == KZ_OK) status = kz_ledger_copy_finish(copy, error);
+    if (status == KZ_OK) status = kz_ledger_builder_finish(copy, error);
     if (status == KZ_OK) status = kz_staging_commit(staging, error);
-    if (status == KZ_OK) print_contents(cli, staging->path, &end, kz_ledger_copy_log(copy));
-    kz_ledger_copy_destroy(copy);
+    if (status == KZ_OK) print_contents(cli, staging->path, &end, kz_ledger_builder_log(copy));
+    kz_ledger_builder_destroy(copy);
     return status;
 }
 
@@ -215,21 +218,21 @@ static enum kz_status copy_to(const struct cli *cli, const struct kz_staging *st
 static int save_directory(const struct cli *cli, const char *from, const char *directory)
 {
     struct kz_error error = {.text = ""};
-    struct kz_source source;
+    struct kz_ledger_access source;
     struct kz_staging staging;
     char *path = strdup(directory);
     if (path == NULL) return kz_cli_fail(EXIT_REFUSED, "out of memory");
 
-    enum kz_status status = kz_source_open(from, KZ_LOG_READ_ONLY, &source, &error);
+    enum kz_status status = kz_ledger_access_open(from, KZ_LOG_READ_ONLY, &source, &error);
     if (status == KZ_OK) {
-        status = kz_file_owner_become(dirname(path), &error);
+        status = kz_effective_user_become_owner(dirname(path), &error);
         if (status == KZ_OK) status = kz_staging_open(directory, false, &staging, &error);
         if (status == KZ_OK) {
             status = copy_to(cli, &staging, source.log, &error);
             kz_staging_close(&staging);
         }
-        kz_file_owner_end();
-        kz_source_close(&source);
+        kz_effective_user_restore();
+        kz_ledger_access_close(&source);
     }
     free(path);
     return status == KZ_OK ? EXIT_OK : kz_cli_fail_ledger(&error);

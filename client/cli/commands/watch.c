@@ -83,9 +83,9 @@ struct watch_state {
     bool is_over; /* True if the watch has been terminated, so that no more entries will arrive. */
     /* True once the stream of entries has started. on_state() reports a lost connection only while
      * this is true. An earlier failure ends the command, which prints its own error message. */
-    bool is_on;
+    bool is_streaming;
     /* True while no node responds. The user has already been told about the outage. */
-    bool is_lost;
+    bool is_disconnected;
 };
 
 /* Reports the loss and the recovery of the connection, so that the user knows when no entries can
@@ -93,9 +93,9 @@ struct watch_state {
 static void on_state(void *data, const struct kezek_state *state)
 {
     struct watch_state *watch_state = data;
-    bool is_new = watch_state->is_on && (watch_state->is_lost || !state->ready);
+    bool is_new = watch_state->is_streaming && (watch_state->is_disconnected || !state->ready);
 
-    watch_state->is_lost = !state->ready;
+    watch_state->is_disconnected = !state->ready;
     if (is_new) (void)kz_cli_fail(EXIT_OK, "%s", state->text);
 }
 
@@ -161,10 +161,10 @@ static int watch(const struct cli *cli, struct kezek_connection *connection, uin
     if (from == 0) from = last_index + 1;
     if (kezek_client_watch(client, from, on_entries, watch_state, &error) != KEZEK_OK)
         return kz_cli_fail(EXIT_USAGE, "%s", error.text);
-    watch_state->is_on = true;
+    watch_state->is_streaming = true;
     while (!watch_state->ended && !watch_state->is_over)
         kezek_connection_turn(connection, TURN_MS);
-    watch_state->is_on = false;
+    watch_state->is_streaming = false;
     if (watch_state->is_over) return fail_terminated(client);
     if (watch_state->newer) {
         return kz_cli_fail(EXIT_REFUSED, "an entry has a newer format than this program supports");

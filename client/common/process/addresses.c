@@ -112,7 +112,7 @@ bool kz_address_is_loopback(const struct kz_address *address)
     return address->socket.ss_family == AF_INET6 && IN6_IS_ADDR_LOOPBACK(&six->sin6_addr);
 }
 
-bool kz_address_is_everywhere(const struct kz_address *address)
+bool kz_address_is_wildcard(const struct kz_address *address)
 {
     if (address->socket.ss_family == AF_INET) {
         const struct sockaddr_in *four = (const struct sockaddr_in *)&address->socket;
@@ -207,8 +207,9 @@ static int compare_members(const void *a, const void *b)
     return (one->id > other->id) - (one->id < other->id);
 }
 
-enum kz_status kz_members_read(const char *text, struct kz_membership_fields *out_members,
-                               struct kz_error *error)
+enum kz_status kz_addresses_parse_membership(const char *text,
+                                             struct kz_membership_fields *out_members,
+                                             struct kz_error *error)
 {
     struct kz_roster roster = {0};
 

@@ -37,7 +37,7 @@ struct kz_text kz_address_text(const struct kz_address *address);
 bool kz_address_is_loopback(const struct kz_address *address);
 
 /* Returns true for 0.0.0.0 and [::], which stand for all addresses of a machine. */
-bool kz_address_is_everywhere(const struct kz_address *address);
+bool kz_address_is_wildcard(const struct kz_address *address);
 
 /* One node in the value of --cluster. */
 struct kz_roster_member {
@@ -67,8 +67,9 @@ const struct kz_roster_member *kz_roster_find(const struct kz_roster *roster, ui
 
 /* Parses the value of --cluster into the fields of a membership entry, in which all nodes are
  * voters and are sorted by ID. The addresses in the result point into TEXT. Errors: KZ_USAGE. */
-enum kz_status kz_members_read(const char *text, struct kz_membership_fields *out_members,
-                               struct kz_error *error);
+enum kz_status kz_addresses_parse_membership(const char *text,
+                                             struct kz_membership_fields *out_members,
+                                             struct kz_error *error);
 
 /* Parses a cluster ID: 32 hexadecimal digits that are not all zero. NAME is the option or
  * configuration key that supplied TEXT, for use in the error message. Errors: KZ_USAGE. */

@@ -81,8 +81,8 @@ static enum kz_item item_of(const struct kz_query *query)
     return items[query->what];
 }
 
-bool kz_replies_find(const struct kz_machine *machine, const struct kz_query *query,
-                     size_t *out_size)
+bool kz_query_answers_find(const struct kz_machine *machine, const struct kz_query *query,
+                           size_t *out_size)
 {
     size_t one = kz_item_size_max(item_of(query), query->version);
     *out_size = one;
@@ -96,7 +96,7 @@ bool kz_replies_find(const struct kz_machine *machine, const struct kz_query *qu
         return has_territory(machine, query->territory);
     case KZ_QUERY_BULLETINS:
         *out_size =
-            list_size(query, KZ_ITEM_BULLETIN, kz_machine_inventory(machine, query->territory));
+            list_size(query, KZ_ITEM_BULLETIN, kz_machine_listing_cost(machine, query->territory));
         return has_territory(machine, query->territory);
     case KZ_QUERY_PLACES:
         *out_size = list_size(query, KZ_ITEM_PLACES, count_places(machine, query));
@@ -233,8 +233,8 @@ static void write_page(const struct kz_machine *machine, const struct kz_query *
     kz_put_u32(head + 4, count);
 }
 
-void kz_replies_write(const struct kz_machine *machine, const struct kz_query *query,
-                      struct kz_writer *writer)
+void kz_query_answers_write(const struct kz_machine *machine, const struct kz_query *query,
+                            struct kz_writer *writer)
 {
     switch ((enum kz_query_what)query->what) {
     case KZ_QUERY_APPLICATION: write_application(machine, query, writer); break;

@@ -12,12 +12,12 @@
 /* Looks up the object that QUERY refers to, and sets OUT_SIZE to an upper bound for the size of the
  * answer's content. Returns false if MACHINE has no such object, in which case the answer has no
  * content. */
-bool kz_replies_find(const struct kz_machine *machine, const struct kz_query *query,
-                     size_t *out_size);
+bool kz_query_answers_find(const struct kz_machine *machine, const struct kz_query *query,
+                           size_t *out_size);
 
-/* Writes the content of the answer. kz_replies_find() must have returned true, and WRITER must have
- * space for the size that it reported. */
-void kz_replies_write(const struct kz_machine *machine, const struct kz_query *query,
-                      struct kz_writer *writer);
+/* Writes the content of the answer. kz_query_answers_find() must have returned true, and WRITER
+ * must have space for the size that it reported. */
+void kz_query_answers_write(const struct kz_machine *machine, const struct kz_query *query,
+                            struct kz_writer *writer);
 
 #endif

@@ -27,25 +27,25 @@ struct waiter {
 /* The state of the ledger scan that finds when each actor (a registered key) was last active. While
  * a scan is running, the fields from the last scanned index onwards belong to the worker thread,
  * and no other thread may access them. */
-struct kz_device_activity {
+struct kz_actor_activity {
     uv_work_t work;
     struct waiter *waiters;
     bool is_busy; /* True during a scan, and while the waiting requests get their responses. */
     struct kz_log *log;
-    uint64_t stored;      /* The index of the last entry to scan. */
-    uint64_t read;        /* The index of the last entry that was scanned. */
-    struct device *items; /* The actors, sorted by number. */
+    uint64_t last_to_scan; /* The index of the last entry to scan. */
+    uint64_t last_scanned; /* The index of the last entry that was scanned. */
+    struct device *items;  /* The actors, sorted by number. */
     uint32_t count;
     uint32_t capacity;
     struct kz_error error; /* The error that ended the scan early, if there was one. */
 };
 
-struct kz_device_activity *kz_device_activity_create(void)
+struct kz_actor_activity *kz_actor_activity_create(void)
 {
-    return kz_allocator_system.allocate(NULL, sizeof(struct kz_device_activity));
+    return kz_allocator_system.allocate(NULL, sizeof(struct kz_actor_activity));
 }
 
-void kz_device_activity_destroy(struct kz_device_activity *devices)
+void kz_actor_activity_destroy(struct kz_actor_activity *devices)
 {
     free(devices->items);
     free(devices);
@@ -54,7 +54,7 @@ void kz_device_activity_destroy(struct kz_device_activity *devices)
 /* ---- On the worker thread ---- */
 
 /* Returns the slot of actor NUMBER in `items`, or the slot at which to insert it. */
-static uint32_t slot_of(const struct kz_device_activity *devices, uint32_t number)
+static uint32_t slot_of(const struct kz_actor_activity *devices, uint32_t number)
 {
     uint32_t low = 0;
     uint32_t high = devices->count;
@@ -70,7 +70,7 @@ static uint32_t slot_of(const struct kz_device_activity *devices, uint32_t numbe
     return low;
 }
 
-static struct device *find_or_add(struct kz_device_activity *devices, uint32_t number)
+static struct device *find_or_add(struct kz_actor_activity *devices, uint32_t number)
 {
     uint32_t slot = slot_of(devices, number);
     struct device *found = devices->items + slot;
@@ -89,7 +89,7 @@ static struct device *find_or_add(struct kz_device_activity *devices, uint32_t n
 }
 
 /* Processes RECORD, which is the entry that follows the last one scanned. */
-static enum kz_status scan_entry(struct kz_device_activity *devices, const uint8_t *record,
+static enum kz_status scan_entry(struct kz_actor_activity *devices, const uint8_t *record,
                                  uint32_t size)
 {
     int64_t time = kz_record_time(record);
@@ -98,25 +98,25 @@ static enum kz_status scan_entry(struct kz_device_activity *devices, const uint8
     uint8_t result = 0;
 
     if (kz_record_type(record) == KZ_ACTOR && kz_record_decode(record, size, &entry) == KZ_OK) {
-        enum kz_status status =
-            kz_log_read_results(devices->log, devices->read + 1, 1, &result, &devices->error);
+        enum kz_status status = kz_log_read_results(devices->log, devices->last_scanned + 1, 1,
+                                                    &result, &devices->error);
         if (status != KZ_OK) return status;
         if (result == KZ_RESULT_OK) find_or_add(devices, entry.actor_entry.number)->since = time;
     }
     if (author != 0) find_or_add(devices, author)->last = time;
-    devices->read++;
+    devices->last_scanned++;
     return KZ_OK;
 }
 
 static void read_entries(uv_work_t *work)
 {
-    struct kz_device_activity *devices = work->data;
+    struct kz_actor_activity *devices = work->data;
     enum kz_status status = KZ_OK;
 
-    while (status == KZ_OK && devices->read < devices->stored) {
+    while (status == KZ_OK && devices->last_scanned < devices->last_to_scan) {
         struct kz_batch *batch = NULL;
-        uint64_t left = devices->stored - devices->read;
-        status = kz_log_read(devices->log, devices->read + 1,
+        uint64_t left = devices->last_to_scan - devices->last_scanned;
+        status = kz_log_read(devices->log, devices->last_scanned + 1,
                              left < BATCH_COUNT_MAX ? (uint32_t)left : BATCH_COUNT_MAX,
                              BATCH_SIZE_MAX, &batch, &devices->error);
         for (uint32_t i = 0; status == KZ_OK && i < batch->count; i++) {
@@ -132,13 +132,13 @@ static void read_entries(uv_work_t *work)
 
 static void on_read(uv_work_t *work, int status)
 {
-    struct kz_device_activity *devices = work->data;
+    struct kz_actor_activity *devices = work->data;
 
     (void)status;
     while (devices->waiters != NULL) {
         struct waiter *waiter = devices->waiters;
         devices->waiters = waiter->next;
-        if (devices->read < devices->stored) {
+        if (devices->last_scanned < devices->last_to_scan) {
             kz_mirror_note_disk_error(waiter->call->gateway->mirror, &devices->error);
             kz_reply_error(waiter->call, "busy", "cannot read the gateway's mirror of the ledger");
         } else {
@@ -149,10 +149,10 @@ static void on_read(uv_work_t *work, int status)
     devices->is_busy = false;
 }
 
-void kz_device_activity_scan(struct kz_call *call, void (*respond)(struct kz_call *call))
+void kz_actor_activity_scan(struct kz_call *call, void (*respond)(struct kz_call *call))
 {
     struct kz_gateway *gateway = call->gateway;
-    struct kz_device_activity *devices = gateway->devices;
+    struct kz_actor_activity *devices = gateway->devices;
     struct waiter *waiter = kz_allocator_system.allocate(NULL, sizeof *waiter);
 
     *waiter = (struct waiter){.call = call, .respond = respond, .next = devices->waiters};
@@ -160,14 +160,14 @@ void kz_device_activity_scan(struct kz_call *call, void (*respond)(struct kz_cal
     if (devices->is_busy) return;
     devices->is_busy = true;
     devices->log = kz_mirror_log(gateway->mirror);
-    devices->stored = kz_mirror_stored(gateway->mirror);
+    devices->last_to_scan = kz_mirror_stored(gateway->mirror);
     devices->work.data = devices;
     int queued = uv_queue_work(gateway->loop, &devices->work, read_entries, on_read);
     KZ_ASSERT(queued == 0);
 }
 
-void kz_device_activity_get(const struct kz_device_activity *devices, uint32_t number,
-                            int64_t *out_since, int64_t *out_last)
+void kz_actor_activity_get(const struct kz_actor_activity *devices, uint32_t number,
+                           int64_t *out_since, int64_t *out_last)
 {
     uint32_t slot = slot_of(devices, number);
     bool is_found = slot < devices->count && devices->items[slot].number == number;

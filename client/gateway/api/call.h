@@ -100,7 +100,7 @@ struct kz_problem {
     /* If the request was refused because the client's copy of a resource was outdated, this is the
      * current version of that resource. It is NULL for other errors. The response takes
      * ownership. */
-    json_t *now;
+    json_t *current_version;
 };
 
 /* Each of these functions sends an error response. DETAIL may be NULL. */

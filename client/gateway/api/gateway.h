@@ -15,7 +15,7 @@
 struct kz_ipc_client;
 struct kz_cache;
 struct kz_claims;
-struct kz_device_activity;
+struct kz_actor_activity;
 struct kz_code_index;
 struct kz_events;
 struct kz_rate_limit;
@@ -49,7 +49,7 @@ struct kz_gateway {
     struct kz_load load;
     struct kz_rate_limit *limits;
     struct kz_claims *claims;
-    struct kz_device_activity *devices;
+    struct kz_actor_activity *devices;
     struct kz_code_index *codes;
     struct kz_past_positions *past_positions;
     struct kz_events *events;
@@ -58,8 +58,8 @@ struct kz_gateway {
     json_t *contacts; /* The operator's file of contact details, or NULL if none is configured. */
     /* The index and the timestamp of the ledger entry that was last read for a proof. Most proofs
      * need the timestamp of the same entry, so caching it saves a disk read. */
-    uint64_t proven;
-    int64_t proven_time;
+    uint64_t cached_entry_index;
+    int64_t cached_entry_time;
     const char *cluster_file;
     /* In demo mode, the file to which the gateway writes the time that the nodes' clocks should
      * jump to. It is NULL if the clocks cannot be moved. */

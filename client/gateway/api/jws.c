@@ -18,8 +18,8 @@
 struct key_type {
     const char *algorithm;
     const char *curve;
-    size_t head_size;
-    uint8_t head[27];
+    size_t der_prefix_size;
+    uint8_t der_prefix[27];
     bool has_y;
 };
 
@@ -88,14 +88,14 @@ static size_t read_key(const json_t *header, uint8_t out_spki[static SPKI_SIZE_M
 
     for (size_t i = 0; i < sizeof key_types / sizeof key_types[0]; i++) {
         const struct key_type *key_type = &key_types[i];
-        uint8_t *numbers = out_spki + key_type->head_size;
+        uint8_t *numbers = out_spki + key_type->der_prefix_size;
         if (!member_equals(header, "alg", key_type->algorithm) ||
             !member_equals(key, "crv", key_type->curve))
             continue;
-        memcpy(out_spki, key_type->head, key_type->head_size);
+        memcpy(out_spki, key_type->der_prefix, key_type->der_prefix_size);
         if (!read_number(key, "x", numbers)) return 0;
         if (key_type->has_y && !read_number(key, "y", numbers + NUMBER_SIZE)) return 0;
-        return key_type->head_size + (key_type->has_y ? 2 : 1) * NUMBER_SIZE;
+        return key_type->der_prefix_size + (key_type->has_y ? 2 : 1) * NUMBER_SIZE;
     }
     return 0;
 }

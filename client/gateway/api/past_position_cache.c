@@ -35,7 +35,7 @@ struct queue {
     struct kz_queue_id id;
     int32_t today; /* The date on which the positions were computed. */
     /* The index of the last applied ledger entry when the positions were computed. */
-    uint64_t last;
+    uint64_t applied_index;
     struct child *children; /* The children, sorted by date of application. */
     uint32_t count;
     struct queue *next;
@@ -208,10 +208,11 @@ bool kz_past_positions_find(struct kz_past_positions *cache, struct kz_mirror *m
         uint32_t count = 0;
         (void)kz_mirror_steps(mirror, application->queue, &steps, &count);
         queue->today = today;
-        queue->last = kz_mirror_applied(mirror);
+        queue->applied_index = kz_mirror_applied(mirror);
         compute_positions(queue, steps, count);
     }
-    if (application->number > queue->last) { /* It is newer than today's cached positions. */
+    if (application->number >
+        queue->applied_index) { /* It is newer than today's cached positions. */
         *out_past = (struct kz_past_position){.date = today};
         return true;
     }

@@ -24,7 +24,8 @@ static bool find_bulletin(const struct kz_machine *machine, struct kz_queue_id q
     return false;
 }
 
-bool kz_opening_is_awaited(const struct kz_view *view, uint64_t application, uint32_t kindergarten)
+bool kz_availability_waits_for_morning(const struct kz_view *view, uint64_t application,
+                                       uint32_t kindergarten)
 {
     struct kz_application_view applied;
     struct kz_places_view places;
@@ -46,7 +47,7 @@ bool kz_opening_is_awaited(const struct kz_view *view, uint64_t application, uin
     return is_published;
 }
 
-bool kz_opening_is_due(const struct kz_view *view)
+bool kz_availability_is_opening_due(const struct kz_view *view)
 {
     struct kz_entry due[DUE_MAX];
     uint32_t count = kz_machine_due(view->machine, view->now, due, DUE_MAX);
@@ -56,8 +57,8 @@ bool kz_opening_is_due(const struct kz_view *view)
     return false;
 }
 
-void kz_opening_describe(const struct kz_view *view, uint64_t application, uint32_t kindergarten,
-                         struct kz_problem *problem)
+void kz_availability_add_time(const struct kz_view *view, uint64_t application,
+                              uint32_t kindergarten, struct kz_problem *problem)
 {
     struct kz_application_view applied;
     struct kz_places_view places;

@@ -10,17 +10,18 @@
  * Free places are published in the evening, but can be claimed only from the next morning. The
  * function returns false if the kindergarten also has a place that the application can claim
  * now. */
-bool kz_opening_is_awaited(const struct kz_view *view, uint64_t application, uint32_t kindergarten);
+bool kz_availability_waits_for_morning(const struct kz_view *view, uint64_t application,
+                                       uint32_t kindergarten);
 
 /* Returns true if the daily opening hour has come, but the leader has not finished opening the free
  * kindergarten places. The leader opens them by appending a `morning` entry, and then one `grant`
  * entry for each family whose turn it is to choose a place. */
-bool kz_opening_is_due(const struct kz_view *view);
+bool kz_availability_is_opening_due(const struct kz_view *view);
 
 /* Adds to the error PROBLEM the time from which APPLICATION can claim a place at KINDERGARTEN. A
  * time is added only for the error codes `not_yet` and `no_access`, which mean that the family
  * claimed the place too early. */
-void kz_opening_describe(const struct kz_view *view, uint64_t application, uint32_t kindergarten,
-                         struct kz_problem *problem);
+void kz_availability_add_time(const struct kz_view *view, uint64_t application,
+                              uint32_t kindergarten, struct kz_problem *problem);
 
 #endif

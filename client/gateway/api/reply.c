@@ -251,7 +251,8 @@ void kz_reply_problem(struct kz_call *call, const struct kz_problem *problem)
         kz_hex_write(problem->request, KZ_ID_SIZE, request);
         (void)json_object_set_new(json, "request", json_string(request));
     }
-    if (problem->now != NULL) (void)json_object_set_new(json, "now", problem->now);
+    if (problem->current_version != NULL)
+        (void)json_object_set_new(json, "now", problem->current_version);
     /* The Kezek-Index header gives the index of the mirror's last entry, and a client must never
      * see it decrease. A request that reaches a handler has first waited for the mirror to reach
      * the client's last index, so the header is safe. Any other request has not waited, so its

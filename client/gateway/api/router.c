@@ -32,7 +32,7 @@ struct route {
     void (*run)(struct kz_call *call);
     /* True if anonymous requests to this endpoint may be answered from the response cache. If the
      * gateway is overloaded and the cache has no response, such a request is refused. */
-    bool is_shared;
+    bool is_cacheable;
 };
 
 /* The endpoints. Unlike most public reads, GET /api/v1/applications/N is not cached, and is served
@@ -245,7 +245,7 @@ static void run(const struct route *route, struct kz_call *call)
     if (reason != NULL) {
         bool has_diverged = kz_mirror_cluster_mismatch(gateway->mirror, NULL) != KZ_OK;
         kz_reply_error(call, has_diverged ? "checking" : "busy", reason);
-    } else if (route->is_shared && is_anonymous) {
+    } else if (route->is_cacheable && is_anonymous) {
         if (reply_from_cache(call, is_busy ? STALE_MS : FRESH_MS)) return;
         if (is_busy) {
             kz_reply_error(call, "busy",

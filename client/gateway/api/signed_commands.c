@@ -138,7 +138,7 @@ bool kz_signed_refuse_changed(struct kz_write *write, const struct kz_policy_fie
     if (policy != NULL)
         problem.title_key = "changed_settings";
     else
-        problem.now =
+        problem.current_version =
             kz_application_read(call, application, kz_auth_may_see_private(call, application));
     kz_write_reply_problem(write, &problem);
     return true;

@@ -108,7 +108,7 @@ void kz_write_reply_outcome(struct kz_write *write, const struct kezek_outcome *
     }
     if (write->kindergarten != 0) {
         const struct kz_view view = kz_call_view(write->call);
-        kz_opening_describe(&view, write->call->numbers[0], write->kindergarten, &problem);
+        kz_availability_add_time(&view, write->call->numbers[0], write->kindergarten, &problem);
     }
     kz_write_reply_problem(write, &problem);
 }

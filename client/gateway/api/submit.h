@@ -20,7 +20,7 @@ struct kz_write {
     uint8_t child[KZ_ID_SIZE]; /* The child's pseudonym, if the command creates an application. */
     /* Some commands register an actor, which is a public key with a role. For such a command, this
      * is the new actor's ID. */
-    uint32_t number;
+    uint32_t new_actor;
     /* If the command is a clerk's signed request for a family's kindergarten place, this is the
      * kindergarten's ID. It is 0 for all other commands. */
     uint32_t kindergarten;

@@ -35,7 +35,8 @@ struct kz_exchange {
     struct kz_http_client client;
     char network[KZ_HTTP_ADDRESS_SIZE]; /* The buffer for the result of kz_exchange_address(). */
     enum exchange_phase phase;
-    bool is_owned; /* True from when the handler receives the request until it responds. */
+    bool is_response_pending; /* True from when the handler receives the request until it responds.
+                               */
     unsigned handles;
     bool closes; /* True if the connection is closed after the current response. */
     char *sending;
@@ -73,7 +74,7 @@ static void free_if_unused(struct kz_exchange *exchange)
 {
     struct kz_http_server *server = exchange->server;
 
-    if (exchange->handles > 0 || exchange->is_owned) return;
+    if (exchange->handles > 0 || exchange->is_response_pending) return;
     if (exchange->previous != NULL) exchange->previous->next = exchange->next;
     if (exchange->next != NULL) exchange->next->previous = exchange->previous;
     if (server->exchanges == exchange) server->exchanges = exchange->next;
@@ -212,7 +213,7 @@ static void feed(struct kz_exchange *exchange, const char *bytes, size_t size)
     server->metrics.requests++;
     (void)uv_timer_stop(&exchange->timer);
     exchange->phase = PHASE_HANDLING;
-    exchange->is_owned = true;
+    exchange->is_response_pending = true;
     exchange->closes = status != 200 || !request->keeps_alive || server->is_stopping;
     if (status == 200) {
         buffer_pipelined(exchange, bytes + used, size - used);
@@ -274,8 +275,8 @@ void kz_exchange_respond(struct kz_exchange *exchange, const struct kz_http_resp
     struct kz_http_server *server = exchange->server;
     bool is_head = exchange->request->method == KZ_HTTP_HEAD;
 
-    KZ_ASSERT(exchange->is_owned);
-    exchange->is_owned = false;
+    KZ_ASSERT(exchange->is_response_pending);
+    exchange->is_response_pending = false;
     server->metrics.responses[response->status / 100 % 6]++;
     if (exchange->phase == PHASE_CLOSED) {
         free_if_unused(exchange);
@@ -318,8 +319,8 @@ void kz_exchange_stream(struct kz_exchange *exchange, const struct kz_http_respo
     char cors_headers[KZ_CORS_HEADERS_SIZE];
     size_t size;
 
-    KZ_ASSERT(exchange->is_owned);
-    exchange->is_owned = false;
+    KZ_ASSERT(exchange->is_response_pending);
+    exchange->is_response_pending = false;
     exchange->server->metrics.responses[2]++;
     if (exchange->phase == PHASE_CLOSED) {
         on_disconnect(data);

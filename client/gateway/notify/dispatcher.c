@@ -149,7 +149,7 @@ static bool read_context(const struct kz_subscription *subscription,
     return kz_machine_application(machine, subscription->application, &out->application) &&
            out->application.state != KZ_ENROLLED && out->application.state != KZ_WITHDRAWN &&
            kz_machine_secret(machine, subscription->application, code) &&
-           memcmp(code, subscription->code, sizeof code) == 0 &&
+           memcmp(code, subscription->code_hash, sizeof code) == 0 &&
            (subscription->is_confirmed || subscription->sent_at == 0 ||
             now - subscription->sent_at < UNCONFIRMED_MS) &&
            kz_local_read(&view, out->application.queue.territory, &out->local);

@@ -69,7 +69,7 @@ size_t kz_subscription_encode(const struct kz_subscription *subscription,
     kz_write_u8(&writer, subscription->outcome);
     kz_write_bytes(&writer, "\0\0", 3);
     kz_write_u64(&writer, subscription->application);
-    kz_write_bytes(&writer, subscription->code, KZ_ID_SIZE);
+    kz_write_bytes(&writer, subscription->code_hash, KZ_ID_SIZE);
     kz_write_bytes(&writer, subscription->token, KZ_ID_SIZE);
     kz_write_u64(&writer, subscription->notified.turn);
     kz_write_u32(&writer, (uint32_t)subscription->notified.last_day);
@@ -108,7 +108,7 @@ bool kz_subscription_decode(const uint8_t *bytes, size_t size,
     subscription.outcome = kz_read_u8(&reader);
     unsigned zero = kz_read_u8(&reader) | kz_read_u16(&reader);
     subscription.application = kz_read_u64(&reader);
-    copy(&reader, subscription.code, KZ_ID_SIZE);
+    copy(&reader, subscription.code_hash, KZ_ID_SIZE);
     copy(&reader, subscription.token, KZ_ID_SIZE);
     subscription.notified.turn = kz_read_u64(&reader);
     subscription.notified.last_day = (int32_t)kz_read_u32(&reader);

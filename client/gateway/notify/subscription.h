@@ -57,7 +57,7 @@ struct kz_subscription {
     uint64_t application;
     /* The truncated hash of the family code (the family's secret) that was used to subscribe. If
      * the application later gets a different code, the subscription is erased. */
-    uint8_t code[KZ_ID_SIZE];
+    uint8_t code_hash[KZ_ID_SIZE];
     uint8_t token[KZ_ID_SIZE];
     uint8_t channel;
     uint8_t language;

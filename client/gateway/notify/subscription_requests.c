@@ -29,7 +29,7 @@ struct subscription_request {
     const struct kz_machine *machine;
     uint64_t application;
     /* The truncated hash of the family code, which is the secret that authorizes this request. */
-    uint8_t code[KZ_ID_SIZE];
+    uint8_t code_hash[KZ_ID_SIZE];
     int64_t now;
 };
 
@@ -153,7 +153,7 @@ static struct kz_subscription *make(const struct subscription_request *request,
     subscription->channel = (uint8_t)channel;
     subscription->address = kz_allocator_system.allocate(NULL, strlen(text) + 1);
     memcpy(subscription->address, text, strlen(text));
-    memcpy(subscription->code, request->code, sizeof subscription->code);
+    memcpy(subscription->code_hash, request->code_hash, sizeof subscription->code_hash);
     return subscription;
 }
 
@@ -295,9 +295,9 @@ static bool is_family(struct subscription_request *request)
     uint8_t hash[KZ_HASH_SIZE];
 
     if (kezek_hash_code(text_of(request, "code"), hash, NULL) != KEZEK_OK ||
-        !kz_machine_secret(request->machine, request->application, request->code))
+        !kz_machine_secret(request->machine, request->application, request->code_hash))
         return false;
-    return kz_sha256_is_equal(hash, request->code, sizeof request->code);
+    return kz_sha256_is_equal(hash, request->code_hash, sizeof request->code_hash);
 }
 
 static json_t *handle(struct subscription_request *request)

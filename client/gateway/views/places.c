@@ -81,7 +81,7 @@ static size_t count_places(const struct kz_machine *machine, uint32_t territory)
 /* Returns all free places of TERRITORY, sorted in the order of the public lists. */
 static struct places read_places(const struct kz_machine *machine, uint32_t territory)
 {
-    size_t inventory = kz_machine_inventory(machine, territory) + (size_t)1;
+    size_t inventory = kz_machine_listing_cost(machine, territory) + (size_t)1;
     size_t count = count_places(machine, territory);
     struct kz_bulletin_view *bulletins =
         kz_allocator_system.allocate(NULL, inventory * sizeof *bulletins);

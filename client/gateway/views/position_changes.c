@@ -94,7 +94,7 @@ static json_t *move_of(const struct kz_day_cause *cause, bool with_family)
                   (int)cause->before, "after", (int)cause->after, "first_index",
                   (json_int_t)cause->first_index, "last_index", (json_int_t)cause->last_index,
                   "time", kz_instant_write(cause->time, cause->utc_offset_minutes, time), "rule",
-                  rule_of(move->cause), "between", (int)cause->has_between);
+                  rule_of(move->cause), "between", (int)cause->exceeds_count);
     add_values(move, object);
     return object;
 }

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static int32_t today(const struct kz_tally *tally, const struct kz_machine *machine)
+static int32_t today(const struct kz_place_statistics *tally, const struct kz_machine *machine)
 {
     struct kz_territory_fields territory = {.utc_offset_minutes = 0};
     struct kz_policy_fields policy;
@@ -22,7 +22,8 @@ static int32_t today(const struct kz_tally *tally, const struct kz_machine *mach
 
 /* ---- Free places ---- */
 
-static void add_places(struct kz_tally *tally, struct kz_free_place place, uint32_t count)
+static void add_places(struct kz_place_statistics *tally, struct kz_free_place place,
+                       uint32_t count)
 {
     if (tally->capacity - tally->count < count) {
         tally->capacity = 2 * tally->capacity + count;
@@ -33,7 +34,7 @@ static void add_places(struct kz_tally *tally, struct kz_free_place place, uint3
         tally->free[tally->count++] = place;
 }
 
-static void remove_place(struct kz_tally *tally, uint32_t place)
+static void remove_place(struct kz_place_statistics *tally, uint32_t place)
 {
     tally->count--;
     memmove(&tally->free[place], &tally->free[place + 1],
@@ -48,19 +49,20 @@ static bool is_equivalent(const struct kz_free_place *a, const struct kz_free_pl
 
 /* Removes a kindergarten place that was given to a child, and records how many days it was vacant.
  * Of several equivalent places, the one that has been vacant for the longest is taken. */
-static void give_place(struct kz_tally *tally, struct kz_free_place taken)
+static void give_place(struct kz_place_statistics *tally, struct kz_free_place taken)
 {
     uint32_t place = 0;
     while (!is_equivalent(&tally->free[place], &taken))
         KZ_ASSERT(++place < tally->count);
     int32_t days = taken.since - tally->free[place].since;
-    tally->empty[days < KZ_TALLY_DAYS ? days : KZ_TALLY_DAYS]++;
+    tally->vacancy_histogram[days < KZ_VACANT_DAYS_MAX ? days : KZ_VACANT_DAYS_MAX]++;
     remove_place(tally, place);
 }
 
 /* Removes COUNT free places that a kindergarten had reported and has now withdrawn. Among the
  * places with the same kindergarten and queue as PLACE, the newest are removed first. */
-static void retract_places(struct kz_tally *tally, struct kz_free_place place, uint32_t count)
+static void retract_places(struct kz_place_statistics *tally, struct kz_free_place place,
+                           uint32_t count)
 {
     for (uint32_t i = tally->count; i > 0 && count > 0; i--) {
         if (!is_equivalent(&tally->free[i - 1], &place)) continue;
@@ -70,7 +72,7 @@ static void retract_places(struct kz_tally *tally, struct kz_free_place place, u
     KZ_ASSERT(count == 0);
 }
 
-static void close_kindergarten(struct kz_tally *tally, uint32_t kindergarten)
+static void close_kindergarten(struct kz_place_statistics *tally, uint32_t kindergarten)
 {
     for (uint32_t i = tally->count; i > 0; i--)
         if (tally->free[i - 1].kindergarten == kindergarten) remove_place(tally, i - 1);
@@ -78,14 +80,14 @@ static void close_kindergarten(struct kz_tally *tally, uint32_t kindergarten)
 
 /* ---- Referrals ---- */
 
-static uint32_t *referral_of(struct kz_tally *tally, uint64_t application)
+static uint32_t *referral_of(struct kz_place_statistics *tally, uint64_t application)
 {
     uint32_t *kindergarten = kz_count_map_at(&tally->referrals, (uint32_t)application);
     KZ_ASSERT(kindergarten != NULL);
     return kindergarten;
 }
 
-static void begin_referral(struct kz_tally *tally, const struct kz_machine *machine,
+static void begin_referral(struct kz_place_statistics *tally, const struct kz_machine *machine,
                            const struct kz_entry *entry, const struct kz_machine_change *change)
 {
     struct kz_application_view view;
@@ -104,7 +106,7 @@ static void begin_referral(struct kz_tally *tally, const struct kz_machine *mach
 /* Updates the statistics when a child's referral (its reservation of a kindergarten place) ends.
  * The place normally becomes free again (rule R24). It does not if the child was enrolled, if the
  * place turned out not to exist (rule R37), or if the kindergarten is closed. */
-static void end_referral(struct kz_tally *tally, const struct kz_machine *machine,
+static void end_referral(struct kz_place_statistics *tally, const struct kz_machine *machine,
                          const struct kz_entry *entry, const struct kz_machine_change *change)
 {
     const struct kz_queue_id *queue = &change->before.queue;
@@ -123,7 +125,7 @@ static void end_referral(struct kz_tally *tally, const struct kz_machine *machin
                1);
 }
 
-static void count_changes(struct kz_tally *tally, const struct kz_machine *machine,
+static void count_changes(struct kz_place_statistics *tally, const struct kz_machine *machine,
                           const struct kz_entry *entry)
 {
     uint32_t cursor = 0;
@@ -144,14 +146,15 @@ static void count_changes(struct kz_tally *tally, const struct kz_machine *machi
 
 /* ---- Public functions ---- */
 
-void kz_tally_begin(struct kz_tally *tally, const struct kz_machine *machine, uint32_t territory)
+void kz_place_statistics_begin(struct kz_place_statistics *tally, const struct kz_machine *machine,
+                               uint32_t territory)
 {
     struct kz_places_view places;
     struct kz_application_view view;
     uint64_t cursor = 0;
     uint64_t number = 0;
 
-    *tally = (struct kz_tally){.territory = territory};
+    *tally = (struct kz_place_statistics){.territory = territory};
     while (kz_machine_next_places(machine, territory, &cursor, &places))
         add_places(tally,
                    (struct kz_free_place){places.kindergarten, places.birth_year, places.kind,
@@ -164,8 +167,8 @@ void kz_tally_begin(struct kz_tally *tally, const struct kz_machine *machine, ui
     }
 }
 
-void kz_tally_take(struct kz_tally *tally, const struct kz_machine *machine,
-                   const struct kz_entry *entry)
+void kz_place_statistics_update(struct kz_place_statistics *tally, const struct kz_machine *machine,
+                                const struct kz_entry *entry)
 {
     const struct kz_places_fields *fields = &entry->places;
     struct kz_kindergarten_fields kindergarten;
@@ -190,29 +193,29 @@ void kz_tally_take(struct kz_tally *tally, const struct kz_machine *machine,
     }
 }
 
-int32_t kz_tally_days(const struct kz_tally *tally, const struct kz_machine *machine,
-                      uint64_t tenths)
+int32_t kz_place_statistics_vacant_days(const struct kz_place_statistics *tally,
+                                        const struct kz_machine *machine, uint64_t tenths)
 {
-    uint64_t days[KZ_TALLY_DAYS + 1];
+    uint64_t days[KZ_VACANT_DAYS_MAX + 1];
     uint64_t all = 0;
     uint64_t sum = 0;
     int32_t now = today(tally, machine);
 
-    memcpy(days, tally->empty, sizeof days);
+    memcpy(days, tally->vacancy_histogram, sizeof days);
     for (uint32_t i = 0; i < tally->count; i++) {
         int32_t age = now - tally->free[i].since;
-        days[age < KZ_TALLY_DAYS ? age : KZ_TALLY_DAYS]++;
+        days[age < KZ_VACANT_DAYS_MAX ? age : KZ_VACANT_DAYS_MAX]++;
     }
-    for (int32_t i = 0; i <= KZ_TALLY_DAYS; i++)
+    for (int32_t i = 0; i <= KZ_VACANT_DAYS_MAX; i++)
         all += days[i];
-    for (int32_t i = 0; i <= KZ_TALLY_DAYS; i++) {
+    for (int32_t i = 0; i <= KZ_VACANT_DAYS_MAX; i++) {
         sum += days[i];
         if (all > 0 && 10 * sum >= all * tenths) return i;
     }
     return -1;
 }
 
-void kz_tally_finish(struct kz_tally *tally)
+void kz_place_statistics_finish(struct kz_place_statistics *tally)
 {
     kz_count_map_finish(&tally->referrals);
     free(tally->free);

@@ -8,7 +8,7 @@
 #include "statemachine/rules/machine.h"
 
 /* The last bucket of the histogram of vacant days. Longer vacancies are counted in it too. */
-#define KZ_TALLY_DAYS 400
+#define KZ_VACANT_DAYS_MAX 400
 
 struct kz_free_place {
     uint32_t kindergarten;
@@ -17,7 +17,7 @@ struct kz_free_place {
     int32_t since; /* The date on which the place became free. */
 };
 
-struct kz_tally {
+struct kz_place_statistics {
     uint32_t territory;
     /* The number of kindergarten places that were given to families in queue order. */
     uint64_t by_turn;
@@ -27,7 +27,7 @@ struct kz_tally {
     uint64_t returned;
     /* A histogram of vacancy durations. Element N counts the kindergarten places that were given to
      * a child after being vacant for N days. */
-    uint64_t empty[KZ_TALLY_DAYS + 1];
+    uint64_t vacancy_histogram[KZ_VACANT_DAYS_MAX + 1];
     struct kz_free_place *free; /* The places that are free now, the oldest first. */
     uint32_t count;
     uint32_t capacity;
@@ -37,19 +37,20 @@ struct kz_tally {
 
 /* Starts to collect statistics for TERRITORY. The initial free places and referrals (places
  * reserved for a child) are read from MACHINE. Takes O(applications) time. */
-void kz_tally_begin(struct kz_tally *tally, const struct kz_machine *machine, uint32_t territory);
+void kz_place_statistics_begin(struct kz_place_statistics *tally, const struct kz_machine *machine,
+                               uint32_t territory);
 
 /* Updates the statistics with ENTRY. It must be the entry that MACHINE applied last, and the queue
  * rules must have accepted it. */
-void kz_tally_take(struct kz_tally *tally, const struct kz_machine *machine,
-                   const struct kz_entry *entry);
+void kz_place_statistics_update(struct kz_place_statistics *tally, const struct kz_machine *machine,
+                                const struct kz_entry *entry);
 
 /* Returns a quantile of the number of days that kindergarten places stayed vacant. TENTHS selects
  * the quantile: 5 is the median, and 9 is the 90th percentile. Places that are still vacant count
  * with their days so far. Returns -1 if there were no places. */
-int32_t kz_tally_days(const struct kz_tally *tally, const struct kz_machine *machine,
-                      uint64_t tenths);
+int32_t kz_place_statistics_vacant_days(const struct kz_place_statistics *tally,
+                                        const struct kz_machine *machine, uint64_t tenths);
 
-void kz_tally_finish(struct kz_tally *tally);
+void kz_place_statistics_finish(struct kz_place_statistics *tally);
 
 #endif

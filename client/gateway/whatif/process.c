@@ -38,8 +38,8 @@ static json_t *results_to_json(const struct kz_whatif_results *results)
 {
     return json_pack("{sI sI sI so so sI}", "by_turn", (json_int_t)results->by_turn, "by_speed",
                      (json_int_t)results->by_speed, "returned", (json_int_t)results->returned,
-                     "half_days", days(results->half_days), "most_days", days(results->most_days),
-                     "left", (json_int_t)results->left);
+                     "half_days", days(results->median_vacant_days), "most_days",
+                     days(results->p90_vacant_days), "left", (json_int_t)results->left);
 }
 
 static int print(const struct kz_whatif *whatif)

@@ -20,7 +20,7 @@ static enum kz_result append(struct kz_rerun *rerun, const struct kz_entry *entr
 
     KZ_ASSERT(status == KZ_OK);
     if (outcome.result != KZ_RESULT_OK) return outcome.result;
-    kz_tally_take(&rerun->tally, rerun->machine, entry);
+    kz_place_statistics_update(&rerun->tally, rerun->machine, entry);
     kz_family_model_observe(&rerun->families, rerun->machine);
     return KZ_RESULT_OK;
 }
@@ -103,9 +103,9 @@ void kz_rerun_take(struct kz_rerun *rerun, uint64_t index, const struct kz_entry
     /* A leader appends scheduled entries every day. If two real entries are more than a day apart,
      * the cluster therefore had no leader in between. Simulate the same outage by skipping the
      * scheduled entries for that time. */
-    if (real->time - rerun->last > DAY_MS)
+    if (real->time - rerun->last_real_time > DAY_MS)
         rerun->next_due = kz_machine_next_due(rerun->machine, real->time);
-    rerun->last = real->time;
+    rerun->last_real_time = real->time;
     advance_to(rerun, real->time, index);
     if (is_skipped(rerun, index, real)) return;
     renumber(rerun, &entry);
@@ -127,10 +127,10 @@ enum kz_result kz_rerun_begin(struct kz_rerun *rerun, struct kz_machine *machine
     struct kz_entry entry = {
         .type = KZ_VERSION_ENTRY, .time = now, .version.rules = kz_rules_known()};
 
-    *rerun = (struct kz_rerun){.machine = machine, .timelines = timelines, .last = now};
+    *rerun = (struct kz_rerun){.machine = machine, .timelines = timelines, .last_real_time = now};
     kz_family_model_begin(&rerun->families, timelines, &rerun->numbers, machine,
                           policy->by_wishes == KZ_SETTING_ON);
-    kz_tally_begin(&rerun->tally, machine, timelines->territory);
+    kz_place_statistics_begin(&rerun->tally, machine, timelines->territory);
     if (kz_machine_rules(machine) < kz_rules_known()) (void)append(rerun, &entry);
     entry = (struct kz_entry){
         .type = KZ_POLICY, .time = now, .actor = rerun->families.actor, .policy = *policy};
@@ -144,7 +144,7 @@ enum kz_result kz_rerun_begin(struct kz_rerun *rerun, struct kz_machine *machine
 
 void kz_rerun_finish(struct kz_rerun *rerun)
 {
-    kz_tally_finish(&rerun->tally);
+    kz_place_statistics_finish(&rerun->tally);
     kz_family_model_finish(&rerun->families);
     kz_renumbering_finish(&rerun->numbers);
 }

@@ -14,11 +14,12 @@ struct kz_rerun {
     struct kz_timelines *timelines;
     struct kz_renumbering numbers;
     struct kz_family_model families;
-    struct kz_tally tally;
+    struct kz_place_statistics tally;
     /* The time at which the simulation must append its next scheduled entry, such as the evening's
      * publication of free places. */
     int64_t next_due;
-    int64_t last; /* The time of the most recent real ledger entry that was passed to the rerun. */
+    int64_t last_real_time; /* The time of the most recent real ledger entry that was passed to the
+                               rerun. */
 };
 
 /* Starts to rerun a territory's history with the settings in POLICY, which must specify every

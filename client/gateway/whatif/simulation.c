@@ -55,7 +55,7 @@ static enum kz_status read_entries(struct kz_log *log, uint64_t first, uint64_t 
 struct baseline {
     struct kz_machine *machine;
     struct kz_timelines timelines;
-    struct kz_tally tally;
+    struct kz_place_statistics tally;
     /* The ledger index at which the simulated period starts, or 0 until it has been found. */
     uint64_t first;
     int32_t first_day;
@@ -70,7 +70,7 @@ static enum kz_status visit_baseline(void *context, uint64_t index, const struct
 
     if (status != KZ_OK || outcome.result != KZ_RESULT_OK) return status;
     if (baseline->first != 0) {
-        kz_tally_take(&baseline->tally, baseline->machine, entry);
+        kz_place_statistics_update(&baseline->tally, baseline->machine, entry);
         kz_timelines_record(&baseline->timelines, baseline->machine, entry);
     }
     if (entry->type != KZ_MORNING || entry->clock.territory != baseline->timelines.territory)
@@ -79,19 +79,20 @@ static enum kz_status visit_baseline(void *context, uint64_t index, const struct
     if (baseline->first != 0) return KZ_OK;
     baseline->first = index;
     baseline->first_day = entry->clock.date;
-    kz_tally_begin(&baseline->tally, baseline->machine, baseline->timelines.territory);
+    kz_place_statistics_begin(&baseline->tally, baseline->machine, baseline->timelines.territory);
     return KZ_OK;
 }
 
-static struct kz_whatif_results read_results(const struct kz_tally *tally,
+static struct kz_whatif_results read_results(const struct kz_place_statistics *tally,
                                              const struct kz_machine *machine)
 {
-    return (struct kz_whatif_results){.by_turn = tally->by_turn,
-                                      .by_speed = tally->by_speed,
-                                      .returned = tally->returned,
-                                      .half_days = kz_tally_days(tally, machine, 5),
-                                      .most_days = kz_tally_days(tally, machine, 9),
-                                      .left = tally->count};
+    return (struct kz_whatif_results){
+        .by_turn = tally->by_turn,
+        .by_speed = tally->by_speed,
+        .returned = tally->returned,
+        .median_vacant_days = kz_place_statistics_vacant_days(tally, machine, 5),
+        .p90_vacant_days = kz_place_statistics_vacant_days(tally, machine, 9),
+        .left = tally->count};
 }
 
 /* Finds where the replay of the real history starts. OUT_INDEX receives the index just before the
@@ -178,7 +179,7 @@ enum kz_status kz_whatif_run(const char *data, struct kz_log *log,
     if (status == KZ_OK)
         status = run_with_policy(data, log, last, &baseline, policy, &whatif.with, error);
     if (status == KZ_OK) *out_whatif = whatif;
-    kz_tally_finish(&baseline.tally);
+    kz_place_statistics_finish(&baseline.tally);
     kz_timelines_finish(&baseline.timelines);
     return status;
 }

@@ -23,9 +23,9 @@ struct kz_whatif_results {
     uint64_t returned;
     /* The median number of days that a kindergarten place was vacant, or -1 if there were no
      * places. */
-    int32_t half_days;
+    int32_t median_vacant_days;
     /* The 90th percentile of the days that a place was vacant, or -1 if there were no places. */
-    int32_t most_days;
+    int32_t p90_vacant_days;
     uint32_t left; /* The number of kindergarten places that are vacant at the end of the period. */
 };
 

@@ -242,7 +242,7 @@ enum kz_status kz_trust_store_init(struct kz_trust_store *store, const char *pat
     if (strlen(text) + NAME_SIZE >= KZ_TRUSTED_PATH_SIZE)
         return kz_error_set(error, KZ_USAGE, "the path %.64s… is too long", text);
     memcpy(path != NULL ? store->path : store->directory, text, strlen(text) + 1);
-    store->is_given = path != NULL;
+    store->is_user_file = path != NULL;
     if (path == NULL) return KZ_OK;
 
     enum kz_status status = kz_cluster_file_read(path, &store->cluster, error);
@@ -266,10 +266,10 @@ static void advise(const struct kz_trust_store *store, char out[static ADVICE_SI
 {
     const char *advice = "run: rm ";
 
-    if (store->is_given)
+    if (store->is_user_file)
         advice = "ask the operator for a new cluster file, which `kezek cluster describe` prints";
     if (store->path[0] == '\0') advice = "restart the client";
-    (void)snprintf(out, ADVICE_SIZE, "%s%s", advice, store->is_given ? "" : store->path);
+    (void)snprintf(out, ADVICE_SIZE, "%s%s", advice, store->is_user_file ? "" : store->path);
 }
 
 static enum kz_status refuse_cluster(const struct kz_trust_store *store,
@@ -376,7 +376,7 @@ enum kz_status kz_trust_store_check(struct kz_trust_store *store,
      * be waiting to join the cluster. If its key were saved now, the next member list would lack
      * it, and the key would be retired permanently. The key is saved once the cluster lists the
      * node as a member. */
-    if (found == NULL && !store->is_given) return check_unknown_node(store, node, error);
+    if (found == NULL && !store->is_user_file) return check_unknown_node(store, node, error);
     if (found == NULL || found->until > 0) return refuse_key(store, node, error);
     link_address(store, node->address);
     return KZ_OK;

@@ -25,7 +25,7 @@ struct kz_trust_store {
     char directory[KZ_TRUSTED_PATH_SIZE];
     /* The path of the cluster file, or an empty string if there is none. */
     char path[KZ_TRUSTED_PATH_SIZE];
-    bool is_given; /* True if the user specified the cluster file. */
+    bool is_user_file; /* True if the user specified the cluster file. */
     /* The file that stores membership updates if the user's cluster file is read-only, or an empty
      * string if updates cannot be saved. */
     char updates_path[KZ_TRUSTED_PATH_SIZE];

@@ -14,7 +14,7 @@
  * between the queue's categories. */
 static size_t find(const struct kz_daily_summary *summary, const struct kz_move *move)
 {
-    size_t i = move->cause < KZ_CAUSE_RATIO ? summary->since : summary->count;
+    size_t i = move->cause < KZ_CAUSE_RATIO ? summary->first_open : summary->count;
     while (i < summary->count && summary->causes[i].move.cause != move->cause)
         i++;
     return i;
@@ -42,7 +42,7 @@ void kz_daily_summary_take(struct kz_daily_summary *summary, const struct kz_ste
     bool is_end = move->before == 0 || move->after == 0 || move->cause == KZ_CAUSE_OWN_CORRECTED;
 
     if (summary->count > 0 && summary->causes[summary->count - 1].date != date)
-        summary->since = summary->count;
+        summary->first_open = summary->count;
     size_t i = find(summary, move);
     if (i == summary->count) {
         *add(summary) = (struct kz_day_cause){
@@ -61,14 +61,14 @@ void kz_daily_summary_take(struct kz_daily_summary *summary, const struct kz_ste
     cause->move.count += move->count;
     cause->after += by;
     cause->by += is_end ? 0 : by;
-    cause->has_between |= kz_move_has_between(move);
+    cause->exceeds_count |= kz_move_exceeds_count(move);
     for (i++; i < summary->count; i++) {
         summary->causes[i].before += by;
         summary->causes[i].after += by;
     }
     /* The application entered or left a queue here, so later position changes must not be merged
      * into the earlier lines. */
-    if (is_end) summary->since = summary->count;
+    if (is_end) summary->first_open = summary->count;
 }
 
 void kz_daily_summary_finish(struct kz_daily_summary *summary)

@@ -27,7 +27,7 @@ struct kz_day_cause {
     /* True if any of the merged changes moved the position by more than the number of applications
      * that caused it. For example, one application ahead left the queue, but the position improved
      * by two. This can happen because two categories take turns. */
-    bool has_between;
+    bool exceeds_count;
 };
 
 /* The lines of the summary, in ledger order. A zeroed struct is an empty summary. */
@@ -37,7 +37,7 @@ struct kz_daily_summary {
     size_t capacity;
     /* A new position change can be merged only into a line at or after this index in `causes`.
      * Earlier lines are final, for example because they belong to an earlier day. */
-    size_t since;
+    size_t first_open;
 };
 
 /* Adds MOVE, the next change of the application's position, to the summary. STEP supplies the index

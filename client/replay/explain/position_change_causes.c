@@ -36,7 +36,7 @@ struct kz_explainer {
     /* The cause of the newest element of `moves`. The next position change is merged into that
      * element if it has the same cause. The cause is stored as it would be reported to other
      * applications, so it is never a KZ_CAUSE_OWN_… value. */
-    enum kz_cause last;
+    enum kz_cause last_cause;
 };
 
 static const char *const names[KZ_CAUSE_END] = {
@@ -90,7 +90,7 @@ const char *kz_cause_name(enum kz_cause cause)
     return names[cause];
 }
 
-bool kz_move_has_between(const struct kz_move *move)
+bool kz_move_exceeds_count(const struct kz_move *move)
 {
     uint32_t distance =
         move->before < move->after ? move->after - move->before : move->before - move->after;
@@ -218,13 +218,13 @@ static void count_step(struct kz_explainer *explainer, const struct kz_step *ste
  */
 static void add(struct kz_explainer *explainer, enum kz_cause merge_key, struct kz_move move)
 {
-    if (explainer->move_count > 0 && explainer->last == merge_key) {
+    if (explainer->move_count > 0 && explainer->last_cause == merge_key) {
         explainer->moves[explainer->move_count - 1].after = move.after;
         explainer->moves[explainer->move_count - 1].count += move.count;
         return;
     }
     KZ_ASSERT(explainer->move_count < KZ_MOVES_MAX);
-    explainer->last = merge_key;
+    explainer->last_cause = merge_key;
     explainer->moves[explainer->move_count++] = move;
 }
 
@@ -309,6 +309,6 @@ uint32_t kz_explainer_moves(struct kz_explainer *explainer, const struct kz_move
     uint32_t count = explainer->move_count;
     *out_moves = explainer->moves;
     explainer->move_count = 0;
-    explainer->last = KZ_CAUSE_END;
+    explainer->last_cause = KZ_CAUSE_END;
     return count;
 }

@@ -98,7 +98,7 @@ struct kz_move {
  * category, an application can reach an earlier turn, and so also pass applications of the other
  * category.
  */
-bool kz_move_has_between(const struct kz_move *move);
+bool kz_move_exceeds_count(const struct kz_move *move);
 
 /* The maximum number of position changes (struct kz_move) that one ledger entry can produce for one
  * application. A `morning` entry produces the most, because it processes three kinds of expired

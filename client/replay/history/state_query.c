@@ -34,7 +34,7 @@ static enum kezek_code reply(struct kz_state_query *session, size_t size)
     session->content = malloc(size + 1);
     if (session->content == NULL) return KEZEK_NO_MEMORY;
     struct kz_writer writer = kz_writer_init(session->content, size);
-    kz_replies_write(session->machine, query, &writer);
+    kz_query_answers_write(session->machine, query, &writer);
     struct kz_reader reader = kz_reader_init(session->content, kz_writer_size(&writer));
     return kz_answer_storage_decode(query->what, query->count, query->version, &reader,
                                     &session->contents, &session->answer);
@@ -55,7 +55,7 @@ const struct kezek_answer *kz_state_query_answer(void *data, const struct kezek_
         fail(answer, KEZEK_USAGE, error.text);
     } else if (query->what == KZ_QUERY_STATUS || query->what == KZ_QUERY_MEMBERS) {
         fail(answer, KEZEK_USAGE, "this query requires a running node");
-    } else if (!kz_replies_find(session->machine, query, &size)) {
+    } else if (!kz_query_answers_find(session->machine, query, &size)) {
         fail(answer, KEZEK_NOT_FOUND, "it did not exist at that time");
     } else {
         enum kezek_code code = reply(session, size);

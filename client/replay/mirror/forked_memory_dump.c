@@ -113,7 +113,7 @@ static void lower_priority(void)
     (void)close(file);
 }
 
-static _Noreturn void run(int file, int parent, kz_fork_writer_save *save, const void *what)
+static _Noreturn void run(int file, int parent, kz_memory_dump_save *save, const void *what)
 {
     detach(file, parent);
     lower_priority();
@@ -126,7 +126,7 @@ static _Noreturn void run(int file, int parent, kz_fork_writer_save *save, const
 
 /* All signals stay blocked in the child, because the inherited handlers would write to the parent's
  * pipes. */
-pid_t kz_fork_writer_begin(int file, kz_fork_writer_save *save, const void *what)
+pid_t kz_memory_dump_begin(int file, kz_memory_dump_save *save, const void *what)
 {
     sigset_t all;
     sigset_t before;

@@ -16,13 +16,13 @@
 
 /* The callback that serializes WHAT by calling WRITE with CONTEXT. It runs after a multithreaded
  * process has forked, so it must not allocate memory or take a lock. */
-typedef enum kz_status kz_fork_writer_save(const void *what, void *context,
+typedef enum kz_status kz_memory_dump_save(const void *what, void *context,
                                            enum kz_status (*write)(void *context, const void *bytes,
                                                                    size_t size));
 
 /* Forks a child that calls SAVE to write WHAT to FILE, syncs the file, and exits. The child's exit
  * code is 0, or the enum kz_status of the failure. Returns its process id, or -1 with errno set if
  * the fork failed. */
-pid_t kz_fork_writer_begin(int file, kz_fork_writer_save *save, const void *what);
+pid_t kz_memory_dump_begin(int file, kz_memory_dump_save *save, const void *what);
 
 #endif

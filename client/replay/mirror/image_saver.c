@@ -59,7 +59,7 @@ static void on_child_exit(uv_signal_t *signal, int number)
         discard_image(saver, &error);
     }
     kz_image_saver_note_stored(saver, saver->stored);
-    saver->on_free(saver->context);
+    saver->on_child_exit(saver->context);
 }
 
 void kz_image_saver_start(struct kz_image_saver *saver, uv_loop_t *loop, const char *data,
@@ -71,9 +71,9 @@ void kz_image_saver_start(struct kz_image_saver *saver, uv_loop_t *loop, const c
     while (saver->last / saver->every >= KZ_SAVED_IMAGES_MAX)
         saver->every *= 2;
     kz_image_files_remove_new(data);
-    (void)uv_signal_init(loop, &saver->ended);
-    saver->ended.data = saver;
-    (void)uv_signal_start(&saver->ended, on_child_exit, SIGCHLD);
+    (void)uv_signal_init(loop, &saver->child_signal);
+    saver->child_signal.data = saver;
+    (void)uv_signal_start(&saver->child_signal, on_child_exit, SIGCHLD);
 }
 
 bool kz_image_saver_is_due(const struct kz_image_saver *saver, uint64_t index)
@@ -96,7 +96,7 @@ void kz_image_saver_save(struct kz_image_saver *saver, const struct kz_history_i
         discard_image(saver, &error);
         return;
     }
-    pid_t child = kz_fork_writer_begin(file, kz_history_image_save, image);
+    pid_t child = kz_memory_dump_begin(file, kz_history_image_save, image);
     if (child > 0) {
         saver->child = child;
     } else {

@@ -21,7 +21,7 @@
 #define KZ_SAVED_IMAGES_MAX 40
 
 struct kz_image_saver {
-    uv_signal_t ended; /* The handle for SIGCHLD. */
+    uv_signal_t child_signal; /* The handle for SIGCHLD. */
     const char *data;
     uint64_t every;  /* The number of entries between two images. */
     uint64_t last;   /* The entry index of the newest image, or of the image being written. */
@@ -30,7 +30,7 @@ struct kz_image_saver {
     bool is_written;
     /* Called when the child process has exited, so that the owner can start the next image if it is
      * already due. */
-    void (*on_free)(void *context);
+    void (*on_child_exit)(void *context);
     /* Called when an image could not be saved, or the images could not be listed. */
     void (*on_error)(void *context, const struct kz_error *error);
     void *context;

@@ -48,9 +48,9 @@ static void write_group(uv_work_t *work)
                                        .result_first = group->batches[0]->first_index,
                                        .results = group->results,
                                        .result_count = group->result_count};
-    writer->written = (struct kz_error){.status = KZ_OK};
-    enum kz_status status = kz_log_append(writer->log, &write, &writer->written);
-    KZ_ASSERT(status == writer->written.status);
+    writer->write_outcome = (struct kz_error){.status = KZ_OK};
+    enum kz_status status = kz_log_append(writer->log, &write, &writer->write_outcome);
+    KZ_ASSERT(status == writer->write_outcome.status);
     check_readers(writer);
 }
 
@@ -98,7 +98,7 @@ static void on_written(uv_work_t *work, int status)
     struct kz_mirror_writer *writer = work->data;
     (void)status;
     writer->is_busy = false;
-    writer->error = writer->written;
+    writer->error = writer->write_outcome;
     kz_log_take_warnings(writer->log, &writer->warnings);
     if (writer->error.status == KZ_OK) {
         writer->stored = kz_log_last_index(writer->log);

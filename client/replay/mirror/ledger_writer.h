@@ -37,7 +37,7 @@ struct kz_mirror_writer {
     struct kz_error error; /* The outcome of the last completed write. */
     /* The outcome of the write in progress. Only the thread that performs the write may access this
      * field until the write completes. */
-    struct kz_error written;
+    struct kz_error write_outcome;
     /* The non-fatal I/O errors that occurred during the last completed write. */
     struct kz_log_warnings warnings;
     /* The time of the last check for LMDB readers whose process has died. The pool thread owns this

@@ -7,17 +7,17 @@
 
 static void *allocate(size_t size)
 {
-    return kz_memory_resize(NULL, size);
+    return kz_alloc_resize(NULL, size);
 }
 
 static void *allocate_zeroed(size_t count, size_t size)
 {
-    return kz_memory_zeroed(count * size);
+    return kz_alloc_zeroed(count * size);
 }
 
 enum kz_status kz_event_loop_init(uv_loop_t *loop, struct kz_error *error)
 {
-    (void)uv_replace_allocator(allocate, kz_memory_resize, allocate_zeroed, free);
+    (void)uv_replace_allocator(allocate, kz_alloc_resize, allocate_zeroed, free);
     int failed = uv_loop_init(loop);
     if (failed == 0) return KZ_OK;
     return kz_error_set(error, KZ_IO, "cannot create an event loop: %s", uv_strerror(failed));

@@ -146,7 +146,8 @@ static void stop_at_divergence(struct kz_mirror *mirror, const struct kz_batch *
         .node = mirror->receiver.node,
         .sent = {.term = kz_batch_term(batch, offset), .result = (enum kz_result)result}};
     difference.sent.record = kz_batch_record(batch, offset, &difference.sent.size);
-    difference.own = kz_replica_own(&mirror->replica, difference.index, &difference.sent, buffer);
+    difference.own =
+        kz_replica_own_version(&mirror->replica, difference.index, &difference.sent, buffer);
     on_difference(mirror, &difference);
 }
 
@@ -254,8 +255,8 @@ static void prove_positions(struct kz_mirror *mirror)
         replica->waiting_at = 0;
     } else if (verified->checkpoint.at <= mirror->writer.stored) {
         mirror->rebuild_count++;
-        kz_history_worker_begin(mirror->timer.loop, mirror->options.data, mirror->directory.log,
-                                verified->checkpoint.at, on_checkpoint_state, mirror, NULL);
+        kz_past_state_begin(mirror->timer.loop, mirror->options.data, mirror->directory.log,
+                            verified->checkpoint.at, on_checkpoint_state, mirror, NULL);
     }
 }
 
@@ -289,8 +290,8 @@ static void roll_back(struct kz_mirror *mirror)
         kz_mirror_writer_bytes(&mirror->writer) > 0 || agreed == kz_mirror_applied(mirror))
         return;
     mirror->rebuild_count++;
-    kz_history_worker_begin(mirror->timer.loop, mirror->options.data, mirror->directory.log, agreed,
-                            on_agreed_state, mirror, NULL);
+    kz_past_state_begin(mirror->timer.loop, mirror->options.data, mirror->directory.log, agreed,
+                        on_agreed_state, mirror, NULL);
 }
 
 static void on_batch(void *data, struct kz_batch *batch, const uint8_t *results)
@@ -407,7 +408,7 @@ static void proceed_closing(struct kz_mirror *mirror)
     kz_image_saver_finish(&mirror->saver);
     uv_handle_t *handles[] = {(uv_handle_t *)&mirror->timer, (uv_handle_t *)&mirror->writer.timer,
                               (uv_handle_t *)&mirror->receiver.timer,
-                              (uv_handle_t *)&mirror->saver.ended};
+                              (uv_handle_t *)&mirror->saver.child_signal};
     for (size_t i = 0; i < sizeof handles / sizeof handles[0]; i++) {
         handles[i]->data = mirror;
         uv_close(handles[i], on_handle_closed);
@@ -440,7 +441,7 @@ static void refuse_positions(struct kz_mirror *mirror, const struct kz_error *er
     struct kz_error failure;
     struct kz_batch *batch = NULL;
     uint8_t buffer[KZ_RECORD_SIZE_MAX];
-    uint64_t index = mirror->prover.entry_made;
+    uint64_t index = mirror->prover.checking_index;
     struct kz_divergence_report difference = {
         .index = index, .text = error->text, .node = mirror->receiver.node};
     if (kz_log_read(mirror->directory.log, index, 1, SIZE_MAX, &batch, &failure) != KZ_OK) {
@@ -524,7 +525,7 @@ static void begin(struct kz_mirror *mirror, uv_loop_t *loop)
 {
     (void)uv_timer_init(loop, &mirror->timer);
     mirror->timer.data = mirror;
-    mirror->on_ended = on_ended;
+    mirror->on_rebuilt = on_ended;
     struct kz_error warning = {.status = KZ_OK};
     kz_replica_init(&mirror->replica, mirror->options.data, mirror->directory.log,
                     &mirror->directory.changes, &warning);
@@ -540,12 +541,12 @@ static void begin(struct kz_mirror *mirror, uv_loop_t *loop)
                                             .on_closed = on_ended,
                                             .data = mirror};
     kz_receiver_init(&mirror->receiver, loop, &mirror->options);
-    mirror->prover = (struct kz_prover){.loop = loop, .on_made = on_proved, .data = mirror};
+    mirror->prover = (struct kz_prover){.loop = loop, .on_checked = on_proved, .data = mirror};
     mirror->reader =
         (struct kz_mirror_reader){.on_chunk = on_chunk, .on_idle = on_ended, .data = mirror};
     uint64_t applied = kz_mirror_applied(mirror);
     mirror->saver = (struct kz_image_saver){
-        .on_free = on_saver_free, .on_error = on_saver_error, .context = mirror};
+        .on_child_exit = on_saver_free, .on_error = on_saver_error, .context = mirror};
     kz_image_saver_start(&mirror->saver, loop, mirror->options.data, mirror->options.image_every,
                          applied);
     kz_mirror_reader_start(&mirror->reader, loop, mirror->directory.log, applied + 1,

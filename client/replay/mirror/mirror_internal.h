@@ -27,7 +27,7 @@ struct kz_mirror {
     uint32_t rebuild_count; /* The number of earlier states that are being rebuilt. */
     /* Called when the thread pool has finished rebuilding an earlier state. kz_mirror_close() waits
      * for such work, so this callback lets the closing continue. */
-    void (*on_ended)(void *mirror);
+    void (*on_rebuilt)(void *mirror);
     /* True while receiving is paused, because too many entries are unstored or the disk is full. */
     bool is_paused;
     /* True if a lack of space was logged and has not been resolved yet. */

@@ -13,7 +13,7 @@ struct history_job {
     uint64_t at;
     struct kz_history_state state;
     struct kz_error error;
-    kz_history_worker_callback callback;
+    kz_past_state_callback callback;
     void *context;
     void *callback_data;
 };
@@ -33,9 +33,8 @@ static void on_opened(uv_work_t *work, int status)
     free(job);
 }
 
-void kz_history_worker_begin(uv_loop_t *loop, const char *data, struct kz_log *log, uint64_t at,
-                             kz_history_worker_callback callback, void *context,
-                             void *callback_data)
+void kz_past_state_begin(uv_loop_t *loop, const char *data, struct kz_log *log, uint64_t at,
+                         kz_past_state_callback callback, void *context, void *callback_data)
 {
     struct history_job *job = calloc(1, sizeof *job);
     KZ_ASSERT(job != NULL);

@@ -25,7 +25,7 @@ static void build_positions(uv_work_t *work)
     struct kz_prover *prover = work->data;
     prover->error = (struct kz_error){.status = KZ_OK};
     (void)kz_proved_positions_create(prover->cluster, &prover->checkpoint, &prover->waiting,
-                                     &kz_allocator_system, &prover->made, &prover->error);
+                                     &kz_allocator_system, &prover->new_positions, &prover->error);
     if (prover->error.status == KZ_MISMATCH) compute_expected(prover);
 }
 
@@ -37,11 +37,11 @@ static void on_made(uv_work_t *work, int status)
     kz_waiting_release(&prover->waiting, &kz_allocator_system);
     if (prover->error.status == KZ_OK) {
         kz_proved_positions_destroy(prover->positions);
-        prover->positions = prover->made;
-        prover->entry = prover->entry_made;
-        prover->made = NULL;
+        prover->positions = prover->new_positions;
+        prover->entry = prover->checking_index;
+        prover->new_positions = NULL;
     }
-    prover->on_made(prover->data, &prover->error);
+    prover->on_checked(prover->data, &prover->error);
 }
 
 void kz_prover_take(struct kz_prover *prover, const struct kz_verified_checkpoint *to_check,
@@ -49,7 +49,7 @@ void kz_prover_take(struct kz_prover *prover, const struct kz_verified_checkpoin
 {
     if (prover->is_busy) return;
     prover->is_busy = true;
-    prover->entry_made = to_check->entry;
+    prover->checking_index = to_check->entry;
     prover->checkpoint = to_check->checkpoint;
     memcpy(prover->cluster, to_check->cluster, sizeof prover->cluster);
     prover->waiting = *waiting;

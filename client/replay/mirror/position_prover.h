@@ -20,18 +20,18 @@ struct kz_prover {
     /* The inputs and results of the verification in progress, from this field to `error`. The
      * thread pool owns them while `is_busy` is set. This field is the ledger index of the
      * checkpoint being verified. */
-    uint64_t entry_made;
+    uint64_t checking_index;
     uint8_t cluster[KZ_ID_SIZE];
     struct kz_checkpoint_fields checkpoint;
     struct kz_waiting_copy waiting;
-    struct kz_proved_positions *made;
+    struct kz_proved_positions *new_positions;
     /* The checkpoint as it would be with the mirror's own queue positions. It is set only if the
      * nodes signed different positions. */
     struct kz_checkpoint_fields own;
     struct kz_error error;
     /* Called on the loop after each verification. The status is KZ_MISMATCH if the nodes signed
      * different positions. */
-    void (*on_made)(void *data, const struct kz_error *error);
+    void (*on_checked)(void *data, const struct kz_error *error);
     void *data;
 };
 

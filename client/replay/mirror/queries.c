@@ -50,7 +50,7 @@ static void on_state_rebuilt(void *context, void *data, struct kz_history_state 
     free(data);
     mirror->rebuild_count--;
     request.callback(request.data, state->machine, error);
-    mirror->on_ended(mirror);
+    mirror->on_rebuilt(mirror);
 }
 
 void kz_mirror_state_at(struct kz_mirror *mirror, uint64_t at, kz_mirror_state_callback callback,
@@ -60,8 +60,8 @@ void kz_mirror_state_at(struct kz_mirror *mirror, uint64_t at, kz_mirror_state_c
     KZ_ASSERT(request != NULL);
     *request = (struct state_request){callback, data};
     mirror->rebuild_count++;
-    kz_history_worker_begin(mirror->timer.loop, mirror->options.data, mirror->directory.log, at,
-                            on_state_rebuilt, mirror, request);
+    kz_past_state_begin(mirror->timer.loop, mirror->options.data, mirror->directory.log, at,
+                        on_state_rebuilt, mirror, request);
 }
 
 bool kz_mirror_explain(const struct kz_mirror *mirror, uint64_t application,

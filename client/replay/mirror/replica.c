@@ -201,9 +201,9 @@ enum kz_status kz_replica_take(struct kz_replica *replica, const struct kz_batch
     return kz_change_index_seal(replica->changes, batch, error);
 }
 
-struct kz_divergence_side kz_replica_own(const struct kz_replica *replica, uint64_t index,
-                                         const struct kz_divergence_side *sent,
-                                         uint8_t buffer[static KZ_RECORD_SIZE_MAX])
+struct kz_divergence_side kz_replica_own_version(const struct kz_replica *replica, uint64_t index,
+                                                 const struct kz_divergence_side *sent,
+                                                 uint8_t buffer[static KZ_RECORD_SIZE_MAX])
 {
     struct kz_entry entry;
     struct kz_divergence_side own = {.term = sent->term, .result = replica->result};

@@ -67,9 +67,9 @@ enum kz_status kz_replica_take(struct kz_replica *replica, const struct kz_batch
 /* Builds the mirror's side of a divergence report. SENT is the entry at INDEX as the node sent it,
  * which failed verification. Returns the same entry with the result, and any checkpoint or digest
  * hashes, that the replica computed. The returned record is stored in BUFFER. */
-struct kz_divergence_side kz_replica_own(const struct kz_replica *replica, uint64_t index,
-                                         const struct kz_divergence_side *sent,
-                                         uint8_t buffer[static KZ_RECORD_SIZE_MAX]);
+struct kz_divergence_side kz_replica_own_version(const struct kz_replica *replica, uint64_t index,
+                                                 const struct kz_divergence_side *sent,
+                                                 uint8_t buffer[static KZ_RECORD_SIZE_MAX]);
 
 /* Returns a description of the replica's current state, for saving as a state image. It points into
  * REPLICA. BATCH must end with the last applied entry, whose index, term and hash identify the

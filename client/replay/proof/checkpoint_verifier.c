@@ -375,7 +375,7 @@ enum kz_status kz_checkpoint_verifier_take(struct kz_checkpoint_verifier *verifi
                                            const struct kz_verifier_entry *entry,
                                            struct kz_error *error)
 {
-    const struct kz_digest_fields claimed = kz_digests_claim(entry->entry);
+    const struct kz_digest_fields claimed = kz_digests_fields_of(entry->entry);
     enum kz_status status = KZ_OK;
     if (claimed.at > 0) memset(&verifier->expected, 0, sizeof verifier->expected);
 

@@ -33,7 +33,7 @@ static void translate_author(const struct kz_catalogue *catalogue, uint8_t autho
 
 /* ---- CSV rows ---- */
 
-void kz_describe_columns(struct kz_csv *csv)
+void kz_action_text_columns(struct kz_csv *csv)
 {
     static const struct {
         const char *group;
@@ -99,7 +99,7 @@ static void write_findings(struct kz_csv *csv, uint32_t kinds)
         kz_csv_text(csv, all, size);
 }
 
-void kz_describe_evidence(struct kz_csv *csv, const struct kz_action *action)
+void kz_action_text_evidence(struct kz_csv *csv, const struct kz_action *action)
 {
     if (action->evidence != KZ_EVIDENCE_NOT_NEEDED)
         kz_csv_message(csv, "journal", action->evidence == KZ_EVIDENCE_SHOWN ? "shown" : "missing");
@@ -107,8 +107,8 @@ void kz_describe_evidence(struct kz_csv *csv, const struct kz_action *action)
         kz_csv_empty_cell(csv);
 }
 
-void kz_describe_row(struct kz_csv *csv, const struct kz_machine *machine,
-                     const struct kz_action *action, uint32_t kinds)
+void kz_action_text_row(struct kz_csv *csv, const struct kz_machine *machine,
+                        const struct kz_action *action, uint32_t kinds)
 {
     char author[PHRASE_SIZE];
     int32_t minutes = 0;
@@ -121,13 +121,13 @@ void kz_describe_row(struct kz_csv *csv, const struct kz_machine *machine,
     write_number(csv, action->application);
     write_location(csv, machine, action);
     write_number(csv, action->places > 0 ? (uint64_t)action->places : 0);
-    write_category(csv, action->before);
-    write_category(csv, action->after);
+    write_category(csv, action->old_category);
+    write_category(csv, action->new_category);
     if (action->applied_at != 0)
         kz_csv_date(csv, kz_date_at(action->applied_at, action->utc_offset_minutes, &minutes));
     else
         kz_csv_empty_cell(csv);
-    kz_describe_evidence(csv, action);
+    kz_action_text_evidence(csv, action);
     kz_csv_message(csv, "result", kz_enum_name(&kz_result_names, action->result));
     write_findings(csv, kinds);
     kz_csv_end_row(csv);
@@ -135,8 +135,8 @@ void kz_describe_row(struct kz_csv *csv, const struct kz_machine *machine,
 
 /* ---- Lines of text ---- */
 
-void kz_describe_author(const struct kz_catalogue *catalogue, const struct kz_action *action,
-                        char *out, size_t size)
+void kz_action_text_author(const struct kz_catalogue *catalogue, const struct kz_action *action,
+                           char *out, size_t size)
 {
     char author[PHRASE_SIZE];
     translate_author(catalogue, action->author, author);
@@ -172,10 +172,11 @@ static void add_categories(struct line *line, const struct kz_catalogue *catalog
 {
     char before[PHRASE_SIZE] = "";
     char after[PHRASE_SIZE];
-    if (action->after >= KZ_CATEGORY_END) return;
-    translate(catalogue, "category", kz_enum_name(&kz_category_names, action->after), after);
-    if (action->before < KZ_CATEGORY_END)
-        translate(catalogue, "category", kz_enum_name(&kz_category_names, action->before), before);
+    if (action->new_category >= KZ_CATEGORY_END) return;
+    translate(catalogue, "category", kz_enum_name(&kz_category_names, action->new_category), after);
+    if (action->old_category < KZ_CATEGORY_END)
+        translate(catalogue, "category", kz_enum_name(&kz_category_names, action->old_category),
+                  before);
     add(line, "%s%s%s", before, before[0] == 0 ? "" : " → ", after);
 }
 
@@ -230,8 +231,8 @@ static void write_action(const struct kz_catalogue *catalogue, const struct kz_m
     add(&line, "%s", phrase);
 }
 
-void kz_describe_line(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
-                      const struct kz_action *action, FILE *out)
+void kz_action_text_line(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
+                         const struct kz_action *action, FILE *out)
 {
     char text[LINE_SIZE];
     char author[PHRASE_SIZE];
@@ -240,7 +241,7 @@ void kz_describe_line(const struct kz_catalogue *catalogue, const struct kz_mach
     int32_t minutes = 0;
     kz_date_format(kz_date_at(action->time, action->utc_offset_minutes, &minutes), date);
     kz_hour_format(minutes, hour);
-    kz_describe_author(catalogue, action, author, sizeof author);
+    kz_action_text_author(catalogue, action, author, sizeof author);
     write_action(catalogue, machine, action, text);
     (void)fprintf(out, "%10" PRIu64 "  %s %s  %s: %s\n", action->index, date, hour, author, text);
 }

@@ -10,24 +10,24 @@
 /* These two functions write the header row and the row for ACTION. KINDS is a bit mask of the
  * reasons why an auditor should review the action (enum kz_finding_kind). MACHINE has just applied
  * the action's entry. */
-void kz_describe_columns(struct kz_csv *csv);
-void kz_describe_row(struct kz_csv *csv, const struct kz_machine *machine,
-                     const struct kz_action *action, uint32_t kinds);
+void kz_action_text_columns(struct kz_csv *csv);
+void kz_action_text_row(struct kz_csv *csv, const struct kz_machine *machine,
+                        const struct kz_action *action, uint32_t kinds);
 
 /* Writes a CSV cell that says whether the clerk saw a supporting document for ACTION. The cell is
  * empty if none is required. */
-void kz_describe_evidence(struct kz_csv *csv, const struct kz_action *action);
+void kz_action_text_evidence(struct kz_csv *csv, const struct kz_action *action);
 
 /* Writes the author of ACTION to OUT, for example "clerk 12". */
-void kz_describe_author(const struct kz_catalogue *catalogue, const struct kz_action *action,
-                        char *out, size_t size);
+void kz_action_text_author(const struct kz_catalogue *catalogue, const struct kz_action *action,
+                           char *out, size_t size);
 
 /* Prints one line with the entry's index, local time, author and effect. Names are taken from the
  * current state of MACHINE. For example:
  *
  *   72  2025-09-03 02:41  clerk 12: Change of category, № 52, no priority → out of turn
  */
-void kz_describe_line(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
-                      const struct kz_action *action, FILE *out);
+void kz_action_text_line(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
+                         const struct kz_action *action, FILE *out);
 
 #endif

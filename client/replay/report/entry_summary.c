@@ -37,7 +37,7 @@ static uint8_t evidence_status(const uint8_t evidence[static KZ_ID_SIZE])
 static void read_category(struct kz_action *action, uint8_t category,
                           const uint8_t evidence[static KZ_ID_SIZE])
 {
-    action->after = category;
+    action->new_category = category;
     if (category != KZ_GENERAL) action->evidence = evidence_status(evidence);
 }
 
@@ -109,7 +109,7 @@ static bool add_application(struct kz_actions *actions, const struct kz_machine 
     if (referral == NULL) return false;
 
     action->territory = view.queue.territory;
-    if (action->type == KZ_RECLASSIFY) action->before = before.category;
+    if (action->type == KZ_RECLASSIFY) action->old_category = before.category;
     if (action->kindergarten == 0 && before.state == KZ_REFERRED) action->kindergarten = *referral;
     if (action->kindergarten == 0) action->kindergarten = view.kindergarten;
     *referral = view.kindergarten;
@@ -140,8 +140,8 @@ bool kz_actions_read(struct kz_actions *actions, const struct kz_machine *machin
         .result = (uint8_t)result,
         .author = kz_author_of(entry, writer, actions->has_actors),
         .actor = entry->actor,
-        .before = KZ_CATEGORY_END,
-        .after = KZ_CATEGORY_END,
+        .old_category = KZ_CATEGORY_END,
+        .new_category = KZ_CATEGORY_END,
         .application = kz_record_application(entry),
     };
     if (entry->type == KZ_APPLICATION && result == KZ_RESULT_OK) action.application = action.index;

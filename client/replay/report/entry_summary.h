@@ -43,10 +43,10 @@ struct kz_action {
     uint8_t author; /* A value of enum kz_role or enum kz_author_kind. */
     /* The application's category before the entry. If the entry does not change a category, this is
      * KZ_CATEGORY_END, which means "none". */
-    uint8_t before;
+    uint8_t old_category;
     /* The category that the entry requested, even if the rules refused it, or KZ_CATEGORY_END if it
      * requested none. */
-    uint8_t after;
+    uint8_t new_category;
     uint8_t evidence; /* Whether the clerk saw a supporting document (enum kz_evidence_status). */
     uint32_t actor;
     uint32_t territory;

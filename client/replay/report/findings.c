@@ -95,7 +95,8 @@ static bool is_working_time(struct finding_check *check)
 static void check_category(struct finding_check *check)
 {
     const struct kz_action *action = check->action;
-    if (action->after == KZ_GENERAL || read(check, &check->findings->begun, action->territory) == 0)
+    if (action->new_category == KZ_GENERAL ||
+        read(check, &check->findings->import_ended, action->territory) == 0)
         return;
     if (action->evidence == KZ_EVIDENCE_MISSING) mark(check, KZ_FINDING_NO_EVIDENCE);
     if (!is_working_time(check)) mark(check, KZ_FINDING_OFF_HOURS);
@@ -105,7 +106,7 @@ static void check_application(struct finding_check *check)
 {
     int32_t minutes = 0;
     const struct kz_action *action = check->action;
-    struct kz_count_map *begun = &check->findings->begun;
+    struct kz_count_map *begun = &check->findings->import_ended;
     if (!check->entry->application.has_applied_at) {
         (void)exchange(check, begun, action->territory, 1);
     } else if (read(check, begun, action->territory) != 0 &&
@@ -242,7 +243,7 @@ bool kz_findings_take(struct kz_findings *findings, const struct kz_machine *mac
     return !check.failed;
 }
 
-void kz_findings_begin(struct kz_findings *findings)
+void kz_findings_clear(struct kz_findings *findings)
 {
     free(findings->list);
     findings->list = NULL;
@@ -251,9 +252,9 @@ void kz_findings_begin(struct kz_findings *findings)
 
 void kz_findings_finish(struct kz_findings *findings)
 {
-    kz_findings_begin(findings);
+    kz_findings_clear(findings);
     kz_actions_finish(&findings->actions);
-    kz_count_map_finish(&findings->begun);
+    kz_count_map_finish(&findings->import_ended);
     kz_count_map_finish(&findings->offsets);
     kz_count_map_finish(&findings->days);
     kz_count_map_finish(&findings->kindergartens);

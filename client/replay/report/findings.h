@@ -68,7 +68,7 @@ struct kz_findings {
     struct kz_actions actions;
     /* Marks the territories that have finished importing the waiting list that they kept before
      * Kezek. The key is the territory's id, and the value is 1. */
-    struct kz_count_map begun;
+    struct kz_count_map import_ended;
     /* Maps a territory to its UTC offset in minutes. A constant is added to make each stored value
      * positive, because the map uses 0 to mean "absent". */
     struct kz_count_map offsets;
@@ -97,7 +97,7 @@ bool kz_findings_take(struct kz_findings *findings, const struct kz_machine *mac
 
 /* Discards the findings that were collected so far, at the start of the period to be audited. Keeps
  * the facts from earlier entries that are needed to detect later findings. */
-void kz_findings_begin(struct kz_findings *findings);
+void kz_findings_clear(struct kz_findings *findings);
 void kz_findings_finish(struct kz_findings *findings);
 
 #endif

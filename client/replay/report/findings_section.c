@@ -34,7 +34,7 @@ static void write_finding(const struct kz_html *html, const struct kz_finding *f
 {
     char author[KZ_PHRASE_SIZE * 4];
     const struct kz_action *first = &finding->actions[0];
-    kz_describe_author(html->catalogue, first, author, sizeof author);
+    kz_action_text_author(html->catalogue, first, author, sizeof author);
     (void)fputs("<tr><td>", html->out);
     kz_html_put(html, "span", author);
     (void)fputs("<br>", html->out);

@@ -53,7 +53,7 @@ static bool count_kindergarten(struct kz_place_flow *places,
     kindergarten->is_open = fields->open;
     if (!kindergarten->is_open) {
         territory->flow.free -= kindergarten->free;
-        territory->flow.returned += kindergarten->free;
+        territory->flow.withdrawn += kindergarten->free;
         kindergarten->free = 0;
     }
     return true;
@@ -76,7 +76,7 @@ static bool count_report(struct kz_place_flow *places, const struct kz_places_fi
     if (is_retract) {
         kindergarten->free -= count;
         flow->free -= count;
-        flow->returned += count;
+        flow->withdrawn += count;
     } else {
         kindergarten->free += count;
         flow->free += count;
@@ -131,7 +131,7 @@ static bool end_referral(struct kz_place_flow *places, uint64_t application, boo
         kindergarten->free++;
         flow->free++;
     } else {
-        flow->returned++;
+        flow->withdrawn++;
     }
     return true;
 }
@@ -151,8 +151,8 @@ static bool end_referrals(struct kz_place_flow *places, const struct kz_machine 
     return true;
 }
 
-bool kz_place_flow_take(struct kz_place_flow *places, const struct kz_machine *machine,
-                        const struct kz_entry *entry)
+bool kz_place_flow_add_entry(struct kz_place_flow *places, const struct kz_machine *machine,
+                             const struct kz_entry *entry)
 {
     switch (entry->type) {
     case KZ_TERRITORY: return kz_place_flow_territory(places, entry->territory.territory) != NULL;

@@ -18,7 +18,7 @@ struct kz_flow {
     uint64_t enrolled;
     /* The number of places that no longer exist: the kindergarten withdrew them, a clerk revoked
      * them, or the kindergarten closed. */
-    uint64_t returned;
+    uint64_t withdrawn;
     uint64_t referred; /* The number of places now reserved for a child who has not enrolled yet. */
     uint64_t free;     /* The number of places that are free now. */
 };
@@ -54,8 +54,8 @@ struct kz_place_flow {
 
 /* Updates the counts of kindergarten places for ENTRY. It must be the last entry that MACHINE
  * applied, and the rules must have accepted it. Returns false if memory runs out. */
-bool kz_place_flow_take(struct kz_place_flow *places, const struct kz_machine *machine,
-                        const struct kz_entry *entry);
+bool kz_place_flow_add_entry(struct kz_place_flow *places, const struct kz_machine *machine,
+                             const struct kz_entry *entry);
 
 /* Looks up the territory TERRITORY_ID in PLACES, and adds it with zero counts if it is missing.
  * Returns that territory's counts of kindergarten places, or NULL if memory runs out. The territory

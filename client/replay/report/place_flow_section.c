@@ -31,7 +31,7 @@ struct kz_flow kz_section_flow(const struct kz_report_data *data, uint64_t *out_
         sum.before += flow->before;
         sum.reported += flow->reported;
         sum.enrolled += flow->enrolled;
-        sum.returned += flow->returned;
+        sum.withdrawn += flow->withdrawn;
         sum.referred += flow->referred;
         sum.free += found;
     }
@@ -54,7 +54,7 @@ static void draw(const struct kz_html *html, const struct kz_flow *flow, int hei
     const struct kz_chart_segment parts[] = {{flow->enrolled, ENROLLED},
                                              {flow->referred, REFERRED},
                                              {flow->free, FREE},
-                                             {flow->returned, RETURNED}};
+                                             {flow->withdrawn, RETURNED}};
     kz_chart_bar(html, parts, sizeof parts / sizeof parts[0], height, is_labelled);
 }
 
@@ -82,7 +82,7 @@ void kz_section_places(const struct kz_html *html, const struct kz_report_data *
     write_row(html, ENROLLED, "enrolled", flow.enrolled);
     write_row(html, REFERRED, "referred", flow.referred);
     write_row(html, FREE, "free", flow.free);
-    write_row(html, RETURNED, "returned", flow.returned);
+    write_row(html, RETURNED, "returned", flow.withdrawn);
     (void)fputs("</table>\n</section>\n", html->out);
 }
 

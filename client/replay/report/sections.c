@@ -68,13 +68,13 @@ void kz_section_turns(const struct kz_html *html, const struct kz_report_data *d
     }
     (void)fputs("</table>\n</div>\n<div class=\"keep\">\n", html->out);
     kz_html_message(html, "h3", "order");
-    if (period->in_turn < RATIO_SAMPLE_MIN * (uint64_t)statistics->places.territory_count) {
+    if (period->ratio_offers < RATIO_SAMPLE_MIN * (uint64_t)statistics->places.territory_count) {
         write_too_early(html, "p");
     } else {
-        kz_html_count(html, "p", "order_note", period->in_turn);
-        draw_category_shares(html, "by_rule", period->in_turn_by_rule,
-                             period->in_turn * KZ_SHARE_WHOLE);
-        draw_category_shares(html, "in_fact", period->in_turn_first, period->in_turn);
+        kz_html_count(html, "p", "order_note", period->ratio_offers);
+        draw_category_shares(html, "by_rule", period->ratio_expected,
+                             period->ratio_offers * KZ_SHARE_WHOLE);
+        draw_category_shares(html, "in_fact", period->ratio_first_priority, period->ratio_offers);
         kz_chart_key(html, 1, "category", "first_priority");
         kz_chart_key(html, 3, "category", "general");
     }
@@ -86,7 +86,7 @@ void kz_section_turns(const struct kz_html *html, const struct kz_report_data *d
 /* Writes the element TAG with a quantile of the waiting time, in months. TENTHS selects the
  * quantile: 5 is the median, and 9 is the 90th percentile. */
 static void write_wait(const struct kz_html *html, const char *tag, const char *name,
-                       const uint64_t waits[static KZ_WAITS], uint64_t tenths)
+                       const uint64_t waits[static KZ_WAIT_BUCKETS], uint64_t tenths)
 {
     uint32_t months = kz_statistics_wait(waits, tenths);
     if (months == 0)
@@ -96,10 +96,10 @@ static void write_wait(const struct kz_html *html, const char *tag, const char *
 }
 
 /* Draws WAITS as a histogram whose columns each span the same number of months. */
-static void draw_waits(const struct kz_html *html, const uint64_t waits[static KZ_WAITS])
+static void draw_waits(const struct kz_html *html, const uint64_t waits[static KZ_WAIT_BUCKETS])
 {
-    static const uint32_t spans[] = {1, 2, 3, 6, 12, 24, KZ_WAITS / KZ_COLUMNS_MAX};
-    uint32_t end = KZ_WAITS;
+    static const uint32_t spans[] = {1, 2, 3, 6, 12, 24, KZ_WAIT_BUCKETS / KZ_COLUMNS_MAX};
+    uint32_t end = KZ_WAIT_BUCKETS;
     while (end > 0 && waits[end - 1] == 0)
         end--;
     uint32_t span = 0;
@@ -110,7 +110,7 @@ static void draw_waits(const struct kz_html *html, const uint64_t waits[static K
     uint32_t count = 0;
     for (uint32_t from = 0; from < end; from += span, count++) {
         struct kz_column *column = &columns[count];
-        for (uint32_t i = from; i < from + span && i < KZ_WAITS; i++)
+        for (uint32_t i = from; i < from + span && i < KZ_WAIT_BUCKETS; i++)
             column->lower += waits[i];
         (void)snprintf(column->label, sizeof column->label, "%" PRIu32, from);
         if (span > 1)
@@ -124,14 +124,14 @@ void kz_section_waits(const struct kz_html *html, const struct kz_report_data *d
 {
     const struct kz_period *period = &data->statistics->period;
     uint64_t all = 0;
-    uint64_t waits[KZ_WAITS] = {0};
-    for (uint32_t i = 0; i < KZ_CATEGORY_END * KZ_WAITS; i++) {
-        waits[i % KZ_WAITS] += period->waits[i / KZ_WAITS][i % KZ_WAITS];
-        all += period->waits[i / KZ_WAITS][i % KZ_WAITS];
+    uint64_t waits[KZ_WAIT_BUCKETS] = {0};
+    for (uint32_t i = 0; i < KZ_CATEGORY_END * KZ_WAIT_BUCKETS; i++) {
+        waits[i % KZ_WAIT_BUCKETS] += period->waits[i / KZ_WAIT_BUCKETS][i % KZ_WAIT_BUCKETS];
+        all += period->waits[i / KZ_WAIT_BUCKETS][i % KZ_WAIT_BUCKETS];
     }
     (void)fputs("<section>\n", html->out);
     kz_html_message(html, "h2", "waits");
-    if (all < KZ_WAITS_ENOUGH) {
+    if (all < KZ_WAIT_SAMPLE_MIN) {
         write_too_early(html, "p");
         (void)fputs("</section>\n", html->out);
         return;

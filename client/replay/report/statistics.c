@@ -31,7 +31,7 @@ static uint32_t month_of(int32_t date)
     return months < KZ_MONTHS ? (uint32_t)months : KZ_MONTHS - 1;
 }
 
-/* Returns the number of whole months between two dates, at most KZ_WAITS − 1. */
+/* Returns the number of whole months between two dates, at most KZ_WAIT_BUCKETS − 1. */
 static uint32_t months_between(int32_t from, int32_t to)
 {
     int year[2];
@@ -41,7 +41,7 @@ static uint32_t months_between(int32_t from, int32_t to)
     kz_date_to_civil(to, &year[1], &month[1], &day[1]);
     int months = (year[1] - year[0]) * 12 + month[1] - month[0] - (day[1] < day[0]);
     if (months < 0) return 0;
-    return months < KZ_WAITS ? (uint32_t)months : KZ_WAITS - 1;
+    return months < KZ_WAIT_BUCKETS ? (uint32_t)months : KZ_WAIT_BUCKETS - 1;
 }
 
 /* ---- Applications ---- */
@@ -105,10 +105,10 @@ static void count_call(struct kz_period *period, const struct kz_machine *machin
     calling.waiting[category]++;
     if (calling.waiting[KZ_FIRST_PRIORITY] == 0 || calling.waiting[KZ_GENERAL] == 0) return;
 
-    period->in_turn++;
-    period->in_turn_first += category == KZ_FIRST_PRIORITY;
-    period->in_turn_by_rule += (uint64_t)calling.first_priority * KZ_SHARE_WHOLE /
-                               (calling.first_priority + calling.general);
+    period->ratio_offers++;
+    period->ratio_first_priority += category == KZ_FIRST_PRIORITY;
+    period->ratio_expected += (uint64_t)calling.first_priority * KZ_SHARE_WHOLE /
+                              (calling.first_priority + calling.general);
 }
 
 /* ---- `morning` entries ---- */
@@ -149,8 +149,8 @@ static bool count_morning(struct kz_statistics *statistics, const struct kz_mach
 
 /* ---- Public functions ---- */
 
-bool kz_statistics_take(struct kz_statistics *statistics, const struct kz_machine *machine,
-                        const struct kz_entry *entry, enum kz_result result)
+bool kz_statistics_add_entry(struct kz_statistics *statistics, const struct kz_machine *machine,
+                             const struct kz_entry *entry, enum kz_result result)
 {
     statistics->last_index = kz_machine_applied(machine);
     statistics->last_time = entry->time;
@@ -163,7 +163,7 @@ bool kz_statistics_take(struct kz_statistics *statistics, const struct kz_machin
         count_change(statistics, machine, entry, &change);
     if (entry->type == KZ_GRANT) count_call(&statistics->period, machine);
     if (entry->type == KZ_MORNING && !count_morning(statistics, machine, entry)) return false;
-    return kz_place_flow_take(&statistics->places, machine, entry);
+    return kz_place_flow_add_entry(&statistics->places, machine, entry);
 }
 
 void kz_statistics_begin(struct kz_statistics *statistics)
@@ -172,13 +172,13 @@ void kz_statistics_begin(struct kz_statistics *statistics)
     kz_place_flow_begin(&statistics->places);
 }
 
-uint32_t kz_statistics_wait(const uint64_t waits[static KZ_WAITS], uint64_t tenths)
+uint32_t kz_statistics_wait(const uint64_t waits[static KZ_WAIT_BUCKETS], uint64_t tenths)
 {
     uint64_t all = 0;
     uint32_t months = 0;
-    for (uint32_t i = 0; i < KZ_WAITS; i++)
+    for (uint32_t i = 0; i < KZ_WAIT_BUCKETS; i++)
         all += waits[i];
-    if (all < KZ_WAITS_ENOUGH) return 0;
+    if (all < KZ_WAIT_SAMPLE_MIN) return 0;
     for (uint64_t sum = 0; sum * 10 < all * tenths; months++)
         sum += waits[months];
     return months;

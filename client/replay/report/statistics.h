@@ -12,14 +12,14 @@
 #define KZ_MONTHS     2400 /* The number of months from 2000 to 2199. */
 /* The number of buckets for waiting times, one for each month. Longer waits are counted in the last
  * bucket. */
-#define KZ_WAITS 600
-#define KZ_DATES (KZ_DATE_MAX - KZ_DATE_MIN + 1) /* The number of valid dates. */
+#define KZ_WAIT_BUCKETS 600
+#define KZ_DATES        (KZ_DATE_MAX - KZ_DATE_MIN + 1) /* The number of valid dates. */
 /* The delay from which a territory's daily `morning` entry counts as late. */
 #define KZ_LATE_MINUTES 1
 #define KZ_SHARE_WHOLE  1000000
 /* A waiting time is reported only if it is based on at least this many children. A smaller sample
  * could reveal how long one child waited. */
-#define KZ_WAITS_ENOUGH 10
+#define KZ_WAIT_SAMPLE_MIN 10
 
 /* The outcomes of the offers of a place that ended in one month. An offer is used if the family
  * took a place, and unused if it expired. */
@@ -43,18 +43,18 @@ struct kz_period {
     uint64_t called[KZ_CATEGORY_END];
     uint64_t enrolled[KZ_CATEGORY_END];
     /* The number of enrolled children, by category and by whole months of waiting. */
-    uint64_t waits[KZ_CATEGORY_END][KZ_WAITS];
+    uint64_t waits[KZ_CATEGORY_END][KZ_WAIT_BUCKETS];
 
     /* The number of offers of a place that were decided by the configured ratio between the
      * categories first_priority and general. The ratio decides only if both categories have waiting
      * applications, and no other application takes precedence. */
-    uint64_t in_turn;
+    uint64_t ratio_offers;
     /* Of the offers that the ratio between categories decided, the number that went to the category
      * first_priority. */
-    uint64_t in_turn_first;
-    /* The value that `in_turn_first` would have if the offers had followed the configured ratio
-     * exactly. It is a fixed-point number, scaled by KZ_SHARE_WHOLE. */
-    uint64_t in_turn_by_rule;
+    uint64_t ratio_first_priority;
+    /* The value that `ratio_first_priority` would have if the offers had followed the configured
+     * ratio exactly. It is a fixed-point number, scaled by KZ_SHARE_WHOLE. */
+    uint64_t ratio_expected;
 
     struct kz_month months[KZ_MONTHS];
 
@@ -75,8 +75,8 @@ struct kz_statistics {
 /* Updates STATISTICS for ENTRY, which must be the last entry that MACHINE applied. RESULT is the
  * outcome of applying it. STATISTICS must be zeroed before the first call. Returns false if memory
  * runs out. */
-bool kz_statistics_take(struct kz_statistics *statistics, const struct kz_machine *machine,
-                        const struct kz_entry *entry, enum kz_result result);
+bool kz_statistics_add_entry(struct kz_statistics *statistics, const struct kz_machine *machine,
+                             const struct kz_entry *entry, enum kz_result result);
 
 /* Starts a new period with the next entry. It resets the period's counts, but keeps the current
  * state, such as the number of waiting applications. */
@@ -84,8 +84,8 @@ void kz_statistics_begin(struct kz_statistics *statistics);
 
 /* Returns a quantile of WAITS, which is a histogram of waiting times by month. TENTHS selects the
  * quantile: for 9, nine in ten children waited for less than the returned number of months. Returns
- * 0 if there are fewer than KZ_WAITS_ENOUGH children. */
-uint32_t kz_statistics_wait(const uint64_t waits[static KZ_WAITS], uint64_t tenths);
+ * 0 if there are fewer than KZ_WAIT_SAMPLE_MIN children. */
+uint32_t kz_statistics_wait(const uint64_t waits[static KZ_WAIT_BUCKETS], uint64_t tenths);
 
 void kz_statistics_finish(struct kz_statistics *statistics);
 

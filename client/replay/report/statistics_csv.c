@@ -24,7 +24,7 @@ static void write_places(struct kz_csv *csv, const struct kz_report_data *data)
             uint64_t number;
         } rows[] = {{"there_before", flow->before}, {"reported", flow->reported},
                     {"enrolled", flow->enrolled},   {"referred", flow->referred},
-                    {"free", flow->free},           {"returned", flow->returned}};
+                    {"free", flow->free},           {"returned", flow->withdrawn}};
         struct kz_territory_fields territory = {0};
         struct kz_policy_fields policy;
         (void)kz_machine_territory(data->machine, places->territories[i].number, &territory,

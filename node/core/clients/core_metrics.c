@@ -67,7 +67,7 @@ void kz_core_metrics(const struct kz_core *core, struct kz_core_metrics *out_met
     out_metrics->damaged_index = core->repairing.repair.fault.index;
     out_metrics->scrubbed_index = core->scrub.next > 0 ? core->scrub.next - 1 : 0;
     out_metrics->replay_target = core->options.ledger.applied;
-    kz_state_comparison_metrics(core, out_metrics);
+    kz_agreement_metrics(core, out_metrics);
     kz_machine_metrics(core->machine, &out_metrics->machine);
     out_metrics->machine.bytes += core->image_size;
 }

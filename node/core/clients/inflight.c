@@ -38,7 +38,7 @@ void kz_inflight_init(struct kz_inflight *inflight, uint32_t capacity, uint64_t 
     KZ_ASSERT(capacity > 0 && capacity <= UINT32_C(1) << 24);
     *inflight = (struct kz_inflight){.capacity = capacity, .seed = seed};
     kz_index_init(&inflight->slots, &kz_allocator_system);
-    inflight->ring = kz_memory_resize(NULL, capacity * sizeof(inflight->ring[0]));
+    inflight->ring = kz_alloc_resize(NULL, capacity * sizeof(inflight->ring[0]));
 }
 
 static void drop(struct kz_submission *submission)
@@ -61,8 +61,8 @@ void kz_inflight_finish(struct kz_inflight *inflight)
 
 struct kz_submission *kz_submission_create(kz_link link, uint64_t tag, uint16_t count)
 {
-    struct kz_submission *submission = kz_memory_resize(
-        NULL, sizeof(*submission) + (size_t)count * sizeof(submission->answers[0]));
+    struct kz_submission *submission =
+        kz_alloc_resize(NULL, sizeof(*submission) + (size_t)count * sizeof(submission->answers[0]));
     *submission = (struct kz_submission){link, tag, count, count};
     return submission;
 }

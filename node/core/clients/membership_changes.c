@@ -165,10 +165,10 @@ static struct kz_changed evaluate(struct kz_core *core, struct kz_link_state *li
                                   char message[static KZ_CHANGE_MESSAGE_SIZE_MAX])
 {
     /* A membership change is blocked by everything that blocks writes, except an untrusted clock on
-     * the leader. kz_gate_of() returns only the first problem that it finds, and it checks the
-     * clock last. If it returns a clock problem, there is therefore no other problem, and the
+     * the leader. kz_write_gate_of() returns only the first problem that it finds, and it checks
+     * the clock last. If it returns a clock problem, there is therefore no other problem, and the
      * change may proceed. */
-    const struct kz_gate gate = kz_gate_of(core);
+    const struct kz_write_gate gate = kz_write_gate_of(core);
     enum kz_reason reason = gate.reason;
     bool lacks_clock = reason != KZ_REASON_NONE && reason == core->clock_trouble;
     if (gate.code != KZ_ANSWER_APPLIED && !lacks_clock) {
@@ -247,7 +247,7 @@ static bool add_key(const struct kz_core *core, struct kz_membership_fields *nex
     return false;
 }
 
-void kz_changes_complete(struct kz_core *core)
+void kz_changes_upgrade_ledger(struct kz_core *core)
 {
     if (core->phase != KZ_RUNNING || core->role != KZ_LEADER || core->stopping) return;
     if (!kz_driver_established(core->driver)) return;

@@ -30,9 +30,9 @@ struct kz_changes {
     uint32_t waiting_count;
     /* The index of the last `membership` entry that delayed a change of the voters. Such a change
      * must wait until a signed checkpoint covers the preceding `membership` entry. */
-    uint64_t unsigned_index;
+    uint64_t checkpoint_wait_index;
     /* The time at which a change of the voters began to wait for a signed checkpoint. */
-    uint64_t unsigned_ms;
+    uint64_t checkpoint_wait_since_ms;
 };
 
 void kz_changes_on_request(struct kz_core *core, struct kz_link_state *link,
@@ -47,6 +47,6 @@ void kz_changes_settle(struct kz_core *core, bool lost);
  *
  * If Raft does not accept the entry now, the next step tries again.
  */
-void kz_changes_complete(struct kz_core *core);
+void kz_changes_upgrade_ledger(struct kz_core *core);
 
 #endif

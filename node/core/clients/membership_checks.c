@@ -242,9 +242,9 @@ static bool check_signed(const struct validation *context)
     uint64_t last = kz_driver_membership_index(core->driver);
     if (kz_digests_last(core->comparison.digests) >= last) return true;
 
-    if (changes->unsigned_index != last) changes->unsigned_ms = core->now_ms;
-    changes->unsigned_index = last;
-    if (core->now_ms >= changes->unsigned_ms + KZ_CHECKPOINT_TIMEOUT_MS) return true;
+    if (changes->checkpoint_wait_index != last) changes->checkpoint_wait_since_ms = core->now_ms;
+    changes->checkpoint_wait_index = last;
+    if (core->now_ms >= changes->checkpoint_wait_since_ms + KZ_CHECKPOINT_TIMEOUT_MS) return true;
     return reject(context, KZ_REASON_CHANGING,
                   "a majority of the voters has yet to sign the last change, entry %llu: try again "
                   "in a few seconds; after a minute the change proceeds without signatures",
@@ -273,9 +273,11 @@ static void promote(const struct validation *context)
 
 /* The availability of the voters, not counting the member that is being removed or updated. */
 struct others {
-    unsigned able; /* The number of voters that are connected and have free disk space. */
-    uint64_t away; /* The id of any one disconnected voter, or 0 if all are connected. */
-    uint64_t full; /* The id of any one connected voter with a full disk, or 0 if there is none. */
+    unsigned
+        available_count; /* The number of voters that are connected and have free disk space. */
+    uint64_t disconnected_id; /* The id of any one disconnected voter, or 0 if all are connected. */
+    uint64_t disk_full_id; /* The id of any one connected voter with a full disk, or 0 if there is
+                              none. */
 };
 
 static struct others count_others(const struct validation *context)
@@ -286,11 +288,11 @@ static struct others count_others(const struct validation *context)
         const struct kz_peer *peer = kz_peers_find(context->core, other->id);
         if (other == context->member || other->role != KZ_VOTER) continue;
         if (!kz_peers_is_connected(context->core, other->id))
-            others.away = other->id;
+            others.disconnected_id = other->id;
         else if (peer != NULL && peer->state.disk_full)
-            others.full = other->id;
+            others.disk_full_id = other->id;
         else
-            others.able++;
+            others.available_count++;
     }
     return others;
 }
@@ -302,18 +304,18 @@ static bool check_majority(const struct validation *context)
 {
     const struct others others = count_others(context);
     number id = context->member->id;
-    if (others.able >= (kz_member_voters(context->present) - 1) / 2 + 1) return true;
-    if (others.full != 0) {
+    if (others.available_count >= (kz_member_voters(context->present) - 1) / 2 + 1) return true;
+    if (others.disk_full_id != 0) {
         return reject(
             context, KZ_REASON_DISK_FULL,
             "without node %llu nothing could be written, because node %llu's disk is full: "
             "free disk space there first",
-            id, (number)others.full);
+            id, (number)others.disk_full_id);
     }
     return reject(context, KZ_REASON_BEHIND,
                   "without node %llu nothing could be written, because node %llu is not connected: "
                   "start that node first",
-                  id, (number)others.away);
+                  id, (number)others.disconnected_id);
 }
 
 static void remove_member(const struct validation *context)
@@ -355,7 +357,7 @@ static bool check_reachable(const struct validation *context)
     if (member->role != KZ_VOTER || voters == 1 ||
         kz_member_same_text(own, context->change->peer) ||
         kz_member_same_text(member->peer, context->change->peer) ||
-        count_others(context).able > voters / 2)
+        count_others(context).available_count > voters / 2)
         return true;
     return reject(context, KZ_REASON_MEMBERS,
                   "without node %llu nothing could be written, and it reports that it is at %.*s. "

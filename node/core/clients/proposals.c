@@ -57,8 +57,8 @@
 
 void kz_proposals_gather(struct kz_core *core, const struct kz_event *submit)
 {
-    core->submits = kz_memory_reserve(core->submits, core->submit_count, &core->submit_capacity,
-                                      sizeof(core->submits[0]));
+    core->submits = kz_alloc_reserve(core->submits, core->submit_count, &core->submit_capacity,
+                                     sizeof(core->submits[0]));
     core->submits[core->submit_count++] = submit;
 }
 
@@ -186,7 +186,7 @@ static struct kz_answer defer(struct kz_core *core, const struct proposal *propo
     if (repeats || core->inflight.actors > 0) index = proposal->last_index;
     const struct kz_command *given = &command->submitted.command;
     struct kz_deferred *deferred =
-        kz_memory_resize(NULL, sizeof(*deferred) + KZ_CODE_SIZE + given->size);
+        kz_alloc_resize(NULL, sizeof(*deferred) + KZ_CODE_SIZE + given->size);
     *deferred = (struct kz_deferred){.submitted = command->submitted,
                                      .round = kz_reads_request_round(core),
                                      .index = index,
@@ -335,7 +335,7 @@ static void answer_all(struct kz_core *core, struct kz_submission *submission,
 
 /* Returns the answer to a command while GATE says that no entry may be appended. LINK is the
  * client's link, or NULL if the client has disconnected. */
-static struct kz_answer closed_gate_answer(const struct kz_gate *gate,
+static struct kz_answer closed_gate_answer(const struct kz_write_gate *gate,
                                            const struct kz_link_state *link)
 {
     bool names_node = link != NULL && link->version > 1;
@@ -347,7 +347,7 @@ static struct kz_answer closed_gate_answer(const struct kz_gate *gate,
 
 /* Processes the commands of one SUBMIT frame, and adds the accepted ones to PROPOSAL. If this node
  * cannot append entries now, PROPOSAL is NULL, and every command fails with the reason in GATE. */
-static void process_submit(struct kz_core *core, const struct kz_gate *gate,
+static void process_submit(struct kz_core *core, const struct kz_write_gate *gate,
                            struct proposal *proposal, const struct kz_event *submit)
 {
     struct kz_command_reader commands;
@@ -404,7 +404,7 @@ static void process_deferred(struct kz_core *core, struct proposal *proposal)
  * currently not allowed to append entries. */
 void kz_proposals_fail_deferred(struct kz_core *core)
 {
-    const struct kz_gate gate = kz_gate_of(core);
+    const struct kz_write_gate gate = kz_write_gate_of(core);
     KZ_ASSERT(gate.code != KZ_ANSWER_APPLIED);
     while (core->inflight.deferred > 0) {
         struct kz_deferred *deferred = kz_inflight_pop_deferred(&core->inflight);
@@ -445,7 +445,7 @@ static void reserve_capacity(const struct kz_core *core, struct proposal *propos
  * 1. The scheduled entries that are due.
  * 2. One `checkpoint`, `barrier` or `version` entry, if one is due.
  * 3. The clients' commands. */
-static void propose_all(struct kz_core *core, const struct kz_gate *gate)
+static void propose_all(struct kz_core *core, const struct kz_write_gate *gate)
 {
     struct proposal proposal = begin(core, kz_timestamps_time(core));
     proposal.lacks_memory = kz_storage_lacks_memory(core);
@@ -454,7 +454,7 @@ static void propose_all(struct kz_core *core, const struct kz_gate *gate)
     uint32_t due_count = kz_scheduled_entries_due(core, proposal.time);
     uint64_t last_due = proposal.last_index + due_count;
     struct kz_entry cluster_entry;
-    bool has_cluster_entry = kz_state_comparison_due(core, &cluster_entry);
+    bool has_cluster_entry = kz_agreement_due(core, &cluster_entry);
     /* begin() reserved space for one entry of the maximum size, in case a `checkpoint`, `barrier`
      * or `version` entry is due. If none is due, give up that space. It would waste memory for as
      * long as the batch stays cached. */
@@ -477,7 +477,7 @@ void kz_proposals_run(struct kz_core *core)
     bool leads = core->phase == KZ_RUNNING && core->role == KZ_LEADER;
     if (core->submit_count == 0 && !leads) return;
 
-    const struct kz_gate gate = kz_gate_of(core);
+    const struct kz_write_gate gate = kz_write_gate_of(core);
     if (gate.code == KZ_ANSWER_APPLIED) {
         propose_all(core, &gate);
         return;

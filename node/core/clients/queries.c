@@ -102,7 +102,7 @@ static bool find(const struct kz_core *core, const struct kz_query *query, size_
         *out_size = kz_item_size_max(KZ_ITEM_MEMBERS, query->version) + 1 +
                     core->members.fields.count * kz_item_size_max(KZ_ITEM_MEMBER, query->version);
     } else {
-        return kz_replies_find(core->machine, query, out_size);
+        return kz_query_answers_find(core->machine, query, out_size);
     }
     return true;
 }
@@ -125,7 +125,7 @@ static void reply(struct kz_core *core, struct kz_link_state *link, uint64_t tag
         switch (query->what) {
         case KZ_QUERY_STATUS: write_status(core, query->version, &writer); break;
         case KZ_QUERY_MEMBERS: write_members(core, query->version, &writer); break;
-        default: kz_replies_write(core->machine, query, &writer); break;
+        default: kz_query_answers_write(core->machine, query, &writer); break;
         }
     }
     kz_message_finish(&answer, tag);
@@ -136,7 +136,7 @@ uint32_t kz_queries_cost(const struct kz_core *core, const struct kz_query *quer
 {
     bool covers_territory = query->what == KZ_QUERY_BULLETINS || query->what == KZ_QUERY_PLACES;
     uint32_t inventory =
-        covers_territory ? kz_machine_inventory(core->machine, query->territory) : 0;
+        covers_territory ? kz_machine_listing_cost(core->machine, query->territory) : 0;
     return 1 + query->count + inventory;
 }
 

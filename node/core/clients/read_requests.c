@@ -50,7 +50,7 @@ static struct kz_read *pop(struct kz_reads *reads, struct kz_read_queue *queue)
 {
     struct kz_read *read = queue->first;
     queue->first = read->next;
-    if (reads->unasked == read) reads->unasked = read->next;
+    if (reads->first_unassigned == read) reads->first_unassigned = read->next;
     if (queue->first == NULL) queue->end = &queue->first;
     reads->count--;
     reads->bytes -= read->size;
@@ -76,7 +76,7 @@ static bool add(struct kz_core *core, struct kz_read_queue *queue, struct kz_lin
         link->pending >= KZ_PENDING_PER_LINK_MAX)
         return false;
     uint64_t timeout_ms = 4 * (uint64_t)core->options.election_timeout_ms + 500;
-    struct kz_read *read = kz_memory_resize(NULL, sizeof(*read) + frame->body_size);
+    struct kz_read *read = kz_alloc_resize(NULL, sizeof(*read) + frame->body_size);
     *read = (struct kz_read){.link = link->number,
                              .tag = frame->tag,
                              .deadline_ms = core->now_ms + timeout_ms,
@@ -85,7 +85,7 @@ static bool add(struct kz_core *core, struct kz_read_queue *queue, struct kz_lin
     if (frame->body_size > 0) memcpy(read->body, frame->body, frame->body_size);
     *queue->end = read;
     queue->end = &read->next;
-    if (reads->unasked == NULL && queue == &reads->waiting) reads->unasked = read;
+    if (reads->first_unassigned == NULL && queue == &reads->waiting) reads->first_unassigned = read;
     reads->count++;
     reads->bytes += read->size;
     link->pending += read->lookups;
@@ -114,8 +114,8 @@ void kz_reads_on_query(struct kz_core *core, struct kz_link_state *link,
 void kz_reads_check_ledger_end(struct kz_core *core, struct kz_link_state *link)
 {
     const struct kz_frame nothing = {.type = KZ_MESSAGE_WATCH, .tag = link->watch.tag};
-    if (!link->watch.is_asked)
-        link->watch.is_asked = add(core, &core->reads.waiting, link, &nothing, 1);
+    if (!link->watch.is_checking_lag)
+        link->watch.is_checking_lag = add(core, &core->reads.waiting, link, &nothing, 1);
 }
 
 /* Completes READ. SUCCEEDED is false if the read timed out or this node lost its leadership.
@@ -131,8 +131,8 @@ static void respond(struct kz_core *core, struct kz_link_state *link, const stru
         kz_queries_refuse(core, link, read->tag, read->body[0], KZ_ANSWER_UNAVAILABLE,
                           KZ_REASON_NO_LEADER);
     } else if (link->watch.tag == read->tag) { /* The watch has not been replaced since. */
-        link->watch.is_asked = false;
-        link->watch.is_sure = succeeded;
+        link->watch.is_checking_lag = false;
+        link->watch.is_node_up_to_date = succeeded;
         core->has_more |= succeeded; /* Request another step, to resume the stream. */
     }
 }
@@ -175,7 +175,7 @@ void kz_reads_on_index(struct kz_core *core, struct kz_peer_pair pair)
      * not used that number yet, the request dates from before a restart, so ignore the response. */
     if (pair.first > core->reads.round) return;
     for (struct kz_read *read = core->reads.waiting.first; read != NULL; read = read->next) {
-        if (read == core->reads.unasked || read->round > pair.first) break;
+        if (read == core->reads.first_unassigned || read->round > pair.first) break;
         if (read->index == 0) read->index = pair.second;
     }
 }
@@ -199,9 +199,9 @@ static void reset_rounds(struct kz_core *core)
         while (reads->waiting.first != NULL)
             complete_first(core, &reads->waiting, false);
     }
-    reads->unasked = reads->waiting.first;
-    while (reads->unasked != NULL && reads->unasked->index != 0)
-        reads->unasked = reads->unasked->next;
+    reads->first_unassigned = reads->waiting.first;
+    while (reads->first_unassigned != NULL && reads->first_unassigned->index != 0)
+        reads->first_unassigned = reads->first_unassigned->next;
     reads->remote_count = 0;
     reads->confirmed = reads->round;
     reads->term = core->term;
@@ -232,9 +232,10 @@ static bool begin_round(struct kz_core *core, uint64_t index)
     struct kz_reads *reads = &core->reads;
     uint64_t round = reads->round + 1;
     bool any = index > 0 && reads->requested_round == round;
-    for (; reads->unasked != NULL; reads->unasked = reads->unasked->next) {
-        reads->unasked->round = round;
-        reads->unasked->index = index;
+    for (; reads->first_unassigned != NULL;
+         reads->first_unassigned = reads->first_unassigned->next) {
+        reads->first_unassigned->round = round;
+        reads->first_unassigned->index = index;
         any = true;
     }
     for (uint32_t i = 0; i < reads->remote_count && index > 0; i++) {

@@ -52,7 +52,7 @@ struct kz_reads {
     struct kz_read_queue waiting; /* The linearizable reads. */
     /* The first read in `waiting` that is not yet assigned to a round of messages, or NULL. A
      * leader uses the round to confirm its leadership, and a follower to ask for the read index. */
-    struct kz_read *unasked;
+    struct kz_read *first_unassigned;
     uint32_t count; /* The number of reads in both queues. */
     size_t bytes;
     /* The sequence number of this node's latest request: on a leader, a round of leadership

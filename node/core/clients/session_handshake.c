@@ -101,7 +101,7 @@ static void refresh_principal(struct kz_core *core, struct kz_link_state *link)
 void kz_sessions_run(struct kz_core *core)
 {
     if (core->phase != KZ_RUNNING) return;
-    bool is_behind = kz_health_is_behind(core);
+    bool is_behind = kz_readiness_is_behind(core);
     bool has_changed =
         is_behind != core->notified_behind || core->notified_members_index != core->members_index;
     core->notified_behind = is_behind;

@@ -170,7 +170,7 @@ static uint32_t serve(struct kz_core *core, struct kz_link_state *link)
         cost += WATCHER_COST + sent;
     }
     if (link->watch.next <= core->applied || link->watch.caught_up) return cost;
-    if (link->watch.has_next && !link->watch.is_sure) {
+    if (link->watch.has_next && !link->watch.is_node_up_to_date) {
         kz_reads_check_ledger_end(core, link);
         return cost;
     }

@@ -21,9 +21,9 @@
 
 /* ---- The write gate ---- */
 
-static struct kz_gate closed(enum kz_reason reason)
+static struct kz_write_gate closed(enum kz_reason reason)
 {
-    return (struct kz_gate){KZ_ANSWER_UNAVAILABLE, reason, 0};
+    return (struct kz_write_gate){KZ_ANSWER_UNAVAILABLE, reason, 0};
 }
 
 static void warn_if_ledger_large(struct kz_core *core, uint64_t last_index)
@@ -38,22 +38,22 @@ static void warn_if_ledger_large(struct kz_core *core, uint64_t last_index)
 
 /* Checks the conditions that block all writes and that every node can see: a full disk, a full
  * ledger, and a leader whose clock is not trusted. */
-static struct kz_gate gate_of_cluster(struct kz_core *core)
+static struct kz_write_gate gate_of_cluster(struct kz_core *core)
 {
     uint64_t full = kz_storage_full_node(core);
-    if (full != 0) return (struct kz_gate){KZ_ANSWER_UNAVAILABLE, KZ_REASON_DISK_FULL, full};
+    if (full != 0) return (struct kz_write_gate){KZ_ANSWER_UNAVAILABLE, KZ_REASON_DISK_FULL, full};
     if (kz_driver_last_index(core->driver) >= core->options.entries_max)
         return closed(KZ_REASON_LEDGER_FULL);
     if (core->clock_trouble != KZ_REASON_NONE) return closed(core->clock_trouble);
-    return (struct kz_gate){.code = KZ_ANSWER_APPLIED};
+    return (struct kz_write_gate){.code = KZ_ANSWER_APPLIED};
 }
 
-struct kz_gate kz_gate_of(struct kz_core *core)
+struct kz_write_gate kz_write_gate_of(struct kz_core *core)
 {
     if (core->stopping) return closed(KZ_REASON_STOPPING);
     if (core->phase != KZ_RUNNING) return closed(KZ_REASON_STARTING);
     if (core->leader == 0) return closed(KZ_REASON_NO_LEADER);
-    if (core->role != KZ_LEADER) return (struct kz_gate){.code = KZ_ANSWER_NOT_LEADER};
+    if (core->role != KZ_LEADER) return (struct kz_write_gate){.code = KZ_ANSWER_NOT_LEADER};
     if (!kz_driver_established(core->driver) || core->applied_term != core->term)
         return closed(KZ_REASON_NO_LEADER); /* No entry of this term is applied yet. */
     /* The ledger's rules may predate checkpoints. The leader then first upgrades them with a
@@ -122,7 +122,7 @@ static void describe_leaderless(struct kz_core *core, struct kz_health *out)
     uint64_t silent[KZ_MEMBERS_MAX];
     unsigned count = 0;
     char elsewhere[KZ_ELSEWHERE_SIZE];
-    kz_members_elsewhere(core, elsewhere);
+    kz_members_address_mismatch(core, elsewhere);
     append_leaderless_since(core, out);
     if (elsewhere[0] != '\0') {
         append_text(out, "%s", elsewhere);
@@ -156,7 +156,8 @@ static void describe_leaderless(struct kz_core *core, struct kz_health *out)
 static uint64_t lateness_ms(struct kz_core *core)
 {
     const struct kz_peer *leader = kz_peers_find(core, core->leader);
-    uint64_t late_ms = leader == NULL ? 0 : kz_round_trip_lateness(&leader->distance, core->now_ms);
+    uint64_t late_ms =
+        leader == NULL ? 0 : kz_round_trip_staleness_ms(&leader->round_trip, core->now_ms);
     return late_ms > KZ_CLOCK_FRESH_MS ? late_ms : 0;
 }
 
@@ -171,7 +172,7 @@ static bool is_lagging(const struct kz_core *core)
     return kz_driver_leader_commit(core->driver) > core->applied + threshold;
 }
 
-bool kz_health_is_behind(struct kz_core *core)
+bool kz_readiness_is_behind(struct kz_core *core)
 {
     return core->role != KZ_LEADER && core->leader != 0 &&
            (is_lagging(core) || lateness_ms(core) > 0);
@@ -190,7 +191,7 @@ static bool is_left_behind(struct kz_core *core, struct kz_health *out)
                     (unsigned long long)core->options.id);
         return true;
     }
-    if (!kz_health_is_behind(core) && kz_core_members(core)->count > 0) return false;
+    if (!kz_readiness_is_behind(core) && kz_core_members(core)->count > 0) return false;
     uint64_t late_ms = lateness_ms(core);
     if (late_ms > 0) {
         append_text(out,
@@ -210,7 +211,7 @@ static bool is_left_behind(struct kz_core *core, struct kz_health *out)
 static bool is_closed(struct kz_core *core, struct kz_health *out)
 {
     char why[KZ_REASON_SIZE_MAX];
-    const struct kz_gate gate = gate_of_cluster(core);
+    const struct kz_write_gate gate = gate_of_cluster(core);
     if (gate.reason != KZ_REASON_NONE) {
         kz_reason_write((uint8_t)gate.reason, gate.node, why);
         append_text(out, "no writes: %s", why);

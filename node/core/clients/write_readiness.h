@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Determines whether this node and its cluster accept writes, and if not, why. kz_gate_of() returns
- * the decision as a response code for clients. kz_core_health() in core.h returns it as text for
- * operators. */
+/* Determines whether this node and its cluster accept writes, and if not, why. kz_write_gate_of()
+ * returns the decision as a response code for clients. kz_core_health() in core.h returns it as
+ * text for operators. */
 #ifndef KZ_CLIENTS_WRITE_READINESS_H
 #define KZ_CLIENTS_WRITE_READINESS_H
 
 #include "node/core/core.h"
 
 /* The "write gate", which is the decision whether an entry may be appended now. */
-struct kz_gate {
+struct kz_write_gate {
     /* KZ_ANSWER_APPLIED if an entry may be appended, or else the code for the client's response. */
     enum kz_answer_code code;
     enum kz_reason reason; /* The reason why no entry may be appended. */
@@ -16,10 +16,10 @@ struct kz_gate {
     uint64_t node;
 };
 
-struct kz_gate kz_gate_of(struct kz_core *core);
+struct kz_write_gate kz_write_gate_of(struct kz_core *core);
 
 /* Returns true if this node lags so far behind the leader that its local state may be stale.
  * Clients that watch or send local queries should then use another node. */
-bool kz_health_is_behind(struct kz_core *core);
+bool kz_readiness_is_behind(struct kz_core *core);
 
 #endif

@@ -55,5 +55,5 @@ bool kz_apply_entry(struct kz_core *core, uint64_t index, uint64_t term,
     core->applied_term = term;
     if (entry->type == KZ_ACTOR) core->actors_index = index;
     if (entry->type == KZ_MEMBERSHIP) kz_members_on_applied(core, index, &entry->membership);
-    return kz_state_comparison_applied(core, index, entry, out_outcome->result);
+    return kz_agreement_applied(core, index, entry, out_outcome->result);
 }

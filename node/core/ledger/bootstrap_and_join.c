@@ -178,7 +178,7 @@ static void hash_members(const struct kz_membership_fields *members, uint8_t out
 
 void kz_bootstrap_list_hash(const struct kz_core *core, uint8_t out[static KZ_ID_SIZE])
 {
-    struct kz_membership_fields list = core->options.first;
+    struct kz_membership_fields list = core->options.initial_members;
     memset(out, 0, KZ_ID_SIZE);
     if (list.count == 0) return;
 
@@ -196,7 +196,7 @@ void kz_bootstrap_list_hash(const struct kz_core *core, uint8_t out[static KZ_ID
  * yet. */
 static bool first_members(struct kz_core *core, struct kz_membership_fields *out)
 {
-    *out = core->options.first;
+    *out = core->options.initial_members;
     memcpy(out->cluster, core->identity.cluster, KZ_ID_SIZE);
     qsort(out->members, out->count, sizeof(out->members[0]), compare_ids);
     for (unsigned i = 0; i < out->count; i++) {
@@ -273,7 +273,8 @@ void kz_bootstrap_send_first_entry(struct kz_core *core, struct kz_peer *peer)
         core->members_index == 1 && kz_member_find(&members->fields, peer->id) != NULL;
     kz_peer_first_entry_encode(&writer, members->record,
                                is_initial_member ? members->record_size : 0);
-    if (kz_peers_send(core, peer->id, frame, kz_writer_size(&writer))) peer->first_due = false;
+    if (kz_peers_send(core, peer->id, frame, kz_writer_size(&writer)))
+        peer->needs_first_entry = false;
 }
 
 void kz_bootstrap_on_first_entry(struct kz_core *core, const struct kz_frame *frame)

@@ -7,9 +7,9 @@
 #include "log/log.h"
 #include "node/core/limits.h"
 
-enum kz_status kz_checkpoint_hashing_run(struct kz_hash_request *request, struct kz_log *log,
-                                         struct kz_tree *tree, const atomic_bool *is_stopping,
-                                         struct kz_hashes *out_hashes, struct kz_error *error)
+enum kz_status kz_checkpoint_roots_compute(struct kz_hash_request *request, struct kz_log *log,
+                                           struct kz_tree *tree, const atomic_bool *is_stopping,
+                                           struct kz_hashes *out_hashes, struct kz_error *error)
 {
     uint8_t leaves[KZ_HASHED_AT_ONCE][KZ_HASH_SIZE];
     struct kz_hashes hashes = {.at = request->at, .queues = request->waiting.count};
@@ -26,7 +26,7 @@ enum kz_status kz_checkpoint_hashing_run(struct kz_hash_request *request, struct
         if (hashes.queues > 0)
             kz_positions_root(request->waiting.queues, hashes.queues, hashes.positions);
     } else {
-        hashes.unread = tree->size + 1;
+        hashes.failed_index = tree->size + 1;
     }
     *out_hashes = hashes;
     kz_waiting_release(&request->waiting, &kz_allocator_system);

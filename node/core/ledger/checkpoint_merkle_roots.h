@@ -19,8 +19,8 @@
  *
  * Errors from reading LOG: KZ_NOT_FOUND, KZ_CORRUPT, KZ_IO, KZ_NO_MEMORY.
  */
-enum kz_status kz_checkpoint_hashing_run(struct kz_hash_request *request, struct kz_log *log,
-                                         struct kz_tree *tree, const atomic_bool *is_stopping,
-                                         struct kz_hashes *out_hashes, struct kz_error *error);
+enum kz_status kz_checkpoint_roots_compute(struct kz_hash_request *request, struct kz_log *log,
+                                           struct kz_tree *tree, const atomic_bool *is_stopping,
+                                           struct kz_hashes *out_hashes, struct kz_error *error);
 
 #endif

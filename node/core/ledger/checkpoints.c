@@ -51,7 +51,7 @@ void kz_checkpoints_cancel_request(struct kz_core *core)
 
 static bool is_in_progress(const struct kz_core *core)
 {
-    return core->checkpoints.point > kz_digests_last(core->comparison.digests);
+    return core->checkpoints.barrier_index > kz_digests_last(core->comparison.digests);
 }
 
 /* Returns true if the checkpoint that began at the last barrier is still incomplete after
@@ -59,7 +59,7 @@ static bool is_in_progress(const struct kz_core *core)
 static bool is_overdue(const struct kz_core *core)
 {
     return is_in_progress(core) &&
-           core->now_ms >= core->checkpoints.point_ms + KZ_CHECKPOINT_TIMEOUT_MS;
+           core->now_ms >= core->checkpoints.barrier_ms + KZ_CHECKPOINT_TIMEOUT_MS;
 }
 
 static void begin_checkpoint(struct kz_core *core)
@@ -69,10 +69,10 @@ static void begin_checkpoint(struct kz_core *core)
         kz_core_log(core, KZ_LEVEL_WARNING,
                     "checkpoint_missing at=%llu hint=\"a new checkpoint has been started; if "
                     "this repeats, look for hash_failed in the nodes' logs\"",
-                    (unsigned long long)checkpoints->point);
-    checkpoints->point = core->applied;
-    checkpoints->point_ms = core->now_ms;
-    checkpoints->unproven_ms = 0;
+                    (unsigned long long)checkpoints->barrier_index);
+    checkpoints->barrier_index = core->applied;
+    checkpoints->barrier_ms = core->now_ms;
+    checkpoints->uncovered_since_ms = 0;
     /* An earlier barrier in this step may already have requested Merkle roots. Only the newest
      * barrier gets a checkpoint, so cancel that request. */
     kz_checkpoints_cancel_request(core);
@@ -93,11 +93,11 @@ void kz_checkpoints_applied(struct kz_core *core, const struct kz_entry *entry)
         checkpoints->signed_fields.count = 0;
         /* Abandon the unfinished checkpoint. A voter that was just added did not compute the hashes
          * for it, and so could not sign it. */
-        checkpoints->point = 0;
+        checkpoints->barrier_index = 0;
     } else if (entry->type == KZ_BARRIER) {
         begin_checkpoint(core);
-    } else if (!kz_type_is_cluster(entry->type) && checkpoints->unproven_ms == 0) {
-        checkpoints->unproven_ms = core->now_ms;
+    } else if (!kz_type_is_cluster(entry->type) && checkpoints->uncovered_since_ms == 0) {
+        checkpoints->uncovered_since_ms = core->now_ms;
     }
 }
 
@@ -111,21 +111,21 @@ static bool is_key_in_ledger(const struct kz_core *core)
            memcmp(self->key, core->options.self.key, KZ_PUBLIC_KEY_SIZE) == 0;
 }
 
-bool kz_checkpoints_want_point(const struct kz_core *core)
+bool kz_checkpoints_is_barrier_due(const struct kz_core *core)
 {
     const struct kz_digests *digests = core->comparison.digests;
-    uint64_t unproven_ms = core->checkpoints.unproven_ms;
+    uint64_t unproven_ms = core->checkpoints.uncovered_since_ms;
     if (!is_key_in_ledger(core)) return false;
-    if (core->checkpoints.point == 0) return true;
+    if (core->checkpoints.barrier_index == 0) return true;
     if (is_in_progress(core)) return is_overdue(core);
     if (unproven_ms != 0 && core->now_ms >= unproven_ms + KZ_CHECKPOINT_DELAY_MS) return true;
-    if (kz_digests_has_moved(digests)) return kz_scheduled_entries_is_idle(core);
+    if (kz_digests_has_uncovered_daily_entry(digests)) return kz_scheduled_entries_is_idle(core);
     return kz_digests_is_due(digests);
 }
 
 /* ---- Hashes ---- */
 
-bool kz_checkpoints_complete(const struct kz_core *core, struct kz_digest_value *hashes)
+bool kz_checkpoints_add_roots(const struct kz_core *core, struct kz_digest_value *hashes)
 {
     const struct kz_hashes *roots = &core->checkpoints.hashes;
     if (hashes->at == 0 || hashes->at != roots->at) return false;
@@ -135,7 +135,7 @@ bool kz_checkpoints_complete(const struct kz_core *core, struct kz_digest_value 
     return true;
 }
 
-void kz_checkpoints_on_unread(struct kz_core *core, uint64_t first)
+void kz_checkpoints_on_hash_failed(struct kz_core *core, uint64_t first)
 {
     const struct kz_pending_load load = {
         .purpose = KZ_LOAD_HASH,
@@ -201,5 +201,5 @@ bool kz_checkpoints_is_signed(const struct kz_core *core, const struct kz_digest
     const struct kz_checkpoint_fields *fields = &core->checkpoints.signed_fields;
     if (fields->count == 0 || fields->at != hashes->at) return false;
     return fields->count == kz_member_voters(kz_core_members(core)) ||
-           core->now_ms >= core->checkpoints.point_ms + KZ_SIGNATURES_MS;
+           core->now_ms >= core->checkpoints.barrier_ms + KZ_SIGNATURES_MS;
 }

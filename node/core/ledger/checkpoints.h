@@ -14,11 +14,11 @@ struct kz_checkpoints {
     /* The index of the newest applied `barrier` entry. The next checkpoint will cover the ledger up
      * to this index. It is 0 until a barrier is applied after the startup replay, and each
      * membership change resets it to 0. */
-    uint64_t point;
-    uint64_t point_ms; /* The time at which this node applied the newest `barrier` entry. */
+    uint64_t barrier_index;
+    uint64_t barrier_ms; /* The time at which this node applied the newest `barrier` entry. */
     /* The time since which an applied entry has been waiting for the next checkpoint to begin, or 0
      * if no entry is waiting. Only clients' commands and scheduled entries count. */
-    uint64_t unproven_ms;
+    uint64_t uncovered_since_ms;
     /* This step's request to the I/O shell to compute the Merkle roots for a checkpoint.
      * `request.at` is 0 if the step makes no such request. */
     struct kz_hash_request request;
@@ -46,10 +46,10 @@ void kz_checkpoints_applied(struct kz_core *core, const struct kz_entry *entry);
 /* Completes a checkpoint's HASHES by filling in two Merkle roots: that of the ledger and that of
  * the queue positions. Returns false, and changes nothing, if the roots for the ledger index
  * `hashes->at` are not available. */
-bool kz_checkpoints_complete(const struct kz_core *core, struct kz_digest_value *hashes);
+bool kz_checkpoints_add_roots(const struct kz_core *core, struct kz_digest_value *hashes);
 /* Handles a failure to hash the entries from FIRST on. It reads them from the disk again through
  * the normal path, which detects corruption and starts a repair. */
-void kz_checkpoints_on_unread(struct kz_core *core, uint64_t first);
+void kz_checkpoints_on_hash_failed(struct kz_core *core, uint64_t first);
 /* Signs a checkpoint's HASHES, on which a majority of the voters must already agree. Returns true
  * if it made a signature. It does not sign in these cases:
  * - This node has already signed a checkpoint for the same or a later index.
@@ -64,6 +64,6 @@ void kz_checkpoints_gather(struct kz_core *core, const struct kz_digest_value *h
  * was applied, a majority is enough. */
 bool kz_checkpoints_is_signed(const struct kz_core *core, const struct kz_digest_value *hashes);
 /* Returns true if this leader should start a new checkpoint now, by appending a `barrier` entry. */
-bool kz_checkpoints_want_point(const struct kz_core *core);
+bool kz_checkpoints_is_barrier_due(const struct kz_core *core);
 
 #endif

@@ -47,7 +47,7 @@
 /* The delay before a halting node exits, so that the messages that it has sent can arrive. */
 #define HALT_DELAY_MS 200
 
-struct kz_digests *kz_state_comparison_digests(const struct kz_core_options *options)
+struct kz_digests *kz_agreement_create_digests(const struct kz_core_options *options)
 {
     return kz_digests_create(options->digest_interval > 0 ? options->digest_interval
                                                           : KZ_DIGEST_INTERVAL);
@@ -106,7 +106,7 @@ static struct kz_digest_value hashes_in_entry(const struct kz_entry *entry,
 static bool verify_hashes(struct kz_core *core)
 {
     struct kz_digest_value own = core->comparison.verified;
-    if (!kz_checkpoints_complete(core, &own)) return true;
+    if (!kz_checkpoints_add_roots(core, &own)) return true;
     if (kz_digest_values_equal(&own, &core->comparison.verified)) return true;
     halt_against(core, &own, &core->comparison.verified);
     return false;
@@ -117,7 +117,7 @@ static bool verify_hashes(struct kz_core *core)
 static bool verify_entry(struct kz_core *core, uint64_t index, const struct kz_entry *entry,
                          const struct kz_digest_fields *claim)
 {
-    struct kz_state_comparison *comparison = &core->comparison;
+    struct kz_agreement *comparison = &core->comparison;
     struct kz_digest_value own;
     comparison->stale = true;
     enum kz_digest_outcome outcome = kz_digests_check(comparison->digests, claim, &own);
@@ -135,11 +135,11 @@ static bool verify_entry(struct kz_core *core, uint64_t index, const struct kz_e
     return verify_hashes(core);
 }
 
-bool kz_state_comparison_applied(struct kz_core *core, uint64_t index, const struct kz_entry *entry,
-                                 enum kz_result result)
+bool kz_agreement_applied(struct kz_core *core, uint64_t index, const struct kz_entry *entry,
+                          enum kz_result result)
 {
     struct kz_digests *digests = core->comparison.digests;
-    const struct kz_digest_fields claim = kz_digests_claim(entry);
+    const struct kz_digest_fields claim = kz_digests_fields_of(entry);
     if (claim.at > 0 && !verify_entry(core, index, entry, &claim)) return false;
     core->comparison.needs_evaluation |=
         entry->type == KZ_MEMBERSHIP; /* The voters may have changed. */
@@ -170,16 +170,16 @@ static const struct kz_digest_value *difference(const struct kz_core *core,
     const struct kz_digest_value *candidates[] = {&core->comparison.own,
                                                   &core->comparison.verified};
     for (int i = 0; i < 2 && peer->reported.at != 0; i++) {
-        if (kz_digest_values_match(&peer->reported, candidates[i]))
+        if (kz_digest_values_have_same_range(&peer->reported, candidates[i]))
             return kz_digest_values_equal(&peer->reported, candidates[i]) ? NULL : candidates[i];
     }
     return NULL;
 }
 
-void kz_state_comparison_on_hashed(struct kz_core *core, const struct kz_hashes *hashes)
+void kz_agreement_on_hashed(struct kz_core *core, const struct kz_hashes *hashes)
 {
-    if (hashes->unread > 0) {
-        kz_checkpoints_on_unread(core, hashes->unread);
+    if (hashes->failed_index > 0) {
+        kz_checkpoints_on_hash_failed(core, hashes->failed_index);
         return;
     }
     core->checkpoints.hashes = *hashes;
@@ -190,8 +190,8 @@ void kz_state_comparison_on_hashed(struct kz_core *core, const struct kz_hashes 
     verify_hashes(core);
 }
 
-void kz_state_comparison_on_report(struct kz_core *core, struct kz_link_state *link,
-                                   struct kz_peer *peer, const struct kz_frame *frame)
+void kz_agreement_on_report(struct kz_core *core, struct kz_link_state *link, struct kz_peer *peer,
+                            const struct kz_frame *frame)
 {
     struct kz_digest_value reported;
     if (kz_peer_digest_report_decode(frame, &reported, peer->signature) != KZ_OK) {
@@ -212,7 +212,7 @@ void kz_state_comparison_on_report(struct kz_core *core, struct kz_link_state *l
 static void report_to(struct kz_core *core, const struct kz_peer *peer)
 {
     static const uint8_t none[KZ_SIGNATURE_SIZE];
-    const struct kz_state_comparison *comparison = &core->comparison;
+    const struct kz_agreement *comparison = &core->comparison;
     if (peer->dialed == NULL || !is_voter(core, peer->id)) return;
 
     uint8_t frame[KZ_PEER_SMALL_SIZE_MAX];
@@ -225,16 +225,16 @@ static void report_to(struct kz_core *core, const struct kz_peer *peer)
         peer->dialed->report_hash = hash;
 }
 
-void kz_state_comparison_run(struct kz_core *core)
+void kz_agreement_run(struct kz_core *core)
 {
-    struct kz_state_comparison *comparison = &core->comparison;
+    struct kz_agreement *comparison = &core->comparison;
     struct kz_digest_value *own = &comparison->own;
     if (comparison->stale) {
         comparison->stale = false;
         comparison->agreed = false;
         comparison->is_signed = false;
         comparison->needs_evaluation =
-            kz_digests_next(comparison->digests, own) && kz_checkpoints_complete(core, own);
+            kz_digests_next(comparison->digests, own) && kz_checkpoints_add_roots(core, own);
         if (!comparison->needs_evaluation) own->at = 0;
     }
     if (own->at == 0 || !is_voter(core, core->options.id)) return;
@@ -265,7 +265,7 @@ static struct digest_tally count_reports(struct kz_core *core)
         const struct kz_digest_value *value = &core->comparison.own;
         if (members->members[i].id != core->options.id) {
             const struct kz_peer *peer = kz_peers_find(core, members->members[i].id);
-            if (peer == NULL || !kz_digest_values_match(&peer->reported, value)) continue;
+            if (peer == NULL || !kz_digest_values_have_same_range(&peer->reported, value)) continue;
             value = &peer->reported;
         }
         tally.values[tally.reported++] = value;
@@ -286,9 +286,9 @@ static const struct kz_digest_value *majority_of(const struct digest_tally *tall
     return NULL;
 }
 
-void kz_state_comparison_evaluate(struct kz_core *core)
+void kz_agreement_evaluate(struct kz_core *core)
 {
-    struct kz_state_comparison *comparison = &core->comparison;
+    struct kz_agreement *comparison = &core->comparison;
     if (!comparison->needs_evaluation) return;
     comparison->needs_evaluation = false;
     if (comparison->own.at == 0 || !is_voter(core, core->options.id)) return;
@@ -329,9 +329,9 @@ static uint32_t common_rules(struct kz_core *core)
     return common;
 }
 
-bool kz_state_comparison_due(struct kz_core *core, struct kz_entry *out_entry)
+bool kz_agreement_due(struct kz_core *core, struct kz_entry *out_entry)
 {
-    const struct kz_state_comparison *comparison = &core->comparison;
+    const struct kz_agreement *comparison = &core->comparison;
     if (comparison->appended_index > core->applied ||
         kz_driver_membership_index(core->driver) > core->applied)
         return false;
@@ -344,7 +344,7 @@ bool kz_state_comparison_due(struct kz_core *core, struct kz_entry *out_entry)
     } else if (rules > kz_machine_rules(core->machine)) {
         entry.type = KZ_VERSION_ENTRY;
         entry.version.rules = rules;
-    } else if (kz_checkpoints_want_point(core)) {
+    } else if (kz_checkpoints_is_barrier_due(core)) {
         entry.type = KZ_BARRIER;
     } else {
         return false;
@@ -353,10 +353,10 @@ bool kz_state_comparison_due(struct kz_core *core, struct kz_entry *out_entry)
     return true;
 }
 
-void kz_state_comparison_metrics(const struct kz_core *core, struct kz_core_metrics *out_metrics)
+void kz_agreement_metrics(const struct kz_core *core, struct kz_core_metrics *out_metrics)
 {
     out_metrics->digest_at = kz_digests_last(core->comparison.digests);
-    out_metrics->digests_due = kz_digests_points(core->comparison.digests);
+    out_metrics->digests_due = kz_digests_pending_count(core->comparison.digests);
     for (uint32_t i = 0; i < core->peer_count; i++)
         out_metrics->digest_differs += difference(core, &core->peers[i]) != NULL;
     out_metrics->rules = kz_machine_rules(core->machine);

@@ -11,7 +11,7 @@
 struct kz_link_state;
 struct kz_peer;
 
-struct kz_state_comparison {
+struct kz_agreement {
     struct kz_digests *digests;
     /* This node's hashes of its state and ledger for the next checkpoint. `own.at` is the ledger
      * index that they cover, or 0 if the hashes are not available. */
@@ -33,26 +33,26 @@ struct kz_state_comparison {
 
 /* Returns a new tracker of state hashes (log/state_digest_tracker.h) for a node that has not
  * applied any entry. */
-struct kz_digests *kz_state_comparison_digests(const struct kz_core_options *options);
+struct kz_digests *kz_agreement_create_digests(const struct kz_core_options *options);
 /* Adds the RESULT of ENTRY, which was just applied at INDEX, to this node's hashes for the next
  * checkpoint. If ENTRY is itself a `checkpoint` or `digest`, the function first compares the hashes
  * in ENTRY with this node's. If they differ, it halts the node and returns false. */
-bool kz_state_comparison_applied(struct kz_core *core, uint64_t index, const struct kz_entry *entry,
-                                 enum kz_result result);
+bool kz_agreement_applied(struct kz_core *core, uint64_t index, const struct kz_entry *entry,
+                          enum kz_result result);
 /* Receives the Merkle roots that the I/O shell has computed for a checkpoint. If HASHES reports a
  * read error instead, the affected entries are read again to locate the corruption. */
-void kz_state_comparison_on_hashed(struct kz_core *core, const struct kz_hashes *hashes);
-void kz_state_comparison_on_report(struct kz_core *core, struct kz_link_state *link,
-                                   struct kz_peer *peer, const struct kz_frame *frame);
+void kz_agreement_on_hashed(struct kz_core *core, const struct kz_hashes *hashes);
+void kz_agreement_on_report(struct kz_core *core, struct kz_link_state *link, struct kz_peer *peer,
+                            const struct kz_frame *frame);
 /* Compares the state hashes that the voters have reported, and halts this node if its own differ
  * from the majority's. A step calls this before it sends any response. */
-void kz_state_comparison_evaluate(struct kz_core *core);
+void kz_agreement_evaluate(struct kz_core *core);
 /* Fills in the `checkpoint`, `barrier` or `version` entry that this leader should append now.
  * Returns false if none is due. */
-bool kz_state_comparison_due(struct kz_core *core, struct kz_entry *out_entry);
+bool kz_agreement_due(struct kz_core *core, struct kz_entry *out_entry);
 /* Updates this node's hashes for the next checkpoint, signs them once a majority agrees, and
  * reports any change to the other voters. */
-void kz_state_comparison_run(struct kz_core *core);
-void kz_state_comparison_metrics(const struct kz_core *core, struct kz_core_metrics *out_metrics);
+void kz_agreement_run(struct kz_core *core);
+void kz_agreement_metrics(const struct kz_core *core, struct kz_core_metrics *out_metrics);
 
 #endif

@@ -24,7 +24,7 @@ uint32_t kz_scheduled_entries_due(struct kz_core *core, int64_t time)
     if (!schedule->may_be_due && time < schedule->next_due) return 0;
 
     if (schedule->entries == NULL)
-        schedule->entries = kz_memory_resize(NULL, DUE_MAX * sizeof(schedule->entries[0]));
+        schedule->entries = kz_alloc_resize(NULL, DUE_MAX * sizeof(schedule->entries[0]));
     uint32_t due = kz_machine_due(core->machine, time, schedule->entries, DUE_MAX);
     schedule->may_be_due = due > 0;
     schedule->accepted = false;

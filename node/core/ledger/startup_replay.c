@@ -47,8 +47,8 @@ static void load_next(struct kz_core *core)
 
 static void keep_tail(struct kz_startup_replay *replay, struct kz_batch *batch)
 {
-    replay->tail = kz_memory_reserve(replay->tail, replay->tail_count, &replay->tail_capacity,
-                                     sizeof(struct kz_batch *));
+    replay->tail = kz_alloc_reserve(replay->tail, replay->tail_count, &replay->tail_capacity,
+                                    sizeof(struct kz_batch *));
     replay->tail[replay->tail_count++] = kz_batch_retain(batch);
 }
 
@@ -139,7 +139,7 @@ static bool have_peers_responded(struct kz_core *core)
     for (unsigned i = 0; i < members->count; i++) {
         if (members->members[i].id == core->options.id) continue;
         const struct kz_peer *peer = kz_peers_find(core, members->members[i].id);
-        if (peer == NULL || !(peer->has_answered || peer->reports_rollback)) return false;
+        if (peer == NULL || !(peer->has_accepted_hello || peer->reports_rollback)) return false;
     }
     return true;
 }

@@ -129,8 +129,8 @@ enum kz_status kz_core_image_open(void *area, size_t size, const struct kz_core_
                                   const struct kz_batch *entry, struct kz_core_image **out_image,
                                   struct kz_error *error)
 {
-    struct kz_core_image *image = kz_memory_resize(NULL, sizeof(*image));
-    *image = (struct kz_core_image){.digests = kz_state_comparison_digests(options), .size = size};
+    struct kz_core_image *image = kz_alloc_resize(NULL, sizeof(*image));
+    *image = (struct kz_core_image){.digests = kz_agreement_create_digests(options), .size = size};
     enum kz_status status = read_image(image, area, options, entry, error);
     if (status == KZ_OK)
         *out_image = image;

@@ -23,7 +23,7 @@
 
 void kz_storage_init(struct kz_core *core, uint64_t applied)
 {
-    core->results.ring = kz_memory_resize(NULL, RESULTS_RING);
+    core->results.ring = kz_alloc_resize(NULL, RESULTS_RING);
     memset(core->results.ring, KZ_RESULT_NONE, RESULTS_RING);
     core->results.requested = applied;
     core->results.stored = applied;
@@ -50,10 +50,10 @@ void kz_storage_write(struct kz_core *core, uint64_t drop_from, struct kz_batch 
 {
     struct kz_storage *storage = &core->storage;
     storage->write_requests =
-        kz_memory_reserve(storage->write_requests, storage->write_request_count,
-                          &storage->write_request_capacity, sizeof(storage->write_requests[0]));
-    storage->writes = kz_memory_reserve(storage->writes, storage->write_count,
-                                        &storage->write_capacity, sizeof(storage->writes[0]));
+        kz_alloc_reserve(storage->write_requests, storage->write_request_count,
+                         &storage->write_request_capacity, sizeof(storage->write_requests[0]));
+    storage->writes = kz_alloc_reserve(storage->writes, storage->write_count,
+                                       &storage->write_capacity, sizeof(storage->writes[0]));
     if (batch != NULL) kz_batch_retain(batch);
     uint64_t ticket = ++storage->last_ticket;
     storage->write_requests[storage->write_request_count++] =
@@ -237,7 +237,7 @@ void kz_storage_flush(struct kz_core *core, bool immediately)
     uint64_t first = results->requested + 1;
     request->result_first = first;
     request->result_count = (uint32_t)count;
-    request->results = kz_memory_resize(NULL, count);
+    request->results = kz_alloc_resize(NULL, count);
     for (uint64_t i = 0; i < count; i++)
         request->results[i] = results->ring[(first + i) % RESULTS_RING];
     storage->writes[storage->write_count - 1].results_end = core->applied + 1;

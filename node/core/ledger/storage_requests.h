@@ -42,9 +42,9 @@ struct kz_pending_load {
     struct kz_peer_fetch fetch; /* For KZ_LOAD_PEER, the peer's request. */
     /* The index of the corrupted entry at which this disk read last failed, or 0 if the read has
      * not met any corruption. */
-    uint64_t fault;
+    uint64_t corrupted_index;
     /* The number of times in a row that this disk read has failed at the same corrupted entry. */
-    uint32_t times;
+    uint32_t failure_count;
     bool waits; /* True while this disk read waits for a corrupted entry to be repaired. */
 };
 

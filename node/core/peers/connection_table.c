@@ -43,9 +43,9 @@ void kz_links_finish(struct kz_links *links)
 struct kz_link_state *kz_links_add(struct kz_links *links, kz_link number, enum kz_link_kind kind)
 {
     KZ_ASSERT(kz_links_find(links, number) == NULL);
-    links->all = kz_memory_reserve(links->all, links->count, &links->capacity,
-                                   sizeof(struct kz_link_state *));
-    struct kz_link_state *link = kz_memory_resize(NULL, sizeof(*link));
+    links->all = kz_alloc_reserve(links->all, links->count, &links->capacity,
+                                  sizeof(struct kz_link_state *));
+    struct kz_link_state *link = kz_alloc_resize(NULL, sizeof(*link));
     *link = (struct kz_link_state){.number = number, .kind = kind, .slot = links->count};
     links->all[links->count++] = link;
     kz_index_add(&links->slots, hash_of(number), link->slot);
@@ -87,8 +87,8 @@ void kz_links_watch(struct kz_links *links, struct kz_link_state *link, uint64_t
     uint32_t place = link->watch.slot;
     if (link->watch.next == 0) {
         links->watching =
-            kz_memory_reserve(links->watching, links->watchers, &links->watching_capacity,
-                              sizeof(struct kz_link_state *));
+            kz_alloc_reserve(links->watching, links->watchers, &links->watching_capacity,
+                             sizeof(struct kz_link_state *));
         place = links->watchers++;
         links->watching[place] = link;
     }
@@ -102,7 +102,7 @@ struct kz_writer kz_links_writer(struct kz_link_state *link, size_t size_max)
     if (link->capacity - link->size < size_max) {
         size_t capacity = link->capacity * 2 + BUFFER_SIZE_MIN;
         if (capacity < link->size + size_max) capacity = link->size + size_max;
-        link->bytes = kz_memory_resize(link->bytes, capacity);
+        link->bytes = kz_alloc_resize(link->bytes, capacity);
         link->capacity = capacity;
     }
     return kz_writer_init(link->bytes + link->size, size_max);
@@ -117,16 +117,16 @@ void kz_links_written(struct kz_links *links, struct kz_link_state *link,
     link->report_drained = link->unread >= KZ_CLIENT_QUEUE_HIGH;
     if (link->dirty > 0) return;
 
-    links->dirty = kz_memory_reserve(links->dirty, links->dirty_count, &links->dirty_capacity,
-                                     sizeof(struct kz_link_state *));
+    links->dirty = kz_alloc_reserve(links->dirty, links->dirty_count, &links->dirty_capacity,
+                                    sizeof(struct kz_link_state *));
     links->dirty[links->dirty_count++] = link;
     link->dirty = links->dirty_count;
 }
 
 static void move_to_outgoing(struct kz_links *links, struct kz_link_state *link)
 {
-    links->outgoing = kz_memory_reserve(links->outgoing, links->outgoing_count,
-                                        &links->outgoing_capacity, sizeof(links->outgoing[0]));
+    links->outgoing = kz_alloc_reserve(links->outgoing, links->outgoing_count,
+                                       &links->outgoing_capacity, sizeof(links->outgoing[0]));
     links->outgoing[links->outgoing_count++] =
         (struct kz_outgoing){link->number, link->bytes, link->size, link->report_drained};
     link->bytes = NULL;
@@ -137,8 +137,8 @@ static void move_to_outgoing(struct kz_links *links, struct kz_link_state *link)
 
 void kz_links_close(struct kz_links *links, struct kz_link_state *link)
 {
-    links->closes = kz_memory_reserve(links->closes, links->close_count, &links->close_capacity,
-                                      sizeof(links->closes[0]));
+    links->closes = kz_alloc_reserve(links->closes, links->close_count, &links->close_capacity,
+                                     sizeof(links->closes[0]));
     links->closes[links->close_count++] = link->number;
     if (link->dirty > 0) move_to_outgoing(links, link);
     kz_links_remove(links, link);

@@ -36,11 +36,11 @@ struct kz_watch {
     /* True while this node is asking the leader for the commit index, to find out whether it is
      * lagging. It asks when the watching client claims to have an entry that this node lacks (see
      * clients/read_requests.h). */
-    bool is_asked;
+    bool is_checking_lag;
     /* True once this node has obtained the leader's commit index and applied all entries up to it.
      * The node then has every entry that a client could have seen. If the watching client has an
      * entry that is still missing here, the cluster lost that entry in a rollback. */
-    bool is_sure;
+    bool is_node_up_to_date;
 };
 
 /* The identity and rights of an authenticated client. They are derived from all actors (the
@@ -92,7 +92,7 @@ struct kz_link_state {
     uint32_t dirty;
     /* The sequence number of the last message on a link between nodes. Messages are numbered from
      * 1, and the receiver refuses the link if a number is skipped or repeated. */
-    uint64_t numbered;
+    uint64_t last_sequence;
     /* The hash of the last hello sent on this link, which avoids sending the same one again. */
     uint64_t hello_hash;
     /* The hash of the last message on this link that reported this node's checkpoint hashes. It is

@@ -38,8 +38,9 @@ static bool is_foreign(const struct kz_core *core, const struct kz_membership_fi
 
 const uint8_t *kz_pins_key(const struct kz_core *core, uint64_t id)
 {
-    const struct kz_membership_fields *const known[] = {
-        kz_core_members(core), &core->members.fields, &core->dialed.fields, &core->options.first};
+    const struct kz_membership_fields *const known[] = {kz_core_members(core),
+                                                        &core->members.fields, &core->dialed.fields,
+                                                        &core->options.initial_members};
     for (size_t i = 0; i < sizeof(known) / sizeof(known[0]); i++) {
         const struct kz_member *member = kz_member_find(known[i], id);
         if (member == NULL || id == core->candidate || is_foreign(core, known[i])) continue;

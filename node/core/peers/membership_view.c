@@ -131,7 +131,7 @@ uint64_t kz_members_next_id(const struct kz_core *core)
 {
     uint64_t id_max = core->id_max > core->options.id ? core->id_max : core->options.id;
     raise_to_members(&id_max, kz_core_members(core));
-    raise_to_members(&id_max, &core->options.first);
+    raise_to_members(&id_max, &core->options.initial_members);
     for (unsigned i = 0; i < core->identity.peer_count; i++) {
         if (core->identity.peers[i].id > id_max) id_max = core->identity.peers[i].id;
     }
@@ -153,7 +153,7 @@ struct kz_members_hint kz_members_own_hint(const struct kz_core *core)
     return kz_members_hint(core, core->options.id, self->peer, self->client);
 }
 
-void kz_members_elsewhere(const struct kz_core *core, char out[static KZ_ELSEWHERE_SIZE])
+void kz_members_address_mismatch(const struct kz_core *core, char out[static KZ_ELSEWHERE_SIZE])
 {
     const struct kz_member *own = &core->options.self;
     const struct kz_member *known = kz_member_find(kz_core_members(core), core->options.id);

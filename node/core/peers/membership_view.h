@@ -70,6 +70,6 @@ struct kz_members_hint kz_members_own_hint(const struct kz_core *core);
 
 /* If the ledger lists other addresses for this node than those that it listens on, writes a message
  * with the correcting command to OUT. Otherwise OUT becomes the empty string. */
-void kz_members_elsewhere(const struct kz_core *core, char out[static KZ_ELSEWHERE_SIZE]);
+void kz_members_address_mismatch(const struct kz_core *core, char out[static KZ_ELSEWHERE_SIZE]);
 
 #endif

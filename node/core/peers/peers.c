@@ -51,7 +51,7 @@ void kz_peers_on_dialed(struct kz_core *core, struct kz_link_state *link, uint64
     link->peer = id;
     peer->dialed = link;
     peer->clock_asked_ms = 0;
-    peer->first_due = peer->state.empty;
+    peer->needs_first_entry = peer->state.empty;
 }
 
 void kz_peers_on_closed(struct kz_core *core, struct kz_link_state *link)
@@ -117,7 +117,7 @@ bool kz_peers_send(struct kz_core *core, uint64_t id, const uint8_t *frame, size
 
     struct kz_writer writer = kz_links_writer(peer->dialed, size);
     kz_write_bytes(&writer, frame, size);
-    kz_frame_retag(writer.first, ++peer->dialed->numbered);
+    kz_frame_retag(writer.first, ++peer->dialed->last_sequence);
     kz_links_written(&core->links, peer->dialed, &writer);
     return true;
 }

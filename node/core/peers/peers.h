@@ -26,9 +26,9 @@ struct kz_peer {
     struct kz_peer_state state; /* The state that the peer reported in its last hello. */
     /* True if the peer's ledger is empty, and this node has yet to send it entry 1 of the
      * ledger. */
-    bool first_due;
+    bool needs_first_entry;
     /* True if the peer has accepted a hello from this node since this node started. */
-    bool has_answered;
+    bool has_accepted_hello;
     /* True if the node at the peer's address presented a different key than the one that is
      * expected for this id. */
     bool has_other_key;
@@ -46,7 +46,7 @@ struct kz_peer {
      * the current link. */
     uint64_t clock_asked_ms;
     /* The round-trip times to the peer, measured with the periodic requests for its clock. */
-    struct kz_round_trip distance;
+    struct kz_round_trip round_trip;
     /* The hashes of its ledger and state that the peer last reported on the current link, for use
      * in a checkpoint. `reported.at` is the ledger index that they describe, or 0 if there was no
      * report. */

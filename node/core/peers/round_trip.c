@@ -19,15 +19,15 @@
 
 static void stop_waiting(struct kz_round_trip *round_trip)
 {
-    round_trip->is_asked = false;
+    round_trip->is_timing = false;
     round_trip->waited_ms = 0;
 }
 
 void kz_round_trip_asked(struct kz_round_trip *round_trip, uint64_t now_ms, bool is_first)
 {
     if (is_first) stop_waiting(round_trip);
-    if (round_trip->is_asked) return;
-    round_trip->is_asked = true;
+    if (round_trip->is_timing) return;
+    round_trip->is_timing = true;
     round_trip->asked_ms = now_ms;
 }
 
@@ -42,7 +42,7 @@ void kz_round_trip_answered(struct kz_round_trip *round_trip, uint64_t sent_ms, 
 {
     if (sent_ms > now_ms) return;
     if (sent_ms > round_trip->answered_ms) round_trip->answered_ms = sent_ms;
-    if (!round_trip->is_asked || sent_ms != round_trip->asked_ms) return;
+    if (!round_trip->is_timing || sent_ms != round_trip->asked_ms) return;
 
     uint64_t trip_ms = now_ms - sent_ms;
     if (trip_ms == 0) trip_ms = 1;
@@ -55,18 +55,18 @@ void kz_round_trip_answered(struct kz_round_trip *round_trip, uint64_t sent_ms, 
                                                                : KZ_ROUND_TRIP_SAMPLES;
     memcpy(sorted, round_trip->trips_ms, sizeof(sorted));
     qsort(sorted, count, sizeof(sorted[0]), compare_trips);
-    round_trip->usual_ms = sorted[count / 2];
+    round_trip->median_ms = sorted[count / 2];
     round_trip->longest_ms = sorted[count > 2 ? count - 2 : count - 1];
 }
 
 void kz_round_trip_on_message(struct kz_round_trip *round_trip, uint64_t now_ms)
 {
-    if (!round_trip->is_asked) return;
+    if (!round_trip->is_timing) return;
     uint64_t waited_ms = now_ms - round_trip->asked_ms;
     round_trip->waited_ms = waited_ms < UINT32_MAX ? (uint32_t)waited_ms : UINT32_MAX;
 }
 
-uint64_t kz_round_trip_lateness(const struct kz_round_trip *round_trip, uint64_t now_ms)
+uint64_t kz_round_trip_staleness_ms(const struct kz_round_trip *round_trip, uint64_t now_ms)
 {
     return round_trip->count > 0 ? now_ms - round_trip->answered_ms : 0;
 }
@@ -74,10 +74,10 @@ uint64_t kz_round_trip_lateness(const struct kz_round_trip *round_trip, uint64_t
 uint32_t kz_round_trip_to(const struct kz_core *core, uint64_t id)
 {
     for (uint32_t i = 0; i < core->peer_count; i++) {
-        const struct kz_round_trip *round_trip = &core->peers[i].distance;
+        const struct kz_round_trip *round_trip = &core->peers[i].round_trip;
         if (core->peers[i].id != id) continue;
-        return round_trip->waited_ms > round_trip->usual_ms ? round_trip->waited_ms
-                                                            : round_trip->usual_ms;
+        return round_trip->waited_ms > round_trip->median_ms ? round_trip->waited_ms
+                                                             : round_trip->median_ms;
     }
     return 0;
 }
@@ -88,7 +88,7 @@ uint32_t kz_round_trip_to(const struct kz_core *core, uint64_t id)
 static uint32_t pessimistic_trip_ms(const struct kz_peer *peer)
 {
     if (peer == NULL) return 0;
-    const struct kz_round_trip *round_trip = &peer->distance;
+    const struct kz_round_trip *round_trip = &peer->round_trip;
     return round_trip->waited_ms > round_trip->longest_ms ? round_trip->waited_ms
                                                           : round_trip->longest_ms;
 }
@@ -129,7 +129,7 @@ void kz_round_trip_update_raft(struct kz_core *core)
 
 static void warn_if_congested(struct kz_core *core, struct kz_peer *peer)
 {
-    struct kz_round_trip *round_trip = &peer->distance;
+    struct kz_round_trip *round_trip = &peer->round_trip;
     uint32_t now_ms = round_trip->waited_ms;
     if (round_trip->count > 0) {
         uint32_t last_ms = round_trip->trips_ms[(round_trip->count - 1) % KZ_ROUND_TRIP_SAMPLES];
@@ -149,7 +149,7 @@ static void warn_if_voter_far(struct kz_core *core)
 {
     const struct kz_peer *last = slowest_needed_voter(core);
     uint32_t least_ms = core->options.election_timeout_ms;
-    uint32_t needed_ms = last != NULL ? KZ_ELECTION_TRIPS * last->distance.usual_ms : 0;
+    uint32_t needed_ms = last != NULL ? KZ_ELECTION_TRIPS * last->round_trip.median_ms : 0;
     if (core->role != KZ_LEADER) core->is_far_voter_logged = false;
     if (core->role != KZ_LEADER || core->is_far_voter_logged || needed_ms <= least_ms) return;
     core->is_far_voter_logged = true;
@@ -157,8 +157,9 @@ static void warn_if_voter_far(struct kz_core *core)
                 "voter_far peer=%llu round_trip_ms=%u hint=\"if the leader is lost, the others "
                 "need the vote of node %llu, and writes stop for about %u.%u s. With more "
                 "voters near each other, this takes less than 1 s\"",
-                (unsigned long long)last->id, last->distance.usual_ms, (unsigned long long)last->id,
-                (2 * least_ms + needed_ms) / 1000, (2 * least_ms + needed_ms) / 100 % 10);
+                (unsigned long long)last->id, last->round_trip.median_ms,
+                (unsigned long long)last->id, (2 * least_ms + needed_ms) / 1000,
+                (2 * least_ms + needed_ms) / 100 % 10);
 }
 
 void kz_round_trip_evaluate(struct kz_core *core, struct kz_peer *peer)

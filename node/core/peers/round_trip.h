@@ -6,7 +6,7 @@
  * Invariants:
  * 1. A single late response does not change the estimates. Its cause may be a short pause of one of
  *    the two nodes, and not a slow link.
- * 2. When the round-trip time changes, `usual_ms` follows after at most five responses. When it
+ * 2. When the round-trip time changes, `median_ms` follows after at most five responses. When it
  *    increases, `longest_ms` follows after two responses.
  * 3. The estimate does not grow while a peer sends nothing at all. Such a peer may have failed, so
  *    the wait says nothing about the speed of the link.
@@ -27,9 +27,9 @@ struct kz_round_trip {
     uint32_t trips_ms[KZ_ROUND_TRIP_SAMPLES];
     uint64_t count;       /* The total number of round trips measured. */
     uint64_t answered_ms; /* The send time of the latest request that the peer has answered. */
-    uint32_t usual_ms;    /* The median of the samples, or 0 if there are none. */
+    uint32_t median_ms;   /* The median of the samples, or 0 if there are none. */
     uint32_t longest_ms;  /* The longest sample, ignoring one outlier. */
-    bool is_asked;        /* True while a request is being timed and has no response yet. */
+    bool is_timing;       /* True while a request is being timed and has no response yet. */
     uint64_t asked_ms;    /* The time at which the timed request was sent. */
     /* A lower bound on the round-trip time of the request that is being timed, or 0 if there is no
      * such request. It is the time from sending the request to the latest message of any kind from
@@ -58,7 +58,7 @@ void kz_round_trip_on_message(struct kz_round_trip *round_trip, uint64_t now_ms)
  * The result is the time since this node sent the latest request that the peer has answered.
  * Messages arrive in order, so everything that the peer sent before that request has arrived.
  */
-uint64_t kz_round_trip_lateness(const struct kz_round_trip *round_trip, uint64_t now_ms);
+uint64_t kz_round_trip_staleness_ms(const struct kz_round_trip *round_trip, uint64_t now_ms);
 
 /* Returns the median round-trip time to node ID in milliseconds, which is at least 1. Returns 0 if
  * ID is this node or was not measured yet. An unreachable node keeps its last known value.

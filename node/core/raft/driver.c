@@ -176,7 +176,7 @@ uint64_t kz_driver_leader_commit(const struct kz_driver *driver)
 
 bool kz_driver_established(const struct kz_driver *driver)
 {
-    return driver->own_first != 0 && driver->commit >= driver->own_first;
+    return driver->term_first_index != 0 && driver->commit >= driver->term_first_index;
 }
 
 uint64_t kz_driver_deadline(const struct kz_driver *driver)

@@ -53,8 +53,8 @@ struct kz_driver {
     uint64_t led_term;
     /* The index of the first entry that this node appended as the current leader, or 0 if it has
      * appended none yet. */
-    uint64_t own_first;
-    uint64_t refused; /* The id of a leader that sent an invalid entry, or 0 if none did. */
+    uint64_t term_first_index;
+    uint64_t refused_leader; /* The id of a leader that sent an invalid entry, or 0 if none did. */
     /* Until this time, this node rejects the leader that sent the invalid entry. */
     uint64_t refused_until;
     /* The id of the last leader whose log conflicted with an entry that is committed here, or 0. */
@@ -134,12 +134,12 @@ void kz_feed_append(struct kz_driver *driver, const struct raft_message *message
 
 /* Returns the index at which the term of entry INDEX begins in the log, or 0 if there is no entry
  * INDEX. */
-uint64_t kz_trail_run_start(const struct raft *raft, uint64_t index);
+uint64_t kz_term_history_run_start(const struct raft *raft, uint64_t index);
 
 /* Tells libraft the term of every entry up to LAST_INDEX. RUNS gives these terms as ranges of
  * entries with the same term. libraft can send a follower only entries whose terms it knows, and
  * would otherwise try to send a snapshot. Call this once, directly after the RAFT_START event. */
-void kz_trail_extend(struct raft *raft, const struct kz_term_run *runs, uint32_t run_count,
-                     uint64_t last_index);
+void kz_term_history_extend(struct raft *raft, const struct kz_term_run *runs, uint32_t run_count,
+                            uint64_t last_index);
 
 #endif

@@ -155,7 +155,7 @@ static enum kz_status receive_append(struct kz_driver *driver, struct raft_messa
         step_message(driver, message, batch);
         return KZ_OK;
     }
-    driver->refused = message->server_id;
+    driver->refused_leader = message->server_id;
     driver->refused_until = driver->now + REFUSED_ELECTIONS * (uint64_t)driver->election_timeout_ms;
     return status;
 }
@@ -235,7 +235,8 @@ static bool accepts_vote_result(struct kz_driver *driver,
  * become one. */
 static bool is_refused(const struct kz_driver *driver, const struct raft_message *message)
 {
-    if (message->server_id != driver->refused || driver->now >= driver->refused_until) return false;
+    if (message->server_id != driver->refused_leader || driver->now >= driver->refused_until)
+        return false;
     return message->type == RAFT_APPEND_ENTRIES || message->type == RAFT_REQUEST_VOTE ||
            message->type == RAFT_TIMEOUT_NOW;
 }

@@ -20,7 +20,7 @@
 static void *heap_realloc(void *data, void *memory, size_t size)
 {
     (void)data;
-    return kz_memory_resize(memory, size > 0 ? size : 1);
+    return kz_alloc_resize(memory, size > 0 ? size : 1);
 }
 
 static void *heap_malloc(void *data, size_t size)
@@ -52,12 +52,12 @@ struct kz_driver *kz_driver_create(const struct kz_driver_options *options)
         .malloc = heap_malloc, .free = heap_free, .calloc = heap_calloc, .realloc = heap_realloc};
     raft_heap_set(&heap);
 
-    struct kz_driver *driver = kz_memory_resize(NULL, sizeof *driver);
+    struct kz_driver *driver = kz_alloc_resize(NULL, sizeof *driver);
     *driver = (struct kz_driver){
         .sink = options->sink,
         .election_timeout_ms = options->election_timeout_ms,
         .cache.bytes_max = options->cache_bytes,
-        .frame = kz_memory_resize(NULL, KZ_PEER_FRAME_SIZE_MAX),
+        .frame = kz_alloc_resize(NULL, KZ_PEER_FRAME_SIZE_MAX),
     };
 
     int failed = raft_init(&driver->raft, NULL, NULL, options->id, "");
@@ -112,7 +112,7 @@ static struct raft_entry *make_entries(const struct kz_driver_start *start, uint
 {
     if (count == 0) return NULL;
 
-    struct raft_entry *entries = kz_memory_resize(NULL, count * sizeof *entries);
+    struct raft_entry *entries = kz_alloc_resize(NULL, count * sizeof *entries);
     struct raft_entry *next = entries;
     for (uint32_t i = 0; i < start->tail_count; i++) {
         for (uint32_t j = 0; j < start->tail[i]->count; j++)
@@ -149,7 +149,7 @@ static void start_libraft(struct kz_driver *driver, const struct kz_driver_start
     for (uint64_t i = 0; i < count; i++)
         raft_free(entries[i].buf.base);
     free(entries);
-    kz_trail_extend(&driver->raft, start->runs, start->run_count, start->last_index);
+    kz_term_history_extend(&driver->raft, start->runs, start->run_count, start->last_index);
 }
 
 enum kz_status kz_driver_start(struct kz_driver *driver, uint64_t now,

@@ -36,7 +36,7 @@ static void attach_entries(struct kz_driver *driver, struct raft_event *event,
 {
     if (batch->count > driver->entries_max) {
         driver->entries =
-            kz_memory_resize(driver->entries, batch->count * sizeof(struct raft_entry));
+            kz_alloc_resize(driver->entries, batch->count * sizeof(struct raft_entry));
         driver->entries_max = batch->count;
     }
     for (uint32_t i = 0; i < batch->count; i++) {
@@ -74,11 +74,13 @@ static void write_batch(struct kz_driver *driver, struct kz_batch *batch)
  * clock. */
 static struct kz_batch *make_barrier(struct kz_driver *driver)
 {
-    driver->own_first = kz_tail_cache_end(&driver->cache);
+    driver->term_first_index = kz_tail_cache_end(&driver->cache);
     struct kz_entry entry = {.type = KZ_BARRIER,
-                             .time = kz_tail_cache_time(&driver->cache, driver->own_first - 1)};
+                             .time =
+                                 kz_tail_cache_time(&driver->cache, driver->term_first_index - 1)};
     uint32_t size = KZ_RECORD_HEADER_SIZE;
-    struct kz_batch *batch = kz_batch_create(driver->own_first, 1, KZ_ENTRY_PREFIX_SIZE + size);
+    struct kz_batch *batch =
+        kz_batch_create(driver->term_first_index, 1, KZ_ENTRY_PREFIX_SIZE + size);
     size_t encoded = kz_record_encode(&entry, kz_batch_add(batch, driver->led_term, size), size);
     KZ_ASSERT(encoded == size);
     return batch;
@@ -121,7 +123,7 @@ static void lower_retry_index(struct kz_driver *driver, struct raft_append_entri
 {
     if (result->rejected == 0) return;
 
-    uint64_t run_start = kz_trail_run_start(&driver->raft, result->rejected);
+    uint64_t run_start = kz_term_history_run_start(&driver->raft, result->rejected);
     uint64_t hint = run_start != 0 ? run_start - 1 : result->last_log_index;
     uint64_t lowest = driver->commit;
     if (raft_state(&driver->raft) == RAFT_FOLLOWER && driver->raft.follower_state.match > lowest) {
@@ -195,7 +197,7 @@ static void track_leadership(struct kz_driver *driver)
     if (term == driver->led_term) return;
 
     driver->led_term = term;
-    driver->own_first = 0;
+    driver->term_first_index = 0;
     if (leads) kz_feeds_reset(driver);
 }
 
@@ -252,7 +254,7 @@ static void commit_memberships(struct kz_driver *driver)
  * in which libraft does not: when all existing entries are known to be committed. */
 static void append_barrier(struct kz_driver *driver)
 {
-    if (driver->led_term == 0 || driver->own_first != 0) return;
+    if (driver->led_term == 0 || driver->term_first_index != 0) return;
 
     struct kz_batch *barrier = make_barrier(driver);
     struct raft_event event = {.type = RAFT_SUBMIT};

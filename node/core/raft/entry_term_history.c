@@ -40,13 +40,13 @@ uint64_t kz_driver_term_at(const struct kz_driver *driver, uint64_t index)
     return run_of(&driver->raft.trail, index).term;
 }
 
-uint64_t kz_trail_run_start(const struct raft *raft, uint64_t index)
+uint64_t kz_term_history_run_start(const struct raft *raft, uint64_t index)
 {
     return run_of(&raft->trail, index).first;
 }
 
-void kz_trail_extend(struct raft *raft, const struct kz_term_run *runs, uint32_t run_count,
-                     uint64_t last_index)
+void kz_term_history_extend(struct raft *raft, const struct kz_term_run *runs, uint32_t run_count,
+                            uint64_t last_index)
 {
     struct raft_trail *trail = &raft->trail;
     if (run_count == 0) return;

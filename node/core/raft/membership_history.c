@@ -35,7 +35,7 @@ void kz_memberships_finish(struct kz_memberships *memberships)
 bool kz_memberships_append(struct kz_memberships *memberships, uint64_t index,
                            const uint8_t *record, size_t size)
 {
-    struct kz_held_membership *held = kz_memory_zeroed(sizeof *held + size);
+    struct kz_held_membership *held = kz_alloc_zeroed(sizeof *held + size);
     struct kz_entry entry;
 
     memcpy(held->record, record, size);

@@ -35,7 +35,7 @@ void kz_tail_cache_append(struct kz_tail_cache *cache, struct kz_batch *batch)
     KZ_ASSERT(batch->first_index == kz_tail_cache_end(cache));
 
     cache->batches =
-        kz_memory_reserve(cache->batches, cache->back, &cache->capacity, sizeof(struct kz_batch *));
+        kz_alloc_reserve(cache->batches, cache->back, &cache->capacity, sizeof(struct kz_batch *));
     cache->batches[cache->back++] = kz_batch_retain(batch);
     cache->bytes += cost_of(batch);
 }

@@ -143,7 +143,7 @@ static void end_repair(struct kz_core *core)
     for (uint32_t i = 0; i < KZ_LOADS_MAX; i++) {
         struct kz_pending_load *load = &core->storage.loads[i];
         if (load->request.ticket == 0 || !load->waits) continue;
-        if (load->fault != index) load->times = 0;
+        if (load->corrupted_index != index) load->failure_count = 0;
         kz_storage_repeat_load(core, load);
     }
 }
@@ -191,12 +191,12 @@ static void begin_repair(struct kz_core *core, const struct kz_fault *fault)
 void kz_repair_on_fault(struct kz_core *core, struct kz_pending_load *load,
                         const struct kz_fault *fault)
 {
-    load->times = load->fault == fault->index ? load->times + 1 : 1;
-    load->fault = fault->index;
+    load->failure_count = load->corrupted_index == fault->index ? load->failure_count + 1 : 1;
+    load->corrupted_index = fault->index;
     load->waits = true;
     if (fault->damage == KZ_DAMAGE_PAGES) {
         halt_beyond_repair(core, load->request.first);
-    } else if (load->times > REPAIRS_PER_READ_MAX) {
+    } else if (load->failure_count > REPAIRS_PER_READ_MAX) {
         /* Repeated repairs have not fixed the entry, so the cause lies elsewhere. */
         halt_beyond_repair(core, fault->index);
     } else if (fault->damage == KZ_DAMAGE_NONE || fault->index > kz_extent_last(core)) {
@@ -253,7 +253,7 @@ static void take_content(struct kz_repair_response *response, const struct kz_pe
     const struct kz_peer_fetch *fetch = &fetched->fetch;
     response->state = KZ_COPY_RECEIVED;
     if (fetch->results) {
-        response->results = kz_memory_resize(NULL, fetched->size);
+        response->results = kz_alloc_resize(NULL, fetched->size);
         memcpy(response->results, fetched->content, fetched->size);
         return;
     }

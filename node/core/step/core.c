@@ -70,7 +70,7 @@ static void init_parts(struct kz_core *core, const struct kz_core_options *optio
         kz_core_image_take(core, options->image);
     } else {
         core->machine = kz_machine_create(options->allocator, options->seed);
-        core->comparison.digests = kz_state_comparison_digests(&core->options);
+        core->comparison.digests = kz_agreement_create_digests(&core->options);
         core->machine_seed = options->seed;
     }
     /* Force a check of the clients' rights as soon as the node runs, to cover the clients that
@@ -85,17 +85,18 @@ enum kz_status kz_core_create(const struct kz_core_options *options, struct kz_c
 {
     KZ_ASSERT(options->id > 0 && options->id <= INT64_MAX);
     if (options->ledger.last_index == 0 && !options->join &&
-        kz_member_find(&options->first, options->id) == NULL) {
+        kz_member_find(&options->initial_members, options->id) == NULL) {
         return kz_error_set(
             error, KZ_USAGE,
             "the ledger is empty, and node %llu is not in --cluster: list all initial nodes there, "
             "including this one, or use --join to join a running cluster",
             (unsigned long long)options->id);
     }
-    struct kz_core *core = kz_memory_zeroed(sizeof(*core));
+    struct kz_core *core = kz_alloc_zeroed(sizeof(*core));
     take_options(core, options);
     bool has_members = options->ledger.members.count > 0;
-    kz_members_copy(&core->dialed, has_members ? &options->ledger.members : &options->first);
+    kz_members_copy(&core->dialed,
+                    has_members ? &options->ledger.members : &options->initial_members);
     enum kz_status status = kz_bootstrap_check(core, error);
     if (status != KZ_OK) {
         free(core);
@@ -132,7 +133,7 @@ static void on_leader_found(struct kz_core *core)
     kz_core_log(core, KZ_LEVEL_INFO, "leader id=%llu term=%llu", (unsigned long long)core->leader,
                 (unsigned long long)core->term);
     char elsewhere[KZ_ELSEWHERE_SIZE];
-    kz_members_elsewhere(core, elsewhere);
+    kz_members_address_mismatch(core, elsewhere);
     if (elsewhere[0] != '\0')
         kz_core_log(core, KZ_LEVEL_WARNING, "listens_elsewhere hint=\"%s\"", elsewhere);
 }
@@ -222,14 +223,14 @@ static void run_parts(struct kz_core *core)
     if (core->phase == KZ_RUNNING && !core->halted) {
         track_leadership(core);
         warn_if_leaderless(core);
-        kz_state_comparison_evaluate(core);
+        kz_agreement_evaluate(core);
         if (!core->halted) kz_committed_run(core);
         kz_timestamps_check(core);
         kz_storage_check(core);
     }
     if (!core->halted) kz_proposals_run(core);
     if (!core->halted) kz_changes_settle(core, false);
-    if (!core->halted) kz_changes_complete(core);
+    if (!core->halted) kz_changes_upgrade_ledger(core);
     if (!core->halted) kz_sessions_run(core);
     if (!core->halted && core->phase == KZ_RUNNING) {
         track_leadership(core);
@@ -239,7 +240,7 @@ static void run_parts(struct kz_core *core)
     if (core->halted) return;
     if (core->phase == KZ_RUNNING) kz_leader_preference_run(core);
     kz_peer_admission_run(core);
-    if (core->phase == KZ_RUNNING) kz_state_comparison_run(core);
+    if (core->phase == KZ_RUNNING) kz_agreement_run(core);
     kz_storage_flush(core, false);
     run_stopping(core);
 }

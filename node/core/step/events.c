@@ -62,8 +62,8 @@ static void on_pair(struct kz_core *core, struct kz_peer *peer, enum kz_peer_fra
                            (struct kz_peer_pair){pair.first, (uint64_t)core->wall_ms});
         break;
     case KZ_PEER_CLOCK_ANSWER:
-        peer->has_answered |= pair.first == peer->clock_asked_ms;
-        kz_round_trip_answered(&peer->distance, pair.first, core->now_ms);
+        peer->has_accepted_hello |= pair.first == peer->clock_asked_ms;
+        kz_round_trip_answered(&peer->round_trip, pair.first, core->now_ms);
         kz_clock_measured(&core->clock, peer->id, peer->state.synchronized, pair.first,
                           core->now_ms, core->wall_ms, (int64_t)pair.second);
         break;
@@ -87,11 +87,11 @@ static void on_admitted_frame(struct kz_core *core, struct kz_link_state *link,
      * previous one. */
     KZ_ASSERT(peer != NULL && peer->accepted == link);
 
-    kz_round_trip_on_message(&peer->distance, core->now_ms);
+    kz_round_trip_on_message(&peer->round_trip, core->now_ms);
     switch (frame->type) {
     case KZ_PEER_HELLO: kz_peer_admission_on_hello(core, link, frame); return;
     case KZ_PEER_FIRST_ENTRY: kz_bootstrap_on_first_entry(core, frame); return;
-    case KZ_PEER_DIGEST_REPORT: kz_state_comparison_on_report(core, link, peer, frame); return;
+    case KZ_PEER_DIGEST_REPORT: kz_agreement_on_report(core, link, peer, frame); return;
     case KZ_PEER_FETCH: kz_repair_on_fetch(core, peer, frame); return;
     case KZ_PEER_FETCHED: kz_repair_on_fetched(core, peer, frame); return;
     default: break;
@@ -109,13 +109,13 @@ static void on_admitted_frame(struct kz_core *core, struct kz_link_state *link,
 static void on_peer_frame(struct kz_core *core, struct kz_link_state *link,
                           const struct kz_frame *frame)
 {
-    if (frame->tag != link->numbered + 1) {
-        kz_peers_refuse(core, link, KZ_REFUSED_MALFORMED,
-                        "received message %llu, but expected message %llu",
-                        (unsigned long long)frame->tag, (unsigned long long)link->numbered + 1);
+    if (frame->tag != link->last_sequence + 1) {
+        kz_peers_refuse(
+            core, link, KZ_REFUSED_MALFORMED, "received message %llu, but expected message %llu",
+            (unsigned long long)frame->tag, (unsigned long long)link->last_sequence + 1);
         return;
     }
-    link->numbered++;
+    link->last_sequence++;
     if (link->has_hello)
         on_admitted_frame(core, link, frame);
     else if (frame->type == KZ_PEER_HELLO)
@@ -261,7 +261,7 @@ void kz_events_add(struct kz_core *core, const struct kz_event *event)
     case KZ_EVENT_LOADED: on_loaded(core, event); break;
     case KZ_EVENT_REPAIRED: kz_repair_on_repaired(core, event); break;
     case KZ_EVENT_CLOCK: core->clock.own.synchronized = event->synchronized; break;
-    case KZ_EVENT_HASHED: kz_state_comparison_on_hashed(core, event->hashes); break;
+    case KZ_EVENT_HASHED: kz_agreement_on_hashed(core, event->hashes); break;
     case KZ_EVENT_STOP: on_stop(core); break;
     }
 }

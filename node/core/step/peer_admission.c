@@ -76,7 +76,7 @@ static bool lists_match(struct kz_core *core, struct kz_link_state *link,
 {
     uint8_t list[KZ_ID_SIZE];
     kz_bootstrap_list_hash(core, list);
-    const struct kz_member *member = kz_member_find(&core->options.first, hello->id);
+    const struct kz_member *member = kz_member_find(&core->options.initial_members, hello->id);
     if (member != NULL && memcmp(hello->list, list, KZ_ID_SIZE) == 0) return true;
 
     return kz_peers_refuse(
@@ -106,7 +106,7 @@ static bool is_confirmed_new_member(const struct kz_core *core, uint64_t id)
      * membership. A non-member with an id up to `id_max` is therefore not new. It was removed, and
      * its key is no longer valid. */
     if (id <= core->id_max) return false;
-    return names_key(&core->dialed.fields, id) || names_key(&core->options.first, id);
+    return names_key(&core->dialed.fields, id) || names_key(&core->options.initial_members, id);
 }
 
 /* Logs a warning and refuses LINK, because the peer is not a known member. The peer claims that it
@@ -223,8 +223,8 @@ static bool may_supply_ledger(struct kz_core *core, struct kz_link_state *link,
                               const struct kz_peer_hello *hello, bool pinned)
 {
     bool names_keys = false;
-    for (unsigned i = 0; i < core->options.first.count; i++) {
-        const struct kz_member *member = &core->options.first.members[i];
+    for (unsigned i = 0; i < core->options.initial_members.count; i++) {
+        const struct kz_member *member = &core->options.initial_members.members[i];
         names_keys |= member->id != core->options.id && kz_member_is_key(member->key);
     }
     if (!names_keys || pinned || is_confirmed_new_member(core, hello->id)) return true;
@@ -293,7 +293,7 @@ static void admit(struct kz_core *core, struct kz_link_state *link,
     }
     link->has_hello = true;
     peer->state = hello->state;
-    peer->first_due = hello->state.empty;
+    peer->needs_first_entry = hello->state.empty;
     peer->peer.bytes = memcpy(peer->addresses[0], hello->peer.bytes, hello->peer.size);
     peer->peer.size = hello->peer.size;
     peer->client.bytes = memcpy(peer->addresses[1], hello->client.bytes, hello->client.size);
@@ -353,7 +353,7 @@ static bool majority_reports_rollback(const struct kz_core *core)
  */
 static void on_rollback_reported(struct kz_core *core, struct kz_peer *peer, struct kz_text message)
 {
-    if (peer->has_answered) {
+    if (peer->has_accepted_hello) {
         kz_core_log(core, KZ_LEVEL_ERROR,
                     "peer_contradicts_itself peer=%llu hint=\"the peer accepted this node's "
                     "hello earlier; check node %llu\" why=\"%.*s\"",
@@ -480,11 +480,11 @@ void kz_peer_admission_run(struct kz_core *core)
         uint64_t asked_ms = peer->clock_asked_ms;
         bool asks = asked_ms == 0 || core->now_ms - asked_ms >= KZ_CLOCK_PERIOD_MS;
         if (is_due || !peer->dialed->has_hello) send_hello(core, peer);
-        if (peer->first_due) kz_bootstrap_send_first_entry(core, peer);
+        if (peer->needs_first_entry) kz_bootstrap_send_first_entry(core, peer);
         if (!asks) continue;
         kz_peers_send_pair(core, peer->id, KZ_PEER_CLOCK, (struct kz_peer_pair){core->now_ms, 0});
         peer->clock_asked_ms = core->now_ms > 0 ? core->now_ms : 1;
-        kz_round_trip_asked(&peer->distance, core->now_ms, asked_ms == 0);
+        kz_round_trip_asked(&peer->round_trip, core->now_ms, asked_ms == 0);
         kz_round_trip_evaluate(core, peer);
     }
     record_acknowledgements(core);

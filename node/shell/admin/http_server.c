@@ -141,7 +141,7 @@ static void on_connection(uv_stream_t *listener, int status)
     struct kz_admin *admin = listener->data;
     if (status < 0) return;
 
-    struct admin_connection *connection = kz_memory_zeroed(sizeof *connection);
+    struct admin_connection *connection = kz_alloc_zeroed(sizeof *connection);
     uv_tcp_init(listener->loop, &connection->tcp);
     uv_timer_init(listener->loop, &connection->timer);
     kz_admin_request_init(&connection->request);

@@ -8,14 +8,14 @@
 void kz_inbox_add(struct kz_inbox *inbox, const struct kz_event *event)
 {
     inbox->events =
-        kz_memory_reserve(inbox->events, inbox->count, &inbox->capacity, sizeof(struct kz_event));
+        kz_alloc_reserve(inbox->events, inbox->count, &inbox->capacity, sizeof(struct kz_event));
     inbox->events[inbox->count++] = *event;
 }
 
 void kz_inbox_keep(struct kz_inbox *inbox, void *memory)
 {
-    inbox->kept = kz_memory_reserve(inbox->kept, inbox->kept_count, &inbox->kept_capacity,
-                                    sizeof inbox->kept[0]);
+    inbox->kept = kz_alloc_reserve(inbox->kept, inbox->kept_count, &inbox->kept_capacity,
+                                   sizeof inbox->kept[0]);
     inbox->kept[inbox->kept_count++] = memory;
 }
 

@@ -38,7 +38,7 @@ static void locate_corruption(struct kz_log *log, struct load_job *load)
 
 static void read_entries(void *context, struct kz_job *job)
 {
-    const struct kz_loader *loader = context;
+    const struct kz_ledger_reader *loader = context;
     struct load_job *load = (struct load_job *)job;
     const struct kz_load_request *request = &load->request;
 
@@ -57,7 +57,7 @@ static void read_entries(void *context, struct kz_job *job)
 
 static void on_loaded(void *context, struct kz_job *job)
 {
-    struct kz_loader *loader = context;
+    struct kz_ledger_reader *loader = context;
     struct load_job *load = (struct load_job *)job;
 
     if (load->status != KZ_OK && load->status != KZ_NOT_FOUND) {
@@ -76,10 +76,10 @@ static void on_loaded(void *context, struct kz_job *job)
     kz_inbox_keep(loader->inbox, load);
 }
 
-void kz_loader_submit(struct kz_loader *loader, const struct kz_load_request *request)
+void kz_ledger_reader_submit(struct kz_ledger_reader *loader, const struct kz_load_request *request)
 {
     struct load_job *load =
-        kz_memory_zeroed(sizeof *load + (request->with_results ? request->count_max : 0));
+        kz_alloc_zeroed(sizeof *load + (request->with_results ? request->count_max : 0));
 
     load->request = *request;
     kz_worker_submit(&loader->worker, &load->job, read_entries, on_loaded);
@@ -97,17 +97,17 @@ struct hashing {
 
 static void hash(void *context, struct kz_job *job)
 {
-    struct kz_loader *loader = context;
+    struct kz_ledger_reader *loader = context;
     struct hashing *hashing = (struct hashing *)job;
 
     hashing->status =
-        kz_checkpoint_hashing_run(&hashing->request, loader->log, &loader->tree,
-                                  &loader->hasher.is_stopping, &hashing->hashes, &hashing->error);
+        kz_checkpoint_roots_compute(&hashing->request, loader->log, &loader->tree,
+                                    &loader->hasher.is_stopping, &hashing->hashes, &hashing->error);
 }
 
 static void on_hashed(void *context, struct kz_job *job)
 {
-    struct kz_loader *loader = context;
+    struct kz_ledger_reader *loader = context;
     struct hashing *hashing = (struct hashing *)job;
 
     if (hashing->status != KZ_OK)
@@ -118,18 +118,18 @@ static void on_hashed(void *context, struct kz_job *job)
     kz_inbox_keep(loader->inbox, hashing);
 }
 
-void kz_loader_hash(struct kz_loader *loader, const struct kz_hash_request *request)
+void kz_ledger_reader_hash(struct kz_ledger_reader *loader, const struct kz_hash_request *request)
 {
-    struct hashing *hashing = kz_memory_zeroed(sizeof *hashing);
+    struct hashing *hashing = kz_alloc_zeroed(sizeof *hashing);
 
     hashing->request = *request;
     kz_worker_submit(&loader->hasher, &hashing->job, hash, on_hashed);
 }
 
-void kz_loader_start(struct kz_loader *loader, uv_loop_t *loop, struct kz_log *log,
-                     struct kz_inbox *inbox)
+void kz_ledger_reader_start(struct kz_ledger_reader *loader, uv_loop_t *loop, struct kz_log *log,
+                            struct kz_inbox *inbox)
 {
-    *loader = (struct kz_loader){.log = log, .inbox = inbox};
+    *loader = (struct kz_ledger_reader){.log = log, .inbox = inbox};
     kz_worker_start(&loader->worker, loop, "kezekd-read", loader);
     kz_worker_start(&loader->hasher, loop, "kezekd-hash", loader);
 }

@@ -10,7 +10,7 @@
 #include "node/shell/base/event_inbox.h"
 #include "node/shell/base/worker.h"
 
-struct kz_loader {
+struct kz_ledger_reader {
     /* The thread that reads entries. The caller must call kz_worker_finish() for both this worker
      * and `hasher`. */
     struct kz_worker worker;
@@ -21,13 +21,14 @@ struct kz_loader {
     uint64_t failures;
 };
 
-void kz_loader_start(struct kz_loader *loader, uv_loop_t *loop, struct kz_log *log,
-                     struct kz_inbox *inbox);
+void kz_ledger_reader_start(struct kz_ledger_reader *loader, uv_loop_t *loop, struct kz_log *log,
+                            struct kz_inbox *inbox);
 
-void kz_loader_submit(struct kz_loader *loader, const struct kz_load_request *request);
+void kz_ledger_reader_submit(struct kz_ledger_reader *loader,
+                             const struct kz_load_request *request);
 
 /* Computes the Merkle roots for a checkpoint on the hasher thread, and takes ownership of the
  * memory that REQUEST points to. The event KZ_EVENT_HASHED delivers the roots. */
-void kz_loader_hash(struct kz_loader *loader, const struct kz_hash_request *request);
+void kz_ledger_reader_hash(struct kz_ledger_reader *loader, const struct kz_hash_request *request);
 
 #endif

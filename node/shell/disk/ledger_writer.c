@@ -108,7 +108,7 @@ static void add_results(struct kz_write_request *request, const struct kz_write_
     if (next->result_count == 0) return;
     if (request->result_count == 0) request->result_first = next->result_first;
     KZ_ASSERT(next->result_first == request->result_first + request->result_count);
-    request->results = kz_memory_resize(request->results, count);
+    request->results = kz_alloc_resize(request->results, count);
     memcpy(request->results + request->result_count, next->results, next->result_count);
     request->result_count = count;
 }
@@ -143,7 +143,7 @@ static uint32_t gather_group(struct write *write, struct kz_jobs *jobs,
 /* Reports to the loop thread that WRITE is waiting for free disk space. */
 static void report_no_space(struct kz_ledger_writer *writer, const struct write *write)
 {
-    struct write *report = kz_memory_resize(NULL, sizeof *report);
+    struct write *report = kz_alloc_resize(NULL, sizeof *report);
 
     *report = (struct write){.job.on_done = report_write,
                              .ticket = write->request.ticket,
@@ -205,7 +205,7 @@ static void write_group(void *context, struct kz_job *job)
 void kz_ledger_writer_submit(struct kz_ledger_writer *writer,
                              const struct kz_write_request *request)
 {
-    struct write *write = kz_memory_resize(NULL, sizeof *write);
+    struct write *write = kz_alloc_resize(NULL, sizeof *write);
 
     *write = (struct write){.request = *request, .ticket = request->ticket};
     writer->metrics->waiting++;
@@ -247,7 +247,7 @@ static void on_repaired(void *context, struct kz_job *job)
 void kz_ledger_writer_repair(struct kz_ledger_writer *writer,
                              const struct kz_repair_request *request)
 {
-    struct maintenance *maintenance = kz_memory_zeroed(sizeof *maintenance);
+    struct maintenance *maintenance = kz_alloc_zeroed(sizeof *maintenance);
 
     maintenance->request = *request;
     kz_worker_submit(&writer->worker, &maintenance->job, repair, on_repaired);
@@ -285,7 +285,7 @@ void kz_ledger_writer_flush_wal(struct kz_ledger_writer *writer)
 {
     if (writer->is_flushing) return;
     writer->is_flushing = true;
-    kz_worker_submit(&writer->worker, kz_memory_zeroed(sizeof(struct maintenance)), flush_wal,
+    kz_worker_submit(&writer->worker, kz_alloc_zeroed(sizeof(struct maintenance)), flush_wal,
                      on_flushed);
 }
 

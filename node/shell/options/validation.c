@@ -21,7 +21,7 @@ static enum kz_status check_announced(const struct kz_node_options *options,
                                       const struct kz_address *address, const char *name,
                                       struct kz_error *error)
 {
-    if (kz_address_is_everywhere(address)) {
+    if (kz_address_is_wildcard(address)) {
         return kz_error_set(error, KZ_USAGE,
                             "%s: %s is a wildcard, but this address is announced to others: give "
                             "the address at which they can reach this node",

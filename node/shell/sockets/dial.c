@@ -59,7 +59,7 @@ static void *look_up(void *context)
  * round-robin. Returns NULL if the thread cannot be created. */
 static struct peer_lookup *begin_lookup(const struct kz_address *address, unsigned turn)
 {
-    struct peer_lookup *lookup = kz_memory_zeroed(sizeof *lookup);
+    struct peer_lookup *lookup = kz_alloc_zeroed(sizeof *lookup);
     pthread_t thread;
 
     memcpy(lookup->host, address->text, sizeof lookup->host);
@@ -83,12 +83,12 @@ static void collect_lookup(const struct dialed_peer *peer, struct target *target
     if (lookup == NULL || !atomic_load(&lookup->has_ended)) return;
     if (lookup->failure == 0) {
         target->found = lookup->found;
-    } else if (!target->is_unknown) {
+    } else if (!target->has_lookup_failed) {
         kz_logger_write(KZ_LEVEL_WARNING, "peer_not_found id=%llu name=%s reason=\"%s\"",
                         (unsigned long long)peer->id, target->address.text,
                         gai_strerror(lookup->failure));
     }
-    target->is_unknown = lookup->failure != 0;
+    target->has_lookup_failed = lookup->failure != 0;
     target->lookup = NULL;
     release(lookup);
 }

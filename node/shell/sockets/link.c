@@ -18,7 +18,7 @@ struct link *kz_link_create(struct kz_sockets *sockets, enum kz_socket_kind kind
     uint32_t reserved = kind == KZ_SOCKET_CLIENT ? PEER_SLOTS : 0;
     if (sockets->link_count + reserved >= sockets->slot_count) return NULL;
 
-    struct link *link = kz_memory_zeroed(sizeof *link);
+    struct link *link = kz_alloc_zeroed(sizeof *link);
     uv_tcp_init(sockets->options.loop, &link->tcp);
     do {
         link->slot = (uint32_t)(++sockets->serial % sockets->slot_count);
@@ -62,8 +62,8 @@ void kz_link_unregister(struct link *link)
     if (link->state != LINK_HANDSHAKE && link->state != LINK_OPEN) return;
     sockets->metrics.open[link->kind]--;
     if (link->kind == KZ_SOCKET_PEER) LIST_REMOVE(link, accepted);
-    if (link->computed != NULL) atomic_store(&link->computed->is_cancelled, true);
-    link->computed = NULL;
+    if (link->running_handshake != NULL) atomic_store(&link->running_handshake->is_cancelled, true);
+    link->running_handshake = NULL;
     if (!link->has_first_frame) sockets->silent[link->kind]--;
     if (link->kind == KZ_SOCKET_CLIENT) sockets->origins[link->slot] = 0;
     if (link->state == LINK_HANDSHAKE) return;

@@ -69,7 +69,7 @@ struct link {
 
     struct kz_handshake *handshake; /* The handshake while it waits for input, or NULL. */
     /* The TLS handshake while the handshake thread is processing it, or NULL. */
-    struct kz_handshake *computed;
+    struct kz_handshake *running_handshake;
     struct kz_tls *tls; /* The TLS session, or NULL until the handshake is complete. */
     /* TLS control messages, which are sent before the next application data. */
     struct kz_tls_output tls_control;
@@ -111,7 +111,7 @@ struct target {
     /* The last resolved address. Its family is AF_UNSPEC until a lookup succeeds. */
     struct sockaddr_storage found;
     /* True if the last lookup failed, so that the warning is not logged again. */
-    bool is_unknown;
+    bool has_lookup_failed;
 };
 
 /* A peer to which the node maintains an outgoing connection. */

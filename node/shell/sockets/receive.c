@@ -67,7 +67,7 @@ static size_t take_frames(struct link *link, const uint8_t *bytes, size_t size)
 static void keep_rest(struct link *link, const uint8_t *bytes, size_t size)
 {
     free(link->rest);
-    link->rest = size == 0 ? NULL : memcpy(kz_memory_resize(NULL, size), bytes, size);
+    link->rest = size == 0 ? NULL : memcpy(kz_alloc_resize(NULL, size), bytes, size);
     link->rest_size = size;
     if (size == 0 && !kz_tls_is_inside_record(link->tls)) {
         link->partial_ms = 0;
@@ -87,7 +87,7 @@ void kz_link_receive(struct link *link, const uint8_t *bytes, size_t size)
 
     if (link->state != LINK_OPEN || link->ignores_input) return;
     link->active_ms = uv_now(sockets->options.loop);
-    uint8_t *memory = kz_memory_resize(NULL, link->rest_size + capacity);
+    uint8_t *memory = kz_alloc_resize(NULL, link->rest_size + capacity);
     if (link->rest_size > 0) memcpy(memory, link->rest, link->rest_size);
     enum kz_status status = kz_tls_read(link->tls, &input, &link->tls_control,
                                         memory + link->rest_size, capacity, &plain_size, &error);

@@ -66,7 +66,7 @@ static void on_written(uv_write_t *request, int status)
 
 static void queue(struct link *link, const uint8_t *bytes, size_t size)
 {
-    struct queued_write *write = kz_memory_resize(NULL, sizeof *write + size);
+    struct queued_write *write = kz_alloc_resize(NULL, sizeof *write + size);
     uv_buf_t rest = uv_buf_init((char *)write->bytes, (unsigned)size);
 
     write->size = size;

@@ -114,13 +114,13 @@ static void on_sweep(uv_timer_t *timer)
 
 struct kz_sockets *kz_sockets_create(const struct kz_sockets_options *options)
 {
-    struct kz_sockets *sockets = kz_memory_zeroed(sizeof *sockets);
+    struct kz_sockets *sockets = kz_alloc_zeroed(sizeof *sockets);
     uint32_t slot_count = kz_sockets_clients_size(options->connections_max) + PEER_SLOTS;
 
     sockets->options = *options;
-    sockets->slots = kz_memory_zeroed(slot_count * sizeof(struct link *));
-    sockets->origins = kz_memory_zeroed(slot_count * sizeof sockets->origins[0]);
-    sockets->arrived = kz_memory_resize(NULL, KZ_READ_SIZE);
+    sockets->slots = kz_alloc_zeroed(slot_count * sizeof(struct link *));
+    sockets->origins = kz_alloc_zeroed(slot_count * sizeof sockets->origins[0]);
+    sockets->arrived = kz_alloc_resize(NULL, KZ_READ_SIZE);
     sockets->slot_count = slot_count;
     sockets->tls = kz_tls_context_create(options->key);
     if (sockets->tls == NULL) kz_panic(__FILE__, __LINE__, "no memory is left");

@@ -64,7 +64,7 @@ static void on_computed(void *context, struct kz_job *job);
 static void compute_later(struct link *link, struct kz_handshake *handshake)
 {
     link->handshake = NULL;
-    link->computed = handshake;
+    link->running_handshake = handshake;
     kz_worker_submit(&link->sockets->handshake_worker, &handshake->job, compute, on_computed);
 }
 
@@ -123,7 +123,7 @@ static void open_link(struct link *link, struct kz_tls *tls)
  * complete. Returns true if the handshake needs more input. */
 static bool continue_handshake(struct link *link, struct kz_handshake *handshake)
 {
-    link->computed = NULL;
+    link->running_handshake = NULL;
     if (handshake->output.size > 0)
         kz_link_send_raw(link, handshake->output.bytes, handshake->output.size);
     handshake->output.size = 0;
@@ -157,7 +157,7 @@ static void on_computed(void *context, struct kz_job *job)
 void kz_tls_handshake_begin(struct link *link)
 {
     struct kz_sockets *sockets = link->sockets;
-    struct kz_handshake *handshake = kz_memory_zeroed(sizeof *handshake);
+    struct kz_handshake *handshake = kz_alloc_zeroed(sizeof *handshake);
 
     link->state = LINK_HANDSHAKE;
     link->opened_ms = link->active_ms = link->acknowledged_ms = uv_now(sockets->options.loop);

@@ -27,10 +27,10 @@ static void nothing_is_known_before_the_first_answer(void **state)
 {
     (void)state;
     struct kz_round_trip distance = {0};
-    assert_int_equal(distance.usual_ms, 0);
+    assert_int_equal(distance.median_ms, 0);
     assert_int_equal(distance.longest_ms, 0);
     measure(&distance, 0, 1, 0);
-    assert_int_equal(distance.usual_ms, 1);
+    assert_int_equal(distance.median_ms, 1);
     assert_int_equal(distance.longest_ms, 1);
 }
 
@@ -45,7 +45,7 @@ static void one_late_answer_changes_nothing(void **state)
     assert_int_equal(distance.waited_ms, 0);
     for (uint64_t i = 0; i < 30; i++)
         kz_round_trip_answered(&distance, now_ms + i * 1000, now_ms + 30000);
-    assert_int_equal(distance.usual_ms, 20);
+    assert_int_equal(distance.median_ms, 20);
     assert_int_equal(distance.longest_ms, 20);
 }
 
@@ -54,12 +54,12 @@ static void what_is_heard_over_a_full_link_is_old(void **state)
 {
     (void)state;
     struct kz_round_trip distance = {0};
-    assert_int_equal(kz_round_trip_lateness(&distance, 5000), 0);
+    assert_int_equal(kz_round_trip_staleness_ms(&distance, 5000), 0);
     for (uint64_t now_ms = 12000; now_ms < 60000; now_ms += 1000) {
         kz_round_trip_asked(&distance, now_ms - 12000, false);
         kz_round_trip_answered(&distance, now_ms - 12000, now_ms);
-        assert_int_equal(kz_round_trip_lateness(&distance, now_ms), 12000);
-        assert_int_equal(kz_round_trip_lateness(&distance, now_ms + 900), 12900);
+        assert_int_equal(kz_round_trip_staleness_ms(&distance, now_ms), 12000);
+        assert_int_equal(kz_round_trip_staleness_ms(&distance, now_ms + 900), 12900);
     }
 }
 
@@ -69,12 +69,12 @@ static void a_changed_distance_is_known_after_some_answers(void **state)
     struct kz_round_trip distance = {0};
     uint64_t now_ms = measure(&distance, 0, 100, 20);
     now_ms = measure(&distance, now_ms, 2, 300);
-    assert_int_equal(distance.usual_ms, 20);
+    assert_int_equal(distance.median_ms, 20);
     assert_int_equal(distance.longest_ms, 300);
     now_ms = measure(&distance, now_ms, 3, 300);
-    assert_int_equal(distance.usual_ms, 300);
+    assert_int_equal(distance.median_ms, 300);
     now_ms = measure(&distance, now_ms, 5, 20);
-    assert_int_equal(distance.usual_ms, 20);
+    assert_int_equal(distance.median_ms, 20);
     assert_int_equal(distance.longest_ms, 300);
     measure(&distance, now_ms, 2, 20);
     assert_int_equal(distance.longest_ms, 20);

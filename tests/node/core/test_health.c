@@ -168,7 +168,7 @@ static void who_hears_its_leader_late_is_not_ready(void **state)
     uint64_t late = follower(true);
     kz_sim_run(&sim, 10000);
     for (uint32_t i = 0; i < sim.nodes[late].core->peer_count; i++)
-        sim.nodes[late].core->peers[i].distance.answered_ms -= 9000;
+        sim.nodes[late].core->peers[i].round_trip.answered_ms -= 9000;
     is_not_ready(late, ", 9 s late: the link between them is congested or was interrupted");
     kz_sim_run(&sim, 2000);
     is_ready(late);

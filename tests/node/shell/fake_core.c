@@ -69,7 +69,7 @@ enum kz_status kz_core_create(const struct kz_core_options *options, struct kz_c
 
     if (core == NULL) return kz_error_set(error, KZ_NO_MEMORY, "no memory");
     core->id = options->id;
-    core->members = options->first;
+    core->members = options->initial_members;
     core->last_index = core->stored_index = options->ledger.last_index;
     core->next_ticket = core->next_load = 1;
     *out_core = core;

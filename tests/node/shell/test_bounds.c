@@ -132,7 +132,7 @@ static void the_handshake_of_a_link_that_is_gone_is_not_computed(void **state)
     link.state = LINK_HANDSHAKE;
     LIST_INSERT_HEAD(&sockets.accepted, &link, accepted);
     struct kz_handshake handshake = {.link = 1, .side = KZ_TLS_SERVER};
-    link.computed = &handshake;
+    link.running_handshake = &handshake;
     struct kz_key *key = kz_key_create();
     struct kz_tls_context *context = kz_tls_context_create(key);
     kz_link_unregister(&link);

@@ -8,7 +8,7 @@
 static struct kz_log *ledger;
 static uv_loop_t loop;
 static struct kz_inbox inbox;
-static struct kz_loader loader;
+static struct kz_ledger_reader loader;
 
 static int begin(void **state)
 {
@@ -16,7 +16,7 @@ static int begin(void **state)
     ledger = open_log(directory);
     append(ledger, ENTRIES, 1);
     assert_int_equal(uv_loop_init(&loop), 0);
-    kz_loader_start(&loader, &loop, ledger, &inbox);
+    kz_ledger_reader_start(&loader, &loop, ledger, &inbox);
     return 0;
 }
 
@@ -33,9 +33,9 @@ static int end(void **state)
 
 static void give(uint64_t ticket, uint64_t first)
 {
-    kz_loader_submit(&loader,
-                     &(struct kz_load_request){
-                         .ticket = ticket, .first = first, .count_max = 3, .size_max = 65536});
+    kz_ledger_reader_submit(
+        &loader, &(struct kz_load_request){
+                     .ticket = ticket, .first = first, .count_max = 3, .size_max = 65536});
 }
 
 static void wait_for(uint32_t count)

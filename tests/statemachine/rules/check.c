@@ -101,7 +101,7 @@ static bool stands_where_it_should(const struct kz_machine *machine, uint32_t sl
 
     counts->live += it->state != KZ_ENROLLED && it->state != KZ_WITHDRAWN;
     if (owed && it->state != KZ_WAITING) return false;
-    if (it->marks != 0 || kz_number_find(machine, it->number) != slot) return false;
+    if (it->marks != 0 || kz_slot_map_find(machine, it->number) != slot) return false;
     switch (it->state) {
     case KZ_WAITING: counts->waiting++; return waits_where_it_should(machine, slot);
     case KZ_CALLED:

@@ -20,7 +20,7 @@ static void on_actor_added(struct kz_write *write)
 {
     const struct kz_machine *machine = kz_mirror_machine(write->call->gateway->mirror);
     struct kz_actor_fields actor;
-    bool is_found = kz_machine_actor(machine, write->number, &actor);
+    bool is_found = kz_machine_actor(machine, write->new_actor, &actor);
 
     kz_write_reply(write, 201, is_found ? kz_view_actor(&actor) : NULL);
 }
@@ -96,7 +96,7 @@ void kz_post_demo_staff(struct kz_call *call)
     } else {
         struct kz_write *write =
             kz_write_begin_random(call, kezek_uv_client(gateway->administrator));
-        command.number = write->number = next_number(gateway);
+        command.number = write->new_actor = next_number(gateway);
         kz_write_submit(write, &command, on_actor_added);
     }
 }

@@ -30,7 +30,7 @@ struct claim {
     struct kz_write *write;
     uint64_t application;
     unsigned count;
-    unsigned at; /* The index in `wishes` of the kindergarten that is being tried. */
+    unsigned wish_index; /* The index in `wishes` of the kindergarten that is being tried. */
     uint32_t wishes[KZ_WISHES_MAX];
     /* The error code to report if the family gets a place at none of its chosen kindergartens. It
      * is NULL until the first attempt fails. Of several codes, the most hopeful one is kept: for
@@ -42,7 +42,7 @@ struct claim {
     struct kezek_command command;
     /* True while the request is delayed because today's new kindergarten places are about to
      * open. */
-    bool is_waiting;
+    bool is_delayed;
     struct claim *next;
     struct claim *previous;
 };
@@ -130,7 +130,7 @@ static void fail(struct claim *claim, const char *code)
 
     kz_rate_limit_count(gateway->limits, KZ_LIMIT_CLAIMS, &claim->application,
                         sizeof claim->application, uv_now(gateway->loop));
-    kz_opening_describe(&view, claim->application, claim->refused_by, &problem);
+    kz_availability_add_time(&view, claim->application, claim->refused_by, &problem);
     kz_write_reply_problem(finish(claim), &problem);
 }
 
@@ -157,17 +157,17 @@ static int refusal_rank(const char *code)
 
 static void refuse_wish(struct claim *claim, const char *code)
 {
-    bool is_last = !can_try_next(code) || claim->at + 1 == claim->count;
+    bool is_last = !can_try_next(code) || claim->wish_index + 1 == claim->count;
 
     if (claim->refusal == NULL || !can_try_next(code) ||
         refusal_rank(code) > refusal_rank(claim->refusal)) {
         claim->refusal = code;
-        claim->refused_by = claim->wishes[claim->at];
+        claim->refused_by = claim->wishes[claim->wish_index];
     }
     if (is_last) {
         fail(claim, claim->refusal);
     } else {
-        claim->at++;
+        claim->wish_index++;
         try_wish(claim);
     }
 }
@@ -185,7 +185,7 @@ static void on_claim_applied(void *data, bool is_applied)
     struct claim *claim = data;
 
     if (is_applied) {
-        succeed(claim, claim->at, claim->write->index);
+        succeed(claim, claim->wish_index, claim->write->index);
     } else {
         reply_outcome_unknown(claim);
     }
@@ -228,9 +228,9 @@ static void try_wish(struct claim *claim)
     struct kezek_client *client = kezek_uv_client(call->gateway->kezek);
     const struct kz_view view = kz_call_view(call);
     struct kezek_error error;
-    uint32_t kindergarten = claim->wishes[claim->at];
+    uint32_t kindergarten = claim->wishes[claim->wish_index];
 
-    if (kz_opening_is_awaited(&view, claim->application, kindergarten)) {
+    if (kz_availability_waits_for_morning(&view, claim->application, kindergarten)) {
         refuse_wish(claim, "not_yet");
         return;
     }
@@ -242,7 +242,7 @@ static void try_wish(struct claim *claim)
         .code = call->principal.code,
         .independent = true,
     };
-    memcpy(claim->command.request, claim->requests[claim->at], KZ_ID_SIZE);
+    memcpy(claim->command.request, claim->requests[claim->wish_index], KZ_ID_SIZE);
     if (kezek_client_submit(client, &claim->command, on_outcome, claim, &error) == KEZEK_OK) return;
     struct kezek_outcome outcome = {.code = error.code, .retry_ms = error.retry_ms};
     memcpy(outcome.text, error.text, sizeof outcome.text);
@@ -259,7 +259,7 @@ static bool is_morning_due(const struct claim *claim)
     struct kz_view view = kz_call_view(claim->write->call);
 
     view.now += EARLY_MS;
-    return kz_opening_is_due(&view);
+    return kz_availability_is_opening_due(&view);
 }
 
 /* Submits the delayed requests, in order of arrival, once the leader has opened today's new
@@ -273,9 +273,9 @@ static void on_timer(uv_timer_t *timer)
 
     for (struct claim *claim = claims->first; claim != NULL; claim = next) {
         next = claim->next;
-        if (!claim->is_waiting) continue;
+        if (!claim->is_delayed) continue;
         if (is_due && uv_now(timer->loop) - claim->since_ms < WAIT_MS) continue;
-        claim->is_waiting = false;
+        claim->is_delayed = false;
         claims->waiting--;
         try_wish(claim);
     }
@@ -290,7 +290,7 @@ static void begin(struct claim *claim)
         try_wish(claim);
         return;
     }
-    claim->is_waiting = true;
+    claim->is_delayed = true;
     claims->waiting++;
     (void)uv_timer_start(&claims->timer, on_timer, POLL_MS, POLL_MS);
 }

@@ -29,17 +29,17 @@ static int64_t time_of(struct kz_gateway *gateway, uint64_t index)
     uint32_t size = 0;
 
     if (index == 0) return 0; /* No checkpoint has been signed yet. */
-    if (gateway->proven == index) return gateway->proven_time;
+    if (gateway->cached_entry_index == index) return gateway->cached_entry_time;
     enum kz_status status = kz_log_read(log, index, 1, READ_SIZE, &batch, &error);
     if (status != KZ_OK) {
         /* KZ_NOT_FOUND only means that the entry is not on disk yet, so it is not a disk error. */
         if (status != KZ_NOT_FOUND) kz_mirror_note_disk_error(gateway->mirror, &error);
         return 0;
     }
-    gateway->proven_time = kz_record_time(kz_batch_record(batch, 0, &size));
-    gateway->proven = index;
+    gateway->cached_entry_time = kz_record_time(kz_batch_record(batch, 0, &size));
+    gateway->cached_entry_index = index;
     kz_batch_release(batch);
-    return gateway->proven_time;
+    return gateway->cached_entry_time;
 }
 
 uint64_t kz_proofs_last_covered(struct kz_gateway *gateway, const struct kz_application_view *view,

@@ -93,7 +93,7 @@ static void reply_actors(struct kz_call *call)
         json_int_t number = json_integer_value(json_object_get(actor, "number"));
         int64_t since = 0;
         int64_t last = 0;
-        kz_device_activity_get(call->gateway->devices, (uint32_t)number, &since, &last);
+        kz_actor_activity_get(call->gateway->devices, (uint32_t)number, &since, &last);
         /* `since` is the time at which the actor was registered. It is 0 if the ledger entry of
          * that registration is not on disk yet. The entry is then very recent, so use the current
          * time. */
@@ -110,7 +110,7 @@ void kz_get_actors(struct kz_call *call)
     if (territory_of_administrator(call) == UINT32_MAX) {
         kz_reply_error(call, "not_allowed", "only administrators may use this endpoint");
     } else {
-        kz_device_activity_scan(call, reply_actors);
+        kz_actor_activity_scan(call, reply_actors);
     }
 }
 

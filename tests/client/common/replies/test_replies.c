@@ -42,12 +42,12 @@ static void places_of_all_kinds_fit(void **state)
     size_t size = 0;
 
     make_places_of_all_kinds(&town);
-    assert_true(kz_replies_find(town.machine, &query, &size));
+    assert_true(kz_query_answers_find(town.machine, &query, &size));
     content = malloc(size);
     struct kz_writer writer = kz_writer_init(content, size);
-    kz_replies_write(town.machine, &query, &writer);
+    kz_query_answers_write(town.machine, &query, &writer);
     assert_false(writer.failed);
-    assert_true(kz_get_u32(content) > kz_machine_inventory(town.machine, 1));
+    assert_true(kz_get_u32(content) > kz_machine_listing_cost(town.machine, 1));
     free(content);
     town_destroy(&town);
 }

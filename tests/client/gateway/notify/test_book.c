@@ -104,7 +104,7 @@ static void an_address_is_these_bytes(void **state)
                                       .sent_at = 1796101200000,
                                       .address = text};
     (void)state;
-    memset(address.code, 0xc0, sizeof address.code);
+    memset(address.code_hash, 0xc0, sizeof address.code_hash);
     memset(address.token, 0x70, sizeof address.token);
     size_t size = kz_subscription_encode(&address, bytes);
     assert_string_equal(kz_hex_write(bytes, size, hex), "0700000000000000"

@@ -64,7 +64,7 @@ static int begin(void **state)
     address->language = 2;
     address->is_confirmed = true;
     address->address = strdup("ana@example.kz");
-    (void)kz_machine_secret(town.machine, family, address->code);
+    (void)kz_machine_secret(town.machine, family, address->code_hash);
     return 0;
 }
 
@@ -246,7 +246,7 @@ static void with_a_new_code_or_at_the_end_it_is_erased(void **state)
     family = town_application(&town, KZ_GENERAL);
     address = kz_subscription_store_add(book, family);
     address->channel = KZ_CHANNEL_MAIL;
-    address->code[0] = 1; /* another code than the application has */
+    address->code_hash[0] = 1; /* another code than the application has */
     assert_string_equal(notice(), "");
     assert_int_equal(kz_subscription_store_list(book, family, found), 0);
 }
