@@ -133,7 +133,8 @@ bool kz_digest_values_equal(const struct kz_digest_value *a, const struct kz_dig
 
 /* Returns the index of the last entry that was passed to kz_digests_record(). */
 uint64_t kz_digests_recorded_index(const struct kz_digests *digests);
-/* Returns the index of the entry that the last digest refers to, or 0 if there is no digest yet. */
+/* Returns the index of the newest entry whose state hash a `digest` or `checkpoint` entry has
+ * published in the ledger, or 0 if there is none yet. */
 uint64_t kz_digests_last(const struct kz_digests *digests);
 /* Returns the number of stored state hashes that are newer than the last digest. */
 uint32_t kz_digests_pending_count(const struct kz_digests *digests);

@@ -14,9 +14,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* The tables of the store. KZ_STORE_TABLE_HEAD holds the ledger's summary row. It is LMDB's unnamed
- * main table, which also lists the names of the other tables. Every commit writes the main table
- * anyway, so keeping the row there avoids writing one more table. */
+/* The tables of the store. KZ_STORE_TABLE_HEAD holds the ledger's summary row. That table is LMDB's
+ * unnamed main table, which also lists the names of the other tables. Every commit writes the main
+ * table anyway, so keeping the row there avoids writing one more table. */
 enum kz_store_table_id {
     KZ_STORE_TABLE_HEAD,
     KZ_STORE_TABLE_ENTRIES,

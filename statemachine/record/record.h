@@ -23,9 +23,10 @@
  * 1. The encoding is canonical, and the decoder is strict. Reserved bits are zero, text is UTF-8,
  *    booleans are 0 or 1, enum values are known, and nothing follows the last field.
  * 2. A record has the lowest version that can represent its entry. Version 2 is used for signed
- *    entries, `secret`, `rest`, `checkpoint`, and a `membership` with a cluster id or a member's
- *    key. Version 3 is used for `wish`, `twin`, `extend`, `revoke`, `redate`, and a `policy` with
- *    by_wishes or halted.
+ *    entries, for the entry types `secret`, `rest` and `checkpoint`, and for a `membership` entry
+ *    with a cluster id or a member's key. Version 3 is used for the entry types `wish`, `twin`,
+ *    `extend`, `revoke` and `redate`, and for a `policy` entry that sets the field `by_wishes` or
+ *    `halted`.
  * 3. The decoder checks only that a record is well formed. The rules check the ranges of values,
  *    and refuse an entry as `invalid`. Counts, minutes and days are therefore i32, which is wide
  *    enough for any import. Every well-formed record can be represented in JSON

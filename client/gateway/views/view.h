@@ -77,9 +77,10 @@ struct kz_joining {
     struct kz_application_view moving;
 };
 
-/* Previews the change JOINING. Returns a JSON object with the position that the application would
- * get, and the numbers of other applications that would move back and forward in the queue. The
- * cost is linear in the length of the queue. */
+/* Previews what would happen if an application joined a queue or moved in it, as JOINING describes.
+ * Returns a JSON object with the position that the application would get, and how many other
+ * applications would move back, and how many forward. The cost is linear in the length of the
+ * queue. */
 json_t *kz_view_joining(const struct kz_view *view, const struct kz_joining *joining);
 
 /* Returns the whole of QUEUE as allocated CSV text of OUT_SIZE bytes, or NULL for an unknown

@@ -63,8 +63,8 @@ struct kz_waiter {
 struct kz_deferred {
     struct kz_deferred *next;
     struct kz_submitted submitted;
-    /* The confirmation round in which a quorum must confirm that this node is still the leader,
-     * before the command is checked again (see read_requests.h). */
+    /* The first check of the command may have used stale state. It is repeated after a quorum has
+     * confirmed, in this round, that the node is still the leader (see read_requests.h). */
     uint64_t round;
     uint64_t index; /* The index that must be applied before the command is checked again. */
     /* True if the command duplicates one that is in flight and may still be applied. */

@@ -113,9 +113,9 @@ static void sink_vote(void *context, const struct kz_vote *vote)
     struct kz_core *core = context;
     core->vote = *vote;
     core->vote_changed = true;
-    /* Report the new vote to the peers at once, by forcing a check for changed hello messages. The
-     * peers remember the vote, so that they can detect a later rollback of this node's disk
-     * (identity_pins.h). */
+    /* This node's hello message contains its vote. Force a check for changed hello messages, so
+     * that the peers learn the new vote at once. They remember it in order to detect a later
+     * rollback of this node's disk (identity_pins.h). */
     core->hellos_checked_ms = 0;
 }
 
