@@ -117,8 +117,8 @@ bool kz_view_has_wishes(const struct kz_view *view);
 /* The buffer size for an application's JSON text, including the NUL. */
 #define KZ_APPLICATION_TEXT_SIZE 2048
 
-/* Who reads an application's details: the public, the staff responsible for it, or its own family.
- * Each audience sees more details than the one before it. */
+/* The audience for an application's details: the public, the staff responsible for it, or its own
+ * family. Each audience sees more details than the one before it. */
 enum kz_audience { KZ_ANYBODY, KZ_ITS_STAFF, KZ_ITS_FAMILY };
 
 /* Writes the details of APPLICATION that AUDIENCE may see to OUT as NUL-terminated JSON, and
