@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The table of kezek-gateway's options, and the checks of their consistency. */
+/* The table of kezek-gateway's options, the checks of their consistency, and their conversion to
+ * the options of libkezek and of the mirror. */
 #include "client/gateway/options.h"
 
 #include "client/common/process/option_parser.h"
@@ -218,4 +219,32 @@ void kz_gateway_options_print_help(FILE *out)
         kz_option_parser_print_help(&parser, out);
     }
     (void)fputs("\nexit codes: 0 after SIGTERM, 1 after a failure, 2 for invalid options\n", out);
+}
+
+/* ---- The connection to the cluster ---- */
+
+const char *kz_option_or_null(const char *text)
+{
+    return text[0] == '\0' ? NULL : text;
+}
+
+struct kezek_options kz_gateway_client_options(const struct kz_gateway_options *options)
+{
+    return (struct kezek_options){
+        .size = sizeof(struct kezek_options),
+        .endpoints = kz_option_or_null(options->endpoints),
+        .cluster_file = kz_option_or_null(options->cluster_file),
+        .key_file = kz_option_or_null(options->key),
+    };
+}
+
+struct kz_mirror_options kz_gateway_mirror_options(const struct kz_gateway_options *options)
+{
+    const struct kezek_options client = kz_gateway_client_options(options);
+    return (struct kz_mirror_options){
+        .data = options->data,
+        .cluster_file = client.cluster_file,
+        .endpoints = client.endpoints,
+        .key_file = client.key_file,
+    };
 }

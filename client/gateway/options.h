@@ -5,7 +5,9 @@
 #define KZ_GATEWAY_OPTIONS_H
 
 #include "client/common/process/addresses.h"
+#include "client/replay/mirror/mirror.h"
 
+#include <kezek/kezek.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -62,5 +64,14 @@ enum kz_status kz_gateway_options_read(int argc, char *const *argv, enum kz_gate
                                        struct kz_error *error);
 
 void kz_gateway_options_print_help(FILE *out);
+
+/* Returns the value of a text option, or NULL if the option was not given. */
+const char *kz_option_or_null(const char *text);
+
+/* Returns the options of the process's libkezek client. They point into OPTIONS. */
+struct kezek_options kz_gateway_client_options(const struct kz_gateway_options *options);
+
+/* Returns the options of the process's mirror, without callbacks. They point into OPTIONS. */
+struct kz_mirror_options kz_gateway_mirror_options(const struct kz_gateway_options *options);
 
 #endif

@@ -35,11 +35,6 @@ struct service {
 
 /* ---- Reloadable files ---- */
 
-static const char *null_if_empty(const char *text)
-{
-    return text[0] == '\0' ? NULL : text;
-}
-
 /* Loads the portal's files and the contacts file. If either cannot be loaded, its previous version
  * stays in use. Returns true if both were loaded. */
 static bool read_files(struct service *service)
@@ -169,22 +164,12 @@ static bool open_cluster(struct service *service)
     struct kz_gateway *gateway = &service->gateway;
     struct kezek_error error;
     struct kz_error mirror_error = {.text = ""};
-    const struct kezek_options client = {
-        .size = sizeof client,
-        .endpoints = null_if_empty(options->endpoints),
-        .cluster_file = null_if_empty(options->cluster_file),
-        .key_file = null_if_empty(options->key),
-    };
-    const struct kz_mirror_options mirror = {
-        .data = options->data,
-        .cluster_file = client.cluster_file,
-        .endpoints = client.endpoints,
-        .key_file = client.key_file,
-        .on_entry = on_entry,
-        .on_event = on_event,
-        .context = service,
-    };
+    const struct kezek_options client = kz_gateway_client_options(options);
+    struct kz_mirror_options mirror = kz_gateway_mirror_options(options);
 
+    mirror.on_entry = on_entry;
+    mirror.on_event = on_event;
+    mirror.context = service;
     gateway->kezek = kezek_uv_open(&service->loop, &client, &error);
     if (gateway->kezek == NULL) {
         kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
@@ -256,7 +241,7 @@ int kz_serve(const struct kz_gateway_options *options)
     service.options = options;
     gateway->is_demo = options->demo;
     gateway->has_public_entries = options->open_entries;
-    gateway->demo_clock_file = null_if_empty(options->demo_clock_file);
+    gateway->demo_clock_file = kz_option_or_null(options->demo_clock_file);
     gateway->cache = kz_cache_create();
     gateway->past_positions = kz_past_positions_create();
     gateway->limits = kz_rate_limit_create();

@@ -139,31 +139,16 @@ static void on_signal(uv_signal_t *signal, int number)
 
 /* ---- Startup ---- */
 
-static const char *null_if_empty(const char *text)
-{
-    return text[0] == '\0' ? NULL : text;
-}
-
 static bool open_cluster(struct process *process, struct kz_error *error)
 {
     const struct kz_gateway_options *options = process->options;
     struct kezek_error client_error;
-    const struct kezek_options client = {
-        .size = sizeof client,
-        .endpoints = null_if_empty(options->endpoints),
-        .cluster_file = null_if_empty(options->cluster_file),
-        .key_file = null_if_empty(options->key),
-    };
-    const struct kz_mirror_options mirror_options = {
-        .data = options->data,
-        .cluster_file = client.cluster_file,
-        .endpoints = client.endpoints,
-        .key_file = client.key_file,
-        .on_entry = on_entry,
-        .on_event = on_event,
-        .context = process,
-    };
+    const struct kezek_options client = kz_gateway_client_options(options);
+    struct kz_mirror_options mirror_options = kz_gateway_mirror_options(options);
 
+    mirror_options.on_entry = on_entry;
+    mirror_options.on_event = on_event;
+    mirror_options.context = process;
     process->kezek = kezek_uv_open(&process->loop, &client, &client_error);
     if (process->kezek == NULL) {
         (void)kz_error_set(error, KZ_USAGE, "%s", client_error.text);
@@ -179,10 +164,10 @@ static enum kz_status open_channels(struct process *process, struct kz_sender *s
 {
     const struct kz_gateway_options *options = process->options;
     const struct kz_mail_options mail = {options->mail_server, options->mail_from,
-                                         null_if_empty(options->mail_login)};
+                                         kz_option_or_null(options->mail_login)};
     char key[KZ_PATH_SIZE];
-    const struct kz_push_options push = {options->push_services, null_if_empty(options->push_test),
-                                         key, options->portal};
+    const struct kz_push_options push = {
+        options->push_services, kz_option_or_null(options->push_test), key, options->portal};
     enum kz_status status = kz_path_join(options->addresses, "push-key", key, error);
 
     process->transfers = kz_transfers_create(&process->loop);
