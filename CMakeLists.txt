@@ -1,6 +1,19 @@
 # SPDX-License-Identifier: Apache-2.0
 cmake_minimum_required(VERSION 3.25)
+# If a parent project has no version, project() would write Kezek's into its cache, unless these variables are defined.
+foreach(suffix "" _MAJOR _MINOR _PATCH _TWEAK)
+    set(CMAKE_PROJECT_VERSION${suffix} "${CMAKE_PROJECT_VERSION${suffix}}")
+endforeach()
 project(kezek VERSION 0.2.0 LANGUAGES C)
+
+# As a subproject, Kezek builds only libkezek, unless the parent project sets KZ_BUILD_ALL.
+if(PROJECT_IS_TOP_LEVEL)
+    set(KZ_BUILD_ALL ON)
+endif()
+if(NOT KZ_BUILD_ALL)
+    include(${PROJECT_SOURCE_DIR}/ops/cmake/KezekSubproject.cmake)
+    return()
+endif()
 
 include(GNUInstallDirs)
 list(APPEND CMAKE_MODULE_PATH ${PROJECT_SOURCE_DIR}/ops/cmake)

@@ -1,9 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 add_subdirectory(merkle)
-add_subdirectory(store)
-add_subdirectory(backup)
 # The file utilities are a separate library because libkezek links them too. They must not depend on LMDB.
 kz_library(kz_fs files/atomic_file.c files/directory.c files/file_io.c LINKS kz_base)
+if(NOT KZ_BUILD_ALL)
+    return()
+endif()
+
+add_subdirectory(store)
+add_subdirectory(backup)
 kz_library(kz_log
     append.c batch.c checkpoint.c log.c read.c repair.c state_digest_tracker.c tlog_tiles.c
     files/identity_and_vote_file.c files/image_files.c files/metadata_file_format.c files/standard_streams.c

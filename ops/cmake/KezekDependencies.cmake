@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# Finds the external dependencies. ARCHITECTURE.md lists the purpose of each.
+# Finds the external dependencies. ARCHITECTURE.md lists the purpose of each. KezekSubproject.cmake finds those that
+# libkezek needs when it is built alone.
 
 find_package(PkgConfig REQUIRED)
 # node/core was written against the structs and ownership rules of libraft 0.22.1. Never use Debian 12's default

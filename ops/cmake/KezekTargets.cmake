@@ -5,7 +5,6 @@
 set(CMAKE_C_STANDARD 17)
 set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_C_EXTENSIONS OFF)
-set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 add_library(kz_options INTERFACE)
 target_compile_definitions(kz_options INTERFACE _GNU_SOURCE KZ_VERSION="${PROJECT_VERSION}")
@@ -14,7 +13,14 @@ target_compile_options(kz_options INTERFACE
     -Wall -Wextra -Wpedantic -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith
     -Wcast-qual -Wwrite-strings -Wvla -Wundef -Wformat=2 -Wimplicit-fallthrough -Wdouble-promotion
     -fno-strict-aliasing -fno-common -fstack-protector-strong)
-target_link_options(kz_options INTERFACE -Wl,-z,relro,-z,now)
+set(hardening -Wl,-z,relro,-z,now)
+if(KZ_BUILD_ALL)
+    set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+    target_link_options(kz_options INTERFACE ${hardening})
+else()
+    # The link options of kz_options would reach a parent project's program through a static library.
+    add_link_options(${hardening})
+endif()
 # Warnings are errors only on Debian 12, so that a newer compiler's additional warnings cannot break the build.
 cmake_host_system_information(RESULT release QUERY DISTRIB_VERSION_CODENAME)
 if(KZ_WERROR AND release STREQUAL bookworm)
@@ -37,11 +43,17 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release" OR CMAKE_BUILD_TYPE STREQUAL "RelWithDebI
 endif()
 
 # kz_library(NAME sources... [LINKS libraries...])
-# Declares an internal static library.
+# Declares an internal static library. In a subproject, it is built only if something links it, and it does not pass the
+# project's compiler options on.
 function(kz_library name)
     cmake_parse_arguments(arg "" "" "LINKS" ${ARGN})
     add_library(${name} STATIC ${arg_UNPARSED_ARGUMENTS})
-    target_link_libraries(${name} PUBLIC kz_options ${arg_LINKS})
+    if(KZ_BUILD_ALL)
+        target_link_libraries(${name} PUBLIC kz_options ${arg_LINKS})
+    else()
+        target_link_libraries(${name} PRIVATE kz_options PUBLIC ${arg_LINKS})
+        set_target_properties(${name} PROPERTIES EXCLUDE_FROM_ALL ON)
+    endif()
     set_target_properties(${name} PROPERTIES POSITION_INDEPENDENT_CODE ON)
 endfunction()
 
