@@ -2,13 +2,14 @@
 kz_library(kz_cli
     connection_and_errors.c line_input.c output.c query.c refusal_explanation.c restore_config_update.c result_json.c
     subcommands.c
+    actors/actors.c actors/add.c actors/list.c actors/revoke.c actors/set.c actors/single_administrator_warning.c
     arguments/completion.c arguments/global_options.c arguments/help.c arguments/parameter_help.c arguments/parser.c
     arguments/suggest.c arguments/values.c arguments/when_option.c
-    commands/actor_listing.c commands/bulk_load.c commands/bulk_load_report.c commands/checkpoint.c
+    commands/bulk_load.c commands/bulk_load_report.c commands/checkpoint.c
     commands/clock_show_and_accept.c commands/duplicate_refusal_explanation.c commands/endpoints.c
     commands/key_and_cluster_describe.c commands/kindergarten_listing.c commands/member.c commands/member_common.c
     commands/member_replace.c commands/queue_and_place_listing.c commands/register_closure_prompt.c
-    commands/request_status.c commands/restore.c commands/show_and_position.c commands/single_administrator_warning.c
+    commands/request_status.c commands/restore.c commands/show_and_position.c
     commands/snapshot_save_and_status.c commands/submit_entry.c commands/territory_listing.c commands/watch.c
     LINKS kezek_client kz_protocol kz_trust kz_json kz_proof kz_backup kz_process)
 kz_program(kezek main.c LINKS kz_cli)

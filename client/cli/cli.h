@@ -27,6 +27,9 @@ enum exit_code {
 
 enum output_format { FORMAT_TABLE, FORMAT_SIMPLE, FORMAT_JSON, FORMAT_JSONL };
 
+/* The cluster file that is used if it exists and the user names no cluster. */
+#define DEFAULT_CLUSTER_FILE "/etc/kezek/cluster.kezek"
+
 #define PARAMETERS_MAX 32
 #define NAME_SIZE      32 /* The buffer size for a parameter's name. */
 #define VALUE_SIZE     KZ_ALLOWED_SIZE
@@ -191,6 +194,10 @@ int kz_cli_fail(int code, const char *format, ...) __attribute__((format(printf,
 /* Prints the subcommand's usage line on standard error. Returns EXIT_USAGE. */
 int kz_cli_fail_usage(const struct subcommand *subcommand);
 
+/* Reports an error MESSAGE from libkezek. If the message begins with a field's name and a colon,
+ * the name is replaced by the matching option. Returns EXIT_USAGE. */
+int kz_cli_fail_field(const char *message);
+
 /* Connects to the cluster that the command line names: to any node if ANY_NODE is true, and
  * otherwise to the leader. DEFAULT_TIMEOUT_MS applies unless --timeout was given. Reports an error
  * and returns NULL on failure. */
@@ -245,15 +252,7 @@ enum kezek_code kz_cli_fetch_kindergarten(struct kezek_connection *connection, u
                                           struct kezek_kindergarten *out_kindergarten,
                                           struct kezek_error *error);
 
-/* ---- commands/actor_listing.c ---- */
-
-/* Guards against overwriting another person's actor ID by mistake. If COMMAND would change both the
- * role and the key of an existing actor, it probably describes a different person. The function
- * then reports that the ID is in use, and returns EXIT_CONFLICT. It returns EXIT_OK if COMMAND
- * creates or revokes an actor, or changes only the role or only the key. */
-int kz_cli_check_actor(struct kezek_connection *connection, const struct kezek_command *command);
-
-/* ---- commands/single_administrator_warning.c ---- */
+/* ---- actors/single_administrator_warning.c ---- */
 
 /* Prints a warning if the cluster has only one key for global administrators (those who are
  * responsible for all territories). If that key is lost, nobody can register a replacement. */
@@ -283,6 +282,10 @@ bool kz_cli_explain_refusal(struct kezek_connection *connection,
                             const struct kezek_command *command, const char *result,
                             char out[static REFUSAL_TEXT_SIZE]);
 
+/* Reports why COMMAND was refused, and returns the exit code. OUTCOME must have a result. */
+int kz_cli_fail_refused(struct kezek_connection *connection, const struct kezek_command *command,
+                        const struct kezek_outcome *outcome);
+
 /* ---- commands/watch.c ---- */
 
 #define ENTRY_LINE_SIZE 8192
@@ -292,7 +295,7 @@ bool kz_cli_explain_refusal(struct kezek_connection *connection,
 
 #define WATCH_REFUSED                                                                           \
     "not_allowed: reading the ledger's entries requires the role operator, auditor or portal; " \
-    "ask an administrator to give your key such a role: kezek help actor set"
+    "ask an administrator to give your key such a role: kezek help actor add"
 
 /* Formats an applied entry as a JSON line, as `kezek-audit export` would. Returns false if this
  * program does not support the entry's format. */
@@ -397,7 +400,7 @@ struct kz_error;
 /* Reports an ERROR about a ledger on disk, and returns the matching exit code. */
 int kz_cli_fail_ledger(const struct kz_error *error);
 
-/* ---- The subcommands, which are implemented in commands/ ---- */
+/* ---- The subcommands, which are implemented in actors/ and commands/ ---- */
 
 int kz_cli_entry(const struct cli *cli, const struct subcommand *self);
 int kz_cli_load(const struct cli *cli, const struct subcommand *self);
@@ -414,6 +417,8 @@ int kz_cli_key_show(const struct cli *cli, const struct subcommand *self);
 int kz_cli_cluster_describe(const struct cli *cli, const struct subcommand *self);
 int kz_cli_territory_list(const struct cli *cli, const struct subcommand *self);
 int kz_cli_kindergarten_list(const struct cli *cli, const struct subcommand *self);
+int kz_cli_actor_add(const struct cli *cli, const struct subcommand *self);
+int kz_cli_actor_revoke(const struct cli *cli, const struct subcommand *self);
 int kz_cli_actor_list(const struct cli *cli, const struct subcommand *self);
 int kz_cli_endpoint_health(const struct cli *cli, const struct subcommand *self);
 int kz_cli_endpoint_status(const struct cli *cli, const struct subcommand *self);

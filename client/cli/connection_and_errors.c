@@ -31,6 +31,20 @@ int kz_cli_fail_usage(const struct subcommand *subcommand)
                        subcommand->name, subcommand->usage);
 }
 
+int kz_cli_fail_field(const char *message)
+{
+    char name[NAME_SIZE];
+    char option[NAME_SIZE];
+    size_t size = strspn(message, "abcdefghijklmnopqrstuvwxyz_");
+
+    if (message[size] != ':' || size >= sizeof name) {
+        return kz_cli_fail(EXIT_USAGE, "%s", message);
+    }
+    (void)snprintf(name, sizeof name, "%.*s", (int)size, message);
+    kz_cli_option_name(name, option);
+    return kz_cli_fail(EXIT_USAGE, "--%s%s", option, message + size);
+}
+
 /* Returns the path of the key file if the user named one that does not exist yet, and otherwise
  * NULL. libkezek creates a missing key file when it connects, and the user should be told about
  * that. */
@@ -61,7 +75,8 @@ struct kezek_connection *kz_cli_connect(const struct cli *cli, bool any_node,
         (void)kz_cli_fail(
             EXIT_USAGE,
             "no endpoint: specify --cluster-file FILE or --endpoints HOST:PORT,…, or set "
-            "KEZEK_CLUSTER_FILE or KEZEK_ENDPOINTS");
+            "KEZEK_CLUSTER_FILE or KEZEK_ENDPOINTS, or install a cluster file "
+            "as " DEFAULT_CLUSTER_FILE);
         return NULL;
     }
     const char *new_key = find_new_key(cli);

@@ -5,6 +5,7 @@
 #include "client/cli/cli.h"
 
 #include "statemachine/record/date.h"
+#include "statemachine/record/record.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -155,7 +156,7 @@ static bool explain_last_administrator(struct kezek_connection *connection, uint
     (void)snprintf(
         out, REFUSAL_TEXT_SIZE,
         "actor %u is the last administrator of all territories; create another one first: "
-        "kezek help actor set",
+        "kezek help actor add",
         number);
     return true;
 }
@@ -253,4 +254,19 @@ bool kz_cli_explain_refusal(struct kezek_connection *connection,
     if (answer->code != KEZEK_OK) return false;
     write_offer(&offer, answer->territory, out);
     return true;
+}
+
+int kz_cli_fail_refused(struct kezek_connection *connection, const struct kezek_command *command,
+                        const struct kezek_outcome *outcome)
+{
+    struct kezek_command sent = *command;
+    char why[REFUSAL_TEXT_SIZE];
+
+    if (outcome->record != NULL) sent.actor = kz_record_actor(outcome->record);
+    /* If the node rejected the command before applying the queue rules, outcome->text has the
+     * reason. If that text is empty, query the cluster's state for a detailed explanation. */
+    bool is_explained =
+        outcome->text[0] == '\0' && kz_cli_explain_refusal(connection, &sent, outcome->result, why);
+    return kz_cli_fail(kz_cli_exit_code(outcome->code, outcome->result), "%s: %s", outcome->result,
+                       is_explained ? why : kz_cli_explain_outcome(outcome, command->type));
 }

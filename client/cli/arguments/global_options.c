@@ -97,7 +97,7 @@ static bool set_version(struct cli *cli, const char *text)
 
 const struct common_option kz_common_options[] = {
     {"endpoints", "HOST:PORT,…", "Node addresses (default: $KEZEK_ENDPOINTS).", read_endpoints},
-    {"cluster-file", "FILE", "Cluster file (default: $KEZEK_CLUSTER_FILE).", read_cluster_file},
+    {"cluster-file", "FILE", "$KEZEK_CLUSTER_FILE or " DEFAULT_CLUSTER_FILE ".", read_cluster_file},
     {"key", "FILE", "Private key (or $KEZEK_KEY); created if missing.", read_key},
     {"o", "table|simple|json|jsonl", "Output format (default: table; simple if piped).",
      read_format},

@@ -88,6 +88,16 @@ static const struct {
     const char *command;
     struct text text;
 } command_texts[] = {
+    {"actor add",
+     {"role", "Role to give to the key.",
+      "administrator|clerk|kindergarten|portal|auditor|operator"}},
+    {"actor add",
+     {"territory", "Territory, required for clerk and kindergarten (default: 0, all).", "NUMBER"}},
+    {"actor add",
+     {"kindergarten", "Kindergarten number, only for the role kindergarten.", "NUMBER"}},
+    {"actor revoke",
+     {"key_hash", "Hash of the key, its first 16 digits, or the number of one of its actors.",
+      "HEX"}},
     {"actor set", {"territory", "Territory in which the actor may act, or 0 for all.", NULL}},
     {"actor set",
      {"kindergarten", "Kindergarten number, only for the role kindergarten (default: 0).", NULL}},
@@ -150,7 +160,7 @@ static const struct text texts[] = {
     {"general", "Calls for general children in each cycle.", NULL},
     {"halted", "Whether the publication of places is suspended.", NULL},
     {"id", "Request id of 32 hex digits.", "HEX"},
-    {"key_hash", "Hash of the actor's key (64 hex digits), as printed by `kezek key show`.", NULL},
+    {"key_hash", "Hash of the actor's key (64 hex digits), as printed by `kezek key show`.", "HEX"},
     {"kind", "Kind of queue.", "ordinary|correctional"},
     {"kindergarten", "Kindergarten number.", NULL},
     {"last_day", "New last day, at most 30 days from today.", NULL},

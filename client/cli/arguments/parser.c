@@ -103,6 +103,12 @@ bool kz_cli_read(struct cli *cli, int count, char **arguments)
         cli->endpoints = getenv("KEZEK_ENDPOINTS");
         cli->cluster_file = getenv("KEZEK_CLUSTER_FILE");
         if (cli->cluster_file != NULL && cli->cluster_file[0] == '\0') cli->cluster_file = NULL;
+        bool is_named =
+            cli->cluster_file != NULL || (cli->endpoints != NULL && cli->endpoints[0] != '\0');
+        if (!is_named && access(DEFAULT_CLUSTER_FILE, F_OK) == 0) {
+            cli->endpoints = NULL;
+            cli->cluster_file = DEFAULT_CLUSTER_FILE;
+        }
     }
     return true;
 }

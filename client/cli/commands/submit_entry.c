@@ -3,6 +3,7 @@
  * the options, submits it, and prints the outcome. */
 #include "client/cli/cli.h"
 
+#include "client/cli/actors/set.h"
 #include "client/cli/arguments/when_option.h"
 #include "client/common/json/application_date_checks.h"
 #include "statemachine/base/hex.h"
@@ -28,33 +29,18 @@ struct command_builder {
     struct kezek_territory territory;
     /* The kindergarten's current state. The ID in it is 0 until the state has been fetched. */
     struct kezek_kindergarten kindergarten;
+    struct actors actors; /* For `actor set`, the actors before the command. */
     /* The required options that are missing, in the form ", --birth-year, --kind". */
     char missing[NAMES_SIZE];
     /* The generated secret code for the family's receipt, or empty if none was generated. */
     char code[KEZEK_CODE_SIZE];
 };
 
-/* Reports an error MESSAGE from libkezek. If the message begins with a field's name and a colon,
- * the name is replaced by the matching option. Returns EXIT_USAGE. */
-static int fail_field(const char *message)
-{
-    char name[NAME_SIZE];
-    char option[NAME_SIZE];
-    size_t size = strspn(message, "abcdefghijklmnopqrstuvwxyz_");
-
-    if (message[size] != ':' || size >= sizeof name) {
-        return kz_cli_fail(EXIT_USAGE, "%s", message);
-    }
-    (void)snprintf(name, sizeof name, "%.*s", (int)size, message);
-    kz_cli_option_name(name, option);
-    return kz_cli_fail(EXIT_USAGE, "--%s%s", option, message + size);
-}
-
 static int set(struct command_builder *builder, const char *name, const char *value)
 {
     struct kezek_error error;
     if (kezek_command_set(&builder->command, name, value, &error) == KEZEK_OK) return EXIT_OK;
-    return fail_field(error.text);
+    return kz_cli_fail_field(error.text);
 }
 
 static int add_missing(struct command_builder *builder, const char *name)
@@ -173,8 +159,10 @@ static int set_default(struct command_builder *builder, const struct kz_field *f
     }
     /* Optional fields may be omitted, with one exception: `actor set` requires the territory. The
      * default territory 0 would give the actor access to all territories, and that must not happen
-     * by accident. */
-    if (field->optional && strcmp(field->name, "territory") != 0) return EXIT_OK;
+     * by accident. The role `none` gives no access, so it needs no territory. */
+    bool is_revocation =
+        builder->command.role != NULL && strcmp(builder->command.role, "none") == 0;
+    if (field->optional && (is_revocation || strcmp(field->name, "territory") != 0)) return EXIT_OK;
     return add_missing(builder, field->name);
 }
 
@@ -261,7 +249,7 @@ static int fill_code(struct command_builder *builder)
     }
     if (builder->command.code != NULL) {
         if (kezek_hash_code(builder->command.code, hash, &error) == KEZEK_OK) return EXIT_OK;
-        return fail_field(error.text);
+        return kz_cli_fail_field(error.text);
     }
     if (!is_stored || kz_cli_value(builder->cli, "secret_hash") != NULL) return EXIT_OK;
     if (kezek_draw_code(builder->code, &error) != KEZEK_OK) {
@@ -342,8 +330,6 @@ static void print_line(const struct command_builder *builder, const struct kezek
 static void print_outcome(const struct command_builder *builder,
                           const struct kezek_outcome *outcome)
 {
-    char why[REFUSAL_TEXT_SIZE];
-
     if (kz_cli_is_json(builder->cli)) {
         print_line(builder, outcome);
     } else {
@@ -352,16 +338,8 @@ static void print_outcome(const struct command_builder *builder,
         if (outcome->index > 0) (void)printf("%s%" PRIu64, before, outcome->index);
         (void)puts(outcome->repeated ? " repeated" : "");
     }
-    if (outcome->code == KEZEK_OK) return;
-    /* Find the reason for the refusal. If the node rejected the command before applying the queue
-     * rules, outcome->text has the reason. If that text is empty, query the cluster's state for a
-     * detailed explanation. */
-    bool is_explained =
-        outcome->text[0] == '\0' &&
-        kz_cli_explain_refusal(builder->connection, &builder->command, outcome->result, why);
-    (void)kz_cli_fail(EXIT_REFUSED, "%s: %s", outcome->result,
-                      is_explained ? why
-                                   : kz_cli_explain_outcome(outcome, builder->self->entry_type));
+    if (outcome->code != KEZEK_OK)
+        (void)kz_cli_fail_refused(builder->connection, &builder->command, outcome);
 }
 
 static int report_outcome(const struct command_builder *builder,
@@ -376,7 +354,7 @@ static int report_outcome(const struct command_builder *builder,
         if (builder->code[0] != '\0' && !kz_cli_is_json(builder->cli)) print_code(builder, outcome);
         return code;
     }
-    if (outcome->code == KEZEK_USAGE) return fail_field(outcome->text);
+    if (outcome->code == KEZEK_USAGE) return kz_cli_fail_field(outcome->text);
     if (outcome->code != KEZEK_UNKNOWN) return kz_cli_fail(code, "%s", outcome->text);
 
     kz_hex_write(outcome->request, sizeof outcome->request, request);
@@ -396,7 +374,10 @@ static void warn(const struct command_builder *builder, const struct kezek_outco
     if (builder->has_territory) kz_cli_print_register_closed(command, &builder->territory);
     if (builder->has_territory)
         kz_cli_warn_of_offset_change(command, &builder->territory, outcome->time);
-    if (strcmp(command->type, "actor") == 0) kz_cli_warn_of_one_administrator(cli);
+    if (strcmp(command->type, "actor") == 0) {
+        if (!outcome->repeated) kz_actors_report_set(&builder->actors, command);
+        kz_cli_warn_of_one_administrator(cli);
+    }
     kz_cli_warn_of_twin(builder->connection, command);
     /* Catch a user who enters hours instead of minutes. Every real UTC offset is a multiple of 15
      * minutes. */
@@ -430,16 +411,16 @@ int kz_cli_entry(const struct cli *cli, const struct subcommand *self)
     memcpy(builder.command.request, cli->request, sizeof cli->request);
     int code = fill(&builder);
     if (code == EXIT_OK && strcmp(self->entry_type, "actor") == 0) {
-        code = kz_cli_check_actor(builder.connection, &builder.command);
+        code = kz_actors_prepare_set(cli, builder.connection, &builder.command, &builder.actors);
     }
     if (code == EXIT_OK) code = find_changed(&builder);
     if (code == EXIT_OK) code = kz_cli_confirm_closing(&builder.command, &builder.territory);
     if (code == EXIT_OK) {
         struct kezek_outcome outcome = *kezek_submit(builder.connection, &builder.command);
-        if (outcome.record != NULL) builder.command.actor = kz_record_actor(outcome.record);
         code = report_outcome(&builder, &outcome);
         if (code == EXIT_OK) warn(&builder, &outcome);
     }
+    kz_actors_finish(&builder.actors);
     kezek_disconnect(builder.connection);
     return code;
 }

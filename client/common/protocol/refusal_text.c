@@ -34,7 +34,7 @@ const char *kz_reason_text(uint8_t reason)
             "the nodes have no memory left for this; new applications are "
             "refused first; an operator must add memory or raise --state-memory",
         [KZ_REASON_NO_ACTOR] = "no actor has this key: run `kezek key show` and give the 64 digits "
-                               "to an administrator, who registers them with `kezek actor set`",
+                               "to an administrator, who registers them with `kezek actor add`",
         [KZ_REASON_OTHER_KEY] = "this key is not the actor's; use the key of the specified actor, "
                                 "or specify the actor that has this key",
         [KZ_REASON_ROLE] = "the actor's role does not permit this request",
@@ -47,7 +47,7 @@ const char *kz_reason_text(uint8_t reason)
         [KZ_REASON_CODE] = "the family's code is missing or wrong; a clerk can issue a new one",
         [KZ_REASON_NOT_LOCAL] =
             "the ledger has no actors yet: run this on the leader's own machine (see `kezek "
-            "endpoint status`), and start with `kezek actor set`",
+            "endpoint status`), and start with `kezek actor add`",
         [KZ_REASON_RULES] = "not all nodes support the rules that this command needs; try again "
                             "when all of them run the new version",
         [KZ_REASON_BEHIND] = "the node is not connected, or does not have the ledger yet; try "

@@ -25,7 +25,8 @@ if(TARGET kezekd)
     add_test(NAME cli_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_live.py)
     add_test(NAME older_register_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_older_register.py)
     add_test(NAME keys_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_keys.py)
-    set_tests_properties(cli_live older_register_live keys_live PROPERTIES
+    add_test(NAME actors_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_actors.py)
+    set_tests_properties(cli_live older_register_live keys_live actors_live PROPERTIES
         ENVIRONMENT "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>")
     kz_shorten(keys_live)
 endif()

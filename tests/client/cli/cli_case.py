@@ -6,7 +6,7 @@ import socket
 import subprocess
 import unittest
 
-from fake_node import FakeNode
+from fake_node import ACTORS, FakeNode, page
 
 KEZEK = os.environ.get("KEZEK", "kezek")
 
@@ -41,6 +41,7 @@ def read_terminal(ours: int) -> str:
 class Case(unittest.TestCase):
     def setUp(self):
         self.node = self.enterContext(FakeNode())
+        self.node.contents[ACTORS] = page(0)
 
     def kezek(self, *words: str, code: int = 0, stdin: str = "") -> subprocess.CompletedProcess:
         done = run(*words, endpoints=self.node.address, stdin=stdin)

@@ -126,7 +126,7 @@ class CommandLine(Case):
         overview = run("--help").stdout
         self.assertEqual(run("help").stdout, overview)
         names = re.findall(r"^  ([a-z]+(?: [a-z]+)?)  ", overview, re.M)
-        self.assertEqual(len(names), 51)
+        self.assertEqual(len(names), 53)
         self.assertEqual([line for line in overview.splitlines() if len(line) > 80], [])
         for name in names:
             done = run("help", *name.split())
@@ -233,7 +233,7 @@ class Entries(Case):
                               ([actor(3, 1, 0, 0)], True), ([actor(3, 1, 0, 3)], False), ([clerk, actor(9, 1, 0, 9)], False)]:
             with self.subTest(others):
                 self.node.contents[fake.ACTORS] = fake.page(0, first, *others)
-                for words in (("set", "9", "--role", "clerk", "--territory", "1", "--key-hash", KEY), ("list",)):
+                for words in (("set", "8", "--role", "clerk", "--territory", "1", "--key-hash", KEY), ("list",)):
                     done = self.kezek("actor", *words)
                     self.assertEqual("there is only one administrator key" in done.stderr, warns, done.stderr)
 

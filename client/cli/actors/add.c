@@ -1,0 +1,144 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The command `actor add`, which gives a key a role under a number that no actor has ever had.
+ *
+ * An `actor` entry replaces any actor with the same number, so two clients that choose a number at
+ * the same time must not both succeed. The entry's request id is therefore derived from the number.
+ * The rules execute only the first entry with an id (R29), and the other client tries the next
+ * number. The portal uses the same ids, which docs/reference/protocol.md specifies. */
+#include "client/cli/actors/actors.h"
+
+#include "statemachine/base/bytes.h"
+
+#include <string.h>
+
+#define ATTEMPTS_MAX 1000
+
+static void set_number(struct kezek_command *command, uint32_t number)
+{
+    static const uint8_t prefix[] = {'k', 'e', 'z', 'e', 'k', '/', 'a', 'c', 't', 'o', 'r', '/'};
+
+    command->number = number;
+    memcpy(command->request, prefix, sizeof prefix);
+    kz_put_u32(command->request + sizeof prefix, number);
+}
+
+/* Returns the first unused number after AFTER. The numbers wrap around. */
+static uint32_t next_unused(const struct actors *actors, uint32_t after)
+{
+    uint32_t number = after + 1;
+    while (number == 0 || kz_actors_find(actors, number) != NULL)
+        number++;
+    return number;
+}
+
+/* Returns the actor that already has the key, the role and the scope of COMMAND, or NULL. */
+static const struct kezek_actor *find_same(const struct actors *actors,
+                                           const struct kezek_command *command)
+{
+    for (uint32_t i = 0; i < actors->count; i++) {
+        const struct kezek_actor *actor = &actors->items[i];
+        if (kz_actors_has_key(actor, command->key_hash) &&
+            strcmp(actor->role, command->role) == 0 && actor->territory == command->territory &&
+            actor->kindergarten == command->kindergarten) {
+            return actor;
+        }
+    }
+    return NULL;
+}
+
+/* Fills COMMAND from the options. Reports any error, and returns an exit code. */
+static int read_options(const struct cli *cli, const struct subcommand *self,
+                        struct kezek_command *command)
+{
+    static const uint8_t no_request[sizeof cli->request];
+    const char *role = kz_cli_value(cli, "role");
+    struct kezek_error error;
+
+    if (role == NULL || kz_cli_value(cli, "key_hash") == NULL) return kz_cli_fail_usage(self);
+    if (memcmp(cli->request, no_request, sizeof no_request) != 0)
+        return kz_cli_fail(EXIT_USAGE, "actor add takes no --request; it is always safe to repeat");
+    for (int i = 0; i < cli->parameter_count; i++) {
+        const struct parameter *given = &cli->parameters[i];
+        if (kezek_command_set(command, given->name, given->value, &error) != KEZEK_OK)
+            return kz_cli_fail_field(error.text);
+    }
+    if (strcmp(role, "none") == 0)
+        return kz_cli_fail(EXIT_USAGE, "to revoke a key's roles, run: kezek actor revoke KEYHASH");
+
+    bool is_kindergarten = strcmp(role, "kindergarten") == 0;
+    bool is_local = is_kindergarten || strcmp(role, "clerk") == 0;
+    if (is_local && kz_cli_value(cli, "territory") == NULL)
+        return kz_cli_fail(EXIT_USAGE, "the role %s requires --territory", role);
+    if (is_kindergarten == (command->kindergarten != 0)) return EXIT_OK;
+    return kz_cli_fail(EXIT_USAGE,
+                       "--kindergarten must be given for the role kindergarten, and for no other");
+}
+
+/* Returns true if another entry has used the request id. That entry either took the number or was
+ * refused. An earlier refusal says nothing about this command, because its cause may be gone. */
+static bool is_number_spent(const struct kezek_outcome *outcome)
+{
+    return outcome->code == KEZEK_REFUSED && outcome->result != NULL &&
+           (outcome->repeated || strcmp(outcome->result, "conflict") == 0);
+}
+
+static int print_added(const struct cli *cli, const struct kezek_command *command)
+{
+    struct kezek_actor actor = {.number = command->number,
+                                .role = command->role,
+                                .territory = command->territory,
+                                .kindergarten = command->kindergarten};
+
+    memcpy(actor.key_hash, command->key_hash, sizeof actor.key_hash);
+    int code = kz_cli_print_one(cli, kz_actors_row(cli, &actor));
+    kz_cli_warn_of_one_administrator(cli);
+    return code;
+}
+
+static int add(const struct cli *cli, struct kezek_connection *connection,
+               const struct kezek_command *wanted, struct actors *actors)
+{
+    uint32_t number = 0;
+    char text[ACTOR_TEXT_SIZE];
+
+    for (unsigned attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+        int code = kz_actors_refresh(connection, actors);
+        if (code != EXIT_OK) return code;
+        const struct kezek_actor *same = find_same(actors, wanted);
+        if (same != NULL) {
+            (void)kz_cli_fail(EXIT_OK, "the key is already %s", kz_actors_describe(same, text));
+            return kz_cli_print_one(cli, kz_actors_row(cli, same));
+        }
+        if (attempt == 0 && actors->count > 0) number = actors->items[actors->count - 1].number;
+        number = next_unused(actors, number);
+
+        struct kezek_command command = *wanted;
+        set_number(&command, number);
+        command.actor = kz_actors_author(actors, cli, connection, command.territory);
+        const struct kezek_outcome outcome = *kezek_submit(connection, &command);
+        if (outcome.code == KEZEK_OK) return print_added(cli, &command);
+        if (!is_number_spent(&outcome)) return kz_actors_fail(connection, &command, &outcome);
+    }
+    return kz_cli_fail(EXIT_CONFLICT,
+                       "other entries have used the request ids of %d numbers, up to %u; choose a "
+                       "number with `kezek actor set`",
+                       ATTEMPTS_MAX, number);
+}
+
+int kz_cli_actor_add(const struct cli *cli, const struct subcommand *self)
+{
+    /* The node does not append an independent command that the rules refuse, so a mistake in the
+     * options does not spend a number. */
+    struct kezek_command command = {sizeof command, .type = "actor", .independent = true};
+    struct actors actors = {.count = 0};
+
+    int code = read_options(cli, self, &command);
+    if (code != EXIT_OK) return code;
+    struct kezek_connection *connection = kz_cli_connect(cli, false, ACTOR_TIMEOUT_MS);
+    if (connection == NULL) return EXIT_USAGE;
+
+    code = add(cli, connection, &command, &actors);
+    kz_actors_finish(&actors);
+    kezek_disconnect(connection);
+    return code;
+}

@@ -1,0 +1,185 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""Tests of granting and revoking roles with `kezek actor`, against a real node.
+
+The environment variables KEZEK, KEZEKD and KEZEK_AUDIT name the programs.
+"""
+import concurrent.futures
+import hashlib
+import json
+import os
+import pathlib
+import struct
+import subprocess
+import sys
+import unittest
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "cluster"))
+
+import cluster  # noqa: E402
+
+KEZEK = os.environ.get("KEZEK", "kezek")
+AUDIT = os.environ.get("KEZEK_AUDIT", "kezek-audit")
+
+
+def made_up(name: object) -> str:
+    """Returns the hash of a key that nobody has."""
+    return hashlib.sha256(str(name).encode()).hexdigest()
+
+
+def request_of(number: int) -> str:
+    return (b"kezek/actor/" + struct.pack("<I", number)).hex()
+
+
+class Case(unittest.TestCase):
+    """One node with two territories. The user "chief" is actor 1, an administrator of all territories."""
+
+    def setUp(self):
+        self.nodes = self.enterContext(cluster.Cluster(1)).start()
+        self.nodes.wait_ready()
+        self.endpoints = ",".join(f"127.0.0.1:{node.client}" for node in self.nodes)
+        self.assertEqual(self.add(self.key("chief"), "administrator"), 1)
+        for number in 1, 2:
+            self.kezek("territory", "set", number, "--name", f"Town {number}", "--utc-offset-minutes", 300)
+
+    def environment(self, user: str) -> dict[str, str]:
+        return os.environ | {"XDG_CONFIG_HOME": str(self.nodes.directory / user), "KEZEK_ENDPOINTS": self.endpoints}
+
+    def kezek(self, *words: object, by: str = "chief", code: int = 0) -> subprocess.CompletedProcess:
+        done = subprocess.run([KEZEK, *map(str, words)], env=self.environment(by), capture_output=True, text=True,
+                              timeout=60)
+        self.assertEqual(done.returncode, code, f"{by}: {words}\n{done.stdout}{done.stderr}")
+        return done
+
+    def key(self, user: str) -> str:
+        return self.kezek("key", "show", by=user).stdout.strip()
+
+    def add(self, key: str, role: str, *options: object, by: str = "chief") -> int:
+        done = self.kezek("actor", "add", "--role", role, "--key-hash", key, *options, "-o", "json", by=by)
+        return json.loads(done.stdout)["number"]
+
+    def actors(self, *options: str, by: str = "chief") -> dict[int, dict]:
+        listed = json.loads(self.kezek("actor", "list", *options, "-o", "json", by=by).stdout)
+        return {actor["number"]: actor for actor in listed}
+
+    def roles(self, by: str = "chief") -> dict[int, str]:
+        return {number: actor["role"] for number, actor in self.actors(by=by).items()}
+
+
+class Add(Case):
+    def test_a_number_is_never_used_twice(self):
+        self.assertEqual(self.add(made_up(1), "portal"), 2)
+        self.assertEqual(self.add(made_up(1), "portal"), 2)
+        self.kezek("actor", "revoke", 2)
+        self.assertEqual(self.add(made_up(1), "portal"), 3)
+        self.kezek("actor", "set", 2**32 - 1, "--role", "auditor", "--territory", 0, "--key-hash", made_up(2))
+        self.assertEqual(self.add(made_up(3), "auditor"), 4)
+        self.assertEqual(self.roles(), {1: "administrator", 2: "none", 3: "portal", 4: "auditor", 2**32 - 1: "auditor"})
+
+    def test_simultaneous_commands_get_different_numbers(self):
+        keys = [made_up(i % 8) for i in range(12)]
+        with concurrent.futures.ThreadPoolExecutor(len(keys)) as pool:
+            numbers = list(pool.map(lambda key: self.add(key, "clerk", "--territory", 1), keys))
+        actors = self.actors()
+        self.assertEqual([actors[number]["key_hash"] for number in numbers], keys)
+        self.assertEqual(len(actors), 1 + 8)
+
+    def test_numbers_whose_request_ids_were_used_are_skipped(self):
+        self.kezek("calendar", "set", "2100-01-01", "--working", "false", "--request", request_of(2))
+        self.kezek("actor", "set", 3, "--role", "clerk", "--territory", 3, "--key-hash", made_up(1),
+                   "--request", request_of(3), code=4)
+        self.kezek("territory", "set", 3, "--name", "Town 3", "--utc-offset-minutes", 300)
+        self.assertEqual(self.add(made_up(1), "clerk", "--territory", 3), 4)
+
+    def test_the_administrator_of_a_territory_adds_and_revokes_only_its_staff(self):
+        self.add(self.key("head"), "administrator", "--territory", 1)
+        self.assertEqual(self.add(made_up(1), "clerk", "--territory", 1, by="head"), 3)
+        for options in ("--role", "clerk", "--territory", 2), ("--role", "operator"):
+            refused = self.kezek("actor", "add", *options, "--key-hash", made_up(2), by="head", code=6)
+            self.assertIn("its role is administrator, in territory 1", refused.stderr)
+        self.assertEqual(self.add(made_up(1), "clerk", "--territory", 2), 4)
+        partly = self.kezek("actor", "revoke", made_up(1), by="head", code=6)
+        self.assertIn("the key is still actor 4 (clerk in territory 2)", partly.stderr)
+        self.assertEqual(self.roles()[3], "none")
+
+    def test_bad_options_are_explained_and_change_nothing(self):
+        key = "--key-hash", made_up(1)
+        for options, code, message in [
+            (key, 2, "usage: kezek actor add"),
+            (("--role", "clerk", *key), 2, "the role clerk requires --territory"),
+            (("--role", "kindergarten", "--territory", 1, *key), 2, "--kindergarten must be given"),
+            (("--role", "none", *key), 2, "kezek actor revoke"),
+            (("--role", "king", *key), 2, "--role"),
+            (("--role", "portal", "--key-hash", "abc"), 2, "--key-hash"),
+            (("--role", "portal", "--key-hash", "0" * 64), 2, "requires a key"),
+            (("--role", "portal", *key, "--request", "1" * 32), 2, "no --request"),
+            (("--role", "clerk", "--territory", 9, *key), 4, "unknown_territory"),
+        ]:
+            self.assertIn(message, self.kezek("actor", "add", *options, code=code).stderr)
+        self.kezek("actor", "add", "--role", "portal", *key, by="stranger", code=6)
+        self.assertEqual(self.add(made_up(1), "portal"), 2)
+
+
+class Set(Case):
+    def test_replacing_a_key_warns_of_its_other_roles(self):
+        old = made_up("old")
+        self.add(old, "administrator")
+        self.add(old, "operator")
+        done = self.kezek("actor", "set", 2, "--role", "administrator", "--territory", 0, "--key-hash", made_up("new"))
+        self.assertRegex(done.stdout, r"^ok \d+\n$")
+        self.assertIn(f"this replaced actor 2 (administrator), which had the key {old}", done.stderr)
+        self.assertIn("the old key is still actor 3 (operator)", done.stderr)
+        self.assertIn(f"kezek actor revoke {old}\n", done.stderr)
+        self.assertNotIn("still", self.kezek("actor", "set", 3, "--role", "none").stderr)
+
+    def test_a_number_after_a_gap_is_not_given_to_another_person(self):
+        self.kezek("actor", "set", 5, "--role", "administrator", "--territory", 0, "--key-hash", made_up("browser"))
+        done = self.kezek("actor", "set", 5, "--role", "auditor", "--territory", 0, "--key-hash", made_up(1), code=5)
+        self.assertIn("actor 5 already exists", done.stderr)
+
+    def test_the_role_none_needs_no_other_option(self):
+        self.add(self.key("head"), "administrator", "--territory", 1)
+        self.add(made_up(1), "clerk", "--territory", 1)
+        self.add(made_up(1), "auditor")
+        self.assertIn("still actor 4 (auditor)", self.kezek("actor", "set", 3, "--role", "none", by="head").stderr)
+        self.assertEqual(self.roles()[3], "none")
+        self.assertIn("there is no actor 9", self.kezek("actor", "set", 9, "--role", "none", code=4).stderr)
+
+
+class Revoke(Case):
+    def test_a_lost_key_loses_every_role_and_its_open_watch(self):
+        lost = self.key("laptop")
+        for role in "administrator", "operator", "auditor":
+            self.add(lost, role)
+        watch = self.enterContext(subprocess.Popen([KEZEK, "watch", "--from", "1"], env=self.environment("laptop"),
+                                                   stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True))
+        self.addCleanup(watch.kill)
+        watch.stdout.readline()
+        self.assertIn("revoked actor 3 (operator)", self.kezek("actor", "revoke", lost).stderr)
+        self.assertEqual(watch.wait(60), 6)
+        self.assertEqual(self.roles(), {1: "administrator", 2: "none", 3: "none", 4: "none"})
+        for words in (("member", "remove", 1), ("actor", "list"), ("snapshot", "save", self.nodes.directory / "copy"),
+                      ("calendar", "set", "2100-01-01", "--working", "false")):
+            self.kezek(*words, by="laptop", code=6)
+        self.assertIn("already revoked", self.kezek("actor", "revoke", lost[:16].upper()).stderr)
+
+    def test_the_last_administrator_keeps_everything_until_there_is_another(self):
+        own = self.key("chief")
+        self.add(own, "operator")
+        self.kezek("actor", "set", 3, "--role", "administrator", "--territory", 0, "--key-hash", own)
+        self.assertIn("kezek actor add --role administrator", self.kezek("actor", "revoke", own, code=1).stderr)
+        self.assertNotIn("none", self.roles().values())
+        self.add(self.key("heir"), "administrator")
+        self.kezek("actor", "revoke", 2)
+        self.assertEqual(self.roles(by="heir"), {1: "none", 2: "none", 3: "none", 4: "administrator"})
+
+    def test_an_unknown_key_is_not_found(self):
+        for given, code in (made_up(1), 4), (7, 4), ("0" * 64, 4), ("abc", 2), (made_up(1) + "0", 2), ("", 2):
+            self.kezek("actor", "revoke", given, code=code)
+        for ending in "ab":
+            self.add("1" * 63 + ending, "auditor")
+        self.assertIn("several keys", self.kezek("actor", "revoke", "1" * 16, code=2).stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()
