@@ -53,6 +53,13 @@ static const char *status_text(unsigned status)
     return "Error";
 }
 
+/* Returns the size of a buffer for the status line and all headers of RESPONSE. Its own headers may
+ * be as long as a request, because a redirect repeats the request's path and query. */
+static size_t head_capacity(const struct kz_http_response *response)
+{
+    return HEAD_SIZE_MAX + (response->headers == NULL ? 0 : strlen(response->headers));
+}
+
 /* Writes the status line and the headers, except Content-Length and Connection. Returns the number
  * of bytes written. */
 static size_t write_head(char *out, const struct kz_http_response *response,
@@ -61,25 +68,26 @@ static size_t write_head(char *out, const struct kz_http_response *response,
     char date[40];
     struct tm parts;
     time_t now = time(NULL);
+    size_t capacity = head_capacity(response);
     const char *headers = response->headers == NULL ? "" : response->headers;
 
     gmtime_r(&now, &parts);
     strftime(date, sizeof date, "%a, %d %b %Y %H:%M:%S GMT", &parts);
     int size =
-        snprintf(out, HEAD_SIZE_MAX, "HTTP/1.1 %u %s\r\nDate: %s\r\n" SECURITY_HEADERS "%s%s",
+        snprintf(out, capacity, "HTTP/1.1 %u %s\r\nDate: %s\r\n" SECURITY_HEADERS "%s%s",
                  response->status, status_text(response->status), date, extra_headers, headers);
     if (response->type != NULL) {
-        size += snprintf(out + size, HEAD_SIZE_MAX - (size_t)size, "Content-Type: %s\r\n",
-                         response->type);
+        size +=
+            snprintf(out + size, capacity - (size_t)size, "Content-Type: %s\r\n", response->type);
     }
-    KZ_ASSERT(size > 0 && size < HEAD_SIZE_MAX - 100);
+    KZ_ASSERT(size > 0 && (size_t)size < capacity - 100);
     return (size_t)size;
 }
 
 char *kz_http_response_write(const struct kz_http_response *response, const char *extra_headers,
                              bool closes, bool is_head, size_t *out_size)
 {
-    char *bytes = kz_allocator_system.allocate(NULL, HEAD_SIZE_MAX + response->size);
+    char *bytes = kz_allocator_system.allocate(NULL, head_capacity(response) + response->size);
     size_t size = write_head(bytes, response, extra_headers);
     const char *connection = closes ? "Connection: close\r\n" : "";
 
@@ -100,7 +108,7 @@ char *kz_http_response_write(const struct kz_http_response *response, const char
 char *kz_http_response_write_stream(const struct kz_http_response *response,
                                     const char *extra_headers, size_t *out_size)
 {
-    char *bytes = kz_allocator_system.allocate(NULL, HEAD_SIZE_MAX);
+    char *bytes = kz_allocator_system.allocate(NULL, head_capacity(response));
     size_t size = write_head(bytes, response, extra_headers);
 
     size += (size_t)sprintf(bytes + size, "Connection: close\r\n\r\n");

@@ -270,22 +270,36 @@ static void serve_not_found(struct kz_call *call)
     }
 }
 
+/* Redirects a path without a language, such as "/staff", to that page in the client's language.
+ * The query is kept, and the browser keeps the fragment (RFC 9110, section 10.2.2). Returns false
+ * if there is no such page. */
+static bool redirect_to_language(struct kz_call *call)
+{
+    const struct kz_http_request *request = call->request;
+    const char *language = kz_languages[call->language];
+    char text[KZ_HTTP_HEAD_SIZE_MAX + 64];
+
+    /* Without this check, "/12" would be taken for the home page with a parameter. */
+    if (request->path[1] >= '0' && request->path[1] <= '9') return false;
+    (void)snprintf(text, sizeof text, "/%s%s", language, request->path);
+    if (strcmp(request->path, "/") != 0 && kz_files_find(call->gateway->pages, text) == NULL)
+        return false;
+    (void)snprintf(text, sizeof text, "Location: /%s%s%s%s\r\nVary: Accept-Language\r\n", language,
+                   request->path, request->query[0] == '\0' ? "" : "?", request->query);
+    kz_reply_bytes(call, &(struct kz_http_response){.status = 302, .headers = text});
+    return true;
+}
+
 void kz_pages_serve(struct kz_call *call)
 {
     const char *path = call->request->path;
     uint64_t number = 0;
 
-    if (strcmp(path, "/") == 0) {
-        char headers[64];
-        (void)snprintf(headers, sizeof headers, "Location: /%s/\r\nVary: Accept-Language\r\n",
-                       kz_languages[call->language]);
-        kz_reply_bytes(call, &(struct kz_http_response){.status = 302, .headers = headers});
-        return;
-    }
     read_language(call);
-    const struct kz_file *file = kz_files_find(call->gateway->pages, path);
+    const struct kz_file *file =
+        strcmp(path, "/") == 0 ? NULL : kz_files_find(call->gateway->pages, path);
     if (file == NULL) {
-        serve_not_found(call);
+        if (!redirect_to_language(call)) serve_not_found(call);
     } else if (is_number(path, &number) && !kz_call_is_mirror_ready(call)) {
         serve_file(call, file, 503); /* The page's script will retry. */
     } else if (is_number(path, &number)) {
