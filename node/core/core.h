@@ -342,6 +342,7 @@ struct kz_core_metrics {
     uint64_t clients, watchers, pending_commands, pending_reads;
     /* The numbers of voters and standbys in the latest membership that this node knows. */
     uint64_t voters, standbys;
+    bool is_voter; /* True if this node is one of those voters. */
     int64_t ledger_time;
     /* How far the last entry's timestamp is ahead of the voters' clocks, or 0 if it is not ahead
      * (see timestamps.h). */

@@ -37,6 +37,7 @@ static void member_metrics(const struct kz_core *core, struct kz_core_metrics *o
 {
     const struct kz_membership_fields *members = kz_core_members(core);
     out->voters = kz_member_voters(members);
+    out->is_voter = kz_member_votes(members, core->options.id);
     for (unsigned i = 0; i < members->count; i++) {
         const struct kz_member *member = &members->members[i];
         out->standbys += member->role == KZ_STANDBY;

@@ -93,6 +93,8 @@ static void write_raft(const struct kz_core_metrics *core, FILE *out)
     write_header(out, "kezek_members", "gauge", "Cluster members known to this node, by role.");
     fprintf(out, "kezek_members{role=\"voter\"} %" PRIu64 "\n", core->voters);
     fprintf(out, "kezek_members{role=\"standby\"} %" PRIu64 "\n", core->standbys);
+    gauge(out, "kezek_voter", "1 if this node is a voter, and so counts towards the quorum.",
+          core->is_voter);
     gauge(out, "kezek_digest_at_index",
           "Index of the last entry for which the ledger has a digest or checkpoint.",
           core->digest_at);
