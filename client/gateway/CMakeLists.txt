@@ -19,7 +19,7 @@ kz_library(kz_gateway
     api/handlers/pages.c api/handlers/place_claims.c api/handlers/preview.c api/handlers/proofs.c
     api/handlers/pseudonyms.c api/handlers/queries.c api/handlers/staff.c api/handlers/subscriptions.c
     api/handlers/whatif.c
-    http/connections_per_address.c http/cors.c http/request.c http/response.c http/server.c
+    http/connections_per_address.c http/cors.c http/ip_address.c http/request.c http/response.c http/server.c
     ipc/client.c ipc/server.c
     notify/curl_transfers.c notify/dispatcher.c notify/due_notification.c notify/external_program.c notify/mail.c
     notify/process.c notify/subscription.c notify/subscription_requests.c notify/subscription_store.c notify/templates.c

@@ -30,6 +30,23 @@ static enum kz_status parse_listener(const struct kz_option *option, const char 
     return kz_option_prefix_error(option->name, error);
 }
 
+static enum kz_status parse_networks(const struct kz_option *option, const char *text,
+                                     struct kz_error *error)
+{
+    struct kz_ip_networks *networks = option->out;
+    unsigned count = networks->count;
+    const char *rest = kz_ip_networks_add(networks, text);
+
+    if (rest == NULL && networks->count > count) return KZ_OK;
+    if (networks->count == KZ_IP_NETWORKS_MAX)
+        return kz_error_set(error, KZ_USAGE, "%s has more than %d values; combine them into ranges",
+                            option->name, KZ_IP_NETWORKS_MAX);
+    return kz_option_reject(option, rest == NULL ? text : rest,
+                            "IP addresses or ranges without a port, such as 10.0.0.1, 10.0.0.0/24 "
+                            "or 2001:db8::/64",
+                            error);
+}
+
 /* Sets OPTIONS to the defaults of COMMAND, and prepares PARSER to change them. */
 static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command command,
                         struct kz_gateway_options *options)
@@ -38,6 +55,15 @@ static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command
         {"--listen", parse_listener, &options->listen, .commands = SERVE,
          .default_value = "127.0.0.1:8080", .value_name = "ADDR:PORT",
          .help = "Address at which browsers or the reverse proxy connect"},
+        {"--trusted-proxies", parse_networks, &options->trusted_proxies,
+         .flags = KZ_OPTION_REPEATABLE, .commands = SERVE, .value_name = "ADDR[/BITS],…",
+         .help = "Reverse proxies that pass the client's address in X-Real-IP. The limits per "
+                 "address then apply to that address. May be repeated"},
+        {"--connections-per-address", kz_option_number, &options->connections_per_address, .min = 1,
+         .max = KZ_HTTP_CONNECTIONS_MAX, .commands = SERVE, .default_value = "256",
+         .value_name = "N",
+         .help = "Maximum number of connections from one IP address. It does not apply behind a "
+                 "proxy on this machine, unless --trusted-proxies lists that proxy"},
         {"--cluster-file", TEXT(cluster_file), .commands = SERVE | MESSAGES, .value_name = "FILE",
          .help = "Addresses and keys of the nodes, from `kezek cluster describe`"},
         {"--endpoints", TEXT(endpoints), .commands = SERVE | MESSAGES, .value_name = "HOST:PORT,…",

@@ -5,6 +5,7 @@
 #define KZ_GATEWAY_OPTIONS_H
 
 #include "client/common/process/addresses.h"
+#include "client/gateway/http/ip_address.h"
 #include "client/replay/mirror/mirror.h"
 
 #include <kezek/kezek.h>
@@ -26,6 +27,8 @@ enum kz_gateway_command {
  * describes each option. */
 struct kz_gateway_options {
     struct kz_address listen;
+    struct kz_ip_networks trusted_proxies;
+    uint64_t connections_per_address;
     char cluster_file[KZ_OPTION_SIZE];
     char endpoints[KZ_OPTION_SIZE];
     char key[KZ_OPTION_SIZE];

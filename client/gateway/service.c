@@ -188,6 +188,8 @@ static bool listen_for_browsers(struct service *service)
     const struct kz_http_options http = {
         .loop = &service->loop,
         .origins = service->options->origins,
+        .trusted_proxies = &service->options->trusted_proxies,
+        .connections_per_address_max = (uint16_t)service->options->connections_per_address,
         .context = gateway,
         .on_request = kz_router_dispatch,
         .on_refused = kz_router_refuse,

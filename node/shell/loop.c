@@ -260,6 +260,7 @@ static unsigned write_page(void *context, const char *path, FILE *out)
     kz_core_metrics(node->core, &metrics->core);
     kz_core_health(node->core, &metrics->health);
     kz_sockets_metrics(node->sockets, &metrics->sockets);
+    metrics->sockets.refused += node->admin.refused;
     metrics->load_failures = node->loader.failures;
     metrics->writer_cpu_seconds = kz_worker_cpu_seconds(&node->writer.worker);
     metrics->loader_cpu_seconds = kz_worker_cpu_seconds(&node->loader.worker);

@@ -260,6 +260,18 @@ static void run(const struct route *route, struct kz_call *call)
     }
 }
 
+/* Applies the connection limit to a client behind a trusted proxy. If the client has reached it,
+ * responds with `too_many` and returns false. Claims are exempt, so that other users of the same
+ * address cannot block a family's claim. ROUTE is NULL for a page. */
+static bool admit(const struct route *route, struct kz_call *call)
+{
+    if ((route != NULL && route->run == kz_post_claim) || kz_exchange_admit(call->exchange))
+        return true;
+    kz_reply_error(call, "too_many",
+                   "too many connections are open from this address; close some, or retry later");
+    return false;
+}
+
 /* Handles a request that matches no endpoint. It serves a page of the portal, or responds with
  * 404. */
 static void serve_page(struct kz_call *call)
@@ -307,14 +319,14 @@ void kz_router_dispatch(void *gateway, struct kz_exchange *exchange)
         allows_get = allows_get || routes[i].method == KZ_HTTP_GET;
         allows_post = allows_post || routes[i].method == KZ_HTTP_POST;
         if (routes[i].method != method) continue;
-        run(&routes[i], call);
+        if (admit(&routes[i], call)) run(&routes[i], call);
         return;
     }
     if (allows_get || allows_post || method != KZ_HTTP_GET) {
         reply_methods(call, !allows_post ? "GET, HEAD, OPTIONS"
                             : allows_get ? "GET, HEAD, POST, OPTIONS"
                                          : "POST, OPTIONS");
-    } else {
+    } else if (admit(NULL, call)) {
         serve_page(call);
     }
 }

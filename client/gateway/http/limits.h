@@ -17,9 +17,6 @@
 #define KZ_HTTP_LINGER_MS 1000  /* The time for the client to close after the last response. */
 
 #define KZ_HTTP_CONNECTIONS_MAX 10000
-/* The maximum number of connections per client address. Loopback addresses are exempt, because a
- * reverse proxy may connect from there. */
-#define KZ_HTTP_PER_ADDRESS_MAX 256
 #define KZ_HTTP_LISTENERS_MAX   5000
 /* An event stream is closed if more than this many bytes are waiting to be sent. */
 #define KZ_HTTP_QUEUED_BYTES_MAX 262144

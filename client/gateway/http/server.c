@@ -3,6 +3,7 @@
  * phases below. */
 #include "client/gateway/http/server.h"
 
+#include "client/common/process/logger.h"
 #include "client/gateway/http/connections_per_address.h"
 #include "client/gateway/http/cors.h"
 #include "statemachine/base/allocator.h"
@@ -10,6 +11,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #define READ_SIZE 65536
 
@@ -23,6 +25,15 @@ enum exchange_phase {
     PHASE_CLOSED, /* The connection is closed. It is freed once the handler has responded. */
 };
 
+/* What is at the other end of a connection. */
+enum exchange_peer {
+    PEER_CLIENT, /* A client, whose X-Real-IP is ignored. */
+    PEER_PROXY,  /* A trusted proxy. */
+    /* A program on this machine that is not listed as a proxy. Its X-Real-IP applies to rate
+     * limits, but its connections are not limited per address. */
+    PEER_LOCAL,
+};
+
 /* A connection and its current exchange. */
 struct kz_exchange {
     uv_tcp_t tcp;
@@ -32,8 +43,10 @@ struct kz_exchange {
     struct kz_http_server *server;
     /* The current request, from its first byte until its response, and NULL otherwise. */
     struct kz_http_request *request;
-    struct kz_http_client client;
-    char network[KZ_HTTP_ADDRESS_SIZE]; /* The buffer for the result of kz_exchange_address(). */
+    enum exchange_peer peer;
+    struct in6_addr peer_address;
+    char client[INET6_ADDRSTRLEN]; /* The result of kz_exchange_address(). */
+    struct kz_address_ticket ticket;
     enum exchange_phase phase;
     bool is_response_pending; /* True from when the handler receives the request until it responds.
                                */
@@ -78,7 +91,7 @@ static void free_if_unused(struct kz_exchange *exchange)
     if (exchange->previous != NULL) exchange->previous->next = exchange->next;
     if (exchange->next != NULL) exchange->next->previous = exchange->previous;
     if (server->exchanges == exchange) server->exchanges = exchange->next;
-    kz_address_limits_leave(&server->address_limits, &exchange->client);
+    kz_address_limits_leave(&server->address_limits, &exchange->ticket);
     server->metrics.open--;
     drop_request(exchange);
     free(exchange->sending);
@@ -117,6 +130,65 @@ static void on_timer(uv_timer_t *timer)
 static void set_timer(struct kz_exchange *exchange, uint64_t ms)
 {
     (void)uv_timer_start(&exchange->timer, on_timer, ms, 0);
+}
+
+/* ---- Clients and their limits ---- */
+
+static void identify_peer(struct kz_exchange *exchange)
+{
+    struct sockaddr_storage socket = {0};
+    int size = sizeof socket;
+
+    (void)uv_tcp_getpeername(&exchange->tcp, (struct sockaddr *)&socket, &size);
+    exchange->peer_address = kz_ip_of_socket(&socket);
+    kz_ip_name(&exchange->peer_address, exchange->client);
+    if (kz_ip_networks_contain(exchange->server->options.trusted_proxies, &exchange->peer_address))
+        exchange->peer = PEER_PROXY;
+    else
+        exchange->peer = kz_ip_is_loopback(&exchange->peer_address) ? PEER_LOCAL : PEER_CLIENT;
+}
+
+/* Determines the client of the current request. The last X-Real-IP is used, because a proxy that
+ * keeps the client's own header adds its header after that one. */
+static void identify_client(struct kz_exchange *exchange)
+{
+    const struct kz_http_request *request = exchange->request;
+    const char *text = "";
+    struct in6_addr forwarded;
+
+    if (exchange->peer == PEER_CLIENT) return;
+    for (unsigned i = 0; i < request->header_count; i++)
+        if (strcasecmp(request->headers[i].name, "X-Real-IP") == 0)
+            text = request->headers[i].value;
+    bool is_forwarded = kz_ip_parse(text, strcspn(text, " \t"), &forwarded);
+    kz_ip_name(is_forwarded ? &forwarded : &exchange->peer_address, exchange->client);
+}
+
+static void note_refusal(struct kz_exchange *exchange, const char *reason)
+{
+    exchange->server->metrics.refused++;
+    kz_logger_write_untrusted("connection_refused address=%s reason=%s", exchange->client, reason);
+}
+
+/* Counts the connection for its client. Returns false if the client has reached its limit. */
+static bool count_connection(struct kz_exchange *exchange)
+{
+    struct kz_address_limits *limits = &exchange->server->address_limits;
+
+    if (kz_address_limits_enter(limits, exchange->client, &exchange->ticket)) return true;
+    note_refusal(exchange, "this address has reached connections-per-address; if it is a proxy, "
+                           "list it in trusted-proxies and let it set X-Real-IP");
+    return false;
+}
+
+bool kz_exchange_admit(struct kz_exchange *exchange)
+{
+    return exchange->peer != PEER_PROXY || count_connection(exchange);
+}
+
+const char *kz_exchange_address(const struct kz_exchange *exchange)
+{
+    return exchange->client;
 }
 
 /* ---- Reading ---- */
@@ -169,6 +241,8 @@ static void read_next(struct kz_exchange *exchange)
     char *rest = exchange->rest;
     size_t size = exchange->rest_size;
 
+    if (exchange->peer == PEER_PROXY)
+        kz_address_limits_leave(&exchange->server->address_limits, &exchange->ticket);
     exchange->phase = PHASE_READING;
     exchange->rest = NULL;
     exchange->rest_size = 0;
@@ -216,6 +290,7 @@ static void feed(struct kz_exchange *exchange, const char *bytes, size_t size)
     exchange->is_response_pending = true;
     exchange->closes = status != 200 || !request->keeps_alive || server->is_stopping;
     if (status == 200) {
+        identify_client(exchange);
         buffer_pipelined(exchange, bytes + used, size - used);
         options->on_request(options->context, exchange);
     } else {
@@ -376,42 +451,40 @@ const struct kz_http_request *kz_exchange_request(const struct kz_exchange *exch
     return exchange->request;
 }
 
-const char *kz_exchange_address(struct kz_exchange *exchange)
-{
-    const char *forwarded = kz_http_request_header(exchange->request, "X-Real-IP");
-    bool is_forwarded = exchange->client.is_local && forwarded != NULL;
-    return kz_address_limits_name(is_forwarded ? forwarded : exchange->client.address,
-                                  exchange->network);
-}
-
 /* ---- Accepting connections ---- */
+
+/* Applies the limits to a new connection. Returns false if it must be closed. */
+static bool admit_connection(struct kz_exchange *exchange)
+{
+    identify_peer(exchange);
+    if (exchange->server->metrics.open > KZ_HTTP_CONNECTIONS_MAX) {
+        note_refusal(exchange, "the gateway has reached its limit on open connections; add "
+                               "another gateway");
+        return false;
+    }
+    return exchange->peer != PEER_CLIENT || count_connection(exchange);
+}
 
 static void on_connection(uv_stream_t *listener, int status)
 {
     struct kz_http_server *server = listener->data;
-    if (status < 0) return;
+    if (status < 0) {
+        kz_logger_write_untrusted("accept_failed reason=%s", uv_strerror(status));
+        return;
+    }
 
     struct kz_exchange *exchange = kz_allocator_system.allocate(NULL, sizeof *exchange);
     (void)uv_tcp_init(server->options.loop, &exchange->tcp);
     (void)uv_timer_init(server->options.loop, &exchange->timer);
     exchange->tcp.data = exchange->timer.data = exchange;
     exchange->handles = 2;
-    /* Connections are counted for each client address, except for local clients. If accepting fails
-     * below, this connection is closed without having been counted. Mark it as local for now, so
-     * that closing it does not decrement any count. */
-    exchange->client.is_local = true;
     exchange->server = server;
     exchange->next = server->exchanges;
     if (exchange->next != NULL) exchange->next->previous = exchange;
     server->exchanges = exchange;
     server->metrics.open++;
 
-    bool is_accepted =
-        uv_accept(listener, (uv_stream_t *)&exchange->tcp) == 0 &&
-        kz_address_limits_enter(&server->address_limits, &exchange->tcp, &exchange->client) &&
-        server->metrics.open <= KZ_HTTP_CONNECTIONS_MAX;
-    if (!is_accepted) {
-        server->metrics.refused++;
+    if (uv_accept(listener, (uv_stream_t *)&exchange->tcp) != 0 || !admit_connection(exchange)) {
         close_connection(exchange);
         return;
     }
@@ -423,6 +496,7 @@ struct kz_http_server *kz_http_server_create(const struct kz_http_options *optio
 {
     struct kz_http_server *server = kz_allocator_system.allocate(NULL, sizeof *server);
     server->options = *options;
+    kz_address_limits_init(&server->address_limits, options->connections_per_address_max);
     return server;
 }
 

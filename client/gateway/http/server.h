@@ -10,10 +10,14 @@
  *    valid until then.
  * 3. A connection is closed after a malformed request, because the bytes that follow cannot be
  *    trusted.
+ * 4. A connection counts towards the limit of at most one address. A direct client's connection
+ *    counts for as long as it is open. A trusted proxy reuses its connections for many clients, so
+ *    each of them counts only during an exchange, for the client of that exchange.
  */
 #ifndef KZ_HTTP_SERVER_H
 #define KZ_HTTP_SERVER_H
 
+#include "client/gateway/http/ip_address.h"
 #include "client/gateway/http/request.h"
 #include "client/gateway/http/response.h"
 
@@ -26,6 +30,8 @@ struct kz_exchange;
 struct kz_http_options {
     uv_loop_t *loop;
     const char *origins; /* The origins that may send cross-origin requests. See cors.h. */
+    const struct kz_ip_networks *trusted_proxies;
+    uint16_t connections_per_address_max;
     void *context;
     void (*on_request)(void *context, struct kz_exchange *exchange);
     /* Called to send the error response, with STATUS, for a request that the parser refused. */
@@ -63,10 +69,15 @@ const struct kz_http_metrics *kz_http_server_metrics(const struct kz_http_server
 
 const struct kz_http_request *kz_exchange_request(const struct kz_exchange *exchange);
 
-/* Returns the client address to which the request's rate limits apply. For a connection from a
- * proxy on this machine, it is taken from the header X-Real-IP. An IPv6 address is reduced to its
- * /64 network. The result is valid until the response is sent. */
-const char *kz_exchange_address(struct kz_exchange *exchange);
+/* Returns the client address to which the request's limits apply, as kz_ip_name() writes it. For a
+ * connection from a trusted proxy or from this machine, it is taken from the header X-Real-IP, if
+ * that holds an IP address. The result is valid until the response is sent. */
+const char *kz_exchange_address(const struct kz_exchange *exchange);
+
+/* Applies the connection limit to the client of a request that a trusted proxy forwarded. Returns
+ * false if the client has reached the limit. The refusal is then logged and counted, and the
+ * handler must respond with an error. Call this at most once for each exchange. */
+bool kz_exchange_admit(struct kz_exchange *exchange);
 
 void kz_exchange_respond(struct kz_exchange *exchange, const struct kz_http_response *response);
 

@@ -3,6 +3,7 @@
  * time to receive the request, and then the time to send the response. */
 #include "node/shell/admin/http_server.h"
 
+#include "client/common/process/logger.h"
 #include "node/core/limits.h"
 #include "node/shell/admin/admin_request.h"
 #include "node/shell/sockets/sockets.h"
@@ -152,8 +153,13 @@ static void on_connection(uv_stream_t *listener, int status)
     admin->connection_count++;
 
     uv_timer_start(&connection->timer, on_timer, KZ_ADMIN_HEADER_MS, 0);
-    if (uv_accept(listener, (uv_stream_t *)&connection->tcp) != 0 ||
-        admin->connection_count > KZ_ADMIN_CONNECTIONS_MAX ||
+    bool is_refused = admin->connection_count > KZ_ADMIN_CONNECTIONS_MAX;
+    if (is_refused) {
+        admin->refused++;
+        kz_logger_write_untrusted(
+            "connection_refused reason=\"too many connections to the admin port are open\"");
+    }
+    if (uv_accept(listener, (uv_stream_t *)&connection->tcp) != 0 || is_refused ||
         uv_read_start((uv_stream_t *)&connection->tcp, on_allocate, on_read) != 0)
         close_connection(connection);
 }

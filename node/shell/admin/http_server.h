@@ -17,6 +17,7 @@ struct kz_admin {
     uv_tcp_t listener;
     LIST_HEAD(connections, admin_connection) connections;
     unsigned connection_count;
+    uint64_t refused; /* The number of connections that were refused because of the limit. */
 };
 
 /* Starts listening on ADDRESS. The caller must have set `context` and `write_page`.

@@ -10,9 +10,12 @@
  * does not accept at once are lost. */
 static void refuse(struct link *link, const char *message)
 {
+    char address[KZ_REMOTE_ADDRESS_TEXT_SIZE];
+
     kz_link_send_goodbye(link, message);
     link->sockets->metrics.refused++;
-    kz_logger_write_untrusted("connection_refused reason=\"%s\"", message);
+    kz_logger_write_untrusted("connection_refused from=%s reason=\"%s\"",
+                              kz_remote_address_text(link, address), message);
     kz_link_drop(link);
 }
 

@@ -100,6 +100,8 @@ class Admin(unittest.TestCase):
             for connection in held:
                 connection.close()
         cluster.wait_for(lambda: self.node._answers("/livez"), what="places that are free again")
+        self.assertGreater(self.node.metrics()["kezek_connections_refused_total"], 0)
+        self.assertIn("too many connections to the admin port", self.node.log())
 
     @unittest.skipUnless(os.environ["KEZEKD"].endswith("_fake"), "once is enough for ten seconds")
     def test_who_does_not_leave_with_the_answer_is_closed(self):

@@ -3,6 +3,7 @@
  * timer sends every listener the new entries and any state that has changed. */
 #include "client/gateway/api/handlers/events.h"
 
+#include "client/common/process/logger.h"
 #include "client/gateway/api/application_details.h"
 #include "client/gateway/api/recent_entries.h"
 #include "statemachine/base/allocator.h"
@@ -301,6 +302,8 @@ void kz_get_events(struct kz_call *call)
     };
 
     if (events->count == KZ_HTTP_LISTENERS_MAX) {
+        kz_logger_write_untrusted("stream_refused address=%s reason=%d event streams are open",
+                                  kz_exchange_address(call->exchange), KZ_HTTP_LISTENERS_MAX);
         kz_reply_error(call, "busy",
                        "too many event streams are open; poll every 10 to 20 seconds instead");
         return;
