@@ -50,8 +50,7 @@ static const char *read_partner(struct kz_call *call, const char *text)
     return call->principal.is_partner
                ? NULL
                : "Kezek-Partner: no actor with the role portal has this key; an administrator can "
-                 "add one with: "
-                 "kezek actor set NUMBER --role portal --territory 0 --key-hash HASH";
+                 "add one with: kezek actor add --role portal --key-hash HASH";
 }
 
 const char *kz_auth_authenticate(struct kz_call *call)
