@@ -29,8 +29,7 @@ async function takeOver() {
   await Promise.all(names.filter((name) => name !== CACHE).map((name) => caches.delete(name)));
   await self.clients.claim();
   for (const client of await self.clients.matchAll()) {
-    const url = client.url.split("#")[0];
-    await keep(url, await fetch(url));
+    await keep(client.url, await fetch(client.url));
   }
 }
 
@@ -55,12 +54,13 @@ async function open(event) {
   }
 }
 
-/** Keeps a page and what it loads. */
+/** Keeps a page and what it loads. A fragment can hold a family's code or an invitation, so it is stored neither in the
+ * key nor in the response, which remembers its address. */
 async function keep(url, response) {
   if (!response.ok) return;
   const cache = await caches.open(CACHE);
-  const text = await response.clone().text();
-  await cache.put(url, response);
+  const text = await response.text();
+  await cache.put(url.split("#")[0], new Response(text, response));
   await Promise.all((text.match(ASSETS) ?? []).map(async (path) => (await cache.match(path)) ?? cache.add(path)));
 }
 
