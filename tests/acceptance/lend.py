@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """Lends a town (tests/client/gateway/portal.py) to the program that started this one.
 
-    lend.py INSTANT|STORY OPTION…
+    lend.py INSTANT|STORY|empty OPTION…
 
-STORY is one of tests/statemachine/rules/model/stories.py, and the town begins a minute after its end.
+STORY is one of tests/statemachine/rules/model/stories.py, and the town begins a minute after its end. An `empty`
+town has one territory and nothing else, as after its setup.
 
 Each line of standard input is a call, ["write", "withdraw", 7]: a method of the town and its arguments. Each line of
 standard output is the answer: {"value": …} or {"error": "…"}. The first line tells the address. The end of the input
@@ -13,6 +14,9 @@ ends the town.
 import datetime
 import json
 import pathlib
+import secrets
+import shutil
+import subprocess
 import sys
 
 TESTS = pathlib.Path(__file__).resolve().parents[1]
@@ -37,6 +41,20 @@ class Town(portal.Town):
         lines = self.kezek("watch", "--from", first, "--to", last, "-o", "json", who="gateway")
         return [entry for entry in map(json.loads, lines.splitlines()) if entry["type"] not in OWN_TYPES]
 
+    def restore(self) -> None:
+        """Restores the node's ledger as a new cluster, and reconnects the clients as the manual says."""
+        node = self.nodes[1]
+        self.stop("gateway")
+        node.stop()
+        node.cluster_id = secrets.token_hex(16)
+        lost = node.directory.rename(self.directory / f"lost-{node.cluster_id}")
+        subprocess.run([portal.KEZEK, "snapshot", "restore", lost, "--data", node.directory,
+                        "--cluster-id", node.cluster_id, "--cluster", node.roster], check=True, capture_output=True)
+        for store in list(self.directory.glob("*/kezek/known")):
+            shutil.rmtree(store)
+        node.start().wait_ready()
+        self.start_gateway()
+
     def files_with(self, text: str) -> list[pathlib.Path]:
         """The files of all nodes and of the gateway, journals too, that have this text in them."""
         return [path for path in self.directory.rglob("*") if path.is_file() and text.encode() in path.read_bytes()]
@@ -47,6 +65,8 @@ def tell(**answer: object) -> None:
 
 
 def open_town(begin: str, *options: str) -> Town:
+    if begin == "empty":
+        return Town("2026-11-23T10:00:00+05:00", 1, 0, *options)
     if not hasattr(stories, begin):
         return Town(begin, 1, 3, *options)
     entries = getattr(stories, begin)().entries

@@ -21,12 +21,14 @@ interface FrameProps {
   band: ComponentChildren;
   /** Whose department stands at the foot; without it, that of this phone's town. */
   territory?: Territory;
+  /** The fragment that a change of language keeps, if the page has removed it from the address. */
+  fragment?: string;
   /** The sections below. */
   children?: ComponentChildren;
 }
 
 /** What all pages have: the head with the languages, the band, the body, the department at the foot. */
-export function Frame({ sky, band, territory, children }: FrameProps) {
+export function Frame({ sky, band, territory, fragment, children }: FrameProps) {
   useLayoutEffect(() => {
     const colour = getComputedStyle(document.querySelector(".top")!).backgroundColor;
     document.querySelector('meta[name="theme-color"]')?.setAttribute("content", colour);
@@ -57,7 +59,7 @@ export function Frame({ sky, band, territory, children }: FrameProps) {
               hreflang={other}
               title={name}
               aria-current={other === language ? "true" : undefined}
-              onClick={(event) => switchTo(event, other)}
+              onClick={(event) => switchTo(event, other, fragment)}
             >
               {short}
             </a>
@@ -77,11 +79,11 @@ export function Frame({ sky, band, territory, children }: FrameProps) {
 }
 
 /** Keeps page, query, fragment and what was typed. */
-function switchTo(event: Event, other: string) {
+function switchTo(event: Event, other: string, fragment = location.hash) {
   event.preventDefault();
   keepTyped("last");
-  const { pathname, search, hash } = location;
-  leaveFor(pathname.replace(/^\/\w+/, `/${other}`) + search + hash);
+  const { pathname, search } = location;
+  leaveFor(pathname.replace(/^\/\w+/, `/${other}`) + search + fragment);
 }
 
 function Foot({ town }: { town?: Territory }) {

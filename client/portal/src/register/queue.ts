@@ -8,8 +8,7 @@ import { drawCode, hashCode } from "../data/code";
 import { NO_EVIDENCE } from "../desk/evidence";
 import type { Command } from "../record/record";
 import type { Actor } from "../staff/answers";
-import { signCommand } from "../staff/key";
-import { mayHaveArrived, type Session } from "../staff/session";
+import { mayHaveArrived, prepareWrite, type Session } from "../staff/session";
 import type { Child } from "./check";
 import { keepAll, recallAll } from "./kept";
 
@@ -170,8 +169,7 @@ export async function compare(children: Child[], job: Job): Promise<Compared[]> 
 /** Signs COMMAND just before it is sent. Its request id is made of what it says, so the same entry is in the ledger once. */
 async function enter(path: string, command: Command, { session, actor }: Job) {
   const request = toHex((await sha256(fromText(JSON.stringify(command)))).slice(0, 16));
-  const as = { actor: actor.number, cluster: session.cluster, request, now: Date.now() + session.ahead };
-  await ask(path, { body: await signCommand(session.key, command, as), key: request });
+  await prepareWrite(session, actor, path, command, request)();
 }
 
 /** Gives each child a code that this browser keeps; if it can not, no entry leaves. What another tab has given meanwhile stays.

@@ -42,6 +42,8 @@ interface GateProps {
 /** Whether it may do what ROLE does: an administrator is a clerk too (R30a). */
 export const hasRole = (actor: Actor, role: Role) => actor.role === role || (role === "clerk" && actor.role === "administrator");
 
+export const isGlobalAdministrator = ({ role, territory }: Actor) => role === "administrator" && territory === 0;
+
 /** The actor whose number is in the address (#41), for who has more than one; else the first with the role. */
 function actorOf({ actors }: Session, role: Role): Actor | undefined {
   const fitting = actors.filter((actor) => hasRole(actor, role));

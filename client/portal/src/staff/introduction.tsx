@@ -12,20 +12,12 @@ import { Button } from "../parts/button";
 import { Choice } from "../parts/field";
 import { Select } from "../parts/select";
 import { byName } from "../words/names";
-import { begin } from "../words/say";
+import { begin, rich } from "../words/say";
 import type { Role } from "./answers";
-import { digitsOf, keepKey, loadKey, makeKey, type DeviceKey } from "./key";
+import { digitsOf, ensureKey } from "./key";
 import { linkOf, type Wanted } from "./wanted";
 
 const POLL_MS = 10_000;
-
-export async function ensureKey(): Promise<DeviceKey> {
-  const known = await loadKey();
-  if (known) return known;
-  const key = await makeKey();
-  await keepKey(key);
-  return key;
-}
 
 /** Asks who the person is, then shows what to send and to read out. */
 export function Introduction({ onChecked }: { onChecked: () => void }) {
@@ -41,16 +33,18 @@ function Who({ onReady }: { onReady: (wanted: Wanted) => void }) {
   const [role, setRole] = useState<Role>("kindergarten");
   const [chosen, setTown] = useState<number>();
   const [kindergarten, setKindergarten] = useState<number>();
+  const [isUnkept, setUnkept] = useState(false);
   const towns = useTerritories().value?.territories ?? [];
   const town = chosen ?? (towns.length === 1 ? towns[0].territory : undefined);
   const isOne = role === "kindergarten";
   const gardens = useAsk<{ kindergartens: Kindergarten[] }>(isOne && town ? `territories/${town}/kindergartens` : null);
+  const lacksGardens = isOne && gardens.value?.kindergartens.length === 0;
 
   async function submit(event: Event) {
     event.preventDefault();
     if (!town) return;
-    const { hash } = await ensureKey();
-    onReady({ key_hash: hash, role, territory: town, kindergarten: isOne ? (kindergarten ?? 0) : 0 });
+    const key = await ensureKey().catch(() => setUnkept(true));
+    if (key) onReady({ key_hash: key.hash, role, territory: town, kindergarten: isOne ? (kindergarten ?? 0) : 0 });
   }
   return (
     <form class="card" onSubmit={submit}>
@@ -71,7 +65,8 @@ function Who({ onReady }: { onReady: (wanted: Wanted) => void }) {
           onChange={setTown}
         />
       )}
-      {isOne && (
+      {lacksGardens && <NoKindergartens />}
+      {isOne && !lacksGardens && (
         <Select
           id="kindergarten"
           label={staff.kindergarten}
@@ -82,12 +77,22 @@ function Who({ onReady }: { onReady: (wanted: Wanted) => void }) {
           onChange={setKindergarten}
         />
       )}
-      <Button filled disabled={towns.length === 0}>
+      {isUnkept && (
+        <p class="error" role="alert">
+          {staff.no_storage}
+        </p>
+      )}
+      <Button filled disabled={towns.length === 0 || lacksGardens}>
         {staff.introduce}
       </Button>
     </form>
   );
 }
+
+/** Says that a town has no kindergarten yet, and who adds them. */
+export const NoKindergartens = () => (
+  <p class="note">{rich(staff.no_kindergartens, { command: <code translate={false}>sudo kezek kindergarten set</code> })}</p>
+);
 
 interface WaitingProps {
   wanted: Wanted;

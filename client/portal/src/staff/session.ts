@@ -5,10 +5,11 @@ import { staff } from "words/staff";
 import { ask, newKey, Problem } from "../data/ask";
 import type { Command } from "../record/record";
 import type { Actor, Staff } from "./answers";
-import { authorization, type DeviceKey, loadKey, signCommand } from "./key";
+import { authorization, type Key, loadKey, signCommand, type SignedCommand } from "./key";
 
 export interface Session {
-  key: DeviceKey;
+  key: Key;
+  /** The id that signatures cover. A restore changes it, also while a page is open. */
   cluster: string;
   /** What this device may do; none: it is not allowed yet. */
   actors: Actor[];
@@ -28,7 +29,7 @@ async function clockDifference(): Promise<number> {
   return (Date.parse(response.headers.get("Date") ?? "") || Date.now()) - Date.now();
 }
 
-async function introduce(key: DeviceKey, ahead: number): Promise<Session> {
+async function introduce(key: Key, ahead: number): Promise<Session> {
   const authorizeAt = (difference: number) => (method: string, path: string) =>
     authorization(key, method, path, Date.now() + difference);
   const staff = await ask<Staff>("staff", { authorize: authorizeAt(ahead) });
@@ -39,7 +40,11 @@ async function introduce(key: DeviceKey, ahead: number): Promise<Session> {
 /** Returns: null if this browser has no key. Throws: a Problem. */
 export async function openSession(): Promise<Session | null> {
   const key = await loadKey();
-  if (!key) return null;
+  return key && sessionOf(key);
+}
+
+/** Asks what KEY may do. Throws: a Problem. */
+export async function sessionOf(key: Key): Promise<Session> {
   try {
     return await introduce(key, 0);
   } catch (problem) {
@@ -62,6 +67,28 @@ async function askFate<T>(key: string): Promise<T> {
   return told as T;
 }
 
+/** Returns a function that posts COMMAND to PATH, signed as ACTOR, with the same bytes at each call. Only if the cluster
+ * was restored under a new id, it signs again. The REQUEST id stays, so the ledger still takes the command once. */
+export function prepareWrite<T>(session: Session, actor: Actor, path: string, command: Command, request: string, besides = {}) {
+  const now = Date.now() + session.ahead;
+  let cluster = session.cluster;
+  let signed: SignedCommand | undefined;
+
+  return async function send(): Promise<T> {
+    signed ??= await signCommand(session.key, command, { actor: actor.number, cluster, request, now });
+    try {
+      return await ask<T>(path, { body: { ...signed, ...besides }, key: request });
+    } catch (problem) {
+      if (!(problem instanceof Problem) || problem.type !== "unauthorized") throw problem;
+      session.cluster = (await ask<Staff>("staff", { authorize: session.authorize })).cluster;
+      if (session.cluster === cluster) throw problem;
+      cluster = session.cluster;
+      signed = undefined;
+      return send();
+    }
+  };
+}
+
 /**
  * Signs COMMAND as ACTOR and posts it to PATH, with what the call wants besides. Without an answer the same
  * bytes are sent again: the ledger takes them once. After some tries without one, nobody knows whether it is written:
@@ -77,18 +104,13 @@ export async function write<T>(
 ): Promise<T> {
   const key = newKey();
   const now = Date.now() + session.ahead;
-  const signed = await signCommand(session.key, command, {
-    actor: actor.number,
-    cluster: session.cluster,
-    request: key,
-    now,
-  });
+  const send = prepareWrite<T>(session, actor, path, command, key, besides);
 
   let mayBeWritten = false;
   for (let sent = 1; ; sent++) {
     try {
       const isOld = Date.now() + session.ahead > now + SIGNED_MS;
-      return await (isOld ? askFate<T>(key) : ask<T>(path, { body: { ...signed, ...besides }, key }));
+      return await (isOld ? askFate<T>(key) : send());
     } catch (problem) {
       if (!(problem instanceof Problem) || !mayHaveArrived(problem)) throw problem;
       mayBeWritten = mayBeWritten || problem.status !== 503;

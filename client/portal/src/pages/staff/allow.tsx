@@ -5,14 +5,14 @@ import { button, network } from "words";
 import { allow, role as roles } from "words/staff";
 
 import type { Kindergarten } from "../../data/answers";
-import { useAsk } from "../../data/ask";
+import { ask, useAsk } from "../../data/ask";
 import { useFragment } from "../../data/fragment";
 import { useTerritories } from "../../data/territories";
 import { Button } from "../../parts/button";
 import { Failed } from "../../parts/failed";
 import { Frame } from "../../parts/frame";
 import type { Actor, Actors, Device, Role } from "../../staff/answers";
-import { Gate } from "../../staff/gate";
+import { Gate, isGlobalAdministrator } from "../../staff/gate";
 import { Digits } from "../../staff/introduction";
 import { digitsOf } from "../../staff/key";
 import { Refused } from "../../staff/refused";
@@ -33,7 +33,8 @@ export function Page() {
 }
 
 const LAST = { invalid: allow.last_administrator };
-const SHOWN: readonly Role[] = ["administrator", "clerk", "kindergarten", "portal", "auditor", "operator"];
+const PROGRAMS: readonly Role[] = ["portal", "auditor", "operator"];
+const SHOWN: readonly Role[] = ["administrator", "clerk", "kindergarten", ...PROGRAMS];
 
 function Devices({ session, actor }: { session: Session; actor: Actor }) {
   const asked = useAsk<Actors>("actors", { authorize: session.authorize });
@@ -55,7 +56,11 @@ function Devices({ session, actor }: { session: Session; actor: Actor }) {
     setDone(said);
     asked.again();
   }
-  const next = asked.value?.next_number;
+  /** Asks for a free number only now: an entry with a number that was taken meanwhile would replace that actor. */
+  async function add(device: Wanted) {
+    const now = await ask<Actors>("actors", { authorize: session.authorize }).catch(asked.again);
+    if (now) await change(allowing, { number: now.next_number, ...device }, allow.allowed);
+  }
   return (
     <Frame
       band={
@@ -73,8 +78,8 @@ function Devices({ session, actor }: { session: Session; actor: Actor }) {
               <Refused problem={allowing.problem} better={LAST} />
               <Button
                 filled
-                disabled={allowing.isBusy || next === undefined}
-                onClick={() => change(allowing, { number: next!, ...wanted }, allow.allowed)}
+                disabled={allowing.isBusy || !asked.value}
+                onClick={() => allowing.once(() => add(wanted))}
               >
                 {allow.allow}
               </Button>
@@ -155,7 +160,8 @@ function Known({ device, isOwn, isBusy, onRemove }: KnownProps) {
       </div>
       {isOpen && (
         <div class="opened">
-          <p>{allow.sure}</p>
+          <p>{PROGRAMS.includes(device.role) ? allow.sure_program : allow.sure}</p>
+          {isGlobalAdministrator(device) && !isOwn && <p class="note">{allow.sure_server}</p>}
           <Button disabled={isBusy} onClick={onRemove}>
             {allow.remove}
           </Button>

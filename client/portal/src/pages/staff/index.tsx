@@ -5,7 +5,7 @@ import { useState } from "preact/hooks";
 import { network } from "words";
 import { way } from "words/register";
 import { settings } from "words/settings";
-import { staff } from "words/staff";
+import { invitation, staff } from "words/staff";
 
 import type { Kindergarten } from "../../data/answers";
 import { ask, Problem, useAsk } from "../../data/ask";
@@ -17,8 +17,11 @@ import { Failed } from "../../parts/failed";
 import { Frame } from "../../parts/frame";
 import type { IconName } from "../../parts/icons";
 import type { Actor, Role } from "../../staff/answers";
-import { useSession } from "../../staff/gate";
-import { Digits, ensureKey, Introduction } from "../../staff/introduction";
+import { isGlobalAdministrator, useSession } from "../../staff/gate";
+import { Digits, Introduction, NoKindergartens } from "../../staff/introduction";
+import { Invitation } from "../../staff/invitation";
+import { useInvitationLink } from "../../staff/invitationLink";
+import { ensureKey } from "../../staff/key";
 
 export const title = staff.title;
 
@@ -26,13 +29,18 @@ export function Page() {
   const { session, problem, again } = useSession();
   const actors = session?.actors.filter((actor) => WAYS.some(({ role }) => role === actor.role)) ?? [];
   const isKnown = actors.length > 0;
+  const isAdministrator = actors.some(isGlobalAdministrator);
+  const { link, wasReloaded } = useInvitationLink();
   return (
     <Frame
+      fragment={link?.fragment}
       band={
         <>
           <h1>{staff.title}</h1>
-          {session === undefined && <p role="status">{!problem && network.loading}</p>}
-          {session !== undefined && !isKnown && (
+          {session === undefined && !link && <p role="status">{!problem && network.loading}</p>}
+          {link && <Invitation key={link.count} fragment={link.fragment} onAdministrator={again} />}
+          {wasReloaded && session !== undefined && !isAdministrator && <p class="card">{invitation.reopen}</p>}
+          {session !== undefined && !isKnown && !link && (
             <>
               <p>{staff.no_password}</p>
               <Introduction onChecked={again} />
@@ -48,7 +56,8 @@ export function Page() {
         </>
       }
     >
-      <Failed problem={problem} again={again} />
+      {(!link || isKnown) && <Failed problem={problem} again={again} />}
+      {isAdministrator && <EmptyTown />}
       <Demonstration onKnown={again} />
       {isKnown && session && (
         <section>
@@ -87,6 +96,13 @@ function ToWork({ actor, page, icon, name, detail }: Work & { actor: Actor }) {
       {garden?.name ?? name}
     </Way>
   );
+}
+
+/** Tells the administrator of a new town that its kindergartens are still missing. */
+function EmptyTown() {
+  const towns = useTerritories().value?.territories ?? [];
+  const gardens = useAsk<{ kindergartens: Kindergarten[] }>(towns.length === 1 ? `territories/${towns[0].territory}/kindergartens` : null);
+  return gardens.value?.kindergartens.length === 0 ? <NoKindergartens /> : null;
 }
 
 /** Where the gateway is a demonstration: every role at once, without an administrator. */
