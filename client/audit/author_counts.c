@@ -2,6 +2,8 @@
 /* Statistics about the authors of entries, kept in a sorted array. */
 #include "client/audit/author_counts.h"
 
+#include "statemachine/record/key_fingerprint.h"
+
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -83,9 +85,11 @@ enum kz_status kz_authors_count(struct kz_authors *authors, const struct kz_repl
 
     authors->has_actors |= step->entry->type == KZ_ACTOR && step->result == KZ_RESULT_OK;
     bool is_signed = step->entry->signature.key_size > 0;
+    bool is_fingerprint =
+        kz_fingerprint_follow(&authors->has_fingerprint, step->entry, step->result);
     authors->list[slot].entries++;
     authors->list[slot].signatures += is_signed;
-    authors->list[slot].refused += step->result != KZ_RESULT_OK;
+    authors->list[slot].refused += step->result != KZ_RESULT_OK && !is_fingerprint;
     if (is_staff(author.role) && !is_signed) {
         authors->staff_unsigned++;
         authors->last_unsigned = step->index;

@@ -16,7 +16,7 @@ struct kz_author {
     uint8_t role; /* A value of enum kz_role or enum kz_author_kind. */
     uint64_t entries;
     uint64_t signatures;
-    uint64_t refused; /* The number of refused entries. */
+    uint64_t refused; /* The number of refused entries, except recorded fingerprints. */
 };
 
 /* The counts for all authors. A zeroed struct is empty and ready for use. */
@@ -26,6 +26,7 @@ struct kz_authors {
     size_t capacity;
     /* True once the ledger has registered its first actor, with an accepted `actor` entry. */
     bool has_actors;
+    bool has_fingerprint; /* True once the ledger records the pseudonym keys' fingerprint. */
     /* The number of unsigned entries by staff. `last_unsigned` is the index of the last one. */
     uint64_t staff_unsigned;
     uint64_t last_unsigned;

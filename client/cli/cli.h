@@ -414,6 +414,7 @@ int kz_cli_places(const struct cli *cli, const struct subcommand *self);
 int kz_cli_request(const struct cli *cli, const struct subcommand *self);
 int kz_cli_territory_show(const struct cli *cli, const struct subcommand *self);
 int kz_cli_key_show(const struct cli *cli, const struct subcommand *self);
+int kz_cli_pseudonyms_accept(const struct cli *cli, const struct subcommand *self);
 int kz_cli_cluster_describe(const struct cli *cli, const struct subcommand *self);
 int kz_cli_territory_list(const struct cli *cli, const struct subcommand *self);
 int kz_cli_kindergarten_list(const struct cli *cli, const struct subcommand *self);

@@ -14,7 +14,7 @@ kz_library(kz_gateway
     api/actor_last_activity.c api/application_details.c api/authentication.c api/cluster_clock.c api/cluster_identity.c
     api/family_code_index.c api/jws.c api/load_shedding.c api/past_position_cache.c api/place_availability_times.c
     api/rate_limit.c api/read_your_writes.c api/recent_entries.c api/reply.c api/response_cache.c api/router.c
-    api/signed_commands.c api/submit.c
+    api/notifier_probe.c api/pseudonym_readiness.c api/signed_commands.c api/submit.c
     api/handlers/demo.c api/handlers/events.c api/handlers/family_commands.c api/handlers/health_and_metrics.c
     api/handlers/pages.c api/handlers/place_claims.c api/handlers/preview.c api/handlers/proofs.c
     api/handlers/pseudonyms.c api/handlers/queries.c api/handlers/staff.c api/handlers/subscriptions.c
@@ -24,7 +24,7 @@ kz_library(kz_gateway
     notify/curl_transfers.c notify/dispatcher.c notify/due_notification.c notify/external_program.c notify/mail.c
     notify/process.c notify/subscription.c notify/subscription_requests.c notify/subscription_store.c notify/templates.c
     notify/web_push.c
-    pseudonyms/client.c pseudonyms/iin.c pseudonyms/key_file.c pseudonyms/server.c
+    pseudonyms/client.c pseudonyms/iin.c pseudonyms/key_file.c pseudonyms/recorded_fingerprint.c pseudonyms/server.c
     views/application.c views/calendar_reminder.c views/date_text.c views/forecast.c views/local_time.c views/places.c
     views/position_changes.c views/preview.c views/queue.c views/territory_and_kindergarten.c
     whatif/family_model.c whatif/launcher.c whatif/place_statistics.c whatif/process.c whatif/recorded_timelines.c

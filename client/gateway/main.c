@@ -3,6 +3,7 @@
  * `keys`) or the notifier (subcommand `messages`). The subcommand `trial DIR` is internal: the HTTP
  * server starts it as a child process to run a what-if simulation. */
 #include "client/gateway/notify/process.h"
+#include "client/gateway/pseudonyms/key_file.h"
 #include "client/gateway/pseudonyms/server.h"
 #include "client/gateway/service.h"
 #include "client/gateway/whatif/process.h"
@@ -10,14 +11,27 @@
 
 #include <string.h>
 
-static int run_keys(const struct kz_gateway_options *options)
+static enum kz_status print_fingerprint(const char *path, struct kz_error *error)
 {
     static struct kz_key_file keys;
+    char text[KZ_FINGERPRINT_TEXT_SIZE + 1];
+    enum kz_status status = kz_key_file_read(path, &keys, error);
+
+    if (status == KZ_OK) (void)puts(kz_fingerprint_format(&keys.fingerprint, text));
+    return status;
+}
+
+static int run_keys(const struct kz_gateway_options *options)
+{
+    const char *path = options->pseudonym_keys;
     struct kz_error error = {.text = ""};
 
-    if (kz_key_file_open(options->pseudonym_keys, &keys, &error) == KZ_OK)
-        return kz_pseudonym_server_run(options->pseudonyms, &keys,
+    if (!options->generate && !options->fingerprint)
+        return kz_pseudonym_server_run(options->pseudonyms, path,
                                        (uint32_t)options->pseudonym_rate);
+    if ((options->generate ? kz_key_file_generate(path, &error)
+                           : print_fingerprint(path, &error)) == KZ_OK)
+        return 0;
     (void)fprintf(stderr, "kezek-gateway: %s\n", error.text);
     return 1;
 }

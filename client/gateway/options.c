@@ -81,8 +81,8 @@ static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command
                  "kindergartens. SIGHUP reloads it"},
         {"--pseudonyms", TEXT(pseudonyms), .commands = SERVE, .value_name = "PATH",
          .help = "Unix socket of `kezek-gateway keys`"},
-        {"--pseudonyms", TEXT(pseudonyms), .flags = KZ_OPTION_REQUIRED, .commands = KEYS,
-         .value_name = "PATH", .help = "Unix socket to listen on"},
+        {"--pseudonyms", TEXT(pseudonyms), .commands = KEYS, .value_name = "PATH",
+         .help = "Unix socket to listen on"},
         {"--pseudonyms-a-day", kz_option_number, &options->pseudonyms_a_day, .min = 1,
          .max = RATE_LIMIT_MAX, .commands = SERVE, .default_value = "100000", .value_name = "N",
          .help =
@@ -96,8 +96,15 @@ static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command
                  "or * for all. May be repeated"},
         {"--pseudonym-keys", TEXT(pseudonym_keys), .flags = KZ_OPTION_REQUIRED, .commands = KEYS,
          .value_name = "FILE",
-         .help =
-             "File with a secret key for each year of birth. It is generated if it does not exist"},
+         .help = "File with a secret key for each year of birth. If it is missing, it is generated "
+                 "only "
+                 "for a ledger that has neither an application nor a fingerprint of other keys"},
+        {"--generate", kz_option_switch, &options->generate, .flags = KZ_OPTION_COMMAND_LINE_ONLY,
+         .commands = KEYS,
+         .help = "Create the key file and exit. An existing file is never overwritten"},
+        {"--fingerprint", kz_option_switch, &options->fingerprint,
+         .flags = KZ_OPTION_COMMAND_LINE_ONLY, .commands = KEYS,
+         .help = "Print the key file's fingerprint, for `kezek pseudonyms accept`, and exit"},
         {"--pseudonym-rate", kz_option_number, &options->pseudonym_rate, .min = 1, .max = 10000,
          .commands = KEYS, .default_value = "2", .value_name = "N",
          .help = "Rate limit for pseudonyms per second, with a burst of 100,000"},
@@ -170,6 +177,14 @@ static enum kz_status check_serve(const struct kz_gateway_options *options, stru
                         options->origins);
 }
 
+static enum kz_status check_keys(const struct kz_gateway_options *options, struct kz_error *error)
+{
+    if (options->generate && options->fingerprint)
+        return kz_error_set(error, KZ_USAGE, "give either --generate or --fingerprint, not both");
+    if (options->generate || options->fingerprint || options->pseudonyms[0] != '\0') return KZ_OK;
+    return kz_error_set(error, KZ_USAGE, "--pseudonyms is missing; see `kezek-gateway --help`");
+}
+
 /* Removes a trailing slash from URL. Returns true if it is an HTTP or HTTPS URL that can be used in
  * a link without escaping. */
 static bool normalize_portal_url(char *url)
@@ -211,7 +226,8 @@ enum kz_status kz_gateway_options_read(int argc, char *const *argv, enum kz_gate
     if (out_options->config[0] != '\0')
         status = kz_config_file_read(out_options->config, on_setting, &parser, error);
     if (status == KZ_OK) status = kz_option_parser_check_required(&parser, error);
-    if (status != KZ_OK || command == KZ_COMMAND_KEYS) return status;
+    if (status != KZ_OK) return status;
+    if (command == KZ_COMMAND_KEYS) return check_keys(out_options, error);
     return command == KZ_COMMAND_SERVE ? check_serve(out_options, error)
                                        : check_messages(out_options, error);
 }
@@ -226,6 +242,7 @@ void kz_gateway_options_print_help(FILE *out)
         "usage: kezek-gateway --cluster-file FILE --key FILE --data DIR --pages DIR --pseudonyms "
         "PATH\n"
         "       kezek-gateway keys --pseudonyms PATH --pseudonym-keys FILE\n"
+        "       kezek-gateway keys --generate|--fingerprint --pseudonym-keys FILE\n"
         "       kezek-gateway messages --cluster-file FILE --key FILE --data DIR --messages PATH\n"
         "                              --addresses DIR --portal URL\n\n"
         "Without a subcommand, the gateway serves the portal and the HTTP API. `keys` converts "

@@ -53,6 +53,8 @@ struct kz_gateway_options {
     char demo_key[KZ_OPTION_SIZE];
     char demo_clock_file[KZ_OPTION_SIZE];
     char config[KZ_OPTION_SIZE];
+    bool generate;
+    bool fingerprint;
     bool demo;
     bool open_entries;
     bool check_config;

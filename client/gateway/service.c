@@ -9,7 +9,9 @@
 #include "client/gateway/api/family_code_index.h"
 #include "client/gateway/api/handlers/events.h"
 #include "client/gateway/api/handlers/place_claims.h"
+#include "client/gateway/api/notifier_probe.h"
 #include "client/gateway/api/past_position_cache.h"
+#include "client/gateway/api/pseudonym_readiness.h"
 #include "client/gateway/api/rate_limit.h"
 #include "client/gateway/api/response_cache.h"
 #include "client/gateway/api/router.h"
@@ -83,8 +85,15 @@ static void close_all(struct service *service)
 {
     struct kz_gateway *gateway = &service->gateway;
 
-    if (gateway->pseudonyms != NULL) kz_pseudonyms_close(gateway->pseudonyms);
-    if (gateway->notifier != NULL) kz_ipc_client_close(gateway->notifier);
+    if (gateway->pseudonyms != NULL) {
+        kz_pseudonym_readiness_close(gateway->pseudonym_readiness);
+        gateway->pseudonym_readiness = NULL; /* The mirror may still deliver entries. */
+        kz_pseudonyms_close(gateway->pseudonyms);
+    }
+    if (gateway->notifier != NULL) {
+        kz_notifier_probe_close(gateway->notifier_probe);
+        kz_ipc_client_close(gateway->notifier);
+    }
     kz_claims_close(gateway->claims);
     kz_events_close(gateway->events);
     kz_cluster_clock_close(gateway->clock);
@@ -129,6 +138,8 @@ static void on_entry(void *context, const struct kz_mirror_entry *entry)
     const struct service *service = context;
     kz_events_add(service->gateway.events, entry);
     kz_code_index_update(service->gateway.codes, entry);
+    if (service->gateway.pseudonym_readiness != NULL)
+        kz_pseudonym_readiness_update(service->gateway.pseudonym_readiness, entry);
 }
 
 static void on_event(void *context, enum kz_logger_level level, const char *text)
@@ -180,6 +191,20 @@ static bool open_cluster(struct service *service)
         return true;
     kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", mirror_error.text);
     return false;
+}
+
+/* Connects to the pseudonym server and the notifier, if they are configured. */
+static void open_local_services(struct kz_gateway *gateway,
+                                const struct kz_gateway_options *options)
+{
+    if (options->pseudonyms[0] != '\0') {
+        gateway->pseudonyms = kz_pseudonyms_open(gateway->loop, options->pseudonyms);
+        gateway->pseudonym_readiness = kz_pseudonym_readiness_open(gateway);
+    }
+    if (options->messages[0] != '\0') {
+        gateway->notifier = kz_ipc_client_open(gateway->loop, options->messages);
+        gateway->notifier_probe = kz_notifier_probe_open(gateway->loop, gateway->notifier);
+    }
 }
 
 static bool listen_for_browsers(struct service *service)
@@ -265,10 +290,7 @@ int kz_serve(const struct kz_gateway_options *options)
     raise_file_limit();
     if (!read_files(&service) || !open_cluster(&service)) return 1;
     gateway->clock = kz_cluster_clock_open(&service.loop, kezek_uv_client(gateway->kezek));
-    if (options->pseudonyms[0] != '\0')
-        gateway->pseudonyms = kz_pseudonyms_open(&service.loop, options->pseudonyms);
-    if (options->messages[0] != '\0')
-        gateway->notifier = kz_ipc_client_open(&service.loop, options->messages);
+    open_local_services(gateway, options);
     gateway->claims = kz_claims_create(gateway);
     gateway->devices = kz_actor_activity_create();
     if (!listen_for_browsers(&service)) return 1;

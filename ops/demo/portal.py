@@ -52,7 +52,9 @@ class Portal:
                                     stdout=subprocess.PIPE, text=True).stdout.strip()
             self.kezek("actor", "set", actor, "--role", role, "--territory", 0, "--key-hash", digest)
         socket = self.directory / "pseudonyms.socket"
-        self.run("keys", "--pseudonyms", socket, "--pseudonym-keys", self.directory / "pseudonym.keys")
+        keys = self.directory / "pseudonym.keys"  # The ledger already has applications, so they are not generated unasked.
+        subprocess.run([str(self.programs / "kezek-gateway"), "keys", "--generate", "--pseudonym-keys", str(keys)], check=True)
+        self.run("keys", "--pseudonyms", socket, "--pseudonym-keys", keys)
         cluster.wait_for(socket.exists, what="the process that makes pseudonyms")
         # Only now: a port that was free when the story began may be taken, and a stranger would answer in our place.
         self.port = next(port for port in range(PORT, 65_536) if cluster.is_free(port))

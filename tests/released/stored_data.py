@@ -71,6 +71,36 @@ class StoredData(unittest.TestCase):
         self.assertEqual(self.apply(1, portal.Code(), 409)["type"], "duplicate")  # the child has the same pseudonym
         self.apply(2, portal.Code(), 201)
 
+    def test_the_keys_of_the_released_gateway_are_recorded_at_the_first_start(self) -> None:
+        keys = self.town.directory / "pseudonym-keys"
+        keys.write_text("".join(keys.read_text().splitlines(keepends=True)[18:]))  # the years that were retired
+        self.upgrade()
+        self.assertEqual(self.apply(1, portal.Code(), 409)["type"], "duplicate")
+        keys.unlink()
+        self.town.wait_for(lambda: b"the pseudonym keys are missing" in self.town.state())
+        self.assertFalse(keys.exists())
+
+    def test_the_released_programs_accept_the_fingerprint_entries(self) -> None:
+        town, keys = self.town, self.town.directory / "pseudonym-keys"
+        town.stop("gateway")
+        use_programs("now")
+        town.start_gateway(says=b"the pseudonym server is older than this gateway")
+        self.apply(2, portal.Code(), 503)
+        town.stop("keys")
+        town.start_keys()
+        town.wait_for(lambda: town.state() == b"ready\n")  # the released node has appended the entry
+        fingerprint = run(portal.GATEWAY, "keys", "--fingerprint", "--pseudonym-keys", keys).strip()
+        town.kezek("pseudonyms", "accept", fingerprint)
+        town.stop("gateway")
+
+        use_programs("then")
+        shutil.rmtree(town.directory / "copy")
+        town.start_gateway()  # it uses today's pseudonym server
+        self.assertEqual(self.apply(1, portal.Code(), 409)["type"], "duplicate")
+        town.stop("gateway")
+        run(portal.AUDIT, "verify", "--data", town.directory / "copy")
+        self.assertEqual(run(portal.AUDIT, "export", "--data", town.directory / "copy").count("pseudonym-keys-1:"), 2)
+
     def test_an_auditor_keeps_the_mirror_the_key_and_the_cluster_file(self) -> None:
         town = self.town
         mirror, cluster_file = town.directory / "mirror", town.directory / "kezek.cluster"

@@ -104,6 +104,11 @@ static const struct {
     {"apply", {"code", "Family code to use (default: generate and print one).", "DIGITS"}},
     {"secret", {"code", "Family code to use (default: generate and print one).", "DIGITS"}},
     {"kindergarten set", {"open", "Whether the kindergarten accepts children.", NULL}},
+    {"pseudonyms accept",
+     {"fingerprint",
+      "Output of `kezek-gateway keys --fingerprint`. Children who applied under other keys can "
+      "then apply twice.",
+      "TEXT"}},
     {"snapshot save", {"directory", "New directory for the snapshot.", "DIR"}},
     {"snapshot save",
      {"data", "Copy from a stopped node's or gateway's directory instead of the cluster.", "DIR"}},

@@ -22,7 +22,9 @@ struct kz_rate_limit;
 struct kz_cluster_clock;
 struct kz_past_positions;
 struct kz_files;
+struct kz_notifier_probe;
 struct kz_pseudonyms;
+struct kz_pseudonym_readiness;
 struct kz_whatif_launcher;
 
 enum kz_language { KZ_KAZAKH, KZ_RUSSIAN, KZ_ENGLISH, KZ_LANGUAGE_END };
@@ -42,8 +44,10 @@ struct kz_gateway {
     /* The connection to the server that converts children's identity numbers to pseudonyms. If it
      * is NULL, the gateway refuses requests that contain an identity number. */
     struct kz_pseudonyms *pseudonyms;
+    struct kz_pseudonym_readiness *pseudonym_readiness; /* It is NULL if `pseudonyms` is. */
     /* The connection to the process that sends notifications, or NULL if none is configured. */
     struct kz_ipc_client *notifier;
+    struct kz_notifier_probe *notifier_probe; /* It is NULL if `notifier` is. */
     struct kz_cluster_clock *clock;
     struct kz_cache *cache;
     struct kz_load load;

@@ -6,7 +6,9 @@
 #include "client/gateway/ipc/server.h"
 #include "statemachine/base/allocator.h"
 
+#include <stdbool.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -17,6 +19,7 @@
 struct ipc_request {
     kz_ipc_client_callback callback;
     void *data;
+    uint64_t deadline_ms;
     struct ipc_request *next;
 };
 
@@ -34,6 +37,7 @@ struct ipc_link {
     uv_pipe_t pipe;
     uv_connect_t connect;
     struct kz_ipc_client *owner; /* The client, or NULL once it has dropped this connection. */
+    bool is_connected;
     size_t size;
     char line[KZ_IPC_RESPONSE_SIZE];
     char input[4096];
@@ -41,17 +45,34 @@ struct ipc_link {
 
 struct kz_ipc_client {
     uv_loop_t *loop;
-    uv_timer_t timer; /* The response timeout. It runs while any request is pending. */
+    uv_timer_t timer; /* It expires at the deadline of the oldest pending request. */
     char path[1024];
     struct ipc_link *link;
     struct ipc_request *first;
     struct ipc_request **last;
     uint32_t pending_count;
+    bool is_hung; /* True if the last failure was that a running server did not respond. */
+    char failure[1100];
 };
 
 static void on_link_closed(uv_handle_t *handle)
 {
     free(handle->data);
+}
+
+static void on_timer(uv_timer_t *timer);
+
+static void watch_oldest(struct kz_ipc_client *client)
+{
+    uint64_t now_ms = uv_now(client->loop);
+
+    if (client->first == NULL) {
+        (void)uv_timer_stop(&client->timer);
+        return;
+    }
+    uint64_t deadline_ms = client->first->deadline_ms;
+    (void)uv_timer_start(&client->timer, on_timer, deadline_ms > now_ms ? deadline_ms - now_ms : 0,
+                         0);
 }
 
 /* Completes the oldest pending request with RESPONSE. */
@@ -61,17 +82,19 @@ static void complete_oldest(struct kz_ipc_client *client, const char *response)
 
     client->first = request->next;
     if (client->first == NULL) client->last = &client->first;
-    if (--client->pending_count == 0) (void)uv_timer_stop(&client->timer);
+    client->pending_count--;
+    watch_oldest(client);
     request->callback(request->data, response);
     free(request);
 }
 
 /* Closes the connection and completes all pending requests with NULL. */
-static void drop(struct kz_ipc_client *client)
+static void drop(struct kz_ipc_client *client, bool is_hung)
 {
     struct ipc_link *link = client->link;
     uint32_t waiting = client->pending_count;
 
+    client->is_hung = is_hung;
     if (link != NULL) {
         link->owner = NULL;
         client->link = NULL;
@@ -83,7 +106,7 @@ static void drop(struct kz_ipc_client *client)
 
 static void on_timer(uv_timer_t *timer)
 {
-    drop(timer->data);
+    drop(timer->data, true);
 }
 
 static void handle_line(struct ipc_link *link)
@@ -105,7 +128,7 @@ static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
 {
     struct ipc_link *link = stream->data;
 
-    if (got < 0 && link->owner != NULL) drop(link->owner);
+    if (got < 0 && link->owner != NULL) drop(link->owner, false);
     for (ssize_t i = 0; i < got && link->owner != NULL; i++) {
         if (buffer->base[i] == '\n') {
             handle_line(link);
@@ -120,8 +143,10 @@ static void on_connected(uv_connect_t *connect, int status)
     struct ipc_link *link = connect->data;
 
     if (link->owner == NULL) return;
+    link->is_connected = status == 0;
     if (status < 0 || uv_read_start((uv_stream_t *)&link->pipe, on_allocate, on_read) != 0) {
-        drop(link->owner);
+        /* A hung server accepts no connections, so its backlog fills up. */
+        drop(link->owner, status == UV_EAGAIN);
     }
 }
 
@@ -155,7 +180,7 @@ static void on_closed(uv_handle_t *handle)
 
 void kz_ipc_client_close(struct kz_ipc_client *client)
 {
-    drop(client);
+    drop(client, false);
     uv_close((uv_handle_t *)&client->timer, on_closed);
 }
 
@@ -181,24 +206,37 @@ static void send_line(struct kz_ipc_client *client, const char *line)
     if (uv_write(&write_buffer->write, (uv_stream_t *)&client->link->pipe, &buffer, 1,
                  on_written) == 0)
         return;
+    explicit_bzero(write_buffer->line, write_buffer->size);
     free(write_buffer);
-    drop(client);
+    /* If connecting has failed, on_connected() drops the connection, and knows the reason. */
+    if (client->link->is_connected) drop(client, false);
 }
 
 void kz_ipc_client_send(struct kz_ipc_client *client, const char *line,
                         kz_ipc_client_callback callback, void *data)
 {
     if (client->pending_count == PENDING_MAX) {
+        client->is_hung = true;
         callback(data, NULL);
         return;
     }
     struct ipc_request *request = kz_allocator_system.allocate(NULL, sizeof *request);
     request->callback = callback;
     request->data = data;
+    request->deadline_ms = uv_now(client->loop) + TIMEOUT_MS;
     *client->last = request;
     client->last = &request->next;
     client->pending_count++;
-    (void)uv_timer_start(&client->timer, on_timer, TIMEOUT_MS, 0);
+    watch_oldest(client);
     if (client->link == NULL) connect_to_server(client);
     send_line(client, line);
+}
+
+const char *kz_ipc_client_failure(struct kz_ipc_client *client)
+{
+    (void)snprintf(client->failure, sizeof client->failure,
+                   client->is_hung ? "is hung: it does not respond on %s"
+                                   : "is down: cannot connect to %s",
+                   client->path);
+    return client->failure;
 }

@@ -9,7 +9,7 @@
 #define KZ_IPC_LINE_MAX 8192 /* The maximum size of a request, in bytes. */
 
 /* Receives the RESPONSE to a request: a line without its newline, valid only during the call.
- * RESPONSE is NULL if the request timed out or the other process is unavailable. */
+ * RESPONSE is NULL if the other process is unavailable, or has not responded within 3 seconds. */
 typedef void (*kz_ipc_client_callback)(void *data, const char *response);
 
 struct kz_ipc_client;
@@ -26,5 +26,9 @@ void kz_ipc_client_close(struct kz_ipc_client *client);
  * response. */
 void kz_ipc_client_send(struct kz_ipc_client *client, const char *line,
                         kz_ipc_client_callback callback, void *data);
+
+/* Describes why the last request failed, as the predicate of a sentence about the server, such as
+ * "is hung: …". The text is valid until the next call. */
+const char *kz_ipc_client_failure(struct kz_ipc_client *client);
 
 #endif

@@ -1,17 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The client for the pseudonym server, built on the IPC client. */
+/* The client for the pseudonym server, built on the IPC client. server.h specifies the protocol. */
 #include "client/gateway/pseudonyms/client.h"
 
 #include "client/gateway/ipc/client.h"
 #include "client/gateway/pseudonyms/iin.h"
+#include "client/gateway/pseudonyms/server.h"
 #include "statemachine/base/allocator.h"
+#include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 struct kz_pseudonyms {
     struct kz_ipc_client *client;
+    bool is_allowed;
+    struct kz_fingerprint allowed;
+    kz_pseudonym_status_callback on_status; /* It is NULL unless a status request is pending. */
+    void *status_data;
 };
 
 struct pseudonym_request {
@@ -32,30 +39,101 @@ void kz_pseudonyms_close(struct kz_pseudonyms *pseudonyms)
     free(pseudonyms);
 }
 
+/* ---- The status ---- */
+
+/* Returns the rest of LINE if it begins with PREFIX, and otherwise NULL. */
+static const char *after(const char *line, const char *prefix)
+{
+    return strncmp(line, prefix, strlen(prefix)) == 0 ? line + strlen(prefix) : NULL;
+}
+
+void kz_pseudonym_status_parse(const char *line, struct kz_pseudonym_status *out_status)
+{
+    const char *keys = after(line, "keys ");
+    const char *path = after(line, "missing ");
+    const char *text = after(line, "unusable ");
+
+    *out_status = (struct kz_pseudonym_status){.state = KZ_KEYS_UNUSABLE};
+    if (keys != NULL && strlen(keys) > KZ_FINGERPRINT_TEXT_SIZE &&
+        kz_fingerprint_parse(keys, KZ_FINGERPRINT_TEXT_SIZE, &out_status->fingerprint)) {
+        out_status->state = KZ_KEYS_LOADED;
+        text = keys + KZ_FINGERPRINT_TEXT_SIZE + 1;
+    } else if (path != NULL) {
+        out_status->state = KZ_KEYS_MISSING;
+        text = path;
+    } else if (text == NULL) {
+        text = "the pseudonym server is older than this gateway; run: systemctl restart "
+               "kezek-pseudonyms";
+    }
+    (void)snprintf(out_status->text, sizeof out_status->text, "%s", text);
+}
+
+static void on_status(void *data, const char *line)
+{
+    struct kz_pseudonyms *pseudonyms = data;
+    struct kz_pseudonym_status status = {.state = KZ_KEYS_UNUSABLE};
+    kz_pseudonym_status_callback callback = pseudonyms->on_status;
+
+    if (line != NULL) {
+        kz_pseudonym_status_parse(line, &status);
+    } else {
+        (void)snprintf(status.text, sizeof status.text,
+                       "the pseudonym server %s; run: systemctl restart kezek-pseudonyms",
+                       kz_ipc_client_failure(pseudonyms->client));
+    }
+    pseudonyms->on_status = NULL;
+    callback(pseudonyms->status_data, &status);
+}
+
+void kz_pseudonyms_check(struct kz_pseudonyms *pseudonyms, bool may_generate,
+                         kz_pseudonym_status_callback callback, void *data)
+{
+    KZ_ASSERT(pseudonyms->on_status == NULL);
+    pseudonyms->on_status = callback;
+    pseudonyms->status_data = data;
+    kz_ipc_client_send(pseudonyms->client, may_generate ? "generate" : "status", on_status,
+                       pseudonyms);
+}
+
+/* ---- Pseudonyms ---- */
+
+void kz_pseudonyms_allow(struct kz_pseudonyms *pseudonyms, const struct kz_fingerprint *fingerprint)
+{
+    pseudonyms->is_allowed = fingerprint != NULL;
+    if (fingerprint != NULL) pseudonyms->allowed = *fingerprint;
+}
+
 static void on_response(void *data, const char *line)
 {
     struct pseudonym_request request = *(struct pseudonym_request *)data;
     uint8_t child[KZ_PSEUDONYM_SIZE] = {0};
+    bool is_pseudonym = line != NULL && kz_hex_read(line, child, sizeof child);
 
     free(data);
-    if (line != NULL && kz_hex_read(line, child, sizeof child)) {
-        request.callback(request.data, KZ_PSEUDONYM_OK, child);
-    } else {
-        bool is_none = line != NULL && strcmp(line, "none") == 0;
-        request.callback(request.data, is_none ? KZ_PSEUDONYM_NONE : KZ_PSEUDONYM_BUSY, child);
-    }
+    request.callback(request.data, is_pseudonym ? KZ_PSEUDONYM_OK : KZ_PSEUDONYM_BUSY, child);
 }
 
 void kz_pseudonyms_request(struct kz_pseudonyms *pseudonyms, const char *iin,
                            kz_pseudonym_callback callback, void *data)
 {
     static const uint8_t no_pseudonym[KZ_PSEUDONYM_SIZE];
+    char line[KZ_PSEUDONYM_REQUEST_SIZE + 1];
+    bool is_valid = kz_iin_is_valid(iin);
 
-    if (!kz_iin_is_valid(iin)) {
+    if (is_valid && !pseudonyms->is_allowed) {
+        callback(data, KZ_PSEUDONYM_BUSY, no_pseudonym);
+        return;
+    }
+    if (!is_valid || !kz_fingerprint_has_year(&pseudonyms->allowed, kz_iin_year(iin))) {
         callback(data, KZ_PSEUDONYM_NONE, no_pseudonym);
         return;
     }
+    memcpy(line, iin, KZ_IIN_DIGITS);
+    line[KZ_IIN_DIGITS] = ' ';
+    kz_hex_write(pseudonyms->allowed.years[kz_iin_year(iin)], KZ_FINGERPRINT_YEAR_SIZE,
+                 line + KZ_IIN_DIGITS + 1);
     struct pseudonym_request *request = kz_allocator_system.allocate(NULL, sizeof *request);
     *request = (struct pseudonym_request){callback, data};
-    kz_ipc_client_send(pseudonyms->client, iin, on_response, request);
+    kz_ipc_client_send(pseudonyms->client, line, on_response, request);
+    explicit_bzero(line, sizeof line);
 }

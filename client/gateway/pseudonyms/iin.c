@@ -23,3 +23,8 @@ bool kz_iin_is_valid(const char *text)
     if (check == 10) check = weighted_sum(text, second);
     return check == text[KZ_IIN_DIGITS - 1] - '0';
 }
+
+unsigned kz_iin_year(const char *text)
+{
+    return (unsigned)((text[0] - '0') * 10 + text[1] - '0');
+}

@@ -12,4 +12,7 @@
  * errors, but not all. */
 bool kz_iin_is_valid(const char *text);
 
+/* Returns the last two digits of the year of birth in the valid identity number TEXT. */
+unsigned kz_iin_year(const char *text);
+
 #endif

@@ -11,18 +11,22 @@
 
 #include "client/common/crypto/hmac.h"
 #include "statemachine/base/status.h"
-
-#define KZ_KEY_FILE_YEARS 100
+#include "statemachine/record/key_fingerprint.h"
 
 struct kz_key_file {
-    bool has[KZ_KEY_FILE_YEARS];
-    uint8_t keys[KZ_KEY_FILE_YEARS][KZ_MAC_SIZE];
+    struct kz_fingerprint fingerprint; /* It also shows which years have a key. */
+    uint8_t keys[KZ_FINGERPRINT_YEARS][KZ_MAC_SIZE];
 };
 
-/* Reads the key file at PATH, after creating it with new keys if it does not exist.
- * Errors: KZ_IO, KZ_NO_SPACE, KZ_USAGE (other users have access to the file), KZ_MALFORMED (a line
- * is invalid; ERROR gives its number). */
-enum kz_status kz_key_file_open(const char *path, struct kz_key_file *out_file,
+/* Creates the file PATH with new keys. If the caller is root, the file belongs to the owner of its
+ * directory. An existing file is never replaced.
+ * Errors: KZ_EXISTS, KZ_IO, KZ_NO_SPACE. */
+enum kz_status kz_key_file_generate(const char *path, struct kz_error *error);
+
+/* Reads the key file at PATH. After an error, OUT_FILE has no keys.
+ * Errors: KZ_NOT_FOUND, KZ_IO, KZ_NO_MEMORY, KZ_USAGE (the owner or the mode is wrong),
+ * KZ_MALFORMED (a line is invalid; ERROR gives its number). */
+enum kz_status kz_key_file_read(const char *path, struct kz_key_file *out_file,
                                 struct kz_error *error);
 
 #endif

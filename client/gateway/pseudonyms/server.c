@@ -5,12 +5,13 @@
 
 #include "client/common/process/logger.h"
 #include "client/gateway/ipc/server.h"
-#include "client/gateway/pseudonyms/iin.h"
+#include "client/gateway/pseudonyms/key_file.h"
 #include "client/replay/mirror/libuv_loop_setup.h"
 #include "statemachine/base/hex.h"
 
 #include <signal.h>
 #include <stdio.h>
+#include <string.h>
 #include <uv.h>
 
 #define PSEUDONYM_SIZE 16
@@ -21,7 +22,9 @@ struct server {
     uv_loop_t loop;
     struct kz_ipc_server *ipc;
     uv_signal_t signals[2];
-    const struct kz_key_file *keys;
+    const char *keys_path;
+    struct kz_key_file keys;
+    struct kz_error keys_error; /* The outcome of the last read of the key file. */
     uint32_t rate;
     double tokens; /* The number of tokens in the bucket. Each pseudonym costs one. */
     uint64_t counted_ms;
@@ -49,19 +52,79 @@ static bool take_token(struct server *server)
     return false;
 }
 
-static void handle_request(void *context, const char *line, char out[KZ_IPC_RESPONSE_SIZE])
+/* Reads the key file, after creating it if MAY_GENERATE is true and it is missing. The server has
+ * no keys while the file is unusable. */
+static void load_keys(struct server *server, bool may_generate)
 {
-    struct server *server = context;
+    struct kz_error error = {.status = KZ_OK};
+
+    if (kz_key_file_read(server->keys_path, &server->keys, &error) == KZ_NOT_FOUND &&
+        may_generate && kz_key_file_generate(server->keys_path, &error) == KZ_OK) {
+        kz_logger_write(KZ_LEVEL_INFO, "keys_generated file=%s", server->keys_path);
+        error = (struct kz_error){.status = KZ_OK};
+        (void)kz_key_file_read(server->keys_path, &server->keys, &error);
+    }
+    /* Only the gateway knows whether a missing file is a fault. */
+    if (error.status != KZ_OK && strcmp(error.text, server->keys_error.text) != 0)
+        kz_logger_write(error.status == KZ_NOT_FOUND ? KZ_LEVEL_INFO : KZ_LEVEL_WARNING,
+                        "keys_unusable reason=%s", error.text);
+    server->keys_error = error;
+}
+
+static void write_status(const struct server *server, char out[KZ_IPC_RESPONSE_SIZE])
+{
+    char text[KZ_FINGERPRINT_TEXT_SIZE + 1];
+
+    if (server->keys_error.status == KZ_OK) {
+        (void)snprintf(out, KZ_IPC_RESPONSE_SIZE, "keys %s %s",
+                       kz_fingerprint_format(&server->keys.fingerprint, text), server->keys_path);
+    } else if (server->keys_error.status == KZ_NOT_FOUND) {
+        (void)snprintf(out, KZ_IPC_RESPONSE_SIZE, "missing %s", server->keys_path);
+    } else {
+        (void)snprintf(out, KZ_IPC_RESPONSE_SIZE, "unusable the pseudonym keys are unusable: %s",
+                       server->keys_error.text);
+    }
+    out[strcspn(out, "\n")] = '\0';
+}
+
+/* Returns true if the server has a key for YEAR that matches CONDITION, which is the part of the
+ * request after the identity number. */
+static bool has_key(const struct server *server, unsigned year, const char *condition)
+{
+    uint8_t wanted[KZ_FINGERPRINT_YEAR_SIZE];
+
+    if (!kz_fingerprint_has_year(&server->keys.fingerprint, year)) return false;
+    if (condition[0] == '\0') return true;
+    return condition[0] == ' ' && kz_hex_read(condition + 1, wanted, sizeof wanted) &&
+           memcmp(wanted, server->keys.fingerprint.years[year], sizeof wanted) == 0;
+}
+
+static void write_pseudonym(struct server *server, const char *line, char out[KZ_IPC_RESPONSE_SIZE])
+{
+    char iin[KZ_IIN_DIGITS + 1] = {0};
     uint8_t mac[KZ_MAC_SIZE];
 
-    (void)snprintf(out, KZ_IPC_RESPONSE_SIZE, "none");
-    if (!kz_iin_is_valid(line)) return;
-    int year = (line[0] - '0') * 10 + line[1] - '0';
-    if (!server->keys->has[year]) return;
-    if (!take_token(server) || !kz_mac(server->keys->keys[year], line, KZ_IIN_DIGITS, mac)) {
+    memcpy(iin, line, strnlen(line, KZ_IIN_DIGITS));
+    if (!kz_iin_is_valid(iin) || !has_key(server, kz_iin_year(iin), line + KZ_IIN_DIGITS)) {
+        (void)snprintf(out, KZ_IPC_RESPONSE_SIZE, "none");
+    } else if (!take_token(server) ||
+               !kz_mac(server->keys.keys[kz_iin_year(iin)], iin, KZ_IIN_DIGITS, mac)) {
         (void)snprintf(out, KZ_IPC_RESPONSE_SIZE, "busy");
     } else {
         kz_hex_write(mac, PSEUDONYM_SIZE, out);
+    }
+    explicit_bzero(iin, sizeof iin);
+}
+
+static void handle_request(void *context, const char *line, char out[KZ_IPC_RESPONSE_SIZE])
+{
+    bool may_generate = strcmp(line, "generate") == 0;
+
+    if (may_generate || strcmp(line, "status") == 0) {
+        load_keys(context, may_generate);
+        write_status(context, out);
+    } else {
+        write_pseudonym(context, line, out);
     }
 }
 
@@ -71,13 +134,14 @@ static void on_signal(uv_signal_t *signal, int number)
     uv_stop(signal->loop);
 }
 
-int kz_pseudonym_server_run(const char *socket_path, const struct kz_key_file *keys, uint32_t rate)
+int kz_pseudonym_server_run(const char *socket_path, const char *keys_path, uint32_t rate)
 {
     static struct server server;
     static const int numbers[] = {SIGTERM, SIGINT};
     struct kz_error error = {.text = ""};
 
-    server = (struct server){.keys = keys, .rate = rate, .tokens = KZ_PSEUDONYM_SERVER_BURST};
+    server =
+        (struct server){.keys_path = keys_path, .rate = rate, .tokens = KZ_PSEUDONYM_SERVER_BURST};
     (void)signal(SIGPIPE, SIG_IGN);
     if (kz_event_loop_init(&server.loop, &error) != KZ_OK) {
         kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
@@ -88,12 +152,13 @@ int kz_pseudonym_server_run(const char *socket_path, const struct kz_key_file *k
         (void)uv_signal_init(&server.loop, &server.signals[i]);
         (void)uv_signal_start(&server.signals[i], on_signal, numbers[i]);
     }
-    if (kz_ipc_server_open(&server.loop, socket_path, KZ_IIN_DIGITS, handle_request, &server,
-                           &server.ipc, &error) != KZ_OK) {
+    if (kz_ipc_server_open(&server.loop, socket_path, KZ_PSEUDONYM_REQUEST_SIZE, handle_request,
+                           &server, &server.ipc, &error) != KZ_OK) {
         kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
         return 1;
     }
     kz_logger_write(KZ_LEVEL_INFO, "listening socket=%s rate=%u", socket_path, rate);
+    load_keys(&server, false);
     (void)uv_run(&server.loop, UV_RUN_DEFAULT);
     kz_ipc_server_close(server.ipc);
     return 0;

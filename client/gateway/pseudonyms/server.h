@@ -2,9 +2,18 @@
 /* The pseudonym server, `kezek-gateway keys`. It converts identity numbers to pseudonyms for
  * clients of a Unix socket.
  *
- * A request is a line of 12 digits. The response is a line with the pseudonym as 32 hexadecimal
- * digits, or "busy" if the rate limit is exceeded, or "none" if the number is invalid or its year
- * has no key.
+ * Each request and each response is one line:
+ *
+ *   REQUEST           RESPONSE
+ *   status            The server reads its key file again, and responds "keys FINGERPRINT PATH",
+ *                     "missing PATH" or "unusable REASON".
+ *   generate          The same, but the server first creates the file if it is missing.
+ *   IIN FINGERPRINT   The pseudonym as 32 hexadecimal digits, or "busy" if the rate limit is
+ *                     exceeded. The response is "none" if the number is invalid, or if its year has
+ *                     no key with this fingerprint of 8 hexadecimal digits.
+ *   IIN               The same for any key. Only older gateways send this request.
+ *
+ * An older server responds "none" to the first two requests, and disconnects after the third.
  *
  * An attacker who controls a gateway has the ledger, and could identify the child of every
  * application by trying all identity numbers. A birth year has about 7 million possible numbers.
@@ -15,12 +24,14 @@
 #ifndef KZ_PSEUDONYMS_SERVER_H
 #define KZ_PSEUDONYMS_SERVER_H
 
-#include "client/gateway/pseudonyms/key_file.h"
+#include "client/gateway/pseudonyms/iin.h"
+#include "statemachine/record/key_fingerprint.h"
 
 #define KZ_PSEUDONYM_SERVER_BURST 100000
+#define KZ_PSEUDONYM_REQUEST_SIZE (KZ_IIN_DIGITS + 1 + 2 * KZ_FINGERPRINT_YEAR_SIZE)
 
-/* Runs the server until it receives SIGTERM or SIGINT. Requests are never logged or stored. Returns
- * the exit code of the process. */
-int kz_pseudonym_server_run(const char *socket_path, const struct kz_key_file *keys, uint32_t rate);
+/* Runs the server until it receives SIGTERM or SIGINT, even if the key file at KEYS_PATH is
+ * unusable. Requests are never logged or stored. Returns the exit code of the process. */
+int kz_pseudonym_server_run(const char *socket_path, const char *keys_path, uint32_t rate);
 
 #endif

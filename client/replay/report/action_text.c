@@ -107,6 +107,13 @@ void kz_action_text_evidence(struct kz_csv *csv, const struct kz_action *action)
         kz_csv_empty_cell(csv);
 }
 
+/* Returns the key of ACTION's name in the message catalogue's group "entry". */
+static const char *name_of(const struct kz_action *action)
+{
+    if (action->is_fingerprint) return "key_fingerprint";
+    return kz_enum_name(&kz_entry_type_names, action->type);
+}
+
 void kz_action_text_row(struct kz_csv *csv, const struct kz_machine *machine,
                         const struct kz_action *action, uint32_t kinds)
 {
@@ -117,7 +124,7 @@ void kz_action_text_row(struct kz_csv *csv, const struct kz_machine *machine,
     kz_csv_time(csv, action->time, action->utc_offset_minutes);
     kz_csv_text(csv, author, strlen(author));
     write_number(csv, action->actor);
-    kz_csv_message(csv, "entry", kz_enum_name(&kz_entry_type_names, action->type));
+    kz_csv_message(csv, "entry", name_of(action));
     write_number(csv, action->application);
     write_location(csv, machine, action);
     write_number(csv, action->places > 0 ? (uint64_t)action->places : 0);
@@ -209,7 +216,7 @@ static void write_action(const struct kz_catalogue *catalogue, const struct kz_m
     struct line line = {text, 0};
     char phrase[PHRASE_SIZE];
     struct kz_kindergarten_fields kindergarten;
-    translate(catalogue, "entry", kz_enum_name(&kz_entry_type_names, action->type), phrase);
+    translate(catalogue, "entry", name_of(action), phrase);
     add(&line, "%s", phrase);
     if (action->application != 0) add(&line, "№ %" PRIu64, action->application);
     if (action->twin != 0) add(&line, "№ %" PRIu64, action->twin);

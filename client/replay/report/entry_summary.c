@@ -3,6 +3,8 @@
  * remaining details in the state machine. */
 #include "client/replay/report/entry_summary.h"
 
+#include "statemachine/record/key_fingerprint.h"
+
 #include <string.h>
 
 uint8_t kz_author_of(const struct kz_entry *entry, const struct kz_actor_fields *writer,
@@ -145,6 +147,8 @@ bool kz_actions_read(struct kz_actions *actions, const struct kz_machine *machin
         .application = kz_record_application(entry),
     };
     if (entry->type == KZ_APPLICATION && result == KZ_RESULT_OK) action.application = action.index;
+    action.is_fingerprint = kz_fingerprint_follow(&actions->has_fingerprint, entry, result);
+    if (action.is_fingerprint) action.result = KZ_RESULT_OK;
     actions->has_actors = kz_machine_has_actors(machine);
     read_fields(&action, entry);
     if (!add_application(actions, machine, &action)) return false;

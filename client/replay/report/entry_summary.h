@@ -48,6 +48,9 @@ struct kz_action {
      * requested none. */
     uint8_t new_category;
     uint8_t evidence; /* Whether the clerk saw a supporting document (enum kz_evidence_status). */
+    /* True if the entry records the fingerprint of the pseudonym keys. Its result is then `ok`,
+     * because the entry takes effect although the rules refuse it. */
+    bool is_fingerprint;
     uint32_t actor;
     uint32_t territory;
     uint32_t kindergarten;
@@ -64,6 +67,7 @@ struct kz_action {
  * state before the first entry. */
 struct kz_actions {
     bool has_actors;
+    bool has_fingerprint;
     /* Maps each application that has been assigned a place to the id of that kindergarten. */
     struct kz_count_map referrals;
 };

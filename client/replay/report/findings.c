@@ -190,6 +190,7 @@ static void check_accepted(struct finding_check *check)
 static void check_action(struct finding_check *check)
 {
     const struct kz_action *action = check->action;
+    if (action->is_fingerprint) return;
     if (action->result == KZ_RESULT_OK)
         check_accepted(check);
     else if (action->author == KZ_AUTHOR_CLOCK)

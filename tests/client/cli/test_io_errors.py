@@ -33,9 +33,7 @@ class Traced(Case):
         self.place = self.root / "place"
         self.place.mkdir()
         self.environment = {"XDG_CONFIG_HOME": str(self.place / "home"), "KEZEK_ENDPOINTS": self.node.address}
-        # The pseudonym server cannot create this socket, so it exits after it has read its keys.
-        self.keys = [GATEWAY, "keys", "--pseudonyms", self.place / "missing/socket",
-                     "--pseudonym-keys", self.place / "pseudonyms"]
+        self.keys = [GATEWAY, "keys", "--generate", "--pseudonym-keys", self.place / "pseudonyms"]
         self.messages = [GATEWAY, "messages", "--messages", self.place / "missing/socket", "--endpoints", nobody(),
                          "--addresses", self.place / "book", "--data", self.place / "copy", "--key", self.place / "key",
                          "--portal", "http://127.0.0.1"]
@@ -143,7 +141,8 @@ class Errors(Traced):
     def test_unreadable_pseudonym_keys_are_neither_replaced_nor_cut_short(self):
         self.execute(*self.keys)
         keys = (self.place / "pseudonyms").read_bytes()
-        for done, description in self.failures(self.keys, r"(f?access|open|read).*/pseudonyms"):
+        reading = [GATEWAY, "keys", "--fingerprint", "--pseudonym-keys", self.place / "pseudonyms"]
+        for done, description in self.failures(reading, r"(f?access|open|read).*/pseudonyms"):
             self.assertEqual((self.place / "pseudonyms").read_bytes(), keys, description)
             self.assert_reported(done, description)
 

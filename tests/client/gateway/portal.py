@@ -197,6 +197,8 @@ class Town:
     def __enter__(self) -> "Town":
         try:
             self.make()
+            if self.has_territory:  # An imported ledger gets its pseudonym keys only from this command.
+                subprocess.run([GATEWAY, "keys", "--generate", "--pseudonym-keys", self.directory / "pseudonym-keys"], check=True)
             self.start_keys()
             self.start_gateway()
         except BaseException:

@@ -54,7 +54,7 @@ class Faults(unittest.TestCase):
         for text, said in ("# A page\n", f"{file}:1: a line of a key file must have"), (f"19 {'0a' * 32}\n", f"run: chmod 600 {file}"):
             file.write_text(text)
             file.chmod(0o644)
-            done = subprocess.run([portal.GATEWAY, "keys", "--pseudonyms", file.with_name("socket"), "--pseudonym-keys", file],
+            done = subprocess.run([portal.GATEWAY, "keys", "--fingerprint", "--pseudonym-keys", file],
                                   capture_output=True, text=True, timeout=60)
             self.assertEqual((done.returncode, said in done.stderr), (1, True), done.stderr)
 

@@ -3,6 +3,8 @@
  * responsible for hiding /metrics from the public. */
 #include "client/gateway/api/cluster_clock.h"
 #include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/api/notifier_probe.h"
+#include "client/gateway/api/pseudonym_readiness.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -24,6 +26,17 @@ void kz_get_livez(struct kz_call *call)
     reply_text(call, 200, "alive\n");
 }
 
+/* Responds to /readyz for a gateway whose mirror and clock are in order. */
+static void reply_pseudonym_readiness(struct kz_call *call)
+{
+    const struct kz_pseudonym_readiness *readiness = call->gateway->pseudonym_readiness;
+    const char *problem = readiness == NULL ? NULL : kz_pseudonym_readiness_problem(readiness);
+    char text[4096];
+
+    (void)snprintf(text, sizeof text, "%s\n", problem == NULL ? "ready" : problem);
+    reply_text(call, problem == NULL ? 200 : 503, text);
+}
+
 void kz_get_readyz(struct kz_call *call)
 {
     const struct kz_gateway *gateway = call->gateway;
@@ -41,7 +54,7 @@ void kz_get_readyz(struct kz_call *call)
     } else if (!kz_cluster_clock_is_known(gateway->clock)) {
         reply_text(call, 503, "no node has reported its time yet\n");
     } else {
-        reply_text(call, 200, "ready\n");
+        reply_pseudonym_readiness(call);
     }
 }
 
@@ -50,6 +63,22 @@ static void write_metric(FILE *out, const char *name, const char *type, const ch
 {
     (void)fprintf(out, "# HELP %s %s\n# TYPE %s %s\n%s %" PRIu64 "\n", name, help, name, type, name,
                   value);
+}
+
+static void write_local_services(FILE *out, const struct kz_gateway *gateway)
+{
+    const struct kz_pseudonym_readiness *readiness = gateway->pseudonym_readiness;
+
+    if (readiness != NULL)
+        write_metric(
+            out, "kezek_gateway_pseudonyms_ready", "gauge",
+            "1 if the pseudonym server responds and has the keys that the ledger records. If "
+            "0, nobody can apply, and /readyz gives the reason.",
+            kz_pseudonym_readiness_problem(readiness) == NULL);
+    if (gateway->notifier_probe == NULL) return;
+    write_metric(out, "kezek_gateway_notifier_up", "gauge",
+                 "1 if the notifier responds, otherwise 0. Present only with the option messages.",
+                 kz_notifier_probe_is_up(gateway->notifier_probe));
 }
 
 void kz_get_metrics(struct kz_call *call)
@@ -86,6 +115,7 @@ void kz_get_metrics(struct kz_call *call)
         out, "kezek_gateway_disk_errors_total", "counter",
         "Failed reads, writes and syncs in the data directory that did not stop the gateway.",
         kz_mirror_disk_error_count(gateway->mirror));
+    write_local_services(out, gateway);
     (void)fclose(out);
     reply_text(call, 200, text);
     free(text);

@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Probes the notifier with an empty request. Every version of the notifier refuses that request,
+ * which shows that it is running. */
+#include "client/gateway/api/notifier_probe.h"
+
+#include "client/common/process/logger.h"
+#include "statemachine/base/allocator.h"
+
+#include <stdlib.h>
+
+#define INTERVAL_MS 1000
+
+struct kz_notifier_probe {
+    uv_timer_t timer;
+    struct kz_ipc_client *notifier;
+    bool is_up;
+    bool is_failure_logged;
+};
+
+static void on_timer(uv_timer_t *timer);
+
+static void on_response(void *data, const char *line)
+{
+    struct kz_notifier_probe *probe = data;
+
+    if (uv_is_closing((uv_handle_t *)&probe->timer)) return;
+    probe->is_up = line != NULL;
+    if (probe->is_up && probe->is_failure_logged) kz_logger_write(KZ_LEVEL_INFO, "notifier_up");
+    if (!probe->is_up && !probe->is_failure_logged)
+        kz_logger_write(KZ_LEVEL_WARNING,
+                        "notifier_down reason=the notifier %s; see `systemctl status "
+                        "kezek-messages`",
+                        kz_ipc_client_failure(probe->notifier));
+    probe->is_failure_logged = !probe->is_up;
+    (void)uv_timer_start(&probe->timer, on_timer, INTERVAL_MS, 0);
+}
+
+static void on_timer(uv_timer_t *timer)
+{
+    struct kz_notifier_probe *probe = timer->data;
+    kz_ipc_client_send(probe->notifier, "{}", on_response, probe);
+}
+
+struct kz_notifier_probe *kz_notifier_probe_open(uv_loop_t *loop, struct kz_ipc_client *notifier)
+{
+    struct kz_notifier_probe *probe = kz_allocator_system.allocate(NULL, sizeof *probe);
+
+    probe->notifier = notifier;
+    (void)uv_timer_init(loop, &probe->timer);
+    probe->timer.data = probe;
+    (void)uv_timer_start(&probe->timer, on_timer, 0, 0);
+    return probe;
+}
+
+static void on_closed(uv_handle_t *handle)
+{
+    free(handle->data);
+}
+
+void kz_notifier_probe_close(struct kz_notifier_probe *probe)
+{
+    uv_close((uv_handle_t *)&probe->timer, on_closed);
+}
+
+bool kz_notifier_probe_is_up(const struct kz_notifier_probe *probe)
+{
+    return probe->is_up;
+}
