@@ -10,7 +10,7 @@ file(CONFIGURE OUTPUT include/client/gateway/openapi.h
 
 # This library contains all of kezek-gateway except main(), so that tests can link it.
 kz_library(kz_gateway
-    options.c service.c static_files.c
+    config_check.c options.c service.c static_files.c
     api/actor_last_activity.c api/application_details.c api/authentication.c api/cluster_clock.c api/cluster_identity.c
     api/family_code_index.c api/jws.c api/load_shedding.c api/past_position_cache.c api/place_availability_times.c
     api/rate_limit.c api/read_your_writes.c api/recent_entries.c api/reply.c api/response_cache.c api/router.c
@@ -23,7 +23,7 @@ kz_library(kz_gateway
     ipc/client.c ipc/server.c
     notify/curl_transfers.c notify/dispatcher.c notify/due_notification.c notify/external_program.c notify/mail.c
     notify/process.c notify/subscription.c notify/subscription_requests.c notify/subscription_store.c notify/templates.c
-    notify/web_push.c
+    notify/mail_login.c notify/web_push.c
     pseudonyms/client.c pseudonyms/iin.c pseudonyms/key_file.c pseudonyms/recorded_fingerprint.c pseudonyms/server.c
     views/application.c views/calendar_reminder.c views/date_text.c views/forecast.c views/local_time.c views/places.c
     views/position_changes.c views/preview.c views/queue.c views/territory_and_kindergarten.c

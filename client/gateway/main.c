@@ -2,6 +2,7 @@
 /* The entry point of kezek-gateway. It runs the HTTP server, the pseudonym server (subcommand
  * `keys`) or the notifier (subcommand `messages`). The subcommand `trial DIR` is internal: the HTTP
  * server starts it as a child process to run a what-if simulation. */
+#include "client/gateway/config_check.h"
 #include "client/gateway/notify/process.h"
 #include "client/gateway/pseudonyms/key_file.h"
 #include "client/gateway/pseudonyms/server.h"
@@ -43,6 +44,15 @@ static enum kz_gateway_command read_command(int argc, char *const *argv)
     return KZ_COMMAND_SERVE;
 }
 
+/* Reports an error in the options or their files. Exit code 2 means that they are invalid, and
+ * systemd then does not restart the service. An I/O error exits with 1 instead, so that the service
+ * is restarted. */
+static int refuse(const struct kz_error *error)
+{
+    (void)fprintf(stderr, "kezek-gateway: %s\n", error->text);
+    return error->status == KZ_IO ? 1 : 2;
+}
+
 static int run(int argc, char **argv)
 {
     static struct kz_gateway_options options;
@@ -51,13 +61,8 @@ static int run(int argc, char **argv)
     if (argc == 3 && strcmp(argv[1], "trial") == 0) return kz_whatif_process_run(argv[2]);
     int skipped = command == KZ_COMMAND_SERVE ? 1 : 2;
 
-    if (kz_gateway_options_read(argc - skipped, argv + skipped, command, &options, &error) !=
-        KZ_OK) {
-        (void)fprintf(stderr, "kezek-gateway: %s\n", error.text);
-        /* Exit code 2 means that the options are invalid, and systemd then does not restart the
-         * service. An I/O error exits with 1 instead, so that the service is restarted. */
-        return error.status == KZ_IO ? 1 : 2;
-    }
+    if (kz_gateway_options_read(argc - skipped, argv + skipped, command, &options, &error) != KZ_OK)
+        return refuse(&error);
     if (options.help) {
         kz_gateway_options_print_help(stdout);
         return 0;
@@ -66,7 +71,8 @@ static int run(int argc, char **argv)
         (void)puts("kezek-gateway " KZ_VERSION);
         return 0;
     }
-    if (options.check_config) return 0;
+    if (options.check_config)
+        return kz_config_check(command, &options, &error) == KZ_OK ? 0 : refuse(&error);
     if (command == KZ_COMMAND_KEYS) return run_keys(&options);
     return command == KZ_COMMAND_MESSAGES ? kz_notifier_run(&options) : kz_serve(&options);
 }

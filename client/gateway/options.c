@@ -3,7 +3,6 @@
  * the options of libkezek and of the mirror. */
 #include "client/gateway/options.h"
 
-#include "client/common/process/option_parser.h"
 #include "client/gateway/http/cors.h"
 
 #include <errno.h>
@@ -141,7 +140,7 @@ static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command
         {"--config", TEXT(config), .flags = KZ_OPTION_COMMAND_LINE_ONLY, .value_name = "FILE",
          .help = "Read further options from FILE. The command line overrides the file"},
         {"--check-config", kz_option_switch, &options->check_config,
-         .help = "Validate the options and exit"},
+         .help = "Validate the options and the files that they name, and exit"},
         {"--help", kz_option_switch, &options->help, .flags = KZ_OPTION_COMMAND_LINE_ONLY,
          .help = "Print this help and exit"},
         {"--version", kz_option_switch, &options->version, .flags = KZ_OPTION_COMMAND_LINE_ONLY,
@@ -214,22 +213,35 @@ static enum kz_status check_messages(struct kz_gateway_options *options, struct 
     return KZ_OK;
 }
 
+enum kz_status kz_gateway_options_locate(const struct kz_gateway_options *options,
+                                         struct kz_error *error)
+{
+    enum kz_status status = error->status;
+    const char *key = error->text + strspn(error->text, "-");
+    unsigned line = kz_option_parser_line(&options->parser, key, strcspn(key, ": "));
+
+    if (line != 0) (void)kz_config_file_locate(options->config, line, error);
+    error->status = status;
+    return status;
+}
+
 enum kz_status kz_gateway_options_read(int argc, char *const *argv, enum kz_gateway_command command,
                                        struct kz_gateway_options *out_options,
                                        struct kz_error *error)
 {
-    struct kz_option_parser parser;
+    struct kz_option_parser *parser = &out_options->parser;
 
-    init_parser(&parser, command, out_options);
-    enum kz_status status = kz_option_parser_read_arguments(&parser, argc, argv, error);
+    init_parser(parser, command, out_options);
+    enum kz_status status = kz_option_parser_read_arguments(parser, argc, argv, error);
     if (status != KZ_OK || out_options->help || out_options->version) return status;
     if (out_options->config[0] != '\0')
-        status = kz_config_file_read(out_options->config, on_setting, &parser, error);
-    if (status == KZ_OK) status = kz_option_parser_check_required(&parser, error);
+        status = kz_config_file_read(out_options->config, on_setting, parser, error);
+    if (status == KZ_OK) status = kz_option_parser_check_required(parser, error);
     if (status != KZ_OK) return status;
     if (command == KZ_COMMAND_KEYS) return check_keys(out_options, error);
-    return command == KZ_COMMAND_SERVE ? check_serve(out_options, error)
-                                       : check_messages(out_options, error);
+    status = command == KZ_COMMAND_SERVE ? check_serve(out_options, error)
+                                         : check_messages(out_options, error);
+    return status == KZ_OK ? KZ_OK : kz_gateway_options_locate(out_options, error);
 }
 
 void kz_gateway_options_print_help(FILE *out)

@@ -5,6 +5,7 @@
 #define KZ_GATEWAY_OPTIONS_H
 
 #include "client/common/process/addresses.h"
+#include "client/common/process/option_parser.h"
 #include "client/gateway/http/ip_address.h"
 #include "client/replay/mirror/mirror.h"
 
@@ -60,6 +61,7 @@ struct kz_gateway_options {
     bool check_config;
     bool help;
     bool version;
+    struct kz_option_parser parser; /* It knows the line of each option in the file. */
 };
 
 /* Reads the ARGC arguments of COMMAND and the file that --config names, and checks that the options
@@ -67,6 +69,11 @@ struct kz_gateway_options {
 enum kz_status kz_gateway_options_read(int argc, char *const *argv, enum kz_gateway_command command,
                                        struct kz_gateway_options *out_options,
                                        struct kz_error *error);
+
+/* If the message in ERROR begins with the name of an option from the configuration file, puts
+ * "FILE:LINE: " before it. Returns the status in ERROR, which does not change. */
+enum kz_status kz_gateway_options_locate(const struct kz_gateway_options *options,
+                                         struct kz_error *error);
 
 void kz_gateway_options_print_help(FILE *out);
 

@@ -57,6 +57,16 @@ static int run(const struct kz_node_options *options)
     return exit_code_of(status, true);
 }
 
+static int check_config(const struct kz_node_options *options)
+{
+    struct kz_error error = {.text = ""};
+    enum kz_status status = kz_directory_check(options, &error);
+
+    if (status != KZ_OK) return refuse(&error, exit_code_of(status, false));
+    puts("kezekd: the options are right");
+    return EXIT_OK;
+}
+
 static int print_key(const struct kz_node_options *options)
 {
     char hex[2 * KZ_KEY_SIZE + 1];
@@ -100,7 +110,7 @@ int main(int argc, char **argv)
     } else if (options.key) {
         code = print_key(&options);
     } else if (options.check_config) {
-        puts("kezekd: the options are right");
+        code = check_config(&options);
     } else {
         code = run(&options);
     }

@@ -78,7 +78,7 @@ FLOORS = {
                            "kindergartens_and_vacancies", "schedule", "machine.c", "queries"],
     "node/core": ["diagnostics", "raft", "peers", "ledger", "repair", "clients", "step"],
     "client/gateway": ["http", "ipc", "pseudonyms", "options", "static_files", "whatif", "views", "api", "notify",
-                       "service", "main"],
+                       "config_check", "service", "main"],
     "node/shell": ["base", "options", "disk", "state_images", "sockets", "admin", "signature_pool", "loop", "main"],
 }
 

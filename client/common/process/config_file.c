@@ -59,6 +59,9 @@ enum kz_status kz_config_file_parse(FILE *file, const char *path, kz_config_sett
                             "%s:%d: expected key = value, a [section] or a comment", path, line);
     }
     if (parse.rejected_line != 0) return kz_config_file_locate(path, parse.rejected_line, error);
+    if (parse.lines.is_utf16)
+        return kz_error_set(error, KZ_USAGE,
+                            "%s:1: the file is saved as UTF-16; save it again as UTF-8", path);
     if (!parse.lines.too_long) return KZ_OK;
     return kz_error_set(error, KZ_USAGE,
                         "%s:%u: the line is longer than the limit of 198 bytes; write a long list "

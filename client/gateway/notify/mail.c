@@ -3,7 +3,7 @@
 #include "client/gateway/notify/mail.h"
 
 #include "client/common/process/logger.h"
-#include "log/files/directory.h"
+#include "client/gateway/notify/mail_login.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/base64.h"
@@ -21,15 +21,12 @@
 /* The number of body bytes in one line, which is 76 characters of base64 (RFC 2045, section
  * 6.8). */
 #define LINE_BYTES 57
-#define LOGIN_SIZE 512
 
 struct kz_mail {
     struct kz_transfers *transfers;
     char *server;
     char *from;
-    char name[LOGIN_SIZE]; /* The login name, or empty if there is no login. */
-    /* The password. It is stored in the buffer `name`, after the login name's terminating zero. */
-    const char *password;
+    struct kz_mail_login login; /* Its name is empty if there is no login. */
     bool is_local;
 };
 
@@ -166,9 +163,9 @@ static void set_server(const struct kz_mail *mail, CURL *easy)
     (void)curl_easy_setopt(easy, CURLOPT_USE_SSL,
                            mail->is_local ? CURLUSESSL_NONE : CURLUSESSL_ALL);
     (void)curl_easy_setopt(easy, CURLOPT_MAIL_FROM, mail->from);
-    if (mail->name[0] == '\0') return;
-    (void)curl_easy_setopt(easy, CURLOPT_USERNAME, mail->name);
-    (void)curl_easy_setopt(easy, CURLOPT_PASSWORD, mail->password);
+    if (mail->login.name[0] == '\0') return;
+    (void)curl_easy_setopt(easy, CURLOPT_USERNAME, mail->login.name);
+    (void)curl_easy_setopt(easy, CURLOPT_PASSWORD, mail->login.password);
 }
 
 static void send_message(void *context, const struct kz_notification_text *message,
@@ -197,29 +194,6 @@ static void send_message(void *context, const struct kz_notification_text *messa
 }
 
 /* ---- Creating the channel ---- */
-
-/* Reads NAME:PASSWORD from the first line of the file PATH. The line ending is ignored, and so is a
- * leading byte order mark, which Windows editors write. */
-static enum kz_status read_login(struct kz_mail *mail, const char *path, struct kz_error *error)
-{
-    char line[LOGIN_SIZE] = "";
-    FILE *file = fopen(path, "re");
-    if (file == NULL) return kz_file_fail("read", path, error);
-    bool has_line = fgets(line, sizeof line, file) != NULL;
-    enum kz_status status = ferror(file) == 0 ? KZ_OK : kz_file_fail("read", path, error);
-    (void)fclose(file);
-    const char *name = strncmp(line, "\xef\xbb\xbf", 3) == 0 ? line + 3 : line;
-    line[strcspn(line, "\r\n")] = '\0';
-    (void)snprintf(mail->name, sizeof mail->name, "%s", name);
-    explicit_bzero(line, sizeof line);
-    if (status != KZ_OK) return status;
-    char *colon = strchr(mail->name, ':');
-    if (!has_line || colon == NULL || colon == mail->name)
-        return kz_error_set(error, KZ_USAGE, "%s: the first line must be NAME:PASSWORD", path);
-    *colon = '\0';
-    mail->password = colon + 1;
-    return KZ_OK;
-}
 
 /* Returns the host in the URL SERVER as libcurl parses it, or NULL if SERVER is not the URL of a
  * mail server. The caller frees the result with curl_free(). */
@@ -267,7 +241,8 @@ enum kz_status kz_mail_create(const struct kz_mail_options *options, struct kz_t
         status = kz_error_set(error, KZ_USAGE,
                               "mail-from: \"%.60s\" is not allowed; allowed: kezek@example.kz",
                               mail->from);
-    if (status == KZ_OK && options->login != NULL) status = read_login(mail, options->login, error);
+    if (status == KZ_OK && options->login != NULL)
+        status = kz_mail_login_read(options->login, &mail->login, error);
     if (status == KZ_OK) {
         *out_mail = mail;
     } else {
@@ -281,7 +256,7 @@ void kz_mail_destroy(struct kz_mail *mail)
     if (mail == NULL) return;
     free(mail->server);
     free(mail->from);
-    explicit_bzero(mail->name, sizeof mail->name);
+    explicit_bzero(&mail->login, sizeof mail->login);
     free(mail);
 }
 

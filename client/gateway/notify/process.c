@@ -168,7 +168,7 @@ static enum kz_status open_channels(struct process *process, struct kz_sender *s
     char key[KZ_PATH_SIZE];
     const struct kz_push_options push = {
         options->push_services, kz_option_or_null(options->push_test), key, options->portal};
-    enum kz_status status = kz_path_join(options->addresses, "push-key", key, error);
+    enum kz_status status = kz_path_join(options->addresses, KZ_PUSH_KEY_NAME, key, error);
 
     process->transfers = kz_transfers_create(&process->loop);
     if (options->program[0] != '\0') {

@@ -343,9 +343,7 @@ static enum kz_status read_file(struct kz_subscription_store *store, struct kz_e
     return status;
 }
 
-enum kz_status kz_subscription_store_open(const char *directory,
-                                          struct kz_subscription_store **out_store,
-                                          struct kz_error *error)
+static struct kz_subscription_store *create_empty(void)
 {
     struct kz_subscription_store *store = kz_allocator_system.allocate(NULL, sizeof *store);
 
@@ -354,16 +352,42 @@ enum kz_status kz_subscription_store_open(const char *directory,
     kz_index_init(&store->by_number, &kz_allocator_system);
     kz_index_init(&store->by_application, &kz_allocator_system);
     store->file = store->lock = -1;
+    return store;
+}
+
+/* Opens the file in DIRECTORY and loads it, if it exists. */
+static enum kz_status load(struct kz_subscription_store *store, const char *directory,
+                           struct kz_error *error)
+{
     enum kz_status status = kz_path_join(directory, "addresses", store->path, error);
-    if (status == KZ_OK) status = kz_directory_lock(directory, true, &store->lock, error);
-    if (status == KZ_OK) {
-        store->file = open(store->path, O_RDWR | O_CLOEXEC);
-        if (store->file >= 0) {
-            status = read_file(store, error);
-        } else if (errno != ENOENT) {
-            status = kz_file_fail("open", store->path, error);
-        }
-    }
+
+    if (status != KZ_OK) return status;
+    store->file = open(store->path, O_RDWR | O_CLOEXEC);
+    if (store->file >= 0) return read_file(store, error);
+    if (errno == EACCES)
+        return kz_error_set(error, KZ_IO,
+                            "cannot open %s: Permission denied; make the service's user its owner",
+                            store->path);
+    return errno == ENOENT ? KZ_OK : kz_file_fail("open", store->path, error);
+}
+
+enum kz_status kz_subscription_store_check(const char *directory, struct kz_error *error)
+{
+    struct kz_subscription_store *store = create_empty();
+    enum kz_status status = load(store, directory, error);
+
+    kz_subscription_store_close(store);
+    return status;
+}
+
+enum kz_status kz_subscription_store_open(const char *directory,
+                                          struct kz_subscription_store **out_store,
+                                          struct kz_error *error)
+{
+    struct kz_subscription_store *store = create_empty();
+    enum kz_status status = kz_directory_lock(directory, true, &store->lock, error);
+
+    if (status == KZ_OK) status = load(store, directory, error);
     if (status == KZ_OK) status = rewrite(store, error);
     if (status == KZ_OK) {
         *out_store = store;

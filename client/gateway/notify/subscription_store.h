@@ -88,4 +88,8 @@ struct kz_subscription *kz_subscription_store_next(const struct kz_subscription_
 enum kz_status kz_subscription_store_compact(struct kz_subscription_store *store,
                                              struct kz_error *error);
 
+/* Reads the store in DIRECTORY, which a notifier may be using, without locking or changing it. A
+ * missing file is an empty store. Errors: KZ_CORRUPT, KZ_NEWER, KZ_IO. */
+enum kz_status kz_subscription_store_check(const char *directory, struct kz_error *error);
+
 #endif

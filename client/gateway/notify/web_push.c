@@ -291,13 +291,13 @@ static void send_message(void *context, const struct kz_notification_text *messa
 static bool read_services(struct kz_push *push, const char *text)
 {
     while (*text != '\0') {
-        size_t size = strcspn(text, ",");
+        size_t size = strcspn(text, ", ");
         if (size == 0 || size >= HOST_SIZE || push->service_count == SERVICES_MAX) return false;
         for (size_t i = 0; i < size; i++)
             if (text[i] <= ' ' || strchr("/:@*", text[i]) != NULL) return false;
         memcpy(push->services[push->service_count++], text, size);
         text += size;
-        if (*text == ',') text++;
+        text += strspn(text, ", ");
     }
     return true;
 }
@@ -327,7 +327,7 @@ enum kz_status kz_push_create(const struct kz_push_options *options, struct kz_t
             options->services);
     } else if (options->test != NULL && !read_test(push, options->test)) {
         status = kz_error_set(error, KZ_USAGE, "push-test: the value must be HOST:PORT,FILE");
-    } else {
+    } else if (options->key != NULL) {
         status = kz_push_key_open(options->key, &push->key, error);
     }
     if (status == KZ_OK) {

@@ -9,6 +9,9 @@
 #include "client/gateway/notify/curl_transfers.h"
 #include "client/gateway/notify/dispatcher.h"
 
+/* The name of the key's file, which lies beside the subscription store. */
+#define KZ_PUSH_KEY_NAME "push-key"
+
 struct kz_push;
 
 struct kz_push_options {
@@ -17,7 +20,7 @@ struct kz_push_options {
      * where FILE holds the TLS certificate to trust for that service. */
     const char *test;
     /* The path of the PEM file with the private key that signs push requests (VAPID). The file is
-     * created if it is missing. */
+     * created if it is missing. With NULL, the other options are only validated. */
     const char *key;
     /* The portal's URL, which is sent to the operators of push services as a contact. */
     const char *portal;

@@ -8,16 +8,30 @@
 
 #include <inttypes.h>
 
-static enum kz_status ensure_identity(const char *data, struct kz_error *error)
+/* Checks that DATA has a mirror's identity file. Returns KZ_NOT_FOUND if it has none. */
+static enum kz_status read_identity(const char *data, struct kz_error *error)
 {
     struct kz_identity identity = {.id = 0};
     struct kz_vote vote = {.term = 0};
     enum kz_status status = kz_identity_read(data, &identity, &vote, error);
-    if (status == KZ_NOT_FOUND) return kz_identity_write(data, &identity, &vote, error);
     if (status != KZ_OK || identity.id == 0) return status;
     return kz_error_set(error, KZ_EXISTS,
                         "%s belongs to node %" PRIu64 ": a mirror needs a directory of its own",
                         data, identity.id);
+}
+
+static enum kz_status ensure_identity(const char *data, struct kz_error *error)
+{
+    const struct kz_identity identity = {.id = 0};
+    const struct kz_vote vote = {.term = 0};
+    enum kz_status status = read_identity(data, error);
+    return status == KZ_NOT_FOUND ? kz_identity_write(data, &identity, &vote, error) : status;
+}
+
+enum kz_status kz_mirror_directory_check(const char *data, struct kz_error *error)
+{
+    enum kz_status status = read_identity(data, error);
+    return status == KZ_NOT_FOUND ? KZ_OK : status;
 }
 
 static enum kz_status drop_unapplied(struct kz_log *log, struct kz_error *error)

@@ -22,4 +22,8 @@ enum kz_status kz_mirror_directory_open(const char *data, struct kz_mirror_direc
                                         struct kz_error *error);
 void kz_mirror_directory_close(struct kz_mirror_directory *directory);
 
+/* Checks the identity file in DATA, if there is one, without locking or changing the directory.
+ * Errors: KZ_EXISTS if DATA belongs to a node, and those of kz_identity_read(). */
+enum kz_status kz_mirror_directory_check(const char *data, struct kz_error *error);
+
 #endif

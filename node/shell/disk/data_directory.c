@@ -3,6 +3,7 @@
 #include "node/shell/disk/data_directory.h"
 
 #include "client/common/process/logger.h"
+#include "client/common/process/service_access.h"
 #include "node/core/limits.h"
 #include "node/core/peers/replacement_hint.h"
 #include "node/shell/disk/corruption_probe.h"
@@ -10,6 +11,7 @@
 #include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
 
+#include <errno.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -236,6 +238,40 @@ enum kz_status kz_directory_open(const struct kz_node_options *options,
     }
     *out_directory = directory;
     return KZ_OK;
+}
+
+/* Reads the key and the identity in a directory that exists, as a start does. */
+static enum kz_status check_files(const struct kz_node_options *options,
+                                  const struct kz_service_access *service, struct kz_error *error)
+{
+    struct kz_directory directory = {0};
+    char path[KZ_PATH_SIZE];
+    bool has_key = false;
+    enum kz_status status = kz_path_join(options->data, KEY_NAME, path, error);
+
+    if (status == KZ_OK)
+        status = kz_service_access_check(service, path, KZ_PATH_KEY, &has_key, error);
+    if (has_key) status = kz_key_read(path, &directory.key, error);
+    kz_key_destroy(directory.key);
+    if (status == KZ_OK) status = kz_path_join(options->data, "ledger", path, error);
+    if (status != KZ_OK) return status;
+    return open_identity(options, access(path, F_OK) == 0, &directory, error);
+}
+
+enum kz_status kz_directory_check(const struct kz_node_options *options, struct kz_error *error)
+{
+    struct kz_service_access service;
+    struct kz_directory directory = {0};
+    bool is_readable = false;
+
+    kz_service_access_init(&service, "kezek", "kezek", options->config, options->data);
+    enum kz_status status = kz_service_access_switch_user(&service, options->config, error);
+    if (status != KZ_OK) return status;
+    status = kz_service_access_check_data(&service, options->data, &is_readable, error);
+    if (status == KZ_USAGE) return kz_node_options_locate_data(options, error);
+    if (is_readable) return check_files(options, &service, error);
+    bool is_new = status == KZ_OK && access(options->data, F_OK) != 0 && errno == ENOENT;
+    return is_new ? make_identity(options, &directory, error) : status;
 }
 
 void kz_directory_close(struct kz_directory *directory)

@@ -36,6 +36,12 @@ enum kz_status kz_directory_find_key(const char *data, struct kz_key **out_key,
 enum kz_status kz_directory_open(const struct kz_node_options *options,
                                  struct kz_directory *out_directory, struct kz_error *error);
 
+/* Checks the directory OPTIONS->data for --check-config: the access to its files, the key, and the
+ * identity. It creates, locks and changes nothing, and does not open the ledger. The process may
+ * become another user (see service_access.h), so it must exit afterwards.
+ * Errors: those of kz_directory_open(). */
+enum kz_status kz_directory_check(const struct kz_node_options *options, struct kz_error *error);
+
 void kz_directory_close(struct kz_directory *directory);
 
 #endif

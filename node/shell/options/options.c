@@ -107,7 +107,8 @@ static void init_parser(struct kz_option_parser *parser, struct kz_node_options 
          .flags = KZ_OPTION_COMMAND_LINE_ONLY, .value_name = "FILE",
          .help = "Read further options from FILE. The command line overrides the file"},
         {"--check-config", kz_option_switch, &options->check_config,
-         .flags = KZ_OPTION_COMMAND_LINE_ONLY, .help = "Validate the options and exit"},
+         .flags = KZ_OPTION_COMMAND_LINE_ONLY,
+         .help = "Validate the options and the data directory, and exit"},
         {"--lead", parse_lead, &options->lead, .value_name = "prefer|never",
          .help = "With `prefer`, this node becomes the leader whenever it can. With `never`, it "
                  "leads only if no other node can"},
@@ -251,6 +252,13 @@ enum kz_status kz_node_options_check_cluster(const struct kz_node_options *optio
     return locate(options, options->cluster_line, error);
 }
 
+enum kz_status kz_node_options_locate_data(const struct kz_node_options *options,
+                                           struct kz_error *error)
+{
+    (void)kz_option_prefix_error("data", error);
+    return locate(options, options->data_line, error);
+}
+
 static enum kz_status validate(const struct reading *reading, struct kz_error *error)
 {
     const struct kz_node_options *options = reading->options;
@@ -284,6 +292,7 @@ enum kz_status kz_node_options_read(int argc, char *const *argv,
         if (status != KZ_OK) return status;
     }
     options->cluster_line = kz_option_parser_line(parser, "cluster", strlen("cluster"));
+    options->data_line = kz_option_parser_line(parser, "data", strlen("data"));
     options->key = is_key;
     if (!is_key) return validate(&reading, error);
     if (options->data[0] != '\0') return KZ_OK;

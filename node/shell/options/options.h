@@ -40,6 +40,7 @@ struct kz_node_options {
     struct kz_roster cluster;
     /* The line number in the configuration file that set `cluster`, or 0 if none did. */
     unsigned cluster_line;
+    unsigned data_line; /* The same for `data`. */
     struct kz_demo_clock clock;
     enum kz_lead lead;
     uint64_t election_timeout_ms;
@@ -87,6 +88,11 @@ enum kz_status kz_node_options_parse_file(FILE *file, const char *path,
  * KZ_USAGE, with the file and line if the list is in the configuration file. */
 enum kz_status kz_node_options_check_cluster(const struct kz_node_options *options,
                                              struct kz_error *error);
+
+/* Puts the option `data`, with its file and line if it is in the configuration file, before the
+ * message in ERROR. Returns KZ_USAGE. */
+enum kz_status kz_node_options_locate_data(const struct kz_node_options *options,
+                                           struct kz_error *error);
 
 void kz_node_options_print_help(FILE *out);
 

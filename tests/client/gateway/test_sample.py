@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
 """The sample configuration is right, and has all that an operator may want."""
+import json
 import pathlib
 import re
 import subprocess
@@ -23,16 +24,24 @@ class Sample(unittest.TestCase):
             self.assertEqual(sorted(keys), sorted(options))
 
     def test_it_is_right(self):
-        with tempfile.NamedTemporaryFile("w") as file:
-            file.write(re.sub(r"^# (?=[a-z-]+ = )", "", SAMPLE.read_text(), flags=re.MULTILINE))
-            file.flush()
-            subprocess.run([portal.GATEWAY, "--check-config", "--config", file.name], check=True)
-        subprocess.run([portal.GATEWAY, "messages", "--check-config", "--config", MESSAGES], check=True)
+        node = {"id": 1, "key": "ab" * 32, "client": "127.0.0.1:1"}
+        files = {"cluster.kezek": json.dumps({"cluster": "ab" * 16, "nodes": [node]}), "contacts.json": "{}",
+                 "mail-login": "name:password", "portal/index.html": "", "sms": ""}
+        with tempfile.TemporaryDirectory() as directory:
+            for name, text in files.items():
+                path = pathlib.Path(directory, name)
+                path.parent.mkdir(exist_ok=True)
+                path.write_text(text)
+                path.chmod(0o700)
+            for command, sample in ([], SAMPLE), (["messages"], MESSAGES):
+                text = re.sub(r"^# (?=[a-z-]+ = )", "", sample.read_text(), flags=re.MULTILINE)
+                pathlib.Path(directory, "conf").write_text(re.sub(r"= /\S*/", f"= {directory}/", text))
+                subprocess.run([portal.GATEWAY, *command, "--check-config", "--config", f"{directory}/conf"], check=True)
 
     def test_a_long_line_is_refused_and_the_rest_of_a_long_comment_is_no_setting(self):
         for start, code, said in (("# ", 0, ""), ("data = /", 2, ":1: the line is longer than the limit of 198 bytes")):
             with self.subTest(start), tempfile.NamedTemporaryFile("w") as file:
-                file.write(start + "x" * (199 - len(start)) + "open-entries = nonsense\ndata = here\nkey = key\n")
+                file.write(start + "x" * (199 - len(start)) + "open-entries = nonsense\ndata = here\nkey = key\nendpoints = a:1\n")
                 file.flush()
                 done = subprocess.run([portal.GATEWAY, "--check-config", "--config", file.name], capture_output=True, text=True)
                 self.assertEqual(done.returncode, code, done.stderr)

@@ -27,7 +27,7 @@ def run(*flags: str, environment: dict | None = None) -> tuple[int, str, str]:
 
 class Flags(unittest.TestCase):
     def flags(self, **changes: str | None) -> list[str]:
-        values = {"id": "1", "data": "/nowhere/at/all", "client": "127.0.0.1:1", "peer": "127.0.0.1:2",
+        values = {"id": "1", "data": "/tmp/kezek-never-created", "client": "127.0.0.1:1", "peer": "127.0.0.1:2",
                   "admin": "127.0.0.1:3", "cluster-id": cluster.CLUSTER_ID, "cluster": "1=127.0.0.1:2"}
         values.update({name.replace("_", "-"): value for name, value in changes.items()})
         return [part for name, value in values.items() if value is not None for part in (f"--{name}", value)]
@@ -106,7 +106,7 @@ class Flags(unittest.TestCase):
 
 
 class Config(unittest.TestCase):
-    RIGHT = ["id = 1", "data = /nowhere", "client = 127.0.0.1:1", "peer = 127.0.0.1:2", "admin = 127.0.0.1:3",
+    RIGHT = ["id = 1", "data = /tmp/kezek-never-created", "client = 127.0.0.1:1", "peer = 127.0.0.1:2", "admin = 127.0.0.1:3",
              f"cluster-id = {cluster.CLUSTER_ID}"]
     SECTION = ["[cluster]", "1 = 127.0.0.1:2", "2 = 127.0.0.1:5"]
 
