@@ -1,12 +1,55 @@
 # SPDX-License-Identifier: Apache-2.0
 # Prometheus alert rules for a Kezek cluster. /usr/share/doc/kezek/docs/operating/monitoring.md explains how to use this
 # file, what each alert means, and what to do.
+#
+# A cluster's targets are those with the same labels `job` and `cluster`. The second label is optional.
 groups:
   - name: kezek
     rules:
+      # A target is a gateway if its job's name says so, or if it has served a gateway's metrics in the last week.
+      - record: kezek:gateway:up
+        expr: up{job=~"kezek.*(portal|gateway).*"}
+          or up{job=~"kezek.*"} and on (job, cluster, instance) last_over_time(kezek_gateway_current[1w])
+      - record: kezek:node:up
+        expr: up{job=~"kezek.*", job!~".*backup.*"} unless on (job, cluster, instance) kezek:gateway:up
+
       # Critical: writes are refused, or families are waiting in vain. Act at once, even at night.
+      # The responding nodes, without the standbys, are compared with the number of voters. If no node reports that
+      # number, every target counts as a voter. A ready node proves that there is a quorum, whatever Prometheus sees.
+      - alert: KezekQuorumLost
+        expr: 2 * sum by (job, cluster) ((kezek:node:up unless on (job, cluster, instance) kezek_voter == 0)
+            or 0 * kezek:node:up)
+          <= (max by (job, cluster) (kezek_members{role="voter"} > 0) or count by (job, cluster) (kezek:node:up))
+          unless on (job, cluster) kezek_ready == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "Half of the voters or more do not respond, so the cluster accepts no writes"}
+      - alert: KezekAllGatewaysDown
+        expr: max by (job, cluster) (kezek:gateway:up) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "No gateway responds, so families cannot reach the portal"}
+      - alert: KezekNodesAbsent
+        expr: group by (job, cluster) (last_over_time(kezek:node:up[1d])) unless on (job, cluster) kezek:node:up
+          or absent_over_time(kezek:node:up[1d])
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "Prometheus has no target for the nodes, so their failures go unnoticed"}
+      - alert: KezekGatewaysAbsent
+        expr: group by (job, cluster) (last_over_time(kezek:gateway:up[1d])) unless on (job, cluster) kezek:gateway:up
+          or absent_over_time(kezek:gateway:up[1d])
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "Prometheus has no target for the gateways, so their failures go unnoticed"}
+      # A responding gateway of an earlier release lacks the metric, and counts as ready.
+      - alert: KezekNoApplications
+        expr: max by (job, cluster) (kezek_gateway_pseudonyms_ready
+          or on (job, cluster, instance) kezek:gateway:up == 1) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "No gateway can compute pseudonyms, so no family can apply"}
       - alert: KezekNoLeader
-        expr: max by (job) (kezek_leader_id) == 0
+        expr: max by (job, cluster) (kezek_leader_id) == 0
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "The cluster has no leader and accepts no writes"}
@@ -47,6 +90,22 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations: {summary: "A node or a gateway does not respond"}
+      - alert: KezekPseudonymsNotReady
+        expr: kezek_gateway_pseudonyms_ready == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "A gateway cannot compute pseudonyms, so it refuses new applications"}
+      - alert: KezekNotifierDown
+        expr: kezek_gateway_notifier_up == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "The notifier does not respond, so families get no notifications"}
+      - alert: KezekGatewayErrors
+        expr: sum without (status) (rate(kezek_gateway_answers_total{status="5xx"}[5m]))
+          / sum without (status) (rate(kezek_gateway_answers_total[5m])) > 0.05
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "More than 5% of a gateway's responses are server errors"}
       - alert: KezekNotReady
         expr: kezek_ready == 0
         for: 1m
@@ -86,7 +145,7 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "Another process keeps a read transaction open, so the ledger's file keeps growing"}
       - alert: KezekAskersRefused
-        expr: sum by (job, instance) (increase(kezek_askers_refused_total[10m])) > 100
+        expr: sum by (job, cluster, instance) (increase(kezek_askers_refused_total[10m])) > 100
         labels: {severity: warning}
         annotations: {summary: "Many client requests are failing authentication or authorization"}
       - alert: KezekLedgerLarge

@@ -26,6 +26,10 @@ ALARMS = {
     "KezekMemoryFull": ("kezek_memory_full", "0x30", "1x30"),
     "KezekPortalBehind": ("kezek_gateway_current", "0 1x29", "0x30"),
     "KezekDown": ("up", "0 1x29", "0x30"),
+    "KezekQuorumLost": ("up", "0 1x29", "0x30"),
+    "KezekNoApplications": ("kezek_gateway_pseudonyms_ready", "0 1x29", "0x30"),
+    "KezekPseudonymsNotReady": ("kezek_gateway_pseudonyms_ready", "0 1x29", "0x30"),
+    "KezekNotifierDown": ("kezek_gateway_notifier_up", "1x17 0x12", "0x30"),
     "KezekNotReady": ("kezek_ready", "0 1x29", "0x30"),
     "KezekDamaged": ("kezek_damaged_index", "7x3 0x26", "7x30"),
     "KezekDiffers": ("kezek_digest_differs", "0x30", "1x30"),
@@ -36,7 +40,9 @@ ALARMS = {
     "KezekAskersRefused": ("kezek_askers_refused_total", "900+1x30", "0+50x30"),
     "KezekLedgerLarge": ("kezek_ledger_large", "0x30", "1x30"),
 }
-ONE_FOR_ALL = {"KezekNoLeader"}
+ONE_FOR_ALL = {"KezekNoLeader", "KezekQuorumLost", "KezekNoApplications"}
+# These need several series, and test_outages.py covers them.
+OF_SEVERAL_SERIES = {"KezekAllGatewaysDown", "KezekNodesAbsent", "KezekGatewaysAbsent", "KezekGatewayErrors"}
 
 
 class Alarms(unittest.TestCase):
@@ -51,7 +57,7 @@ class Alarms(unittest.TestCase):
                 "alert_rule_test": [{"eval_time": "20m", "alertname": alarm, "exp_alerts": expected}]}
 
     def test_each_comes_when_it_should(self) -> None:
-        self.assertEqual(set(self.rules), set(ALARMS))
+        self.assertEqual(set(self.rules), set(ALARMS) | OF_SEVERAL_SERIES)
         cases = [self.case(alarm, series, values, comes) for alarm, (series, well, ill) in ALARMS.items()
                  for values, comes in ((well, False), (ill, True))]
         with tempfile.NamedTemporaryFile("w", suffix=".json") as file:

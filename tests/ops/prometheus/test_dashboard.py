@@ -49,10 +49,10 @@ class Dashboard(unittest.TestCase):
 
     def test_each_query_has_data(self) -> None:
         queries = [target["expr"] for panel in DASHBOARD["panels"] for target in panel.get("targets", [])]
-        # An alarm's query has no data while all is well. Without its comparison it has.
-        queries += [re.sub(r" (==|>) [0-9]+$", "", rule) for rule in re.findall(r"expr: (.*)", RULES.read_text())]
+        # An alert's query has no data while all is well, but each of its metrics has.
+        queries += sorted(set(re.findall(r"\bkezek_\w+(?:{.*?})?", RULES.read_text())))
         self.assertGreater(len(queries), 20)
-        with portal.Town("2026-11-24T10:00:00+05:00") as town:
+        with portal.Town("2026-11-24T10:00:00+05:00", 1, 3, "--messages", "no-notifier") as town:
             self.start(town)
             for query in queries:
                 portal.cluster.wait_for(lambda query=query: self.has_data(query), what=f"data for {query}")
