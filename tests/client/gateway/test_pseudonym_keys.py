@@ -135,6 +135,23 @@ class RecordedKeys(Case):
         self.expect_recovery()
         self.assertEqual((self.log().count("pseudonyms_unavailable"), self.log().count("pseudonyms_available")), (1, 1))
 
+    def test_the_fingerprint_survives_a_restore_as_a_new_cluster(self):
+        self.open_town()
+        town, node = self.town, self.town.nodes[1]
+        town.stop("gateway")
+        node.stop()
+        node.cluster_id = secrets.token_hex(16)
+        lost = node.directory.rename(town.directory / "lost")
+        subprocess.run([portal.KEZEK, "snapshot", "restore", lost, "--data", node.directory,
+                        "--cluster-id", node.cluster_id, "--cluster", node.roster], check=True, capture_output=True)
+        for directory in town.directory / "copy", *town.directory.glob("*/kezek/known"):
+            shutil.rmtree(directory)
+        node.start().wait_ready()
+        self.write_keys(random_keys())
+        town.start_gateway(says=b"is different")
+        self.write_keys(self.keys)
+        self.expect_recovery()
+
     def test_every_fault_of_the_file_is_reported(self):
         self.open_town()
         keys, other = self.keys, random_keys()
