@@ -4,6 +4,7 @@
 
 #include "log/files/directory.h"
 #include "log/files/file_io.h"
+#include "log/files/ownership.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -58,6 +59,7 @@ enum kz_status kz_atomic_file_write(const char *path, const struct kz_atomic_fil
 
     int descriptor = create(temporary, file);
     if (descriptor < 0) return fail(path, error);
+    if (file->inherits_owner) kz_ownership_inherit(descriptor, path);
     enum kz_status status = kz_file_write_at(descriptor, path, 0, file->bytes, file->size, error);
     if (status == KZ_OK && !finish(descriptor, file)) status = fail(path, error);
     if (close(descriptor) != 0 && status == KZ_OK) status = fail(path, error);

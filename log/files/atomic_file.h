@@ -19,6 +19,7 @@ struct kz_atomic_file {
     size_t size;
     mode_t mode;              /* The file's permissions. The umask does not apply. */
     const struct stat *owner; /* If not NULL, the file gets this user and group. */
+    bool inherits_owner;      /* If true, kz_ownership_inherit() chooses the owner. */
     bool create_only;         /* If true, an existing file is kept, and that is not an error. */
     /* True if no other process writes this file at the same time. A sole writer always names its
      * temporary file PATH.new, so each write replaces any leftover from a crash. If this is false,

@@ -2,6 +2,8 @@
 /* Paths, directory locks and durable changes to directories, implemented with POSIX calls. */
 #include "log/files/directory.h"
 
+#include "log/files/ownership.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -144,7 +146,9 @@ static void write_pid(int file)
  * and cannot be created. */
 static int open_lock(const char *path, bool is_reader)
 {
-    int file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, FILE_MODE);
+    int file = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, FILE_MODE);
+    if (file >= 0) kz_ownership_inherit(file, path);
+    if (file < 0 && errno == EEXIST) file = open(path, O_RDWR | O_CLOEXEC);
     if (file >= 0 || (errno != EROFS && (errno != EACCES || !is_reader))) return file;
     file = open(path, O_RDONLY | O_CLOEXEC);
     if (file < 0 && errno == ENOENT) errno = EROFS;

@@ -115,8 +115,11 @@ static enum kz_status create_file(const char *path, const struct kz_pair_kind *k
     if (memory != NULL && PEM_write_bio_PrivateKey(memory, pair, NULL, NULL, 0, NULL, NULL)) {
         char *text = NULL;
         long size = BIO_get_mem_data(memory, &text);
-        const struct kz_atomic_file file = {
-            .bytes = text, .size = (size_t)size, .mode = 0600, .create_only = true};
+        const struct kz_atomic_file file = {.bytes = text,
+                                            .size = (size_t)size,
+                                            .mode = 0600,
+                                            .inherits_owner = true,
+                                            .create_only = true};
         status = kz_atomic_file_write(path, &file, error);
     } else {
         status = kz_error_set(error, KZ_NO_MEMORY, "out of memory for the key %s", path);
@@ -132,6 +135,13 @@ enum kz_status kz_pair_open(const char *path, const struct kz_pair_kind *kind, E
     enum kz_status status = kz_pair_read(path, kind, out_pair, error);
 
     if (status != KZ_NOT_FOUND) return status;
+    struct stat link;
+    if (lstat(path, &link) == 0 && S_ISLNK(link.st_mode)) {
+        return kz_error_set(error, KZ_USAGE,
+                            "the key %s is a symbolic link to a file that does not exist. Restore "
+                            "that file, or delete the link to get a new key",
+                            path);
+    }
     status = create_file(path, kind, error);
     return status == KZ_OK ? kz_pair_read(path, kind, out_pair, error) : status;
 }

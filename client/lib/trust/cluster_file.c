@@ -228,7 +228,8 @@ enum kz_status kz_cluster_file_write(const char *path, const struct kz_trusted_c
 {
     char text[KZ_CLUSTER_FILE_SIZE_MAX];
     size_t size = kz_cluster_file_format(cluster, text);
-    const struct kz_atomic_file file = {.bytes = text, .size = size, .mode = FILE_MODE};
+    const struct kz_atomic_file file = {
+        .bytes = text, .size = size, .mode = FILE_MODE, .inherits_owner = true};
 
     return kz_atomic_file_write(path, &file, error);
 }
