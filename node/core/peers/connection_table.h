@@ -49,7 +49,8 @@ struct kz_principal {
     /* The index of the last `actor` entry that was applied when this struct was computed. A newer
      * one makes the struct out of date. */
     uint64_t as_of;
-    /* The lowest ID among the actors with the client's key, or 0 if there is none. */
+    /* The lowest ID among the actors with the client's key, or 0 if there is none. Actors that may
+     * write commands are preferred, and then those that are not revoked. */
     uint32_t actor;
     uint32_t actors; /* The count of actors with the client's key. */
     /* The lowest ID among the operators with the client's key, or 0 if there is none. */
