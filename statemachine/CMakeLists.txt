@@ -6,7 +6,8 @@ kz_library(kz_base
 # time of a debug build's tests.
 set_source_files_properties(base/xxh3_hash.c PROPERTIES COMPILE_OPTIONS -O2)
 kz_library(kz_record
-    record/date.c record/enums.c record/field_type.c record/key_fingerprint.c record/record.c record/schema.c
+    record/actor_request.c record/date.c record/enums.c record/field_type.c record/key_fingerprint.c
+    record/record.c record/schema.c
     LINKS kz_base)
 foreach(part image containers rules positions)
     if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt)

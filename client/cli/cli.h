@@ -64,7 +64,11 @@ struct cli {
      * `kezek-audit` sets it, so that queries are answered from an earlier state of a local
      * ledger. */
     struct kezek_connection *(*connect)(void *data);
-    void *connect_data;
+    /* Set together with `connect`. It passes each entry of the local ledger, up to the queried
+     * state, to VISIT. It reports any error, and returns an exit code. */
+    int (*read_ledger)(void *data, void (*visit)(void *context, const struct kezek_entry *entry),
+                       void *context);
+    void *connect_data; /* The DATA of both functions. */
     /* An optional callback that receives changes in the state of the connection to the nodes. */
     void (*on_state)(void *data, const struct kezek_state *state);
     void *on_state_data;
@@ -124,6 +128,9 @@ struct parameter_description {
  * positional parameters come first. Returns false if there is no such parameter. */
 bool kz_cli_describe(const struct subcommand *subcommand, int number,
                      struct parameter_description *out);
+
+/* Returns true if the subcommands' option with this NAME, such as "activity", takes no value. */
+bool kz_cli_is_flag(const char *name, size_t size);
 
 /* Copies the next name from the space-separated list at *NEXT, and advances *NEXT. Returns false at
  * the end of the list. */
@@ -293,9 +300,9 @@ int kz_cli_fail_refused(struct kezek_connection *connection, const struct kezek_
 #define QUORUM_LOST_HINT \
     "If a majority of the voters is permanently lost, see docs/operating/backup-and-recovery.md."
 
-#define WATCH_REFUSED                                                                           \
-    "not_allowed: reading the ledger's entries requires the role operator, auditor or portal; " \
-    "ask an administrator to give your key such a role: kezek help actor add"
+/* Reports that the key of CLIENT may not read the ledger's entries, with the command that allows
+ * it. Returns EXIT_NOT_ALLOWED. */
+int kz_cli_fail_watch_refused(const struct kezek_client *client);
 
 /* Formats an applied entry as a JSON line, as `kezek-audit export` would. Returns false if this
  * program does not support the entry's format. */

@@ -178,6 +178,7 @@ static bool open_cluster(struct service *service)
     const struct kezek_options client = kz_gateway_client_options(options);
     struct kz_mirror_options mirror = kz_gateway_mirror_options(options);
 
+    mirror.is_portal = true;
     mirror.on_entry = on_entry;
     mirror.on_event = on_event;
     mirror.context = service;

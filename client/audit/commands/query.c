@@ -4,6 +4,7 @@
 #include "client/audit/commands/query.h"
 
 #include "client/audit/audit.h"
+#include "client/audit/replay.h"
 #include "client/audit/time_to_index.h"
 #include "client/cli/cli.h"
 #include "client/lib/queries.h"
@@ -74,35 +75,86 @@ static uint32_t territory_of(const struct cli *cli, const struct kz_ledger_acces
     return territory;
 }
 
+/* The local ledger that stands in for a cluster. */
+struct local_ledger {
+    struct kz_state_query state_query;
+    struct kz_log *log;
+    uint64_t at; /* The index of the last entry of the queried state. */
+};
+
+struct visitor {
+    void (*visit)(void *context, const struct kezek_entry *entry);
+    void *context;
+};
+
 static struct kezek_connection *connect_to_state(void *data)
 {
-    return kz_local_connect(kz_state_query_answer, data);
+    struct local_ledger *ledger = data;
+    return kz_local_connect(kz_state_query_answer, &ledger->state_query);
+}
+
+static enum kz_status on_step(void *context, const struct kz_replay_step *step,
+                              struct kz_error *error)
+{
+    const struct visitor *visitor = context;
+    uint8_t record[KZ_RECORD_SIZE_MAX];
+    const struct kezek_entry entry = {
+        .index = step->index,
+        .time = step->entry->time,
+        .result = kz_enum_name(&kz_result_names, (uint8_t)step->result),
+        .record = record,
+        .size = kz_record_encode(step->entry, record, sizeof record),
+    };
+
+    (void)error;
+    visitor->visit(visitor->context, &entry);
+    return KZ_OK;
+}
+
+/* Replays the entries, because a copy of a node's directory may lack the results of the last ones.
+ */
+static int read_ledger(void *data, void (*visit)(void *context, const struct kezek_entry *entry),
+                       void *context)
+{
+    const struct local_ledger *ledger = data;
+    struct visitor visitor = {visit, context};
+    const struct kz_replay replay = {.log = ledger->log,
+                                     .to = ledger->at,
+                                     .verb = "read",
+                                     .on_step = on_step,
+                                     .context = &visitor};
+    struct kz_machine *machine = NULL;
+    struct kz_error error;
+
+    if (kz_replay_run(&replay, &machine, &error) != KZ_OK) return kz_report_error(&error);
+    kz_machine_destroy(machine);
+    return KZ_EXIT_OK;
 }
 
 static int run_query(const struct cli *given, const struct subcommand *query,
                      const struct kz_ledger_access *source)
 {
-    uint64_t at = 0;
+    struct local_ledger ledger = {.log = source->log};
     struct cli cli = *given;
     struct kz_when when = {0};
     struct kz_history_state state;
-    struct kz_state_query state_query;
     struct kz_error error = {.text = ""};
     const char *text = kz_cli_value(given, "at");
     if (text != NULL && !kz_when_parse(text, &when)) {
         kz_report("--at must be " KZ_WHEN_FORMS ", not \"%s\"", text);
         return KZ_EXIT_USAGE;
     }
-    int exit_code = kz_when_find_last(source, &when, territory_of(given, source), &at);
+    int exit_code = kz_when_find_last(source, &when, territory_of(given, source), &ledger.at);
     if (exit_code != KZ_EXIT_OK) return exit_code;
-    if (kz_history_state_open(source->path, source->log, at, &state, &error) != KZ_OK)
+    if (kz_history_state_open(source->path, source->log, ledger.at, &state, &error) != KZ_OK)
         return kz_report_error(&error);
 
-    kz_state_query_init(&state_query, state.machine);
+    kz_state_query_init(&ledger.state_query, state.machine);
     cli.connect = connect_to_state;
-    cli.connect_data = &state_query;
+    cli.read_ledger = read_ledger;
+    cli.connect_data = &ledger;
     exit_code = query->run(&cli, query);
-    kz_state_query_finish(&state_query);
+    kz_state_query_finish(&ledger.state_query);
     kz_history_state_close(&state);
     return exit_code;
 }
@@ -112,13 +164,16 @@ int kz_audit_query(int count, char **arguments)
     struct cli cli;
     int used = 0;
     char usage[USAGE_SIZE];
+    char options[USAGE_SIZE];
     if (!kz_cli_read(&cli, count, arguments)) return KZ_EXIT_USAGE;
 
     struct subcommand query = *find(cli.argument_count, cli.arguments, &used);
     (void)snprintf(usage, sizeof usage, "%s%s--data DIR [--at WHEN]", query.usage,
                    query.usage[0] == '\0' ? "" : " ");
     query.usage = usage;
-    query.options = "data at";
+    (void)snprintf(options, sizeof options, "%s data at",
+                   query.options == NULL ? "" : query.options);
+    query.options = options;
     if (cli.help) {
         kz_cli_print_subcommand_help(&query);
         return KZ_EXIT_OK;

@@ -1,26 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The command `actor add`, which gives a key a role under a number that no actor has ever had.
- *
- * An `actor` entry replaces any actor with the same number, so two clients that choose a number at
- * the same time must not both succeed. The entry's request id is therefore derived from the number.
- * The rules execute only the first entry with an id (R29), and the other client tries the next
- * number. The portal uses the same ids, which docs/reference/protocol.md specifies. */
+ * The request id is derived from the number, so that only one of several clients can take it. The
+ * others try the next number. */
 #include "client/cli/actors/actors.h"
 
-#include "statemachine/base/bytes.h"
+#include "statemachine/record/actor_request.h"
 
 #include <string.h>
 
 #define ATTEMPTS_MAX 1000
-
-static void set_number(struct kezek_command *command, uint32_t number)
-{
-    static const uint8_t prefix[] = {'k', 'e', 'z', 'e', 'k', '/', 'a', 'c', 't', 'o', 'r', '/'};
-
-    command->number = number;
-    memcpy(command->request, prefix, sizeof prefix);
-    kz_put_u32(command->request + sizeof prefix, number);
-}
 
 /* Returns the first unused number after AFTER. The numbers wrap around. */
 static uint32_t next_unused(const struct actors *actors, uint32_t after)
@@ -47,14 +35,12 @@ static const struct kezek_actor *find_same(const struct actors *actors,
 }
 
 /* Fills COMMAND from the options. Reports any error, and returns an exit code. */
-static int read_options(const struct cli *cli, const struct subcommand *self,
-                        struct kezek_command *command)
+static int read_options(const struct cli *cli, struct kezek_command *command)
 {
     static const uint8_t no_request[sizeof cli->request];
-    const char *role = kz_cli_value(cli, "role");
+    const char *role = command->role;
     struct kezek_error error;
 
-    if (role == NULL || kz_cli_value(cli, "key_hash") == NULL) return kz_cli_fail_usage(self);
     if (memcmp(cli->request, no_request, sizeof no_request) != 0)
         return kz_cli_fail(EXIT_USAGE, "actor add takes no --request; it is always safe to repeat");
     for (int i = 0; i < cli->parameter_count; i++) {
@@ -65,13 +51,9 @@ static int read_options(const struct cli *cli, const struct subcommand *self,
     if (strcmp(role, "none") == 0)
         return kz_cli_fail(EXIT_USAGE, "to revoke a key's roles, run: kezek actor revoke KEYHASH");
 
-    bool is_kindergarten = strcmp(role, "kindergarten") == 0;
-    bool is_local = is_kindergarten || strcmp(role, "clerk") == 0;
-    if (is_local && kz_cli_value(cli, "territory") == NULL)
-        return kz_cli_fail(EXIT_USAGE, "the role %s requires --territory", role);
-    if (is_kindergarten == (command->kindergarten != 0)) return EXIT_OK;
-    return kz_cli_fail(EXIT_USAGE,
-                       "--kindergarten must be given for the role kindergarten, and for no other");
+    bool is_local = strcmp(role, "kindergarten") == 0 || strcmp(role, "clerk") == 0;
+    if (!is_local || kz_cli_value(cli, "territory") != NULL) return EXIT_OK;
+    return kz_cli_fail(EXIT_USAGE, "the role %s requires --territory", role);
 }
 
 /* Returns true if another entry has used the request id. That entry either took the number or was
@@ -113,7 +95,8 @@ static int add(const struct cli *cli, struct kezek_connection *connection,
         number = next_unused(actors, number);
 
         struct kezek_command command = *wanted;
-        set_number(&command, number);
+        command.number = number;
+        kz_actor_request_make(number, command.request);
         command.actor = kz_actors_author(actors, cli, connection, command.territory);
         const struct kezek_outcome outcome = *kezek_submit(connection, &command);
         if (outcome.code == KEZEK_OK) return print_added(cli, &command);
@@ -129,10 +112,13 @@ int kz_cli_actor_add(const struct cli *cli, const struct subcommand *self)
 {
     /* The node does not append an independent command that the rules refuse, so a mistake in the
      * options does not spend a number. */
-    struct kezek_command command = {sizeof command, .type = "actor", .independent = true};
+    struct kezek_command command = {sizeof command, .type = "actor",
+                                    .role = kz_cli_value(cli, "role"), .independent = true};
     struct actors actors = {.count = 0};
 
-    int code = read_options(cli, self, &command);
+    if (command.role == NULL || kz_cli_value(cli, "key_hash") == NULL)
+        return kz_cli_fail_usage(self);
+    int code = read_options(cli, &command);
     if (code != EXIT_OK) return code;
     struct kezek_connection *connection = kz_cli_connect(cli, false, ACTOR_TIMEOUT_MS);
     if (connection == NULL) return EXIT_USAGE;

@@ -42,7 +42,7 @@ static bool find_value(const struct subcommand *subcommand, const char *option,
     struct parameter_description parameter;
     const char *name = option + strspn(option, "-");
 
-    if (option[0] != '-') return false;
+    if (option[0] != '-' || kz_cli_is_flag(name, strlen(name))) return false;
     for (int i = 0; i < kz_common_option_count; i++) {
         if (strcmp(kz_common_options[i].name, name) != 0) continue;
         if (kz_common_options[i].value == NULL) return false;

@@ -79,7 +79,8 @@ static bool find_name(const struct subcommand *subcommand, int number, char out[
 struct text {
     const char *name;
     const char *help;
-    /* The placeholder for the value in the help, or NULL to derive it from the field's type. */
+    /* The placeholder for the value in the help, NULL to derive it from the field's type, or "" if
+     * the option takes no value. */
     const char *value;
 };
 
@@ -135,6 +136,7 @@ static const struct {
 static const struct text texts[] = {
     {"access_days", "Days during which only the called families can claim.", NULL},
     {"access_unit", "Kind of days that --access-days counts.", NULL},
+    {"activity", "Add the index and time of each key's latest entry. Reads the whole ledger.", ""},
     {"administrator", "Key hash of a new administrator (64 hex digits), if all keys are lost.",
      "HEX"},
     {"application", "Application number, as shown on the receipt.", "NUMBER"},
@@ -191,6 +193,15 @@ static const struct text texts[] = {
      NULL},
     {"working", "Whether the date is a working day.", NULL},
 };
+
+bool kz_cli_is_flag(const char *name, size_t size)
+{
+    for (unsigned i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        if (strlen(texts[i].name) == size && memcmp(texts[i].name, name, size) == 0)
+            return texts[i].value != NULL && texts[i].value[0] == '\0';
+    }
+    return false;
+}
 
 static const struct text *find_text(const struct subcommand *subcommand, const char *name)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The command-line parser. Options may appear anywhere, as "--name value" or "--name=value". Every
- * option except the global flags takes a value, so positional arguments can be distinguished from
+ * option except the flags takes a value, so positional arguments can be distinguished from
  * values before the subcommand is known. */
 #include "client/cli/cli.h"
 
@@ -69,6 +69,11 @@ static bool read_option(struct cli *cli, int count, char **arguments, int *i)
         strcmp(argument, "-h") == 0 ? find_common("help", 4) : find_common(name, size);
 
     if (option != NULL && option->value == NULL && value == NULL) return option->read(cli, NULL);
+    if (kz_cli_is_flag(name, size)) {
+        if (value == NULL) return add_parameter(cli, name, size, "");
+        (void)kz_cli_fail(EXIT_USAGE, "--%.*s takes no value", (int)size, name);
+        return false;
+    }
     if (value == NULL && *i + 1 == count) {
         (void)kz_cli_fail(EXIT_USAGE,
                           option != NULL || is_known(name, size) ? "%s requires a value"

@@ -62,8 +62,9 @@ static bool search_span(const struct cli *cli, uint64_t span, struct search *sea
     (void)kezek_client_watch(kezek_connection_client(connection), from, on_entries, search, NULL);
     while (!search->ended && !search->is_refused)
         kezek_connection_turn(connection, TURN_MS);
+    *out_code = search->is_refused ? kz_cli_fail_watch_refused(kezek_connection_client(connection))
+                                   : EXIT_OK;
     kezek_disconnect(connection);
-    *out_code = search->is_refused ? kz_cli_fail(EXIT_NOT_ALLOWED, WATCH_REFUSED) : EXIT_OK;
     return !search->is_refused && search->found.at == 0 && from > 1;
 }
 

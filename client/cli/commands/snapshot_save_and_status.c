@@ -86,6 +86,7 @@ struct save {
     struct kz_error error;
     struct kz_progress_line progress;
     uint64_t last_ms; /* The time at which entries last arrived. */
+    bool is_refused;  /* True if the key may not read the entries. */
 };
 
 static bool is_done(const struct save *save)
@@ -98,8 +99,8 @@ static void on_entries(void *data, const struct kezek_entry *entries, uint32_t c
     struct save *save = data;
     if (entries == NULL) {
         const struct kezek_watch_end *end = kezek_client_watch_end(save->client);
-        save->status = kz_error_set(&save->error, KZ_MISMATCH, "%s",
-                                    end->code == KEZEK_REFUSED ? WATCH_REFUSED : end->text);
+        save->is_refused = end->code == KEZEK_REFUSED;
+        save->status = kz_error_set(&save->error, KZ_MISMATCH, "%s", end->text);
         return;
     }
     for (uint32_t i = 0; i < count && !is_done(save); i++) {
@@ -255,7 +256,10 @@ int kz_cli_snapshot_save(const struct cli *cli, const struct subcommand *self)
     } else if (code == EXIT_OK) {
         enum kz_status status = save_to(cli, connection, &staging, &save);
         kz_staging_close(&staging);
-        if (status != KZ_OK) code = kz_cli_fail_ledger(&save.error);
+        if (status != KZ_OK) {
+            code = save.is_refused ? kz_cli_fail_watch_refused(save.client)
+                                   : kz_cli_fail_ledger(&save.error);
+        }
         if (status == KZ_UNAVAILABLE) code = EXIT_UNAVAILABLE;
         if (status == KZ_OK && cli->local) warn_of_omitted_entries(&save);
     }

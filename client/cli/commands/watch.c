@@ -5,6 +5,7 @@
 #include "client/cli/cli.h"
 
 #include "client/common/json/json_lines.h"
+#include "statemachine/base/hex.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -42,6 +43,16 @@ bool kz_cli_outcome_line(const struct kezek_outcome *outcome, char out[static EN
     entry.time = outcome->time > 0 ? outcome->time : -1; /* -1 means unknown. */
     (void)kz_line_format(outcome->index, 0, &entry, result, out);
     return true;
+}
+
+int kz_cli_fail_watch_refused(const struct kezek_client *client)
+{
+    char key[2 * KZ_HASH_SIZE + 1];
+    return kz_cli_fail(EXIT_NOT_ALLOWED,
+                       "not_allowed: reading the ledger's entries requires the role operator, "
+                       "auditor or portal. An administrator can allow it with:\n"
+                       "  kezek actor add --role auditor --key-hash %s",
+                       kz_hex_write(kezek_client_key_hash(client), KZ_HASH_SIZE, key));
 }
 
 /* ---- Fetching one entry ---- */
@@ -133,7 +144,7 @@ static int fail_terminated(const struct kezek_client *client)
 {
     const struct kezek_watch_end *end = kezek_client_watch_end(client);
 
-    if (end->code == KEZEK_REFUSED) return kz_cli_fail(EXIT_NOT_ALLOWED, WATCH_REFUSED);
+    if (end->code == KEZEK_REFUSED) return kz_cli_fail_watch_refused(client);
     return kz_cli_fail(kz_cli_exit_code(end->code, NULL),
                        "%s: the cluster may have been restored from a backup. `kezek watch --from "
                        "N` shows its current entries",

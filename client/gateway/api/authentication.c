@@ -5,7 +5,9 @@
 
 #include "client/gateway/api/jws.h"
 #include "log/merkle/sha256.h"
+#include "statemachine/base/hex.h"
 
+#include <stdio.h>
 #include <string.h>
 #include <strings.h>
 #include <time.h>
@@ -47,10 +49,16 @@ static const char *read_partner(struct kz_call *call, const char *text)
 
     if (failure != NULL) return failure;
     call->principal.is_partner = kz_auth_key_has_role(call, call->principal.partner, KZ_PORTAL);
-    return call->principal.is_partner
-               ? NULL
-               : "Kezek-Partner: no actor with the role portal has this key; an administrator can "
-                 "add one with: kezek actor add --role portal --key-hash HASH";
+    if (call->principal.is_partner) return NULL;
+
+    static char message[256]; /* The caller sends it before the next request is authenticated. */
+    char key[2 * KZ_HASH_SIZE + 1];
+    (void)snprintf(
+        message, sizeof message,
+        "Kezek-Partner: no actor with the role portal has this key; an administrator can "
+        "add one with: kezek actor add --role portal --key-hash %s",
+        kz_hex_write(call->principal.partner, KZ_HASH_SIZE, key));
+    return message;
 }
 
 const char *kz_auth_authenticate(struct kz_call *call)

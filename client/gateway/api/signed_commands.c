@@ -159,7 +159,7 @@ void kz_signed_submit(struct kz_call *call, enum kz_entry_type type,
         kz_reply_error(call, "unauthorized", "signature: does not match this record and key");
         return;
     }
-    struct kz_write *write = kz_write_begin(call);
+    struct kz_write *write = type == KZ_ACTOR ? kz_write_begin_actor(call) : kz_write_begin(call);
     if (write == NULL) return;
     if (memcmp(command.entry.request, write->request, sizeof write->request) != 0) {
         kz_write_reply_error(write, "invalid",

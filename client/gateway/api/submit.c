@@ -6,6 +6,7 @@
 #include "client/gateway/api/read_your_writes.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/hex.h"
+#include "statemachine/record/actor_request.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -24,12 +25,13 @@ bool kz_write_read_id(const char *text, uint8_t out[static KZ_ID_SIZE])
     return kz_hex_read(text, out, KZ_ID_SIZE);
 }
 
-struct kz_write *kz_write_begin(struct kz_call *call)
+static struct kz_write *begin(struct kz_call *call, bool is_actor)
 {
     const char *key = kz_http_request_header(call->request, "Idempotency-Key");
     uint8_t request[KZ_ID_SIZE];
 
-    if (key == NULL || !kz_write_read_id(key, request) || !kz_has_request(request)) {
+    if (key == NULL || !kz_write_read_id(key, request) || !kz_has_request(request) ||
+        (!is_actor && kz_actor_request_matches(request))) {
         kz_reply_error(call, "invalid",
                        "Idempotency-Key: must be 32 random hexadecimal digits or a random UUID");
         return NULL;
@@ -39,6 +41,16 @@ struct kz_write *kz_write_begin(struct kz_call *call)
     write->client = kezek_uv_client(call->gateway->kezek);
     memcpy(write->request, request, sizeof request);
     return write;
+}
+
+struct kz_write *kz_write_begin(struct kz_call *call)
+{
+    return begin(call, false);
+}
+
+struct kz_write *kz_write_begin_actor(struct kz_call *call)
+{
+    return begin(call, true);
 }
 
 struct kz_write *kz_write_begin_random(struct kz_call *call, struct kezek_client *client)

@@ -3,6 +3,7 @@
 #include "client/gateway/views/view.h"
 
 #include "statemachine/base/hex.h"
+#include "statemachine/record/actor_request.h"
 #include "statemachine/record/date.h"
 
 #include <inttypes.h>
@@ -131,6 +132,30 @@ json_t *kz_view_actor(const struct kz_actor_fields *actor)
                      "key_hash", kz_hex_write(actor->key_hash, KZ_HASH_SIZE, hash));
 }
 
+/* Returns the number of other actors that give a role to the key of ACTOR, in any territory. */
+static json_int_t count_other_roles(const struct kz_view *view, const struct kz_actor_fields *actor)
+{
+    struct kz_actor_fields other = {.number = 0};
+    json_int_t count = 0;
+
+    while (kz_machine_next_actor_of_key(view->machine, actor->key_hash, other.number, &other))
+        count += other.number != actor->number && other.role != KZ_ROLE_NONE;
+    return count;
+}
+
+/* Returns true if no actor has NUMBER, and no entry has the request id that would create it. */
+static bool is_unused(const struct kz_view *view, uint32_t number)
+{
+    struct kz_actor_fields actor;
+    uint8_t request[KZ_ID_SIZE];
+    uint64_t index;
+    enum kz_result result;
+
+    kz_actor_request_make(number, request);
+    return number != 0 && !kz_machine_actor(view->machine, number, &actor) &&
+           !kz_machine_request(view->machine, request, view->now, &index, &result);
+}
+
 json_t *kz_view_actors(const struct kz_view *view, uint32_t territory)
 {
     struct kz_actor_fields actor;
@@ -139,9 +164,16 @@ json_t *kz_view_actors(const struct kz_view *view, uint32_t territory)
 
     for (uint32_t ordinal = 1; kz_machine_actor_at(view->machine, ordinal, &actor); ordinal++) {
         if (actor.number > highest) highest = actor.number;
-        if (territory == 0 || actor.territory == territory)
-            (void)json_array_append_new(list, kz_view_actor(&actor));
+        if (territory != 0 && actor.territory != territory) continue;
+        json_t *item = kz_view_actor(&actor);
+        if (actor.role != KZ_ROLE_NONE)
+            (void)json_object_set_new(item, "other_roles",
+                                      json_integer(count_other_roles(view, &actor)));
+        (void)json_array_append_new(list, item);
     }
+    uint32_t next = highest + 1; /* The numbers wrap around. */
+    while (!is_unused(view, next))
+        next++;
     return json_pack("{sI sI so}", "index", (json_int_t)kz_machine_applied(view->machine),
-                     "next_number", (json_int_t)highest + 1, "actors", list);
+                     "next_number", (json_int_t)next, "actors", list);
 }

@@ -49,6 +49,7 @@ struct kz_mirror_options {
     const char *cluster_file;
     const char *endpoints;
     const char *key_file;
+    bool is_portal; /* True if the key needs the role `portal`, because it also submits commands. */
     /* The number of entries between two state images, or 0 for the default of 500,000. The images
      * speed up point-in-time queries and the next start. */
     uint64_t image_every;

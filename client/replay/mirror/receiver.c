@@ -4,6 +4,7 @@
 #include "client/replay/mirror/receiver.h"
 
 #include "statemachine/base/assert.h"
+#include "statemachine/base/hex.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -82,14 +83,24 @@ static void take(struct kz_receiver *receiver, const struct kezek_entry *entries
     receiver->on_batch(receiver->data, batch, results);
 }
 
+static void report_missing_role(const struct kz_receiver *receiver)
+{
+    char key[2 * KZ_HASH_SIZE + 1];
+    char text[256];
+
+    kz_hex_write(kezek_client_key_hash(kezek_uv_client(receiver->handle)), KZ_HASH_SIZE, key);
+    (void)snprintf(text, sizeof text,
+                   "this key is not authorized to watch the cluster's entries. An administrator "
+                   "can allow it with: kezek actor add --role %s --key-hash %s",
+                   receiver->role, key);
+    receiver->on_event(receiver->data, KZ_LEVEL_WARNING, text);
+}
+
 /* Reports why the watch has ended, and schedules a retry, because an operator may fix the cause. */
 static void on_end(struct kz_receiver *receiver, const struct kezek_watch_end *end)
 {
     if (end->code != KEZEK_OTHER_LEDGER) {
-        receiver->on_event(
-            receiver->data, KZ_LEVEL_WARNING,
-            "this key is not authorized to watch the cluster's entries: it needs an actor "
-            "with the role auditor or portal");
+        report_missing_role(receiver);
     } else if (end->other == NULL) {
         receiver->on_cluster_mismatch(receiver->data, end->ledger_end, NULL);
     } else {
@@ -192,6 +203,7 @@ void kz_receiver_init(struct kz_receiver *receiver, uv_loop_t *loop,
     (void)uv_timer_init(loop, &receiver->timer);
     receiver->timer.data = receiver;
     receiver->options = connection_options(options);
+    receiver->role = options->is_portal ? "portal" : "auditor";
     receiver->options.on_state = on_state;
     receiver->options.data = receiver;
 }

@@ -16,6 +16,7 @@
 struct kz_receiver {
     uv_timer_t timer; /* The timer for reconnecting. */
     struct kezek_options options;
+    const char *role;        /* The role to suggest if the key has none. */
     struct kezek_uv *handle; /* The libkezek connection, or NULL while the receiver is stopped. */
     uint32_t closing;        /* The number of connections that are still closing. */
     /* The batch that ends with the mirror's last entry, or NULL if there is no entry. */

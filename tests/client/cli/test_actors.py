@@ -107,7 +107,7 @@ class Add(Case):
         for options, code, message in [
             (key, 2, "usage: kezek actor add"),
             (("--role", "clerk", *key), 2, "the role clerk requires --territory"),
-            (("--role", "kindergarten", "--territory", 1, *key), 2, "--kindergarten must be given"),
+            (("--role", "kindergarten", "--territory", 1, *key), 2, "requires a kindergarten number"),
             (("--role", "none", *key), 2, "kezek actor revoke"),
             (("--role", "king", *key), 2, "--role"),
             (("--role", "portal", "--key-hash", "abc"), 2, "--key-hash"),
@@ -179,6 +179,93 @@ class Revoke(Case):
         for ending in "ab":
             self.add("1" * 63 + ending, "auditor")
         self.assertIn("several keys", self.kezek("actor", "revoke", "1" * 16, code=2).stderr)
+
+
+class Activity(Case):
+    def write(self, by: str, territory: int = 1, code: int = 0) -> dict:
+        return json.loads(self.kezek("policy", "set", territory, "--general", 2, "-o", "json", by=by, code=code).stdout)
+
+    def test_a_key_that_is_granted_a_role_again_writes_as_its_new_actor(self):
+        self.add(self.key("head"), "administrator")
+        self.kezek("actor", "revoke", 2)
+        self.add(self.key("head"), "operator")
+        number = self.add(self.key("head"), "administrator")
+        self.assertEqual(self.write("head")["actor"], number)
+
+    def test_each_key_shows_its_own_latest_entry(self):
+        advice = self.kezek("actor", "list", "--activity", code=6).stderr.split("\n  kezek ")[1]
+        granted = self.kezek(*advice.split(), "-o", "json")
+        self.assertEqual(json.loads(granted.stdout)["role"], "auditor")
+        for user in "head", "leaver":
+            self.add(self.key(user), "administrator", "--territory", 1)
+        self.add(made_up("backup"), "auditor")
+        self.write("head")
+        refused = self.write("head", territory=2, code=6)
+        self.write("leaver")
+        last = json.loads(self.kezek("actor", "set", 4, "--role", "administrator", "--territory", 1,
+                                     "--key-hash", made_up("successor"), "-o", "json").stdout)
+
+        actors = self.actors("--activity")
+        self.assertEqual([actor["last_entry"] for actor in actors.values()],
+                         [last["index"], last["index"], refused["index"], None, None])
+        self.assertEqual(actors[3]["last_time"], refused["time"])
+        self.assertIn("reading leaves no entry", self.kezek("actor", "--activity", "list").stderr)
+        self.assertEqual(list(self.actors()[1]), ["number", "role", "territory", "kindergarten", "key_hash"])
+        self.kezek("actor", "list", "--activity=no", code=2)
+
+        copy = self.nodes.directory / "copy"
+        self.kezek("snapshot", "save", copy)
+        audit = [AUDIT, "actor", "list", "--activity", "--data", copy, "-o", "json"]
+        self.assertEqual(json.loads(subprocess.check_output(audit)), list(actors.values()))
+        earlier = json.loads(subprocess.check_output([*audit, "--at", str(last["index"] - 1)]))
+        self.assertIsNotNone(earlier[3]["last_entry"])
+
+
+class Files(Case):
+    @unittest.skipUnless(os.geteuid() == 0, "only root can give files away")
+    def test_what_root_creates_in_a_services_directory_belongs_to_the_service(self):
+        service = self.nodes.directory / "service"
+        service.mkdir(0o700)
+        os.chown(service, 65534, 65533)
+        self.add(self.kezek("key", "show", "--key", service / "key").stdout.strip(), "auditor")
+        self.kezek("actor", "list", "--key", service / "key")
+        (service / "node").mkdir()
+        os.chown(service / "node", 65534, 65533)
+        subprocess.run([cluster.PROGRAM, "key", "--data", service / "node"], check=True, capture_output=True)
+        files = [path for path in service.rglob("*") if not path.is_symlink()]
+        self.assertIn(".kezek", [path.suffix for path in files])
+        self.assertEqual([path for path in files if (path.stat().st_uid, path.stat().st_gid) != (65534, 65533)], [])
+
+        service.chmod(0o1777)
+        self.kezek("key", "show", "--key", service / "shared.key")
+        self.assertEqual((service / "shared.key").stat().st_uid, 0)
+
+    def test_the_machines_cluster_file_is_used_unless_a_cluster_is_named(self):
+        if subprocess.run(["unshare", "-rm", "true"], capture_output=True).returncode != 0:
+            self.skipTest("this system has no private mount namespaces")
+        etc = self.nodes.directory / "etc"
+        (etc / "kezek").mkdir(parents=True)
+        file = etc / "kezek/cluster.kezek"
+
+        def run(endpoints: str) -> subprocess.CompletedProcess:
+            script = 'mount --bind "$0" /etc && exec "$1" actor list'
+            return subprocess.run(["unshare", "-rm", "sh", "-c", script, etc, KEZEK], capture_output=True, text=True,
+                                  env=self.environment("chief") | {"KEZEK_ENDPOINTS": endpoints}, timeout=60)
+
+        self.assertIn("no endpoint", run("").stderr)
+        file.write_text(self.kezek("cluster", "describe").stdout)
+        self.assertIn("administrator", run("").stdout)
+        file.write_text("broken")
+        self.assertIn("/etc/kezek/cluster.kezek, line 1", run("").stderr)
+        self.assertIn("administrator", run(self.endpoints).stdout)
+
+    def test_a_key_may_be_a_symbolic_link(self):
+        link = self.nodes.directory / "root/kezek/key"
+        link.parent.mkdir(parents=True)
+        link.symlink_to(self.nodes.directory / "chief/kezek/key")
+        self.assertEqual(self.add(made_up(1), "portal", by="root"), 2)
+        link.resolve().unlink()
+        self.assertIn("link to a file that does not exist", self.kezek("key", "show", by="root", code=2).stderr)
 
 
 if __name__ == "__main__":

@@ -227,6 +227,28 @@ test("an administrator compares the digits that the new device shows, and allows
   assert.equal(sent[0].subarray(-32).toString("hex"), OTHER_HASH);
 });
 
+test("a device gets the number that is free when it is allowed, and other roles are named when it is removed", async () => {
+  const sent = [];
+  const answers = office(administrator);
+  const known = { ...answers.actors, actors: answers.actors.actors.map((one) => ({ ...one, other_roles: 2 })) };
+  answers.actors = ({ body }) => {
+    if (!body) return known;
+    sent.push(Buffer.from(JSON.parse(body).record, "base64"));
+    return actor("kindergarten", { number: 43, kindergarten: 3, key_hash: OTHER_HASH });
+  };
+  await work(`/en/staff/allow#${ASKED}`, answers, async (page) => {
+    await page.locator(".entry").nth(1).waitFor();
+    known.next_number = 43;
+    await page.click(".band .filled");
+    await page.getByText("Allowed", { exact: true }).waitFor();
+    await page.locator(".entry button").nth(1).click();
+    await page.getByText("other permissions and will keep them: 2").waitFor();
+    await page.click(".opened button");
+    await page.getByText("the device still has access").waitFor();
+  });
+  assert.equal(sent[0].subarray(12, 28).toString("latin1"), "kezek/actor/\x2b\0\0\0");
+});
+
 test("a link that is pasted into the administrator's open page is read", async () => {
   await work("/kk/staff/allow", office(administrator), async (page) => {
     await page.getByText("Тіркелген құрылғылар").waitFor();

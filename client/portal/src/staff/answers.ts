@@ -18,6 +18,8 @@ export interface Device extends Actor {
   /** The day when it was allowed. */
   since: string;
   last_entry: string | null;
+  /** The number of other roles that the same key has, in any territory. */
+  other_roles?: number;
 }
 
 export interface Actors {

@@ -101,8 +101,8 @@ export async function write<T>(
   command: Command,
   besides: object,
   waitForAgain: () => Promise<void>,
+  key = newKey(),
 ): Promise<T> {
-  const key = newKey();
   const now = Date.now() + session.ahead;
   const send = prepareWrite<T>(session, actor, path, command, key, besides);
 

@@ -12,7 +12,7 @@ export interface Writing {
   /** Why the last command was refused; or that nobody knows what became of it. */
   problem?: Problem;
   /** Returns: nothing if it was refused. */
-  send: <T>(path: string, command: Command, besides?: object) => Promise<T | undefined>;
+  send: <T>(path: string, command: Command, besides?: object, request?: string) => Promise<T | undefined>;
   /** Does ACT, in which commands are made and sent. Whoever presses twice does it once. */
   once: (act: () => Promise<void>) => Promise<void>;
   /** What is not answered yet stays. */
@@ -36,11 +36,11 @@ export function useWriting(session: Session, actor: Actor): Writing {
       setProblem(new Problem("unsure", staff.unsure, 0, { again }));
     });
 
-  async function send<T>(path: string, command: Command, besides: object = {}): Promise<T | undefined> {
+  async function send<T>(path: string, command: Command, besides: object = {}, request?: string): Promise<T | undefined> {
     setBusy(true);
     setProblem(undefined);
     try {
-      return await write<T>(session, actor, path, command, besides, waitForAgain);
+      return await write<T>(session, actor, path, command, besides, waitForAgain, request);
     } catch (error) {
       if (!(error instanceof Problem)) throw error;
       setProblem(error);

@@ -11,6 +11,7 @@ import { useTerritories } from "../../data/territories";
 import { Button } from "../../parts/button";
 import { Failed } from "../../parts/failed";
 import { Frame } from "../../parts/frame";
+import { actorRequest } from "../../record/actorRequest";
 import type { Actor, Actors, Device, Role } from "../../staff/answers";
 import { Gate, isGlobalAdministrator } from "../../staff/gate";
 import { Digits } from "../../staff/introduction";
@@ -32,7 +33,7 @@ export function Page() {
   );
 }
 
-const LAST = { invalid: allow.last_administrator };
+const LAST = { invalid: allow.last_administrator, conflict: allow.taken };
 const PROGRAMS: readonly Role[] = ["portal", "auditor", "operator"];
 const SHOWN: readonly Role[] = ["administrator", "clerk", "kindergarten", ...PROGRAMS];
 
@@ -50,16 +51,20 @@ function Devices({ session, actor }: { session: Session; actor: Actor }) {
     setDone("");
   });
 
-  async function change(writing: Writing, next: Actor, said: string) {
+  async function change(writing: Writing, next: Actor, said: string, request?: string) {
     setDone("");
-    if (!(await writing.send("actors", { type: "actor", ...next }))) return;
-    setDone(said);
+    if (await writing.send("actors", { type: "actor", ...next }, {}, request)) setDone(said);
     asked.again();
   }
   /** Asks for a free number only now: an entry with a number that was taken meanwhile would replace that actor. */
   async function add(device: Wanted) {
     const now = await ask<Actors>("actors", { authorize: session.authorize }).catch(asked.again);
-    if (now) await change(allowing, { number: now.next_number, ...device }, allow.allowed);
+    if (!now) return;
+    await change(allowing, { number: now.next_number, ...device }, allow.allowed, actorRequest(now.next_number));
+  }
+  function remove(device: Device) {
+    const said = device.other_roles ? t(allow.removed_one, { n: device.other_roles }) : allow.removed;
+    return change(removing, { ...device, role: "none", kindergarten: 0 }, said);
   }
   return (
     <Frame
@@ -102,7 +107,7 @@ function Devices({ session, actor }: { session: Session; actor: Actor }) {
                   device={device}
                   isOwn={device.key_hash === session.key.hash}
                   isBusy={removing.isBusy}
-                  onRemove={() => change(removing, { ...device, role: "none", kindergarten: 0 }, allow.removed)}
+                  onRemove={() => remove(device)}
                 />
               </li>
             ))}
@@ -160,7 +165,8 @@ function Known({ device, isOwn, isBusy, onRemove }: KnownProps) {
       </div>
       {isOpen && (
         <div class="opened">
-          <p>{PROGRAMS.includes(device.role) ? allow.sure_program : allow.sure}</p>
+          {PROGRAMS.includes(device.role) ? <p>{allow.sure_program}</p> : !device.other_roles && <p>{allow.sure}</p>}
+          {!!device.other_roles && <p>{t(allow.keeps, { n: device.other_roles })}</p>}
           {isGlobalAdministrator(device) && !isOwn && <p class="note">{allow.sure_server}</p>}
           <Button disabled={isBusy} onClick={onRemove}>
             {allow.remove}
