@@ -10,7 +10,6 @@
 
 #include <assert.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -26,19 +25,6 @@ static_assert(KZ_ADDRESS_SIZE_MAX < NAME_SIZE, "an address must fit into a file 
 
 static const uint8_t no_key[KZ_KEY_SIZE];
 
-static enum kz_status make_one_directory(const char *path, struct kz_error *error)
-{
-    bool is_new = access(path, F_OK) != 0;
-    enum kz_status status = kz_directory_make(path, error);
-    if (status != KZ_OK || !is_new) return status;
-
-    int directory = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-    if (directory < 0) return KZ_OK; /* Like any failure to change the owner, this is ignored. */
-    kz_ownership_inherit(directory, path);
-    (void)close(directory);
-    return KZ_OK;
-}
-
 enum kz_status kz_trust_store_make_directory(const char *path, struct kz_error *error)
 {
     char part[KZ_TRUSTED_PATH_SIZE] = "";
@@ -48,8 +34,10 @@ enum kz_status kz_trust_store_make_directory(const char *path, struct kz_error *
         if (path[i] != '/' && path[i] != '\0') continue;
         memcpy(part, path, i);
         part[i] = '\0';
-        enum kz_status status = make_one_directory(part, error);
+        bool is_new = access(part, F_OK) != 0;
+        enum kz_status status = kz_directory_make(part, error);
         if (status != KZ_OK) return status;
+        if (is_new) kz_ownership_inherit_directory(part);
     }
     return KZ_OK;
 }
