@@ -4,6 +4,7 @@
  * applications. When it reaches the matching checkpoint, a background thread hashes that copy. */
 #include "client/audit/checkpoint_checks.h"
 
+#include "client/replay/proof/ledger_voters.h"
 #include "log/merkle/tree.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/positions/waiting_list_copy.h"
@@ -37,6 +38,7 @@ struct positions_check {
 
 struct kz_checkpoint_checks {
     struct kz_checkpoint_verifier *verifier;
+    const struct kz_trusted_cluster *trusted; /* The cluster file, or NULL. */
     unsigned next;
     struct positions_check
         pending[PENDING_CHECKS_MAX]; /* A ring buffer. The element at index `next` is the oldest. */
@@ -46,6 +48,7 @@ struct kz_checkpoint_checks *kz_checkpoint_checks_create(const struct kz_trusted
 {
     struct kz_checkpoint_checks *checks = calloc(1, sizeof *checks);
     if (checks == NULL) return NULL;
+    checks->trusted = trusted;
     checks->verifier = kz_checkpoint_verifier_create(trusted);
     if (checks->verifier != NULL) return checks;
     free(checks);
@@ -188,12 +191,41 @@ void kz_checkpoint_checks_destroy(struct kz_checkpoint_checks *checks)
     free(checks);
 }
 
+/* Fails if a restore explains why the keys in CLUSTER_FILE do not cover the end of LOG. */
+static enum kz_status explain_by_restore(const struct kz_checkpoint_checks *checks,
+                                         struct kz_log *log, const char *cluster_file,
+                                         struct kz_error *error)
+{
+    struct kz_voter_history ledger;
+    enum kz_status status = kz_ledger_voters_read(log, &ledger, error);
+    if (status != KZ_OK) return status;
+
+    uint64_t kept = kz_voter_history_kept(&ledger, checks->trusted->id, ledger.cluster);
+    if (kept > 0)
+        return kz_error_set(error, KZ_CORRUPT,
+                            "the ledger was restored as a new cluster after entry %" PRIu64
+                            ", and %s describes the cluster before that. Confirm the restore with "
+                            "the operator. Get a newer cluster file with `kezek cluster describe`",
+                            kept, cluster_file);
+    kept = kz_cluster_file_kept(checks->trusted, ledger.cluster);
+    if (kept == 0 || ledger.last <= kept) return KZ_OK;
+    return kz_error_set(error, KZ_CORRUPT,
+                        "according to %s, the cluster was restored from a backup that ends with "
+                        "entry %" PRIu64 ". The later entries of this copy were lost in the "
+                        "restore. Keep the copy, and verify it with the earlier cluster file",
+                        cluster_file, kept);
+}
+
 enum kz_status kz_checkpoint_checks_evaluate(const struct kz_checkpoint_checks *checks,
-                                             const char *cluster_file, struct kz_error *error)
+                                             struct kz_log *log, const char *cluster_file,
+                                             struct kz_error *error)
 {
     const struct kz_checkpoint_verifier *verifier = kz_checkpoint_checks_verifier(checks);
     uint64_t untrusted_index = kz_checkpoint_verifier_untrusted_index(verifier);
     if (cluster_file == NULL) return KZ_OK;
+    enum kz_status status =
+        untrusted_index == 0 ? KZ_OK : explain_by_restore(checks, log, cluster_file, error);
+    if (status != KZ_OK) return status;
     if (kz_checkpoint_verifier_last_trusted(verifier)->entry == 0)
         return kz_error_set(
             error, KZ_CORRUPT,

@@ -41,6 +41,7 @@ enum kz_status kz_checkpoint_checks_finish(struct kz_checkpoint_checks *checks,
  * Does nothing if CLUSTER_FILE is NULL. Errors: KZ_CORRUPT if they did not; the message says what
  * to do. */
 enum kz_status kz_checkpoint_checks_evaluate(const struct kz_checkpoint_checks *checks,
-                                             const char *cluster_file, struct kz_error *error);
+                                             struct kz_log *log, const char *cluster_file,
+                                             struct kz_error *error);
 
 #endif

@@ -3,6 +3,7 @@
 #include "client/audit/saved_proof_comparison.h"
 
 #include "client/common/json/encoding_detection.h"
+#include "client/replay/proof/ledger_voters.h"
 #include "log/files/directory.h"
 
 #include <errno.h>
@@ -70,6 +71,50 @@ enum kz_status kz_saved_proof_read_cluster(const char *path, struct kz_trusted_c
     enum kz_status status = kz_cluster_file_read(path, out_cluster, error);
     if (status != KZ_OK) error->status = status == KZ_IO ? kz_file_classify(errno) : KZ_USAGE;
     return status;
+}
+
+/* Fails because the signed PROOF covers entries after KEPT, the last one that a restore kept. */
+static enum kz_status fail_lost(const char *path, const struct kz_proof_text *proof, uint64_t kept,
+                                struct kz_error *error)
+{
+    bool is_entry_kept = proof->kind == KZ_PROOF_OF_ENTRY && proof->entry.index <= kept;
+    return kz_error_set(error, KZ_CORRUPT,
+                        "%s is correctly signed, but the cluster was later restored from a backup, "
+                        "and entries %" PRIu64 " to %" PRIu64 " were lost in the restore. %s",
+                        path, kept + 1, proof->checkpoint.fields.at,
+                        is_entry_kept
+                            ? "The proved entry itself comes before them: create a new proof of it"
+                            : "Keep the file as evidence, and show it to the department");
+}
+
+enum kz_status kz_saved_proof_check(const char *path, const struct kz_proof_text *proof,
+                                    const struct kz_trusted_cluster *cluster_file,
+                                    struct kz_signers *out_signers, struct kz_error *error)
+{
+    struct kz_error reason = {.text = ""};
+    uint64_t kept = kz_cluster_file_kept(cluster_file, proof->checkpoint.cluster);
+    bool is_lost = kept > 0 && kept < proof->checkpoint.fields.at;
+
+    if (kz_proof_text_check(proof, cluster_file, out_signers, &reason) == KZ_OK)
+        return is_lost ? fail_lost(path, proof, kept, error) : KZ_OK;
+    return kz_error_set(error, KZ_CORRUPT, "%s: %s%s", path, reason.text,
+                        is_lost ? ". It refers to entries that were lost in a restore, so only a "
+                                  "cluster file from before the restore may have its signers"
+                                : "");
+}
+
+enum kz_status kz_saved_proof_check_kept(const struct kz_saved_proof *saved, struct kz_log *log,
+                                         struct kz_error *error)
+{
+    struct kz_voter_history ledger;
+    if (saved->path == NULL) return KZ_OK;
+    enum kz_status status = kz_ledger_voters_read(log, &ledger, error);
+    if (status != KZ_OK) return status;
+
+    const struct kz_signed_checkpoint *checkpoint = &saved->proof->checkpoint;
+    uint64_t kept = kz_voter_history_kept(&ledger, checkpoint->cluster, ledger.cluster);
+    if (kept == 0 || checkpoint->fields.at <= kept) return KZ_OK;
+    return fail_lost(saved->path, saved->proof, kept, error);
 }
 
 enum kz_status kz_saved_proof_compare(const struct kz_saved_proof *saved, struct kz_log *log,

@@ -25,6 +25,12 @@ enum kz_status kz_saved_proof_read(const char *path, struct kz_proof_text *out_p
 enum kz_status kz_saved_proof_read_cluster(const char *path, struct kz_trusted_cluster *out_cluster,
                                            struct kz_error *error);
 
+/* Verifies PROOF, which was read from PATH, with CLUSTER_FILE. Errors: KZ_CORRUPT if it is invalid,
+ * belongs to another cluster, or covers entries that were lost in a restore. */
+enum kz_status kz_saved_proof_check(const char *path, const struct kz_proof_text *proof,
+                                    const struct kz_trusted_cluster *cluster_file,
+                                    struct kz_signers *out_signers, struct kz_error *error);
+
 struct kz_saved_proof {
     const char *path; /* The proof's path, or NULL if no proof was given. */
     const struct kz_proof_text *proof;
@@ -34,6 +40,11 @@ struct kz_saved_proof {
     uint64_t confirmed_count;
     bool differs;
 };
+
+/* Checks that no restore which LOG records has lost entries that the saved proof covers.
+ * Errors: KZ_CORRUPT if one has, and those of kz_ledger_voters_read(). */
+enum kz_status kz_saved_proof_check_kept(const struct kz_saved_proof *saved, struct kz_log *log,
+                                         struct kz_error *error);
 
 /* If the saved proof is about a single entry, checks that LOG has the same entry at that index.
  * Errors: KZ_CORRUPT if they differ; the message names the entry. */

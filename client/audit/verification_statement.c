@@ -2,6 +2,7 @@
 /* The formatting of the statement that `kezek-audit verify` prints. */
 #include "client/audit/verification_statement.h"
 
+#include "client/replay/proof/ledger_voters.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/date.h"
 
@@ -91,6 +92,27 @@ static enum kz_status write_boundary_time(const struct kz_statement *statement, 
     return KZ_OK;
 }
 
+/* Prints a line for each earlier cluster. If a `membership` entry is corrupted and the statement
+ * already reports a problem, prints nothing instead of failing. */
+static enum kz_status print_restores(const struct kz_statement *statement, struct kz_error *error)
+{
+    struct kz_voter_history history;
+    uint64_t printed = 0;
+    enum kz_status status = kz_ledger_voters_read(statement->log, &history, error);
+    if (status != KZ_OK) return status == KZ_CORRUPT && statement->finding != NULL ? KZ_OK : status;
+
+    for (unsigned i = 0; i < history.count; i++) {
+        char text[2 * KZ_ID_SIZE + 1];
+        const uint8_t *cluster = history.periods[i].cluster;
+        uint64_t kept = kz_voter_history_kept(&history, cluster, history.cluster);
+        if (kept <= printed) continue;
+        (void)printf("restored    after entry %" PRIu64 " of the cluster %s\n", kept,
+                     kz_hex_write(cluster, KZ_ID_SIZE, text));
+        printed = kept;
+    }
+    return KZ_OK;
+}
+
 enum kz_status kz_statement_print(const struct kz_statement *statement, struct kz_error *error)
 {
     static const uint8_t none[KZ_ID_SIZE];
@@ -110,6 +132,8 @@ enum kz_status kz_statement_print(const struct kz_statement *statement, struct k
         (void)printf("cluster     not named\n");
     else
         print_hex("cluster", statement->cluster, KZ_ID_SIZE, "");
+    status = print_restores(statement, error);
+    if (status != KZ_OK) return status;
     (void)printf("period      %s to %s UTC\n", first_time, last_time);
     if (statement->finding == NULL)
         print_hex("root", statement->root, KZ_HASH_SIZE, "");

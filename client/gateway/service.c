@@ -20,6 +20,7 @@
 #include "client/gateway/static_files.h"
 #include "client/gateway/whatif/launcher.h"
 #include "client/replay/mirror/libuv_loop_setup.h"
+#include "client/replay/proof/ledger_voters.h"
 
 #include <signal.h>
 #include <stdlib.h>
@@ -135,7 +136,9 @@ static void on_signal(uv_signal_t *signal, int number)
 
 static void on_entry(void *context, const struct kz_mirror_entry *entry)
 {
-    const struct service *service = context;
+    struct service *service = context;
+    if (entry->entry->type == KZ_MEMBERSHIP)
+        kz_voter_history_take(&service->gateway.voters, entry->index, &entry->entry->membership);
     kz_events_add(service->gateway.events, entry);
     kz_code_index_update(service->gateway.codes, entry);
     if (service->gateway.pseudonym_readiness != NULL)
@@ -188,7 +191,9 @@ static bool open_cluster(struct service *service)
         return false;
     }
     if (options->demo_key[0] != '\0' && !open_administrator(service, &client)) return false;
-    if (kz_mirror_open(&service->loop, &mirror, &gateway->mirror, &mirror_error) == KZ_OK)
+    if (kz_mirror_open(&service->loop, &mirror, &gateway->mirror, &mirror_error) == KZ_OK &&
+        kz_ledger_voters_read(kz_mirror_log(gateway->mirror), &gateway->voters, &mirror_error) ==
+            KZ_OK)
         return true;
     kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", mirror_error.text);
     return false;

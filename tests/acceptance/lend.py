@@ -41,14 +41,20 @@ class Town(portal.Town):
         lines = self.kezek("watch", "--from", first, "--to", last, "-o", "json", who="gateway")
         return [entry for entry in map(json.loads, lines.splitlines()) if entry["type"] not in OWN_TYPES]
 
-    def restore(self) -> None:
-        """Restores the node's ledger as a new cluster, and reconnects the clients as the manual says."""
+    def back_up(self, name: str) -> None:
+        """Saves a snapshot under this name."""
+        self.kezek("snapshot", "save", self.directory / name, who="gateway")
+
+    def restore(self, backup: str = "") -> None:
+        """Restores that snapshot, or else the node's ledger, as a new cluster. Reconnects the clients as the manual says."""
         node = self.nodes[1]
         self.stop("gateway")
         node.stop()
         node.cluster_id = secrets.token_hex(16)
         lost = node.directory.rename(self.directory / f"lost-{node.cluster_id}")
-        subprocess.run([portal.KEZEK, "snapshot", "restore", lost, "--data", node.directory,
+        if backup:
+            shutil.rmtree(self.directory / "copy")  # The gateway's mirror may have entries that the snapshot lacks.
+        subprocess.run([portal.KEZEK, "snapshot", "restore", self.directory / backup if backup else lost, "--data", node.directory,
                         "--cluster-id", node.cluster_id, "--cluster", node.roster], check=True, capture_output=True)
         for store in list(self.directory.glob("*/kezek/known")):
             shutil.rmtree(store)

@@ -53,7 +53,7 @@ ALLOWED = {
                              "client/replay/proof", "client/replay/mirror", "client/common/process/logger_level.h"],
     "client/gateway": ["statemachine", "log", "client/common/json", "client/common/crypto", "client/common/i18n",
                        "client/common/process", "client/replay/explain", "client/replay/history", "client/replay/mirror", "client/replay/report",
-                       "client/gateway"],
+                       "client/lib/trust", "client/replay/proof", "client/gateway"],
     "client/cli": ["statemachine/base", "statemachine/record", "log", "log/backup", "client/common/json",
                    "client/common/process", "client/common/protocol", "client/lib/trust", "client/replay/proof", "client/cli"],
     "client/audit": ["statemachine", "log", "log/backup", "client/common/json", "client/common/crypto", "client/common/i18n",

@@ -69,6 +69,24 @@ class Restore(unittest.TestCase):
         shutil.rmtree(self.nodes.directory / "config/kezek/known")  # another cluster is known there
         self.assertEqual(json.loads(self.kezek("show", self.applications[-1], endpoints=alone.endpoint))["position"], FAMILIES + 1)
 
+    def test_released_programs_read_the_cluster_file_of_a_restored_cluster(self) -> None:
+        place = self.nodes.directory
+        checkpoint = cluster.wait_for(lambda: subprocess.run(
+            [BUILDS["then"] / "bin/kezek", "checkpoint", "--endpoints", self.nodes.endpoints],
+            capture_output=True, text=True, timeout=PATIENCE_S).stdout, what="a checkpoint")
+        (place / "checkpoint").write_text(checkpoint)
+        self.nodes.stop()
+        alone = self.nodes[1]  # It keeps its key, so the file names that key for both clusters.
+        alone.program, alone.cluster_id, alone.roster = cluster.PROGRAM, "5f" * 16, f"1=127.0.0.1:{alone.peer}"
+        self.run_program("now", "kezek", "snapshot", "restore", alone.directory, "--data", alone.directory,
+                         "--cluster", alone.roster, "--cluster-id", alone.cluster_id)
+        alone.start().wait_ready()
+        shutil.rmtree(place / "config/kezek/known")
+        file = place / "new.kezek"
+        file.write_text(self.run_program("now", "kezek", "cluster", "describe", "--endpoints", alone.endpoint))
+        self.run_program("then", "kezek", "member", "list", "--cluster-file", file)
+        self.run_program("now", "kezek-audit", "check", place / "checkpoint", "--cluster-file", file)
+
 
 if __name__ == "__main__":
     unittest.main()

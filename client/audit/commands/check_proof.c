@@ -62,6 +62,18 @@ static enum kz_status print(const struct kz_proof_text *proof, const struct kz_s
     return status;
 }
 
+/* If an earlier cluster signed PROOF, prints what the cluster file says about the restore. That is
+ * the word of the file's source: only the ledger can show that the restore changed no entry. */
+static void print_restore(const struct kz_proof_text *proof, const struct kz_trusted_cluster *known)
+{
+    char cluster[2 * KZ_ID_SIZE + 1];
+    uint64_t kept = kz_cluster_file_kept(known, proof->checkpoint.cluster);
+    if (kept == 0) return;
+    (void)printf("restored since: according to the cluster file, the cluster %s kept entries 1 to "
+                 "%" PRIu64 "; `kezek-audit verify --checkpoint` confirms this with a ledger\n",
+                 kz_hex_write(known->id, KZ_ID_SIZE, cluster), kept);
+}
+
 int kz_audit_check(const struct kz_audit_command *self, int count, char **arguments)
 {
     int exit_code = KZ_EXIT_OK;
@@ -79,9 +91,8 @@ int kz_audit_check(const struct kz_audit_command *self, int count, char **argume
 
     enum kz_status status = kz_saved_proof_read_cluster(cluster_file, &known, &error);
     if (status == KZ_OK) status = kz_saved_proof_read(path, &proof, &error);
-    if (status == KZ_OK) status = kz_proof_text_check(&proof, &known, &signers, &error);
-    /* Treat a proof from another cluster like any other invalid proof. */
-    if (status == KZ_MISMATCH) error.status = KZ_CORRUPT;
+    if (status == KZ_OK) status = kz_saved_proof_check(path, &proof, &known, &signers, &error);
     if (status == KZ_OK) status = print(&proof, &signers, &error);
+    if (status == KZ_OK) print_restore(&proof, &known);
     return status == KZ_OK ? KZ_EXIT_OK : kz_report_error(&error);
 }

@@ -4,6 +4,7 @@
 #include "client/audit/audit.h"
 #include "client/audit/read_ahead.h"
 #include "client/common/json/json_lines.h"
+#include "client/replay/proof/ledger_voters.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -72,6 +73,25 @@ static void print_entry(const struct side *side, uint64_t index,
     (void)printf("%s: %s\n", side->path, line);
 }
 
+/* Explains the difference at INDEX if SIDE was restored from a backup that ended just before it. */
+static void print_restore(const struct side *side, const struct side *other, uint64_t index)
+{
+    struct kz_voter_history history;
+    struct kz_error error = {.text = ""};
+    if (kz_ledger_voters_read(side->source.log, &history, &error) != KZ_OK) {
+        kz_report("%s: %s", side->path, error.text);
+        return;
+    }
+    for (unsigned i = 0; i < history.count && index > 1; i++) {
+        if (kz_voter_history_kept(&history, history.periods[i].cluster, history.cluster) !=
+            index - 1)
+            continue;
+        (void)printf("%s was restored after entry %" PRIu64 ", and lacks the later entries of %s\n",
+                     side->path, index - 1, other->path);
+        return;
+    }
+}
+
 /* Compares the entries up to LAST, and prints the first difference. Returns an exit code. */
 static int compare_entries(struct side *a, struct side *b, uint64_t last)
 {
@@ -91,6 +111,8 @@ static int compare_entries(struct side *a, struct side *b, uint64_t last)
             (void)printf("entry %" PRIu64 " differs\n", index);
             print_entry(a, index, &one);
             print_entry(b, index, &other);
+            print_restore(a, b, index);
+            print_restore(b, a, index);
             return KZ_EXIT_NOT_VERIFIED;
         }
         if (index % 4096 == 0) kz_progress_line_show(&progress, index);

@@ -164,7 +164,7 @@ static int find_signed(struct kz_log *log, const char *cluster_file, uint64_t to
     if (status == KZ_CORRUPT && last_trusted->entry != 0 && last_trusted->checkpoint.at >= to)
         status = KZ_OK;
     if (status == KZ_OK) status = kz_checkpoint_checks_finish(checks, &error);
-    if (status == KZ_OK) status = kz_checkpoint_checks_evaluate(checks, cluster_file, &error);
+    if (status == KZ_OK) status = kz_checkpoint_checks_evaluate(checks, log, cluster_file, &error);
     *out_index = last_trusted->checkpoint.at;
     kz_machine_destroy(machine);
     kz_checkpoint_checks_destroy(checks);

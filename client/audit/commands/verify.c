@@ -145,6 +145,10 @@ static enum kz_status check_ledger(struct kz_log *log, struct verification *veri
 {
     verification->memberships = kz_log_memberships(log, &verification->memberships_left);
     enum kz_status status = replay_all(log, verification, error);
+    if (status == KZ_OK) {
+        status = kz_saved_proof_check_kept(&verification->saved, log, error);
+        if (status != KZ_OK) return status;
+    }
     status = compare_saved_proof(log, &verification->saved, status, error);
     if (status != KZ_OK) return status;
 
@@ -152,9 +156,9 @@ static enum kz_status check_ledger(struct kz_log *log, struct verification *veri
         kz_checkpoint_verifier_last_trusted(verification->verifier);
     status =
         kz_saved_proof_evaluate(&verification->saved, kz_log_last_index(log), last_trusted, error);
-    return status == KZ_OK
-               ? kz_checkpoint_checks_evaluate(verification->checks, request->cluster_file, error)
-               : status;
+    return status == KZ_OK ? kz_checkpoint_checks_evaluate(verification->checks, log,
+                                                           request->cluster_file, error)
+                           : status;
 }
 
 static enum kz_status check_files(const char *data, struct kz_error *error)
@@ -241,11 +245,9 @@ static enum kz_status read_saved_proof(const char *path, const struct kz_trusted
                                        struct kz_proof_text *out_proof, struct kz_error *error)
 {
     struct kz_signers signers;
-    struct kz_error reason = {.text = ""};
     enum kz_status status = kz_saved_proof_read(path, out_proof, error);
-    if (status == KZ_OK && kz_proof_text_check(out_proof, trusted, &signers, &reason) != KZ_OK)
-        status = kz_error_set(error, KZ_CORRUPT, "%s: %s", path, reason.text);
-    return status;
+    return status == KZ_OK ? kz_saved_proof_check(path, out_proof, trusted, &signers, error)
+                           : status;
 }
 
 int kz_audit_verify(const struct kz_audit_command *self, int count, char **arguments)

@@ -3,10 +3,11 @@
  * which prints the nodes' addresses and public keys. */
 #include "client/cli/cli.h"
 
+#include "client/cli/voter_history_watch.h"
+
 #include <kezek/kezek_client.h>
 #include <stdio.h>
-
-#define TEXT_SIZE (64 * 1024) /* More than the size of any cluster file. */
+#include <string.h>
 
 int kz_cli_key_show(const struct cli *cli, const struct subcommand *self)
 {
@@ -27,23 +28,79 @@ int kz_cli_key_show(const struct cli *cli, const struct subcommand *self)
     return EXIT_OK;
 }
 
+static bool is_staff(const char *role)
+{
+    return role != NULL && (strcmp(role, "administrator") == 0 || strcmp(role, "clerk") == 0 ||
+                            strcmp(role, "kindergarten") == 0);
+}
+
+static void note_role(void *data, const struct kezek_state *state)
+{
+    bool *is_staff_first = data;
+    if (state->ready) *is_staff_first = is_staff(state->role);
+}
+
+/* Finds out whether the client's key, which belongs to a staff member, has a second role that may
+ * read entries. Simply trying would log a refusal on the node. Returns an exit code. */
+static int find_reader(struct kezek_connection *connection, bool *out_may_read)
+{
+    const uint8_t *key_hash = kezek_client_key_hash(kezek_connection_client(connection));
+    struct kezek_question question = {sizeof question, .what = KEZEK_ASK_ACTORS, .first = 1,
+                                      .count = KZ_CLI_PAGE, .freshness = KEZEK_LOCAL};
+    bool may_read = false;
+
+    while (!may_read && question.first != 0) {
+        const struct kezek_answer *answer = kezek_ask(connection, &question);
+        if (answer->code != KEZEK_OK) return kz_cli_fail_answer(answer);
+        for (uint32_t i = 0; i < answer->count; i++) {
+            const struct kezek_actor *actor = &answer->actors[i];
+            may_read |= memcmp(actor->key_hash, key_hash, KZ_HASH_SIZE) == 0 &&
+                        !is_staff(actor->role) && strcmp(actor->role, "none") != 0;
+        }
+        question.first = answer->next;
+    }
+    *out_may_read = may_read;
+    return EXIT_OK;
+}
+
+/* Prints the nodes that the client trusts, with the voter history up to entry LAST. */
+static int describe(const struct cli *cli, struct kezek_connection *connection, uint64_t last,
+                    bool is_staff_first)
+{
+    char text[KZ_CLUSTER_FILE_SIZE_MAX];
+    struct kz_trusted_cluster file;
+    struct kz_error error;
+    bool may_read = true;
+    size_t size = kezek_client_describe(kezek_connection_client(connection), text, sizeof text);
+    if (size == 0) return EXIT_OK;
+    if (kz_cluster_file_parse(text, size, "the trust store", &file, &error) != KZ_OK)
+        return kz_cli_fail(EXIT_UNAVAILABLE, "%s", error.text);
+
+    int code = is_staff_first ? find_reader(connection, &may_read) : EXIT_OK;
+    if (code == EXIT_OK && may_read)
+        code = kz_cli_watch_voter_history(cli, connection, last, &file);
+    if (code != EXIT_OK) return code;
+    (void)kz_cluster_file_format(&file, text);
+    (void)fputs(text, stdout);
+    return EXIT_OK;
+}
+
 int kz_cli_cluster_describe(const struct cli *cli, const struct subcommand *self)
 {
     const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_MEMBERS};
-    struct kezek_connection *connection = kz_cli_connect(cli, cli->local, 0);
-    char text[TEXT_SIZE];
+    bool is_staff_first = false; /* True if the key's first actor is a staff member. */
+    struct cli own = *cli;
     (void)self;
+    own.on_state = note_role;
+    own.on_state_data = &is_staff_first;
+    struct kezek_connection *connection = kz_cli_connect(&own, cli->local, 0);
     if (connection == NULL) return EXIT_USAGE;
 
-    /* Send this query only for its side effect. Before the node responds, it sends the public keys
-     * of all cluster members. libkezek stores those keys for kezek_client_describe(). */
+    /* Before the node responds to this query, it sends the public keys of all cluster members.
+     * libkezek stores those keys for kezek_client_describe(). */
     const struct kezek_answer *answer = kezek_ask(connection, &question);
-    int code = EXIT_OK;
-    if (answer->code != KEZEK_OK) {
-        code = kz_cli_fail_answer(answer);
-    } else if (kezek_client_describe(kezek_connection_client(connection), text, sizeof text) > 0) {
-        (void)fputs(text, stdout);
-    }
+    int code = answer->code == KEZEK_OK ? describe(cli, connection, answer->applied, is_staff_first)
+                                        : kz_cli_fail_answer(answer);
     kezek_disconnect(connection);
     return code;
 }

@@ -2,30 +2,35 @@
 /* Reads the cluster file and the cluster id from the gateway's libkezek client. */
 #include "client/gateway/api/cluster_identity.h"
 
-#include "statemachine/base/allocator.h"
-#include "statemachine/base/hex.h"
+#include "client/lib/trust/cluster_file.h"
 
-#include <stdlib.h>
+#include <string.h>
 
-#define FILE_SIZE 65536
+static bool describe(const struct kz_gateway *gateway, struct kz_trusted_cluster *out_cluster)
+{
+    char text[KZ_CLUSTER_FILE_SIZE_MAX];
+    struct kz_error error;
+    size_t size = kezek_client_describe(kezek_uv_client(gateway->kezek), text, sizeof text);
+
+    return size > 0 && kz_cluster_file_parse(text, size, "", out_cluster, &error) == KZ_OK;
+}
 
 json_t *kz_cluster_file(const struct kz_gateway *gateway)
 {
-    char *text = kz_allocator_system.allocate(NULL, FILE_SIZE);
-    const struct kezek_client *client = kezek_uv_client(gateway->kezek);
-    json_t *cluster = NULL;
+    char text[KZ_CLUSTER_FILE_SIZE_MAX];
+    struct kz_trusted_cluster cluster;
 
-    if (kezek_client_describe(client, text, FILE_SIZE) > 0) cluster = json_loads(text, 0, NULL);
-    free(text);
-    return cluster;
+    if (!describe(gateway, &cluster)) return NULL;
+    cluster.history = gateway->voters;
+    kz_voter_history_extend(&cluster.history, kz_mirror_applied(gateway->mirror));
+    return json_loadb(text, kz_cluster_file_format(&cluster, text), 0, NULL);
 }
 
 bool kz_cluster_id(const struct kz_gateway *gateway, uint8_t out_id[static KZ_ID_SIZE])
 {
-    json_t *cluster = kz_cluster_file(gateway);
-    const char *id = json_string_value(json_object_get(cluster, "cluster"));
-    bool is_known = id != NULL && kz_hex_read(id, out_id, KZ_ID_SIZE);
+    struct kz_trusted_cluster cluster;
 
-    json_decref(cluster);
-    return is_known;
+    if (!describe(gateway, &cluster)) return false;
+    memcpy(out_id, cluster.id, KZ_ID_SIZE);
+    return true;
 }

@@ -5,8 +5,8 @@
 
 #include "client/gateway/api/gateway.h"
 
-/* Returns the cluster file, which lists the nodes' addresses and current keys, as a new JSON value.
- * Returns NULL if no node has been reached yet. */
+/* Returns the cluster file, which lists the nodes' addresses and keys and the ledger's voter
+ * history, as a new JSON value. Returns NULL if no node has been reached yet. */
 json_t *kz_cluster_file(const struct kz_gateway *gateway);
 
 /* Writes the cluster id, which is part of the text that staff sign for each command. Returns false

@@ -8,6 +8,7 @@
 #include "client/gateway/api/load_shedding.h"
 #include "client/gateway/http/server.h"
 #include "client/gateway/views/view.h"
+#include "client/lib/trust/voter_history.h"
 #include "client/replay/mirror/mirror.h"
 
 #include <kezek/kezek_uv.h>
@@ -65,6 +66,7 @@ struct kz_gateway {
     uint64_t cached_entry_index;
     int64_t cached_entry_time;
     const char *cluster_file;
+    struct kz_voter_history voters; /* The voters up to the mirror's last `membership` entry. */
     /* In demo mode, the file to which the gateway writes the time that the nodes' clocks should
      * jump to. It is NULL if the clocks cannot be moved. */
     const char *demo_clock_file;

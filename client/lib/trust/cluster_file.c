@@ -15,7 +15,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FILE_MODE 0644 /* The file contains no secrets. */
+#define FILE_MODE       0644 /* The file contains no secrets. */
+#define HISTORY         "cluster nodes"
+#define PERIOD_SIZE_MAX 224 /* The length of the longest line of the history. */
 
 static_assert(KZ_TRUSTED_NODES_MAX * (2 * KZ_KEY_SIZE + KZ_ADDRESS_SIZE_MAX + 88) + 64 <
                   KZ_CLUSTER_FILE_SIZE_MAX,
@@ -40,10 +42,17 @@ bool kz_cluster_file_is_address(const char *text, size_t size)
     return port >= 1 && port <= 65535;
 }
 
+uint64_t kz_cluster_file_kept(const struct kz_trusted_cluster *file,
+                              const uint8_t cluster[static KZ_ID_SIZE])
+{
+    return kz_voter_history_kept(&file->history, cluster, file->id);
+}
+
 /* ---- From JSON ---- */
 
-/* Checks that the object JSON has only keys from the space-separated list NAMES. Errors:
- * KZ_MALFORMED, with a message that names the first unknown key. */
+/* Checks that the object JSON has only keys from the space-separated list NAMES. Several
+ * consecutive names count as a key too, which HISTORY relies on.
+ * Errors: KZ_MALFORMED, with a message that names the first unknown key. */
 static enum kz_status check_names(json_t *json, const char *names, struct kz_error *error)
 {
     const char *key;
@@ -100,6 +109,58 @@ static enum kz_status read_node(json_t *json, struct kz_trusted_node *out, struc
     return KZ_OK;
 }
 
+static enum kz_status read_period(json_t *json, struct kz_voter_period *out, struct kz_error *error)
+{
+    static const char *const needed[] = {"cluster", "id", "key", "from", "until"};
+    int64_t id = 0;
+    int64_t from = 0;
+    int64_t until = 0;
+
+    if (!json_is_object(json)) return kz_value_fail(HISTORY, json, "an object", error);
+    for (unsigned i = 0; i < sizeof needed / sizeof needed[0]; i++) {
+        if (json_object_get(json, needed[i]) == NULL)
+            return kz_value_fail_missing(needed[i], error);
+    }
+    enum kz_status status =
+        kz_value_hex("cluster", json_object_get(json, "cluster"), KZ_ID_SIZE, out->cluster, error);
+    if (status == KZ_OK)
+        status = kz_value_number("id", json_object_get(json, "id"), 1, INT64_MAX, &id, error);
+    if (status == KZ_OK)
+        status = kz_value_hex("key", json_object_get(json, "key"), KZ_KEY_SIZE, out->key, error);
+    if (status == KZ_OK)
+        status = kz_value_number("from", json_object_get(json, "from"), 1, INT64_MAX, &from, error);
+    if (status == KZ_OK)
+        status = kz_value_number("until", json_object_get(json, "until"), from, INT64_MAX, &until,
+                                 error);
+    if (status != KZ_OK) return status;
+
+    out->id = (uint64_t)id;
+    out->from = (uint64_t)from;
+    out->until = (uint64_t)until;
+    return KZ_OK;
+}
+
+/* Reads the history from JSON, which is NULL if the file has none. */
+static enum kz_status read_history(const json_t *json, struct kz_voter_history *out,
+                                   struct kz_error *error)
+{
+    if (json == NULL) return KZ_OK;
+    if (!json_is_array(json) || json_array_size(json) > KZ_VOTER_PERIODS_MAX)
+        return kz_error_set(error, KZ_MALFORMED,
+                            "\"" HISTORY "\" must be a list of at most %d nodes",
+                            KZ_VOTER_PERIODS_MAX);
+    for (; out->count < json_array_size(json); out->count++) {
+        struct kz_error inner;
+        struct kz_voter_period *period = &out->periods[out->count];
+        enum kz_status status = read_period(json_array_get(json, out->count), period, &inner);
+        if (status != KZ_OK)
+            return kz_error_set(error, status, "node %u of \"" HISTORY "\": %.400s", out->count + 1,
+                                inner.text);
+        if (period->until > out->last) out->last = period->until;
+    }
+    return KZ_OK;
+}
+
 static enum kz_status read_cluster(json_t *json, struct kz_trusted_cluster *out,
                                    struct kz_error *error)
 {
@@ -125,7 +186,7 @@ static enum kz_status read_cluster(json_t *json, struct kz_trusted_cluster *out,
             return kz_error_set(error, status, "node %u of the list: %.400s", out->count + 1,
                                 inner.text);
     }
-    return KZ_OK;
+    return read_history(json_object_get(json, HISTORY), &out->history, error);
 }
 
 enum kz_status kz_cluster_file_parse(const char *text, size_t size, const char *name,
@@ -169,6 +230,30 @@ static int compare(const void *a, const void *b)
     return memcmp(first->key, second->key, KZ_KEY_SIZE);
 }
 
+/* Appends as much of HISTORY as fits to the SIZE bytes in TEXT, and returns the new size. */
+static size_t format_history(struct kz_voter_history *history,
+                             char text[static KZ_CLUSTER_FILE_SIZE_MAX], size_t size)
+{
+    static const char head[] = "],\n \"" HISTORY "\": [";
+
+    while (history->count > 0 &&
+           size + sizeof head + (size_t)history->count * PERIOD_SIZE_MAX + sizeof "]}\n" >
+               KZ_CLUSTER_FILE_SIZE_MAX)
+        kz_voter_history_forget_oldest(history);
+    for (unsigned i = 0; i < history->count; i++) {
+        const struct kz_voter_period *period = &history->periods[i];
+        char cluster[2 * KZ_ID_SIZE + 1];
+        char key[2 * KZ_KEY_SIZE + 1];
+        size += (size_t)sprintf(
+            text + size,
+            "%s\n  {\"cluster\": \"%s\", \"id\": %" PRIu64 ", \"key\": \"%s\", \"from\": %" PRIu64
+            ", \"until\": %" PRIu64 "}",
+            i == 0 ? head : ",", kz_hex_write(period->cluster, KZ_ID_SIZE, cluster), period->id,
+            kz_hex_write(period->key, KZ_KEY_SIZE, key), period->from, period->until);
+    }
+    return size;
+}
+
 size_t kz_cluster_file_format(const struct kz_trusted_cluster *cluster,
                               char out_text[static KZ_CLUSTER_FILE_SIZE_MAX])
 {
@@ -185,6 +270,7 @@ size_t kz_cluster_file_format(const struct kz_trusted_cluster *cluster,
         json_decref(node);
         KZ_ASSERT(size < KZ_CLUSTER_FILE_SIZE_MAX - sizeof "]}\n");
     }
+    size = format_history(&sorted.history, out_text, size);
     return size + (size_t)sprintf(out_text + size, "]}\n");
 }
 

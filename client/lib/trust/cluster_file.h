@@ -8,11 +8,19 @@
  *
  * A key with `until` is retired, because the node was removed or has changed its key. The key's
  * signatures up to that ledger index remain valid, but a connection with the key is rejected.
+ *
+ * The optional member "cluster nodes" holds the voter history, which only verifies proofs:
+ *
+ *   "cluster nodes": [{"cluster": "<32 hex>", "id": 1, "key": "<64 hex>", "from": 2, "until": 907}]
+ *
+ * It must have exactly that name. Released programs reject unknown members, but they look a name up
+ * in the string "cluster nodes", so this is the one additional name that they accept and ignore.
  */
 #ifndef KZ_TRUST_CLUSTER_FILE_H
 #define KZ_TRUST_CLUSTER_FILE_H
 
 #include "client/common/crypto/ed25519_key.h"
+#include "client/lib/trust/voter_history.h"
 #include "statemachine/base/status.h"
 #include "statemachine/record/record.h"
 
@@ -35,6 +43,7 @@ struct kz_trusted_cluster {
     uint8_t id[KZ_ID_SIZE];
     unsigned count;
     struct kz_trusted_node nodes[KZ_TRUSTED_NODES_MAX];
+    struct kz_voter_history history;
 };
 
 /* Returns true if the SIZE bytes at TEXT have the form HOST:PORT, with a port from 1 to 65535. Such
@@ -48,9 +57,14 @@ enum kz_status kz_cluster_file_parse(const char *text, size_t size, const char *
                                      struct kz_error *error);
 
 /* Formats CLUSTER as a NUL-terminated cluster file, with one node on each line, sorted by id.
- * Returns the length of the text. */
+ * The oldest part of the history is omitted if it does not fit. Returns the length of the text. */
 size_t kz_cluster_file_format(const struct kz_trusted_cluster *cluster,
                               char out_text[static KZ_CLUSTER_FILE_SIZE_MAX]);
+
+/* Returns the last entry that a restore kept from the ledger of CLUSTER. Returns 0 unless FILE
+ * names CLUSTER as an earlier cluster. */
+uint64_t kz_cluster_file_kept(const struct kz_trusted_cluster *file,
+                              const uint8_t cluster[static KZ_ID_SIZE]);
 
 /* Reads the cluster file at PATH, which may be a pipe. Errors: KZ_NOT_FOUND if the file does not
  * exist; KZ_IO if it cannot be read, with the reason in errno; and those of

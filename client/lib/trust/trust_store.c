@@ -143,8 +143,8 @@ static bool merge_node(struct kz_trusted_cluster *cluster, const struct kz_trust
     return true;
 }
 
-/* Merges the new nodes and the retired keys from the cluster file at PATH into CLUSTER. A missing
- * or malformed file is ignored.
+/* Merges the new nodes and the retired keys from the cluster file at PATH into CLUSTER, and takes
+ * the file's history if that is newer. A missing or malformed file is ignored.
  * Errors: KZ_MISMATCH if the file describes another cluster, and KZ_IO if it cannot be read. */
 static enum kz_status merge_file(struct kz_trusted_cluster *cluster, const char *path,
                                  struct kz_error *error)
@@ -153,6 +153,7 @@ static enum kz_status merge_file(struct kz_trusted_cluster *cluster, const char 
 
     if (kz_cluster_file_read(path, &present, error) == KZ_IO) return KZ_IO;
     if (present.count > 0 && memcmp(present.id, cluster->id, KZ_ID_SIZE) != 0) return KZ_MISMATCH;
+    if (present.history.last > cluster->history.last) cluster->history = present.history;
     for (unsigned i = 0; i < present.count; i++) {
         const struct kz_trusted_node *node = &present.nodes[i];
         struct kz_trusted_node *ours = find_key(cluster, node->key);

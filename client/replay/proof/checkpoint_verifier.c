@@ -296,10 +296,26 @@ static bool is_trusted(const struct kz_checkpoint_verifier *verifier,
            is_successor(&verifier->learned, &verifier->members);
 }
 
+/* Returns true if CANDIDATE is from before a restore that kept it, and is signed by a majority of
+ * the voters that the cluster file's history names for it. */
+static bool is_trusted_by_history(const struct kz_checkpoint_verifier *verifier,
+                                  struct kz_verified_checkpoint *candidate)
+{
+    struct kz_trusted_cluster voters;
+    const struct kz_trusted_cluster *cluster_file = verifier->cluster_file;
+    if (cluster_file == NULL || kz_cluster_file_kept(cluster_file, candidate->cluster) == 0 ||
+        !kz_signers_in_history(&cluster_file->history, candidate->cluster, candidate->checkpoint.at,
+                               &voters))
+        return false;
+    candidate->signers = kz_signers_count(&candidate->checkpoint, &voters);
+    return kz_signers_are_majority(&candidate->signers);
+}
+
 /* Records that CHECKPOINT, the entry at INDEX, is valid. It signs the ledger up to the earlier
  * entry BARRIER. If its signers are trusted, the cluster members as of BARRIER become trusted to
  * sign the next checkpoint. A member that joined after BARRIER does not, because no checkpoint
- * covers the entry that added it yet. */
+ * covers the entry that added it yet. Nor do the members of an earlier cluster, whose machines may
+ * be in anybody's hands. */
 static void record_valid(struct kz_checkpoint_verifier *verifier, uint64_t index,
                          const struct barrier_info *barrier,
                          const struct kz_checkpoint_fields *checkpoint, struct kz_signers signers)
@@ -310,9 +326,11 @@ static void record_valid(struct kz_checkpoint_verifier *verifier, uint64_t index
     last->signers = signers;
     memcpy(last->cluster, verifier->cluster, KZ_ID_SIZE);
     struct kz_verified_checkpoint to_trust = *last;
-    if (!is_trusted(verifier, &to_trust)) return;
+    if (is_trusted(verifier, &to_trust))
+        verifier->learned = barrier->members;
+    else if (!is_trusted_by_history(verifier, &to_trust))
+        return;
     verifier->trusted = to_trust;
-    verifier->learned = barrier->members;
     if (checkpoint->queues > 0) verifier->with_positions = verifier->trusted;
 }
 

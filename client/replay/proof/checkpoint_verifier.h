@@ -58,6 +58,7 @@ struct kz_verified_checkpoint {
  * 2. The voters that the ledger lists as of the previous trusted checkpoint. That checkpoint covers
  *    their `membership` entry, so it vouches for their keys.
  * 3. The voters of group 2 after one more membership change.
+ * 4. For a checkpoint from before a restore, the voters in the cluster file's history.
  *
  * Groups 2 and 3 keep an old cluster file usable when nodes are replaced one at a time
  * (docs/internals/node.md, "The chain of signers").

@@ -7,6 +7,7 @@
 #include "statemachine/base/base64.h"
 #include "statemachine/base/hex.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -14,6 +15,8 @@
 /* The size of the signer's name, without a terminating zero. */
 #define NAME_SIZE (sizeof "kezek/" - 1 + 2 * KZ_ID_SIZE)
 #define DASH      "\xe2\x80\x94 " /* An em dash (U+2014) and a space. */
+
+static_assert(KZ_VOTER_PERIODS_MAX <= KZ_TRUSTED_NODES_MAX, "a cluster must fit all voters");
 
 static void write_name(const uint8_t *cluster, char out_name[static NAME_SIZE + 1])
 {
@@ -161,6 +164,24 @@ static bool may_sign(const struct kz_trusted_node *node, uint64_t at)
     return node->until == 0 || at <= node->until;
 }
 
+bool kz_signers_in_history(const struct kz_voter_history *history,
+                           const uint8_t cluster[static KZ_ID_SIZE], uint64_t at,
+                           struct kz_trusted_cluster *out_voters)
+{
+    out_voters->count = 0;
+    memcpy(out_voters->id, cluster, KZ_ID_SIZE);
+    for (unsigned i = 0; i < history->count; i++) {
+        const struct kz_voter_period *period = &history->periods[i];
+        if (memcmp(period->cluster, cluster, KZ_ID_SIZE) != 0 || at < period->from ||
+            at > period->until)
+            continue;
+        struct kz_trusted_node *node = &out_voters->nodes[out_voters->count++];
+        *node = (struct kz_trusted_node){.id = period->id};
+        memcpy(node->key, period->key, KZ_KEY_SIZE);
+    }
+    return out_voters->count > 0;
+}
+
 struct kz_signers kz_signers_count(const struct kz_checkpoint_fields *checkpoint,
                                    const struct kz_trusted_cluster *cluster_file)
 {
@@ -228,24 +249,16 @@ static enum kz_status report_too_few(const struct kz_signed_checkpoint *checkpoi
                         checkpoint->fields.at, signers->signers, signers->nodes, why);
 }
 
-enum kz_status kz_signed_checkpoint_check(const struct kz_signed_checkpoint *checkpoint,
-                                          const struct kz_trusted_cluster *cluster_file,
-                                          struct kz_signers *out_signers, struct kz_error *error)
+/* Verifies that a majority of the `nodes` of CLUSTER_FILE signed CHECKPOINT. */
+static enum kz_status check_majority(const struct kz_signed_checkpoint *checkpoint,
+                                     const struct kz_trusted_cluster *cluster_file,
+                                     struct kz_signers *out_signers, struct kz_error *error)
 {
     char text[KZ_CHECKPOINT_TEXT_SIZE];
     struct signature_tally tally = {.count = 0};
     struct kz_signers signers = {0};
     size_t size = kz_checkpoint_text(checkpoint->cluster, &checkpoint->fields, text, sizeof text);
 
-    if (memcmp(checkpoint->cluster, cluster_file->id, KZ_ID_SIZE) != 0) {
-        char own[2 * KZ_ID_SIZE + 1];
-        char other[2 * KZ_ID_SIZE + 1];
-        return kz_error_set(
-            error, KZ_MISMATCH,
-            "the checkpoint belongs to cluster %s, but the cluster file describes %s",
-            kz_hex_write(checkpoint->cluster, KZ_ID_SIZE, own),
-            kz_hex_write(cluster_file->id, KZ_ID_SIZE, other));
-    }
     for (unsigned i = 0; i < cluster_file->count; i++) {
         const struct kz_trusted_node *node = &cluster_file->nodes[i];
         signers.nodes += node->until == 0;
@@ -259,4 +272,35 @@ enum kz_status kz_signed_checkpoint_check(const struct kz_signed_checkpoint *che
     *out_signers = signers;
     if (kz_signers_are_majority(&signers)) return KZ_OK;
     return report_too_few(checkpoint, &tally, &signers, error);
+}
+
+static enum kz_status report_other_cluster(const struct kz_signed_checkpoint *checkpoint,
+                                           const struct kz_trusted_cluster *cluster_file,
+                                           struct kz_error *error)
+{
+    char own[2 * KZ_ID_SIZE + 1];
+    char other[2 * KZ_ID_SIZE + 1];
+    return kz_error_set(
+        error, KZ_MISMATCH,
+        "the checkpoint belongs to cluster %s, but the cluster file describes %s. If the cluster "
+        "was restored, get a new file from the portal's /api/v1/cluster, or from `kezek cluster "
+        "describe` with an operator's or auditor's key. If that file does not name the signers "
+        "either, the checkpoint is from another ledger, or from entries that a restore lost",
+        kz_hex_write(checkpoint->cluster, KZ_ID_SIZE, own),
+        kz_hex_write(cluster_file->id, KZ_ID_SIZE, other));
+}
+
+enum kz_status kz_signed_checkpoint_check(const struct kz_signed_checkpoint *checkpoint,
+                                          const struct kz_trusted_cluster *cluster_file,
+                                          struct kz_signers *out_signers, struct kz_error *error)
+{
+    struct kz_trusted_cluster voters;
+    uint64_t kept = kz_cluster_file_kept(cluster_file, checkpoint->cluster);
+    uint64_t at = kept > 0 && kept < checkpoint->fields.at ? kept : checkpoint->fields.at;
+
+    if (kz_signers_in_history(&cluster_file->history, checkpoint->cluster, at, &voters))
+        return check_majority(checkpoint, &voters, out_signers, error);
+    if (memcmp(checkpoint->cluster, cluster_file->id, KZ_ID_SIZE) != 0)
+        return report_other_cluster(checkpoint, cluster_file, error);
+    return check_majority(checkpoint, cluster_file, out_signers, error);
 }

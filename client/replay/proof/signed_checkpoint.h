@@ -43,6 +43,12 @@ struct kz_signers {
 
 bool kz_signers_are_majority(const struct kz_signers *signers);
 
+/* Sets the id and the nodes of OUT_VOTERS to the voters that CLUSTER had at entry AT. Returns false
+ * if HISTORY does not have them. */
+bool kz_signers_in_history(const struct kz_voter_history *history,
+                           const uint8_t cluster[static KZ_ID_SIZE], uint64_t at,
+                           struct kz_trusted_cluster *out_voters);
+
 /* Counts the nodes in CLUSTER_FILE whose keys appear among the signatures of CHECKPOINT. The
  * signatures must already be verified. A retired key counts only for checkpoints up to the ledger
  * index at which it was retired. */
@@ -64,6 +70,11 @@ void kz_signed_checkpoint_read(struct kz_proof_reader *reader,
 /* Verifies that a majority of the nodes in CLUSTER_FILE signed CHECKPOINT. A retired key counts
  * only for checkpoints up to the ledger index at which it was retired. OUT_SIGNERS is set on
  * success, and also if there are too few signatures.
+ *
+ * If the file's history has the voters at the checkpoint, a majority of those must have signed
+ * instead. A checkpoint that a restore lost is verified with its cluster's last known voters, so
+ * the caller must also compare it with kz_cluster_file_kept().
+ *
  * Errors: KZ_MISMATCH (the checkpoint belongs to another cluster), KZ_CORRUPT (a signature is
  * invalid, or there are too few; ERROR says why a signature does not count). */
 enum kz_status kz_signed_checkpoint_check(const struct kz_signed_checkpoint *checkpoint,

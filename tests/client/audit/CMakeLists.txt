@@ -18,3 +18,8 @@ foreach(name checkpoints compare findings points table)
     add_test(NAME test_audit_${name}
         COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py $<TARGET_FILE:kezek-audit>)
 endforeach()
+
+if(TARGET kezekd)
+    add_test(NAME test_audit_restores COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_restores.py)
+    set_tests_properties(test_audit_restores PROPERTIES ENVIRONMENT KEZEKD=$<TARGET_FILE:kezekd>)
+endif()

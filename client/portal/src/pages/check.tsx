@@ -15,7 +15,7 @@ import { Field } from "../parts/field";
 import { Frame } from "../parts/frame";
 import { Icon } from "../parts/icons";
 import type { Finding, Proof } from "../proof/check";
-import { type Report, verify } from "../proof/verify";
+import { findTrust, Loss, type Report, verify } from "../proof/verify";
 import { dayMonth, hour, nearTime } from "../words/dates";
 import { begin, count, rich, t } from "../words/say";
 
@@ -46,7 +46,8 @@ function whyTooEarly({ more: { date, hour } }: Problem): string {
 
 async function checkApplication(application: string): Promise<Checked> {
   const code = childOf(Number(application))?.code;
-  const { position, proof, entry, time } = await ask<ProofAnswer>(`applications/${application}/proof`, { code }).catch((error) => {
+  const { position, proof, entry, time } = await ask<ProofAnswer>(`applications/${application}/proof`, { code }).catch(async (error) => {
+    await findTrust(); // A restore may have lost this very application.
     throw error.status === 503 ? new Problem("busy", whyTooEarly(error), 503) : error;
   });
   const texts = entry && position > 0 ? [proof, entry] : [proof];
@@ -75,18 +76,24 @@ export function Page() {
   const [isChecking, setChecking] = useState(false);
   const [mistake, setMistake] = useState<string>();
   const [failed, setFailed] = useState<{ problem: Problem; again: () => void }>();
+  const [lost, setLost] = useState<{ loss: Loss; again: () => void }>();
 
   async function run(work: () => Promise<Checked>) {
     setChecking(true);
     setMistake(undefined);
     setFailed(undefined);
+    setLost(undefined);
     try {
       setChecked(await work());
       setNumber("");
       scrollTo(0, 0);
     } catch (error) {
-      const found = mistakeIn(error);
       setChecked(undefined);
+      if (error instanceof Loss) {
+        setLost({ loss: error, again: () => run(work) });
+        return scrollTo(0, 0);
+      }
+      const found = mistakeIn(error);
       setMistake(found);
       if (!found) setFailed({ problem: error as Problem, again: () => run(work) });
     } finally {
@@ -106,16 +113,18 @@ export function Page() {
     else setMistake(check.unknown);
   }
 
-  const sky = checked && (checked.report.right ? "good" : "bad");
+  const sky = lost ? "bad" : checked && (checked.report.right ? "good" : "bad");
+  const verdict = lost ? check.lost : checked && (checked.report.right ? check.right : check.wrong);
   return (
-    <Frame sky={sky} band={checked ? <Result {...checked} /> : <Invitation />}>
+    <Frame sky={sky} band={lost ? <Lost {...lost.loss} /> : checked ? <Result {...checked} /> : <Invitation />}>
+      {lost && <GoOn {...lost} />}
       {checked && <SaveProof {...checked} />}
       {failed && <Failed {...failed} />}
       <section>
-        <p role="status">{isChecking ? check.checking : checked && <span class="unseen">{checked.report.right ? check.right : check.wrong}</span>}</p>
+        <p role="status">{isChecking ? check.checking : verdict && <span class="unseen">{verdict}</span>}</p>
         <form class="asking" onSubmit={submit}>
           <Field id="number" label={checked ? check.other : check.number} value={number} onInput={setNumber} error={mistake} digits />
-          <Button filled={!checked}>{check.check}</Button>
+          <Button filled={!verdict}>{check.check}</Button>
         </form>
         <label class="way file">
           <Icon name="copy" />
@@ -133,6 +142,31 @@ const Invitation = () => (
     <p>{check.intro}</p>
   </>
 );
+
+const Lost = ({ seen }: Pick<Loss, "seen">) => (
+  <>
+    <span class="seal wrong">
+      <Icon name="undo" size={48} />
+    </span>
+    <h1 class="verdict">{check.lost}</h1>
+    <p>{seen ? t(check.lost_seen, { date: dayMonth(seen.date) }) : check.lost_proof}</p>
+    <p class="advice">{check.lost_what_now}</p>
+  </>
+);
+
+/** The device reports a loss at every check, until its owner chooses to go on with the restored ledger. */
+function GoOn({ loss: { seen }, again }: { loss: Loss; again: () => void }) {
+  if (!seen) return null;
+  const goOn = () => {
+    seen.accept();
+    again();
+  };
+  return (
+    <Button filled onClick={goOn}>
+      {check.lost_go_on}
+    </Button>
+  );
+}
 
 function whatIs(proof: Proof) {
   const bold = (value: number) => <b class="whole">{value}</b>;
@@ -190,7 +224,7 @@ function Row(finding: Finding) {
         <Icon name={icon} />
       </span>
       <div>
-        <h2>{right === undefined ? check.grown_unknown : check[`${what}_${right ? "right" : "wrong"}`]}</h2>
+        <h2>{right === undefined ? check.grown_unknown : what === "restored" ? check.restored : check[`${what}_${right ? "right" : "wrong"}`]}</h2>
         <p class="quiet">{detailOf(finding)}</p>
       </div>
     </>
@@ -207,7 +241,10 @@ function detailOf(finding: Finding): string {
     case "signed":
       return t(check.signed_detail, { n: finding.signed, of: finding.of });
     case "grown":
-      return finding.right === undefined ? network.offline : t(check.grown_detail, { date: dayMonth(finding.since) });
+      if (finding.right === undefined) return network.offline;
+      return finding.since ? t(check.grown_detail, { date: dayMonth(finding.since) }) : check.grown_file;
+    case "restored":
+      return check.restored_detail;
   }
 }
 

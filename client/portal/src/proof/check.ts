@@ -21,7 +21,8 @@ export type Finding =
   | { what: "position"; right: boolean; count: number }
   | { what: "entry" | "call"; right: boolean; size: number }
   | { what: "signed"; right: boolean; signed: number; of: number }
-  | { what: "grown"; right?: boolean; since: string }; /* without `right`: the tiles did not come */
+  | { what: "grown"; right?: boolean; since?: string } /* without `right`: the tiles did not come */
+  | { what: "restored"; right: true };
 
 /** Returns: TEXT as it was before an editor or a mail program kept it: no space ends a line, one newline ends all. */
 const mended = (text: string) => text.replace(/[ \t\r]+$/gm, "").replace(/\n*$/, "\n");
@@ -61,13 +62,12 @@ export async function checkGrowth(
   ];
   const [older, newer] = sides.sort((a, b) => a.size - b.size) as [(typeof sides)[0], (typeof sides)[0]];
   const proof = await growthProof(older.size, newer.size, tileReader(newer.size, fetchTile));
-  const right =
-    checkpoint.cluster === seen.cluster && (await grewOutOf(older.size, older.root, newer.size, newer.root, proof));
+  const right = await grewOutOf(older.size, older.root, newer.size, newer.root, proof);
   return { what: "grown", right, since: seen.date };
 }
 
 /** What to remember after CHECKPOINT was found right: the larger of the two. */
 export function newest(checkpoint: Checkpoint, seen: Seen | null, date: string): Seen {
-  if (seen && seen.cluster === checkpoint.cluster && seen.size > checkpoint.size) return { ...seen, date };
+  if (seen && seen.size > checkpoint.size) return { ...seen, date };
   return { cluster: checkpoint.cluster, size: checkpoint.size, root: toBase64(checkpoint.root), date };
 }

@@ -39,16 +39,16 @@ export async function makeNode(id: number): Promise<Node> {
 }
 
 async function signatureLine(node: Node, text: string): Promise<string> {
-  const name = `kezek/${CLUSTER}`;
+  const [name] = text.split("\n");
   const key = Uint8Array.from(node.key.match(/../g)!, (digits) => parseInt(digits, 16));
   const hint = (await sha256(join(fromText(`${name}\n`), Uint8Array.of(1), key))).slice(0, 4);
   return `— ${name} ${toBase64(join(hint, await node.sign(text)))}\n`;
 }
 
 /** The signed checkpoint of a ledger with these leaves and, if given, this tree of queues. */
-export async function makeCheckpoint(leaves: Bytes[], nodes: Node[], queues?: Bytes[]): Promise<string> {
+export async function makeCheckpoint(leaves: Bytes[], nodes: Node[], queues?: Bytes[], cluster = CLUSTER): Promise<string> {
   const text =
-    `kezek/${CLUSTER}\n${leaves.length}\n${toBase64(await rootOf(leaves))}\n` +
+    `kezek/${cluster}\n${leaves.length}\n${toBase64(await rootOf(leaves))}\n` +
     `state 3 ${"00".repeat(16)} ${"11".repeat(32)}\n` +
     (queues ? `positions ${queues.length} ${toBase64(await rootOf(queues))}\n` : "");
   return `${text}\n${(await Promise.all(nodes.map((node) => signatureLine(node, text)))).join("")}`;

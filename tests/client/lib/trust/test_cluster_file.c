@@ -133,6 +133,93 @@ static void for_an_empty_file_it_is_said_what_to_type(void **state)
                         "/dev/null");
 }
 
+static struct kz_membership_fields voters_of(uint8_t cluster, uint8_t first, uint8_t count)
+{
+    struct kz_membership_fields members = {.cluster = {cluster}, .count = count};
+    for (uint8_t i = 0; i < count; i++)
+        members.members[i] =
+            (struct kz_member){.id = first + i, .role = KZ_VOTER, .key = {(uint8_t)(first + i)}};
+    return members;
+}
+
+static unsigned count_voters(const struct kz_voter_history *history, uint64_t at)
+{
+    unsigned count = 0;
+    for (unsigned i = 0; i < history->count; i++)
+        count += history->periods[i].from <= at && at <= history->periods[i].until;
+    return count;
+}
+
+static void the_history_says_how_far_an_earlier_cluster_was_kept(void **state)
+{
+    (void)state;
+    static struct kz_trusted_cluster file = {
+        .id = {2}, .count = 1, .nodes = {{.id = 1, .client = "a:1"}}};
+    struct kz_trusted_cluster back;
+    struct kz_membership_fields old = voters_of(1, 1, 3);
+    struct kz_membership_fields restored = voters_of(2, 1, 3);
+    char text[KZ_CLUSTER_FILE_SIZE_MAX];
+    struct kz_error error;
+
+    kz_voter_history_take(&file.history, 1, &old);
+    restored.members[1].key[0] = restored.members[2].key[0] = 0;
+    kz_voter_history_take(&file.history, 41, &restored);
+    restored = voters_of(2, 1, 3);
+    kz_voter_history_take(&file.history, 43, &restored);
+    kz_voter_history_take(&file.history, 1, &old); /* A mirror may deliver an entry again. */
+    kz_voter_history_extend(&file.history, 50);
+
+    size_t size = kz_cluster_file_format(&file, text);
+    assert_int_equal(kz_cluster_file_parse(text, size, "a", &back, &error), KZ_OK);
+    assert_int_equal(kz_cluster_file_kept(&back, old.cluster), 40);
+    assert_int_equal(kz_cluster_file_kept(&back, restored.cluster), 0);
+    assert_int_equal(count_voters(&back.history, 40), 3);
+    assert_int_equal(count_voters(&back.history, 41), 0);
+    assert_int_equal(count_voters(&back.history, 50), 3);
+    assert_int_equal(count_voters(&back.history, 51), 0);
+}
+
+static void a_history_that_does_not_fit_keeps_all_or_none_of_the_voters_of_an_entry(void **state)
+{
+    (void)state;
+    static struct kz_trusted_cluster file;
+    struct kz_trusted_cluster back;
+    char text[KZ_CLUSTER_FILE_SIZE_MAX];
+    struct kz_error error;
+    const uint64_t base = INT64_MAX - 200; /* The longest numbers give the longest lines. */
+
+    for (uint8_t i = 1; i <= 200; i++) {
+        struct kz_membership_fields members = voters_of(1, i, 3);
+        for (unsigned j = 0; j < 3; j++)
+            members.members[j].id += base - 3;
+        kz_voter_history_take(&file.history, base + i, &members);
+    }
+    for (file.count = 1; file.count <= KZ_TRUSTED_NODES_MAX; file.count++) {
+        file.nodes[file.count - 1] = (struct kz_trusted_node){.id = file.count, .client = "a:1"};
+        size_t size = kz_cluster_file_format(&file, text);
+        assert_true(size < KZ_CLUSTER_FILE_SIZE_MAX);
+        assert_int_equal(kz_cluster_file_parse(text, size, "a", &back, &error), KZ_OK);
+        assert_int_equal(count_voters(&back.history, base + 200), 3);
+        for (uint64_t i = 1; i <= 200; i++)
+            assert_int_equal(count_voters(&back.history, base + i) % 3, 0);
+    }
+}
+
+static void a_mistake_in_the_history_is_named(void **state)
+{
+    (void)state;
+    static const char text[] =
+        "{\"cluster\": \"" ID "\", \"nodes\": [" NODE "], \"cluster nodes\": ["
+        "{\"cluster\": \"" ID "\", \"id\": 1, \"key\": \"" KEY "\", \"from\": 9, \"until\": 8}]}";
+    struct kz_trusted_cluster cluster;
+    struct kz_error error;
+
+    assert_int_equal(kz_cluster_file_parse(text, strlen(text), "a", &cluster, &error),
+                     KZ_MALFORMED);
+    assert_non_null(strstr(error.text, "node 1 of \"cluster nodes\""));
+    assert_non_null(strstr(error.text, "until"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -142,6 +229,9 @@ int main(void)
         cmocka_unit_test(a_mistake_is_named_with_its_place),
         cmocka_unit_test(a_file_that_is_not_there_is_named),
         cmocka_unit_test(for_an_empty_file_it_is_said_what_to_type),
+        cmocka_unit_test(the_history_says_how_far_an_earlier_cluster_was_kept),
+        cmocka_unit_test(a_history_that_does_not_fit_keeps_all_or_none_of_the_voters_of_an_entry),
+        cmocka_unit_test(a_mistake_in_the_history_is_named),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,148 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""Tests saved proofs, cluster files and copies of the ledger after restores of real nodes onto new machines.
+
+Cluster A has three nodes. It is restored as the single node B, which grows to three. An older backup of B is then
+restored as C, so that entries are lost.
+"""
+from __future__ import annotations
+
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+import unittest
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "cluster"))
+
+import cluster  # noqa: E402
+
+PROGRAMS = pathlib.Path(cluster.PROGRAM).parent
+
+
+class Restores(unittest.TestCase):
+    @classmethod
+    def run_program(cls, program: str, *words: object, code: int | None = 0, who: str = "chief") -> str:
+        done = subprocess.run([PROGRAMS / program, *map(str, words)], cwd=cls.place, capture_output=True, text=True,
+                              env=os.environ | {"XDG_CONFIG_HOME": str(cls.place / who)}, timeout=cluster.PATIENCE_S)
+        assert code in (None, done.returncode), f"{words} exited with {done.returncode}: {done.stdout}{done.stderr}"
+        return done.stdout + (done.stderr if code else "")
+
+    @classmethod
+    def kezek(cls, *words: object, **options) -> str:
+        return cls.run_program("kezek", *words, "--endpoints", cls.nodes.endpoints, **options)
+
+    @classmethod
+    def audit(cls, *words: object, code: int = 0) -> str:
+        return cls.run_program("kezek-audit", *words, code=code)
+
+    @classmethod
+    def save(cls, name: str) -> None:
+        """Adds an application. Saves its signed position as NAME.proof, the ledger as NAME, and NAME.kezek."""
+        queue = "--territory", 1, "--birth-year", 2022, "--kind", "ordinary", "--category", "general"
+        index = json.loads(cls.kezek("apply", *queue, "--child", os.urandom(16).hex(), "-o", "json"))["index"]
+        cluster.wait_for(lambda: int((cls.kezek("checkpoint", code=None).splitlines() or [0, 0])[1]) > index,
+                         what=f"a checkpoint of entry {index}")
+        cls.kezek("snapshot", "save", name)
+        (cls.place / f"{name}.proof").write_text(cls.audit("proof", "--data", name, "--application", index))
+        (cls.place / f"{name}.kezek").write_text(cls.kezek("cluster", "describe"))
+
+    @classmethod
+    def restore(cls, backup: str) -> None:
+        cls.nodes.stop()
+        cls.nodes = cls.enterClassContext(cluster.Cluster(1))
+        node = cls.nodes[1]
+        restored = cls.run_program("kezek", "snapshot", "restore", backup, "--data", node.directory,
+                                   "--cluster", node.roster, "-o", "json")
+        node.cluster_id = json.loads(restored)["cluster_id"]
+        shutil.rmtree(cls.place / "chief/kezek/known")
+        cls.nodes.start().wait_ready()
+        (cls.place / f"after-{backup}.kezek").write_text(cls.kezek("cluster", "describe"))
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.nodes = cls.enterClassContext(cluster.Cluster(3))
+        cls.place = cls.nodes.directory
+        cls.nodes.start().wait_ready()
+        for number, (role, who) in enumerate([("administrator", "chief"), ("operator", "chief"),
+                                              ("administrator", "deputy")], 1):
+            key = cls.run_program("kezek", "key", "show", who=who).strip()
+            cls.kezek("actor", "set", number, "--role", role, "--territory", 0, "--key-hash", key)
+        cls.kezek("territory", "set", 1, "--name", "Қала", "--utc-offset-minutes", 300)
+        cls.save("a")
+        cls.restore("a")
+        cls.save("b1")
+        for number in 4, 5:
+            node = cls.nodes.joiner(number)
+            node.cluster_id = cls.nodes[1].cluster_id
+            node.start().wait_live()
+            cls.kezek("member", "add", f"{number}={node.host}:{node.peer}", "--client", node.endpoint)
+            cls.kezek("member", "promote", number)
+        cls.save("b3")
+        cls.restore("b1")
+        cluster.wait_for(lambda: cls.nodes[1].metrics()["kezek_digest_at_index"] > cls.end("b1"), what="a checkpoint")
+        cls.kezek("snapshot", "save", "c")
+
+    @classmethod
+    def end(cls, copy: str) -> int:
+        return json.loads(cls.run_program("kezek", "snapshot", "status", copy, "-o", "json"))["last_index"]
+
+    def test_a_proof_from_before_a_restore_that_kept_it_is_right(self) -> None:
+        for proof, file in ("a", "after-a"), ("a", "b3"), ("a", "after-b1"), ("b1", "after-b1"):
+            said = self.audit("check", f"{proof}.proof", "--cluster-file", f"{file}.kezek")
+            self.assertRegex(said, rf"^right: .*\n.*\nrestored since: .* kept entries 1 to {self.end(proof)};")
+            self.audit("verify", "--data", "c", "--cluster-file", "after-b1.kezek", "--checkpoint", f"{proof}.proof")
+
+    def test_a_proof_needs_a_majority_of_the_voters_of_its_time(self) -> None:
+        self.assertIn("signed by 1 of 1 nodes", self.audit("check", "b1.proof", "--cluster-file", "b3.kezek"))
+        proof = (self.place / "a.proof").read_text()
+        (self.place / "one.proof").write_text(proof[:proof.index("\n", proof.index("— ")) + 1])
+        self.assertIn("1 of 3 nodes", self.audit("check", "one.proof", "--cluster-file", "b3.kezek", code=7))
+
+    def test_a_proof_of_lost_entries_says_so(self) -> None:
+        lost = "lost in a restore|lost in the restore"
+        self.assertRegex(self.audit("check", "b3.proof", "--cluster-file", "after-b1.kezek", code=7), lost)
+        for file in "after-b1.kezek", "b3.kezek":
+            said = self.audit("verify", "--data", "c", "--cluster-file", file, "--checkpoint", "b3.proof", code=7)
+            self.assertRegex(said, lost)
+
+    def test_an_earlier_cluster_file_names_the_restore(self) -> None:
+        for command in ["verify"], ["report", "--out", "report.html"]:
+            self.assertIn(f"restored as a new cluster after entry {self.end('a')},",
+                          self.audit(*command, "--data", "c", "--cluster-file", "a.kezek", code=7))
+
+    def test_the_new_cluster_file_verifies_earlier_copies_unless_they_have_lost_entries(self) -> None:
+        said = self.audit("verify", "--data", "c", "--cluster-file", "after-b1.kezek")
+        self.assertRegex(said, f"restored    after entry {self.end('a')} .*\nrestored    after entry {self.end('b1')} ")
+        for copy in "a", "b1", "c":
+            self.audit("verify", "--data", copy, "--cluster-file", "after-b1.kezek")
+            self.audit("report", "--data", copy, "--cluster-file", "after-b1.kezek", "--out", f"{copy}.html")
+        self.assertIn("lost in the restore",
+                      self.audit("verify", "--data", "b3", "--cluster-file", "after-b1.kezek", code=7))
+
+    def test_compare_names_the_restore(self) -> None:
+        self.audit("compare", "a", "c")
+        self.assertIn(f"c was restored after entry {self.end('b1')}, and lacks the later entries of b3",
+                      self.audit("compare", "b3", "c", code=7))
+
+    def test_a_cluster_that_was_never_restored_has_no_history(self) -> None:
+        self.assertEqual(set(json.loads((self.place / "a.kezek").read_text())), {"cluster", "nodes"})
+
+    def test_a_key_that_may_not_read_entries_describes_the_nodes_and_is_not_refused(self) -> None:
+        self.assertEqual(set(json.loads(self.kezek("cluster", "describe", who="deputy"))), {"cluster", "nodes"})
+        self.assertNotIn("asker_refused", self.nodes[1].log())
+
+    def test_a_client_that_rewrites_the_file_keeps_the_history(self) -> None:
+        file = json.loads((self.place / "after-b1.kezek").read_text())
+        file["nodes"].append({"id": 9, "client": file["nodes"][0]["client"], "key": "09" * 32})
+        (self.place / "rewritten.kezek").write_text(json.dumps(file))
+        self.run_program("kezek", "member", "list", "--cluster-file", "rewritten.kezek")
+        rewritten = json.loads((self.place / "rewritten.kezek").read_text())
+        self.assertIn("until", rewritten["nodes"][1])
+        self.assertEqual(rewritten["cluster nodes"], file["cluster nodes"])
+
+
+if __name__ == "__main__":
+    unittest.main()
