@@ -43,7 +43,7 @@ Before=network.target network-online.target
 [Service]
 Type=oneshot
 RemainAfterExit=yes
-ExecStart=ip address add {address}/24 dev host0
+ExecStart=ip address add {address}/16 dev host0
 ExecStart=ip link set host0 up
 ExecStart=ip route add default via {router}
 """

@@ -8,6 +8,7 @@ import tempfile
 import unittest
 
 import cluster
+import guide_operator
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SAMPLE = ROOT / "ops/systemd/kezekd.conf.example"
@@ -39,10 +40,16 @@ class Guide(unittest.TestCase):
             commands = re.sub(r"(?s)(?<=<<END &&\n).*?END\n|\\\n|for .*done", "", block).splitlines()
             self.assertEqual([line for line in commands[:-1] if not re.search(r"&&$|^(export )?\w+=", line)], [])
 
-    def test_no_two_programs_get_one_actor(self):
-        pages = "".join(page.read_text() for page in (ROOT / "docs/operating").glob("*.md"))
-        numbers = re.findall(r"actor set (\d+) .*/var/lib/", pages)
-        self.assertEqual(sorted(numbers), ["4", "5", "6"])
+    def test_no_block_chooses_an_actor_number(self):
+        """A number that is taken would cost another key its rights."""
+        for page in (ROOT / "docs/operating").glob("*.md"):
+            self.assertEqual(re.findall(r"actor set \d+", page.read_text()), [], page.name)
+
+    def test_each_block_says_where_it_is_typed(self):
+        """guide.py types only those that do."""
+        for page in ("install", "gateway", "membership", "upgrade", "keys", "pseudonym-keys"):
+            places = re.findall(r"^ *```sh\b ?(.*)", (guide_operator.MANUAL / f"{page}.md").read_text(), re.MULTILINE)
+            self.assertLessEqual(set(places), {"leader", "operator", *guide_operator.PLACES}, page)
 
     def test_the_sample_has_every_option(self):
         said = subprocess.run([cluster.PROGRAM, "--help"], check=True, capture_output=True, text=True).stdout

@@ -35,6 +35,7 @@ class Nginx(unittest.TestCase):
             (debian / folder).mkdir()
         for line in re.findall(r"^(?:sudo (?:cp|sed)|echo) .*/etc/nginx/.*$", GUIDE.read_text(), re.MULTILINE):
             line = line.removesuffix(" &&").replace("sudo ", "").replace("/usr/share/doc/kezek/nginx", str(directory))
+            line = line.replace("$domain", "kezek.example")
             subprocess.run(line.replace("/etc/nginx", str(debian)), shell=True, check=True, stdout=subprocess.DEVNULL)
         main = debian / "nginx.conf"
         temporary = "".join(f"{name}_temp_path {directory};\n" for name in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
