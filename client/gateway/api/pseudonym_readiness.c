@@ -20,7 +20,9 @@
 #define RECORD_RETRY_MS     1000  /* The pause after an attempt to record the fingerprint. */
 #define SCAN_RETRY_MS       10000 /* The pause after a failed read of the mirror's ledger. */
 /* A key may be retired from the start of this year after the year of birth, in any time zone. */
-#define RETIREMENT_YEARS       8
+#define RETIREMENT_YEARS 8
+/* Before fingerprints, an operator may have retired the lines from 50 on as the years of 19xx. */
+#define LAST_CENTURY_FROM      2050
 #define UTC_OFFSET_MAX_MINUTES 840
 #define PROBLEM_SIZE           (2 * KZ_PSEUDONYM_STATUS_SIZE + 256)
 #define MANUAL                 "docs/operating/pseudonym-keys.md"
@@ -152,15 +154,16 @@ static bool compare(const struct kz_pseudonym_readiness *readiness,
         int year = KZ_BIRTH_YEAR_MIN + (int)i;
         bool is_loaded = kz_fingerprint_has_year(loaded, i);
         bool is_known = kz_fingerprint_has_year(recorded, i);
+        bool is_required = is_recorded ? is_known : year < LAST_CENTURY_FROM;
         const char *fault = NULL;
 
         if (is_loaded && is_known) {
             memcpy(out_shared->years[i], recorded->years[i], KZ_FINGERPRINT_YEAR_SIZE);
             if (memcmp(loaded->years[i], recorded->years[i], KZ_FINGERPRINT_YEAR_SIZE) != 0)
                 fault = "is different from the one that the ledger records";
-        } else if (year >= first_year && !is_loaded && (is_known || !is_recorded)) {
+        } else if (year >= first_year && !is_loaded && is_required) {
             fault = "is missing, and that year is too recent to be retired";
-        } else if (year >= first_year && is_loaded && is_recorded) {
+        } else if (year >= first_year && year < LAST_CENTURY_FROM && is_loaded && is_recorded) {
             fault = "is not among those that the ledger records";
         }
         if (fault == NULL) continue;

@@ -273,12 +273,12 @@ class FirstFingerprint(Case):
         self.write_keys(keys[:40])
         self.town.start_keys()
         self.town.start_gateway(says=b"key for 2040 is missing")
-        self.write_keys(keys[18:])
+        self.write_keys(keys[18:90])  # The last lines were retired as the years 1990 to 1999.
         self.expect_ready()
         self.town.stop("gateway")
         self.write_keys(keys)  # Another gateway may still have the retired keys.
         self.town.start_gateway()
-        self.assertEqual([entry["name"] for entry in self.fingerprint_entries()], [fingerprint_of(keys[18:])])
+        self.assertEqual([entry["name"] for entry in self.fingerprint_entries()], [fingerprint_of(keys[18:90])])
 
     def test_a_gateway_of_one_territory_records_the_keys_as_soon_as_it_has_its_role(self):
         self.prepare_town()
