@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-foreach(part bench demo prometheus ci)
+foreach(part bench demo prometheus ci setup)
     add_subdirectory(${part})
 endforeach()
 

@@ -1,0 +1,58 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Raises one alert for a problem that lasts, however long it lasts and however its cause changes."""
+import socket
+import time
+
+from kezek_setup.base import paths, system
+from kezek_setup.base.state import State
+from kezek_setup.base.system import Failure, say
+from kezek_setup.parts import mail
+
+GRACE_S = 15 * 60
+"""A reboot or an upgrade is shorter than this."""
+
+
+def mail_server(state: State) -> mail.MailServer | None:
+    settings = state.alert_settings
+    if "mail_server" in settings:
+        return mail.MailServer(settings["mail_server"], settings["mail_from"])
+    return mail.MailServer.of_notifier()
+
+
+def settings_for_backup(state: State) -> dict[str, str]:
+    """Returns how the backup machine may send alerts. It gets no password, because it stores no secret in clear."""
+    server = mail_server(state)
+    if server is None or server.login or server.is_local or "email" not in state.alert_settings:
+        return {}
+    return {"email": state.alert_settings["email"], "mail_server": server.url, "mail_from": server.sender}
+
+
+def deliver(state: State, problem: str) -> bool:
+    """Sends an e-mail if an address and a server are configured, and otherwise runs the operator's script."""
+    text = (f"Kezek's backup has not advanced for {GRACE_S // 60} minutes.\n\n{problem}\n\nRun `sudo kezek-setup "
+            f"check` on {socket.gethostname()} and on the backup machine. This alert is not repeated.\n")
+    try:
+        server = mail_server(state)
+        if server is not None and "email" in state.alert_settings:
+            server.send(state.alert_settings["email"], "Kezek: the backup does not advance", text)
+        else:
+            system.run(paths.ALERT_SCRIPT, "kezek-backup", text)
+    except (Failure, OSError) as error:
+        say(f"the alert was not delivered, and will be retried: {error}")
+        return False
+    return True
+
+
+def update(state: State, problems: dict[str, str]) -> None:
+    """PROBLEMS has an entry for each backup that is failing now. Any other one has recovered."""
+    for name in state.failing_since.keys() - problems.keys():
+        say(f"the backup advances again ({name})")
+    for name in problems.keys() - state.failing_since.keys():
+        say(problems[name])
+    now = time.time()
+    state.failing_since = {name: min(now, state.failing_since.get(name, now)) for name in problems}
+    state.alerted = [name for name in state.alerted if name in problems]
+    for name, problem in problems.items():
+        if name not in state.alerted and now - state.failing_since[name] >= GRACE_S and deliver(state, problem):
+            state.alerted.append(name)
+    state.save()

@@ -1,0 +1,76 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The backup machine's side: the daily archives in /var/lib/kezek-backup/secrets, and the health of its mirror."""
+import datetime
+import time
+from pathlib import Path
+
+from kezek_setup.base import files, paths, system
+from kezek_setup.base.system import Failure
+from kezek_setup.parts import cluster
+from kezek_setup.transfer import client, ticket
+
+UNIT = USER = "kezek-backup"
+VERIFY_UNIT = "kezek-verify"
+DAYS_KEPT = 7
+CATCH_UP_TIMEOUT_S = 10
+
+
+def archives(directory: Path) -> list[Path]:
+    """Returns the archives from the oldest to the newest. Each is named after the last day on which it was current."""
+    return sorted(directory.glob("[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9].age"))
+
+
+def today() -> datetime.date:
+    return datetime.datetime.now(datetime.timezone.utc).date()
+
+
+def fetch(first_machine: client.Client, parcel: ticket.Parcel) -> None:
+    """Makes today's archive the one that PARCEL describes."""
+    if paths.BACKUP_ARCHIVES.is_symlink():
+        raise Failure(f"{paths.BACKUP_ARCHIVES} must be a directory, not a symbolic link")
+    files.make_directory(paths.BACKUP_ARCHIVES)
+    path = paths.BACKUP_ARCHIVES / f"{today()}.age"
+    if not path.exists() or client.describe_attachment(path) != parcel["attachment"]:
+        first_machine.fetch_attachment(parcel, path)
+    # An archive from a time when the clock was ahead would count as the newest.
+    for misdated in archives(paths.BACKUP_ARCHIVES):
+        if misdated.stem > path.stem:
+            misdated.unlink()
+
+
+def prune(keep_newest: bool) -> None:
+    """Deletes old archives, and with them the addresses and keys that have since been erased."""
+    stored = archives(paths.BACKUP_ARCHIVES)
+    for path in stored[:-1] if keep_newest else stored:
+        if path.stem <= str(today() - datetime.timedelta(days=DAYS_KEPT)):
+            path.unlink()
+
+
+def mirror_problem() -> str:
+    """Returns why the mirror is not a verified copy of the cluster's whole ledger, or an empty string if it is."""
+    if not system.is_active(UNIT):
+        return f"{UNIT} is not running:{system.service_log(UNIT)}"
+    if system.attempt("systemctl", "is-failed", "--quiet", VERIFY_UNIT).returncode == 0:
+        return (f"the nightly verification failed; `sudo systemctl start {VERIFY_UNIT}` repeats it:"
+                f"{system.service_log(VERIFY_UNIT)}")
+    try:
+        with cluster.connect(cluster.Key.read(paths.BACKUP_KEY)) as nodes:
+            index = str(nodes.latest_index())
+    except (Failure, OSError) as error:
+        return str(error)
+    if not system.wait_until(lambda: has_entry(index), CATCH_UP_TIMEOUT_S):
+        return f"the copy of the ledger does not have entry {index} yet:{system.service_log(UNIT)}"
+    return ""
+
+
+def has_entry(index: str) -> bool:
+    return system.attempt("kezek-audit", "export", "--data", paths.BACKUP_LEDGER, "--from", index, "--to", index,
+                          user=USER).returncode == 0
+
+
+def describe_age(since: float) -> str:
+    seconds = max(0, int(time.time() - since))
+    for size, unit in ((86400, "days"), (3600, "hours"), (60, "minutes")):
+        if seconds >= 2 * size:
+            return f"{seconds // size} {unit} ago"
+    return f"{seconds} s ago"

@@ -1,0 +1,76 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Puts the files of an archive back. Data and configuration that are already on this machine are kept."""
+from pathlib import Path
+
+from kezek_setup.backup import archive
+from kezek_setup.base import files, network, paths, system
+from kezek_setup.base.state import State
+from kezek_setup.base.system import say
+from kezek_setup.parts import portal, web
+
+NOT_COPIED = (archive.DESCRIPTION, archive.CERTIFICATE, archive.CERTIFICATE_KEY, paths.NODE_CONFIG, paths.CLUSTER_FILE,
+              paths.NGINX_SITE)
+"""These describe the lost machine, so the restore writes its own."""
+STATE_DIRECTORIES = {paths.PSEUDONYM_KEYS.parent: portal.PSEUDONYMS, paths.NOTIFIER_KEY.parent: portal.NOTIFIER}
+
+
+def service_of(path: Path) -> str | None:
+    return next((user for directory, user in STATE_DIRECTORIES.items() if path.is_relative_to(directory)), None)
+
+
+def for_this_machine(configuration: bytes) -> bytes:
+    """Removes the lost machine's addresses from the configuration of the gateway or the notifier."""
+    text = configuration.decode(errors="replace")
+    changes: dict[str, str | None] = {"endpoints": None, "cluster-file": str(paths.CLUSTER_FILE)}
+    if not network.is_loopback(network.host_of(files.parse_options(text).get("listen", portal.LISTEN))):
+        changes["listen"] = portal.LISTEN
+    return files.change_options(text, changes).encode()
+
+
+def known_owner(owner: str) -> str | None:
+    try:
+        files.owner_ids(owner)
+    except KeyError:
+        return None
+    return owner
+
+
+def put_back(state: State, stored: archive.Archive, written: dict[str, list[str]]) -> None:
+    """WRITTEN is the lost machine's record, so a file that the operator had edited still counts as edited."""
+    for directory, user in STATE_DIRECTORIES.items():
+        files.make_directory(directory, owner=user)
+    for path, file in stored.items():
+        is_configuration = path in (paths.GATEWAY_CONFIG, paths.NOTIFIER_CONFIG)
+        content = for_this_machine(file.content) if is_configuration else file.content
+        service = service_of(path)
+        if path in NOT_COPIED or (path.exists() and path.read_bytes() == content):
+            continue
+        if service is not None and not path.exists():
+            files.make_directory(path.parent, owner=service)
+            files.write(path, content, owner=service)
+        elif service is None and state.may_replace(path):
+            state.written[str(path)] = state.written.get(str(path), []) + written.get(str(path), [])
+            state.save()
+            files.write(path, content, file.mode, known_owner(file.owner))
+        elif path == paths.ALERT_SCRIPT and system.is_package_default("kezek", path):
+            files.write(path, content, file.mode)
+        else:
+            say(f"Keeping {path}, although the backup's copy differs. To use that copy, move the file aside and "
+                "restore again.")
+
+
+def put_back_certificate(state: State, stored: archive.Archive, domain: str) -> web.Site | None:
+    """Returns a site with the archive's certificate, which works before the domain leads to this machine."""
+    if archive.CERTIFICATE not in stored:
+        return None
+    web.install_certificate_copy(state, stored[archive.CERTIFICATE].content.decode(),
+                                 stored[archive.CERTIFICATE_KEY].content.decode())
+    return web.Site(domain, paths.CERTIFICATE_COPY, paths.CERTIFICATE_KEY_COPY)
+
+
+def from_loose_files(pseudonym_keys: Path | None, addresses: Path | None) -> archive.Archive:
+    """Builds an archive from the copies that the operator of a town without kezek-setup has kept."""
+    stored = {} if pseudonym_keys is None else {paths.PSEUDONYM_KEYS: archive.File(pseudonym_keys.read_bytes())}
+    for path in sorted(addresses.iterdir()) if addresses is not None else []:
+        stored[paths.ADDRESSES / path.name] = archive.File(path.read_bytes())
+    return stored

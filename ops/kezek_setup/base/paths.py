@@ -1,0 +1,43 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The files and directories of an installed Kezek."""
+from pathlib import Path
+
+CONFIG = Path("/etc/kezek")
+NODE_CONFIG = CONFIG / "kezekd.conf"
+GATEWAY_CONFIG = CONFIG / "gateway.conf"
+NOTIFIER_CONFIG = CONFIG / "messages.conf"
+CLUSTER_FILE = CONFIG / "cluster.kezek"
+MAIL_LOGIN = CONFIG / "mail-login"
+ALERT_SCRIPT = CONFIG / "tell"
+
+NODE_DATA = Path("/var/lib/kezek")
+GATEWAY_KEY = Path("/var/lib/kezek-gateway/key")
+NOTIFIER_KEY = Path("/var/lib/kezek-messages/key")
+ADDRESSES = Path("/var/lib/kezek-messages/addresses")
+PSEUDONYM_KEYS = Path("/var/lib/kezek-pseudonyms/keys")
+
+BACKUP = Path("/var/lib/kezek-backup")
+BACKUP_KEY = BACKUP / "key"
+BACKUP_LEDGER = BACKUP / "ledger"
+BACKUP_ARCHIVES = BACKUP / "secrets"
+
+SETUP = Path("/var/lib/kezek-setup")
+STATE = SETUP / "state.json"
+LOCK = SETUP / "lock"
+MACHINE_KEY = SETUP / "key"
+HISTORY = SETUP / "history.json"
+ACCEPTED_INVITATION = SETUP / "invitation.json"
+DOWNLOADED_BACKUP = SETUP / "restore"
+ROOT_KEY = Path("/root/.config/kezek/key")
+
+MAILBOXES = Path("/var/lib/kezek-transfer")
+
+NGINX_CONFIG = Path("/etc/nginx/nginx.conf")
+NGINX_LIMITS = Path("/etc/nginx/modules-enabled/90-kezek.conf")
+NGINX_SITE = Path("/etc/nginx/sites-enabled/kezek.conf")
+NGINX_TEMPLATE = Path(__file__).resolve().parents[2] / "nginx/kezek.conf"
+CERTIFICATE_COPY = Path("/etc/ssl/kezek/certificate.pem")
+CERTIFICATE_KEY_COPY = Path("/etc/ssl/kezek/key.pem")
+CERTBOT = Path("/etc/letsencrypt")
+
+MANUAL = Path("/usr/share/doc/kezek/docs/operating")

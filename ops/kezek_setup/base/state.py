@@ -1,0 +1,120 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The record of what kezek-setup has done on this machine, in /var/lib/kezek-setup/state.json.
+
+Invariants:
+1. A step is recorded before it is taken, so a command that was interrupted recognizes its own work.
+2. A configuration file is replaced only if it still has the content that kezek-setup gave it.
+"""
+import contextlib
+import dataclasses
+import fcntl
+import hashlib
+import json
+import secrets
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from kezek_setup.base import files, paths
+from kezek_setup.base.system import Failure, say
+
+VERSION = 1
+
+
+@dataclass
+class Guest:
+    """A machine or browser that this machine has invited."""
+
+    kind: str  # node, gateway, backup, restore or administrator
+    key_hash: str = ""  # The key that it keeps.
+    temporary_key_hash: str = ""  # A key that is revoked when the invitation ends.
+    invitation: str = ""  # The invitation's mailbox.
+    expires: float = 0  # When the invitation ends, or 0 once the guest has joined.
+    link_secret: str = ""  # Opens the mailbox from which a gateway or a backup keeps fetching.
+    node_id: int = 0
+    machine_id: str = ""
+    address: str = ""
+    content_digest: str = ""  # Of the files in the archive that is in a backup's mailbox.
+
+
+@dataclass
+class State:
+    version: int = VERSION
+    machine_id: str = field(default_factory=lambda: secrets.token_hex(16))
+    written: dict[str, list[str]] = field(default_factory=dict)  # For each file, the digests of its latest contents.
+    cluster_ids: list[str] = field(default_factory=list)  # The clusters for which this machine was configured.
+    answers: dict[str, str] = field(default_factory=dict)  # The options of `town`.
+    unfinished: dict[str, str] = field(default_factory=dict)  # The progress of a restore.
+    recovery: dict[str, str] = field(default_factory=dict)  # The recovery file's path, recipient and key_hash.
+    has_administrator_browser: bool = False
+    guests: list[Guest] = field(default_factory=list)
+    link: dict[str, str] = field(default_factory=dict)  # How this gateway or backup reaches the first machine.
+    alert_settings: dict[str, str] = field(default_factory=dict)
+    failing_since: dict[str, float] = field(default_factory=dict)
+    alerted: list[str] = field(default_factory=list)
+
+    @staticmethod
+    def load() -> "State":
+        if not paths.STATE.exists():
+            return State()
+        try:
+            stored = json.loads(paths.STATE.read_bytes())
+            if stored["version"] > VERSION:
+                raise Failure(f"a newer version of kezek-setup wrote {paths.STATE}; install that version again")
+            stored["guests"] = [Guest(**guest) for guest in stored["guests"]]
+            return State(**stored)
+        except (ValueError, TypeError, KeyError) as error:
+            raise Failure(f"{paths.STATE} is corrupted ({error}). Move it aside: the town keeps running, and is then "
+                          "treated like one that was set up by hand") from error
+
+    def save(self) -> None:
+        files.write(paths.STATE, json.dumps(dataclasses.asdict(self), indent=1).encode())
+
+    def is_foreign(self, path: Path) -> bool:
+        """Returns true if the file exists, and kezek-setup has never written it."""
+        return (path.exists() or path.is_symlink()) and str(path) not in self.written
+
+    def may_replace(self, path: Path) -> bool:
+        return not self.is_foreign(path) and (not path.exists() or digest(path.read_bytes()) in self.written[str(path)])
+
+    def refuse_foreign(self, *candidates: Path) -> None:
+        foreign = [str(path) for path in candidates if self.is_foreign(path)]
+        if foreign:
+            raise Failure(f"this machine already has {', '.join(foreign)}, which kezek-setup did not write and will "
+                          "not overwrite. If that configuration is no longer in use, move it aside and run this "
+                          "command again. If it belongs to a running town, use `sudo kezek-setup check`")
+
+    def write_configuration(self, path: Path, content: bytes, mode: int = 0o644, owner: str | None = None) -> bool:
+        """Writes a file unless somebody else wrote or edited it. Returns true if the file changed."""
+        is_replaceable = self.may_replace(path)
+        is_new_content = self.written.get(str(path), [])[-1:] != [digest(content)]
+        if is_replaceable:
+            current = [digest(path.read_bytes())] if path.exists() else []
+            self.written[str(path)] = current + [digest(content)]
+            self.save()
+            return files.write(path, content, mode, owner)
+        if is_new_content and path.read_bytes() != content:
+            proposal = paths.SETUP / f"{path.name}.proposed"
+            files.write(proposal, content)
+            say(f"Keeping {path}, because you have edited it. Compare it with {proposal}, and copy what you need.")
+            if str(path) in self.written:
+                self.written[str(path)] = [digest(content)]
+                self.save()
+        return False
+
+
+def digest(content: bytes) -> str:
+    return hashlib.sha256(content).hexdigest()
+
+
+@contextlib.contextmanager
+def locked() -> Iterator[State]:
+    """Yields the state, after waiting for any other kezek-setup on this machine."""
+    files.make_directory(paths.SETUP)
+    with paths.LOCK.open("w") as lock:
+        try:
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            say("Waiting for another kezek-setup on this machine")
+            fcntl.flock(lock, fcntl.LOCK_EX)
+        yield State.load()

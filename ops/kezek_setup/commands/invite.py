@@ -1,0 +1,171 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`kezek-setup invite`: prints the line to type on another machine, or the link to open in a browser."""
+import argparse
+import shlex
+import shutil
+import tarfile
+import tempfile
+from pathlib import Path
+
+from kezek_setup.backup import links, store
+from kezek_setup.base import files, network, paths, system
+from kezek_setup.base.state import State, locked
+from kezek_setup.base.system import Failure, say
+from kezek_setup.commands import questions
+from kezek_setup.parts import cluster, guests, history, recovery, web
+from kezek_setup.transfer import client, mailbox, ticket
+
+SUMMARY = "Invite another machine, or an administrator's browser."
+USAGE = "node|gateway|backup|administrator|restore [OPTIONS]"
+DESCRIPTION = """\
+On the town's first machine, `node`, `gateway` and `backup` print the line to type on the new
+machine, and `administrator` prints a link for a browser. On the backup machine, `restore` prints
+the line that rebuilds the town on a new machine. A line works once, for an hour."""
+
+
+def add_options(parser: argparse.ArgumentParser) -> None:
+    add = parser.add_argument
+    add("kind", choices=("node", "gateway", "backup", "administrator", "restore"), help=argparse.SUPPRESS)
+    add("--replaces", metavar="ID", type=int, help="For a node: the ID of the lost node that it replaces.")
+    add("--email", metavar="ADDRESS", help="For a backup: your own address, for alerts.")
+    add("--address", metavar="HOST", help="Address at which the other machine reaches this one (default: detected).")
+    add("--key", metavar="FILE", type=Path,
+        help="For a town that was set up by hand: an administrator's key (default: ~/.config/kezek/key).")
+
+
+def authorize_machine(state: State, given: Path | None) -> cluster.Key:
+    """Returns this machine's administrator key. In a town that was set up by hand, the operator's key grants it."""
+    if paths.MACHINE_KEY.exists():
+        key = cluster.Key.read(paths.MACHINE_KEY)
+        with cluster.connect(key) as own:
+            if own.is_administered_by(key):
+                own.grant(key.hash, "operator")
+                return key
+    cluster.local_target()
+    path = given or cluster.personal_key_path()
+    if given is None and not path.exists():
+        raise Failure("this machine has no administrator's key. Run this command on the town's first machine, or give "
+                      "such a key with --key FILE")
+    personal = cluster.Key.read(path)
+    with cluster.connect(personal) as administrator:
+        if not administrator.is_administered_by(personal):
+            raise Failure(f"{path} is not the key of an administrator of all territories. Run this command on the "
+                          "town's first machine, or give such a key with --key FILE")
+        key = cluster.ensure_key(paths.MACHINE_KEY)
+        administrator.grant(key.hash, "administrator", "operator")
+        if not paths.CLUSTER_FILE.exists():
+            cluster.install_cluster_file(state, administrator.run("cluster", "describe"))
+    cluster.offer_key_to_root()
+    say(f"This machine now has its own administrator's key, {paths.MACHINE_KEY}, which only root can read.\n"
+        "It grants the rights of invited machines, and revokes those of expired invitations.")
+    return key
+
+
+def reachable_address(given: str | None) -> str:
+    """GIVEN may be a router's public address, so it need not be one of this machine's."""
+    if given is None:
+        host = network.host_of(files.read_options(paths.NODE_CONFIG).get("client", ""))
+        return host.lower() if host and not network.is_loopback(host) else network.own_address(None)
+    if not ticket.PATTERN.fullmatch(f"{network.endpoint(given.lower(), mailbox.PORT)}/{'a' * 80}"):
+        raise questions.Invalid(f'--address must be an IP address or a host name without a port, not "{given}"')
+    return given.lower()
+
+
+def node_parcel(state: State, administrator: cluster.Cluster, replaces: int | None) -> ticket.Parcel:
+    members = {row["id"]: row for row in administrator.rows("member", "list")}
+    if replaces is not None and (replaces not in members or members[replaces]["connected"]):
+        raise Failure(f"node {replaces} is {'connected, so it is not lost' if replaces in members else 'not a member'}"
+                      f"; `{cluster.typed_command()} member list` shows the nodes")
+    highest = max(history.scan(administrator).highest_node_id, *members, *(guest.node_id for guest in state.guests))
+    return {"node_id": highest + 1, "replaces": replaces or 0}
+
+
+def invite_machine(state: State, administrator: cluster.Cluster, kind: str, address: str,
+                   replaces: int | None = None) -> ticket.Ticket:
+    if kind != "node" and (not paths.GATEWAY_CONFIG.exists() or state.link):
+        raise Failure(f"run `sudo kezek-setup invite {kind}` on the machine of the town's first gateway, because that "
+                      "machine has the pseudonym keys")
+    local = [row["client"] for row in administrator.rows("member", "list")
+             if network.is_loopback(network.host_of(row["client"]))]
+    if local:
+        raise Failure(f"other machines cannot reach the node at {local[0]}. Give it a network address first: "
+                      f"{paths.MANUAL}/membership.md")
+    parcel = node_parcel(state, administrator, replaces) if kind == "node" else {}
+    if kind == "backup":
+        recovery.ensure(state, administrator, web.Site.installed().domain)
+    guest, secret = guests.announce(state, kind)
+    guest.node_id = parcel.get("node_id", 0)
+    if guest.link_secret:
+        links.offer(state, guest)
+    parcel |= guests.grant_keys(state, administrator, guest)
+    parcel["cluster_file"] = administrator.run("cluster", "describe")
+    return guests.deposit(state, guest, secret, address, parcel)
+
+
+def pack_backup(attachment: Path) -> None:
+    """Writes a tar file with a snapshot of the mirror and the archives, in the layout of /var/lib/kezek-backup."""
+    was_active = system.is_active(store.UNIT)
+    for leftover in paths.SETUP.glob("snapshot-*"):
+        shutil.rmtree(leftover)
+    with tempfile.TemporaryDirectory(prefix="snapshot-", dir=paths.SETUP) as directory:
+        snapshot = Path(directory, paths.BACKUP_LEDGER.name)
+        system.run("systemctl", "stop", store.UNIT)
+        try:
+            system.run("kezek", "snapshot", "save", snapshot, "--data", paths.BACKUP_LEDGER)
+        finally:
+            if was_active:
+                system.run("systemctl", "start", "--no-block", store.UNIT)
+        with files.replacing(attachment, 0o640, mailbox.OWNER) as file, tarfile.open(fileobj=file, mode="w") as tar:
+            tar.add(snapshot, snapshot.name)
+            for path in store.archives(paths.BACKUP_ARCHIVES):
+                tar.add(path, path.relative_to(paths.BACKUP))
+
+
+def invite_restore(state: State, address: str) -> ticket.Ticket:
+    if not paths.BACKUP_LEDGER.exists():
+        raise Failure(f"this machine has no backup in {paths.BACKUP}; run this command on the backup machine")
+    with cluster.connect(cluster.Key.read(paths.BACKUP_KEY)) as nodes:
+        responding = [row["endpoint"] for row in nodes.responding_nodes()]
+    guest, secret = guests.announce(state, "restore")
+    state.save()
+    attachment = mailbox.directory_of(secret) / "attachment"
+    say("Copying the backup")
+    pack_backup(attachment)
+    return guests.deposit(state, guest, secret, address, {
+        "cluster_file": paths.CLUSTER_FILE.read_text(), "attachment": client.describe_attachment(attachment),
+        "responding_nodes": responding})
+
+
+def print_invitation(kind: str, invitation: ticket.Ticket) -> None:
+    place = {"restore": "the new machine, with the recovery file at hand"}.get(kind, f"the machine of the {kind}")
+    say(f"\nInstall the package on {place}, and type this line there.\n"
+        f"It works once, for an hour. Until then, keep it as secret as a password.\n\n"
+        f"  sudo kezek-setup {'restore' if kind == 'restore' else 'join'} {shlex.quote(str(invitation))}\n")
+    ports = {"node": "7005, and all nodes must reach each other on 7001 and 7002", "restore": "7005"}
+    say(f"That machine must reach this one on port {ports.get(kind, '7005, and every node on 7001')}.")
+
+
+def run(arguments: argparse.Namespace) -> int:
+    if arguments.replaces is not None and arguments.kind != "node":
+        raise questions.Invalid("--replaces applies only to `invite node`")
+    email = questions.given(arguments, {}).get("email")
+    with locked() as state:
+        if arguments.kind == "restore":
+            print_invitation("restore", invite_restore(state, reachable_address(arguments.address)))
+            return 0
+        with cluster.connect(authorize_machine(state, arguments.key)) as administrator:
+            guests.settle(state)
+            if email is not None:
+                state.answers.pop("email", None)
+                state.alert_settings = {} if email == questions.NONE else {"email": email}
+            if arguments.kind == "administrator":
+                domain = web.Site.installed().domain
+                if not domain:
+                    raise Failure("this machine does not serve the portal; run this command on the gateway's machine")
+                guests.invite_browser(state, administrator, domain)
+                return 0
+            print_invitation(arguments.kind, invite_machine(state, administrator, arguments.kind,
+                                                            reachable_address(arguments.address), arguments.replaces))
+            if arguments.kind == "backup":
+                recovery.advise(state)
+    return 0

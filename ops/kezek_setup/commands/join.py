@@ -1,0 +1,118 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`kezek-setup join`: makes this machine a voter, a further gateway or the backup of a town."""
+import argparse
+from pathlib import Path
+
+from kezek_setup.backup import links, store
+from kezek_setup.base import files, network, paths, system
+from kezek_setup.base.state import State, locked
+from kezek_setup.base.system import Failure, say
+from kezek_setup.parts import cluster, further_gateway, node, portal
+from kezek_setup.transfer import client, ticket
+
+SUMMARY = "Join a town as a node, a further gateway or the backup."
+USAGE = "INVITATION [--address HOST]"
+DESCRIPTION = """\
+`sudo kezek-setup invite` on the town's first machine prints this command with its invitation.
+After an interruption, run the same command again."""
+
+
+def add_options(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument("invitation", nargs="+", help=argparse.SUPPRESS)
+    parser.add_argument("--address", metavar="HOST",
+                        help="For a node: address at which other machines reach this one (default: detected).")
+
+
+def install_key(state: State, path: Path, parcel: ticket.Parcel, owner: str | None = None) -> None:
+    """Installs the invitation's key. A key that somebody else put there stays for as long as the cluster accepts it."""
+    if path.exists() and not state.may_replace(path):
+        with cluster.connect(cluster.Key.read(path)) as existing:
+            if not existing.refuses_key():
+                return
+        path.rename(path.with_name(f"{path.name}.revoked"))
+    files.make_directory(path.parent, owner=owner)
+    state.write_configuration(path, cluster.Key(bytes.fromhex(parcel["key"])).pem, 0o600, owner)
+
+
+def join_as_node(state: State, parcel: ticket.Parcel, given_address: str | None) -> str:
+    cluster_id = cluster.id_in(parcel["cluster_file"])
+    if not node.is_configured_as(parcel["node_id"], cluster_id):
+        node.require_room(state)
+        node.configure(state, parcel["node_id"], cluster_id,
+                       network.own_address(given_address or parcel["local_address"]), is_joining=True)
+    cluster.install_cluster_file(state, parcel["cluster_file"])
+    install_key(state, paths.MACHINE_KEY, parcel)
+    cluster.offer_key_to_root()
+    say(f"Starting node {parcel['node_id']}, and copying the ledger")
+    with cluster.connect(cluster.Key(bytes.fromhex(parcel["operator_key"]))) as operator:
+        node.join(operator, parcel["replaces"])
+        node.start()
+        voter_count = sum(row["role"] == "voter" for row in operator.rows("member", "list"))
+    return f"This machine is now node {parcel['node_id']}. The cluster has {node.describe_tolerance(voter_count)}."
+
+
+def link_to_first_machine(state: State, invitation: ticket.Ticket, parcel: ticket.Parcel) -> None:
+    has_other_part = paths.PSEUDONYM_KEYS.exists() if parcel["kind"] == "backup" else system.is_enabled(store.UNIT)
+    if parcel["issuer"] == state.machine_id or has_other_part:
+        paths.ACCEPTED_INVITATION.unlink()
+        reason = ("this is the town's first machine" if parcel["issuer"] == state.machine_id else
+                  "a backup and a gateway cannot share a machine, because a stolen backup must reveal no child")
+        raise Failure(f"{reason}. Run `sudo kezek-setup invite {parcel['kind']}` again, and type the line that it "
+                      "prints on another machine")
+    state.link = {"kind": parcel["kind"], "address": invitation.address, "secret": parcel["link_secret"],
+                  "certificate_digest": invitation.certificate_digest.hex()}
+
+
+def join_as_gateway(state: State, parcel: ticket.Parcel) -> str:
+    first_machine, shared = network.host_of(state.link["address"]), links.fetch_parcel(state)
+    if shared["problem"]:
+        raise Failure(f"the first machine cannot provide its files: {shared['problem']}")
+    further_gateway.require_room(state, shared)
+    cluster.install_cluster_file(state, parcel["cluster_file"])
+    install_key(state, paths.GATEWAY_KEY, parcel, portal.GATEWAY)
+    say("Starting the gateway, and copying the ledger")
+    further_gateway.apply(state, shared, first_machine, is_joining=True)
+    links.exchange(state)
+    advice = "to your proxy, on port 8081" if shared["proxy"] else "to that name's DNS record"
+    return f"This machine now serves {shared['domain']} too. To send families to it, add its address {advice}."
+
+
+def join_as_backup(state: State, parcel: ticket.Parcel) -> str:
+    cluster.install_cluster_file(state, parcel["cluster_file"])
+    install_key(state, paths.BACKUP_KEY, parcel, store.USER)
+    say("Copying the ledger and the encrypted secrets")
+    state.save()
+    system.attempt("systemctl", "reset-failed", store.VERIFY_UNIT)
+    system.start_service(store.UNIT, restart=True)
+
+    def ledger_size() -> int:
+        return sum(path.stat().st_blocks for path in paths.BACKUP_LEDGER.glob("ledger/data.mdb"))
+
+    size = -1
+    while problem := links.exchange(state):
+        if ledger_size() == size:
+            raise Failure(f"{problem}\nThis machine must reach every node on port {node.CLIENT_PORT}. Correct the "
+                          "cause, and run this command again")
+        size = ledger_size()
+    return ("This machine is now the town's backup. It receives each entry at once, and the encrypted secrets each "
+            "minute.\nDo not keep the recovery file here.")
+
+
+def run(arguments: argparse.Namespace) -> int:
+    invitation = ticket.Ticket.parse("".join(arguments.invitation))
+    with locked() as state:
+        state.save()  # The invitation is bound to this machine's ID.
+        issuer = client.Client(invitation, state.machine_id)
+        parcel = issuer.accept_invitation()
+        if parcel["kind"] == "restore":
+            raise Failure("this invitation is for a restore; use `sudo kezek-setup restore INVITATION`")
+        cluster.refuse_other_cluster(state, cluster.id_in(parcel["cluster_file"]))
+        if parcel["kind"] == "node":
+            outcome = join_as_node(state, parcel, arguments.address)
+        else:
+            link_to_first_machine(state, invitation, parcel)
+            outcome = join_as_gateway(state, parcel) if parcel["kind"] == "gateway" else join_as_backup(state, parcel)
+        issuer.report()
+        paths.ACCEPTED_INVITATION.unlink()
+        say(f"\n{outcome}")
+    return 0

@@ -1,0 +1,189 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Reads and changes the cluster with the `kezek` command."""
+import contextlib
+import hashlib
+import json
+import tempfile
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from cryptography.hazmat.primitives import serialization
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+
+from kezek_setup.base import files, paths, system
+from kezek_setup.base.state import State
+from kezek_setup.base.system import Failure
+
+EXIT_NOT_FOUND, EXIT_NOT_ALLOWED = 4, 6
+
+Row = dict[str, Any]
+
+
+@dataclass(frozen=True)
+class Key:
+    """An Ed25519 key, as `kezek` uses it."""
+
+    seed: bytes
+
+    @staticmethod
+    def generate() -> "Key":
+        return Key.of(Ed25519PrivateKey.generate())
+
+    @staticmethod
+    def of(key: Ed25519PrivateKey) -> "Key":
+        return Key(key.private_bytes(serialization.Encoding.Raw, serialization.PrivateFormat.Raw,
+                                     serialization.NoEncryption()))
+
+    @staticmethod
+    def read(path: Path) -> "Key":
+        try:
+            key = serialization.load_pem_private_key(path.read_bytes(), None)
+        except (ValueError, TypeError):
+            key = None
+        if not isinstance(key, Ed25519PrivateKey):
+            raise Failure(f"{path} is not a key file of `kezek`")
+        return Key.of(key)
+
+    @property
+    def pem(self) -> bytes:
+        return Ed25519PrivateKey.from_private_bytes(self.seed).private_bytes(
+            serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
+
+    @property
+    def hash(self) -> str:
+        return hashlib.sha256(Ed25519PrivateKey.from_private_bytes(self.seed).public_key().public_bytes(
+            serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo)).hexdigest()
+
+
+def ensure_key(path: Path, owner: str | None = None) -> Key:
+    """Returns the key in a file, after generating it if the file does not exist."""
+    if not path.exists():
+        files.make_directory(path.parent, owner=owner)
+        files.write(path, Key.generate().pem, owner=owner)
+    return Key.read(path)
+
+
+class Cluster:
+    """Runs `kezek` with one key."""
+
+    def __init__(self, options: list[str | Path]) -> None:
+        self.command: list[str | Path] = ["kezek", *options]
+
+    def run(self, *words: str, allowed: Collection[int] = (0,)) -> str:
+        result = system.attempt(*self.command, *words)
+        if result.returncode not in allowed:
+            raise Failure(f"`kezek {' '.join(words[:2])}` failed:{system.complaint(result)}")
+        return result.stdout.decode()
+
+    def rows(self, *words: str) -> list[Row]:
+        rows: list[Row] = json.loads(self.run(*words, "-o", "json"))
+        return rows
+
+    def rows_despite_failure(self, *words: str) -> list[Row]:
+        """Returns the rows of a command whose exit code reports the cluster's health."""
+        printed = json.loads(system.attempt(*self.command, *words, "-o", "json").stdout or b"[]")
+        return printed if isinstance(printed, list) else [printed]
+
+    def responding_nodes(self) -> list[Row]:
+        """Returns the status of each node that responds, with or without a quorum."""
+        return [row for row in self.rows_despite_failure("endpoint", "status") if row.get("commit_index") is not None]
+
+    def latest_index(self) -> int:
+        """Returns the index of the latest entry that any node knows to be committed."""
+        indexes: list[int] = [row["commit_index"] for row in self.responding_nodes()]
+        if not indexes:
+            raise Failure("no node of the cluster responds")
+        return max(indexes)
+
+    def refuses_key(self) -> bool:
+        return system.attempt(*self.command, "member", "list").returncode == EXIT_NOT_ALLOWED
+
+    def is_administered_by(self, key: Key) -> bool:
+        return not self.refuses_key() and is_administrator(self.rows("actor", "list"), key.hash)
+
+    def grant(self, key_hash: str, *roles: str) -> None:
+        for role in roles:
+            self.run("actor", "add", "--role", role, "--key-hash", key_hash)
+
+    def revoke(self, key_hash: str) -> None:
+        self.run("actor", "revoke", key_hash, allowed=(0, EXIT_NOT_FOUND))
+
+
+def is_administrator(actors: list[Row], key_hash: str) -> bool:
+    return any((actor["key_hash"], actor["role"], actor["territory"]) == (key_hash, "administrator", 0)
+               for actor in actors)
+
+
+@contextlib.contextmanager
+def connect(key: Key, cluster_file: str | None = None, endpoint: str | None = None) -> Iterator[Cluster]:
+    """Yields a client for the cluster in the text CLUSTER_FILE, at ENDPOINT, or else for this machine's cluster.
+
+    The client works on a copy of the key in a temporary directory. It therefore leaves no files of root's beside a
+    service's key, and remembers no cluster from before a restore.
+    """
+    with tempfile.TemporaryDirectory(prefix="kezek-setup-") as name:
+        directory = Path(name)
+        (directory / "key").touch(0o600)
+        (directory / "key").write_bytes(key.pem)
+        target: list[str | Path]
+        if cluster_file is not None:
+            (directory / "cluster").write_text(cluster_file)
+            target = ["--cluster-file", directory / "cluster"]
+        elif endpoint is not None:
+            target = ["--endpoints", endpoint]
+        else:
+            target = local_target()
+        yield Cluster(["--key", directory / "key", *target])
+
+
+def local_target() -> list[str | Path]:
+    gateway, node = files.read_options(paths.GATEWAY_CONFIG), files.read_options(paths.NODE_CONFIG)
+    if paths.CLUSTER_FILE.exists() or "cluster-file" in gateway:
+        return ["--cluster-file", paths.CLUSTER_FILE if paths.CLUSTER_FILE.exists() else gateway["cluster-file"]]
+    if "client" in node or "endpoints" in gateway:
+        return ["--endpoints", node.get("client") or gateway["endpoints"]]
+    raise Failure("this machine is not part of a town. Create one with `sudo kezek-setup town`, or run this command "
+                  "on one of the town's machines")
+
+
+def id_in(cluster_file: str) -> str:
+    try:
+        return str(json.loads(cluster_file)["cluster"])
+    except (ValueError, TypeError, KeyError):
+        return ""
+
+
+def refuse_other_cluster(state: State, cluster_id: str) -> None:
+    """Fails if somebody has configured this machine for another cluster by hand."""
+    if paths.CLUSTER_FILE.exists() and id_in(paths.CLUSTER_FILE.read_text()) not in (cluster_id, *state.cluster_ids):
+        raise Failure(f"{paths.CLUSTER_FILE} names another cluster, and kezek-setup did not write it. If that cluster "
+                      "no longer exists, for example after a restore, move the file aside and run this command again")
+
+
+def install_cluster_file(state: State, text: str) -> None:
+    """The state records this file by the cluster's ID, not by a digest, because `kezek` updates the list of nodes."""
+    refuse_other_cluster(state, id_in(text))
+    if id_in(text) not in state.cluster_ids:
+        state.cluster_ids.append(id_in(text))
+        state.save()
+    files.write(paths.CLUSTER_FILE, text.encode(), 0o644)
+
+
+def offer_key_to_root() -> None:
+    """Lets `sudo kezek` use the machine's key, unless root already has a key of its own."""
+    if not paths.ROOT_KEY.exists() and not paths.ROOT_KEY.is_symlink():
+        files.make_directory(paths.ROOT_KEY.parent)
+        paths.ROOT_KEY.symlink_to(paths.MACHINE_KEY)
+
+
+def typed_command() -> str:
+    """Returns how an operator runs `kezek` with this machine's key, for use in advice."""
+    if not paths.MACHINE_KEY.exists():
+        return "kezek"
+    return "sudo kezek" if paths.ROOT_KEY.resolve() == paths.MACHINE_KEY else f"sudo kezek --key {paths.MACHINE_KEY}"
+
+
+def personal_key_path() -> Path:
+    return Path(system.invoking_user().pw_dir) / ".config/kezek/key"

@@ -1,0 +1,54 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Keeps a further gateway's pseudonym keys, configuration, contacts and certificate equal to the first machine's."""
+import dataclasses
+from pathlib import Path
+
+from kezek_setup.base import files, network, paths, system
+from kezek_setup.base.state import State
+from kezek_setup.base.system import Failure
+from kezek_setup.parts import portal, web
+from kezek_setup.transfer.ticket import Parcel
+
+CONTACTS = paths.CONFIG / "contacts.json"
+
+
+def describe() -> Parcel:
+    """On the first machine, returns what a further gateway needs."""
+    site, options = web.Site.installed(), files.read_options(paths.GATEWAY_CONFIG)
+    if not site.proxy and (site.certificate is None or site.key is None):
+        raise Failure(f"{paths.NGINX_SITE} names no certificate, which a further gateway needs too. Finish this "
+                      f"machine's set-up, or add the gateway by hand: {paths.MANUAL}/gateway.md")
+    configuration = files.change_options(paths.GATEWAY_CONFIG.read_text(), {
+        "messages": None, "endpoints": None, "listen": portal.LISTEN, "cluster-file": str(paths.CLUSTER_FILE),
+        "key": str(paths.GATEWAY_KEY), "contacts": str(CONTACTS) if "contacts" in options else None})
+    return {"configuration": configuration, "pseudonym_keys": portal.trusted_pseudonym_keys().decode(),
+            "contacts": Path(options["contacts"]).read_bytes().hex() if "contacts" in options else "",
+            "domain": site.domain, "proxy": site.proxy,
+            "certificate": site.certificate.read_text() if site.certificate else "",
+            "certificate_key": site.key.read_text() if site.key else ""}
+
+
+def require_room(state: State, parcel: Parcel) -> None:
+    state.refuse_foreign(paths.GATEWAY_CONFIG, paths.PSEUDONYM_KEYS, paths.CERTIFICATE_COPY, paths.CERTIFICATE_KEY_COPY)
+    network.require_free_ports(portal.GATEWAY, portal.PORT)
+    web.require_room(state, bool(parcel["proxy"]))
+
+
+def apply(state: State, parcel: Parcel, first_machine: str, is_joining: bool = False) -> None:
+    """On a further gateway, installs what describe() returned, and reloads whatever has changed."""
+    files.make_directory(paths.PSEUDONYM_KEYS.parent, owner=portal.PSEUDONYMS)
+    state.written[str(paths.PSEUDONYM_KEYS)] = []  # This file is a replica, so local edits do not last.
+    state.save()
+    files.write(paths.PSEUDONYM_KEYS, parcel["pseudonym_keys"].encode(), owner=portal.PSEUDONYMS)
+    has_new_contacts = parcel["contacts"] and state.write_configuration(CONTACTS, bytes.fromhex(parcel["contacts"]))
+    if state.write_configuration(paths.GATEWAY_CONFIG, parcel["configuration"].encode()) or is_joining:
+        portal.start(restart=True)
+    elif has_new_contacts:
+        system.run("systemctl", "try-reload-or-restart", portal.GATEWAY)
+
+    site = (web.Site(parcel["domain"], proxy=parcel["proxy"]) if parcel["proxy"] else
+            web.Site(parcel["domain"], paths.CERTIFICATE_COPY, paths.CERTIFICATE_KEY_COPY))
+    has_new_certificate = not site.proxy and web.install_certificate_copy(state, parcel["certificate"],
+                                                                          parcel["certificate_key"])
+    if is_joining or has_new_certificate or (site != web.Site.installed() and state.may_replace(paths.NGINX_SITE)):
+        web.publish(state, dataclasses.replace(site, first_machine=first_machine))

@@ -1,0 +1,127 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Issues invitations, and ends them when they are used or expire.
+
+An invitation's key gets its role when the invitation is issued. The transfer server therefore needs no rights, and the
+invited machine finishes with ordinary commands. If the invitation expires, the role is revoked.
+"""
+import base64
+import time
+
+from kezek_setup.base import network, paths
+from kezek_setup.base.state import Guest, State
+from kezek_setup.base.system import say
+from kezek_setup.parts import cluster
+from kezek_setup.transfer import mailbox, ticket
+
+INVITATION_LIFETIME_S = 3600
+"""The time in which another machine must begin to use an invitation."""
+JOIN_TIME_S = 24 * 3600
+"""The further time in which it may finish, also after an interruption."""
+LINK_LIFETIME_S = 24 * 3600
+ROLES = {"node": "auditor", "gateway": "portal", "backup": "auditor"}
+
+
+def open_mailboxes(state: State) -> None:
+    names = {guest.invitation for guest in state.guests if guest.invitation}
+    mailbox.keep_only(names | {mailbox.name_of(bytes.fromhex(guest.link_secret))
+                               for guest in state.guests if guest.link_secret})
+
+
+def announce(state: State, kind: str) -> tuple[Guest, bytes]:
+    """Records a new invitation. Returns it with its secret, which is stored nowhere."""
+    secret = ticket.new_secret()
+    guest = Guest(kind, invitation=mailbox.name_of(secret), expires=time.time() + INVITATION_LIFETIME_S)
+    if kind in ("gateway", "backup"):
+        guest.link_secret = ticket.new_secret().hex()
+    state.guests.append(guest)
+    mailbox.certificate_digest()
+    return guest, secret
+
+
+def grant_keys(state: State, administrator: cluster.Cluster, guest: Guest) -> ticket.Parcel:
+    """Generates a machine's keys and gives them their roles. A node may change the membership until it has joined."""
+    key, operator = cluster.Key.generate(), cluster.Key.generate()
+    guest.key_hash, guest.temporary_key_hash = key.hash, operator.hash if guest.kind == "node" else ""
+    state.save()
+    administrator.grant(key.hash, ROLES[guest.kind])
+    if guest.kind != "node":
+        return {"key": key.seed.hex(), "link_secret": guest.link_secret}
+    administrator.grant(operator.hash, "operator")
+    return {"key": key.seed.hex(), "operator_key": operator.seed.hex()}
+
+
+def deposit(state: State, guest: Guest, secret: bytes, address: str, parcel: ticket.Parcel) -> ticket.Ticket:
+    """Puts an invitation's parcel into its mailbox, and returns the invitation."""
+    guest.expires = time.time() + INVITATION_LIFETIME_S
+    state.save()
+    mailbox.put(secret, {**parcel, "kind": guest.kind, "issuer": state.machine_id}, guest.expires)
+    open_mailboxes(state)
+    return ticket.Ticket(network.endpoint(address, mailbox.PORT), secret, mailbox.certificate_digest(),
+                         ticket.cluster_digest(parcel["cluster_file"]))
+
+
+def invite_browser(state: State, administrator: cluster.Cluster, domain: str) -> None:
+    """Prints a link with an administrator's key, which the browser that opens it replaces by its own."""
+    for earlier in [guest for guest in state.guests if guest.kind == "administrator"]:
+        dismiss(state, administrator, earlier)
+    key = cluster.Key.generate()
+    state.guests.append(Guest("administrator", key.hash, expires=time.time() + LINK_LIFETIME_S))
+    state.save()
+    administrator.grant(key.hash, "administrator")
+    say("\nOpen this link in the browser that is to administer the town. It works once, for 24 hours:\n\n"
+        f"  https://{domain}/kk/staff#invitation={base64.urlsafe_b64encode(key.seed).decode().rstrip('=')}")
+
+
+def dismiss(state: State, administrator: cluster.Cluster, guest: Guest) -> None:
+    for key_hash in filter(None, (guest.temporary_key_hash, guest.key_hash)):
+        administrator.revoke(key_hash)
+    state.guests.remove(guest)
+    state.save()
+
+
+def welcome(state: State, administrator: cluster.Cluster, guest: Guest, report: mailbox.Report) -> None:
+    """Ends the invitation of a machine that has joined, and the rights from any earlier time that it joined."""
+    if guest.temporary_key_hash:
+        administrator.revoke(guest.temporary_key_hash)
+    for other in list(state.guests):
+        if other.kind == guest.kind and other.machine_id == report.machine_id:
+            dismiss(state, administrator, other)
+    guest.temporary_key_hash, guest.invitation, guest.expires = "", "", 0
+    guest.machine_id, guest.address = report.machine_id, report.address
+    state.save()
+
+
+def has_expired(guest: Guest) -> bool:
+    is_joining = guest.invitation != "" and mailbox.is_claimed(guest.invitation)
+    return guest.expires != 0 and time.time() > guest.expires + (JOIN_TIME_S if is_joining else 0)
+
+
+def settle(state: State) -> None:
+    """Brings the list of guests up to date. A guest whose key or node was removed is forgotten."""
+    for guest in [guest for guest in state.guests if guest.kind == "restore"]:
+        if has_expired(guest) or mailbox.read_report(guest.invitation):
+            state.guests.remove(guest)
+            state.save()
+    try:
+        if any(guest.kind != "restore" for guest in state.guests):
+            with cluster.connect(cluster.Key.read(paths.MACHINE_KEY)) as administrator:
+                settle_rights(state, administrator)
+    finally:
+        open_mailboxes(state)
+
+
+def settle_rights(state: State, administrator: cluster.Cluster) -> None:
+    actors = administrator.rows("actor", "list")
+    authorized = {actor["key_hash"] for actor in actors if actor["role"] != "none"}
+    members = {row["id"] for row in administrator.rows("member", "list")}
+    for guest in [guest for guest in state.guests if guest.kind != "restore"]:
+        if guest not in state.guests:
+            continue
+        report = mailbox.read_report(guest.invitation) if guest.invitation else None
+        was_removed = guest.kind == "node" and guest.machine_id != "" and guest.node_id not in members
+        if guest.key_hash not in authorized or was_removed or (report is None and has_expired(guest)):
+            if guest.kind == "administrator" and all(actor["key_hash"] != guest.key_hash for actor in actors):
+                state.has_administrator_browser = True
+            dismiss(state, administrator, guest)
+        elif report is not None:
+            welcome(state, administrator, guest, report)

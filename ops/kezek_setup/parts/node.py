@@ -1,0 +1,92 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Configures and starts this machine's node."""
+from kezek_setup.base import files, network, paths, system
+from kezek_setup.base.state import State
+from kezek_setup.base.system import Failure
+from kezek_setup.parts import cluster
+
+UNIT, USER = "kezekd", "kezek"
+CLIENT_PORT, PEER_PORT, ADMIN_PORT = 7001, 7002, 7003
+READY_TIMEOUT_S = 60
+IDENTITY_OPTIONS = ("id", "data", "client", "peer", "admin", "cluster-id", "cluster", "join")
+
+
+def has_data() -> bool:
+    return (paths.NODE_DATA / "identity").exists() or (paths.NODE_DATA / "ledger").exists()
+
+
+def is_configured_as(node_id: int, cluster_id: str) -> bool:
+    options = files.read_options(paths.NODE_CONFIG)
+    return (options.get("id"), options.get("cluster-id")) == (str(node_id), cluster_id)
+
+
+def require_room(state: State) -> None:
+    """Fails unless a new node can be created here without overwriting anything."""
+    if has_data():
+        raise Failure(f"this machine already has a node's data in {paths.NODE_DATA}, which kezek-setup will not "
+                      "overwrite. If that node is lost or no longer needed, move its data aside with `sudo systemctl "
+                      f"stop kezekd && sudo mv -T {paths.NODE_DATA} {paths.NODE_DATA}.old`, and run this command again")
+    if not state.may_replace(paths.NODE_CONFIG):
+        raise Failure(f"kezek-setup will not overwrite {paths.NODE_CONFIG}, because somebody else wrote or edited it. "
+                      "If it is no longer in use, move it aside and run this command again")
+    network.require_free_ports(UNIT, CLIENT_PORT, PEER_PORT, ADMIN_PORT)
+
+
+def configure(state: State, node_id: int, cluster_id: str, address: str, is_joining: bool,
+              tuning: dict[str, str] | None = None) -> None:
+    """Writes kezekd.conf. TUNING has the options of an earlier node, of which those that identify it are ignored."""
+    peer = network.endpoint(address, PEER_PORT)
+    lines = ["# Written by kezek-setup. You may edit this file; kezekd.conf.example explains the options.",
+             f"id = {node_id}", f"data = {paths.NODE_DATA}", f"client = {network.endpoint(address, CLIENT_PORT)}",
+             f"peer = {peer}", f"admin = 127.0.0.1:{ADMIN_PORT}", f"cluster-id = {cluster_id}",
+             *(f"{name} = {value}" for name, value in (tuning or {}).items() if name not in IDENTITY_OPTIONS),
+             *(["join = yes"] if is_joining else ["[cluster]", f"{node_id} = {peer}"])]
+    files.make_directory(paths.NODE_DATA, owner=USER)
+    state.write_configuration(paths.NODE_CONFIG, "".join(f"{line}\n" for line in lines).encode())
+
+
+def start() -> str:
+    """Starts the node and waits until its cluster accepts writes. Returns the node's client address."""
+    system.start_service(UNIT)
+    options = files.read_options(paths.NODE_CONFIG)
+    if not system.wait_until(lambda: network.get_status_page(options["admin"], "/readyz")[0] == 200, READY_TIMEOUT_S):
+        raise Failure(f"the node is not ready: {network.get_status_page(options['admin'], '/readyz')[1]}. Correct the "
+                      "cause, and run this command again")
+    return options["client"]
+
+
+def join(operator: cluster.Cluster, replaces: int) -> None:
+    """Makes the configured node a voter. The cluster accepts only this node's own key at its address."""
+    options = files.read_options(paths.NODE_CONFIG)
+    key = system.run("kezekd", "key", "--data", paths.NODE_DATA, user=USER).strip()
+    system.start_service(UNIT)
+    add = ["member", "add", f"{options['id']}={options['peer']}#{key}", "--client", options["client"]]
+    try:
+        if replaces:
+            operator.run(*add, "--replaces", str(replaces))
+        else:
+            operator.run(*add)
+            wait_for_ledger(operator, int(options["id"]))
+            operator.run("member", "promote", options["id"], "--timeout", "60")
+    except Failure as error:
+        raise Failure(f"{error}\nAll nodes must reach each other on the ports {CLIENT_PORT} and {PEER_PORT}. Correct "
+                      "the cause, and run this command again") from error
+
+
+def wait_for_ledger(operator: cluster.Cluster, node_id: int) -> None:
+    """Waits for as long as a new node keeps receiving the entries that existed when it was added."""
+    def received() -> int:
+        return max([row["match"] or 0 for row in operator.rows("member", "list") if row["id"] == node_id], default=0)
+
+    target = operator.latest_index()
+    while (count := received()) < target:
+        if not system.wait_until(lambda: received() > count, 20):
+            raise Failure(f"node {node_id} does not receive the ledger:{system.service_log(UNIT)}")
+
+
+def describe_tolerance(voter_count: int) -> str:
+    if voter_count == 1:
+        return "one voter, so the town stops when its machine does"
+    if voter_count == 2:
+        return "two voters, so writes stop when either machine does; add a third"
+    return f"{voter_count} voters, so writes continue after the loss of {(voter_count - 1) // 2}"

@@ -1,0 +1,81 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Configures and starts the gateway, the pseudonym server and the notifier."""
+import re
+
+from kezek_setup.base import files, network, paths, system
+from kezek_setup.base.state import State
+from kezek_setup.base.system import Failure
+from kezek_setup.parts import cluster, mail
+
+GATEWAY, PSEUDONYMS, NOTIFIER = "kezek-gateway", "kezek-pseudonyms", "kezek-messages"
+"""The names of the units, and of their users."""
+PORT = 8080
+LISTEN = f"127.0.0.1:{PORT}"
+NOTIFIER_SOCKET = "/run/kezek-messages/socket"
+PUSH_SERVICES = "fcm.googleapis.com,updates.push.services.mozilla.com,web.push.apple.com"
+STALL_TIMEOUT_S = 45
+
+
+def configure(state: State, domain: str, server: mail.MailServer | None) -> bool:
+    """Writes the configuration of a new town's portal. Returns true if it changed."""
+    head = "# Written by kezek-setup. You may edit this file; {}.example explains the options.\n"
+    gateway = files.change_options(head.format(paths.GATEWAY_CONFIG.name), {
+        "cluster-file": str(paths.CLUSTER_FILE), "key": str(paths.GATEWAY_KEY),
+        "data": str(paths.GATEWAY_KEY.with_name("ledger")), "listen": LISTEN, "pages": "/usr/share/kezek/portal",
+        "pseudonyms": "/run/kezek-pseudonyms/socket", "messages": NOTIFIER_SOCKET})
+    notifier = files.change_options(head.format(paths.NOTIFIER_CONFIG.name), {
+        "cluster-file": str(paths.CLUSTER_FILE), "key": str(paths.NOTIFIER_KEY),
+        "data": str(paths.NOTIFIER_KEY.with_name("ledger")), "addresses": str(paths.ADDRESSES),
+        "messages": NOTIFIER_SOCKET, "portal": f"https://{domain}", "push-services": PUSH_SERVICES,
+        "mail-server": server.url if server else None, "mail-from": server.sender if server else None,
+        "mail-login": str(paths.MAIL_LOGIN) if server and server.login else None})
+    changes = [state.write_configuration(paths.GATEWAY_CONFIG, gateway.encode()),
+               state.write_configuration(paths.NOTIFIER_CONFIG, notifier.encode())]
+    if server and server.login:
+        changes.append(state.write_configuration(paths.MAIL_LOGIN, f"{server.login}\n".encode(), 0o600))
+    return any(changes)
+
+
+def grant_rights(administrator: cluster.Cluster) -> None:
+    administrator.grant(cluster.ensure_key(paths.GATEWAY_KEY, GATEWAY).hash, "portal")
+    if paths.NOTIFIER_CONFIG.exists():
+        administrator.grant(cluster.ensure_key(paths.NOTIFIER_KEY, NOTIFIER).hash, "auditor")
+
+
+def status_page(path: str) -> tuple[int, str]:
+    return network.get_status_page(files.read_options(paths.GATEWAY_CONFIG).get("listen", LISTEN), path)
+
+
+def metric(name: str) -> int | None:
+    """Returns a metric of the gateway, or None if the gateway does not respond or does not have it."""
+    match = re.search(rf"^kezek_gateway_{name} (\d+)$", status_page("/metrics")[1], re.MULTILINE)
+    return None if match is None else int(match[1])
+
+
+def start(restart: bool) -> None:
+    """Starts the services, and waits for as long as the gateway is still fetching the ledger."""
+    units = [PSEUDONYMS, *([NOTIFIER] if paths.NOTIFIER_CONFIG.exists() else []), GATEWAY]
+    for unit in units:
+        system.start_service(unit, restart)
+
+    def is_ready() -> bool:
+        return status_page("/readyz")[0] == 200 and metric("notifier_up") != 0
+
+    while not is_ready():
+        applied = metric("applied_index") or 0
+        if not system.wait_until(lambda: is_ready() or (metric("applied_index") or 0) > applied, STALL_TIMEOUT_S):
+            status, reason = status_page("/readyz")
+            unit, reason = (NOTIFIER, "it does not respond") if status == 200 else (GATEWAY, reason)
+            raise Failure(f"{unit} is not ready: {reason}{system.service_log(unit)}\nCorrect the cause, and run this "
+                          "command again")
+
+
+def trusted_pseudonym_keys() -> bytes:
+    """Returns the pseudonym keys for copying. Keys that the gateway rejects must not replace good copies."""
+    if not paths.PSEUDONYM_KEYS.exists():
+        raise Failure(f"{paths.PSEUDONYM_KEYS} does not exist; see {paths.MANUAL}/pseudonym-keys.md")
+    keys = files.read_untrusted(paths.PSEUDONYM_KEYS)
+    status, reason = status_page("/readyz")
+    if status != 200:
+        raise Failure(f"the pseudonym keys are not copied while the gateway is not ready: {reason}")
+    return keys

@@ -1,0 +1,81 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The recovery file. It is an age identity file, which decrypts the backup, with a spare administrator key in a
+comment. The town's machines keep only the public halves of both."""
+import re
+from dataclasses import dataclass
+from pathlib import Path
+
+from kezek_setup.base import files, paths, system
+from kezek_setup.base.state import State
+from kezek_setup.base.system import Failure
+from kezek_setup.parts import cluster
+
+SIZE_MAX = 65536
+TEXT = """\
+# Kezek recovery file of {domain}
+#
+# `sudo kezek-setup restore` needs this file to rebuild the town from its backup. It cannot be generated again once
+# the town's machines are lost. Anybody who has it can administer the town, and with the backup can read families'
+# addresses. Keep two copies in a safe, away from the town's machines and from the backup.
+#
+# administrator-key: {seed}
+{identity}
+"""
+
+
+@dataclass(frozen=True)
+class Recovery:
+    identity: str
+    administrator: cluster.Key
+
+    @staticmethod
+    def read(path: Path) -> "Recovery":
+        """Accepts the file with any encoding and line ends that an editor may have given it."""
+        with path.open("rb") as file:
+            content = file.read(SIZE_MAX)
+        text = content.replace(b"\0", b"").decode("ascii", errors="ignore")
+        identity = re.search(r"AGE-SECRET-KEY-1[0-9A-Z]{58}\b", text, re.IGNORECASE)
+        seed = re.search(r"administrator-key:\s*([0-9a-f]{64})\b", text, re.IGNORECASE)
+        if identity is None or seed is None \
+                or system.attempt("age-keygen", "-y", stdin=identity[0].upper().encode()).returncode != 0:
+            raise Failure(f"{path} is not a complete recovery file. kezek-setup named it kezek-recovery-….txt, and its "
+                          "last line begins with AGE-SECRET-KEY")
+        return Recovery(identity[0].upper(), cluster.Key(bytes.fromhex(seed[1])))
+
+    def record(self, path: Path) -> dict[str, str]:
+        """Returns what the state keeps about this file."""
+        return {"path": str(path), "key_hash": self.administrator.hash,
+                "recipient": system.run("age-keygen", "-y", stdin=self.identity.encode()).strip()}
+
+
+def ensure(state: State, administrator: cluster.Cluster, domain: str) -> None:
+    """Writes a recovery file into the operator's home directory, unless the town already has one."""
+    was_interrupted = "unfinished" in state.recovery and path_on_this_machine(state) is None
+    if "recipient" not in state.recovery or was_interrupted:
+        recovery = Recovery(system.run("age-keygen").splitlines()[-1], cluster.Key.generate())
+        user = system.invoking_user()
+        home = Path(user.pw_dir) if Path(user.pw_dir).is_dir() else paths.SETUP
+        path = home / f"kezek-recovery-{recovery.administrator.hash[:8]}.txt"
+        state.recovery.update(recovery.record(path), unfinished="yes")
+        state.save()
+        text = TEXT.format(domain=domain or "a town", seed=recovery.administrator.seed.hex(),
+                           identity=recovery.identity)
+        files.write(path, text.encode(), owner=user.pw_name)
+    if "unfinished" in state.recovery:
+        administrator.grant(state.recovery["key_hash"], "administrator")
+        if "replaces" in state.recovery:
+            administrator.revoke(state.recovery.pop("replaces"))
+        del state.recovery["unfinished"]
+        state.save()
+
+
+def path_on_this_machine(state: State) -> Path | None:
+    path = Path(state.recovery.get("path", ""))
+    return path if path.is_file() else None
+
+
+def advise(state: State) -> None:
+    path = path_on_this_machine(state)
+    if path is not None:
+        system.say(f"\nThe recovery file is {path}\nCopy it to two USB sticks for the safe, and then delete it here. "
+                   "Without it, the backup cannot be restored.")

@@ -1,0 +1,155 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Puts nginx in front of the gateway, and gets its certificate.
+
+The site is derived from the package's sample configuration, which the manual set-up uses too.
+"""
+import re
+import socket
+import ssl
+import urllib.parse
+from dataclasses import dataclass
+from pathlib import Path
+
+from kezek_setup.base import files, network, paths, system
+from kezek_setup.base.state import State
+from kezek_setup.base.system import Failure
+
+UNIT = "nginx"
+PROXY_PORT = 8081
+CHALLENGE_ROOT = Path("/var/www/html")
+SYSTEM_AUTHORITIES = "/etc/ssl/certs/ca-certificates.crt"
+
+
+@dataclass(frozen=True)
+class Site:
+    domain: str
+    certificate: Path | None = None  # Without a certificate or a proxy, the site serves only ACME challenges.
+    key: Path | None = None
+    proxy: str = ""  # The address of another proxy, which provides TLS.
+    first_machine: str = ""  # On a further gateway, the address of the machine that has the notifier.
+
+    @property
+    def uses_certbot(self) -> bool:
+        return self.certificate is not None and self.certificate.resolve().is_relative_to(paths.CERTBOT)
+
+    @staticmethod
+    def installed() -> "Site":
+        """Describes this machine's site, whoever wrote it. The domain is empty if nothing names it."""
+        text = paths.NGINX_SITE.read_text(errors="replace") if paths.NGINX_SITE.exists() else ""
+        directives = {name: value.strip('"')
+                      for name, value in re.findall(r'^\s*(\w+) +("[^"]+"|[^;\s]+)', text, re.MULTILINE)}
+        portal = urllib.parse.urlsplit(files.read_options(paths.NOTIFIER_CONFIG).get("portal", ""))
+        domain = directives.get("server_name") or portal.hostname or ""
+        if "ssl_certificate" in directives and "ssl_certificate_key" in directives:
+            return Site(domain, Path(directives["ssl_certificate"]), Path(directives["ssl_certificate_key"]))
+        return Site(domain, proxy=directives.get("set_real_ip_from", ""))
+
+
+def replace_once(text: str, pattern: str, replacement: str) -> str:
+    changed, count = re.subn(pattern, lambda _: replacement, text, count=1, flags=re.MULTILINE)
+    assert count == 1, f"{paths.NGINX_TEMPLATE} has no match for {pattern}"
+    return changed
+
+
+def forwarding_to_first_machine(site: Site) -> str:
+    target = (f"http://{network.endpoint(site.first_machine, PROXY_PORT)};" if site.proxy else
+              f"""https://{network.endpoint(site.first_machine, 443)};
+        proxy_ssl_name {site.domain};
+        proxy_ssl_server_name on;
+        proxy_ssl_verify on;
+        proxy_ssl_verify_depth 4;
+        proxy_ssl_trusted_certificate {SYSTEM_AUTHORITIES};""")
+    return f"""    # Only the town's first machine stores families' notification addresses.
+    location ~ ^/api/v1/applications/[0-9]+/addresses {{
+        limit_req zone=kezek burst=40000 nodelay;
+        proxy_connect_timeout 5s;
+        proxy_pass {target}
+    }}
+
+"""
+
+
+def render(site: Site, has_ipv6: bool = True) -> str:
+    template = re.sub(r"\A(#.*\n)+", "", paths.NGINX_TEMPLATE.read_text()).replace("kezek.example", site.domain)
+    head, plain, secure = re.split(r"^(?=server \{)", template, flags=re.MULTILINE)
+    if site.first_machine:
+        challenges = f"proxy_pass http://{network.endpoint(site.first_machine, 80)};"
+        plain = replace_once(plain, r"root /.*;$", f"{challenges}\n        proxy_set_header Host $host;")
+        secure = replace_once(secure, r"^(?=    location / \{)", forwarding_to_first_machine(site))
+    if site.proxy:
+        plain = ""
+        secure = re.sub(r"^ +ssl_.*\n", "", secure, flags=re.MULTILINE).replace("443 ssl http2", str(PROXY_PORT))
+        secure = replace_once(secure, r"^(?=    add_header Strict)",
+                              f"    set_real_ip_from {site.proxy};\n    real_ip_header X-Forwarded-For;\n")
+    elif site.certificate is None:
+        secure = ""
+    else:
+        secure = replace_once(secure, r"ssl_certificate .*;", f'ssl_certificate "{site.certificate}";')
+        secure = replace_once(secure, r"ssl_certificate_key .*;", f'ssl_certificate_key "{site.key}";')
+    if len(site.domain) > 40:  # nginx's default is too small for such a name.
+        head += "server_names_hash_bucket_size 512;\n\n"
+    text = f"# Written by kezek-setup. You may edit this file.\n{head}{plain}{secure}"
+    return text if has_ipv6 else re.sub(r"^ +listen \[::\].*\n", "", text, flags=re.MULTILINE)
+
+
+def require_room(state: State, has_proxy: bool) -> None:
+    state.refuse_foreign(paths.NGINX_SITE)
+    network.require_free_ports(UNIT, *([PROXY_PORT] if has_proxy else [80, 443]))
+
+
+def raise_connection_limit(state: State) -> bool:
+    """Each open page uses two connections, and Debian allows 768. Returns true if nginx needs a restart."""
+    if not system.is_package_default("nginx-common", paths.NGINX_CONFIG):
+        return False
+    state.write_configuration(paths.NGINX_LIMITS, b"worker_rlimit_nofile 65536;\n")
+    text = re.sub(r"worker_connections \d+;", "worker_connections 20000;", paths.NGINX_CONFIG.read_text())
+    return files.write(paths.NGINX_CONFIG, text.encode(), 0o644)
+
+
+def publish(state: State, site: Site) -> None:
+    """Makes nginx serve the site. Open connections are kept."""
+    system.install_packages("nginx")
+    needs_restart = raise_connection_limit(state)
+    state.write_configuration(paths.NGINX_SITE, render(site, Path("/proc/net/if_inet6").exists()).encode())
+    system.run("nginx", "-t", "-q")
+    system.start_service(UNIT, needs_restart)
+    system.run("systemctl", "reload", UNIT)
+
+
+def certbot_site(domain: str) -> Site:
+    directory = paths.CERTBOT / "live" / domain
+    return Site(domain, directory / "fullchain.pem", directory / "privkey.pem")
+
+
+def request_certificate(domain: str, acme_server: str, contact: str) -> Site:
+    """Gets a certificate through the running site, unless certbot has a valid one. Debian's timer renews it."""
+    system.install_packages("certbot")
+    result = system.attempt(
+        "certbot", "certonly", "--non-interactive", "--agree-tos", "--keep-until-expiring", "--webroot",
+        "--webroot-path", CHALLENGE_ROOT, "--cert-name", domain, "--domain", domain,
+        "--deploy-hook", "systemctl reload nginx", *(["--server", acme_server] if acme_server else []),
+        *(["--email", contact, "--no-eff-email"] if contact else ["--register-unsafely-without-email"]))
+    if result.returncode != 0:
+        output = (result.stdout + result.stderr).decode(errors="replace")
+        details = "\n".join(re.findall(r"^ *Detail: (.*)$", output, re.MULTILINE)) or output.split("Ask for help")[0]
+        raise Failure(f"certbot got no certificate for {domain}:{system.last_lines(details)}\nThe name must lead to "
+                      "this machine, and port 80 must be open to the internet")
+    return certbot_site(domain)
+
+
+def install_certificate_copy(state: State, certificate: str, key: str) -> bool:
+    """Stores a certificate that came from another machine. Returns true if it changed."""
+    return any([state.write_configuration(paths.CERTIFICATE_KEY_COPY, key.encode(), 0o600),
+                state.write_configuration(paths.CERTIFICATE_COPY, certificate.encode())])
+
+
+def served_certificate_expiry(domain: str) -> float:
+    """Returns when the certificate that nginx serves expires. Fails if a browser would not accept it."""
+    try:
+        with socket.create_connection(("127.0.0.1", 443), timeout=5) as plain, \
+                ssl.create_default_context().wrap_socket(plain, server_hostname=domain) as secure:
+            return ssl.cert_time_to_seconds(str((secure.getpeercert() or {})["notAfter"]))
+    except ssl.SSLCertVerificationError as error:
+        raise Failure(f"browsers will refuse the certificate of {domain}: {error.verify_message}") from error
+    except OSError as error:
+        raise Failure(f"nginx does not serve HTTPS for {domain}: {error}") from error

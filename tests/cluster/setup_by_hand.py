@@ -1,0 +1,124 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The scenario of setup_town.py for a town that was set up by hand with the programs of a released commit."""
+from __future__ import annotations
+
+import os
+import pathlib
+import subprocess
+
+import machines
+from attack import ROOT, Skip, demand
+from setup_actors import (DOMAIN, EMAIL, LONG_S, WAIT_FOR_GATEWAY, Administrator, Visitors, let_time_pass,
+                          printed_command, upkeep)
+
+PROGRAMS = {"kezek": "bin", "kezek-audit": "bin", "kezekd": "sbin", "kezek-gateway": "sbin"}
+
+
+def install_released(machine: machines.Machine) -> machines.Machine:
+    built = subprocess.run([ROOT / "ops/released", "623385f"], stdout=subprocess.PIPE, text=True)
+    if built.returncode != 0:
+        raise Skip("the released commit cannot be built here")
+    for name, folder in PROGRAMS.items():
+        machine.put(pathlib.Path(built.stdout.strip(), "bin", name), name)
+        machine.run(f"sudo install {name} /usr/{folder}/{name} && rm {name}")
+    return machine
+
+
+def set_up_by_hand(first: machines.Machine, backup: machines.Machine, acme_url: str) -> None:
+    """Follows the released guide, with one node."""
+    first.run(f"""
+        printf '%s\\n' 'id = 1' 'data = /var/lib/kezek' 'client = {first.address}:7001' 'peer = {first.address}:7002' \\
+            'admin = 127.0.0.1:7003' 'cluster-id = {os.urandom(16).hex()}' '[cluster]' '1 = {first.address}:7002' |
+            sudo tee /etc/kezek/kezekd.conf
+        sudo systemctl start kezekd
+        export KEZEK_ENDPOINTS={first.address}:7001
+        kezek actor set 1 --role administrator --territory 0 --key-hash "$(kezek key show)"
+        kezek actor set 2 --role operator --territory 0 --key-hash "$(kezek key show)"
+        kezek territory set 1 --name Қала --utc-offset-minutes 300
+        kezek cluster describe > kezek.cluster
+        sudo cp kezek.cluster /etc/kezek/cluster.kezek
+        sudo cp /etc/kezek/gateway.conf.example /etc/kezek/gateway.conf
+        echo 'messages = /run/kezek-messages/socket' | sudo tee -a /etc/kezek/gateway.conf
+        sed 's/kezek.example.kz/{DOMAIN}/' /etc/kezek/messages.conf.example | sudo tee /etc/kezek/messages.conf
+        printf 'mail-server = smtp://mail.test\\nmail-from = kezek@{DOMAIN}\\n' | sudo tee -a /etc/kezek/messages.conf
+        sudo systemctl enable --now kezek-pseudonyms kezek-messages kezek-gateway
+        kezek actor set 4 --role portal --territory 0 \\
+            --key-hash "$(sudo kezek --key /var/lib/kezek-gateway/key key show)"
+        kezek actor set 6 --role auditor --territory 0 \\
+            --key-hash "$(sudo kezek --key /var/lib/kezek-messages/key key show)"
+        sudo apt install nginx certbot
+        sudo certbot certonly -n --agree-tos -m {EMAIL} --server {acme_url} --webroot -w /var/www/html -d {DOMAIN}
+        sudo mkdir /etc/ssl/kezek
+        sudo cp /etc/letsencrypt/live/{DOMAIN}/fullchain.pem /etc/ssl/kezek/certificate.pem
+        sudo cp /etc/letsencrypt/live/{DOMAIN}/privkey.pem /etc/ssl/kezek/key.pem
+        sed s/kezek.example/{DOMAIN}/ /usr/share/doc/kezek/nginx/kezek.conf |
+            sudo tee /etc/nginx/sites-enabled/kezek.conf
+        sudo systemctl restart nginx
+        {WAIT_FOR_GATEWAY}""", LONG_S)
+    backup.put(first.get("kezek.cluster"), "kezek.cluster")
+    key_hash = backup.run("""sudo cp kezek.cluster /etc/kezek/cluster.kezek; sudo systemctl -q enable --now kezek-backup
+        sudo kezek --key /var/lib/kezek-backup/key key show""").strip()
+    first.run(f"kezek --cluster-file kezek.cluster actor set 5 --role auditor --territory 0 --key-hash {key_hash}")
+
+
+def restore_from_loose_files(admin: Administrator, visitors: Visitors, backup: machines.Machine, copies: bytes,
+                             child) -> None:
+    """Restores on a new machine from what the released guide told the operator to keep, without any key."""
+    new = admin.new_machine()
+    new.put(copies, "copies.tar")
+    visitors.outside.point(DOMAIN, new.address)
+    restore = admin.invite(backup, "restore")
+    admin.mistype(new, restore, "--pseudonym-keys", 2)
+    output = admin.type(new, f"tar -xf copies.tar && {restore} --pseudonym-keys keys --addresses addresses --domain "
+                             f"{DOMAIN} --mail-server mail.test --acme-server {visitors.outside.acme_url}")
+    demand("The recovery file is" in output, "the restore wrote no recovery file")
+    visitors.demand_duplicate(child)
+    addresses = visitors.request(f"applications/{child.application}/addresses", code=child.code)[1]["addresses"]
+    demand([one["address"] for one in addresses] == [child.address], "the notification address is lost")
+    new.destroy()
+
+
+def adopt_a_released_town(admin: Administrator, visitors: Visitors) -> None:
+    first, backup = install_released(admin.new_machine()), install_released(admin.new_machine())
+    visitors.outside.point(DOMAIN, first.address)
+    set_up_by_hand(first, backup, visitors.outside.acme_url)
+    child = visitors.apply()
+    visitors.subscribe(child)
+    for machine in (first, backup):  # As in any upgrade, the node keeps running its old version.
+        machine.run("sudo apt reinstall ./kezek_*.deb", LONG_S)
+    first.run(WAIT_FOR_GATEWAY)
+    configuration = "cat /etc/kezek/*.conf /etc/nginx/sites-enabled/kezek.conf"
+    before = first.run(configuration)
+
+    admin.mistype(first, f"sudo kezek-setup town --domain {DOMAIN} --name A --mail-server none", "did not write")
+    demand(admin.check(first).keys() - {"holidays"} == {"keys", "backup"}, "check misjudges the town")
+    demand("are not backed up" in admin.check(backup)["backup"], "check accepts a backup without the secrets")
+    backup.run("""printf '#!/bin/sh\\necho "$1" >> /root/told\\n' | sudo tee /etc/kezek/tell""")
+    backup.run("sudo systemctl stop kezek-backup")
+    for _ in range(3):
+        upkeep(backup)
+        let_time_pass(backup, 3600)
+    demand(backup.run("sudo cat /root/told") == "kezek-backup\n", "the operator's own script did not run exactly once")
+    backup.run("sudo systemctl start kezek-backup")
+
+    copies = first.copy("sudo tar -c -C /var/lib/kezek-pseudonyms keys -C /var/lib/kezek-messages addresses", b"")
+    first.cut()
+    restore_from_loose_files(admin, visitors, backup, copies, child)
+    first.heal()
+
+    admin.type(backup, admin.invite(first, f"backup --email {EMAIL}"))
+    recovery_file = admin.take_recovery_file(first)
+    second = admin.new_machine()
+    admin.type(second, admin.invite(first, "node"))
+    upkeep(first, backup)
+    demand(admin.check(first).keys() - {"holidays"} == {"quorum"}, "check misjudges the town with its new machines")
+    demand(first.run(configuration) == before, "kezek-setup changed the operator's configuration")
+
+    first.destroy()
+    second.destroy()
+    new = admin.new_machine()
+    new.put(recovery_file, "recovery.txt")
+    visitors.outside.point(DOMAIN, new.address)
+    output = admin.type(new, f"{admin.invite(backup, 'restore')} --recovery-file recovery.txt")
+    visitors.demand_duplicate(child)
+    admin.type(backup, printed_command(output))

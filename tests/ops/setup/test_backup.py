@@ -1,0 +1,135 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The encrypted archive, the recovery file, the retention of archives, and the alert."""
+import datetime
+import types
+import unittest
+from unittest import mock
+
+import sandbox
+from kezek_setup.backup import alerts, archive, store
+from kezek_setup.base import paths, system
+from kezek_setup.base.state import State
+from kezek_setup.base.system import Failure
+from kezek_setup.parts import portal, recovery
+
+
+class Archives(sandbox.Sandbox):
+    def setUp(self):
+        super().setUp()
+        self.readiness = 200
+        self.patch(portal, "status_page", lambda path: (self.readiness, "the keys differ"))
+        user = types.SimpleNamespace(pw_dir=str(self.root), pw_name="admin")
+        self.patch(system, "invoking_user", lambda: user)
+        self.state = State()
+        self.administrator = mock.Mock()
+        self.recovery_path = self.new_recovery_file(self.state)
+        self.secrets = {paths.PSEUDONYM_KEYS: b"22 pseudonym key", paths.ADDRESSES / "addresses": b"ana@example.kz",
+                        paths.ADDRESSES / "push-key": b"push key", paths.MAIL_LOGIN: b"name:password",
+                        self.root / "srv/contacts.json": b"{phone numbers}"}
+        for path, content in self.secrets.items():
+            self.create(path, content)
+        self.create(paths.GATEWAY_CONFIG, f"contacts = {self.root}/srv/contacts.json\n")
+        self.create(paths.NOTIFIER_CONFIG, f"addresses = {paths.ADDRESSES}\n")
+
+    def new_recovery_file(self, state):
+        recovery.ensure(state, self.administrator, "a.kz")
+        return recovery.path_on_this_machine(state)
+
+    def store(self):
+        packed = archive.pack(archive.collect(self.state))
+        return self.create(self.root / "a.age", archive.encrypt(packed, self.state.recovery["recipient"]))
+
+    def test_only_the_recovery_file_opens_the_secrets(self):
+        path = self.store()
+        opened = archive.decrypt(path, recovery.Recovery.read(self.recovery_path))
+        self.assertEqual({name: opened[name].content for name in self.secrets}, self.secrets)
+        other = recovery.Recovery.read(self.new_recovery_file(State()))
+        self.assertRaisesRegex(Failure, "does not open", archive.decrypt, path, other)
+
+    def test_the_machine_keeps_no_secret_of_the_recovery_file(self):
+        key = recovery.Recovery.read(self.recovery_path)
+        self.administrator.grant.assert_called_once_with(key.administrator.hash, "administrator")
+        self.assertEqual(self.recovery_path.stat().st_mode & 0o777, 0o600)
+        self.assertNotRegex(paths.STATE.read_text(), f"AGE-SECRET|{key.administrator.seed.hex()}")
+
+    def test_a_corrupted_archive_is_reported(self):
+        path = self.store()
+        path.write_bytes(path.read_bytes()[:-1])
+        self.assertRaisesRegex(Failure, "--date", archive.decrypt, path, recovery.Recovery.read(self.recovery_path))
+
+    def test_missing_or_rejected_files_give_no_archive(self):
+        self.readiness = 503
+        self.assertRaisesRegex(Failure, "the keys differ", self.store)
+        self.readiness = 200
+        (self.root / "srv/contacts.json").unlink()
+        self.assertRaises(FileNotFoundError, self.store)
+
+    def test_a_recovery_file_survives_an_editor_but_not_a_truncation(self):
+        text, expected = self.recovery_path.read_text(), recovery.Recovery.read(self.recovery_path)
+        for content in (text.replace("\n", "\r\n").encode("utf-8-sig"), text.encode("utf-16"), text.lower().strip()):
+            self.assertEqual(recovery.Recovery.read(self.create(self.root / "saved", content)), expected)
+        mistyped = text[:-2] + ("Q" if text[-2] != "Q" else "P")
+        for content in ("", text[:-2], mistyped, text.replace("administrator-key: ", "")):
+            with self.assertRaisesRegex(Failure, "not a complete recovery file"):
+                recovery.Recovery.read(self.create(self.root / "saved", content))
+
+
+class Retention(sandbox.Sandbox):
+    def kept(self, ages, keep_newest=True):
+        for age in ages:
+            self.create(paths.BACKUP_ARCHIVES / f"{store.today() - datetime.timedelta(days=age)}.age", "")
+        store.prune(keep_newest)
+        return [(store.today() - datetime.date.fromisoformat(path.stem)).days
+                for path in store.archives(paths.BACKUP_ARCHIVES)]
+
+    def test_seven_days_are_kept(self):
+        self.assertEqual(self.kept(range(12)), [6, 5, 4, 3, 2, 1, 0])
+
+    def test_the_newest_archive_is_kept_while_the_machine_is_a_backup(self):
+        self.assertEqual(self.kept([30, 31]), [30])
+        self.assertEqual(self.kept([], keep_newest=False), [])
+
+
+class Alerts(sandbox.Sandbox):
+    def setUp(self):
+        super().setUp()
+        self.now = 1e9
+        self.patch(alerts, "time", types.SimpleNamespace(time=lambda: self.now))
+        self.told = self.root / "told"
+        self.create(paths.ALERT_SCRIPT, f'#!/bin/sh\necho "$2" | grep cause >> {self.told}\n').chmod(0o755)
+
+    def pass_minutes(self, count, **problems):
+        for _ in range(count):
+            alerts.update(State.load(), problems)
+            self.now += 60
+        return self.told.read_text().splitlines() if self.told.exists() else []
+
+    def test_a_short_failure_raises_no_alert(self):
+        for _ in range(3):
+            self.pass_minutes(14, backup="cause 1")
+            self.assertEqual(self.pass_minutes(1), [])
+
+    def test_each_lasting_failure_raises_one_alert(self):
+        self.pass_minutes(10, backup="cause 1")
+        self.assertEqual(self.pass_minutes(30, backup="cause 2"), ["cause 2"])
+        self.assertEqual(self.pass_minutes(20, backup="cause 3", other="cause 4"), ["cause 2", "cause 4"])
+        self.pass_minutes(1)
+        self.assertEqual(self.pass_minutes(20, backup="cause 5"), ["cause 2", "cause 4", "cause 5"])
+
+    def test_an_alert_that_was_not_delivered_is_retried(self):
+        paths.ALERT_SCRIPT.chmod(0o644)
+        self.assertEqual(self.pass_minutes(20, backup="cause 1"), [])
+        paths.ALERT_SCRIPT.chmod(0o755)
+        self.assertEqual(self.pass_minutes(3, backup="cause 1"), ["cause 1"])
+
+    def test_the_backup_machine_gets_no_password(self):
+        state = State(alert_settings={"email": "a@a.kz"})
+        self.create(paths.NOTIFIER_CONFIG, "mail-server = smtp://mail.kz\nmail-from = k@a.kz\n")
+        self.assertEqual(alerts.settings_for_backup(state)["mail_server"], "smtp://mail.kz")
+        self.create(paths.NOTIFIER_CONFIG, f"mail-server = smtp://mail.kz\nmail-login = {paths.MAIL_LOGIN}\n")
+        self.create(paths.MAIL_LOGIN, "name:password")
+        self.assertEqual(alerts.settings_for_backup(state), {})
+
+
+if __name__ == "__main__":
+    unittest.main()
