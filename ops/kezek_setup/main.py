@@ -8,7 +8,7 @@ from pathlib import Path
 from types import ModuleType
 from typing import NoReturn
 
-from kezek_setup.base import system
+from kezek_setup.base import files, paths, system
 from kezek_setup.base.system import Failure
 from kezek_setup.commands import check, invite, join, questions, renew, restore, town, upkeep
 
@@ -61,6 +61,7 @@ def dispatch(words: list[str]) -> int:
         raise Failure("this machine does not run systemd, which kezek-setup needs. The manual's install.md describes "
                       "the programs and their configuration")
     os.umask(0o022)
+    files.make_directory(paths.RUNTIME)
     os.environ["PATH"] = f"{os.environ.get('PATH', '/usr/bin')}:/usr/sbin"
     exit_code: int = COMMANDS[words[0]].run(arguments)
     return exit_code

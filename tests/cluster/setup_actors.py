@@ -27,7 +27,6 @@ DOMAIN = "kezek.test"
 EMAIL = "sysadmin@kezek.test"
 TOWN = (f"sudo kezek-setup town --domain {DOMAIN} --name Көктал --mail-server mail.test --email {EMAIL} "
         f"--acme-server {Outside.acme_url}")
-STATE = "/var/lib/kezek-setup/state.json"
 WAIT_FOR_GATEWAY = "curl -sf --retry 60 --retry-all-errors --retry-delay 1 127.0.0.1:8080/readyz"
 LONG_S = 300
 
@@ -125,14 +124,18 @@ def upkeep(*in_order: machines.Machine) -> None:
 
 def let_time_pass(machine: machines.Machine, seconds: int) -> None:
     """Moves back all the times that kezek-setup has recorded, because the machines' shared clock cannot be set."""
-    machine.run("sudo flock /var/lib/kezek-setup/lock python3 -c " + shlex.quote(f"""
+    machine.run("sudo flock /run/kezek-setup/lock python3 -c " + shlex.quote(f"""
 import json, os, pathlib
-path = pathlib.Path("{STATE}")
-state = json.loads(path.read_text())
-state["failing_since"] = {{name: since - {seconds} for name, since in state["failing_since"].items()}}
-for guest in state["guests"]:
-    guest["expires"] = guest["expires"] and guest["expires"] - {seconds}
-path.write_text(json.dumps(state))
+for path in pathlib.Path("/run/kezek-setup").glob("alerts.json"):
+    alerts = json.loads(path.read_text())
+    for alert in alerts.values():
+        alert["since"] -= {seconds}
+    path.write_text(json.dumps(alerts))
+for path in pathlib.Path("/var/lib/kezek-setup").glob("state.json"):
+    state = json.loads(path.read_text())
+    for guest in state["guests"]:
+        guest["expires"] = guest["expires"] and guest["expires"] - {seconds}
+    path.write_text(json.dumps(state))
 for expires in pathlib.Path("/var/lib/kezek-transfer").glob("*/expires"):
     expires.write_text(str(float(expires.read_text()) - {seconds}))
 for report in pathlib.Path("/var/lib/kezek-transfer").glob("*/report"):

@@ -102,6 +102,9 @@ def adopt_a_released_town(admin: Administrator, visitors: Visitors) -> None:
     backup.run("sudo systemctl start kezek-backup")
 
     copies = first.copy("sudo tar -c -C /var/lib/kezek-pseudonyms keys -C /var/lib/kezek-messages addresses", b"")
+    backup.put(copies, "copies.tar")
+    admin.mistype(backup, f"tar -xf copies.tar && sudo kezek-setup restore --pseudonym-keys keys --domain {DOMAIN} "
+                          "--mail-server none", "are still running")
     first.cut()
     restore_from_loose_files(admin, visitors, backup, copies, child)
     first.heal()

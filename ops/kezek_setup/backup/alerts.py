@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """Raises one alert for a problem that lasts, however long it lasts and however its cause changes."""
+import json
 import socket
 import time
 
-from kezek_setup.base import paths, system
+from kezek_setup.base import files, paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure, say
 from kezek_setup.parts import mail
@@ -36,7 +37,8 @@ def deliver(state: State, problem: str) -> bool:
         if server is not None and "email" in state.alert_settings:
             server.send(state.alert_settings["email"], "Kezek: the backup does not advance", text)
         else:
-            system.run(paths.ALERT_SCRIPT, "kezek-backup", text)
+            # A script that hangs has probably delivered, so its timeout (exit code 124) is not retried.
+            system.run("timeout", "120", paths.ALERT_SCRIPT, "kezek-backup", text, allowed=(0, 124))
     except (Failure, OSError) as error:
         say(f"the alert was not delivered, and will be retried: {error}")
         return False
@@ -45,14 +47,14 @@ def deliver(state: State, problem: str) -> bool:
 
 def update(state: State, problems: dict[str, str]) -> None:
     """PROBLEMS has an entry for each backup that is failing now. Any other one has recovered."""
-    for name in state.failing_since.keys() - problems.keys():
-        say(f"the backup advances again ({name})")
-    for name in problems.keys() - state.failing_since.keys():
-        say(problems[name])
     now = time.time()
-    state.failing_since = {name: min(now, state.failing_since.get(name, now)) for name in problems}
-    state.alerted = [name for name in state.alerted if name in problems]
-    for name, problem in problems.items():
-        if name not in state.alerted and now - state.failing_since[name] >= GRACE_S and deliver(state, problem):
-            state.alerted.append(name)
-    state.save()
+    earlier = json.loads(paths.ALERTS.read_bytes()) if paths.ALERTS.exists() else {}
+    for name in earlier.keys() - problems.keys():
+        say(f"the backup advances again ({name})")
+    current = {name: earlier.get(name, {"since": now, "is_sent": False}) for name in problems}
+    for name, alert in current.items():
+        if name not in earlier:
+            say(problems[name])
+        if not alert["is_sent"] and abs(now - alert["since"]) >= GRACE_S:
+            alert["is_sent"] = deliver(state, problems[name])
+    files.write(paths.ALERTS, json.dumps(current).encode())

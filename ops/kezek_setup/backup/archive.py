@@ -19,7 +19,7 @@ from typing import Any
 from kezek_setup.base import files, paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
-from kezek_setup.parts import cluster, portal, recovery, web
+from kezek_setup.parts import portal, recovery, web
 
 DESCRIPTION = Path("/town.json")
 CERTIFICATE, CERTIFICATE_KEY = Path("/certificate.pem"), Path("/certificate-key.pem")
@@ -52,15 +52,15 @@ def configuration_paths() -> list[Path]:
 
 def describe_town(state: State) -> dict[str, Any]:
     site = web.Site.installed()
-    own_keys = [path for path in (paths.MACHINE_KEY, paths.GATEWAY_KEY, paths.NOTIFIER_KEY) if path.exists()]
     return {
-        "version": 1, "machine_id": state.machine_id, "domain": site.domain, "proxy": site.proxy,
+        "version": 1, "machine_id": state.machine_id, "address": state.address,
+        "domain": site.domain, "proxy": site.proxy,
         "answers": state.answers, "alert_settings": state.alert_settings,
         "written": {path: digests for path, digests in state.written.items() if Path(path).parent == paths.CONFIG},
         "has_own_certificate": ("certificate" in state.answers if state.answers else
                                 site.certificate is not None and not site.uses_certbot),
         "has_edited_site": paths.NGINX_SITE.exists() and not state.may_replace(paths.NGINX_SITE),
-        "key_hashes": [cluster.Key.read(path).hash for path in own_keys],
+        "key_hashes": sorted(portal.key_hashes()),
         "guests": [{"kind": guest.kind, "key_hash": guest.key_hash, "temporary_key_hash": guest.temporary_key_hash,
                     "machine_id": guest.machine_id, "address": guest.address, "node_id": guest.node_id}
                    for guest in state.guests if guest.key_hash],
@@ -75,7 +75,7 @@ def collect(state: State) -> Archive:
     if "addresses" in notifier:
         for path in sorted(Path(notifier["addresses"]).iterdir()):
             if path.name != "lock":
-                archive[path] = with_attributes(path, files.read_untrusted(path))
+                archive[paths.ADDRESSES / path.name] = with_attributes(path, files.read_untrusted(path))
     site = web.Site.installed()
     if site.certificate is not None and site.key is not None:
         archive[CERTIFICATE] = File(site.certificate.read_bytes())
@@ -108,7 +108,7 @@ def encrypt(packed: bytes, recipient: str) -> bytes:
 
 
 def decrypt(path: Path, key: recovery.Recovery) -> Archive:
-    with tempfile.NamedTemporaryFile("w", dir="/dev/shm") as identity:
+    with tempfile.NamedTemporaryFile("w", dir=paths.RUNTIME) as identity:
         identity.write(key.identity)
         identity.flush()
         result = system.attempt("age", "--decrypt", "--identity", identity.name, stdin=path.read_bytes())

@@ -7,7 +7,7 @@ machine listens, so a backup can be behind a firewall that admits no connections
 import time
 
 from kezek_setup.backup import alerts, archive, store
-from kezek_setup.base import files, network, paths
+from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import Guest, State
 from kezek_setup.base.system import Failure
 from kezek_setup.parts import further_gateway
@@ -63,9 +63,9 @@ def first_machine(state: State) -> client.Client:
 def fetch_parcel(state: State) -> ticket.Parcel:
     """Fails if the first machine is unreachable or has stopped its upkeep. It then watches the backup no longer."""
     parcel = first_machine(state).fetch_parcel()
-    if time.time() - parcel["written"] > SILENCE_S:
-        raise Failure(f"{state.link['address']} last refreshed its data {store.describe_age(parcel['written'])}; check "
-                      "the clocks, and kezek-upkeep.timer on that machine")
+    if abs(time.time() - parcel["written"]) > SILENCE_S:  # A wrong clock would also misdate and delete archives.
+        raise Failure(f"the data from {state.link['address']} is dated {system.format_time(parcel['written'])}; check "
+                      "both machines' clocks, and kezek-upkeep.timer on that one")
     return parcel
 
 
@@ -87,11 +87,10 @@ def exchange(state: State) -> str:
         problem = str(error)
     first_machine(state).report(problem)
     if not problem:
-        (paths.SETUP / "exchanged").touch()
+        paths.LAST_EXCHANGE.touch()
     return problem
 
 
 def last_success() -> float | None:
-    """On a linked machine, returns the time of the last exchange without a problem."""
-    path = paths.SETUP / "exchanged"
-    return path.stat().st_mtime if path.exists() else None
+    """On a linked machine, returns the time of the last exchange without a problem since the boot."""
+    return paths.LAST_EXCHANGE.stat().st_mtime if paths.LAST_EXCHANGE.exists() else None

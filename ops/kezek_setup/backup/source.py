@@ -16,7 +16,6 @@ from kezek_setup.transfer import client, ticket
 class Source:
     ledger: Path
     archives: list[Path]
-    cluster_file: str | None = None
     responding_nodes: list[str] = field(default_factory=list)  # The nodes that the backup machine could still reach.
 
     def archive_of(self, date: str | None) -> Path | None:
@@ -62,7 +61,7 @@ def download(state: State, invitation: ticket.Ticket) -> Source:
         files.write(complete, b"")
         backup.report()
     source = in_directory(paths.DOWNLOADED_BACKUP)
-    source.cluster_file, source.responding_nodes = parcel["cluster_file"], parcel["responding_nodes"]
+    source.responding_nodes = parcel["responding_nodes"]
     return source
 
 

@@ -18,10 +18,10 @@ def service_of(path: Path) -> str | None:
     return next((user for directory, user in STATE_DIRECTORIES.items() if path.is_relative_to(directory)), None)
 
 
-def for_this_machine(configuration: bytes) -> bytes:
-    """Removes the lost machine's addresses from the configuration of the gateway or the notifier."""
+def for_this_machine(path: Path, configuration: bytes) -> bytes:
+    """Removes the lost machine's addresses and paths from the configuration of the gateway or the notifier."""
     text = configuration.decode(errors="replace")
-    changes: dict[str, str | None] = {"endpoints": None, "cluster-file": str(paths.CLUSTER_FILE)}
+    changes = portal.standard_paths(path)
     if not network.is_loopback(network.host_of(files.parse_options(text).get("listen", portal.LISTEN))):
         changes["listen"] = portal.LISTEN
     return files.change_options(text, changes).encode()
@@ -41,7 +41,7 @@ def put_back(state: State, stored: archive.Archive, written: dict[str, list[str]
         files.make_directory(directory, owner=user)
     for path, file in stored.items():
         is_configuration = path in (paths.GATEWAY_CONFIG, paths.NOTIFIER_CONFIG)
-        content = for_this_machine(file.content) if is_configuration else file.content
+        content = for_this_machine(path, file.content) if is_configuration else file.content
         service = service_of(path)
         if path in NOT_COPIED or (path.exists() and path.read_bytes() == content):
             continue
@@ -63,9 +63,8 @@ def put_back_certificate(state: State, stored: archive.Archive, domain: str) -> 
     """Returns a site with the archive's certificate, which works before the domain leads to this machine."""
     if archive.CERTIFICATE not in stored:
         return None
-    web.install_certificate_copy(state, stored[archive.CERTIFICATE].content.decode(),
-                                 stored[archive.CERTIFICATE_KEY].content.decode())
-    return web.Site(domain, paths.CERTIFICATE_COPY, paths.CERTIFICATE_KEY_COPY)
+    return web.install_certificate_copy(state, domain, stored[archive.CERTIFICATE].content.decode(),
+                                        stored[archive.CERTIFICATE_KEY].content.decode())
 
 
 def from_loose_files(pseudonym_keys: Path | None, addresses: Path | None) -> archive.Archive:

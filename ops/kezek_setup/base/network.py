@@ -64,6 +64,14 @@ def require_free_ports(unit: str, *ports: int) -> None:
                                   "program; stop it, and run this command again") from error
 
 
+def accepts_connections(host: str, port: int) -> bool:
+    try:
+        socket.create_connection((host, port), timeout=3).close()
+    except OSError:
+        return False
+    return True
+
+
 def get_status_page(address: str, path: str) -> tuple[int, str]:
     """Returns the status and the text of a local service's page, or status 0 and the reason if it does not respond."""
     connection = http.client.HTTPConnection(address, timeout=5)

@@ -23,12 +23,17 @@ BACKUP_ARCHIVES = BACKUP / "secrets"
 
 SETUP = Path("/var/lib/kezek-setup")
 STATE = SETUP / "state.json"
-LOCK = SETUP / "lock"
 MACHINE_KEY = SETUP / "key"
 HISTORY = SETUP / "history.json"
 ACCEPTED_INVITATION = SETUP / "invitation.json"
 DOWNLOADED_BACKUP = SETUP / "restore"
 ROOT_KEY = Path("/root/.config/kezek/key")
+
+# These are in memory, so that a full or read-only disk does not prevent the alert.
+RUNTIME = Path("/run/kezek-setup")
+LOCK = RUNTIME / "lock"
+ALERTS = RUNTIME / "alerts.json"
+LAST_EXCHANGE = RUNTIME / "exchanged"
 
 MAILBOXES = Path("/var/lib/kezek-transfer")
 

@@ -42,6 +42,8 @@ class State:
     version: int = VERSION
     machine_id: str = field(default_factory=lambda: secrets.token_hex(16))
     written: dict[str, list[str]] = field(default_factory=dict)  # For each file, the digests of its latest contents.
+    unapplied: list[str] = field(default_factory=list)  # Changed files that their service may not have read yet.
+    address: str = ""  # Where the latest invitation told other machines to find this one.
     cluster_ids: list[str] = field(default_factory=list)  # The clusters for which this machine was configured.
     answers: dict[str, str] = field(default_factory=dict)  # The options of `town`.
     unfinished: dict[str, str] = field(default_factory=dict)  # The progress of a restore.
@@ -50,8 +52,6 @@ class State:
     guests: list[Guest] = field(default_factory=list)
     link: dict[str, str] = field(default_factory=dict)  # How this gateway or backup reaches the first machine.
     alert_settings: dict[str, str] = field(default_factory=dict)
-    failing_since: dict[str, float] = field(default_factory=dict)
-    alerted: list[str] = field(default_factory=list)
 
     @staticmethod
     def load() -> "State":
@@ -68,6 +68,7 @@ class State:
                           "treated like one that was set up by hand") from error
 
     def save(self) -> None:
+        files.make_directory(paths.SETUP)
         files.write(paths.STATE, json.dumps(dataclasses.asdict(self), indent=1).encode())
 
     def is_foreign(self, path: Path) -> bool:
@@ -84,23 +85,31 @@ class State:
                           "not overwrite. If that configuration is no longer in use, move it aside and run this "
                           "command again. If it belongs to a running town, use `sudo kezek-setup check`")
 
-    def write_configuration(self, path: Path, content: bytes, mode: int = 0o644, owner: str | None = None) -> bool:
-        """Writes a file unless somebody else wrote or edited it. Returns true if the file changed."""
+    def write_configuration(self, path: Path, content: bytes, mode: int = 0o644, owner: str | None = None) -> None:
+        """Writes a file unless somebody else wrote or edited it."""
         is_replaceable = self.may_replace(path)
         is_new_content = self.written.get(str(path), [])[-1:] != [digest(content)]
         if is_replaceable:
             current = [digest(path.read_bytes())] if path.exists() else []
             self.written[str(path)] = current + [digest(content)]
+            if current != [digest(content)] and str(path) not in self.unapplied:
+                self.unapplied.append(str(path))
             self.save()
-            return files.write(path, content, mode, owner)
-        if is_new_content and path.read_bytes() != content:
+            files.write(path, content, mode, owner)
+        elif is_new_content and path.read_bytes() != content:
             proposal = paths.SETUP / f"{path.name}.proposed"
             files.write(proposal, content)
             say(f"Keeping {path}, because you have edited it. Compare it with {proposal}, and copy what you need.")
             if str(path) in self.written:
                 self.written[str(path)] = [digest(content)]
                 self.save()
-        return False
+
+    @contextlib.contextmanager
+    def applying(self, *changeable: Path) -> Iterator[bool]:
+        """Yields whether one of the files has changed since such a block last succeeded, also in an earlier run."""
+        yield any(str(path) in self.unapplied for path in changeable)
+        self.unapplied = [name for name in self.unapplied if Path(name) not in changeable]
+        self.save()
 
 
 def digest(content: bytes) -> str:
@@ -110,7 +119,6 @@ def digest(content: bytes) -> str:
 @contextlib.contextmanager
 def locked() -> Iterator[State]:
     """Yields the state, after waiting for any other kezek-setup on this machine."""
-    files.make_directory(paths.SETUP)
     with paths.LOCK.open("w") as lock:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)

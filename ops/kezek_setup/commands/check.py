@@ -196,14 +196,14 @@ def check_mail(machine: Machine) -> Finding:
 def check_own_backup(machine: Machine) -> Finding:
     if problem := store.mirror_problem():
         return wrong(problem, f"sudo systemctl restart {store.UNIT}")
-    advice = "On the town's first machine: sudo kezek-setup invite backup"
     if not machine.state.link:
-        return wrong("the ledger is current, but the pseudonym keys and families' addresses are not backed up", advice)
+        return wrong("the ledger is current, but the pseudonym keys and families' addresses are not backed up",
+                     "On the machine of the town's first gateway: sudo kezek-setup invite backup")
     success = links.last_success()
     if success is None or time.time() - success > links.SILENCE_S:
-        age = "never" if success is None else store.describe_age(success)
-        return wrong(f"the ledger is current, but the secrets were last copied {age}",
-                     "Run `sudo kezek-setup check` on the town's first machine.", f"After a restore: {advice}")
+        return wrong("the ledger is current, but the secrets have not been copied in the last minutes",
+                     "Run `sudo kezek-setup upkeep` here, and `sudo kezek-setup check` on the first machine.",
+                     "If the town was restored, run `sudo kezek-setup invite backup` there.")
     return Finding("ok", f"the ledger is current, and the secrets were copied {store.describe_age(success)}")
 
 

@@ -94,6 +94,7 @@ def invite_machine(state: State, administrator: cluster.Cluster, kind: str, addr
     if kind == "backup":
         recovery.ensure(state, administrator, web.Site.installed().domain)
     guest, secret = guests.announce(state, kind)
+    state.address = address
     guest.node_id = parcel.get("node_id", 0)
     if guest.link_secret:
         links.offer(state, guest)
@@ -159,10 +160,7 @@ def run(arguments: argparse.Namespace) -> int:
                 state.answers.pop("email", None)
                 state.alert_settings = {} if email == questions.NONE else {"email": email}
             if arguments.kind == "administrator":
-                domain = web.Site.installed().domain
-                if not domain:
-                    raise Failure("this machine does not serve the portal; run this command on the gateway's machine")
-                guests.invite_browser(state, administrator, domain)
+                guests.invite_browser(state, administrator, web.Site.installed().domain or "YOUR-DOMAIN")
                 return 0
             print_invitation(arguments.kind, invite_machine(state, administrator, arguments.kind,
                                                             reachable_address(arguments.address), arguments.replaces))

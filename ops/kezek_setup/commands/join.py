@@ -24,14 +24,22 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 
 
 def install_key(state: State, path: Path, parcel: ticket.Parcel, owner: str | None = None) -> None:
-    """Installs the invitation's key. A key that somebody else put there stays for as long as the cluster accepts it."""
-    if path.exists() and not state.may_replace(path):
-        with cluster.connect(cluster.Key.read(path)) as existing:
-            if not existing.refuses_key():
-                return
-        path.rename(path.with_name(f"{path.name}.revoked"))
+    """Installs the invitation's key, which is the one that the first machine knows this machine by."""
+    if not state.may_replace(path):
+        former_hash = cluster.Key.read(path).hash
+        path.rename(path.with_name(f"{path.name}.{former_hash[:8]}"))
+        say(f"{path} is replaced, and kept as {path.name}.{former_hash[:8]}. If it still has a role, revoke that on "
+            f"the first machine:\n\n  sudo kezek actor revoke {former_hash}\n")
     files.make_directory(path.parent, owner=owner)
     state.write_configuration(path, cluster.Key(bytes.fromhex(parcel["key"])).pem, 0o600, owner)
+
+
+def is_first_machine() -> bool:
+    if not paths.MACHINE_KEY.exists():
+        return False
+    key = cluster.Key.read(paths.MACHINE_KEY)
+    with cluster.connect(key) as own:
+        return own.is_administered_by(key)
 
 
 def join_as_node(state: State, parcel: ticket.Parcel, given_address: str | None) -> str:
@@ -41,7 +49,8 @@ def join_as_node(state: State, parcel: ticket.Parcel, given_address: str | None)
         node.configure(state, parcel["node_id"], cluster_id,
                        network.own_address(given_address or parcel["local_address"]), is_joining=True)
     cluster.install_cluster_file(state, parcel["cluster_file"])
-    install_key(state, paths.MACHINE_KEY, parcel)
+    if not is_first_machine():
+        install_key(state, paths.MACHINE_KEY, parcel)
     cluster.offer_key_to_root()
     say(f"Starting node {parcel['node_id']}, and copying the ledger")
     with cluster.connect(cluster.Key(bytes.fromhex(parcel["operator_key"]))) as operator:

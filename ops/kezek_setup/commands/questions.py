@@ -10,7 +10,6 @@ import urllib.parse
 from collections.abc import Callable
 from pathlib import Path
 
-from kezek_setup.base import paths
 from kezek_setup.base.system import Failure, say
 from kezek_setup.parts import mail
 
@@ -170,13 +169,13 @@ def given_mail_server(answers: Answers, must_test: bool) -> mail.MailServer | No
     host = urllib.parse.urlsplit(answers["mail_server"]).hostname
     if login_file is not None:
         login = mail.read_login(Path(login_file))
-    elif current is not None:  # A password is never sent to another server than the one that it was given for.
-        login = current.login if urllib.parse.urlsplit(current.url).hostname == host else ""
+    elif current is not None and urllib.parse.urlsplit(current.url).hostname == host:
+        login = current.login  # A password is sent only to the server that it was given for.
     else:
-        login = mail.read_login(paths.MAIL_LOGIN) if paths.MAIL_LOGIN.exists() else ""
+        login = ""
     server = mail.MailServer(answers["mail_server"], default_sender(answers, login), login)
     try:
-        if must_test:
+        if must_test or current is None:
             server.probe()
     except Failure as error:
         raise Failure(f"{error}\nCorrect --mail-server, --mail-login or --mail-from. To add e-mail later, use "

@@ -19,6 +19,7 @@ from kezek_setup.base.state import Guest, State, locked
 from kezek_setup.base.system import Failure, say
 from kezek_setup.commands import invite, questions, town
 from kezek_setup.parts import cluster, guests, history, mail, node, portal, recovery, web
+from kezek_setup.transfer import mailbox
 
 SUMMARY = "Rebuild the town on this machine from its backup."
 USAGE = "[INVITATION | DIRECTORY] [--recovery-file FILE] [OPTIONS]"
@@ -27,6 +28,8 @@ DESCRIPTION = """\
 DIRECTORY is a copy of /var/lib/kezek-backup, or a snapshot. Without either, the command uses this
 machine's own backup. The domain and the mail server are needed only without a recovery file. After
 an interruption, run the same command again."""
+STILL_RUNNING = ("the town's first machine is still running. To put back lost files, restore on that machine. To "
+                 "replace it, turn it off first")
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
@@ -114,11 +117,18 @@ def settle_answers(backup: Backup, arguments: argparse.Namespace) -> tuple[quest
     return answers, None
 
 
-def surviving_cluster(state: State, backup: Backup) -> str | None:
+def refuse_living_machine(state: State, backup: Backup, address: str) -> None:
+    """A restore revokes the first machine's keys, so that machine must be off."""
+    former = backup.description.get("address")
+    if former and former != address and not backup.is_of(state) and network.accepts_connections(former, mailbox.PORT):
+        raise Failure(STILL_RUNNING)
+
+
+def surviving_cluster(backup: Backup, former: history.History) -> str | None:
     """Returns the cluster file of the old cluster if that still has a quorum, or None if no node of it responds."""
-    text = backup.text_of(paths.CLUSTER_FILE) or backup.source.cluster_file
-    if text is None or "cluster_id" in state.unfinished:
+    if not former.nodes:
         return None
+    text = json.dumps({"cluster": former.cluster_id, "nodes": former.nodes})
     with cluster.connect(backup.administrator or cluster.Key.generate(), cluster_file=text) as old:
         responding = [row["endpoint"] for row in old.responding_nodes()]
         if not responding and not backup.source.responding_nodes:
@@ -172,17 +182,16 @@ def rejoin_cluster(state: State, backup: Backup, cluster_file: str, address: str
     """Takes the lost machine's place in a cluster that is still running."""
     assert backup.administrator is not None
     lost_id = int(backup.node_options.get("id", 0))
-    is_same_machine = backup.is_of(state)
+    state.unfinished.pop("cluster_id", None)
     with cluster.connect(backup.administrator, cluster_file=cluster_file) as old:
-        members = {row["id"]: row for row in old.rows("member", "list")}
-        if not is_same_machine and lost_id in members and members[lost_id]["connected"]:
-            raise Failure(f"the town's first machine is still running, as the node {members[lost_id]['client']}. To "
-                          "put back lost files, restore on that machine. To replace it, turn it off first")
+        members = {row["id"]: row["connected"] for row in old.rows("member", "list")}
+        if members.get(lost_id) and not backup.is_of(state):
+            raise Failure(STILL_RUNNING)
         say("The cluster is still running, so its ledger is kept")
         old.grant(key.hash, "administrator", "operator")
     cluster.install_cluster_file(state, cluster_file)
     with cluster.connect(key) as operator:
-        if "replaces" not in state.unfinished and lost_id in members and not is_same_machine and not node.has_data():
+        if "replaces" not in state.unfinished and members.get(lost_id) is False and not node.has_data():
             node.require_room(state)
             node_id = max(history.scan(operator).highest_node_id, *members) + 1
             node.configure(state, node_id, cluster.id_in(cluster_file), address, True, backup.node_options)
@@ -197,8 +206,6 @@ def take_over_guests(state: State, backup: Backup, administrator: cluster.Cluste
     """Revokes the keys of lost machines and open invitations. Survivors keep theirs until they join this machine."""
     if not backup.description or backup.is_of(state):
         return
-    own = {cluster.Key.read(path).hash for path in (paths.MACHINE_KEY, paths.GATEWAY_KEY, paths.NOTIFIER_KEY)
-           if path.exists()}
     lost = set(backup.description["key_hashes"])
     known = {guest.key_hash for guest in state.guests}
     for guest in (Guest(**described) for described in backup.description["guests"]):
@@ -207,7 +214,7 @@ def take_over_guests(state: State, backup: Backup, administrator: cluster.Cluste
             lost |= {guest.key_hash, guest.temporary_key_hash}
         elif guest.key_hash not in known:
             state.guests.append(guest)
-    for key_hash in sorted(lost - own - {""}):
+    for key_hash in sorted(lost - portal.key_hashes() - {""}):
         administrator.revoke(key_hash)
     state.save()
 
@@ -234,8 +241,12 @@ def publish(state: State, backup: Backup) -> None:
 def conclude(state: State, administrator: cluster.Cluster, domain: str, address: str) -> None:
     say(f"\nThe town is restored. Make sure that {domain} leads to this machine.\n"
         "Staff's browsers and families' receipts keep working.")
-    voter_count = sum(row["role"] == "voter" for row in administrator.rows("member", "list"))
-    say(f"The cluster has {node.describe_tolerance(voter_count)}.")
+    members = administrator.rows("member", "list")
+    lost = [row["id"] for row in members if not row["connected"]]
+    for node_id in lost:
+        say(f"Node {node_id} is not connected. If it is lost, run: sudo kezek-setup invite node --replaces {node_id}")
+    if not lost:
+        say(f"The cluster has {node.describe_tolerance(sum(row['role'] == 'voter' for row in members))}.")
     if any(guest.kind == "gateway" and not guest.link_secret for guest in state.guests):
         say("Invite each further gateway again, so that it gets its updates from this machine.")
     if not any(guest.kind == "backup" and guest.link_secret for guest in state.guests):
@@ -249,14 +260,15 @@ def run(arguments: argparse.Namespace) -> int:
     backup = open_backup(arguments)
     answers, server = settle_answers(backup, arguments)
     address = answers["address"] = network.own_address(arguments.address or State.load().answers.get("address"))
+    former = history.of_copy(backup.source.ledger)
     with locked() as state:
-        cluster_file = surviving_cluster(state, backup)
+        refuse_living_machine(state, backup, address)
+        cluster_file = None if "ledger" in state.unfinished else surviving_cluster(backup, former)
         if not backup.is_of(state):
             state.refuse_foreign(paths.GATEWAY_CONFIG, paths.NOTIFIER_CONFIG)
             web.require_room(state, "proxy" in answers)
-        former_id = cluster.id_in(backup.text_of(paths.CLUSTER_FILE) or backup.source.cluster_file or "")
         cluster.refuse_other_cluster(state, cluster.id_in(cluster_file or ""))
-        if state.answers and not state.unfinished and former_id not in state.cluster_ids[-1:]:
+        if state.answers and not state.unfinished and former.cluster_id not in state.cluster_ids[-1:]:
             raise Failure("this machine already runs a town; restore on a new machine")
         key = cluster.ensure_key(paths.MACHINE_KEY)
         if cluster_file is None:
@@ -278,9 +290,16 @@ def run(arguments: argparse.Namespace) -> int:
         with cluster.connect(key) as administrator:
             portal.grant_rights(administrator)
             take_over_guests(state, backup, administrator)
-            portal.start(restart=True)
+            if backup.recovery and not cluster.is_administrator(administrator.rows("actor", "list"),
+                                                                state.recovery["key_hash"]):
+                state.recovery = {}  # This recovery file has been replaced, so it must not open future archives.
+            recovery.ensure(state, administrator, answers["domain"])
+            portal.start(state, restart=True)
             publish(state, backup)
             guests.settle(state)
+            if not backup.description or arguments.date is not None:
+                say("\nKeys of lost machines that this backup does not know still have their roles. Find and revoke\n"
+                    f"them as {paths.MANUAL}/keys.md describes.")
             conclude(state, administrator, answers["domain"], address)
         state.unfinished = {}
         state.save()

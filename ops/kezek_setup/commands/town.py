@@ -130,7 +130,7 @@ def run(arguments: argparse.Namespace) -> int:
         require_room(state)
         web.require_room(state, "proxy" in answers)
         remember(state, answers)
-        has_changed = portal.configure(state, answers["domain"], server)
+        portal.configure(state, answers["domain"], server)
         if not paths.CLUSTER_FILE.exists():
             create_cluster(state, answers["address"])
         elif files.read_options(paths.NODE_CONFIG):
@@ -141,7 +141,7 @@ def run(arguments: argparse.Namespace) -> int:
             recovery.ensure(state, administrator, answers["domain"])
             say("Starting the gateway and the notifier")
             portal.grant_rights(administrator)
-            portal.start(restart=has_changed)
+            portal.start(state)
             try:
                 publish(state)
             except Failure as error:

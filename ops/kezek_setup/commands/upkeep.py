@@ -43,15 +43,15 @@ def serve_guests(state: State) -> dict[str, str]:
 def follow_first_machine(state: State) -> dict[str, str]:
     """Returns this machine's problem as a backup, unless the first machine has been told about it."""
     is_backup = state.link.get("kind") == "backup" or system.is_enabled(store.UNIT)
-    store.prune(keep_newest=is_backup)
     problem = ""
     try:
+        store.prune(keep_newest=is_backup)
         if state.link:
             links.exchange(state)
         elif is_backup:
             problem = store.mirror_problem()
     except (Failure, OSError) as error:
-        problem = f"this machine gets no data from the town's first machine: {error}"
+        problem = f"this machine gets no data from the town's first machine: {error}" if state.link else str(error)
     return {"this machine": problem} if problem and is_backup else {}
 
 

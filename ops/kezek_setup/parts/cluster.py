@@ -123,7 +123,7 @@ def connect(key: Key, cluster_file: str | None = None, endpoint: str | None = No
     The client works on a copy of the key in a temporary directory. It therefore leaves no files of root's beside a
     service's key, and remembers no cluster from before a restore.
     """
-    with tempfile.TemporaryDirectory(prefix="kezek-setup-") as name:
+    with tempfile.TemporaryDirectory(prefix="client-", dir=paths.RUNTIME) as name:
         directory = Path(name)
         (directory / "key").touch(0o600)
         (directory / "key").write_bytes(key.pem)

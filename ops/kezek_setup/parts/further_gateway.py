@@ -19,8 +19,8 @@ def describe() -> Parcel:
         raise Failure(f"{paths.NGINX_SITE} names no certificate, which a further gateway needs too. Finish this "
                       f"machine's set-up, or add the gateway by hand: {paths.MANUAL}/gateway.md")
     configuration = files.change_options(paths.GATEWAY_CONFIG.read_text(), {
-        "messages": None, "endpoints": None, "listen": portal.LISTEN, "cluster-file": str(paths.CLUSTER_FILE),
-        "key": str(paths.GATEWAY_KEY), "contacts": str(CONTACTS) if "contacts" in options else None})
+        **portal.standard_paths(paths.GATEWAY_CONFIG), "messages": None, "listen": portal.LISTEN,
+        "contacts": str(CONTACTS) if "contacts" in options else None})
     return {"configuration": configuration, "pseudonym_keys": portal.trusted_pseudonym_keys().decode(),
             "contacts": Path(options["contacts"]).read_bytes().hex() if "contacts" in options else "",
             "domain": site.domain, "proxy": site.proxy,
@@ -40,15 +40,18 @@ def apply(state: State, parcel: Parcel, first_machine: str, is_joining: bool = F
     state.written[str(paths.PSEUDONYM_KEYS)] = []  # This file is a replica, so local edits do not last.
     state.save()
     files.write(paths.PSEUDONYM_KEYS, parcel["pseudonym_keys"].encode(), owner=portal.PSEUDONYMS)
-    has_new_contacts = parcel["contacts"] and state.write_configuration(CONTACTS, bytes.fromhex(parcel["contacts"]))
-    if state.write_configuration(paths.GATEWAY_CONFIG, parcel["configuration"].encode()) or is_joining:
-        portal.start(restart=True)
-    elif has_new_contacts:
-        system.run("systemctl", "try-reload-or-restart", portal.GATEWAY)
+    if parcel["contacts"]:
+        state.write_configuration(CONTACTS, bytes.fromhex(parcel["contacts"]))
+    state.write_configuration(paths.GATEWAY_CONFIG, parcel["configuration"].encode())
+    with state.applying(CONTACTS) as has_new_contacts:
+        if is_joining or str(paths.GATEWAY_CONFIG) in state.unapplied:
+            portal.start(state, restart=True)
+        elif has_new_contacts:
+            system.run("systemctl", "try-reload-or-restart", portal.GATEWAY)
 
     site = (web.Site(parcel["domain"], proxy=parcel["proxy"]) if parcel["proxy"] else
-            web.Site(parcel["domain"], paths.CERTIFICATE_COPY, paths.CERTIFICATE_KEY_COPY))
-    has_new_certificate = not site.proxy and web.install_certificate_copy(state, parcel["certificate"],
-                                                                          parcel["certificate_key"])
-    if is_joining or has_new_certificate or (site != web.Site.installed() and state.may_replace(paths.NGINX_SITE)):
-        web.publish(state, dataclasses.replace(site, first_machine=first_machine))
+            web.install_certificate_copy(state, parcel["domain"], parcel["certificate"], parcel["certificate_key"]))
+    is_outdated = site != web.Site.installed() and state.may_replace(paths.NGINX_SITE)
+    with state.applying(paths.CERTIFICATE_COPY, paths.NGINX_SITE) as has_changed:
+        if is_joining or is_outdated or has_changed:
+            web.publish(state, dataclasses.replace(site, first_machine=first_machine))

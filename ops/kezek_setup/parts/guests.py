@@ -65,9 +65,12 @@ def invite_browser(state: State, administrator: cluster.Cluster, domain: str) ->
     for earlier in [guest for guest in state.guests if guest.kind == "administrator"]:
         dismiss(state, administrator, earlier)
     key = cluster.Key.generate()
-    state.guests.append(Guest("administrator", key.hash, expires=time.time() + LINK_LIFETIME_S))
+    guest = Guest("administrator", key.hash, expires=time.time())  # It counts as expired until its key has the role.
+    state.guests.append(guest)
     state.save()
     administrator.grant(key.hash, "administrator")
+    guest.expires += LINK_LIFETIME_S
+    state.save()
     say("\nOpen this link in the browser that is to administer the town. It works once, for 24 hours:\n\n"
         f"  https://{domain}/kk/staff#invitation={base64.urlsafe_b64encode(key.seed).decode().rstrip('=')}")
 
@@ -120,7 +123,8 @@ def settle_rights(state: State, administrator: cluster.Cluster) -> None:
         report = mailbox.read_report(guest.invitation) if guest.invitation else None
         was_removed = guest.kind == "node" and guest.machine_id != "" and guest.node_id not in members
         if guest.key_hash not in authorized or was_removed or (report is None and has_expired(guest)):
-            if guest.kind == "administrator" and all(actor["key_hash"] != guest.key_hash for actor in actors):
+            was_replaced = all(actor["key_hash"] != guest.key_hash for actor in actors)
+            if guest.kind == "administrator" and was_replaced and not has_expired(guest):
                 state.has_administrator_browser = True
             dismiss(state, administrator, guest)
         elif report is not None:

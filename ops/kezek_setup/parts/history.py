@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Facts that only the ledger's entries contain: the dates in the calendar, and the node IDs that were ever used.
+"""Facts that only the ledger's entries contain: the dates in the calendar, and past and present members.
 
 The result of a scan is cached, so the next one reads only the new entries.
 """
 import dataclasses
 import json
 from dataclasses import dataclass, field
+from pathlib import Path
 
 from kezek_setup.base import files, paths, system
 from kezek_setup.base.system import Failure
@@ -17,6 +18,7 @@ class History:
     cluster_id: str
     index: int = 0
     highest_node_id: int = 0
+    nodes: list[cluster.Row] = field(default_factory=list)  # The latest members, as a cluster file lists them.
     calendar: dict[str, bool] = field(default_factory=dict)  # For each date with an entry: is it a working day?
 
     def add(self, line: bytes) -> None:
@@ -26,7 +28,26 @@ class History:
         if entry["type"] == "calendar" and entry["result"] == "ok":
             self.calendar[entry["date"]] = entry["working"]
         elif entry["type"] == "membership":
-            self.highest_node_id = max([self.highest_node_id, *(node["id"] for node in entry.get("members", []))])
+            members = entry.get("members", [])
+            self.cluster_id = entry.get("cluster", self.cluster_id)
+            self.highest_node_id = max([self.highest_node_id, *(node["id"] for node in members)])
+            self.nodes = [{name: node[name] for name in ("id", "client", "key")}
+                          for node in members if node.get("client") and node.get("key")]
+
+    def read(self, *command: str | Path) -> None:
+        """Adds the entries that a command prints as JSON Lines."""
+        with system.start(*command) as process:
+            assert process.stdout is not None and process.stderr is not None
+            for line in process.stdout:
+                self.add(line)
+            if process.wait() != 0:
+                raise Failure(f"cannot read the ledger:{system.last_lines(process.stderr.read().decode())}")
+
+
+def of_copy(ledger: Path) -> History:
+    history = History("")
+    history.read("kezek-audit", "export", "--data", ledger)
+    return history
 
 
 def cached(cluster_id: str, latest_index: int) -> History:
@@ -42,12 +63,7 @@ def scan(client: cluster.Cluster) -> History:
     history = cached(cluster.id_in(client.run("cluster", "describe")), latest)
     if history.index == latest:
         return history
-    with system.start(*client.command, "watch", "--from", str(history.index + 1), "--to", str(latest)) as watch:
-        assert watch.stdout is not None and watch.stderr is not None
-        for line in watch.stdout:
-            history.add(line)
-        if watch.wait() != 0:
-            raise Failure(f"cannot read the ledger:{system.last_lines(watch.stderr.read().decode(errors='replace'))}")
+    history.read(*client.command, "watch", "--from", str(history.index + 1), "--to", str(latest))
     history.index = latest
     if paths.SETUP.exists():
         files.write(paths.HISTORY, json.dumps(dataclasses.asdict(history)).encode())

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Configures and starts the gateway, the pseudonym server and the notifier."""
 import re
+from pathlib import Path
 
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import State
@@ -16,30 +17,43 @@ PUSH_SERVICES = "fcm.googleapis.com,updates.push.services.mozilla.com,web.push.a
 STALL_TIMEOUT_S = 45
 
 
-def configure(state: State, domain: str, server: mail.MailServer | None) -> bool:
-    """Writes the configuration of a new town's portal. Returns true if it changed."""
+def standard_paths(configuration: Path) -> dict[str, str | None]:
+    """Returns the options of gateway.conf or messages.conf that name the files which kezek-setup provides."""
+    key = paths.GATEWAY_KEY if configuration == paths.GATEWAY_CONFIG else paths.NOTIFIER_KEY
+    return {"endpoints": None, "cluster-file": str(paths.CLUSTER_FILE), "key": str(key),
+            "data": str(key.with_name("ledger")),
+            "addresses": str(paths.ADDRESSES) if configuration == paths.NOTIFIER_CONFIG else None}
+
+
+def configure(state: State, domain: str, server: mail.MailServer | None) -> None:
+    """Writes the configuration of a new town's portal."""
     head = "# Written by kezek-setup. You may edit this file; {}.example explains the options.\n"
     gateway = files.change_options(head.format(paths.GATEWAY_CONFIG.name), {
-        "cluster-file": str(paths.CLUSTER_FILE), "key": str(paths.GATEWAY_KEY),
-        "data": str(paths.GATEWAY_KEY.with_name("ledger")), "listen": LISTEN, "pages": "/usr/share/kezek/portal",
+        **standard_paths(paths.GATEWAY_CONFIG), "listen": LISTEN, "pages": "/usr/share/kezek/portal",
         "pseudonyms": "/run/kezek-pseudonyms/socket", "messages": NOTIFIER_SOCKET})
     notifier = files.change_options(head.format(paths.NOTIFIER_CONFIG.name), {
-        "cluster-file": str(paths.CLUSTER_FILE), "key": str(paths.NOTIFIER_KEY),
-        "data": str(paths.NOTIFIER_KEY.with_name("ledger")), "addresses": str(paths.ADDRESSES),
-        "messages": NOTIFIER_SOCKET, "portal": f"https://{domain}", "push-services": PUSH_SERVICES,
+        **standard_paths(paths.NOTIFIER_CONFIG), "messages": NOTIFIER_SOCKET, "portal": f"https://{domain}",
+        "push-services": PUSH_SERVICES,
         "mail-server": server.url if server else None, "mail-from": server.sender if server else None,
         "mail-login": str(paths.MAIL_LOGIN) if server and server.login else None})
-    changes = [state.write_configuration(paths.GATEWAY_CONFIG, gateway.encode()),
-               state.write_configuration(paths.NOTIFIER_CONFIG, notifier.encode())]
     if server and server.login:
-        changes.append(state.write_configuration(paths.MAIL_LOGIN, f"{server.login}\n".encode(), 0o600))
-    return any(changes)
+        state.write_configuration(paths.MAIL_LOGIN, f"{server.login}\n".encode(), 0o600)
+    state.write_configuration(paths.GATEWAY_CONFIG, gateway.encode())
+    state.write_configuration(paths.NOTIFIER_CONFIG, notifier.encode())
+    if "mail-login" not in files.read_options(paths.NOTIFIER_CONFIG) and state.may_replace(paths.MAIL_LOGIN):
+        paths.MAIL_LOGIN.unlink(missing_ok=True)
 
 
 def grant_rights(administrator: cluster.Cluster) -> None:
     administrator.grant(cluster.ensure_key(paths.GATEWAY_KEY, GATEWAY).hash, "portal")
     if paths.NOTIFIER_CONFIG.exists():
         administrator.grant(cluster.ensure_key(paths.NOTIFIER_KEY, NOTIFIER).hash, "auditor")
+
+
+def key_hashes() -> set[str]:
+    """Returns the hashes of the machine's own key, and of the keys of the gateway and the notifier."""
+    services = [files.read_options(path).get("key") for path in (paths.GATEWAY_CONFIG, paths.NOTIFIER_CONFIG)]
+    return {cluster.Key.read(Path(path)).hash for path in (paths.MACHINE_KEY, *services) if path}
 
 
 def status_page(path: str) -> tuple[int, str]:
@@ -52,11 +66,14 @@ def metric(name: str) -> int | None:
     return None if match is None else int(match[1])
 
 
-def start(restart: bool) -> None:
+def start(state: State, restart: bool = False) -> None:
     """Starts the services, and waits for as long as the gateway is still fetching the ledger."""
-    units = [PSEUDONYMS, *([NOTIFIER] if paths.NOTIFIER_CONFIG.exists() else []), GATEWAY]
-    for unit in units:
-        system.start_service(unit, restart)
+    system.start_service(PSEUDONYMS, restart)
+    if paths.NOTIFIER_CONFIG.exists():
+        with state.applying(paths.NOTIFIER_CONFIG, paths.MAIL_LOGIN) as has_changed:
+            system.start_service(NOTIFIER, restart or has_changed)
+    with state.applying(paths.GATEWAY_CONFIG) as has_changed:
+        system.start_service(GATEWAY, restart or has_changed)
 
     def is_ready() -> bool:
         return status_page("/readyz")[0] == 200 and metric("notifier_up") != 0

@@ -97,22 +97,22 @@ def require_room(state: State, has_proxy: bool) -> None:
     network.require_free_ports(UNIT, *([PROXY_PORT] if has_proxy else [80, 443]))
 
 
-def raise_connection_limit(state: State) -> bool:
-    """Each open page uses two connections, and Debian allows 768. Returns true if nginx needs a restart."""
-    if not system.is_package_default("nginx-common", paths.NGINX_CONFIG):
-        return False
-    state.write_configuration(paths.NGINX_LIMITS, b"worker_rlimit_nofile 65536;\n")
-    text = re.sub(r"worker_connections \d+;", "worker_connections 20000;", paths.NGINX_CONFIG.read_text())
-    return files.write(paths.NGINX_CONFIG, text.encode(), 0o644)
+def raise_connection_limit(state: State) -> None:
+    """Each open page uses two connections, and Debian allows 768."""
+    if system.is_package_default("nginx-common", paths.NGINX_CONFIG):
+        state.write_configuration(paths.NGINX_LIMITS, b"worker_rlimit_nofile 65536;\n")
+        text = re.sub(r"worker_connections \d+;", "worker_connections 20000;", paths.NGINX_CONFIG.read_text())
+        files.write(paths.NGINX_CONFIG, text.encode(), 0o644)
 
 
 def publish(state: State, site: Site) -> None:
     """Makes nginx serve the site. Open connections are kept."""
     system.install_packages("nginx")
-    needs_restart = raise_connection_limit(state)
+    raise_connection_limit(state)
     state.write_configuration(paths.NGINX_SITE, render(site, Path("/proc/net/if_inet6").exists()).encode())
     system.run("nginx", "-t", "-q")
-    system.start_service(UNIT, needs_restart)
+    with state.applying(paths.NGINX_LIMITS) as has_new_limits:
+        system.start_service(UNIT, restart=has_new_limits)
     system.run("systemctl", "reload", UNIT)
 
 
@@ -137,10 +137,11 @@ def request_certificate(domain: str, acme_server: str, contact: str) -> Site:
     return certbot_site(domain)
 
 
-def install_certificate_copy(state: State, certificate: str, key: str) -> bool:
-    """Stores a certificate that came from another machine. Returns true if it changed."""
-    return any([state.write_configuration(paths.CERTIFICATE_KEY_COPY, key.encode(), 0o600),
-                state.write_configuration(paths.CERTIFICATE_COPY, certificate.encode())])
+def install_certificate_copy(state: State, domain: str, certificate: str, key: str) -> Site:
+    """Stores a certificate that came from another machine, and returns a site that uses it."""
+    state.write_configuration(paths.CERTIFICATE_KEY_COPY, key.encode(), 0o600)
+    state.write_configuration(paths.CERTIFICATE_COPY, certificate.encode())
+    return Site(domain, paths.CERTIFICATE_COPY, paths.CERTIFICATE_KEY_COPY)
 
 
 def served_certificate_expiry(domain: str) -> float:

@@ -20,6 +20,7 @@ class Sandbox(unittest.TestCase):
         for name, path in vars(paths).copy().items():
             if isinstance(path, pathlib.Path) and name != "NGINX_TEMPLATE":
                 self.patch(paths, name, self.root / path.relative_to("/"))
+        paths.RUNTIME.mkdir(parents=True)
         self.patch(files, "owner_ids", lambda owner: (-1, -1))
         self.output = self.enterContext(contextlib.redirect_stdout(io.StringIO()))
 

@@ -1,16 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
 """The encrypted archive, the recovery file, the retention of archives, and the alert."""
 import datetime
+import time
 import types
 import unittest
 from unittest import mock
 
 import sandbox
-from kezek_setup.backup import alerts, archive, store
+from kezek_setup.backup import alerts, archive, links, store
 from kezek_setup.base import paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
-from kezek_setup.parts import portal, recovery
+from kezek_setup.parts import cluster, portal, recovery
 
 
 class Archives(sandbox.Sandbox):
@@ -28,6 +29,7 @@ class Archives(sandbox.Sandbox):
                         self.root / "srv/contacts.json": b"{phone numbers}"}
         for path, content in self.secrets.items():
             self.create(path, content)
+        cluster.ensure_key(paths.MACHINE_KEY)
         self.create(paths.GATEWAY_CONFIG, f"contacts = {self.root}/srv/contacts.json\n")
         self.create(paths.NOTIFIER_CONFIG, f"addresses = {paths.ADDRESSES}\n")
 
@@ -89,6 +91,12 @@ class Retention(sandbox.Sandbox):
         self.assertEqual(self.kept([30, 31]), [30])
         self.assertEqual(self.kept([], keep_newest=False), [])
 
+    def test_a_backup_with_a_wrong_clock_stores_and_deletes_nothing(self):
+        for offset in (-86400, 86400):
+            parcel = {"written": time.time() + offset, "problem": ""}
+            self.patch(links, "first_machine", lambda state: mock.Mock(fetch_parcel=lambda: parcel))
+            self.assertRaisesRegex(Failure, "clocks", links.exchange, State(link={"address": "first:7005"}))
+
 
 class Alerts(sandbox.Sandbox):
     def setUp(self):
@@ -115,6 +123,10 @@ class Alerts(sandbox.Sandbox):
         self.assertEqual(self.pass_minutes(20, backup="cause 3", other="cause 4"), ["cause 2", "cause 4"])
         self.pass_minutes(1)
         self.assertEqual(self.pass_minutes(20, backup="cause 5"), ["cause 2", "cause 4", "cause 5"])
+
+    def test_the_alert_needs_no_disk(self):
+        self.create(paths.SETUP, "a file, so nothing can be written in it")
+        self.assertEqual(self.pass_minutes(30, backup="cause 1"), ["cause 1"])
 
     def test_an_alert_that_was_not_delivered_is_retried(self):
         paths.ALERT_SCRIPT.chmod(0o644)

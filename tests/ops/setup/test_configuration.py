@@ -8,12 +8,31 @@ import sandbox
 from kezek_setup.base import files, paths
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
-from kezek_setup.parts import cluster, web
+from kezek_setup.commands import questions
+from kezek_setup.parts import cluster, mail, portal, web
 
 
 class Ownership(sandbox.Sandbox):
     def write(self, content):
-        return State.load().write_configuration(paths.GATEWAY_CONFIG, content)
+        """Returns whether the service would be restarted."""
+        state = State.load()
+        state.write_configuration(paths.GATEWAY_CONFIG, content)
+        with state.applying(paths.GATEWAY_CONFIG) as has_changed:
+            return has_changed
+
+    def test_a_change_is_applied_after_an_interruption(self):
+        State.load().write_configuration(paths.GATEWAY_CONFIG, b"one")
+        with self.assertRaises(Failure), State.load().applying(paths.GATEWAY_CONFIG):
+            raise Failure("the restart failed")
+        self.assertEqual([self.write(b"one"), self.write(b"one")], [True, False])
+
+    def test_a_password_is_deleted_with_its_mail_server(self):
+        portal.configure(State.load(), "a.kz", mail.MailServer("smtp://one.kz", "k@a.kz", "name:password"))
+        self.assertEqual(mail.MailServer.of_notifier().login, "name:password")
+        other = {"domain": "a.kz", "mail_server": "smtp://other.kz"}
+        self.assertEqual(questions.given_mail_server(other, must_test=False).login, "")
+        portal.configure(State.load(), "a.kz", None)
+        self.assertFalse(paths.MAIL_LOGIN.exists())
 
     def test_its_own_file_is_replaced(self):
         self.assertEqual([self.write(b"one"), self.write(b"one"), self.write(b"two")], [True, False, True])
