@@ -18,7 +18,7 @@ KILLER = b"""#!/bin/sh
 name=$(basename "$0")
 "$(PATH=/usr/bin:/usr/sbin command -v "$name")" "$@"
 code=$?
-words=$(echo "$name $*" | sed 's/kezek-setup-[^/]*//g; s/--key-hash .*//')
+words=$(echo "$name $*" | sed 's/client-[^/]*//g; s/--key-hash .*//')
 case $words in
 *" add "* | *" set "* | *" promote "* | *" restore "* | *" describe"* | *" revoke "* | *" start "* | *" restart "* | \
 *" reload "* | *certonly*)
@@ -167,7 +167,9 @@ def fail_the_backup(admin: Administrator, visitors: Visitors) -> None:
     backup.run("sudo dd if=/dev/zero of=/var/lib/kezek-backup/filler bs=4k || true")
     visitors.subscribe(visitors.apply())
     demand("No space left" in demand_one_alert(visitors, first, backup), "the alert does not name the full disk")
-    backup.run("sudo rm /var/lib/kezek-backup/filler")
+    backup.run("""sudo rm /var/lib/kezek-backup/filler; sudo systemctl stop kezek-backup
+        sudo cp -a /var/lib/kezek-backup /var/copy
+        sudo umount --lazy /var/lib/kezek-backup; sudo mv -T /var/copy /var/lib/kezek-backup""")
     recover(admin, first, backup)
 
     backup.run("sudo mv /var/lib/kezek-backup/ledger/ledger /root; ! sudo systemctl start kezek-verify")

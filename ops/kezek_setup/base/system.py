@@ -79,7 +79,8 @@ def is_enabled(unit: str) -> bool:
 
 
 def service_log(unit: str) -> str:
-    return last_lines(run("journalctl", "--unit", unit, "--lines", "6", "--output", "cat", "--no-pager"))
+    """Returns the last lines that a service itself has logged, without those of systemd."""
+    return last_lines(run("journalctl", f"_SYSTEMD_UNIT={unit}.service", "--lines", "3", "--output", "cat"))
 
 
 def start_service(unit: str, restart: bool = False) -> None:
