@@ -229,6 +229,8 @@ def check_backup(machine: Machine) -> Finding:
 
 
 def check_holidays(machine: Machine) -> Finding:
+    if machine.state.cluster_ids and not machine.state.answers and not machine.state.guests:
+        return Finding("-", "the town's first machine checks them")
     if not machine.has_quorum:
         return Finding("-", "not checked without a quorum")
     missing = holidays.missing(history.scan(machine.cluster).calendar, datetime.date.today())
