@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 static int help(const char *const *arguments, int count)
 {
@@ -20,6 +21,17 @@ static int help(const char *const *arguments, int count)
 
     kz_cli_print_subcommand_help(subcommand);
     return EXIT_OK;
+}
+
+/* In a town that kezek-setup made, the administrator's key belongs to root on the first machine. */
+static void suggest_sudo(const struct cli *cli)
+{
+    bool is_default = cli->key_file == NULL && cli->cluster_file != NULL &&
+                      strcmp(cli->cluster_file, DEFAULT_CLUSTER_FILE) == 0;
+
+    if (is_default && access("/var/lib/kezek-setup", F_OK) == 0)
+        (void)kz_cli_fail(EXIT_OK, "to act as an administrator, run `sudo kezek` on the town's "
+                                   "first machine");
 }
 
 static int run(int argc, char **argv)
@@ -46,7 +58,9 @@ static int run(int argc, char **argv)
     const struct subcommand *subcommand = kz_cli_find(cli.arguments, cli.argument_count, &used);
     if (subcommand == NULL) return kz_cli_unknown_command(cli.arguments, cli.argument_count);
     if (!kz_cli_bind(&cli, subcommand, used)) return EXIT_USAGE;
-    return subcommand->run(&cli, subcommand);
+    int code = subcommand->run(&cli, subcommand);
+    if (code == EXIT_NOT_ALLOWED) suggest_sudo(&cli);
+    return code;
 }
 
 int main(int argc, char **argv)

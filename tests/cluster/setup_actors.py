@@ -198,7 +198,8 @@ class Visitors:
         return body["state"]
 
     def mails_to(self, address: str) -> list[str]:
-        return [mail.get_content() for mail in self.outside.mails if address in mail["To"]]
+        return [mail.get_content() for mail in self.outside.mails
+                if address in mail["To"] and "test of the alert" not in mail["Subject"]]
 
     def subscribe(self, child: Child) -> None:
         path = f"applications/{child.application}/addresses"

@@ -87,6 +87,12 @@ def interrupt_and_mistype(admin: Administrator, visitors: Visitors) -> None:
     demand(roles(first) == [*["administrator"] * 3, "auditor", "operator", "portal"], f"the roles are {roles(first)}")
     recovery_file = admin.take_recovery_file(first)
     refuse_wrong_invitations(admin, first, second)
+    admin.mistype(first, "kezek actor list", "run `sudo kezek`", 6)
+
+    first.put(recovery_file, "recovery.txt")
+    first.run('sudo kezek actor revoke "$(sudo kezek key show)"')
+    demand("--key RECOVERY-FILE" in admin.check(first)["keys"], "check misses that the machine's key is revoked")
+    admin.type(first, "sudo kezek-setup invite administrator --key recovery.txt")
 
     first.run("echo '# edited' | sudo tee -a /etc/kezek/messages.conf")
     demand("Keeping /etc/kezek/messages.conf" in admin.type(first, "sudo kezek-setup town --mail-server none"),
@@ -113,7 +119,10 @@ def interrupt_and_mistype(admin: Administrator, visitors: Visitors) -> None:
     demand([row["role"] for row in kezek(first, "member list")] == ["voter"] * 3, "the node was not replaced")
 
     backup = admin.new_machine()
-    type_with_interruptions(admin, backup, admin.invite(first, "backup"), 1)
+    join = admin.invite(first, "backup")
+    admin.mistype(first, join, "it is still valid")
+    type_with_interruptions(admin, backup, join, 1)
+    demand("already joined" in admin.type(backup, join), "a repeated join is not recognized")
     for machine in (first, second, third):
         machine.destroy()
     new = admin.new_machine()

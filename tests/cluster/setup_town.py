@@ -32,9 +32,10 @@ def create_town(admin: Administrator, visitors: Visitors) -> tuple[machines.Mach
         first, f"sudo kezek-setup town --acme-server {outside.acme_url}",
         ("Domain name", "kezek test"), ("Domain name", f"https://{DOMAIN}/"), ("Name of the town", "Көктал"),
         ("Mail server", "mail.test:587"), ("User name", "kezek@kezek.test"), ("Password", "wrong"), ("Sender", ""),
-        ("Mail server", "mail.test:587"), ("User name", "kezek@kezek.test"), ("Password", "құпия secret"),
-        ("Sender", ""), ("Your own e-mail", EMAIL))
+        ("Mail server", ""), ("User name", ""), ("Password", "құпия secret"), ("Sender", ""),
+        ("Your own e-mail", EMAIL))
     demand("құпия" not in output and "the queue is lost" in output, "the output of town is wrong")
+    demand([mail["To"] for mail in outside.mails] == [EMAIL], "no test of the alert was sent")
     child = visitors.apply()
     visitors.subscribe(child)
     demand(visitors.use_browser("accept", printed_link(output)), "the link made no administrator")
@@ -91,6 +92,8 @@ def lose_everything(admin: Administrator, visitors: Visitors) -> None:
     for machine in admin.town:
         demand(admin.check(machine) == {}, f"check finds faults on {machine.name}")
     demand(roles(first).count("operator") == 1, "an invited node has kept the right to change the membership")
+    owners = admin.type(first, "sudo kezek-setup keys")
+    demand(owners.count("somebody else") == 2 and f"the backup at {backup.address}" in owners, "the owners are wrong")
     pseudonym_key = first.run("sudo sed -n 's/^22 //p' /var/lib/kezek-pseudonyms/keys").strip()
     backup.run(f"! sudo grep -rlE '{waiting.address}|{pseudonym_key}|құпия' /var/lib/kezek* /etc/kezek")
     addresses = visitors.request(f"applications/{waiting.application}/addresses", code=waiting.code)[1]
@@ -103,11 +106,12 @@ def lose_everything(admin: Administrator, visitors: Visitors) -> None:
         if machine is not backup:
             machine.destroy()
 
+    demand("invite restore" in admin.check(backup)["backup"], "check does not lead to the restore")
     new = admin.new_machine()
     new.put(b"\xef\xbb\xbf" + recovery_file.replace(b"\n", b"\r\n"), "recovery.txt")
     restore = admin.invite(backup, "restore")
     admin.mistype(new, f"{restore} --recovery-file kezek_*.deb", "is not a complete recovery file")
-    output = admin.answer(new, restore, ("recovery file", "recovery.txt"))
+    output = admin.answer(new, restore, ("recovery file", "~/recovery.txt"))
     demand("uses the old certificate" in output, "the restore does not say that the certificate is the old one")
     visitors.outside.point(DOMAIN, new.address)
 

@@ -45,6 +45,19 @@ def deliver(state: State, problem: str) -> bool:
     return True
 
 
+def send_test(state: State) -> None:
+    """Shows the operator that alerts can arrive at a new address."""
+    server = mail_server(state)
+    if server is None or "email" not in state.alert_settings:
+        return
+    try:
+        server.send(state.alert_settings["email"], "Kezek: test of the alert",
+                    f"{socket.gethostname()} will send an alert to this address if Kezek's backup does not advance.\n")
+        say(f"Sent a test e-mail to {state.alert_settings['email']}")
+    except Failure as error:
+        say(f"The test e-mail was not sent: {error}")
+
+
 def update(state: State, problems: dict[str, str]) -> None:
     """PROBLEMS has an entry for each backup that is failing now. Any other one has recovered."""
     now = time.time()

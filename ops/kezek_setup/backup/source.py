@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Finds the ledger and the archive for a restore: on the backup machine, in a directory, or on this machine."""
+import os
 import shutil
 import tarfile
 from dataclasses import dataclass, field
@@ -43,6 +44,7 @@ def unpack(packed: Path, directory: Path) -> None:
             if content is not None and not member.name.startswith("/") and ".." not in Path(member.name).parts:
                 with files.replacing(directory / member.name) as file:
                     shutil.copyfileobj(content, file)
+                os.utime(directory / member.name, (member.mtime, member.mtime))
 
 
 def download(state: State, invitation: ticket.Ticket) -> Source:

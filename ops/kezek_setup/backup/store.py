@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The backup machine's side: the daily archives in /var/lib/kezek-backup/secrets, and the health of its mirror."""
 import datetime
+import os
 import time
 from pathlib import Path
 
@@ -20,18 +21,32 @@ def archives(directory: Path) -> list[Path]:
     return sorted(directory.glob("[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9].age"))
 
 
+def current_until(archive: Path) -> str:
+    """Returns the last time at which an archive was known to be current. A copy of the file may have lost that."""
+    modified = archive.stat().st_mtime
+    day = datetime.datetime.fromisoformat(f"{archive.stem}T00:00Z").timestamp()
+    return system.format_time(modified) if abs(modified - day - 43200) < 43200 + 600 else archive.stem
+
+
+def describe_content() -> str:
+    ledger, stored = paths.BACKUP_LEDGER / "ledger/data.mdb", archives(paths.BACKUP_ARCHIVES)
+    entries = f"entries until {system.format_time(ledger.stat().st_mtime)}" if ledger.exists() else "no ledger"
+    return f"{entries}, and {f'the secrets as of {current_until(stored[-1])}' if stored else 'no secrets'}"
+
+
 def today() -> datetime.date:
     return datetime.datetime.now(datetime.timezone.utc).date()
 
 
 def fetch(first_machine: client.Client, parcel: ticket.Parcel) -> None:
-    """Makes today's archive the one that PARCEL describes."""
+    """Makes today's archive the one that PARCEL describes. Its modification time is that of the parcel."""
     if paths.BACKUP_ARCHIVES.is_symlink():
         raise Failure(f"{paths.BACKUP_ARCHIVES} must be a directory, not a symbolic link")
     files.make_directory(paths.BACKUP_ARCHIVES)
     path = paths.BACKUP_ARCHIVES / f"{today()}.age"
     if not path.exists() or client.describe_attachment(path) != parcel["attachment"]:
         first_machine.fetch_attachment(parcel, path)
+    os.utime(path, (parcel["written"], parcel["written"]))
     # An archive from a time when the clock was ahead would count as the newest.
     for misdated in archives(paths.BACKUP_ARCHIVES):
         if misdated.stem > path.stem:

@@ -64,6 +64,13 @@ def require_free_ports(unit: str, *ports: int) -> None:
                                   "program; stop it, and run this command again") from error
 
 
+def resolves(name: str) -> bool:
+    try:
+        return bool(socket.getaddrinfo(name, 0))
+    except OSError:
+        return False
+
+
 def accepts_connections(host: str, port: int) -> bool:
     try:
         socket.create_connection((host, port), timeout=3).close()

@@ -49,6 +49,7 @@ class State:
     unfinished: dict[str, str] = field(default_factory=dict)  # The progress of a restore.
     recovery: dict[str, str] = field(default_factory=dict)  # The recovery file's path, recipient and key_hash.
     has_administrator_browser: bool = False
+    used_invitation: str = ""  # The mailbox of the invitation with which this machine last joined.
     guests: list[Guest] = field(default_factory=list)
     link: dict[str, str] = field(default_factory=dict)  # How this gateway or backup reaches the first machine.
     alert_settings: dict[str, str] = field(default_factory=dict)

@@ -98,7 +98,7 @@ def install_packages(*packages: str) -> None:
     missing = [package for package in packages if not is_installed(package)]
     if not missing:
         return
-    say(f"Installing {' and '.join(missing)}")
+    say(f"Installing {' and '.join(missing)}, which can take a minute")
     attempt("dpkg", "--configure", "--pending")  # An interrupted installation blocks apt until this has run.
     attempt("apt-get", "update")  # The package lists that the machine already has may be enough.
     run("apt-get", "--yes", "--quiet", "--option", "DPkg::Lock::Timeout=600", "--no-install-recommends", "install",

@@ -46,18 +46,20 @@ def wrong(text: str, *advice: str) -> Finding:
 
 
 ELSEWHERE = Finding("-", "not on this machine")
+UNREACHABLE = Finding("-", "cannot be checked without the cluster")
 
 
 @dataclass
 class Machine:
     state: State
     client: cluster.Cluster | None
-    has_quorum: bool = True
+    responding: list[str]  # The addresses of the nodes that respond.
+    has_quorum: bool = False
 
     @property
     def cluster(self) -> cluster.Cluster:
         if self.client is None:
-            raise Failure("the cluster accepts no key of this machine; give one with --key FILE")
+            raise Failure(cluster.NO_KEY)
         return self.client
 
 
@@ -82,6 +84,12 @@ def check_services(machine: Machine) -> Finding:
                      f"sudo systemctl enable --now {' '.join(stopped)}",
                      f"If that does not help: sudo journalctl -e {' '.join(f'-u {unit}' for unit in stopped)}")
     if portal.GATEWAY in units and (page := portal.status_page("/readyz"))[0] != 200:
+        if machine.responding and paths.GATEWAY_KEY.exists():
+            key = cluster.Key.read(paths.GATEWAY_KEY)
+            with cluster.connect(key) as gateway:
+                if gateway.refuses_key():
+                    return wrong("the gateway's key has no role", "Unless that key has leaked, on the first machine: "
+                                 f"sudo kezek actor add --role portal --key-hash {key.hash}")
         return wrong(f"the gateway is not ready: {page[1]}", f"sudo journalctl -e -u {portal.GATEWAY}")
     if portal.NOTIFIER in units and portal.metric("notifier_up") == 0:
         return wrong("the notifier does not respond", f"sudo systemctl restart {portal.NOTIFIER}")
@@ -93,11 +101,12 @@ def check_services(machine: Machine) -> Finding:
 
 
 def check_quorum(machine: Machine) -> Finding:
-    machine.has_quorum = system.attempt(*machine.cluster.command, "territory", "list", "--timeout", "5").returncode == 0
+    machine.has_quorum = bool(machine.responding) and system.attempt(*machine.cluster.command, "territory", "list",
+                                                                     "--timeout", "5").returncode == 0
     if not machine.has_quorum:
-        responding = ", ".join(row["endpoint"] for row in machine.cluster.responding_nodes()) or "none"
+        responding = ", ".join(machine.responding) or "none"
         return wrong(f"the cluster has no quorum, so nothing can be written; nodes that respond: {responding}",
-                     "On each of the other nodes' machines: sudo systemctl start kezekd",
+                     "On each node's machine: sudo systemctl start kezekd",
                      f"If they are lost, see {paths.MANUAL}/backup-and-recovery.md")
     members = machine.cluster.rows("member", "list")
     for row in members:
@@ -114,6 +123,8 @@ def check_quorum(machine: Machine) -> Finding:
 
 
 def check_clocks(machine: Machine) -> Finding:
+    if not machine.responding:
+        return UNREACHABLE
     clocks = machine.cluster.rows_despite_failure("clock", "show")
     if not clocks:
         raise Failure("no node reports its clock")
@@ -166,18 +177,27 @@ def check_certificate(machine: Machine) -> Finding:
 def check_keys(machine: Machine) -> Finding:
     facts = []
     if paths.GATEWAY_CONFIG.exists():
+        if portal.metric("current") != 1:
+            return Finding("-", "cannot be checked until the gateway has the current ledger")
         if portal.metric("pseudonyms_ready") != 1:
             return wrong(f"the pseudonym keys are not in use: {portal.status_page('/readyz')[1]}",
                          f"See {paths.MANUAL}/pseudonym-keys.md")
         facts.append("the pseudonym keys match the cluster's fingerprint")
     if (path := recovery.path_on_this_machine(machine.state)) is not None:
         return wrong("the recovery file is still on this machine", f"Copy it to the safe, then: rm {path}")
+    if not machine.responding:
+        return UNREACHABLE
     actors = machine.cluster.rows("actor", "list", "--local")
     administrators = {row["key_hash"] for row in actors if cluster.is_administrator([row], row["key_hash"])}
+    if machine.state.recovery and cluster.Key.read(paths.MACHINE_KEY).hash not in administrators:
+        return wrong("this machine's key is no longer an administrator's",
+                     "sudo kezek-setup invite administrator --key RECOVERY-FILE")
+    if machine.state.recovery and machine.state.recovery.get("key_hash") not in administrators:
+        return wrong("the key in the recovery file has been revoked", "sudo kezek-setup renew")
     if len(administrators) < 2:
         return wrong("only one key is an administrator's, so losing it means a restore",
                      "sudo kezek-setup invite administrator")
-    return Finding("ok", "; ".join([*facts, f"{len(administrators)} keys are administrators'"]))
+    return Finding("ok", "; ".join([*facts, "`sudo kezek-setup keys` lists who has access"]))
 
 
 def check_mail(machine: Machine) -> Finding:
@@ -194,6 +214,9 @@ def check_mail(machine: Machine) -> Finding:
 
 
 def check_own_backup(machine: Machine) -> Finding:
+    if not machine.responding:
+        return wrong(f"no node responds; this backup has {store.describe_content()}",
+                     "If the town's machines are lost: sudo kezek-setup invite restore")
     if problem := store.mirror_problem():
         return wrong(problem, f"sudo systemctl restart {store.UNIT}")
     if not machine.state.link:
@@ -204,7 +227,7 @@ def check_own_backup(machine: Machine) -> Finding:
         return wrong("the ledger is current, but the secrets have not been copied in the last minutes",
                      "Run `sudo kezek-setup upkeep` here, and `sudo kezek-setup check` on the first machine.",
                      "If the town was restored, run `sudo kezek-setup invite backup` there.")
-    return Finding("ok", f"the ledger is current, and the secrets were copied {store.describe_age(success)}")
+    return Finding("ok", f"it has {store.describe_content()}")
 
 
 def check_backup(machine: Machine) -> Finding:
@@ -221,7 +244,7 @@ def check_backup(machine: Machine) -> Finding:
         if guest.key_hash in reports and (problem := links.problem_of(guest)):
             return wrong(problem, "There: sudo kezek-setup check",
                          f"If it is gone for good: {cluster.typed_command()} actor revoke {guest.key_hash}")
-    text = "; ".join(f"{report.address} was complete {store.describe_age(report.received)}"
+    text = "; ".join(f"{report.address} reported no problem {store.describe_age(report.received)}"
                      for report in reports.values())
     if "email" not in machine.state.alert_settings and machine.state.answers and mail.MailServer.of_notifier():
         return wrong(f"{text}, but its alert has no e-mail address", "sudo kezek-setup town --email ADDRESS")
@@ -232,13 +255,14 @@ def check_holidays(machine: Machine) -> Finding:
     if machine.state.cluster_ids and not machine.state.answers and not machine.state.guests:
         return Finding("-", "the town's first machine checks them")
     if not machine.has_quorum:
-        return Finding("-", "not checked without a quorum")
+        return UNREACHABLE
     missing = holidays.missing(history.scan(machine.cluster).calendar, datetime.date.today())
     if missing:
         return wrong(f"{len(missing)} public holidays in the next {holidays.HORIZON_DAYS} days count as working days",
                      *(f"{cluster.typed_command()} calendar set {date} --working false" for date in missing),
                      "Also enter Constitution Day, Kurban Ait, and the days off that the government moves.")
-    return Finding("ok", f"the fixed public holidays of the next {holidays.HORIZON_DAYS} days are entered")
+    return Finding("ok", f"the fixed public holidays of the next {holidays.HORIZON_DAYS} days are entered; "
+                         "Constitution Day, Kurban Ait and moved days off are not checked")
 
 
 CHECKS: dict[str, Callable[[Machine], Finding]] = {
@@ -248,21 +272,12 @@ CHECKS: dict[str, Callable[[Machine], Finding]] = {
 }
 
 
-def connect(stack: contextlib.ExitStack, given: Path | None) -> cluster.Cluster | None:
-    """Returns a client with the first of this machine's keys that the cluster does not refuse."""
-    own = (paths.MACHINE_KEY, paths.GATEWAY_KEY, paths.BACKUP_KEY, cluster.personal_key_path())
-    for path in [given] if given else [path for path in own if path.exists()]:
-        client = stack.enter_context(cluster.connect(cluster.Key.read(path)))
-        if not client.refuses_key():
-            return client
-    return None
-
-
 def run(arguments: argparse.Namespace) -> int:
-    cluster.local_target()
     wrong_count = 0
     with contextlib.ExitStack() as stack:
-        machine = Machine(State.load(), connect(stack, arguments.key))
+        nodes = stack.enter_context(cluster.connect(cluster.Key.generate())).responding_nodes()
+        machine = Machine(State.load(), cluster.connect_to_read(stack, arguments.key) if nodes else None,
+                          [row["endpoint"] for row in nodes])
         for name, check in CHECKS.items():
             try:
                 finding = check(machine)

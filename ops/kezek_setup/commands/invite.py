@@ -7,7 +7,7 @@ import tarfile
 import tempfile
 from pathlib import Path
 
-from kezek_setup.backup import links, store
+from kezek_setup.backup import alerts, links, store
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
@@ -30,7 +30,8 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     add("--email", metavar="ADDRESS", help="For a backup: your own address, for alerts.")
     add("--address", metavar="HOST", help="Address at which the other machine reaches this one (default: detected).")
     add("--key", metavar="FILE", type=Path,
-        help="For a town that was set up by hand: an administrator's key (default: ~/.config/kezek/key).")
+        help="If this machine has no administrator's key: such a key, or the recovery file (default: "
+             "~/.config/kezek/key).")
 
 
 def authorize_machine(state: State, given: Path | None) -> cluster.Key:
@@ -45,8 +46,8 @@ def authorize_machine(state: State, given: Path | None) -> cluster.Key:
     path = given or cluster.personal_key_path()
     if given is None and not path.exists():
         raise Failure("this machine has no administrator's key. Run this command on the town's first machine, or give "
-                      "such a key with --key FILE")
-    personal = cluster.Key.read(path)
+                      "such a key or the recovery file with --key FILE")
+    personal = recovery.read_administrator_key(path)
     with cluster.connect(personal) as administrator:
         if not administrator.is_administered_by(personal):
             raise Failure(f"{path} is not the key of an administrator of all territories. Run this command on the "
@@ -159,6 +160,8 @@ def run(arguments: argparse.Namespace) -> int:
             if email is not None:
                 state.answers.pop("email", None)
                 state.alert_settings = {} if email == questions.NONE else {"email": email}
+                state.save()
+                alerts.send_test(state)
             if arguments.kind == "administrator":
                 guests.invite_browser(state, administrator, web.Site.installed().domain or "YOUR-DOMAIN")
                 return 0

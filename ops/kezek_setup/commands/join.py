@@ -8,7 +8,7 @@ from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
 from kezek_setup.parts import cluster, further_gateway, node, portal
-from kezek_setup.transfer import client, ticket
+from kezek_setup.transfer import client, mailbox, ticket
 
 SUMMARY = "Join a town as a node, a further gateway or the backup."
 USAGE = "INVITATION [--address HOST]"
@@ -62,12 +62,11 @@ def join_as_node(state: State, parcel: ticket.Parcel, given_address: str | None)
 
 def link_to_first_machine(state: State, invitation: ticket.Ticket, parcel: ticket.Parcel) -> None:
     has_other_part = paths.PSEUDONYM_KEYS.exists() if parcel["kind"] == "backup" else system.is_enabled(store.UNIT)
-    if parcel["issuer"] == state.machine_id or has_other_part:
+    if has_other_part:
         paths.ACCEPTED_INVITATION.unlink()
-        reason = ("this is the town's first machine" if parcel["issuer"] == state.machine_id else
-                  "a backup and a gateway cannot share a machine, because a stolen backup must reveal no child")
-        raise Failure(f"{reason}. Run `sudo kezek-setup invite {parcel['kind']}` again, and type the line that it "
-                      "prints on another machine")
+        raise Failure("a backup and a gateway cannot share a machine, because a stolen backup must reveal no child. "
+                      f"This invitation is now used up, so run `sudo kezek-setup invite {parcel['kind']}` again "
+                      "for another machine")
     state.link = {"kind": parcel["kind"], "address": invitation.address, "secret": parcel["link_secret"],
                   "certificate_digest": invitation.certificate_digest.hex()}
 
@@ -103,13 +102,20 @@ def join_as_backup(state: State, parcel: ticket.Parcel) -> str:
             raise Failure(f"{problem}\nThis machine must reach every node on port {node.CLIENT_PORT}. Correct the "
                           "cause, and run this command again")
         size = ledger_size()
-    return ("This machine is now the town's backup. It receives each entry at once, and the encrypted secrets each "
-            "minute.\nDo not keep the recovery file here.")
+    return ("This machine is now the town's backup. It receives each entry at once, and changes to the encrypted\n"
+            "secrets within two minutes. Do not keep the recovery file here.")
 
 
 def run(arguments: argparse.Namespace) -> int:
     invitation = ticket.Ticket.parse("".join(arguments.invitation))
     with locked() as state:
+        name = mailbox.name_of(invitation.secret)
+        if name == state.used_invitation:
+            say("This machine has already joined with this invitation. `sudo kezek-setup check` shows its state.")
+            return 0
+        may_add_node = not (node.has_data() and system.is_active(node.UNIT)) or paths.ACCEPTED_INVITATION.exists()
+        if any(guest.invitation == name and not (guest.kind == "node" and may_add_node) for guest in state.guests):
+            raise Failure("this machine issued the invitation. Type the line on the other machine; it is still valid")
         state.save()  # The invitation is bound to this machine's ID.
         issuer = client.Client(invitation, state.machine_id)
         parcel = issuer.accept_invitation()
@@ -122,6 +128,8 @@ def run(arguments: argparse.Namespace) -> int:
             link_to_first_machine(state, invitation, parcel)
             outcome = join_as_gateway(state, parcel) if parcel["kind"] == "gateway" else join_as_backup(state, parcel)
         issuer.report()
+        state.used_invitation = name
+        state.save()
         paths.ACCEPTED_INVITATION.unlink()
         say(f"\n{outcome}")
     return 0

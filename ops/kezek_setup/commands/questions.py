@@ -10,6 +10,7 @@ import urllib.parse
 from collections.abc import Callable
 from pathlib import Path
 
+from kezek_setup.base import system
 from kezek_setup.base.system import Failure, say
 from kezek_setup.parts import mail
 
@@ -64,10 +65,16 @@ def parse_proxy(text: str) -> str:
 
 
 def parse_file(text: str) -> str:
-    path = Path(text).absolute()
-    if not path.is_file() or not re.fullmatch(r"[\w ./@+,=-]+", str(path)):
-        raise Invalid(f'"{text}" is not a file, or its path has other characters than letters, digits and ./@+,=-_')
+    path = Path(system.invoking_user().pw_dir, text[2:]) if text.startswith("~/") else Path(text).absolute()
+    if not path.is_file():
+        raise Invalid(f"there is no file {path}")
     return str(path)
+
+
+def parse_nginx_file(text: str) -> str:
+    if not re.fullmatch(r"[\w ./@+,=-]+", path := parse_file(text)):
+        raise Invalid(f"nginx cannot use {path}; choose a path with only letters, digits, spaces and ./@+,=-_")
+    return path
 
 
 def parse_url(text: str) -> str:
@@ -78,8 +85,8 @@ def parse_url(text: str) -> str:
 
 PARSERS: dict[str, Callable[[str], str]] = {
     "domain": parse_domain, "name": parse_name, "mail_server": parse_mail_server, "mail_from": parse_email,
-    "mail_login": parse_file, "email": parse_email, "certificate": parse_file, "certificate_key": parse_file,
-    "proxy": parse_proxy, "acme_server": parse_url,
+    "mail_login": parse_file, "email": parse_email, "certificate": parse_nginx_file,
+    "certificate_key": parse_nginx_file, "proxy": parse_proxy, "acme_server": parse_url,
 }
 
 
@@ -184,13 +191,14 @@ def given_mail_server(answers: Answers, must_test: bool) -> mail.MailServer | No
 
 
 def ask_mail_server(answers: Answers) -> mail.MailServer | None:
+    user = ""
     while True:
         answers["mail_server"] = ask("Mail server for notifications, such as mail.example.kz:587, or none",
-                                     parse_mail_server)
+                                     parse_mail_server, answers.get("mail_server", ""))
         if answers["mail_server"] == NONE or "mail_login" in answers:
             return given_mail_server(answers, must_test=True)
-        user = input("User name on the mail server, if it needs one: ").strip()
-        login = f"{user}:{getpass.getpass('Password: ')}" if user else ""
+        user = ask("User name on the mail server, or none", str, user or NONE)
+        login = "" if user == NONE else f"{user}:{getpass.getpass('Password: ')}"
         server = mail.MailServer(answers["mail_server"], ask("Sender of the notifications", parse_email,
                                                              default_sender(answers, login)), login)
         try:

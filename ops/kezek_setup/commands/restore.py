@@ -8,12 +8,13 @@ one town would give the same places to different children.
 import argparse
 import json
 import secrets
+import shlex
 import sys
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from kezek_setup.backup import archive, source, town_files
+from kezek_setup.backup import archive, source, store, town_files
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import Guest, State, locked
 from kezek_setup.base.system import Failure, say
@@ -67,7 +68,8 @@ class Backup:
 def ask_recovery_file(given: Path | None) -> Path:
     if given is None and not sys.stdin.isatty():
         raise questions.Invalid("missing: --recovery-file. On a terminal, this command asks for it")
-    return (given or Path(questions.ask("Path of the recovery file", questions.parse_file))).absolute()
+    return Path(questions.parse_file(str(given)) if given else
+                questions.ask("Path of the recovery file", questions.parse_file))
 
 
 def open_backup(arguments: argparse.Namespace) -> Backup:
@@ -85,7 +87,8 @@ def open_backup(arguments: argparse.Namespace) -> Backup:
         recovery_path = ask_recovery_file(arguments.recovery_file)
         key = recovery.Recovery.read(recovery_path)
         stored = archive.decrypt(path, key) | loose
-        say(f"Using the secrets of {path.stem}")
+        say(f"Using the secrets as of {store.current_until(path)}. Families that asked for notifications after that "
+            "must ask again.")
         administrator = cluster.Key.read(arguments.key) if arguments.key else key.administrator
         description = json.loads(stored[archive.DESCRIPTION].content)
         return Backup(found, stored, description, administrator, key.record(recovery_path))
@@ -234,12 +237,11 @@ def publish(state: State, backup: Backup) -> None:
         if not system.is_active(web.UNIT):
             raise
         meanwhile = "Until then, the portal uses the old certificate." if fallback else "Until then, it has no HTTPS."
-        say(f"\nThe certificate is not settled yet: {error}.\nOnce {domain} leads here, run `sudo kezek-setup town`. "
-            f"{meanwhile}")
+        say(f"\n{error}.\nOnce that is so, run `sudo kezek-setup town`. {meanwhile}")
 
 
-def conclude(state: State, administrator: cluster.Cluster, domain: str, address: str) -> None:
-    say(f"\nThe town is restored. Make sure that {domain} leads to this machine.\n"
+def conclude(state: State, administrator: cluster.Cluster, backup: Backup, domain: str, address: str) -> None:
+    say(f"\nThe town is restored. The DNS record of {domain} must lead to this machine.\n"
         "Staff's browsers and families' receipts keep working.")
     members = administrator.rows("member", "list")
     lost = [row["id"] for row in members if not row["connected"]]
@@ -252,7 +254,10 @@ def conclude(state: State, administrator: cluster.Cluster, domain: str, address:
     if not any(guest.kind == "backup" and guest.link_secret for guest in state.guests):
         say("\nThe town has no backup until a backup machine, the old one or another, joins this machine.")
         invite.print_invitation("backup", invite.invite_machine(state, administrator, "backup", address))
-    recovery.advise(state)
+    if state.recovery == backup.recovery:
+        say(f"\nThe recovery file stays valid. Delete it from this machine: rm {shlex.quote(state.recovery['path'])}")
+    else:
+        recovery.advise(state)
 
 
 def run(arguments: argparse.Namespace) -> int:
@@ -300,7 +305,7 @@ def run(arguments: argparse.Namespace) -> int:
             if not backup.description or arguments.date is not None:
                 say("\nKeys of lost machines that this backup does not know still have their roles. Find and revoke\n"
                     f"them as {paths.MANUAL}/keys.md describes.")
-            conclude(state, administrator, answers["domain"], address)
+            conclude(state, administrator, backup, answers["domain"], address)
         state.unfinished = {}
         state.save()
         source.discard_download()

@@ -4,6 +4,7 @@ import argparse
 import secrets
 from pathlib import Path
 
+from kezek_setup.backup import alerts
 from kezek_setup.base import files, network, paths
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
@@ -101,8 +102,9 @@ def conclude(state: State, administrator: cluster.Cluster) -> None:
     if len(administrator.rows("member", "list")) == 1:
         say("\nWhile this machine is down, the queue stands still. To avoid that, add two more nodes:\n\n"
             "  sudo kezek-setup invite node")
-    say(f"\nNext, enter the kindergartens and the holidays, as {paths.MANUAL}/setup.md\n"
-        "describes. `sudo kezek-setup check` shows what is still missing.")
+    if not administrator.rows("kindergarten", "list", str(administrator.rows("territory", "list")[0]["territory"])):
+        say(f"\nNext, enter the kindergartens and the holidays, as {paths.MANUAL}/setup.md\ndescribes.")
+    say("\n`sudo kezek-setup check` shows what is still missing.")
     if not state.has_administrator_browser:
         guests.invite_browser(state, administrator, state.answers["domain"])
     recovery.advise(state)
@@ -131,6 +133,10 @@ def run(arguments: argparse.Namespace) -> int:
         web.require_room(state, "proxy" in answers)
         remember(state, answers)
         portal.configure(state, answers["domain"], server)
+        if arguments.email is not None or answers.get("email") != earlier.answers.get("email"):
+            alerts.send_test(state)
+        if not answers.keys() & {"proxy", "certificate"} and not network.resolves(answers["domain"]):
+            say(f"Note: {answers['domain']} has no DNS record yet. Create it now, because the certificate needs it.")
         if not paths.CLUSTER_FILE.exists():
             create_cluster(state, answers["address"])
         elif files.read_options(paths.NODE_CONFIG):
@@ -145,8 +151,8 @@ def run(arguments: argparse.Namespace) -> int:
             try:
                 publish(state)
             except Failure as error:
-                raise Failure(f"{error}\nRun `sudo kezek-setup town` again to continue. Its options --certificate and "
-                              "--proxy need no certificate authority") from error
+                raise Failure(f"{error}\nRun `sudo kezek-setup town` again to continue. If you have a "
+                              "certificate already, add --certificate and --certificate-key") from error
             guests.settle(state)
             conclude(state, administrator)
     return 0

@@ -17,6 +17,7 @@ from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
 
 EXIT_NOT_FOUND, EXIT_NOT_ALLOWED = 4, 6
+NO_KEY = "the cluster accepts no key of this machine; give one with --key FILE"
 
 Row = dict[str, Any]
 
@@ -98,7 +99,7 @@ class Cluster:
         return max(indexes)
 
     def refuses_key(self) -> bool:
-        return system.attempt(*self.command, "member", "list").returncode == EXIT_NOT_ALLOWED
+        return system.attempt(*self.command, "member", "list", "--timeout", "5").returncode == EXIT_NOT_ALLOWED
 
     def is_administered_by(self, key: Key) -> bool:
         return not self.refuses_key() and is_administrator(self.rows("actor", "list"), key.hash)
@@ -136,6 +137,16 @@ def connect(key: Key, cluster_file: str | None = None, endpoint: str | None = No
         else:
             target = local_target()
         yield Cluster(["--key", directory / "key", *target])
+
+
+def connect_to_read(stack: contextlib.ExitStack, given: Path | None) -> Cluster | None:
+    """Returns a client with the key GIVEN, or with the first of this machine's keys that has a role."""
+    own = (paths.MACHINE_KEY, paths.GATEWAY_KEY, paths.BACKUP_KEY, personal_key_path())
+    for path in [given] if given else [path for path in own if path.exists()]:
+        client = stack.enter_context(connect(Key.read(path)))
+        if not client.refuses_key():
+            return client
+    return None
 
 
 def local_target() -> list[str | Path]:

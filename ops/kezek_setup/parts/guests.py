@@ -54,7 +54,7 @@ def deposit(state: State, guest: Guest, secret: bytes, address: str, parcel: tic
     """Puts an invitation's parcel into its mailbox, and returns the invitation."""
     guest.expires = time.time() + INVITATION_LIFETIME_S
     state.save()
-    mailbox.put(secret, {**parcel, "kind": guest.kind, "issuer": state.machine_id}, guest.expires)
+    mailbox.put(secret, {**parcel, "kind": guest.kind}, guest.expires)
     open_mailboxes(state)
     return ticket.Ticket(network.endpoint(address, mailbox.PORT), secret, mailbox.certificate_digest(),
                          ticket.cluster_digest(parcel["cluster_file"]))

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The recovery file. It is an age identity file, which decrypts the backup, with a spare administrator key in a
 comment. The town's machines keep only the public halves of both."""
+import contextlib
 import re
 from dataclasses import dataclass
 from pathlib import Path
@@ -46,6 +47,13 @@ class Recovery:
         """Returns what the state keeps about this file."""
         return {"path": str(path), "key_hash": self.administrator.hash,
                 "recipient": system.run("age-keygen", "-y", stdin=self.identity.encode()).strip()}
+
+
+def read_administrator_key(path: Path) -> cluster.Key:
+    """Returns the key in a key file or in a recovery file."""
+    with contextlib.suppress(Failure):
+        return Recovery.read(path).administrator
+    return cluster.Key.read(path)
 
 
 def ensure(state: State, administrator: cluster.Cluster, domain: str) -> None:

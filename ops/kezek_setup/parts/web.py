@@ -132,8 +132,9 @@ def request_certificate(domain: str, acme_server: str, contact: str) -> Site:
     if result.returncode != 0:
         output = (result.stdout + result.stderr).decode(errors="replace")
         details = "\n".join(re.findall(r"^ *Detail: (.*)$", output, re.MULTILINE)) or output.split("Ask for help")[0]
-        raise Failure(f"certbot got no certificate for {domain}:{system.last_lines(details)}\nThe name must lead to "
-                      "this machine, and port 80 must be open to the internet")
+        details = re.sub(r"/\.well-known/acme-challenge/[\w-]+", "/…", details)
+        raise Failure(f"certbot got no certificate for {domain}:{system.last_lines(details)}\nThe DNS record of "
+                      f"{domain} must have this machine's public address, and port 80 must be open to the internet")
     return certbot_site(domain)
 
 

@@ -5,7 +5,7 @@ import subprocess
 import unittest
 
 import sandbox
-from kezek_setup.commands import questions
+from kezek_setup.commands import keys, questions
 from kezek_setup.parts import history, holidays
 
 
@@ -42,6 +42,9 @@ class Values(unittest.TestCase):
             result = subprocess.run([sandbox.OPS / "kezek-setup", *words], capture_output=True, text=True)
             self.assertEqual(result.returncode, 2)
             self.assertIn(message, result.stderr)
+
+    def test_a_key_has_the_digits_that_the_portal_shows(self):
+        self.assertEqual(keys.portal_digits("00" * 14 + "0102" + "ff" * 16), "0000 0000 0000 0258")
 
 
 class Holidays(unittest.TestCase):
