@@ -63,7 +63,7 @@ static enum kz_status print(const struct kz_proof_text *proof, const struct kz_s
 }
 
 /* If an earlier cluster signed PROOF, prints what the cluster file says about the restore. That is
- * the word of the file's source: only the ledger can show that the restore changed no entry. */
+ * an unverified claim: only the ledger can show that the restore changed no entry. */
 static void print_restore(const struct kz_proof_text *proof, const struct kz_trusted_cluster *known)
 {
     char cluster[2 * KZ_ID_SIZE + 1];

@@ -89,8 +89,9 @@ void kz_voter_history_forget_oldest(struct kz_voter_history *history)
     history->count = count;
 }
 
-uint64_t kz_voter_history_end(const struct kz_voter_history *history,
-                              const uint8_t cluster[static KZ_ID_SIZE])
+/* Returns the last entry of CLUSTER in HISTORY, or 0 if HISTORY does not have that cluster. */
+static uint64_t end_of(const struct kz_voter_history *history,
+                       const uint8_t cluster[static KZ_ID_SIZE])
 {
     uint64_t end = 0;
     for (unsigned i = 0; i < history->count; i++) {
@@ -105,5 +106,5 @@ uint64_t kz_voter_history_kept(const struct kz_voter_history *history,
                                const uint8_t earlier[static KZ_ID_SIZE],
                                const uint8_t current[static KZ_ID_SIZE])
 {
-    return memcmp(earlier, current, KZ_ID_SIZE) == 0 ? 0 : kz_voter_history_end(history, earlier);
+    return memcmp(earlier, current, KZ_ID_SIZE) == 0 ? 0 : end_of(history, earlier);
 }

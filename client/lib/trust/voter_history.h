@@ -44,10 +44,6 @@ void kz_voter_history_extend(struct kz_voter_history *history, uint64_t last);
 /* Forgets the entries up to the end of the period that ended first. HISTORY must not be empty. */
 void kz_voter_history_forget_oldest(struct kz_voter_history *history);
 
-/* Returns the last entry of CLUSTER in HISTORY, or 0 if HISTORY does not have that cluster. */
-uint64_t kz_voter_history_end(const struct kz_voter_history *history,
-                              const uint8_t cluster[static KZ_ID_SIZE]);
-
 /* Returns the last entry of the cluster EARLIER that a restore kept. Returns 0 if EARLIER is the
  * cluster CURRENT, or if HISTORY does not have it. */
 uint64_t kz_voter_history_kept(const struct kz_voter_history *history,

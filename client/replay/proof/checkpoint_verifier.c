@@ -315,7 +315,7 @@ static bool is_trusted_by_history(const struct kz_checkpoint_verifier *verifier,
  * entry BARRIER. If its signers are trusted, the cluster members as of BARRIER become trusted to
  * sign the next checkpoint. A member that joined after BARRIER does not, because no checkpoint
  * covers the entry that added it yet. Nor do the members of an earlier cluster, whose machines may
- * be in anybody's hands. */
+ * be compromised. */
 static void record_valid(struct kz_checkpoint_verifier *verifier, uint64_t index,
                          const struct barrier_info *barrier,
                          const struct kz_checkpoint_fields *checkpoint, struct kz_signers signers)

@@ -290,6 +290,26 @@ static enum kz_status report_other_cluster(const struct kz_signed_checkpoint *ch
         kz_hex_write(cluster_file->id, KZ_ID_SIZE, other));
 }
 
+/* A voter can be removed between a checkpoint's entry AT and its signing. A majority of the others
+ * then signs. If the first change of VOTERS after AT was a removal, this function applies it and
+ * returns true. */
+static bool remove_next_leaver(const struct kz_voter_history *history, uint64_t at,
+                               struct kz_trusted_cluster *voters)
+{
+    uint8_t cluster[KZ_ID_SIZE];
+    uint64_t until = UINT64_MAX;
+    unsigned count = voters->count;
+
+    memcpy(cluster, voters->id, KZ_ID_SIZE);
+    for (unsigned i = 0; i < history->count; i++) {
+        const struct kz_voter_period *period = &history->periods[i];
+        if (memcmp(period->cluster, cluster, KZ_ID_SIZE) != 0 || period->until < at) continue;
+        uint64_t unchanged_until = period->from > at ? period->from - 1 : period->until;
+        if (unchanged_until < until) until = unchanged_until;
+    }
+    return kz_signers_in_history(history, cluster, until + 1, voters) && voters->count + 1 == count;
+}
+
 enum kz_status kz_signed_checkpoint_check(const struct kz_signed_checkpoint *checkpoint,
                                           const struct kz_trusted_cluster *cluster_file,
                                           struct kz_signers *out_signers, struct kz_error *error)
@@ -298,8 +318,14 @@ enum kz_status kz_signed_checkpoint_check(const struct kz_signed_checkpoint *che
     uint64_t kept = kz_cluster_file_kept(cluster_file, checkpoint->cluster);
     uint64_t at = kept > 0 && kept < checkpoint->fields.at ? kept : checkpoint->fields.at;
 
-    if (kz_signers_in_history(&cluster_file->history, checkpoint->cluster, at, &voters))
-        return check_majority(checkpoint, &voters, out_signers, error);
+    if (kz_signers_in_history(&cluster_file->history, checkpoint->cluster, at, &voters)) {
+        struct kz_error ignored;
+        enum kz_status status = check_majority(checkpoint, &voters, out_signers, error);
+        bool is_signed_by_rest =
+            status != KZ_OK && remove_next_leaver(&cluster_file->history, at, &voters) &&
+            check_majority(checkpoint, &voters, out_signers, &ignored) == KZ_OK;
+        return is_signed_by_rest ? KZ_OK : status;
+    }
     if (memcmp(checkpoint->cluster, cluster_file->id, KZ_ID_SIZE) != 0)
         return report_other_cluster(checkpoint, cluster_file, error);
     return check_majority(checkpoint, cluster_file, out_signers, error);

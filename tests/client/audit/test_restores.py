@@ -101,6 +101,15 @@ class Restores(unittest.TestCase):
         (self.place / "one.proof").write_text(proof[:proof.index("\n", proof.index("— ")) + 1])
         self.assertIn("1 of 3 nodes", self.audit("check", "one.proof", "--cluster-file", "b3.kezek", code=7))
 
+    def test_a_proof_that_was_signed_just_after_a_removal_is_right(self) -> None:
+        file = json.loads((self.place / "b3.kezek").read_text())
+        [signer] = [period for period in file["cluster nodes"]
+                    if (period["cluster"], period["id"]) == (file["cluster"], 1)]
+        stranger, end = {**signer, "id": 9, "key": "ab" * 32}, self.end("b1")
+        for periods, code in ([signer, stranger | {"until": end}], 0), ([signer | {"until": end}, stranger], 7):
+            (self.place / "removal.kezek").write_text(json.dumps(file | {"cluster nodes": periods}))
+            self.audit("check", "b1.proof", "--cluster-file", "removal.kezek", code=code)
+
     def test_a_proof_of_lost_entries_says_so(self) -> None:
         lost = "lost in a restore|lost in the restore"
         self.assertRegex(self.audit("check", "b3.proof", "--cluster-file", "after-b1.kezek", code=7), lost)

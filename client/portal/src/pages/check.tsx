@@ -154,7 +154,7 @@ const Lost = ({ seen }: Pick<Loss, "seen">) => (
   </>
 );
 
-/** The device reports a loss at every check, until its owner chooses to go on with the restored ledger. */
+/** The device reports a loss at every check, until its owner accepts the restored ledger. */
 function GoOn({ loss: { seen }, again }: { loss: Loss; again: () => void }) {
   if (!seen) return null;
   const goOn = () => {

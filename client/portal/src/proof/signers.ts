@@ -49,6 +49,20 @@ export function signersOf(file: Cluster, checkpoint: Extent): Signer[] {
   return checkpoint.cluster === file.cluster ? file.nodes : [];
 }
 
+/**
+ * A voter can be removed between a checkpoint's last entry and its signing, and a majority of the others then signs.
+ * Returns those others if the first change of the voters after CHECKPOINT was a removal, and otherwise none.
+ */
+export function remainingSignersOf(file: Cluster, checkpoint: Extent): Signer[] {
+  const periods = periodsOf(file, checkpoint.cluster);
+  const later = periods.filter(({ until }) => until >= checkpoint.size);
+  const next = Math.min(...later.map(({ from, until }) => (from > checkpoint.size ? from : until + 1)));
+  const before = signersOf(file, checkpoint);
+  const after = periods.filter(({ from, until }) => from <= next && next <= until);
+  const remaining = before.filter(({ key }) => after.some((period) => period.key === key));
+  return remaining.length === after.length && after.length + 1 === before.length ? remaining : [];
+}
+
 /** Whether NOW is a later file of the cluster that KNOWN describes. A key may retire, but it stays in the file. */
 export function continues(known: Cluster, now: Cluster): boolean {
   const periods = periodsOf(known, known.cluster);

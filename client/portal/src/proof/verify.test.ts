@@ -116,6 +116,18 @@ test("nodes that were all replaced need no retired keys among the nodes of the f
   assert.equal(await check([A, old, 30]), "signed grown");
 });
 
+test("a checkpoint that was signed just after a voter's removal is right", async () => {
+  const [first, second] = three;
+  forget();
+  serve(ledger, [A, [first, second], 45], [A, [first], 60]);
+  gateway.file!["cluster nodes"] = [
+    { cluster: A, id: first.id, key: first.key, from: 1, until: 60 },
+    { cluster: A, id: second.id, key: second.key, from: 1, until: 45 },
+  ];
+  assert.doesNotMatch(await check([A, [first], 44]), /[!?]/);
+  assert.match(await check([A, [second], 44]), /signed!/);
+});
+
 test("lost entries are reported until the owner accepts, whichever tiles the browser has kept", async () => {
   serve(branch(30), [A, old, 30], [B, one, 50]);
   await lossOf(check([B, one, 50]));

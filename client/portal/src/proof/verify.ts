@@ -7,7 +7,7 @@ import { type Config, mayBeDemo } from "../data/config";
 import { keep, recall } from "../data/store";
 import { checkContent, checkGrowth, checkSignatures, type Finding, newest, type Proof, readProof, type Seen } from "./check";
 import { type Checkpoint, readCheckpoint } from "./checkpoint";
-import { type Cluster, continues, isLost, keptBy, keysOf, signersOf } from "./signers";
+import { type Cluster, continues, isLost, keptBy, keysOf, remainingSignersOf, signersOf } from "./signers";
 
 export interface Report {
   /** Of the first text. */
@@ -19,7 +19,7 @@ export interface Report {
 /** The cluster was restored from a backup, and lost entries that this device saw or that a proof covers. */
 export class Loss extends Error {
   constructor(
-    /** If this device saw them: when it did, and how its owner lets it go on with the restored ledger. */
+    /** If this device saw them: when it did, and how its owner accepts the restored ledger. */
     readonly seen?: { date: string; accept: () => void },
   ) {
     super("entries were lost in a restore");
@@ -84,13 +84,19 @@ async function agree(checkpoint: Checkpoint, seen: Seen): Promise<boolean | unde
   }
 }
 
+async function checkVoters(file: Cluster, checkpoint: Checkpoint): Promise<Finding> {
+  const finding = await checkSignatures(checkpoint, signersOf(file, checkpoint));
+  const retried = finding.right ? finding : await checkSignatures(checkpoint, remainingSignersOf(file, checkpoint));
+  return retried.right ? retried : finding;
+}
+
 /** Checks that CHECKPOINT, the one that this device saw last, and HEAD, the newest one, are all of one ledger. */
 async function compareAll({ file, seen, isRestored }: Trust, checkpoint: Checkpoint, head?: Checkpoint): Promise<Finding[]> {
   const results: (boolean | undefined)[] = [];
   if (seen) results.push(keysOf(file!, seen.cluster).length > 0 && (await agree(checkpoint, seen)));
   if (seen && isRestored && head?.cluster === file!.cluster && head.size <= seen.size) results.push(false);
   if (head !== checkpoint) {
-    const isSigned = head && (await checkSignatures(head, signersOf(file!, head))).right;
+    const isSigned = head && (await checkVoters(file!, head)).right;
     results.push(isSigned && (await agree(head!, newest(checkpoint, seen ?? null, ""))));
   }
   if (results.length === 0) return [];
@@ -103,8 +109,8 @@ async function checkSigners({ known, seen, file }: Trust, checkpoint: Checkpoint
   const named = signersOf(file!, checkpoint);
   const keys = known && seen && checkpoint.size <= seen.size ? keysOf(known, checkpoint.cluster) : [];
   const hasStranger = keys.length > 0 && named.some(({ key }) => !keys.includes(key));
-  const signers = hasStranger ? signersOf(known!, checkpoint) : named;
-  if (signers.length > 0) return checkSignatures(checkpoint, signers);
+  const trusted = hasStranger ? known! : file!;
+  if (signersOf(trusted, checkpoint).length > 0) return checkVoters(trusted, checkpoint);
   return { what: "signed", right: false, signed: 0, of: file!.nodes.filter(({ until }) => !until).length };
 }
 
