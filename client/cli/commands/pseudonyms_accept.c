@@ -6,9 +6,11 @@
 #include "statemachine/record/key_fingerprint.h"
 
 #include <string.h>
+#include <time.h>
 
-#define TIMEOUT_MS 10000
-#define TURN_MS    1000
+#define TIMEOUT_MS    10000
+#define TURN_MS       1000
+#define WAITING_YEARS 6
 
 struct acceptance {
     const struct cli *cli;
@@ -63,6 +65,20 @@ static int submit(const struct cli *cli, struct kezek_connection *connection,
     return acceptance.code;
 }
 
+/* Returns a birth year of children who may be waiting now for which FINGERPRINT has no key, or 0.
+ */
+static int find_missing_year(const struct kz_fingerprint *fingerprint)
+{
+    time_t now = time(NULL);
+    struct tm today;
+
+    (void)gmtime_r(&now, &today);
+    for (int year = today.tm_year + 1900 - WAITING_YEARS; year <= today.tm_year + 1900; year++)
+        if (!kz_fingerprint_has_year(fingerprint, (unsigned)year % KZ_FINGERPRINT_YEARS))
+            return year;
+    return 0;
+}
+
 int kz_cli_pseudonyms_accept(const struct cli *cli, const struct subcommand *self)
 {
     const char *text = kz_cli_value(cli, "fingerprint");
@@ -74,6 +90,12 @@ int kz_cli_pseudonyms_accept(const struct cli *cli, const struct subcommand *sel
                            "the fingerprint must be the line of %zu characters that `kezek-gateway "
                            "keys --fingerprint --pseudonym-keys FILE` prints, not \"%.30s\" (%zu)",
                            KZ_FINGERPRINT_TEXT_SIZE, text, strlen(text));
+    int year = find_missing_year(&fingerprint);
+    if (year != 0)
+        return kz_cli_fail(EXIT_USAGE,
+                           "this key file has no key for %d, so it is incomplete; use a complete "
+                           "copy, or generate new keys",
+                           year);
     struct kezek_connection *connection = kz_cli_connect(cli, false, TIMEOUT_MS);
     if (connection == NULL) return EXIT_USAGE;
     int code = submit(cli, connection, &fingerprint);

@@ -42,7 +42,9 @@ struct kz_pseudonym_readiness {
     bool has_status;
     bool may_generate; /* True if the last status request allowed the server to generate keys. */
     struct kz_pseudonym_status status;
-    bool is_recording;
+    /* An index that the cluster had reached after this gateway started, or 0 if none is known. */
+    uint64_t confirmed_index;
+    bool is_recording; /* True while a request to confirm the index or to record is pending. */
     uint64_t record_due_ms;
     struct kz_error recording; /* The outcome of the last attempt to record the fingerprint. */
     struct key_problem problem;
@@ -76,16 +78,55 @@ static void scan(struct kz_pseudonym_readiness *readiness)
     readiness->scan_due_ms = uv_now(readiness->gateway->loop) + SCAN_RETRY_MS;
 }
 
-/* Returns true if the whole ledger is known, and has no fingerprint. */
+/* Returns true if the whole ledger is known, and has no fingerprint. A mirror can be current with a
+ * node that is itself catching up, so the leader has to confirm how long the ledger is. */
 static bool lacks_fingerprint(const struct kz_pseudonym_readiness *readiness)
 {
+    const struct kz_mirror *mirror = readiness->gateway->mirror;
+
     return readiness->recorded.index == 0 && readiness->scan.status == KZ_OK &&
-           kz_mirror_is_current(readiness->gateway->mirror);
+           kz_mirror_is_current(mirror) && readiness->confirmed_index != 0 &&
+           kz_mirror_applied(mirror) >= readiness->confirmed_index;
+}
+
+static void on_confirmed(void *data, const struct kezek_answer *answer)
+{
+    struct kz_pseudonym_readiness *readiness = data;
+
+    readiness->is_recording = false;
+    if (answer->code == KEZEK_OK) {
+        readiness->confirmed_index = answer->applied;
+        readiness->recording.status = KZ_OK;
+    } else {
+        readiness->record_due_ms = uv_now(readiness->gateway->loop) + RECORD_RETRY_MS;
+        (void)kz_error_set(&readiness->recording, KZ_UNAVAILABLE, "see `kezek endpoint health`");
+    }
+}
+
+static void confirm_index(struct kz_pseudonym_readiness *readiness)
+{
+    const struct kezek_question query = {sizeof query, .what = KEZEK_ASK_TERRITORIES, .first = 1,
+                                         .count = 1, .freshness = KEZEK_LINEARIZABLE};
+
+    if (readiness->is_recording || uv_now(readiness->gateway->loop) < readiness->record_due_ms)
+        return;
+    readiness->is_recording = kezek_client_ask(kezek_uv_client(readiness->gateway->kezek), &query,
+                                               on_confirmed, readiness, NULL) == KEZEK_OK;
 }
 
 static bool has_applications(const struct kz_gateway *gateway)
 {
     return kz_machine_next_application(kz_mirror_machine(gateway->mirror), 0) != 0;
+}
+
+/* Returns true for the entry of a key that writes as a member of staff. It has no effect. */
+static bool is_signed_refusal(const struct kezek_outcome *outcome)
+{
+    struct kz_entry entry;
+
+    return outcome->result != NULL && strcmp(outcome->result, "not_allowed") == 0 &&
+           kz_record_decode(outcome->record, outcome->record_size, &entry) == KZ_OK &&
+           entry.signature.key_size != 0;
 }
 
 static void on_recorded(void *data, const struct kezek_outcome *outcome)
@@ -98,12 +139,13 @@ static void on_recorded(void *data, const struct kezek_outcome *outcome)
      * recorded the same keys. In both cases the entry arrives through the mirror. */
     bool is_appended = outcome->index != 0 ||
                        (outcome->result != NULL && strcmp(outcome->result, "conflict") == 0);
-    if (is_appended) {
+    if (is_appended && !is_signed_refusal(outcome)) {
         readiness->recording.status = KZ_OK;
     } else {
         (void)kz_error_set(&readiness->recording, KZ_UNAVAILABLE, "%s",
-                           outcome->result != NULL ? "the gateway's key needs the role portal"
-                                                   : "see `kezek endpoint health`");
+                           outcome->result != NULL
+                               ? "the gateway's key needs the role portal, and no role of staff"
+                               : "see `kezek endpoint health`");
     }
 }
 
@@ -222,7 +264,7 @@ static void log_change(struct kz_pseudonym_readiness *readiness)
 }
 
 /* Derives the problem from the server's last status and the ledger, and allows or forbids the use
- * of pseudonyms. Returns true if only the fingerprint entry is lacking. */
+ * of pseudonyms. Returns true if only the fingerprint entry is missing. */
 static bool evaluate(struct kz_pseudonym_readiness *readiness)
 {
     struct kz_gateway *gateway = readiness->gateway;
@@ -274,6 +316,9 @@ static void on_timer(uv_timer_t *timer)
 
     if (readiness->scan.status != KZ_OK && uv_now(timer->loop) >= readiness->scan_due_ms)
         scan(readiness);
+    if (readiness->recorded.index == 0 && readiness->confirmed_index == 0 &&
+        kz_mirror_is_current(readiness->gateway->mirror))
+        confirm_index(readiness);
     readiness->may_generate = lacks_fingerprint(readiness) && !has_applications(readiness->gateway);
     kz_pseudonyms_check(readiness->gateway->pseudonyms, readiness->may_generate, on_status,
                         readiness);

@@ -162,6 +162,9 @@ static void identify_client(struct kz_exchange *exchange)
             text = request->headers[i].value;
     bool is_forwarded = kz_ip_parse(text, strcspn(text, " \t"), &forwarded);
     kz_ip_name(is_forwarded ? &forwarded : &exchange->peer_address, exchange->client);
+    /* A local proxy may identify its clients by something other than an address. */
+    if (!is_forwarded && exchange->peer == PEER_LOCAL && text[0] != '\0')
+        (void)snprintf(exchange->client, sizeof exchange->client, "%s", text);
 }
 
 static void note_refusal(struct kz_exchange *exchange, const char *reason)

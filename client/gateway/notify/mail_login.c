@@ -48,7 +48,8 @@ static const char *parse(const char *text, size_t size, struct kz_mail_login *ou
         return fault != NULL ? fault : "the first line must be NAME:PASSWORD";
     }
     copy_trimmed(line, colon, out_login->name);
-    copy_trimmed(colon + 1, end, out_login->password);
+    (void)snprintf(out_login->password, KZ_MAIL_LOGIN_SIZE, "%.*s", (int)(end - colon - 1),
+                   colon + 1);
     return NULL;
 }
 

@@ -16,7 +16,8 @@ struct kz_mail_login {
 };
 
 /* Reads NAME:PASSWORD from the first line of the file PATH that is not blank. A byte order mark,
- * and spaces around the name and the password, are ignored. The caller wipes OUT_LOGIN.
+ * and spaces around the name, are ignored. Spaces in the password count. The caller wipes
+ * OUT_LOGIN.
  * Errors: KZ_USAGE (the content is invalid), KZ_NOT_FOUND, KZ_IO. */
 enum kz_status kz_mail_login_read(const char *path, struct kz_mail_login *out_login,
                                   struct kz_error *error);

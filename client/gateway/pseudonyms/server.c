@@ -105,9 +105,12 @@ static void write_pseudonym(struct server *server, const char *line, char out[KZ
     uint8_t mac[KZ_MAC_SIZE];
 
     memcpy(iin, line, strnlen(line, KZ_IIN_DIGITS));
-    if (!kz_iin_is_valid(iin) || !has_key(server, kz_iin_year(iin), line + KZ_IIN_DIGITS)) {
+    /* Without keys, the response must not make an older gateway call the number invalid. */
+    bool has_keys = server->keys_error.status == KZ_OK;
+    if (!kz_iin_is_valid(iin) ||
+        (has_keys && !has_key(server, kz_iin_year(iin), line + KZ_IIN_DIGITS))) {
         (void)snprintf(out, KZ_IPC_RESPONSE_SIZE, "none");
-    } else if (!take_token(server) ||
+    } else if (!has_keys || !take_token(server) ||
                !kz_mac(server->keys.keys[kz_iin_year(iin)], iin, KZ_IIN_DIGITS, mac)) {
         (void)snprintf(out, KZ_IPC_RESPONSE_SIZE, "busy");
     } else {

@@ -9,8 +9,8 @@
  *                     "missing PATH" or "unusable REASON".
  *   generate          The same, but the server first creates the file if it is missing.
  *   IIN FINGERPRINT   The pseudonym as 32 hexadecimal digits, or "busy" if the rate limit is
- *                     exceeded. The response is "none" if the number is invalid, or if its year has
- *                     no key with this fingerprint of 8 hexadecimal digits.
+ *                     exceeded or no keys are loaded. The response is "none" if the number is
+ *                     invalid, or if its year has no key with this fingerprint of 8 hex digits.
  *   IIN               The same for any key. Only older gateways send this request.
  *
  * An older server responds "none" to the first two requests, and disconnects after the third.

@@ -41,7 +41,7 @@ static bool is_global_administrator(const struct kz_actor_fields *actor)
 
 /* Ranks the roles of one key, to choose the actor that its commands have by default. A key that was
  * revoked and then granted a role again must not keep writing as its revoked actor. */
-static int usefulness_of(uint8_t role)
+static int role_priority(uint8_t role)
 {
     if (role == KZ_ROLE_NONE) return 0;
     return role == KZ_AUDITOR || role == KZ_OPERATOR ? 1 : 2;
@@ -54,7 +54,7 @@ static struct kz_principal look_up(const struct kz_core *core,
                                      .has_actors = kz_machine_has_actors(core->machine)};
     struct kz_actor_fields actor = {.number = 0};
     while (kz_machine_next_actor_of_key(core->machine, key_hash, actor.number, &actor)) {
-        if (principal.actors++ == 0 || usefulness_of(actor.role) > usefulness_of(principal.role)) {
+        if (principal.actors++ == 0 || role_priority(actor.role) > role_priority(principal.role)) {
             principal.actor = actor.number;
             principal.role = actor.role;
         }

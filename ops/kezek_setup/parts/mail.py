@@ -47,7 +47,8 @@ class MailServer:
                     smtp.starttls(context=context)
                 smtp.ehlo_or_helo_if_needed()
                 if self.login:
-                    log_in(smtp, *map(str.strip, self.login.split(":", 1)))
+                    user, _, password = self.login.partition(":")
+                    log_in(smtp, user.strip(), password)
                 yield smtp
         except smtplib.SMTPAuthenticationError as error:
             raise Failure(f"the mail server {self.url} refuses the login: {reply_of(error)}") from error

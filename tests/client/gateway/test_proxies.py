@@ -112,6 +112,7 @@ class Proxies(unittest.TestCase):
         self.assertEqual([self.apply(PROXY, "192.0.2.1"), self.apply(PROXY, "192.0.2.2")], [201, 201])
         self.assertEqual([self.apply(PROXY_V6, "192.0.2.1"), self.apply(LOCAL, "192.0.2.2")], [429, 429])
         self.assertEqual([self.apply(LOCAL, "192.0.2.3"), self.apply(LOCAL, "192.0.2.4")], [201, 201])
+        self.assertEqual([self.apply(LOCAL, name) for name in ("hash-1", "hash-2", "hash-2")], [201, 201, 429])
         self.assertEqual([self.apply(STRANGER, "192.0.2.5"), self.apply(STRANGER, "192.0.2.6")], [201, 429])
         self.assertEqual(self.apply(PROXY, "192.0.2.5"), 201)
 

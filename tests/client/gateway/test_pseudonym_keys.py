@@ -213,6 +213,14 @@ class RecordedKeys(Case):
                     server.sendall(f"{portal.iin(1)}{condition}\n".encode())
                     self.assertEqual(responses.readline(), f"{expected}\n")
 
+    def test_a_server_without_keys_calls_no_number_invalid(self):
+        self.prepare_town()
+        self.town.start_keys()
+        with socket.socket(socket.AF_UNIX) as server:
+            server.connect(str(self.town.directory / "keys.socket"))
+            server.sendall(f"{portal.iin(1)}\n".encode())
+            self.assertEqual(server.recv(100), b"busy\n")
+
     def test_a_retired_year_blocks_nothing(self):
         self.open_town()
         self.town.stop("gateway")
@@ -234,6 +242,8 @@ class RecordedKeys(Case):
         for number, (role, territory) in enumerate([("portal", 0), ("clerk", 1), ("administrator", 1)], 10):
             with self.assertRaisesRegex(RuntimeError, "only an administrator of all territories"):
                 town.kezek("pseudonyms", "accept", fingerprint_of(other), who=self.register(number, role, territory))
+        with self.assertRaisesRegex(RuntimeError, "so it is incomplete"):
+            town.kezek("pseudonyms", "accept", fingerprint_of(other[:10]))
         with self.assertRaisesRegex(RuntimeError, "must be the line of 817 characters"):
             town.kezek("pseudonyms", "accept", fingerprint_of(other)[:-1])
         town.catch_up()
@@ -290,6 +300,15 @@ class FirstFingerprint(Case):
         town.kezek("actor", "set", 10, "--role", "portal", "--territory", 1,
                    "--key-hash", town.kezek("key", "show", who=who).strip())
         self.expect_ready()
+
+    def test_a_gateway_whose_key_writes_as_a_clerk_says_so(self):
+        self.prepare_town()
+        who = self.register(10, "clerk", 1)
+        key_hash = self.town.kezek("key", "show", who=who).strip()
+        self.town.kezek("actor", "add", "--role", "portal", "--key-hash", key_hash)
+        shutil.copy(self.town.directory / who / "kezek/key", self.town.directory / "gateway/kezek/key")
+        self.town.start_keys()
+        self.town.start_gateway(says=b"no role of staff")
 
     def test_of_two_new_gateways_the_first_one_wins(self):
         self.prepare_town()

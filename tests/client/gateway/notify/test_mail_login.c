@@ -5,14 +5,13 @@
 
 #include <stdio.h>
 
-static void line_endings_and_outer_spaces_are_ignored(void **state)
+static void line_endings_are_ignored_but_not_the_spaces_of_a_password(void **state)
 {
     static const char *const texts[] = {
-        "name:pass :word",
-        "name:pass :word\nmore:text\n",
-        "\xef\xbb\xbfname:pass :word\r\n",
-        " name:pass :word \t\n\n",
-        "\r\n\nname : pass :word\n",
+        "name: pass :word ",
+        "name: pass :word \nmore:text\n",
+        "\xef\xbb\xbfname: pass :word \r\n",
+        "\r\n\n name : pass :word \n\n",
     };
     (void)state;
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
@@ -26,13 +25,14 @@ static void line_endings_and_outer_spaces_are_ignored(void **state)
         (void)snprintf(path, sizeof path, "/proc/self/fd/%d", fileno(file));
         assert_int_equal(kz_mail_login_read(path, &login, &error), KZ_OK);
         assert_string_equal(login.name, "name");
-        assert_string_equal(login.password, "pass :word");
+        assert_string_equal(login.password, " pass :word ");
         (void)fclose(file);
     }
 }
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(line_endings_and_outer_spaces_are_ignored)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(line_endings_are_ignored_but_not_the_spaces_of_a_password)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
