@@ -118,7 +118,8 @@ class Subproject(unittest.TestCase):
         """Returns the options with which a program is compiled and linked, apart from its libraries."""
         commands = run("ninja", "-C", cls.build, "-t", "commands", target).splitlines()
         words = " ".join(command for command in commands if f"/{target}.dir/" in command).split()
-        return {word for word in words if word.startswith("-") and not word.startswith(("-l", "-Wl,-rpath"))}
+        ignored = ("-l", "-Wl,-rpath", "-Wl,--dependency-file")
+        return {word for word in words if word.startswith("-") and not word.startswith(ignored)}
 
     def install(self, *options):
         prefix = pathlib.Path(tempfile.mkdtemp(dir=self.root))
@@ -130,7 +131,7 @@ class Subproject(unittest.TestCase):
             self.assertEqual(run(self.build / program), OUTPUT)
 
     def test_only_the_library_is_built(self):
-        self.assertEqual(set(re.findall(r"CMakeFiles/(k\w+)\.dir/", self.steps)), {
+        self.assertEqual(set(re.findall(r"CMakeFiles/(k\w+)\.dir/\S+\.o\b", self.steps)), {
             "kezek_client", "kz_base", "kz_crypto", "kz_fs", "kz_json", "kz_merkle", "kz_protocol", "kz_record",
             "kz_trust"})
         self.assertNotRegex(self.steps, r"\b(npm|python3|awk) ")
