@@ -262,6 +262,7 @@ const CASES = {
       await setActor(60, "administrator", await askToBeClerk(page));
       await page.waitForFunction(() => navigator.serviceWorker.controller);
       await goTo(page, "/en/staff/allow");
+      await page.getByText(allow.this_device).waitFor(); // The tab must have its list before the gateway stops.
       await town.restore();
       await allowClerk(page, "c");
       await allowClerk(await context.newPage(), "d");

@@ -54,11 +54,12 @@ async function waitUntilIdle() {
   const runEffects = () => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
   let begun;
   do {
-    await Promise.all(operations.pending);
+    // One operation leads to the next, and the two frames must be counted from the end of the last one.
+    while (operations.pending.size > 0) await Promise.all(operations.pending);
     begun = operations.begun;
     await runEffects();
     await runEffects();
-  } while (operations.begun > begun || operations.pending.size > 0);
+  } while (operations.begun > begun);
 }
 
 /** Waits until the page has drawn the answers to all its requests and has run its effects, so that nothing moves. */
