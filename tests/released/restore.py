@@ -75,8 +75,10 @@ class Restore(unittest.TestCase):
             [BUILDS["then"] / "bin/kezek", "checkpoint", "--endpoints", self.nodes.endpoints],
             capture_output=True, text=True, timeout=PATIENCE_S).stdout, what="a checkpoint")
         (place / "checkpoint").write_text(checkpoint)
-        self.nodes.stop()
         alone = self.nodes[1]  # It keeps its key, so the file names that key for both clusters.
+        size = int(checkpoint.splitlines()[1])
+        cluster.wait_for(lambda: alone.metrics()["kezek_applied_index"] >= size, what="the checkpoint's entries")
+        self.nodes.stop()
         alone.program, alone.cluster_id, alone.roster = cluster.PROGRAM, "5f" * 16, f"1=127.0.0.1:{alone.peer}"
         self.run_program("now", "kezek", "snapshot", "restore", alone.directory, "--data", alone.directory,
                          "--cluster", alone.roster, "--cluster-id", alone.cluster_id)

@@ -57,6 +57,7 @@ class Case(unittest.TestCase):
         self.prepare_town()
         self.town.start_keys()
         self.town.start_gateway()
+        (self.town.directory / "gateway.log").write_text("")  # On a slow disk, generating the keys causes a warning.
         self.keys = self.file.read_text().splitlines(keepends=True)
         self.code = portal.Code()
         status, answer = self.apply(1, self.code)
@@ -217,7 +218,8 @@ class RecordedKeys(Case):
         self.prepare_town()
         self.town.start_keys()
         with socket.socket(socket.AF_UNIX) as server:
-            server.connect(str(self.town.directory / "keys.socket"))
+            # The socket's file exists a moment before the server listens.
+            self.town.wait_for(lambda: server.connect_ex(str(self.town.directory / "keys.socket")) == 0)
             server.sendall(f"{portal.iin(1)}\n".encode())
             self.assertEqual(server.recv(100), b"busy\n")
 
