@@ -5,7 +5,6 @@
 #include <inttypes.h>
 #include <kezek/kezek_client.h>
 #include <string.h>
-#include <time.h>
 
 #define SILENCE_MS 10000 /* The default for how long a node may send no entries. */
 #define TURN_MS    100
@@ -36,13 +35,6 @@ static void on_entries(void *data, const struct kezek_entry *entries, uint32_t c
     }
 }
 
-static uint64_t now_ms(void)
-{
-    struct timespec now;
-    (void)clock_gettime(CLOCK_MONOTONIC, &now);
-    return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
-}
-
 /* Returns true if WATCH has the entries up to LAST. A node that has just been restored may not have
  * applied the entry that begins its own cluster yet, so that entry is awaited too. */
 static bool is_complete(const struct history_watch *watch, uint64_t last)
@@ -58,15 +50,15 @@ static int receive(const struct cli *cli, struct kezek_connection *connection, u
 {
     const struct kezek_client *client = kezek_connection_client(connection);
     uint64_t silence_ms = cli->timeout_ms != 0 ? cli->timeout_ms : SILENCE_MS;
-    uint64_t deadline_ms = now_ms() + silence_ms;
+    uint64_t deadline_ms = kezek_now_ms() + silence_ms;
 
     while (!watch->is_original && watch->unreadable == 0 && !is_complete(watch, last)) {
         uint64_t before = watch->received;
         kezek_connection_turn(connection, TURN_MS);
         const struct kezek_watch_end *end = kezek_client_watch_end(client);
         if (end != NULL && end->code == KEZEK_REFUSED) return EXIT_OK;
-        if (watch->received > before) deadline_ms = now_ms() + silence_ms;
-        if (end != NULL || now_ms() > deadline_ms)
+        if (watch->received > before) deadline_ms = kezek_now_ms() + silence_ms;
+        if (end != NULL || kezek_now_ms() > deadline_ms)
             return kz_cli_fail(EXIT_UNAVAILABLE,
                                "cannot read the earlier nodes from the ledger: the node sent no "
                                "entry after %" PRIu64 "; run the command again",

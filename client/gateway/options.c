@@ -96,8 +96,8 @@ static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command
         {"--pseudonym-keys", TEXT(pseudonym_keys), .flags = KZ_OPTION_REQUIRED, .commands = KEYS,
          .value_name = "FILE",
          .help = "File with a secret key for each year of birth. If it is missing, it is generated "
-                 "only "
-                 "for a ledger that has neither an application nor a fingerprint of other keys"},
+                 "only for a ledger that has neither an application nor a fingerprint of other "
+                 "keys"},
         {"--generate", kz_option_switch, &options->generate, .flags = KZ_OPTION_COMMAND_LINE_ONLY,
          .commands = KEYS,
          .help = "Create the key file and exit. An existing file is never overwritten"},

@@ -6,6 +6,7 @@ import time
 from pathlib import Path
 
 from kezek_setup.base import files, paths, system
+from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
 from kezek_setup.parts import cluster
 from kezek_setup.transfer import client, ticket
@@ -14,6 +15,11 @@ UNIT = USER = "kezek-backup"
 VERIFY_UNIT = "kezek-verify"
 DAYS_KEPT = 7
 CATCH_UP_TIMEOUT_S = 10
+
+
+def is_backup(state: State) -> bool:
+    """Returns true if this machine has joined as a backup, or was made one by hand."""
+    return state.link.get("kind") == "backup" or system.is_enabled(UNIT)
 
 
 def archives(directory: Path) -> list[Path]:

@@ -70,12 +70,8 @@ def expected_units() -> list[str]:
     return [unit for unit, path in configured.items() if path.exists()]
 
 
-def is_backup(machine: Machine) -> bool:
-    return machine.state.link.get("kind") == "backup" or system.is_enabled(store.UNIT)
-
-
 def check_services(machine: Machine) -> Finding:
-    units = [*expected_units(), *([store.UNIT] if is_backup(machine) else []), "kezek-upkeep.timer"]
+    units = [*expected_units(), *([store.UNIT] if store.is_backup(machine.state) else []), "kezek-upkeep.timer"]
     if machine.state.unfinished:
         return wrong("a restore has not finished", "Run the same `sudo kezek-setup restore` again.")
     stopped = [unit for unit in units if not system.is_active(unit) or not system.is_enabled(unit)]
@@ -231,7 +227,7 @@ def check_own_backup(machine: Machine) -> Finding:
 
 
 def check_backup(machine: Machine) -> Finding:
-    if is_backup(machine) and not paths.GATEWAY_CONFIG.exists():
+    if store.is_backup(machine.state) and not paths.GATEWAY_CONFIG.exists():
         return check_own_backup(machine)
     if not paths.GATEWAY_CONFIG.exists() or machine.state.link:
         return Finding("-", "the town's first machine watches it")

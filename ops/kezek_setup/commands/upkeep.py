@@ -7,7 +7,6 @@ raises it itself only while no first machine watches it.
 import argparse
 
 from kezek_setup.backup import alerts, links, store
-from kezek_setup.base import system
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
 from kezek_setup.parts import guests
@@ -42,7 +41,7 @@ def serve_guests(state: State) -> dict[str, str]:
 
 def follow_first_machine(state: State) -> dict[str, str]:
     """Returns this machine's problem as a backup, unless the first machine has been told about it."""
-    is_backup = state.link.get("kind") == "backup" or system.is_enabled(store.UNIT)
+    is_backup = store.is_backup(state)
     problem = ""
     try:
         store.prune(keep_newest=is_backup)
