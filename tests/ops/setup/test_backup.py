@@ -142,6 +142,11 @@ class Alerts(sandbox.Sandbox):
         self.create(paths.MAIL_LOGIN, "name:password")
         self.assertEqual(alerts.settings_for_backup(state), {})
 
+    def test_the_mail_login_may_follow_blank_lines_as_for_the_notifier(self):
+        self.create(paths.NOTIFIER_CONFIG, f"mail-server = smtp://mail.kz\nmail-login = {paths.MAIL_LOGIN}\n")
+        self.create(paths.MAIL_LOGIN, "\ufeff \r\n\r\nname:pass word \r\n")
+        self.assertEqual(alerts.mail_server(State()).login, "name:pass word ")
+
 
 if __name__ == "__main__":
     unittest.main()
