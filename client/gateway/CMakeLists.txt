@@ -21,9 +21,19 @@ kz_library(kz_gateway
     api/handlers/whatif.c
     http/connections_per_address.c http/cors.c http/ip_address.c http/request.c http/response.c http/server.c
     ipc/client.c ipc/server.c
-    notify/curl_transfers.c notify/dispatcher.c notify/due_notification.c notify/external_program.c notify/mail.c
-    notify/process.c notify/subscription.c notify/subscription_requests.c notify/subscription_store.c notify/templates.c
-    notify/mail_login.c notify/web_push.c
+    notify/curl_transfers.c
+    notify/dispatcher.c
+    notify/due_notification.c
+    notify/external_program.c
+    notify/mail.c
+    notify/mail_login.c
+    notify/notification.c
+    notify/process.c
+    notify/subscription.c
+    notify/subscription_requests.c
+    notify/subscription_store.c
+    notify/templates.c
+    notify/web_push.c
     pseudonyms/client.c pseudonyms/iin.c pseudonyms/key_file.c pseudonyms/recorded_fingerprint.c pseudonyms/server.c
     views/application.c views/calendar_reminder.c views/date_text.c views/forecast.c views/local_time.c views/places.c
     views/position_changes.c views/preview.c views/queue.c views/territory_and_kindergarten.c

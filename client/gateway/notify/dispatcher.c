@@ -170,7 +170,7 @@ static void record_state(struct kz_dispatcher *dispatcher,
 
 static bool is_equal(const struct kz_notified_state *a, const struct kz_notified_state *b)
 {
-    return a->turn == b->turn && a->last_day == b->last_day && a->year == b->year;
+    return a->turn == b->turn && a->last_day == b->last_day && a->years == b->years;
 }
 
 /* Returns the notification that is due for SUBSCRIPTION. OUT_NOTIFIED receives the record of what
@@ -207,6 +207,13 @@ static enum kz_notification find_due(struct kz_dispatcher *dispatcher,
         record_state(dispatcher, subscription);
     }
     return notification;
+}
+
+void kz_dispatcher_repeat(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription)
+{
+    subscription->notified.turn = 0;
+    (void)dispatcher->options.current_state(dispatcher->options.context, &subscription->changed_at);
+    kz_dispatcher_check(dispatcher, subscription);
 }
 
 void kz_dispatcher_mark_notified(struct kz_dispatcher *dispatcher,
@@ -259,8 +266,9 @@ static void schedule_retry(struct notification_job *job)
     dispatcher->retried++;
 }
 
-static void on_sent(void *data, enum kz_delivery_result result)
+static void on_sent(void *data, const struct kz_delivery *delivery)
 {
+    enum kz_delivery_result result = delivery->result;
     struct notification_job *job = data;
     struct kz_dispatcher *dispatcher = job->dispatcher;
     struct kz_subscription *subscription =
@@ -325,7 +333,7 @@ static void run_job(struct notification_job *job, const struct kz_machine *machi
     dispatcher->in_flight[job->channel]++;
     if (sender->send == NULL) {
         /* The channel is disabled. Retry, because the operator may enable it again. */
-        on_sent(job, KZ_DELIVERY_RETRY);
+        on_sent(job, &(struct kz_delivery){.result = KZ_DELIVERY_RETRY});
         return;
     }
     kz_notification_text_write(subscription, job->notification, &context.application,

@@ -15,30 +15,12 @@
 #ifndef KZ_NOTIFY_DISPATCHER_H
 #define KZ_NOTIFY_DISPATCHER_H
 
+#include "client/gateway/notify/due_notification.h"
+#include "client/gateway/notify/sender.h"
 #include "client/gateway/notify/subscription_store.h"
-#include "client/gateway/notify/templates.h"
 #include "client/replay/mirror/mirror.h"
 
 #include <uv.h>
-
-enum kz_delivery_result {
-    KZ_DELIVERY_ACCEPTED,
-    /* A temporary failure: the receiving server is unavailable or asks for a retry. */
-    KZ_DELIVERY_RETRY,
-    KZ_DELIVERY_REJECTED, /* A permanent failure: the address does not exist. */
-};
-
-typedef void (*kz_delivery_callback)(void *data, enum kz_delivery_result result);
-
-/* The interface of one delivery channel, such as e-mail or Web Push. */
-struct kz_sender {
-    /* Sends MESSAGE, which is valid only until this function returns. SENT is called with DATA
-     * exactly once, usually later. This function pointer is NULL if the channel is not enabled. */
-    void (*send)(void *context, const struct kz_notification_text *message,
-                 kz_delivery_callback sent, void *data);
-    void *context;
-    unsigned in_flight_max; /* The maximum number of messages in flight on this channel. */
-};
 
 struct kz_dispatcher_options {
     uv_loop_t *loop;
@@ -73,6 +55,10 @@ void kz_dispatcher_check_all(struct kz_dispatcher *dispatcher);
 
 /* Schedules a check of SUBSCRIPTION, for example because it was just added or confirmed. */
 void kz_dispatcher_check(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription);
+
+/* Sends the notification of the current turn or referral to SUBSCRIPTION again, if there is one.
+ * The caller then stores the subscription, so that the repetition survives a restart. */
+void kz_dispatcher_repeat(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription);
 
 /* Marks SUBSCRIPTION as up to date, so that no message is sent about its application's current
  * state. Call this when the family is viewing the application's page, and so already knows that

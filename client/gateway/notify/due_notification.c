@@ -43,8 +43,8 @@ enum kz_notification kz_notification_find(const struct kz_application_view *appl
     int32_t minutes = 0;
     int32_t joined =
         kz_date_at(application->applied_at, local->territory.utc_offset_minutes, &minutes);
-    if (notified->year || application->state != KZ_WAITING || local->date < joined + YEAR_DAYS)
+    if (notified->years > 0 || application->state != KZ_WAITING || local->date < joined + YEAR_DAYS)
         return KZ_NOTIFICATION_NONE;
-    out_notified->year = true;
+    out_notified->years = 1;
     return KZ_NOTIFICATION_YEAR;
 }

@@ -6,38 +6,8 @@
 #ifndef KZ_NOTIFY_DUE_NOTIFICATION_H
 #define KZ_NOTIFY_DUE_NOTIFICATION_H
 
+#include "client/gateway/notify/notification.h"
 #include "client/gateway/views/view.h"
-
-enum kz_notification {
-    KZ_NOTIFICATION_NONE,
-    /* It is the family's turn to choose a kindergarten. */
-    KZ_NOTIFICATION_TURN,
-    /* The child has a kindergarten place, and the family must bring its documents. */
-    KZ_NOTIFICATION_PLACE,
-    /* The deadline for choosing a kindergarten or for bringing the documents is today or
-     * tomorrow. */
-    KZ_NOTIFICATION_LAST_DAY,
-    /* The place that the family was offered has been taken back. The family is now first in line
-     * for the next free place. */
-    KZ_NOTIFICATION_OWED,
-    /* The child has waited for a year. The message asks if it still needs a place. */
-    KZ_NOTIFICATION_YEAR,
-    /* A request to confirm the address. It says nothing about the queue. */
-    KZ_NOTIFICATION_CONFIRM,
-    KZ_NOTIFICATION_END,
-};
-
-/* The facts about an application that have already been sent to one notification address. */
-struct kz_notified_state {
-    /* Identifies the offer that the family was last notified of, or is 0 if there is none. For an
-     * invitation to choose a kindergarten, it is the ID of the bulletin (the list of free places).
-     * For a reserved place, it is the ID of the referral (the reservation). */
-    uint64_t turn;
-    /* The date of the last deadline that the family was reminded of, or 0 if it has had no
-     * reminder. */
-    int32_t last_day;
-    bool year;
-};
 
 /* Returns the notification that is now due for APPLICATION, which must not be enrolled or
  * withdrawn. LOCAL gives the territory's current time. NOTIFIED records what the family has already

@@ -42,7 +42,7 @@ static void on_closed(uv_handle_t *handle)
     struct program_run *run = handle->data;
 
     if (--run->open > 0) return;
-    run->sent(run->data, run->result);
+    run->sent(run->data, &(struct kz_delivery){.result = run->result});
     free(run->text);
     free(run);
 }

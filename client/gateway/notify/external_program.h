@@ -12,7 +12,9 @@
 #ifndef KZ_NOTIFY_EXTERNAL_PROGRAM_H
 #define KZ_NOTIFY_EXTERNAL_PROGRAM_H
 
-#include "client/gateway/notify/dispatcher.h"
+#include "client/gateway/notify/sender.h"
+
+#include <uv.h>
 
 struct kz_program;
 

@@ -150,7 +150,7 @@ static void on_done(void *data, CURL *easy, CURLcode code, long status)
     }
     curl_easy_cleanup(easy);
     curl_slist_free_all(delivery->to);
-    delivery->sent(delivery->data, result);
+    delivery->sent(delivery->data, &(struct kz_delivery){.result = result});
     free(delivery->text);
     free(delivery);
 }

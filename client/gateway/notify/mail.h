@@ -5,7 +5,8 @@
 #define KZ_NOTIFY_MAIL_H
 
 #include "client/gateway/notify/curl_transfers.h"
-#include "client/gateway/notify/dispatcher.h"
+#include "client/gateway/notify/sender.h"
+#include "statemachine/base/status.h"
 
 struct kz_mail;
 

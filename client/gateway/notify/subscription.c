@@ -58,7 +58,7 @@ size_t kz_subscription_encode(const struct kz_subscription *subscription,
 {
     struct kz_writer writer = kz_writer_init(out, KZ_SUBSCRIPTION_BYTES_MAX);
     unsigned flags = (subscription->is_confirmed ? IS_CONFIRMED : 0) |
-                     (subscription->notified.year ? YEAR_NOTIFIED : 0);
+                     (subscription->notified.years > 0 ? YEAR_NOTIFIED : 0);
 
     kz_write_u64(&writer, subscription->number);
     kz_write_u8(&writer, subscription->channel);
@@ -103,7 +103,7 @@ bool kz_subscription_decode(const uint8_t *bytes, size_t size,
     subscription.language = kz_read_u8(&reader);
     unsigned flags = kz_read_u8(&reader);
     subscription.is_confirmed = (flags & IS_CONFIRMED) != 0;
-    subscription.notified.year = (flags & YEAR_NOTIFIED) != 0;
+    subscription.notified.years = (flags & YEAR_NOTIFIED) != 0;
     subscription.notification = kz_read_u8(&reader);
     subscription.outcome = kz_read_u8(&reader);
     unsigned zero = kz_read_u8(&reader) | kz_read_u16(&reader);
@@ -122,7 +122,7 @@ bool kz_subscription_decode(const uint8_t *bytes, size_t size,
     if (!kz_reader_done(&reader) || subscription.application == 0 ||
         subscription.channel >= KZ_CHANNEL_END || subscription.language >= LANGUAGES ||
         flags > (IS_CONFIRMED | YEAR_NOTIFIED) ||
-        subscription.notification >= KZ_NOTIFICATION_END ||
+        subscription.notification > KZ_NOTIFICATION_CONFIRM ||
         subscription.outcome >= KZ_OUTCOME_END || zero != 0 ||
         text_size > KZ_SUBSCRIPTION_TEXT_MAX || memchr(text, '\0', text_size) != NULL)
         return false;

@@ -26,7 +26,7 @@
 #define KZ_NOTIFY_SUBSCRIPTION_H
 
 #include "client/common/crypto/web_push.h"
-#include "client/gateway/notify/due_notification.h"
+#include "client/gateway/notify/notification.h"
 #include "statemachine/base/bytes.h"
 #include "statemachine/record/record.h"
 
@@ -48,7 +48,7 @@ enum kz_message_outcome {
     KZ_OUTCOME_NONE,
     KZ_OUTCOME_SENT,
     KZ_OUTCOME_TRYING, /* Delivery failed temporarily and will be retried. */
-    KZ_OUTCOME_FAILED, /* Delivery failed for a whole day, or the address does not exist. */
+    KZ_OUTCOME_FAILED, /* The address does not exist. */
     KZ_OUTCOME_END,
 };
 
@@ -65,7 +65,10 @@ struct kz_subscription {
     uint8_t outcome;
     uint8_t notification;
     struct kz_notified_state notified;
-    int64_t sent_at;
+    /* The next three times are on the cluster's clock, in milliseconds since 1970 UTC, or 0. */
+    int64_t sent_at;      /* The end of the last attempt that succeeded or failed for good. */
+    int64_t requested_at; /* When the family last added the address. */
+    int64_t ended_at;     /* When the dispatcher found that only a final notification is left. */
     uint8_t push_key[KZ_POINT_SIZE];
     uint8_t push_secret[KZ_PUSH_SECRET_SIZE];
     char *address; /* The address, allocated with malloc(). */
@@ -74,6 +77,9 @@ struct kz_subscription {
     /* The time of the last ledger entry that changed the subscribed application, or 0 if it has not
      * changed recently. The dispatcher uses it to avoid reporting old events. */
     int64_t changed_at;
+    uint32_t territory; /* The application's territory, or 0 until the dispatcher has read it. */
+    /* The bits of `notified.pending` that were set since the message in flight was written. */
+    uint32_t recurred;
     bool is_queued; /* True while the dispatcher has a job for this subscription. */
 };
 

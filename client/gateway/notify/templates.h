@@ -7,6 +7,7 @@
 
 #include "client/common/i18n/catalogue.h"
 #include "client/gateway/notify/subscription.h"
+#include "client/gateway/views/view.h"
 
 #define KZ_NOTIFICATION_TEXT_SIZE 4096
 
@@ -15,6 +16,9 @@ struct kz_notification_text {
     char summary[256]; /* A single sentence, used as the e-mail subject and as the push text. */
     /* The path of the page that the message links to, for example /kk/n/97188. */
     char link[128];
+    /* The URL that ends the subscription on a POST (RFC 8058). It is empty in a final notification
+     * and in a request for confirmation. */
+    char unsubscribe[KZ_NOTIFICATION_TEXT_SIZE];
     /* The text of an SMS, which is `summary` followed by a URL. */
     char short_text[KZ_NOTIFICATION_TEXT_SIZE];
     /* The body of an e-mail, with lines that end in a line feed. The details of the event come

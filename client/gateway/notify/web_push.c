@@ -216,7 +216,7 @@ static size_t discard(char *bytes, size_t item_size, size_t size, void *data)
 
 static void finish(struct push_delivery *delivery, enum kz_delivery_result result)
 {
-    delivery->sent(delivery->data, result);
+    delivery->sent(delivery->data, &(struct kz_delivery){.result = result});
     curl_slist_free_all(delivery->headers);
     curl_url_cleanup(delivery->target.url);
     free(delivery);

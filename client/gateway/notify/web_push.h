@@ -7,7 +7,8 @@
 #define KZ_NOTIFY_WEB_PUSH_H
 
 #include "client/gateway/notify/curl_transfers.h"
-#include "client/gateway/notify/dispatcher.h"
+#include "client/gateway/notify/sender.h"
+#include "statemachine/base/status.h"
 
 /* The name of the key's file, which lies beside the subscription store. */
 #define KZ_PUSH_KEY_NAME "push-key"

@@ -33,7 +33,7 @@ static void take_letter(void *context, const struct kz_notification_text *letter
     (void)context;
     if (answered == KZ_DELIVERY_ACCEPTED)
         (void)strncat(told, letter->long_text, sizeof told - strlen(told) - 1);
-    sent(data, answered);
+    sent(data, &(struct kz_delivery){.result = answered});
 }
 
 static int begin(void **state)
