@@ -98,7 +98,7 @@ static void an_address_is_these_bytes(void **state)
                                       .channel = KZ_CHANNEL_MAIL,
                                       .language = 1,
                                       .is_confirmed = true,
-                                      .notified = {.turn = 258, .last_day = 20780, .year = true},
+                                      .notified = {.turn = 258, .last_day = 20780, .years = 1},
                                       .notification = KZ_NOTIFICATION_TURN,
                                       .outcome = KZ_OUTCOME_SENT,
                                       .sent_at = 1796101200000,
