@@ -112,7 +112,7 @@ def set_up(operator: Operator, outside: Outside) -> Family:
 
     outside.mail.login = operator.answer = MAIL_LOGIN
     operator.values["mail.example.kz"] = "mail.test"
-    operator.follow("Notify families")
+    operator.follow("Set up the notifier")
     wait_for_portal(operator)
     family = Family(outside)
     family.apply(201)
