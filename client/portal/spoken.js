@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /* Makes a build speak one language: "words", "words/families" and "words/staff" are its catalogues, and "calendar" what
- * Node's ICU knows about it and a browser may not. src/words/calendar.d.ts says what each name is. */
+ * Node's ICU knows about it and a browser may not. src/words/calendar.d.ts says what each name is. "titles" is
+ * described in src/words/titles.d.ts. */
+import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
 const LETTERS = "абвгдежзийклмнопрстуфхцчшщъыьэюяёәғқңөұүһі";
@@ -26,6 +28,13 @@ function calendar(language) {
   };
 }
 
+/** Takes the titles of notifications out of the catalogue in FILE, so that a page does not load their whole texts. */
+function titles(file) {
+  const { message } = JSON.parse(readFileSync(file, "utf8"));
+  const names = Object.keys(message).filter((name) => name.endsWith("_title"));
+  return Object.fromEntries(names.map((name) => [name.replace(/_title$/, ""), message[name]]));
+}
+
 /** An esbuild plugin. */
 export const spoken = (language) => ({
   name: "spoken",
@@ -35,6 +44,11 @@ export const spoken = (language) => ({
     build.onResolve({ filter: /^calendar$/ }, () => ({ path: language, namespace: "calendar" }));
     build.onLoad({ filter: /.*/, namespace: "calendar" }, () => ({
       contents: JSON.stringify(calendar(language)),
+      loader: "json",
+    }));
+    build.onResolve({ filter: /^titles$/ }, () => ({ path: words(""), namespace: "titles" }));
+    build.onLoad({ filter: /.*/, namespace: "titles" }, ({ path }) => ({
+      contents: JSON.stringify(titles(path)),
       loader: "json",
     }));
   },

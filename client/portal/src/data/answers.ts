@@ -189,17 +189,37 @@ export interface Addresses {
   ways: TellingWay[];
   push_key: string | null;
   addresses: Address[];
+  /** The name and the telephone number for staff, both masked. */
+  contact: (Contact & { at: string; by: "family" | "staff" }) | null;
+  /** Who looked at the contact, newest first. */
+  looks: { at: string; actor: number; role: string; kindergarten: number | null }[];
+  /** Only in the answer that adds a push subscription. It renews or erases that subscription without the code. */
+  token?: string;
+}
+
+export interface Contact {
+  name: string;
+  phone: string;
 }
 
 export type TellingWay = "program" | "mail" | "push";
 
-export interface Address {
-  number: number;
+/** The outcome of the last notification to one address. */
+export interface Delivery {
   way: TellingWay;
-  address: string;
-  language: "kk" | "ru" | "en";
   confirmed: boolean;
-  news: "turn" | "place" | "last_day" | "owed" | "year" | "confirm" | null;
+  /** A name from client/gateway/notify/notification.c. */
+  notification: string | null;
   outcome: "told" | "trying" | "failed" | null;
   told_at: string | null;
+}
+
+export interface Address extends Delivery {
+  number: number;
+  /** It is masked. */
+  address: string;
+  /** The first 16 hexadecimal digits of the SHA-256 of a push endpoint. */
+  digest: string | null;
+  language: "kk" | "ru" | "en";
+  news: "turn" | "place" | "last_day" | "owed" | "year" | "confirm" | null;
 }

@@ -7,6 +7,8 @@ export interface Config {
   clock_rate: number;
   /** The version of the rules that holds. */
   rules: number;
+  /** Whether the gateway has a notifier. */
+  notifications: boolean;
 }
 
 /** A demonstration is served on its own machine only. */
@@ -18,3 +20,9 @@ export const useConfig = () => useAsk<Config>(mayBeDemo() ? "config" : null).val
 
 /** The version of the rules that holds: an act that a later one has is not offered. */
 export const useRules = (): number => useAsk<Config>("config").value?.rules ?? 0;
+
+/** Whether to ask for notification addresses. If the configuration cannot be read, that request shows what is wrong. */
+export function useNotifications(): boolean {
+  const { value, problem } = useAsk<Config>("config");
+  return value ? value.notifications : problem !== undefined;
+}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The answers of client/gateway/openapi.json that only staff get. */
-import type { Application, Kind } from "../data/answers";
+import type { Application, Delivery, Kind } from "../data/answers";
 
 export type Role = "administrator" | "clerk" | "kindergarten" | "portal" | "auditor" | "operator" | "none";
 
@@ -64,6 +64,14 @@ export interface OwnKindergarten {
   next_morning: string;
   places: OwnPlaces[];
   referred: Referred[];
+}
+
+/** Whether a family can be reached. It has no personal data. */
+export interface ReachStatus {
+  has_contact: boolean;
+  reminded_at: string | null;
+  can_remind: boolean;
+  addresses: Delivery[];
 }
 
 export interface Found {

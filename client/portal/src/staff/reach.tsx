@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+/** How staff reach a family: what was delivered to it, its name and telephone number, and a reminder. */
+import { useEffect, useRef, useState } from "preact/hooks";
+import { button, network } from "words";
+import { reach } from "words/notifications";
+
+import type { Contact } from "../data/answers";
+import { ask, type Problem, useAsk } from "../data/ask";
+import { useNotifications } from "../data/config";
+import { Button } from "../parts/button";
+import { daysBetween, nearTime } from "../words/dates";
+import { deliveryOf } from "../words/delivery";
+import { t } from "../words/say";
+import type { ReachStatus } from "./answers";
+import { refusalOf } from "./refused";
+import type { Session } from "./session";
+
+const REFRESH_MS = 30_000;
+
+interface ReachProps {
+  session: Session;
+  application: number;
+  /** The present time in the territory. */
+  now: string;
+  /** Only a family with a referral can be reminded. */
+  isReferred?: boolean;
+}
+
+/** Shows nothing in a town without notifications. Change its `key` to make it load the status again. */
+export function Reach(props: ReachProps) {
+  // The key keeps one family's telephone number from appearing under another application.
+  return useNotifications() ? <Family key={`${props.application} ${props.isReferred}`} {...props} /> : null;
+}
+
+function explain(problem: Problem, better?: Record<string, string>): string {
+  return problem.status >= 500 ? reach.down : refusalOf(problem, undefined, better);
+}
+
+function Family({ session: { authorize }, application, now, isReferred }: ReachProps) {
+  const path = `applications/${application}/addresses`;
+  const { value: status, problem, again, take } = useAsk<ReachStatus>(`${path}/status`, { authorize });
+  /** It is kept nowhere but here. */
+  const [contact, setContact] = useState<Contact>();
+  const [refusal, setRefusal] = useState("");
+  const isBusy = useRef(false);
+  useEffect(() => {
+    const timer = setInterval(() => document.hidden || again(), REFRESH_MS);
+    return () => clearInterval(timer);
+  }, [again]);
+
+  /** A double click sends one request, because each look is recorded. */
+  async function post<T>(action: string, onAnswer: (answer: T) => void, better: Record<string, string>) {
+    if (isBusy.current) return;
+    isBusy.current = true;
+    setRefusal("");
+    try {
+      onAnswer(await ask<T>(`${path}/${action}`, { authorize, body: {} }));
+    } catch (error) {
+      setRefusal(explain(error as Problem, better));
+      again();
+    }
+    isBusy.current = false;
+  }
+  const look = () => post("look", setContact, { not_found: reach.no_contact });
+  const remind = () =>
+    post("remind", take, { too_many: reach.tomorrow, no_address: reach.nowhere, wrong_state: reach.not_referred });
+
+  if (problem?.status === 404) return null;
+  const shown = problem ? undefined : status;
+  return (
+    <div class="reach screen">
+      <h3>{reach.title}</h3>
+      {!status && !problem && <p class="quiet">{network.loading}</p>}
+      {shown && <Deliveries status={shown} now={now} />}
+      {shown && !shown.has_contact && refusal !== reach.no_contact && <p class="small">{reach.no_contact}</p>}
+      {shown?.has_contact && <Look contact={contact} onPress={contact ? () => setContact(undefined) : look} />}
+      {shown && isReferred && <Reminder status={shown} now={now} refusal={refusal} onRemind={remind} />}
+      {(problem || refusal) && (
+        <p class="error" role="alert">
+          {problem ? explain(problem) : refusal}
+        </p>
+      )}
+      {problem && <Button onClick={again}>{button.again}</Button>}
+    </div>
+  );
+}
+
+function Deliveries({ status: { addresses }, now }: { status: ReachStatus; now: string }) {
+  if (addresses.length === 0) return <p class="small">{reach.no_address}</p>;
+  return (
+    <ul class="small">
+      {addresses.map((address, i) => (
+        <li key={i} class={address.outcome === "failed" ? "error" : undefined}>
+          <b>{reach[address.way]}.</b> {deliveryOf(address, now, reach.unconfirmed)}
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function Look({ contact, onPress }: { contact?: Contact; onPress: () => void }) {
+  return (
+    <>
+      <Button icon="call" onClick={onPress}>
+        {contact ? reach.hide : reach.show}
+      </Button>
+      <p role="status" translate={contact ? false : undefined}>
+        {contact ? (
+          <>
+            <b>{contact.name}</b> <a class="whole" href={`tel:${contact.phone.replace(/[^+\d]/g, "")}`}>{contact.phone}</a>
+          </>
+        ) : (
+          <span class="quiet">{reach.show_how}</span>
+        )}
+      </p>
+    </>
+  );
+}
+
+interface ReminderProps {
+  status: ReachStatus;
+  now: string;
+  /** What the page already shows as an error, and need not repeat. */
+  refusal: string;
+  onRemind: () => void;
+}
+
+function Reminder({ status: { can_remind, reminded_at, addresses }, now, refusal, onRemind }: ReminderProps) {
+  const isDoneToday = reminded_at !== null && daysBetween(reminded_at, now) <= 0;
+  const obstacle = isDoneToday ? reach.tomorrow : addresses.length > 0 && reach.nowhere;
+  const note = can_remind ? reach.remind_how : obstacle;
+  return (
+    <>
+      {can_remind && (
+        <Button icon="mail" onClick={onRemind}>
+          {reach.remind}
+        </Button>
+      )}
+      <p class="quiet" role="status">
+        {reminded_at && `${t(reach.reminded, { when: nearTime(reminded_at, now) })} `}
+        {note !== refusal && note}
+      </p>
+    </>
+  );
+}
