@@ -22,6 +22,9 @@ kz_library(kz_gateway
     http/connections_per_address.c http/cors.c http/ip_address.c http/request.c http/response.c http/server.c
     ipc/client.c ipc/server.c
     notify/curl_transfers.c
+    notify/database.c
+    notify/database_file.c
+    notify/database_schema.c
     notify/dispatcher.c
     notify/due_notification.c
     notify/external_program.c
@@ -29,8 +32,10 @@ kz_library(kz_gateway
     notify/mail_login.c
     notify/notification.c
     notify/process.c
+    notify/store_v1.c
     notify/subscription.c
     notify/subscription_requests.c
+    notify/subscription_rows.c
     notify/subscription_store.c
     notify/templates.c
     notify/web_push.c
@@ -40,7 +45,7 @@ kz_library(kz_gateway
     whatif/family_model.c whatif/launcher.c whatif/place_statistics.c whatif/process.c whatif/recorded_timelines.c
     whatif/renumbering.c whatif/rerun.c whatif/simulation.c
     LINKS kz_process kz_mirror kz_statemachine kz_explain kz_json kz_catalogue kz_report kz_crypto kezek_client_uv
-          PkgConfig::jansson PkgConfig::libcurl PkgConfig::libuv kz_llhttp m)
+          PkgConfig::jansson PkgConfig::libcurl PkgConfig::libuv PkgConfig::sqlite3 kz_llhttp m)
 
 target_include_directories(kz_gateway PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/include)
 

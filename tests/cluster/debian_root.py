@@ -20,7 +20,7 @@ CACHE = pathlib.Path(os.environ.get("KEZEK_TEST_MACHINES_CACHE", PROJECT / "buil
 THIS_RELEASE = platform.freedesktop_os_release().get("VERSION_CODENAME", "")
 USER = "admin"
 INSTALLED = "systemd,systemd-sysv,dbus,sudo,iproute2,ca-certificates,curl"
-AVAILABLE = ("libcurl4 libinih1 libjansson4 liblmdb0 libssl3 libuv1 python3 python3-cryptography age "
+AVAILABLE = ("libcurl4 libinih1 libjansson4 liblmdb0 libsqlite3-0 libssl3 libuv1 python3 python3-cryptography age "
              "nginx certbot exim4-daemon-light pebble")
 REPOSITORY = "var/local/debian"
 

@@ -1,20 +1,43 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Addresses of the messages process, as its file has them: what is read is written in the same way.
- */
-#include "client/gateway/notify/subscription.h"
+/* Fuzzes the reader of version 1 of the subscription store. The input is read as the body of a file
+ * twice: as it is, and as the content of a record with a valid checksum. */
+#include "client/gateway/notify/store_v1.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/xxh3_hash.h"
 
 #include <stdlib.h>
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
+static void check_record(void *context, const struct kz_subscription *subscription)
+{
+    (void)context;
+    if (subscription->channel == KZ_CHANNEL_NONE) return;
+    KZ_ASSERT(subscription->channel < KZ_CHANNEL_END && subscription->application != 0);
+    KZ_ASSERT(strlen(subscription->address) <= KZ_SUBSCRIPTION_TEXT_MAX);
+}
+
+static void read_file(const uint8_t *data, size_t size, bool is_record)
+{
+    size_t file_size = KZ_STORE_V1_HEADER_SIZE + (is_record ? 12 : 0) + size;
+    uint8_t *bytes = malloc(file_size);
+
+    KZ_ASSERT(bytes != NULL);
+    struct kz_writer writer = kz_writer_init(bytes, file_size);
+    kz_write_bytes(&writer, "messages", 8);
+    kz_write_u64(&writer, 1);
+    if (is_record) {
+        kz_write_u32(&writer, (uint32_t)size);
+        kz_write_u64(&writer, kz_checksum(data, size));
+    }
+    if (size > 0) kz_write_bytes(&writer, data, size);
+    (void)kz_store_v1_read(bytes, file_size, check_record, NULL);
+    free(bytes);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    static uint8_t bytes[KZ_SUBSCRIPTION_BYTES_MAX];
-    struct kz_subscription address;
-
-    if (!kz_subscription_decode(data, size, &address)) return 0;
-    KZ_ASSERT(kz_subscription_encode(&address, bytes) == size && memcmp(bytes, data, size) == 0);
-    free(address.address);
+    read_file(data, size, false);
+    read_file(data, size, true);
     return 0;
 }

@@ -87,6 +87,7 @@ LIBRARIES = {
     "uv.h": ["node/shell", "client/examples", "client/lib/uv.c", "client/replay/mirror", "client/gateway",
              "client/audit/commands/follow.c", "ops"],
     "lmdb.h": ["log/store"],
+    "sqlite3.h": ["client/gateway/notify/database.c"],
     "raft.h": ["node/core/raft"],
     "openssl/": ["log/merkle", "client/common/crypto"],
     "jansson.h": ["client/common/json", "client/lib/trust", "client/common/i18n", "client/cli", "client/audit/commands/explain.c",

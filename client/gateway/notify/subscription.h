@@ -1,27 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A subscription: one address that receives notifications about one application, together with the
- * last state that was reported to it.
- *
- * The binary encoding is little-endian:
- *
- *   OFFSET SIZE FIELD
- *        0    8 subscription number
- *        8    1 channel (enum kz_channel); 0 marks an erased subscription, and no fields follow
- *        9    1 language: 0 is Kazakh, 1 is Russian, 2 is English
- *       10    1 flags: 1 if confirmed, plus 2 if the reminder after a year was sent
- *       11    1 last notification (enum kz_notification)
- *       12    1 outcome of the last notification (enum kz_message_outcome)
- *       13    3 zero
- *       16    8 application number
- *       24   16 first bytes of the hash of the family code
- *       40   16 confirmation token
- *       56    8 bulletin or referral of the last reported turn, or 0
- *       64    4 date of the deadline for which a reminder was last sent
- *       68    8 time of the last notification, in milliseconds since 1970 UTC
- *       76    2 size of the address
- *       78      address: an e-mail address, a phone number or a push endpoint
- *               Web Push only: the browser's public key (65) and secret (16), see RFC 8291
- */
+ * last state that was reported to it. */
 #ifndef KZ_NOTIFY_SUBSCRIPTION_H
 #define KZ_NOTIFY_SUBSCRIPTION_H
 
@@ -30,11 +9,10 @@
 #include "statemachine/base/bytes.h"
 #include "statemachine/record/record.h"
 
-#define KZ_SUBSCRIPTION_TEXT_MAX 2048
-#define KZ_SUBSCRIPTION_BYTES_MAX \
-    (78 + KZ_SUBSCRIPTION_TEXT_MAX + KZ_POINT_SIZE + KZ_PUSH_SECRET_SIZE)
-#define KZ_POINT_SIZE       65
-#define KZ_PUSH_SECRET_SIZE 16
+#define KZ_SUBSCRIPTION_TEXT_MAX  2048
+#define KZ_SUBSCRIPTION_LANGUAGES 3 /* 0 is Kazakh, 1 is Russian and 2 is English. */
+#define KZ_POINT_SIZE             65
+#define KZ_PUSH_SECRET_SIZE       16
 
 enum kz_channel {
     KZ_CHANNEL_NONE,
@@ -89,14 +67,5 @@ struct kz_subscription {
  * are letters, digits or any of "+@_.-". Push endpoints are validated by kz_push_allows()
  * instead. */
 bool kz_subscription_address_is_valid(enum kz_channel channel, const char *text);
-
-/* Encodes SUBSCRIPTION into OUT. Returns the size of the encoding. */
-size_t kz_subscription_encode(const struct kz_subscription *subscription,
-                              uint8_t out[static KZ_SUBSCRIPTION_BYTES_MAX]);
-
-/* Decodes the output of kz_subscription_encode(). For an erased subscription, only `number` and
- * `channel` are set. Returns false if the bytes are not a valid encoding. */
-bool kz_subscription_decode(const uint8_t *bytes, size_t size,
-                            struct kz_subscription *out_subscription);
 
 #endif

@@ -1,30 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The subscription store. It consists of an in-memory table with two hash indexes, and an
- * append-only file that is compacted by replacing it atomically. */
+/* The subscription store. It consists of an in-memory table with two hash indexes, whose changes
+ * are written through to the database. */
 #include "client/gateway/notify/subscription_store.h"
 
-#include "log/files/atomic_file.h"
+#include "client/gateway/notify/database_file.h"
+#include "client/gateway/notify/subscription_rows.h"
 #include "log/files/directory.h"
-#include "log/files/file_io.h"
 #include "statemachine/base/allocator.h"
+#include "statemachine/base/assert.h"
 #include "statemachine/base/xxh3_hash.h"
 #include "statemachine/containers/hash_index.h"
 
-#include <errno.h>
-#include <fcntl.h>
+#include <stdio.h>
 #include <stdlib.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
-#define VERSION     1
-#define HEADER_SIZE 16
-/* The size of a record's header, which precedes the subscription. */
-#define RECORD_HEADER_SIZE 12
-#define SEGMENT_SHIFT      12
-/* The minimum number of superseded records that justifies a compaction. */
-#define REPLACED_MIN 4096
-
-static const char MAGIC[8] = {'m', 'e', 's', 's', 'a', 'g', 'e', 's'};
+#define SEGMENT_SHIFT 12
 
 struct kz_subscription_store {
     struct kz_table subscriptions;
@@ -32,14 +22,15 @@ struct kz_subscription_store {
     struct kz_index by_application;
     uint64_t last_number;
     int lock;
-    /* The file descriptor, or -1 if the file must be rewritten before the next append. */
-    int file;
-    off_t size;       /* The size of the file up to the end of its last complete record. */
-    uint32_t records; /* The number of records in the file. */
-    /* True if the file must be rewritten, because a write failed or because the file still contains
-     * an erased subscription. */
-    bool is_stale;
-    char path[KZ_PATH_SIZE];
+    struct kz_database *database;
+    /* The numbers of the subscriptions that were written or erased since the last successful
+     * compaction. They are written again if a write has failed or the database had an I/O error. */
+    uint64_t *recent;
+    size_t recent_count;
+    size_t recent_capacity;
+    bool has_failed_write;
+    uint64_t io_errors; /* The database's count at the last successful compaction. */
+    char directory[KZ_PATH_SIZE];
 };
 
 static uint64_t hash_of(uint64_t number)
@@ -136,214 +127,110 @@ struct kz_subscription *kz_subscription_store_add(struct kz_subscription_store *
     return insert(store, ++store->last_number, application);
 }
 
-/* ---- Writing the file ---- */
+/* ---- Writing ---- */
 
-/* Encodes SUBSCRIPTION as a record of the file. Returns the size of the record. */
-static size_t encode(const struct kz_subscription *subscription,
-                     uint8_t out[static RECORD_HEADER_SIZE + KZ_SUBSCRIPTION_BYTES_MAX])
+/* Makes the row of subscription NUMBER equal to its state in memory. */
+static enum kz_status write_row(struct kz_subscription_store *store, uint64_t number,
+                                struct kz_error *error)
 {
-    size_t size = kz_subscription_encode(subscription, out + RECORD_HEADER_SIZE);
+    const struct kz_subscription *subscription = kz_subscription_store_find(store, number);
 
-    kz_put_u32(out, (uint32_t)size);
-    kz_put_u64(out + 4, kz_checksum(out + RECORD_HEADER_SIZE, size));
-    return RECORD_HEADER_SIZE + size;
+    if (subscription != NULL) return kz_subscription_rows_put(store->database, subscription, error);
+    return kz_subscription_rows_delete(store->database, number, store->last_number, error);
 }
 
-/* Closes the file when it is no longer safe to append to it. The next write then rewrites the whole
- * file. */
-static void abandon_file(struct kz_subscription_store *store)
+static enum kz_status write_rows(struct kz_subscription_store *store, const uint64_t *numbers,
+                                 size_t count, enum kz_commit_mode mode, struct kz_error *error)
 {
-    if (store->file >= 0) (void)close(store->file);
-    store->file = -1;
-    store->is_stale = true;
+    enum kz_status status = kz_database_begin(store->database, mode, error);
+
+    for (size_t i = 0; i < count && status == KZ_OK; i++)
+        status = write_row(store, numbers[i], error);
+    return kz_database_end(store->database, status, error);
 }
 
-/* Returns true if the open file is known to still be the one at the store's path. */
-static bool is_file_in_place(const struct kz_subscription_store *store)
+static enum kz_status save(struct kz_subscription_store *store, uint64_t number,
+                           enum kz_commit_mode mode, struct kz_error *error)
 {
-    struct stat opened;
-    struct stat named;
-
-    return fstat(store->file, &opened) == 0 && stat(store->path, &named) == 0 &&
-           opened.st_ino == named.st_ino;
-}
-
-/* Returns the contents of a file that holds all subscriptions. The caller wipes and frees them. */
-static uint8_t *encode_all(const struct kz_subscription_store *store, size_t *out_size)
-{
-    uint8_t record[RECORD_HEADER_SIZE + KZ_SUBSCRIPTION_BYTES_MAX];
-    const struct kz_subscription *subscription = NULL;
-    size_t size = HEADER_SIZE;
-
-    for (uint32_t cursor = 0; (subscription = kz_subscription_store_next(store, &cursor)) != NULL;)
-        size += encode(subscription, record);
-    uint8_t *bytes = kz_allocator_system.allocate(NULL, size + sizeof record);
-    memcpy(bytes, MAGIC, sizeof MAGIC);
-    kz_put_u32(bytes + sizeof MAGIC, VERSION);
-    size = HEADER_SIZE;
-    for (uint32_t cursor = 0; (subscription = kz_subscription_store_next(store, &cursor)) != NULL;)
-        size += encode(subscription, bytes + size);
-    *out_size = size;
-    return bytes;
-}
-
-/* Replaces the file with one that has exactly one record for each subscription. */
-static enum kz_status rewrite(struct kz_subscription_store *store, struct kz_error *error)
-{
-    size_t size = 0;
-    uint8_t *bytes = encode_all(store, &size);
-    const struct kz_atomic_file file = {
-        .bytes = bytes, .size = size, .mode = 0600, .is_sole_writer = true};
-    enum kz_status status = kz_atomic_file_write(store->path, &file, error);
-
-    explicit_bzero(bytes, size);
-    free(bytes);
-    /* Close the old file if the new one has replaced it. That can be the case even after an error,
-     * because the rename may have succeeded before the sync of the directory failed. */
-    if (status == KZ_OK || !is_file_in_place(store)) abandon_file(store);
-    if (status != KZ_OK) return status;
-    store->file = open(store->path, O_WRONLY | O_CLOEXEC);
-    if (store->file < 0) return kz_file_fail("open", store->path, error);
-    store->size = (off_t)size;
-    store->records = store->subscriptions.count;
-    store->is_stale = false;
-    return KZ_OK;
-}
-
-/* Appends a record for SUBSCRIPTION. After an error, a partially written record is truncated. */
-static enum kz_status append(struct kz_subscription_store *store,
-                             const struct kz_subscription *subscription, struct kz_error *error)
-{
-    uint8_t bytes[RECORD_HEADER_SIZE + KZ_SUBSCRIPTION_BYTES_MAX];
-    size_t size = encode(subscription, bytes);
-    enum kz_status status = store->file >= 0 ? KZ_OK : rewrite(store, error);
-
-    if (status != KZ_OK) return status;
-    status = kz_file_write_at(store->file, store->path, (size_t)store->size, bytes, size, error);
-    if (status == KZ_OK) {
-        store->size += (off_t)size;
-        store->records++;
-        return KZ_OK;
+    if (store->recent_count == store->recent_capacity) {
+        store->recent_capacity = 2 * store->recent_capacity + 64;
+        store->recent = reallocarray(store->recent, store->recent_capacity, sizeof *store->recent);
+        KZ_ASSERT(store->recent != NULL);
     }
-    /* Remove the partially written record. A failure here is harmless: either the next append
-     * overwrites the partial record, or it is discarded when the file is next loaded. */
-    (void)!ftruncate(store->file, store->size);
-    store->is_stale = true;
+    store->recent[store->recent_count++] = number;
+    enum kz_status status = write_rows(store, &number, 1, mode, error);
+    if (status != KZ_OK) store->has_failed_write = true;
     return status;
-}
-
-enum kz_status kz_subscription_store_put_unsynced(struct kz_subscription_store *store,
-                                                  const struct kz_subscription *subscription,
-                                                  struct kz_error *error)
-{
-    return append(store, subscription, error);
 }
 
 enum kz_status kz_subscription_store_put(struct kz_subscription_store *store,
                                          const struct kz_subscription *subscription,
                                          struct kz_error *error)
 {
-    enum kz_status status = append(store, subscription, error);
-    if (status != KZ_OK || fdatasync(store->file) == 0) return status;
-    status = kz_file_fail("sync", store->path, error);
-    /* After a failed sync, the record may never reach the disk. Loading stops at the first invalid
-     * record, so any records appended after it would be lost too. */
-    abandon_file(store);
-    return status;
+    KZ_ASSERT(kz_subscription_store_find(store, subscription->number) == subscription);
+    return save(store, subscription->number, KZ_COMMIT_DURABLE, error);
+}
+
+enum kz_status kz_subscription_store_put_unsynced(struct kz_subscription_store *store,
+                                                  const struct kz_subscription *subscription,
+                                                  struct kz_error *error)
+{
+    KZ_ASSERT(kz_subscription_store_find(store, subscription->number) == subscription);
+    return save(store, subscription->number, KZ_COMMIT_UNSYNCED, error);
 }
 
 enum kz_status kz_subscription_store_erase(struct kz_subscription_store *store,
                                            struct kz_subscription *subscription,
                                            struct kz_error *error)
 {
-    const struct kz_subscription erased = {.number = subscription->number};
+    uint64_t number = subscription->number;
 
     remove_from_memory(store, subscription);
-    store->is_stale = true;
-    return kz_subscription_store_put(store, &erased, error);
+    return save(store, number, KZ_COMMIT_DURABLE, error);
+}
+
+enum kz_status kz_subscription_store_erase_unsynced(struct kz_subscription_store *store,
+                                                    struct kz_subscription *subscription,
+                                                    struct kz_error *error)
+{
+    uint64_t number = subscription->number;
+
+    remove_from_memory(store, subscription);
+    return save(store, number, KZ_COMMIT_UNSYNCED, error);
 }
 
 enum kz_status kz_subscription_store_compact(struct kz_subscription_store *store,
                                              struct kz_error *error)
 {
-    bool is_long = store->records > 2 * store->subscriptions.count + REPLACED_MIN;
-    return store->is_stale || is_long ? rewrite(store, error) : KZ_OK;
-}
+    enum kz_status status = KZ_OK;
 
-/* ---- Opening and reading the file ---- */
-
-/* Loads the subscription that is encoded in the SIZE BYTES, replacing any earlier version of it.
- * Returns false if the encoding is invalid. */
-static bool load_record(struct kz_subscription_store *store, const uint8_t *bytes, size_t size)
-{
-    struct kz_subscription subscription;
-
-    if (!kz_subscription_decode(bytes, size, &subscription)) return false;
-    struct kz_subscription *old = kz_subscription_store_find(store, subscription.number);
-    if (subscription.number > store->last_number) store->last_number = subscription.number;
-    if (old != NULL) remove_from_memory(store, old);
-    if (subscription.channel == KZ_CHANNEL_NONE) {
-        store->is_stale = true;
-    } else {
-        *insert(store, subscription.number, subscription.application) = subscription;
+    if (store->has_failed_write || store->io_errors != kz_database_io_errors(store->database)) {
+        /* On a full disk, emptying the WAL first can free the space that the writes need. */
+        (void)kz_database_maintain(store->database, NULL);
+        status = write_rows(store, store->recent, store->recent_count, KZ_COMMIT_DURABLE, error);
     }
-    return true;
+    if (status == KZ_OK) status = kz_database_maintain(store->database, error);
+    if (status != KZ_OK) return status;
+    store->recent_count = 0;
+    store->has_failed_write = false;
+    store->io_errors = kz_database_io_errors(store->database);
+    return KZ_OK;
 }
 
-/* Loads the records that follow the header in the SIZE BYTES of the file. Returns the offset at
- * which the last valid record ends. */
-static size_t load_records(struct kz_subscription_store *store, const uint8_t *bytes, size_t size)
+struct kz_database *kz_subscription_store_database(const struct kz_subscription_store *store)
 {
-    size_t end = HEADER_SIZE;
-
-    while (size - end >= RECORD_HEADER_SIZE) {
-        size_t next = kz_get_u32(bytes + end);
-        const uint8_t *subscription = bytes + end + RECORD_HEADER_SIZE;
-        if (next > size - end - RECORD_HEADER_SIZE ||
-            kz_checksum(subscription, next) != kz_get_u64(bytes + end + 4) ||
-            !load_record(store, subscription, next))
-            break;
-        end += RECORD_HEADER_SIZE + next;
-        store->records++;
-    }
-    return end;
+    return store->database;
 }
 
-/* Loads all subscriptions from the open file. A short invalid tail after the last valid record is
- * ignored, because a crash during an append can leave a partial record or zeros there. Returns
- * KZ_CORRUPT if the invalid tail is longer than the largest possible record. */
-static enum kz_status read_file(struct kz_subscription_store *store, struct kz_error *error)
+uint64_t kz_subscription_store_damage(const struct kz_subscription_store *store)
 {
-    struct stat stat;
-
-    if (fstat(store->file, &stat) != 0) return kz_file_fail("read", store->path, error);
-    size_t size = (size_t)stat.st_size;
-    uint8_t *bytes = kz_allocator_system.allocate(NULL, size + 1);
-    size_t size_read = 0;
-    enum kz_status status =
-        kz_file_read_at(store->file, store->path, 0, size, bytes, &size_read, error);
-    if (status == KZ_OK && size_read != size) {
-        status = kz_error_set(error, KZ_IO, "%s changed while it was being read", store->path);
-    } else if (status == KZ_OK && (size < HEADER_SIZE || memcmp(bytes, MAGIC, sizeof MAGIC) != 0)) {
-        status = kz_error_set(error, KZ_CORRUPT, "%s is not a subscription store", store->path);
-    } else if (status == KZ_OK && kz_get_u32(bytes + sizeof MAGIC) != VERSION) {
-        status =
-            kz_error_set(error, KZ_NEWER, "%s was written by a newer version; install that version",
-                         store->path);
-    }
-    size_t end = status == KZ_OK ? load_records(store, bytes, size) : size;
-    store->size = (off_t)end;
-    if (size - end > RECORD_HEADER_SIZE + KZ_SUBSCRIPTION_BYTES_MAX)
-        status = kz_error_set(error, KZ_CORRUPT,
-                              "%s is damaged at byte %zu. Restore it from a backup, or keep only "
-                              "the addresses before that byte with `truncate -s %zu %s`",
-                              store->path, end, end, store->path);
-    explicit_bzero(bytes, size);
-    free(bytes);
-    return status;
+    return kz_database_file_damaged_copies(store->directory) +
+           kz_database_corruptions(store->database);
 }
 
-static struct kz_subscription_store *create_empty(void)
+/* ---- Opening and closing ---- */
+
+static struct kz_subscription_store *create_empty(const char *directory)
 {
     struct kz_subscription_store *store = kz_allocator_system.allocate(NULL, sizeof *store);
 
@@ -351,32 +238,56 @@ static struct kz_subscription_store *create_empty(void)
                   SEGMENT_SHIFT);
     kz_index_init(&store->by_number, &kz_allocator_system);
     kz_index_init(&store->by_application, &kz_allocator_system);
-    store->file = store->lock = -1;
+    store->lock = -1;
+    (void)snprintf(store->directory, sizeof store->directory, "%s", directory);
     return store;
 }
 
-/* Opens the file in DIRECTORY and loads it, if it exists. */
-static enum kz_status load(struct kz_subscription_store *store, const char *directory,
-                           struct kz_error *error)
+static void destroy(struct kz_subscription_store *store)
 {
-    enum kz_status status = kz_path_join(directory, "addresses", store->path, error);
+    uint32_t cursor = 0;
 
-    if (status != KZ_OK) return status;
-    store->file = open(store->path, O_RDWR | O_CLOEXEC);
-    if (store->file >= 0) return read_file(store, error);
-    if (errno == EACCES)
-        return kz_error_set(error, KZ_IO,
-                            "cannot open %s: Permission denied; make the service's user its owner",
-                            store->path);
-    return errno == ENOENT ? KZ_OK : kz_file_fail("open", store->path, error);
+    for (struct kz_subscription *subscription;
+         (subscription = kz_subscription_store_next(store, &cursor)) != NULL;)
+        free(subscription->address);
+    kz_database_disconnect(store->database);
+    kz_directory_unlock(store->lock);
+    kz_index_finish(&store->by_number);
+    kz_index_finish(&store->by_application);
+    kz_table_finish(&store->subscriptions);
+    free(store->recent);
+    free(store);
+}
+
+static void load_subscription(void *context, const struct kz_subscription *stored)
+{
+    struct kz_subscription_store *store = context;
+    struct kz_subscription *subscription = insert(store, stored->number, stored->application);
+
+    *subscription = *stored;
+    subscription->address = strdup(stored->address);
+    KZ_ASSERT(subscription->address != NULL);
+    if (stored->number > store->last_number) store->last_number = stored->number;
+}
+
+static enum kz_status load(struct kz_subscription_store *store, struct kz_error *error)
+{
+    uint64_t last_number = 0;
+    enum kz_status status =
+        kz_subscription_rows_read(store->database, load_subscription, store, &last_number, error);
+
+    if (last_number > store->last_number) store->last_number = last_number;
+    return status;
 }
 
 enum kz_status kz_subscription_store_check(const char *directory, struct kz_error *error)
 {
-    struct kz_subscription_store *store = create_empty();
-    enum kz_status status = load(store, directory, error);
+    struct kz_subscription_store *store = create_empty(directory);
+    enum kz_status status =
+        kz_database_file_read(directory, kz_subscription_rows_import, &store->database, error);
 
-    kz_subscription_store_close(store);
+    if (status == KZ_OK) status = load(store, error);
+    destroy(store);
     return status;
 }
 
@@ -384,31 +295,24 @@ enum kz_status kz_subscription_store_open(const char *directory,
                                           struct kz_subscription_store **out_store,
                                           struct kz_error *error)
 {
-    struct kz_subscription_store *store = create_empty();
+    struct kz_subscription_store *store = create_empty(directory);
     enum kz_status status = kz_directory_lock(directory, true, &store->lock, error);
 
-    if (status == KZ_OK) status = load(store, directory, error);
-    if (status == KZ_OK) status = rewrite(store, error);
+    if (status == KZ_OK)
+        status =
+            kz_database_file_open(directory, kz_subscription_rows_import, &store->database, error);
+    if (status == KZ_OK) status = load(store, error);
     if (status == KZ_OK) {
         *out_store = store;
     } else {
-        kz_subscription_store_close(store);
+        destroy(store);
     }
     return status;
 }
 
 void kz_subscription_store_close(struct kz_subscription_store *store)
 {
-    uint32_t cursor = 0;
-
     if (store == NULL) return;
-    for (struct kz_subscription *subscription;
-         (subscription = kz_subscription_store_next(store, &cursor)) != NULL;)
-        free(subscription->address);
-    if (store->file >= 0) (void)close(store->file);
-    if (store->lock >= 0) kz_directory_unlock(store->lock);
-    kz_index_finish(&store->by_number);
-    kz_index_finish(&store->by_application);
-    kz_table_finish(&store->subscriptions);
-    free(store);
+    (void)kz_subscription_store_compact(store, NULL);
+    destroy(store);
 }

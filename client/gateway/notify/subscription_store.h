@@ -1,52 +1,46 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The subscription store. It keeps all subscriptions in memory and in the file DIR/addresses, which
- * only its owner can read.
- *
- * The file consists of a header and appended records. A record supersedes all earlier records of
- * the same subscription. The sizes in bytes are in parentheses:
- *
- *   header: "messages" (8), version 1 (4), zero (4)
- *   record: size n (4), XXH3-64 of the next n bytes (8), a subscription (n; see subscription.h)
+/* The subscription store. It keeps all subscriptions in memory and in the SQLite database
+ * DIR/addresses (database.h), which only its owner can read.
  *
  * Invariants:
- * 1. A record written by kz_subscription_store_put() is durable when the call returns. A record
- *    written by kz_subscription_store_put_unsynced() survives a crash of the process, but may be
- *    lost if the machine crashes.
- * 2. A torn record at the end of the file is dropped. The file is therefore read up to the first
- *    invalid record.
- * 3. After an erasure, the next kz_subscription_store_compact() rewrites the file, so that no trace
- *    of the erased address remains in it.
+ * 1. A write is durable when the call returns. An unsynced write survives a crash of the process,
+ *    and is durable after the next successful kz_subscription_store_compact().
+ * 2. Memory is authoritative. kz_subscription_store_compact() repeats every write that failed or
+ *    that an I/O error may have undone.
+ * 3. A subscription number is never used twice.
  */
 #ifndef KZ_NOTIFY_SUBSCRIPTION_STORE_H
 #define KZ_NOTIFY_SUBSCRIPTION_STORE_H
 
+#include "client/gateway/notify/database.h"
 #include "client/gateway/notify/subscription.h"
 #include "statemachine/base/status.h"
 
-/* The maximum number of subscriptions per application. */
-#define KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX 5
+/* The maximum number of subscriptions per application, including those that only wait for their
+ * final notification. */
+#define KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX 10
 
 struct kz_subscription_store;
 
-/* Opens the store in DIRECTORY, or creates an empty one.
- * Errors: KZ_LOCKED (another process has it open), KZ_CORRUPT (the header is invalid, or a damaged
- * record is followed by further records), KZ_NEWER (a newer version wrote the file), KZ_IO,
- * KZ_NO_SPACE. */
+/* Locks DIRECTORY and opens the store in it. It creates a missing store and migrates version 1.
+ * Errors: KZ_LOCKED (another process has it open), and those of kz_database_file_open(). */
 enum kz_status kz_subscription_store_open(const char *directory,
                                           struct kz_subscription_store **out_store,
                                           struct kz_error *error);
 /* Closes and frees STORE, which may be NULL. */
 void kz_subscription_store_close(struct kz_subscription_store *store);
 
+/* Returns the store's connection, which is valid until the store is closed. */
+struct kz_database *kz_subscription_store_database(const struct kz_subscription_store *store);
+
 /* Adds a subscription for APPLICATION in memory, with a new ID and all other fields zero. The
  * returned pointer is valid until the subscription is erased. Call kz_subscription_store_put() to
- * write it to the file. */
+ * write it to the database. */
 struct kz_subscription *kz_subscription_store_add(struct kz_subscription_store *store,
                                                   uint64_t application);
 
-/* These two functions append the current state of SUBSCRIPTION to the store's file.
- * kz_subscription_store_put() then syncs the file to disk, and the other function does not.
- * Errors: KZ_IO, KZ_NO_SPACE. A failed write adds nothing to the file. */
+/* These two functions write the current state of SUBSCRIPTION. Only the durable one may be used to
+ * change its address. Errors: those of database.h. */
 enum kz_status kz_subscription_store_put(struct kz_subscription_store *store,
                                          const struct kz_subscription *subscription,
                                          struct kz_error *error);
@@ -54,13 +48,14 @@ enum kz_status kz_subscription_store_put_unsynced(struct kz_subscription_store *
                                                   const struct kz_subscription *subscription,
                                                   struct kz_error *error);
 
-/* Frees SUBSCRIPTION, and appends a record to the file that marks it as erased.
- * Errors: KZ_IO, KZ_NO_SPACE. After an error, the subscription is gone from memory but may still be
- * in the file. It is then loaded again at the next start, unless kz_subscription_store_compact()
- * has rewritten the file first. */
+/* These two functions free SUBSCRIPTION, even if they fail, and delete it from the database.
+ * Errors: those of database.h. */
 enum kz_status kz_subscription_store_erase(struct kz_subscription_store *store,
                                            struct kz_subscription *subscription,
                                            struct kz_error *error);
+enum kz_status kz_subscription_store_erase_unsynced(struct kz_subscription_store *store,
+                                                    struct kz_subscription *subscription,
+                                                    struct kz_error *error);
 
 /* Returns the subscription with this NUMBER, or NULL if it was erased. */
 struct kz_subscription *kz_subscription_store_find(const struct kz_subscription_store *store,
@@ -77,16 +72,14 @@ unsigned kz_subscription_store_list(
 struct kz_subscription *kz_subscription_store_next(const struct kz_subscription_store *store,
                                                    uint32_t *cursor);
 
-/* Rewrites the store's file from memory if any of the following is true:
- * - The file still contains an erased subscription.
- * - A failed write has left a record missing.
- * - Most of the records have been superseded.
- *
- * Errors: KZ_IO, KZ_NO_SPACE. After an error, later writes append to the old file. If the old file
- * is no longer usable, the next write retries the rewrite first.
- */
+/* Repeats failed writes, makes unsynced writes durable, and removes the traces of erased data. Call
+ * it once a second. It writes nothing if nothing has changed. Errors: those of database.h. */
 enum kz_status kz_subscription_store_compact(struct kz_subscription_store *store,
                                              struct kz_error *error);
+
+/* Returns the number of damaged copies that the directory holds, plus the number of times that
+ * damage was found since the store was opened. */
+uint64_t kz_subscription_store_damage(const struct kz_subscription_store *store);
 
 /* Reads the store in DIRECTORY, which a notifier may be using, without locking or changing it. A
  * missing file is an empty store. Errors: KZ_CORRUPT, KZ_NEWER, KZ_IO. */

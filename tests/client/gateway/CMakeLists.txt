@@ -3,7 +3,6 @@ add_subdirectory(whatif)
 
 kz_test(test_gateway_ip_address test_ip_address.c LINKS kz_gateway)
 kz_test(test_gateway_book notify/test_book.c LINKS kz_gateway)
-target_link_options(test_gateway_book PRIVATE -Wl,--wrap=fsync -Wl,--wrap=fdatasync)
 kz_test(test_gateway_mail_login notify/test_mail_login.c LINKS kz_gateway)
 kz_test(test_gateway_teller notify/test_teller.c LINKS kz_gateway kz_rules_check)
 

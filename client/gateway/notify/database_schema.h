@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The tables and indexes of the notifier's database. */
+#ifndef KZ_NOTIFY_DATABASE_SCHEMA_H
+#define KZ_NOTIFY_DATABASE_SCHEMA_H
+
+/* The version of the store, which the database has as its user_version. Version 1 was not a
+ * database (store_v1.h). A change to a released schema needs a new version and a migration. */
+#define KZ_DATABASE_VERSION 2
+
+struct kz_schema_object {
+    const char *table; /* The name of the table, or NULL for an index. */
+    const char *sql;   /* The statement that creates it, exactly as SQLite stores it. */
+};
+
+/* The objects of the schema. The last element has no `sql`. */
+extern const struct kz_schema_object kz_database_schema[];
+
+#endif
