@@ -41,7 +41,8 @@ kz_library(kz_gateway
     notify/web_push.c
     pseudonyms/client.c pseudonyms/iin.c pseudonyms/key_file.c pseudonyms/recorded_fingerprint.c pseudonyms/server.c
     views/application.c views/calendar_reminder.c views/date_text.c views/forecast.c views/local_time.c views/places.c
-    views/position_changes.c views/preview.c views/queue.c views/territory_and_kindergarten.c
+    views/position_changes.c views/preview.c views/queue.c views/referrals.c views/territory_and_kindergarten.c
+    views/wishless_counts.c
     whatif/family_model.c whatif/launcher.c whatif/place_statistics.c whatif/process.c whatif/recorded_timelines.c
     whatif/renumbering.c whatif/rerun.c whatif/simulation.c
     LINKS kz_process kz_mirror kz_statemachine kz_explain kz_json kz_catalogue kz_report kz_crypto kezek_client_uv

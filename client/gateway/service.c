@@ -18,6 +18,7 @@
 #include "client/gateway/ipc/client.h"
 #include "client/gateway/pseudonyms/client.h"
 #include "client/gateway/static_files.h"
+#include "client/gateway/views/wishless_counts.h"
 #include "client/gateway/whatif/launcher.h"
 #include "client/replay/mirror/libuv_loop_setup.h"
 #include "client/replay/proof/ledger_voters.h"
@@ -299,12 +300,14 @@ int kz_serve(const struct kz_gateway_options *options)
     open_local_services(gateway, options);
     gateway->claims = kz_claims_create(gateway);
     gateway->devices = kz_actor_activity_create();
+    gateway->wishless = kz_wishless_counts_create(kz_mirror_changes(gateway->mirror));
     if (!listen_for_browsers(&service)) return 1;
     (void)uv_run(&service.loop, UV_RUN_DEFAULT);
 
     kz_http_server_destroy(gateway->server);
     kz_cache_destroy(gateway->cache);
     kz_past_positions_destroy(gateway->past_positions);
+    kz_wishless_counts_destroy(gateway->wishless);
     kz_rate_limit_destroy(gateway->limits);
     kz_claims_destroy(gateway->claims);
     kz_actor_activity_destroy(gateway->devices);

@@ -63,7 +63,7 @@ test("each cause has its sentence in each language, and the moves add up", () =>
   inTown("every_cause", async () => {
     const told = new Map(); // The causes that an application's page tells.
     for (const application of await applications()) {
-      const { days } = (await ask(`applications/${application}/changes?from=all`)).body;
+      const { days } = (await ask(`applications/${application}/changes?from=all&causes=2`)).body;
       for (const { date, before, after, moves } of days) {
         if (before > 0 && after > 0 && moves.every(({ before, after }) => before > 0 && after > 0)) {
           assert.equal(moves.reduce((sum, { by }) => sum + by, 0), after - before, `${application}, ${date}`);
@@ -71,7 +71,8 @@ test("each cause has its sentence in each language, and the moves add up", () =>
       }
       told.set(application, new Set(days.flatMap(({ moves }) => moves.map(({ cause }) => cause))));
     }
-    const missing = new Set(Object.keys(WORDS.kk.cause));
+    const isPrivate = (cause) => /^own_(resting|extended|last_day_moved|\w+_twin|wish\w+|new_code)$/.test(cause);
+    const missing = new Set(Object.keys(WORDS.kk.cause).filter((cause) => !isPrivate(cause)));
     await onPhone(async (page) => {
       while (missing.size > 0) {
         const news = (application) => [...told.get(application)].filter((cause) => missing.has(cause));

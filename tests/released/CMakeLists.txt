@@ -15,7 +15,7 @@ function(kz_released_tests prefix commit label)
     endforeach()
 endfunction()
 
-set(both directory health mixed restore stored_data watching)
+set(both change_index directory health mixed restore stored_data watching)
 if(NOT KZ_SANITIZE) # A program without a sanitizer can not load a library with one.
     list(APPEND both library)
 endif()

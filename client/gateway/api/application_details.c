@@ -3,6 +3,7 @@
  * /api/v1/applications/N/changes. */
 #include "client/gateway/api/application_details.h"
 
+#include "client/gateway/api/authentication.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/handlers/proofs.h"
 #include "client/gateway/api/past_position_cache.h"
@@ -16,9 +17,32 @@
 
 #define DEFAULT_DAYS 90
 
+struct summarizer {
+    struct kz_changes_reader reader;
+    struct kz_daily_summary changes;
+};
+
 static void visit(void *context, const struct kz_step *step, const struct kz_move *move)
 {
-    kz_daily_summary_take(context, step, move);
+    struct summarizer *summarizer = context;
+    kz_position_changes_take(&summarizer->changes, summarizer->reader, step, move);
+}
+
+/* Returns the history of the application NUMBER as READER sees it. The caller must finish it. */
+static struct kz_daily_summary summarize(const struct kz_gateway *gateway, uint64_t number,
+                                         struct kz_changes_reader reader)
+{
+    struct summarizer summarizer = {.reader = reader};
+
+    (void)kz_mirror_explain(gateway->mirror, number, visit, &summarizer);
+    return summarizer.changes;
+}
+
+static bool is_family_or_clerk(const struct kz_call *call,
+                               const struct kz_application_view *application)
+{
+    return call->principal.is_family ||
+           kz_auth_has_role(call, KZ_CLERK, application->queue.territory, 0);
 }
 
 static struct kz_past_position find_past_position(struct kz_gateway *gateway,
@@ -30,8 +54,8 @@ static struct kz_past_position find_past_position(struct kz_gateway *gateway,
     if (application->position == 0) return past;
     if (!kz_past_positions_find(gateway->past_positions, gateway->mirror, application, today,
                                 &past)) {
-        struct kz_daily_summary changes = {0};
-        (void)kz_mirror_explain(gateway->mirror, application->number, visit, &changes);
+        struct kz_daily_summary changes =
+            summarize(gateway, application->number, (struct kz_changes_reader){0});
         past.position = kz_position_changes_at(&changes, today - KZ_PAST_DAYS, &past.date);
         kz_daily_summary_finish(&changes);
     }
@@ -47,9 +71,15 @@ size_t kz_application_write(const struct kz_call *call, uint64_t number, bool wi
     struct kz_view_history history = {.proven = 0};
     enum kz_audience audience = KZ_ANYBODY;
 
-    if (with_family) audience = call->principal.is_family ? KZ_ITS_FAMILY : KZ_ITS_STAFF;
     if (!kz_machine_application(view.machine, number, &application)) return 0;
     if (!kz_local_read(&view, application.queue.territory, &local)) return 0;
+    if (with_family)
+        audience = is_family_or_clerk(call, &application) ? KZ_ITS_FAMILY_OR_CLERK : KZ_ITS_HEAD;
+    if (audience == KZ_ITS_FAMILY_OR_CLERK && local.policy.by_wishes == KZ_SETTING_ON) {
+        const struct kz_change_index *changes = kz_mirror_changes(call->gateway->mirror);
+        (void)kz_passed_over_find_in(kz_change_index_history(changes, application.queue),
+                                     &application, 0, &history.passed_over);
+    }
     history.past = find_past_position(call->gateway, &application, local.date);
     history.proven = kz_proofs_last_covered(call->gateway, &application, &history.proven_time);
     return kz_view_application(&view, &local, &application, &history, audience, out);
@@ -65,16 +95,17 @@ json_t *kz_application_read(const struct kz_call *call, uint64_t number, bool wi
 
 uint32_t kz_application_first_position(const struct kz_call *call, uint64_t number)
 {
-    struct kz_daily_summary changes = {0};
+    struct kz_daily_summary changes =
+        summarize(call->gateway, number, (struct kz_changes_reader){0});
     int32_t date = 0;
 
-    (void)kz_mirror_explain(call->gateway->mirror, number, visit, &changes);
     uint32_t position = kz_position_changes_at(&changes, date, &date);
     kz_daily_summary_finish(&changes);
     return position;
 }
 
-json_t *kz_application_changes(const struct kz_call *call, uint64_t number, int32_t days)
+json_t *kz_application_changes(const struct kz_call *call, uint64_t number, int32_t days,
+                               bool with_all_causes)
 {
     const struct kz_view view = kz_call_view(call);
     struct kz_application_view application;
@@ -84,9 +115,10 @@ json_t *kz_application_changes(const struct kz_call *call, uint64_t number, int3
     if (!kz_machine_application(view.machine, number, &application)) return NULL;
     if (!kz_local_read(&view, application.queue.territory, &local)) return NULL;
     int32_t from = days == 0 ? 0 : local.date - days + 1;
-    struct kz_daily_summary changes = {0};
-    (void)kz_mirror_explain(call->gateway->mirror, number, visit, &changes);
-    json_t *list = kz_position_changes_days(&changes, from, call->principal.is_family, &has_more);
+    const struct kz_changes_reader reader = {.sees_private = is_family_or_clerk(call, &application),
+                                             .knows_all_causes = with_all_causes};
+    struct kz_daily_summary changes = summarize(call->gateway, number, reader);
+    json_t *list = kz_position_changes_days(&changes, from, &has_more);
     kz_daily_summary_finish(&changes);
     return json_pack("{sI sI so sb so}", "application", (json_int_t)number, "index",
                      (json_int_t)kz_machine_applied(view.machine), "from", kz_json_date(from),
@@ -99,6 +131,7 @@ void kz_get_changes(struct kz_call *call)
     struct kz_application_view application;
     struct kz_local local;
     char from[16] = "";
+    char causes[16] = "1";
     int32_t date = 0;
     int32_t days = DEFAULT_DAYS;
 
@@ -107,9 +140,15 @@ void kz_get_changes(struct kz_call *call)
         kz_reply_error(call, "unknown_application", NULL);
         return;
     }
-    if (strcmp(call->request->query, "") != 0 &&
-        !kz_http_request_field(call->request, "from", from, sizeof from)) {
-        kz_reply_error(call, "invalid", "the only supported query parameter is `from`");
+    bool has_from = kz_http_request_field(call->request, "from", from, sizeof from);
+    bool has_causes = kz_http_request_field(call->request, "causes", causes, sizeof causes);
+    if (strcmp(call->request->query, "") != 0 && !has_from && !has_causes) {
+        kz_reply_error(call, "invalid",
+                       "the only supported query parameters are `from` and `causes`");
+        return;
+    }
+    if (strcmp(causes, "1") != 0 && strcmp(causes, "2") != 0) {
+        kz_reply_error(call, "invalid", "causes: must be 1 or 2");
         return;
     }
     if (strcmp(from, "all") == 0) {
@@ -121,7 +160,13 @@ void kz_get_changes(struct kz_call *call)
         }
         days = date > local.date ? 1 : local.date - date + 1;
     }
-    kz_reply_public(call, kz_application_changes(call, call->numbers[0], days));
+    json_t *changes = kz_application_changes(call, call->numbers[0], days, causes[0] == '2');
+    /* A private response must not enter the cache from which anonymous requests are answered. */
+    if (is_family_or_clerk(call, &application)) {
+        kz_reply(call, 200, changes);
+    } else {
+        kz_reply_public(call, changes);
+    }
 }
 
 /* ---- Localized text ---- */

@@ -18,8 +18,10 @@ size_t kz_application_write(const struct kz_call *call, uint64_t number, bool wi
 json_t *kz_application_read(const struct kz_call *call, uint64_t number, bool with_family);
 
 /* Returns the position changes of application NUMBER in the last DAYS days, or all of them if DAYS
- * is 0, in the schema Changes of openapi.json. Returns NULL if the application does not exist. */
-json_t *kz_application_changes(const struct kz_call *call, uint64_t number, int32_t days);
+ * is 0, in the schema Changes of openapi.json. WITH_ALL_CAUSES corresponds to the query parameter
+ * `causes=2`. Returns NULL if the application does not exist. */
+json_t *kz_application_changes(const struct kz_call *call, uint64_t number, int32_t days,
+                               bool with_all_causes);
 
 /* Returns the position that application NUMBER had when it joined its queue. */
 uint32_t kz_application_first_position(const struct kz_call *call, uint64_t number);

@@ -22,6 +22,7 @@ struct kz_events;
 struct kz_rate_limit;
 struct kz_cluster_clock;
 struct kz_past_positions;
+struct kz_wishless_counts;
 struct kz_files;
 struct kz_notifier_probe;
 struct kz_pseudonyms;
@@ -57,6 +58,7 @@ struct kz_gateway {
     struct kz_actor_activity *devices;
     struct kz_code_index *codes;
     struct kz_past_positions *past_positions;
+    struct kz_wishless_counts *wishless;
     struct kz_events *events;
     struct kz_whatif_launcher *whatif;
     struct kz_catalogue *catalogues[KZ_LANGUAGE_END];

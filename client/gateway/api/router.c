@@ -85,6 +85,7 @@ static const struct route routes[] = {
     {KZ_HTTP_POST, "/api/v1/territories/#/trial", kz_post_trial, false},
     {KZ_HTTP_POST, "/api/v1/policies", kz_post_policy, false},
     {KZ_HTTP_GET, "/api/v1/kindergartens/#", kz_get_own_kindergarten, false},
+    {KZ_HTTP_POST, "/api/v1/kindergartens/#/search", kz_post_kindergarten_search, false},
     {KZ_HTTP_POST, "/api/v1/vacancies", kz_post_vacancy, false},
     {KZ_HTTP_POST, "/api/v1/retractions", kz_post_retraction, false},
     {KZ_HTTP_GET, "/api/v1/staff", kz_get_staff, false},

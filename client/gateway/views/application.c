@@ -176,6 +176,21 @@ static char *put_wishes(char *out, const struct kz_application_view *application
     return stpcpy(out, "]");
 }
 
+static char *put_passed_over(char *out, const struct kz_passed_over *passed_over)
+{
+    char *brace;
+
+    if (passed_over->index == 0) return put_null(out, "passed_over");
+    out = begin_object(out, "passed_over", &brace);
+    out = put_date(out, "date", passed_over->date);
+    out = stpcpy(kz_put_key(out, "kindergartens"), "[");
+    for (uint32_t i = 0; i < passed_over->kindergarten_count; i++) {
+        if (i > 0) *out++ = ',';
+        out = kz_put_unsigned(out, passed_over->kindergartens[i]);
+    }
+    return end_object(stpcpy(out, "]"), brace);
+}
+
 static bool is_same_queue(const struct kz_queue_id *a, const struct kz_queue_id *b)
 {
     return a->territory == b->territory && a->birth_year == b->birth_year && a->kind == b->kind;
@@ -204,7 +219,8 @@ static char *put_twins(char *out, const struct kz_machine *machine,
 }
 
 static char *put_family(char *out, const struct kz_view *view,
-                        const struct kz_application_view *application, enum kz_audience audience)
+                        const struct kz_application_view *application,
+                        const struct kz_view_history *history, enum kz_audience audience)
 {
     bool is_referred = application->state == KZ_REFERRED;
     char *brace;
@@ -222,7 +238,8 @@ static char *put_family(char *out, const struct kz_view *view,
     if (kz_view_has_wishes(view)) {
         out = put_bool(out, "extended", application->extended);
         out = put_twins(out, view->machine, application);
-        if (audience == KZ_ITS_FAMILY) out = put_wishes(out, application);
+        if (audience == KZ_ITS_FAMILY_OR_CLERK)
+            out = put_passed_over(put_wishes(out, application), &history->passed_over);
     }
     return end_object(out, brace);
 }
@@ -257,8 +274,9 @@ size_t kz_view_application(const struct kz_view *view, const struct kz_local *lo
     next = put_number(next, "index", kz_machine_applied(view->machine));
     next = put_instant(next, "next_evening", local, local->next_evening);
     next = put_instant(next, "next_morning", local, local->next_morning);
+    next = put_bool(next, "halted", local->policy.halted == KZ_SETTING_ON);
     next = put_proven(next, local, history);
-    if (audience != KZ_ANYBODY) next = put_family(next, view, application, audience);
+    if (audience != KZ_ANYBODY) next = put_family(next, view, application, history, audience);
     next = end_object(next, out);
     *next = '\0';
     KZ_ASSERT(next - out < KZ_APPLICATION_TEXT_SIZE);

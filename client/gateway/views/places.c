@@ -3,6 +3,7 @@
  * overview. */
 #include "client/gateway/views/view.h"
 
+#include "client/gateway/views/referrals.h"
 #include "statemachine/base/allocator.h"
 
 #include <stdlib.h>
@@ -177,10 +178,12 @@ json_t *kz_view_bulletins(const struct kz_view *view, uint32_t territory)
         }
     }
     free(places.items);
-    return json_pack("{sI sI so so so so}", "index", (json_int_t)kz_machine_applied(view->machine),
-                     "territory", (json_int_t)territory, "now", kz_json_instant(&local, view->now),
+    return json_pack("{sI sI so so so sb so}", "index",
+                     (json_int_t)kz_machine_applied(view->machine), "territory",
+                     (json_int_t)territory, "now", kz_json_instant(&local, view->now),
                      "next_evening", kz_json_instant(&local, local.next_evening), "next_morning",
-                     kz_json_instant(&local, local.next_morning), "lists", lists);
+                     kz_json_instant(&local, local.next_morning), "halted",
+                     local.policy.halted == KZ_SETTING_ON, "lists", lists);
 }
 
 /* ---- A kindergarten's own overview ---- */
@@ -202,29 +205,8 @@ static json_t *own_places(const struct places *places, uint32_t kindergarten)
     return list;
 }
 
-/* Returns the applications that have a place at KINDERGARTEN but are not enrolled yet. It scans all
- * applications, which takes a few milliseconds for a city. That is acceptable, because only staff
- * can request it. */
-static json_t *referred(const struct kz_machine *machine, uint32_t kindergarten)
-{
-    struct kz_application_view application;
-    json_t *list = json_array();
-    uint64_t number = 0;
-
-    while ((number = kz_machine_next_application(machine, number)) != 0) {
-        if (!kz_machine_application(machine, number, &application)) continue;
-        if (application.state != KZ_REFERRED || application.kindergarten != kindergarten) continue;
-        (void)json_array_append_new(
-            list, json_pack("{sI si ss sI so}", "application", (json_int_t)number, "birth_year",
-                            (int)application.queue.birth_year, "kind",
-                            kz_enum_name(&kz_kind_names, application.queue.kind), "referral",
-                            (json_int_t)application.referral, "last_day",
-                            kz_json_date(application.last_day)));
-    }
-    return list;
-}
-
-json_t *kz_view_own_kindergarten(const struct kz_view *view, uint32_t kindergarten)
+json_t *kz_view_own_kindergarten(const struct kz_view *view, const struct kz_change_index *changes,
+                                 uint32_t kindergarten)
 {
     struct kz_kindergarten_fields fields;
     struct kz_local local;
@@ -234,12 +216,14 @@ json_t *kz_view_own_kindergarten(const struct kz_view *view, uint32_t kindergart
     struct places places = read_places(view->machine, fields.territory);
     json_t *own = own_places(&places, kindergarten);
     free(places.items);
-    return json_pack("{sI ss% sI sb sI so so so so so}", "kindergarten", (json_int_t)kindergarten,
-                     "name", fields.name.bytes, (size_t)fields.name.size, "territory",
-                     (json_int_t)fields.territory, "open", (int)fields.open, "index",
-                     (json_int_t)kz_machine_applied(view->machine), "now",
-                     kz_json_instant(&local, view->now), "next_evening",
-                     kz_json_instant(&local, local.next_evening), "next_morning",
-                     kz_json_instant(&local, local.next_morning), "places", own, "referred",
-                     referred(view->machine, kindergarten));
+    json_t *object = json_pack(
+        "{sI ss% sI sb sI so so so sb so}", "kindergarten", (json_int_t)kindergarten, "name",
+        fields.name.bytes, (size_t)fields.name.size, "territory", (json_int_t)fields.territory,
+        "open", (int)fields.open, "index", (json_int_t)kz_machine_applied(view->machine), "now",
+        kz_json_instant(&local, view->now), "next_evening",
+        kz_json_instant(&local, local.next_evening), "next_morning",
+        kz_json_instant(&local, local.next_morning), "halted", local.policy.halted == KZ_SETTING_ON,
+        "places", own);
+    (void)json_object_update_new(object, kz_view_referrals(view, changes, kindergarten));
+    return object;
 }

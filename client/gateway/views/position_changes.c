@@ -54,6 +54,15 @@ static const char *rule_of(enum kz_cause cause)
         [KZ_CAUSE_OWN_TWIN] = "R35",
         [KZ_CAUSE_OWN_REVOKED] = "R37",
         [KZ_CAUSE_OWN_REDATED] = "R38",
+        [KZ_CAUSE_OWN_RESTED] = "R18b",
+        [KZ_CAUSE_OWN_ON_HOLD] = "R27",
+        [KZ_CAUSE_OWN_EXTENDED] = "R36",
+        [KZ_CAUSE_OWN_LAST_DAY_MOVED] = "R26",
+        [KZ_CAUSE_OWN_JOINED_TWIN] = "R35",
+        [KZ_CAUSE_OWN_PARTED_TWIN] = "R35",
+        [KZ_CAUSE_OWN_WISHED] = "R31",
+        [KZ_CAUSE_OWN_WISHES_REMOVED] = "R31",
+        [KZ_CAUSE_OWN_NEW_CODE] = "R15b",
     };
     KZ_ASSERT(rules[cause] != NULL);
     return rules[cause];
@@ -82,18 +91,17 @@ static void add_values(const struct kz_move *move, json_t *object)
     }
 }
 
-static json_t *move_of(const struct kz_day_cause *cause, bool with_family)
+static json_t *move_of(const struct kz_day_cause *cause)
 {
     const struct kz_move *move = &cause->move;
     char time[KZ_INSTANT_SIZE];
-    bool is_secret = move->cause == KZ_CAUSE_OWN_RESTING && !with_family;
 
     json_t *object =
         json_pack("{ss sI si si si sI sI ss ss sb}", "cause", kz_cause_name(move->cause), "count",
-                  (json_int_t)(is_secret ? 0 : move->count), "by", (int)cause->by, "before",
-                  (int)cause->before, "after", (int)cause->after, "first_index",
-                  (json_int_t)cause->first_index, "last_index", (json_int_t)cause->last_index,
-                  "time", kz_instant_write(cause->time, cause->utc_offset_minutes, time), "rule",
+                  (json_int_t)move->count, "by", (int)cause->by, "before", (int)cause->before,
+                  "after", (int)cause->after, "first_index", (json_int_t)cause->first_index,
+                  "last_index", (json_int_t)cause->last_index, "time",
+                  kz_instant_write(cause->time, cause->utc_offset_minutes, time), "rule",
                   rule_of(move->cause), "between", (int)cause->exceeds_count);
     add_values(move, object);
     return object;
@@ -101,18 +109,32 @@ static json_t *move_of(const struct kz_day_cause *cause, bool with_family)
 
 /* Returns a JSON object that describes how an application's position changed during one day. CAUSES
  * holds the COUNT reasons for that day's changes. */
-static json_t *day_of(const struct kz_day_cause *causes, size_t count, bool with_family)
+static json_t *day_of(const struct kz_day_cause *causes, size_t count)
 {
     json_t *moves = json_array();
 
     for (size_t i = 0; i < count; i++)
-        (void)json_array_append_new(moves, move_of(&causes[i], with_family));
+        (void)json_array_append_new(moves, move_of(&causes[i]));
     return json_pack("{so si si so}", "date", kz_json_date(causes->date), "before",
                      (int)causes->before, "after", (int)causes[count - 1].after, "moves", moves);
 }
 
+void kz_position_changes_take(struct kz_daily_summary *changes, struct kz_changes_reader reader,
+                              const struct kz_step *step, const struct kz_move *move)
+{
+    struct kz_move shown = *move;
+    bool is_new_rest = move->cause == KZ_CAUSE_OWN_RESTED || move->cause == KZ_CAUSE_OWN_ON_HOLD;
+
+    if (kz_cause_is_note(move->cause) && !(reader.knows_all_causes && reader.sees_private)) return;
+    if (move->cause > KZ_CAUSE_RATIO && !reader.sees_private) shown.count = 0;
+    if (!reader.knows_all_causes && is_new_rest) shown.cause = KZ_CAUSE_OWN_RESTING;
+    if (reader.knows_all_causes && !reader.sees_private && move->cause == KZ_CAUSE_OWN_RESTING)
+        shown.cause = KZ_CAUSE_OWN_ON_HOLD;
+    kz_daily_summary_take(changes, step, &shown);
+}
+
 json_t *kz_position_changes_days(const struct kz_daily_summary *changes, int32_t from,
-                                 bool with_family, bool *out_more)
+                                 bool *out_more)
 {
     const struct kz_day_cause *causes = changes->causes;
     json_t *days = json_array();
@@ -122,7 +144,7 @@ json_t *kz_position_changes_days(const struct kz_daily_summary *changes, int32_t
         size_t begin = end - 1;
         while (begin > 0 && causes[begin - 1].date == causes[end - 1].date)
             begin--;
-        (void)json_array_append_new(days, day_of(&causes[begin], end - begin, with_family));
+        (void)json_array_append_new(days, day_of(&causes[begin], end - begin));
         end = begin;
     }
     *out_more = end > 0;

@@ -7,14 +7,24 @@
 
 #include <jansson.h>
 
+/* The reader of an application's history. */
+struct kz_changes_reader {
+    /* True for the family and the clerks of the territory. Only they see the number of unused
+     * turns, and the changes of details such as the wishes. */
+    bool sees_private;
+    /* True if the client asked for the causes from KZ_CAUSE_OWN_RESTED on. Portals of earlier
+     * releases, which phones may have cached, fail on a cause that they do not know. */
+    bool knows_all_causes;
+};
+
+/* Adds to CHANGES what READER may see of MOVE, which the entry of STEP caused. */
+void kz_position_changes_take(struct kz_daily_summary *changes, struct kz_changes_reader reader,
+                              const struct kz_step *step, const struct kz_move *move);
+
 /* Returns a JSON array with one item for each day in CHANGES on or after the date FROM, newest
- * first. OUT_MORE is set to true if CHANGES also has earlier days.
- *
- * WITH_FAMILY is true if the reader is the application's own family. Only that reader sees how many
- * offers the family let pass before the application was suspended.
- */
+ * first. OUT_MORE is set to true if CHANGES also has earlier days. */
 json_t *kz_position_changes_days(const struct kz_daily_summary *changes, int32_t from,
-                                 bool with_family, bool *out_more);
+                                 bool *out_more);
 
 /* Returns the application's queue position at the start of DATE, or 0 if it was not waiting then.
  * If the application joined on or after DATE, returns the position at which it joined instead.

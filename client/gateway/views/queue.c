@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Builds the JSON and CSV listings of queues, with the waiting applications ordered by position. */
 #include "client/gateway/views/view.h"
+#include "client/gateway/views/wishless_counts.h"
 #include "client/replay/report/csv.h"
 #include "statemachine/record/date.h"
 
@@ -24,7 +25,8 @@ static uint32_t count_waiting(const struct kz_calling *calling)
     return count;
 }
 
-json_t *kz_view_queues(const struct kz_view *view, uint32_t territory)
+json_t *kz_view_queues(const struct kz_view *view, struct kz_wishless_counts *wishless,
+                       uint32_t territory)
 {
     struct kz_local local;
     json_t *list = json_array();
@@ -40,12 +42,13 @@ json_t *kz_view_queues(const struct kz_view *view, uint32_t territory)
             struct kz_calling calling;
             if (!kz_machine_queue(view->machine, id, &queue)) continue;
             if (!kz_machine_calling(view->machine, id, &calling)) continue;
-            (void)json_array_append_new(list,
-                                        json_pack("{si ss sI so sI}", "birth_year", (int)year,
-                                                  "kind", kz_enum_name(&kz_kind_names, kind),
-                                                  "count", (json_int_t)count_waiting(&calling),
-                                                  "waiting", waiting(calling.waiting),
-                                                  "open_places", (json_int_t)queue.open_places));
+            (void)json_array_append_new(
+                list,
+                json_pack("{si ss sI so sI sI}", "birth_year", (int)year, "kind",
+                          kz_enum_name(&kz_kind_names, kind), "count",
+                          (json_int_t)count_waiting(&calling), "waiting", waiting(calling.waiting),
+                          "open_places", (json_int_t)queue.open_places, "without_wishes",
+                          (json_int_t)kz_wishless_counts_get(wishless, view->machine, id)));
         }
     }
     return json_pack("{sI sI so}", "index", (json_int_t)kz_machine_applied(view->machine),

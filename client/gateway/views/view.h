@@ -8,11 +8,14 @@
 #ifndef KZ_VIEWS_VIEW_H
 #define KZ_VIEWS_VIEW_H
 
+#include "client/replay/explain/passed_over.h"
 #include "statemachine/rules/machine.h"
 
 #include <jansson.h>
 
 struct kz_catalogue;
+struct kz_change_index;
+struct kz_wishless_counts;
 
 /* The inputs from which a response body is built. */
 struct kz_view {
@@ -35,7 +38,8 @@ struct kz_local {
     struct kz_policy_fields policy;
     int32_t date; /* Today's local date. */
     int32_t minutes;
-    /* The time at which free places are next published, in milliseconds since 1970 UTC. */
+    /* The time at which free places are next published, in milliseconds since 1970 UTC. Nothing is
+     * published then if the territory is still halted. */
     int64_t next_evening;
     int64_t next_morning;
 };
@@ -58,7 +62,8 @@ json_t *kz_contact_text(const struct kz_view *view, const json_t *object, const 
 json_t *kz_view_territory(const struct kz_view *view, uint32_t territory);
 json_t *kz_view_territories(const struct kz_view *view);
 json_t *kz_view_kindergartens(const struct kz_view *view, uint32_t territory);
-json_t *kz_view_queues(const struct kz_view *view, uint32_t territory);
+json_t *kz_view_queues(const struct kz_view *view, struct kz_wishless_counts *wishless,
+                       uint32_t territory);
 
 #define KZ_ORDER_PAGE 50
 
@@ -108,6 +113,7 @@ struct kz_view_history {
      * signed checkpoint includes the application yet. */
     uint64_t proven;
     int64_t proven_time;
+    struct kz_passed_over passed_over; /* Its index is 0 if the application was not passed over. */
 };
 
 /* Returns true if families can store a list of preferred kindergartens (rule R31). This requires
@@ -117,9 +123,9 @@ bool kz_view_has_wishes(const struct kz_view *view);
 /* The buffer size for an application's JSON text, including the NUL. */
 #define KZ_APPLICATION_TEXT_SIZE 2048
 
-/* The audience for an application's details: the public, the staff responsible for it, or its own
- * family. Each audience sees more details than the one before it. */
-enum kz_audience { KZ_ANYBODY, KZ_ITS_STAFF, KZ_ITS_FAMILY };
+/* The audience for an application's details: the public, the head of the kindergarten to which it
+ * is referred, or its family and the clerks. Each audience sees more than the one before it. */
+enum kz_audience { KZ_ANYBODY, KZ_ITS_HEAD, KZ_ITS_FAMILY_OR_CLERK };
 
 /* Writes the details of APPLICATION that AUDIENCE may see to OUT as NUL-terminated JSON, and
  * returns the length of the text. LOCAL describes the application's territory. This is the most
@@ -131,7 +137,8 @@ size_t kz_view_application(const struct kz_view *view, const struct kz_local *lo
 
 /* ---- Data for staff ---- */
 
-json_t *kz_view_own_kindergarten(const struct kz_view *view, uint32_t kindergarten);
+json_t *kz_view_own_kindergarten(const struct kz_view *view, const struct kz_change_index *changes,
+                                 uint32_t kindergarten);
 json_t *kz_view_actor(const struct kz_actor_fields *actor);
 
 /* Returns the actors (registered identities) of TERRITORY, or all actors if TERRITORY is 0. The

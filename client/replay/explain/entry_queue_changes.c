@@ -57,6 +57,35 @@ static bool add_to(struct kz_steps *steps, const struct kz_machine *machine,
     return add(steps, machine, step);
 }
 
+/* Returns true if an entry of TYPE can change an application without changing its state. */
+static bool has_notes(enum kz_entry_type type)
+{
+    return type == KZ_WISH || type == KZ_TWIN || type == KZ_SECRET || type == KZ_EXTEND ||
+           type == KZ_CALENDAR;
+}
+
+bool kz_step_is_note(const struct kz_step *step)
+{
+    return has_notes(step->type) && step->state_before == step->state_after;
+}
+
+static uint32_t detail_of(const struct kz_machine *machine, enum kz_entry_type type,
+                          const struct kz_machine_change *change)
+{
+    struct kz_application_view application;
+    bool is_referral = change->after.state == KZ_REFERRED && change->before.state != KZ_REFERRED;
+    uint32_t wish_count = 0;
+
+    if (!is_referral && type != KZ_TWIN && type != KZ_WISH) return 0;
+    bool exists = kz_machine_application(machine, change->application, &application);
+    KZ_ASSERT(exists);
+    if (is_referral) return application.kindergarten;
+    if (type == KZ_TWIN) return (uint32_t)application.twin;
+    while (wish_count < KZ_WISHES_MAX && application.wishes[wish_count] != 0)
+        wish_count++;
+    return wish_count;
+}
+
 /* Appends the steps for one changed application. An application that moves to another queue
  * produces a step in both queues. A change of date also produces two steps, both in the same
  * queue. */
@@ -75,13 +104,14 @@ static bool add_change(struct kz_steps *steps, const struct kz_machine *machine,
         .set_after = set_of(after),
         .category = after->category,
         .unused = after->unused,
+        .detail = detail_of(machine, type, change),
     };
     bool is_new = before->queue.territory == 0;
     bool is_redated = !is_new && change->applied_at_before != change->applied_at;
     if (is_same_queue(before->queue, after->queue) && !is_redated) {
         bool is_same = step.state_before == step.state_after && step.set_before == step.set_after &&
                        before->category == after->category;
-        return is_same || add_to(steps, machine, after->queue, step);
+        return (is_same && !has_notes(type)) || add_to(steps, machine, after->queue, step);
     }
     if (!is_new) {
         struct kz_step leaving = step;

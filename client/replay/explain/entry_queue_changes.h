@@ -11,6 +11,8 @@
  *    application number.
  * 3. A `grant` entry offers places to one application. That application's step precedes the steps
  *    of its twins.
+ * 4. An entry that changes only the wishes, the twin, the code or the last day of an application
+ * has a step in which the state and the set stay the same (kz_step_is_note()).
  */
 #ifndef KZ_EXPLAIN_ENTRY_QUEUE_CHANGES_H
 #define KZ_EXPLAIN_ENTRY_QUEUE_CHANGES_H
@@ -55,10 +57,30 @@ struct kz_step {
     uint8_t first_priority;
     uint8_t general;
     int16_t utc_offset_minutes;
-    uint32_t reserved; /* Always zero. */
+    /* For a step that begins a referral, the kindergarten. For a `twin` entry, the twin that it
+     * names. For a `wish` entry, the number of wishes. Otherwise 0. */
+    uint32_t detail;
 };
 
 _Static_assert(sizeof(struct kz_step) == 48, "steps are stored in a file and must have no padding");
+
+/* Returns true if STEP changes neither the state of its application nor any position. */
+bool kz_step_is_note(const struct kz_step *step);
+
+/* All steps of one queue, oldest first. It refers to the memory of its source, and is valid until
+ * steps are added there. */
+struct kz_queue_history {
+    const struct kz_step *steps;
+    /* The indexes of the queue's steps in `steps`, or NULL if `steps` holds no others. */
+    const uint32_t *rows;
+    uint32_t count;
+};
+
+/* Returns the step of HISTORY at the index I, which must be less than its count. */
+static inline const struct kz_step *kz_queue_history_at(struct kz_queue_history history, uint32_t i)
+{
+    return &history.steps[history.rows == NULL ? i : history.rows[i]];
+}
 
 /* A list of steps. A zeroed struct is an empty list. */
 struct kz_steps {

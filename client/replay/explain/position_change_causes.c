@@ -30,6 +30,7 @@ struct kz_explainer {
      * position is saved at the removal, so that both steps can be reported as one position
      * change. */
     uint32_t position_before;
+    uint32_t twin; /* The application that the explained one names as its twin, or 0. */
     /* The position changes that the current entry has caused so far. */
     struct kz_move moves[KZ_MOVES_MAX];
     uint32_t move_count;
@@ -82,12 +83,26 @@ static const char *const names[KZ_CAUSE_END] = {
     "own_twin",
     "own_revoked",
     "own_redated",
+    "own_rested",
+    "own_on_hold",
+    "own_extended",
+    "own_last_day_moved",
+    "own_joined_twin",
+    "own_parted_twin",
+    "own_wished",
+    "own_wishes_removed",
+    "own_new_code",
 };
 
 const char *kz_cause_name(enum kz_cause cause)
 {
     KZ_ASSERT(cause < KZ_CAUSE_END);
     return names[cause];
+}
+
+bool kz_cause_is_note(enum kz_cause cause)
+{
+    return cause >= KZ_CAUSE_OWN_EXTENDED;
 }
 
 bool kz_move_exceeds_count(const struct kz_move *move)
@@ -169,7 +184,7 @@ static struct causes causes_of(const struct kz_explainer *explainer, const struc
         [KZ_READY] = {KZ_CAUSE_READY, KZ_CAUSE_OWN_READY},
         [KZ_RETRACT] = {KZ_CAUSE_OWED, KZ_CAUSE_OWN_OWED},
         [KZ_ENROL] = {KZ_CAUSE_END, KZ_CAUSE_OWN_ENROLLED},
-        [KZ_REST] = {KZ_CAUSE_RESTED, KZ_CAUSE_OWN_RESTING},
+        [KZ_REST] = {KZ_CAUSE_RESTED, KZ_CAUSE_OWN_RESTED},
         [KZ_WISH] = {KZ_CAUSE_READY, KZ_CAUSE_OWN_READY},
         [KZ_REVOKE] = {KZ_CAUSE_REVOKED, KZ_CAUSE_OWN_REVOKED},
         [KZ_REDATE] = {KZ_CAUSE_REDATED, KZ_CAUSE_OWN_REDATED},
@@ -224,6 +239,8 @@ static void add(struct kz_explainer *explainer, enum kz_cause merge_key, struct 
         return;
     }
     KZ_ASSERT(explainer->move_count < KZ_MOVES_MAX);
+    /* By wishes, a lapse starts a rest even if no call went unanswered (R23). */
+    if (move.cause == KZ_CAUSE_OWN_RESTING && move.count == 0) move.cause = KZ_CAUSE_OWN_ON_HOLD;
     explainer->last_cause = merge_key;
     explainer->moves[explainer->move_count++] = move;
 }
@@ -263,6 +280,30 @@ static void add_own_step(struct kz_explainer *explainer, const struct kz_step *s
     add_consequence(explainer, step, move);
 }
 
+static enum kz_cause cause_of_note(const struct kz_step *step)
+{
+    switch (step->type) {
+    case KZ_EXTEND: return KZ_CAUSE_OWN_EXTENDED;
+    case KZ_CALENDAR: return KZ_CAUSE_OWN_LAST_DAY_MOVED;
+    case KZ_TWIN: return step->detail != 0 ? KZ_CAUSE_OWN_JOINED_TWIN : KZ_CAUSE_OWN_PARTED_TWIN;
+    case KZ_WISH: return step->detail != 0 ? KZ_CAUSE_OWN_WISHED : KZ_CAUSE_OWN_WISHES_REMOVED;
+    default: KZ_ASSERT(step->type == KZ_SECRET); return KZ_CAUSE_OWN_NEW_CODE;
+    }
+}
+
+/* Adds the move for a detail of the explained application that STEP changed. */
+static void add_note(struct kz_explainer *explainer, const struct kz_step *step)
+{
+    uint32_t position = position_of(explainer);
+
+    if (step->type == KZ_TWIN) {
+        if (step->detail == explainer->twin) return;
+        explainer->twin = step->detail;
+    }
+    enum kz_cause cause = cause_of_note(step);
+    add(explainer, cause, (struct kz_move){.cause = cause, .before = position, .after = position});
+}
+
 bool kz_explainer_take(struct kz_explainer *explainer, const struct kz_step *step)
 {
     bool leaves = step->state_after == KZ_NOT_HERE && step->application != 0;
@@ -271,6 +312,10 @@ bool kz_explainer_take(struct kz_explainer *explainer, const struct kz_step *ste
      * treated as those of another application. */
     bool is_own = step->application == explainer->application &&
                   (step->index > explainer->since || (step->index == explainer->since && !leaves));
+    bool is_note = kz_step_is_note(step);
+    /* A `wish` that also ends a rest has two moves. */
+    if (is_own && (is_note || step->type == KZ_WISH)) add_note(explainer, step);
+    if (is_note) return false;
     /* The application is not waiting, so it has no position that the step could change. */
     if (!is_own && explainer->set == KZ_NOT_WAITING) {
         count_step(explainer, step);

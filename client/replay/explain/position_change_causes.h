@@ -61,11 +61,24 @@ enum kz_cause {
     KZ_CAUSE_OWN_TWIN,
     KZ_CAUSE_OWN_REVOKED,
     KZ_CAUSE_OWN_REDATED,
+    KZ_CAUSE_OWN_RESTED,
+    KZ_CAUSE_OWN_ON_HOLD,
+    /* The remaining causes change neither a state nor a position (kz_cause_is_note()). */
+    KZ_CAUSE_OWN_EXTENDED,
+    KZ_CAUSE_OWN_LAST_DAY_MOVED,
+    KZ_CAUSE_OWN_JOINED_TWIN,
+    KZ_CAUSE_OWN_PARTED_TWIN,
+    KZ_CAUSE_OWN_WISHED,
+    KZ_CAUSE_OWN_WISHES_REMOVED,
+    KZ_CAUSE_OWN_NEW_CODE,
     KZ_CAUSE_END,
 };
 
 /* Returns the name of CAUSE in the message catalogue, for example "called" or "own_joined". */
 const char *kz_cause_name(enum kz_cause cause);
+
+/* Returns true if CAUSE concerns only details of the application, such as its wishes. */
+bool kz_cause_is_note(enum kz_cause cause);
 
 /* A move, which is one line of an explanation: the change of an application's position that one
  * cause produced in one ledger entry. */

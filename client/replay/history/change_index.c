@@ -19,7 +19,7 @@
 
 /* The format's name in the file header. Change it whenever the layout or the meaning of the rows
  * changes, so that existing files are rebuilt. */
-#define NAME     "trail 2"
+#define NAME     "trail 3"
 #define ROW_SIZE sizeof(struct kz_step)
 #define ROWS_MIN 16384U
 #define ROWS_MAX (UINT32_MAX - 1)
@@ -352,6 +352,15 @@ enum kz_status kz_change_index_seal(struct kz_change_index *changes, const struc
 }
 
 /* ---- Lookup ---- */
+
+struct kz_queue_history kz_change_index_history(const struct kz_change_index *changes,
+                                                struct kz_queue_id queue)
+{
+    const struct kz_change_row_list *list = kz_change_rows_find(&changes->lists, queue);
+
+    if (list == NULL) return (struct kz_queue_history){.count = 0};
+    return (struct kz_queue_history){changes->rows, list->rows, list->count};
+}
 
 const struct kz_step *kz_change_index_find(const struct kz_change_index *changes,
                                            uint64_t application)

@@ -9,7 +9,7 @@
  *     header | step | step | … | seal | step | … | seal
  *
  *     row     offset  size  field
- *     header       0     8  "trail 2" and a zero byte
+ *     header       0     8  "trail 3" and a zero byte
  *                  8     8  device of the ledger file
  *                 16     8  inode of the ledger file
  *                 24    16  creation time of the ledger file: seconds, nanoseconds
@@ -85,6 +85,10 @@ enum kz_status kz_change_index_reserve(struct kz_change_index *changes, uint32_t
  * Errors: KZ_NO_SPACE or KZ_IO if the file cannot grow. */
 enum kz_status kz_change_index_seal(struct kz_change_index *changes, const struct kz_batch *batch,
                                     struct kz_error *error);
+
+/* Returns the steps of QUEUE in constant time. There are none if the queue does not exist. */
+struct kz_queue_history kz_change_index_history(const struct kz_change_index *changes,
+                                                struct kz_queue_id queue);
 
 /* Returns the row that records how APPLICATION entered its first queue, or NULL if the application
  * does not exist or was refused. The cost is O(log rows). */

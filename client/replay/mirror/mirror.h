@@ -128,6 +128,10 @@ void kz_mirror_cancel(struct kz_mirror *mirror, const void *data);
 bool kz_mirror_explain(const struct kz_mirror *mirror, uint64_t application,
                        kz_application_history_visit visit, void *context);
 
+/* Returns the queue change index, which includes the last applied entry. The pointer is valid until
+ * the mirror is closed, and the index only grows. */
+const struct kz_change_index *kz_mirror_changes(const struct kz_mirror *mirror);
+
 /* Points OUT_STEPS to all changes (steps) that QUEUE has ever had, in order, for charts and
  * forecasts. The array is valid until this function is called again. Returns false if there are
  * none. The cost is linear in their number. */

@@ -71,6 +71,11 @@ bool kz_mirror_explain(const struct kz_mirror *mirror, uint64_t application,
                                        context);
 }
 
+const struct kz_change_index *kz_mirror_changes(const struct kz_mirror *mirror)
+{
+    return &mirror->directory.changes;
+}
+
 bool kz_mirror_steps(struct kz_mirror *mirror, struct kz_queue_id queue,
                      const struct kz_step **out_steps, uint32_t *out_count)
 {

@@ -76,6 +76,7 @@ void kz_get_actors(struct kz_call *call);
 void kz_post_actor(struct kz_call *call);
 void kz_post_policy(struct kz_call *call);
 void kz_get_own_kindergarten(struct kz_call *call);
+void kz_post_kindergarten_search(struct kz_call *call);
 void kz_post_vacancy(struct kz_call *call);
 void kz_post_retraction(struct kz_call *call);
 void kz_post_enrol(struct kz_call *call);

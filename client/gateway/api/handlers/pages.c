@@ -218,7 +218,8 @@ static void serve_position_page(struct kz_call *call, const struct kz_file *file
         (void)snprintf(number_text, sizeof number_text, "%" PRIu64, number);
         kz_application_describe(call, application, position, next);
         write_position_span(position, large);
-        (void)json_object_set_new(data, "changes", kz_application_changes(call, number, DATA_DAYS));
+        (void)json_object_set_new(data, "changes",
+                                  kz_application_changes(call, number, DATA_DAYS, true));
         (void)json_object_set_new(data, "territory", kz_view_territory(&view, territory));
     }
     write_department(&view, territory, department);

@@ -135,7 +135,8 @@ void kz_get_kindergartens(struct kz_call *call)
 void kz_get_queues(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
-    kz_reply_public(call, kz_view_queues(&view, (uint32_t)call->numbers[0]));
+    kz_reply_public(call,
+                    kz_view_queues(&view, call->gateway->wishless, (uint32_t)call->numbers[0]));
 }
 
 /* Responds with all of QUEUE as a CSV file. If CATALOGUE (the translations for one language) is

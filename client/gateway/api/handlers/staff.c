@@ -9,6 +9,7 @@
 #include "client/gateway/api/rate_limit.h"
 #include "client/gateway/api/signed_commands.h"
 #include "client/gateway/pseudonyms/client.h"
+#include "client/gateway/views/referrals.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/date.h"
 
@@ -144,32 +145,46 @@ void kz_post_policy(struct kz_call *call)
 
 /* ---- Kindergartens ---- */
 
-void kz_get_own_kindergarten(struct kz_call *call)
+/* Returns true if the client is the head of the kindergarten in the path, or a clerk of its
+ * territory. Otherwise sends an error response. */
+static bool require_kindergarten_staff(struct kz_call *call)
 {
-    const struct kz_view view = kz_call_view(call);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     uint32_t number = (uint32_t)call->numbers[0];
     struct kz_kindergarten_fields kindergarten;
 
-    if (!require_staff(call)) return;
-    if (!kz_find_kindergarten(view.machine, number, &kindergarten)) {
+    if (!require_staff(call)) return false;
+    if (number != call->numbers[0] || !kz_find_kindergarten(machine, number, &kindergarten)) {
         kz_reply_error(call, "unknown_kindergarten", NULL);
-    } else if (!kz_auth_has_role(call, KZ_ROLE_KINDERGARTEN, 0, number) &&
-               !kz_auth_has_role(call, KZ_CLERK, kindergarten.territory, 0)) {
-        kz_reply_error(call, "not_allowed",
-                       "only this kindergarten's staff and its department may use this endpoint");
-    } else {
-        kz_reply(call, 200, kz_view_own_kindergarten(&view, number));
+        return false;
     }
+    if (kz_auth_has_role(call, KZ_ROLE_KINDERGARTEN, 0, number) ||
+        kz_auth_has_role(call, KZ_CLERK, kindergarten.territory, 0))
+        return true;
+    kz_reply_error(call, "not_allowed",
+                   "only this kindergarten's staff and its department may use this endpoint");
+    return false;
+}
+
+static json_t *read_kindergarten(const struct kz_call *call, uint32_t number)
+{
+    const struct kz_view view = kz_call_view(call);
+    return kz_view_own_kindergarten(&view, kz_mirror_changes(call->gateway->mirror), number);
+}
+
+void kz_get_own_kindergarten(struct kz_call *call)
+{
+    if (require_kindergarten_staff(call))
+        kz_reply(call, 200, read_kindergarten(call, (uint32_t)call->numbers[0]));
 }
 
 static void reply_places(struct kz_write *write, enum kz_entry_type type)
 {
-    const struct kz_view view = kz_call_view(write->call);
     struct kz_signed_command command;
     bool is_valid = kz_signed_read(write->call, type, &command) == NULL;
 
     kz_write_reply(write, 200,
-                   is_valid ? kz_view_own_kindergarten(&view, command.entry.places.kindergarten)
+                   is_valid ? read_kindergarten(write->call, command.entry.places.kindergarten)
                             : NULL);
 }
 
@@ -301,6 +316,54 @@ void kz_post_search(struct kz_call *call)
     } else if (may_look_up_child(call, call->principal.key_hash, KZ_HASH_SIZE)) {
         request_pseudonym(call, on_searched);
     }
+}
+
+/* The subject of the rate limit for searches in a kindergarten's lists. It differs from the key's
+ * own, so that a head who searched in vain can still enrol children. */
+struct list_searcher {
+    uint8_t key_hash[KZ_HASH_SIZE];
+    uint8_t suffix;
+};
+
+static struct list_searcher list_searcher_of(const struct kz_call *call)
+{
+    struct list_searcher searcher = {.suffix = 0};
+
+    memcpy(searcher.key_hash, call->principal.key_hash, KZ_HASH_SIZE);
+    return searcher;
+}
+
+static void on_list_searched(void *data, enum kz_pseudonym_result answer,
+                             const uint8_t child[static KZ_PSEUDONYM_SIZE])
+{
+    static const char *const lists[] = {"referred", "ended"};
+    struct kz_call *call = data;
+    const struct kz_view view = kz_call_view(call);
+    const struct list_searcher searcher = list_searcher_of(call);
+
+    if (!require_pseudonym(call, answer)) return;
+    json_t *referrals = kz_view_referrals(&view, kz_mirror_changes(call->gateway->mirror),
+                                          (uint32_t)call->numbers[0]);
+    json_t *found = json_array();
+    for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
+        const json_t *list = json_object_get(referrals, lists[i]);
+        for (size_t row = 0; row < json_array_size(list); row++) {
+            json_t *number = json_object_get(json_array_get(list, row), "application");
+            if (is_child(call, (uint64_t)json_integer_value(number), child))
+                (void)json_array_append(found, number);
+        }
+    }
+    json_decref(referrals);
+    if (json_array_size(found) == 0) count_miss(call, &searcher, sizeof searcher);
+    kz_reply(call, 200, json_pack("{so}", "applications", found));
+}
+
+void kz_post_kindergarten_search(struct kz_call *call)
+{
+    const struct list_searcher searcher = list_searcher_of(call);
+
+    if (require_kindergarten_staff(call) && may_look_up_child(call, &searcher, sizeof searcher))
+        request_pseudonym(call, on_list_searched);
 }
 
 static void on_compared(void *data, enum kz_pseudonym_result answer,

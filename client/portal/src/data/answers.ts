@@ -56,6 +56,8 @@ export interface Queue {
   count: number;
   waiting: Waiting;
   open_places: number;
+  /** The number of waiting or resting applications that have no list of kindergartens. */
+  without_wishes: number;
 }
 
 export interface Queues {
@@ -95,6 +97,8 @@ export interface Application {
   index: number;
   next_evening: string;
   next_morning: string;
+  /** True if no places are published at `next_evening`. */
+  halted?: boolean;
   proven: { index: number; time: string } | null;
   /** Only with the family's code, or for staff. */
   family?: {
@@ -109,6 +113,8 @@ export interface Application {
     twins?: number[];
     /** The kindergartens that it wants, the best first. Only where the nodes take them. */
     wishes?: number[];
+    /** The latest day on which later children got places while this one waited with its present list. */
+    passed_over?: { date: string; kindergartens: number[] } | null;
   };
 }
 
@@ -181,6 +187,8 @@ export interface Bulletins {
   now: string;
   next_evening: string;
   next_morning: string;
+  /** True if no places are published at `next_evening`. */
+  halted?: boolean;
   lists: List[];
 }
 

@@ -192,7 +192,7 @@ const Twin = ({ number, onOpen }: { number: number; onOpen: (application: number
 
 /** Staff's own question is answered with what was just written. */
 function History({ application: { application, as_of }, session }: { application: Application; session: Session }) {
-  const { value } = useAsk<Changes>(`applications/${application}/changes?from=all`, { authorize: session.authorize });
+  const { value } = useAsk<Changes>(`applications/${application}/changes?from=all&causes=2`, { authorize: session.authorize });
   const days = (value?.days ?? [])
     .map((day) => ({ ...day, moves: day.moves.filter(({ cause }) => cause.startsWith("own_")) }))
     .filter(({ moves }) => moves.length > 0);

@@ -122,7 +122,7 @@ function Position() {
   const [most, setMost] = useState(LINES);
   /** When an address is confirmed, all are asked for anew. */
   const [confirmed, setConfirmed] = useState("");
-  const changes = useAsk<Changes>(number > 0 ? `applications/${number}/changes${from}` : null, { code: childOf(number)?.code }, first?.changes);
+  const changes = useAsk<Changes>(number > 0 ? `applications/${number}/changes?causes=2${from}` : null, { code: childOf(number)?.code }, first?.changes);
   const { child, application, problem, again } = useApplication(opened, changes.again);
   const sending = useSending(`act.${number}`, again, again);
   const claim = useSending(`claim.${number}`, again, again);
@@ -142,7 +142,7 @@ function Position() {
   const isProven = proven && !changes.value?.days.some(({ moves }) => moves.some((move) => move.by !== 0 && move.last_index > proven.index));
   const isCalled = state === "called";
   const more = (isAll: boolean) => {
-    if (isAll) setFrom("?from=all");
+    if (isAll) setFrom("&from=all");
     setMost(isAll ? Infinity : most + 4 * LINES);
   };
   return (

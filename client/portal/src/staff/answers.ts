@@ -53,6 +53,14 @@ export interface Referred {
   last_day: string;
 }
 
+export interface Ended {
+  application: number;
+  birth_year: number;
+  kind: Kind;
+  how: "lapsed" | "declined" | "revoked" | "withdrawn";
+  date: string;
+}
+
 export interface OwnKindergarten {
   kindergarten: number;
   name: string;
@@ -63,7 +71,11 @@ export interface OwnKindergarten {
   next_evening: string;
   next_morning: string;
   places: OwnPlaces[];
+  /** True if no places are published at `next_evening`. */
+  halted?: boolean;
   referred: Referred[];
+  /** The referrals that ended without enrolment in the last 31 days, newest first. */
+  ended: Ended[];
 }
 
 /** Whether a family can be reached. It has no personal data. */

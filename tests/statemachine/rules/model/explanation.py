@@ -38,7 +38,8 @@ OTHERS = {
 }
 """What others call a stage. A stage is an entry's type, or a part of a morning."""
 
-OWN = OTHERS | {"application": "joined", "claim": "claimed", "enrol": "enrolled", "rest": "resting"}
+OWN = OTHERS | {"application": "joined", "claim": "claimed", "enrol": "enrolled"}
+NOTES = {"extend": "extended", "calendar": "last_day_moved", "secret": "new_code"}
 
 
 @dataclasses.dataclass
@@ -62,6 +63,7 @@ class Moment:
     applications: dict[int, Application]
     positions: dict[int, int]
     calling: dict[Queue, tuple[int, int, int]]
+    last_days: dict[int, object] = dataclasses.field(default_factory=dict)
 
     def standing(self, number: int) -> tuple | None:
         """What counts as a change of the application itself."""
@@ -79,6 +81,7 @@ class Moment:
 def moment_of(model: Model) -> Moment:
     """How it is now."""
     moment = Moment({n: dataclasses.replace(a) for n, a in model.state.applications.items()}, {}, {})
+    moment.last_days = {n: a.referral.last_day for n, a in model.state.applications.items() if a.referral}
     for queue in model.queues():
         waiting, *calling = model.calling_of(queue)
         moment.calling[queue] = tuple(calling)
@@ -158,7 +161,26 @@ def moves_of(entry: Entry, stage: str, before: Moment, after: Moment, number: in
     if was is not None and was[1] in ("called", "referred") and stage != "rest":
         if now[1] in ("paused", "resting"):
             moves.append(Move(entry["index"], entry["time"], f"own_{now[1]}", 0, 0, values))
+    for move in moves:
+        if move.cause == "own_resting" and application.unused_grants == 0:
+            move.cause = "own_on_hold"
     return moves
+
+
+def notes_of(entry: Entry, before: Moment, after: Moment, number: int) -> list[Move]:
+    """Returns the move for a detail of the application that the entry changed, such as its wishes."""
+    was, now, kind = before.applications.get(number), after.applications[number], entry["type"]
+    is_named = entry.get("application") == number and entry["result"] == "ok"
+    if kind == "wish" and is_named:
+        cause = "wished" if now.wishes else "wishes_removed"
+    elif kind == "twin" and was.twin != now.twin:
+        cause = "joined_twin" if now.twin else "parted_twin"
+    elif kind in NOTES and (is_named or before.last_days.get(number) != after.last_days.get(number)):
+        cause = NOTES[kind]
+    else:
+        return []
+    position = before.positions.get(number, 0)
+    return [Move(entry["index"], entry["time"], f"own_{cause}", position, position, {"n": 0})]
 
 
 def explain(entries: list[Entry]) -> dict[int, list[Move]]:
@@ -169,6 +191,7 @@ def explain(entries: list[Entry]) -> dict[int, list[Move]]:
     for entry in entries:
         for stage, after in stages_of(model, entry):
             for number in after.applications:
-                explanations.setdefault(number, []).extend(moves_of(entry, stage, before, after, number))
+                explanations.setdefault(number, []).extend(notes_of(entry, before, after, number))
+                explanations[number].extend(moves_of(entry, stage, before, after, number))
             before = after
     return explanations

@@ -94,8 +94,20 @@ def give_by_wishes(story: Told) -> None:
     bulletin = story.evening("2026-12-14")
     story.morning("2026-12-15")
     story.grant(bulletin, first)
+    story.expect("ok", "extend", application=first, last_day="2026-12-25")
+    story.expect("ok", "calendar", date="2026-12-24", working=False)
     story.expect("ok", "revoke", application=first)
+    story.expect("ok", "twin", application=first, twin=0, evidence="1" * 32)
+    story.expect("ok", "wish", application=first, **wish_fields([]))
+    story.expect("ok", "secret", application=first, secret_hash="2" * 64)
     story.expect("ok", "redate", application=last, applied_at=story.time - 30 * DAY_MS, evidence="1" * 32)
+    story.vacancy(1)
+    story.evening("2026-12-15")
+    for number in story.order():
+        story.expect("ok", "wish", application=number, **wish_fields([2]))
+    story.morning("2026-12-16")
+    story.claim("ok", last)
+    story.morning("2026-12-28")  # the referral to an open place lapses, and a rest begins
 
 
 class Smooth(Told):

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds out whether an application was passed over: its turn came while places went by wishes, none
+ * of its kindergartens had a place, and a later child got one (rules R25b and R25c).
+ *
+ * A grant passes an application over if R7 would have selected that application instead, had it
+ * wished for one of the places. This also holds across categories. A grant that only calls a family
+ * without wishes counts once that family has claimed a place.
+ */
+#ifndef KZ_EXPLAIN_PASSED_OVER_H
+#define KZ_EXPLAIN_PASSED_OVER_H
+
+#include "client/replay/explain/entry_queue_changes.h"
+
+#define KZ_PASSED_OVER_KINDERGARTENS_MAX 20
+
+/* The latest day on which an application was passed over. */
+struct kz_passed_over {
+    uint32_t index; /* The index and the time of the last grant that passed it over. */
+    int64_t time;
+    int32_t date; /* The local date of that grant. */
+    /* The kindergartens that the later children of that day got, in ascending order. There is at
+     * least one. If there are too many, those of the earlier grants are omitted. */
+    uint32_t kindergarten_count;
+    uint32_t kindergartens[KZ_PASSED_OVER_KINDERGARTENS_MAX];
+};
+
+/* Returns true if APPLICATION is waiting, and was passed over at or after the time SINCE. Only the
+ * period counts in which it has waited without interruption and with its present wishes. HISTORY is
+ * that of its queue, up to the state that APPLICATION describes. It is scanned backwards, so the
+ * cost is at most linear in the steps of that period. */
+bool kz_passed_over_find_in(struct kz_queue_history history,
+                            const struct kz_application_view *application, int64_t since,
+                            struct kz_passed_over *out);
+
+/* Calls kz_passed_over_find_in() for a history that is an array of COUNT STEPS. */
+bool kz_passed_over_find(const struct kz_step *steps, uint32_t count,
+                         const struct kz_application_view *application, int64_t since,
+                         struct kz_passed_over *out);
+
+#endif
