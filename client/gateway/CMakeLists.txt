@@ -29,9 +29,14 @@ kz_library(kz_gateway
     notify/due_notification.c
     notify/external_program.c
     notify/mail.c
+    notify/mail_format.c
     notify/mail_login.c
+    notify/mail_reply.c
+    notify/mail_session.c
+    notify/mail_threads.c
     notify/notification.c
     notify/process.c
+    notify/push_services.c
     notify/store_v1.c
     notify/subscription.c
     notify/subscription_requests.c

@@ -149,14 +149,11 @@ static bool check_mirror(const struct config_check *check)
 
 static bool check_mail(const struct config_check *check)
 {
-    const struct kz_mail_options options = {check->options->mail_server, check->options->mail_from,
-                                            NULL};
-    struct kz_mail *mail = NULL;
+    const struct kz_gateway_options *options = check->options;
+    const struct kz_mail_options mail = {options->mail_server, options->mail_from, NULL,
+                                         kz_option_or_null(options->mail_helo), options->portal};
 
-    if (options.server[0] == '\0') return true;
-    enum kz_status status = kz_mail_create(&options, NULL, &mail, check->error);
-    kz_mail_destroy(mail);
-    return status == KZ_OK;
+    return mail.server[0] == '\0' || kz_mail_check(&mail, check->error) == KZ_OK;
 }
 
 /* Checks the subscription store, and the Web Push options with the key that lies beside it. */

@@ -124,9 +124,12 @@ static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command
          .help = "Sender address of e-mail notifications"},
         {"--mail-login", TEXT(mail_login), .commands = MESSAGES, .value_name = "FILE",
          .help = "File that contains NAME:PASSWORD for the mail server"},
+        {"--mail-helo", TEXT(mail_helo), .commands = MESSAGES, .value_name = "HOST",
+         .help = "Full host name or IP address that is sent to the mail server in EHLO (default: "
+                 "the portal's host)"},
         {"--push-services", TEXT(push_services), .commands = MESSAGES, .value_name = "HOST,…",
-         .help =
-             "Web Push services to which notifications may be sent. No other host is contacted"},
+         .help = "Web Push services to which notifications may be sent, as host names or as "
+                 "*.DOMAIN. No other host is contacted"},
         {"--push-test", TEXT(push_test), .commands = MESSAGES, .value_name = "HOST:PORT,FILE",
          .help = "For tests: a Web Push service on this machine, and its certificate"},
         {"--open-entries", kz_option_switch, &options->open_entries, .commands = SERVE,

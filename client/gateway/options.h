@@ -49,6 +49,7 @@ struct kz_gateway_options {
     char mail_server[KZ_OPTION_SIZE];
     char mail_from[KZ_OPTION_SIZE];
     char mail_login[KZ_OPTION_SIZE];
+    char mail_helo[KZ_OPTION_SIZE];
     char push_services[KZ_OPTION_SIZE];
     char push_test[KZ_OPTION_SIZE];
     char demo_key[KZ_OPTION_SIZE];

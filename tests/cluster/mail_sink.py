@@ -1,17 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A provider's mail server for outside.py: the notifier's mock, with STARTTLS and an optional login."""
+"""A provider's mail server for outside.py: a mock with STARTTLS and an optional login."""
 from __future__ import annotations
 
 import base64
 import email.message
-import pathlib
+import email.policy
 import socketserver
 import ssl
-import sys
 import threading
-
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "client/gateway/notify"))
-from servers import MailSession  # noqa: E402
 
 PORTS = (25, 587)
 
@@ -50,8 +46,20 @@ class Listener(socketserver.ThreadingTCPServer):
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
 
 
-class Session(MailSession):
+class Session(socketserver.StreamRequestHandler):
     encrypted = authenticated = False
+
+    def say(self, line: str) -> None:
+        self.wfile.write(f"{line}\r\n".encode())
+
+    def take(self, sender: str, receiver: str) -> None:
+        self.say("354 go on")
+        lines = []
+        while (line := self.rfile.readline()) != b".\r\n":
+            lines.append(line.removeprefix(b"."))
+        self.server.envelopes.append((sender, receiver))
+        self.server.messages.append(email.message_from_bytes(b"".join(lines), policy=email.policy.default))
+        self.say("250 thank you")
 
     def handle(self) -> None:
         try:

@@ -6,6 +6,7 @@
 #include "statemachine/base/assert.h"
 
 #include <stdlib.h>
+#include <sys/queue.h>
 
 #define TIMEOUT_S         60
 #define CONNECT_TIMEOUT_S 15
@@ -13,9 +14,12 @@
 struct kz_transfers {
     CURLM *multi;
     uv_timer_t timer;
+    LIST_HEAD(, transfer) running;
 };
 
 struct transfer {
+    LIST_ENTRY(transfer) link;
+    CURL *easy;
     kz_transfer_callback done;
     void *data;
 };
@@ -27,6 +31,17 @@ struct watched {
     curl_socket_t socket;
 };
 
+static void finish(struct kz_transfers *transfers, struct transfer *transfer, CURLcode code)
+{
+    long status = 0;
+
+    (void)curl_easy_getinfo(transfer->easy, CURLINFO_RESPONSE_CODE, &status);
+    (void)curl_multi_remove_handle(transfers->multi, transfer->easy);
+    LIST_REMOVE(transfer, link);
+    transfer->done(transfer->data, transfer->easy, code, status);
+    free(transfer);
+}
+
 /* Calls the callbacks of all transfers that have finished. */
 static void report_finished(struct kz_transfers *transfers)
 {
@@ -35,15 +50,9 @@ static void report_finished(struct kz_transfers *transfers)
     for (const CURLMsg *message;
          (message = curl_multi_info_read(transfers->multi, &left)) != NULL;) {
         if (message->msg != CURLMSG_DONE) continue;
-        CURL *easy = message->easy_handle;
-        CURLcode code = message->data.result;
         struct transfer *transfer = NULL;
-        long status = 0;
-        (void)curl_easy_getinfo(easy, CURLINFO_PRIVATE, &transfer);
-        (void)curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
-        (void)curl_multi_remove_handle(transfers->multi, easy);
-        transfer->done(transfer->data, easy, code, status);
-        free(transfer);
+        (void)curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &transfer);
+        finish(transfers, transfer, message->data.result);
     }
 }
 
@@ -148,12 +157,24 @@ void kz_transfers_begin(struct kz_transfers *transfers, CURL *easy, kz_transfer_
 {
     struct transfer *transfer = kz_allocator_system.allocate(NULL, sizeof *transfer);
 
-    *transfer = (struct transfer){done, data};
+    *transfer = (struct transfer){.easy = easy, .done = done, .data = data};
+    LIST_INSERT_HEAD(&transfers->running, transfer, link);
     (void)curl_easy_setopt(easy, CURLOPT_PRIVATE, transfer);
     (void)curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+    /* Without this, a transfer that ends during a name lookup blocks the event loop. */
+    (void)curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L);
     (void)curl_easy_setopt(easy, CURLOPT_TIMEOUT, (long)TIMEOUT_S);
     (void)curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT, (long)CONNECT_TIMEOUT_S);
     CURLMcode code = curl_multi_add_handle(transfers->multi, easy);
     /* The call fails only if memory runs out or the handle is already in use. */
     KZ_ASSERT(code == CURLM_OK);
+}
+
+void kz_transfers_abort(struct kz_transfers *transfers)
+{
+    for (struct transfer *next = LIST_FIRST(&transfers->running); next != NULL;) {
+        struct transfer *transfer = next;
+        next = LIST_NEXT(transfer, link);
+        finish(transfers, transfer, CURLE_ABORTED_BY_CALLBACK);
+    }
 }

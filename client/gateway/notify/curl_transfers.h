@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Runs libcurl transfers to mail servers and push services on a libuv event loop. Connections stay
+/* Runs libcurl transfers to push services on a libuv event loop. Connections stay
  * open and are reused for later transfers to the same server. */
 #ifndef KZ_NOTIFY_CURL_TRANSFERS_H
 #define KZ_NOTIFY_CURL_TRANSFERS_H
@@ -22,5 +22,8 @@ typedef void (*kz_transfer_callback)(void *data, CURL *easy, CURLcode code, long
  * transfer times out after a minute. */
 void kz_transfers_begin(struct kz_transfers *transfers, CURL *easy, kz_transfer_callback done,
                         void *data);
+
+/* Ends all transfers with CURLE_ABORTED_BY_CALLBACK. Their callbacks must not start new ones. */
+void kz_transfers_abort(struct kz_transfers *transfers);
 
 #endif

@@ -4,9 +4,10 @@
 #ifndef KZ_NOTIFY_MAIL_H
 #define KZ_NOTIFY_MAIL_H
 
-#include "client/gateway/notify/curl_transfers.h"
 #include "client/gateway/notify/sender.h"
 #include "statemachine/base/status.h"
+
+#include <uv.h>
 
 struct kz_mail;
 
@@ -15,19 +16,26 @@ struct kz_mail_options {
     const char *from;   /* The sender's e-mail address. */
     /* The path of a file whose first line is NAME:PASSWORD, or NULL if no login is needed. */
     const char *login;
+    /* The full host name or the IP address to send in EHLO. If it is NULL, the host of `portal` is
+     * sent, or the domain of `from` if that host is not a full name. */
+    const char *helo;
+    const char *portal; /* The portal's URL. */
 };
 
-/* Creates the channel. OPTIONS need to be valid only during the call.
- * Errors: KZ_USAGE (an option is invalid; ERROR says which), KZ_IO (cannot read the login file). */
-enum kz_status kz_mail_create(const struct kz_mail_options *options, struct kz_transfers *transfers,
-                              struct kz_mail **out_mail, struct kz_error *error);
-void kz_mail_destroy(struct kz_mail *mail); /* Frees MAIL, which may be NULL. */
+/* Validates OPTIONS.
+ * Errors: KZ_USAGE (an option is invalid; ERROR says which), and those of kz_mail_login_read(). */
+enum kz_status kz_mail_check(const struct kz_mail_options *options, struct kz_error *error);
+
+/* Opens the channel. OPTIONS need to be valid only during the call.
+ * Errors: those of kz_mail_check(). */
+enum kz_status kz_mail_open(uv_loop_t *loop, const struct kz_mail_options *options,
+                            struct kz_mail **out_mail, struct kz_error *error);
+/* Closes MAIL, which may be NULL and must have no message in flight. The loop must run again. */
+void kz_mail_close(struct kz_mail *mail);
+
+/* Makes the messages in flight end within about a second. MAIL may be NULL. */
+void kz_mail_abort(struct kz_mail *mail);
 
 struct kz_sender kz_mail_sender(struct kz_mail *mail);
-
-/* Formats MESSAGE as an e-mail (RFC 5322) dated NOW_S, in seconds since 1970. ID must be unique for
- * each message. Performs no I/O. Returns a text of OUT_SIZE bytes, which the caller must free. */
-char *kz_mail_write(const struct kz_notification_text *message, const char *from, int64_t now_s,
-                    const char *id, size_t *out_size);
 
 #endif

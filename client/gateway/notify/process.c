@@ -20,6 +20,8 @@
 
 #define DAY_MS  INT64_C(86400000)
 #define POLL_MS 20
+/* How long a shutdown waits for messages in flight. The next process sends the others again. */
+#define STOP_WAIT_MS 3000
 
 struct process {
     const struct kz_gateway_options *options;
@@ -41,6 +43,7 @@ struct process {
     struct kz_ipc_server *server;
     /* True once the mirror has caught up after startup, so that notifications may be sent. */
     bool has_begun;
+    uint64_t stop_deadline_ms;
 };
 
 /* ---- Following the ledger ---- */
@@ -96,9 +99,16 @@ static void on_event(void *context, enum kz_logger_level level, const char *text
 
 /* ---- Shutdown ---- */
 
+static void abort_messages(const struct process *process)
+{
+    kz_mail_abort(process->mail);
+    kz_push_abort(process->push);
+}
+
 static void close_all(struct process *process)
 {
     kz_dispatcher_close(process->dispatcher);
+    kz_mail_close(process->mail);
     kz_transfers_close(process->transfers);
     kz_cluster_clock_close(process->clock);
     kz_mirror_close(process->mirror, NULL, NULL);
@@ -115,6 +125,7 @@ static void on_timer(uv_timer_t *timer)
     struct process *process = timer->data;
 
     if (process->server == NULL) {
+        if (uv_now(&process->loop) >= process->stop_deadline_ms) abort_messages(process);
         if (!kz_dispatcher_stop(process->dispatcher)) return;
         (void)uv_timer_stop(timer);
         close_all(process);
@@ -134,6 +145,7 @@ static void on_signal(uv_signal_t *signal, int number)
     kz_logger_write(KZ_LEVEL_INFO, "stopping signal=%d", number);
     kz_ipc_server_close(process->server);
     process->server = NULL;
+    process->stop_deadline_ms = uv_now(&process->loop) + STOP_WAIT_MS;
     (void)uv_timer_start(&process->timer, on_timer, 0, POLL_MS);
 }
 
@@ -164,7 +176,8 @@ static enum kz_status open_channels(struct process *process, struct kz_sender *s
 {
     const struct kz_gateway_options *options = process->options;
     const struct kz_mail_options mail = {options->mail_server, options->mail_from,
-                                         kz_option_or_null(options->mail_login)};
+                                         kz_option_or_null(options->mail_login),
+                                         kz_option_or_null(options->mail_helo), options->portal};
     char key[KZ_PATH_SIZE];
     const struct kz_push_options push = {
         options->push_services, kz_option_or_null(options->push_test), key, options->portal};
@@ -176,7 +189,7 @@ static enum kz_status open_channels(struct process *process, struct kz_sender *s
         senders[KZ_CHANNEL_PROGRAM] = kz_program_sender(process->program);
     }
     if (status == KZ_OK && mail.server[0] != '\0') {
-        status = kz_mail_create(&mail, process->transfers, &process->mail, error);
+        status = kz_mail_open(&process->loop, &mail, &process->mail, error);
         if (status == KZ_OK) senders[KZ_CHANNEL_MAIL] = kz_mail_sender(process->mail);
     }
     if (status == KZ_OK && (push.services[0] != '\0' || push.test != NULL)) {
@@ -251,7 +264,6 @@ int kz_notifier_run(const struct kz_gateway_options *options)
     (void)uv_run(&process.loop, UV_RUN_DEFAULT);
 
     kz_program_destroy(process.program);
-    kz_mail_destroy(process.mail);
     kz_push_destroy(process.push);
     kz_rate_limit_destroy(process.requests.limits);
     kz_subscription_store_close(process.store);

@@ -1,154 +1,69 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The Web Push channel. It validates endpoints, encrypts messages (RFC 8291), signs requests with
- * VAPID (RFC 8292) and posts them with libcurl. */
+/* The Web Push channel. It encrypts messages (RFC 8291), signs requests with VAPID (RFC 8292) and
+ * posts them with libcurl. Each service on the operator's list has its own queue and its own limit
+ * of requests, so a slow service delays no other. */
 #include "client/gateway/notify/web_push.h"
 
 #include "client/common/crypto/web_push.h"
 #include "client/common/process/logger.h"
+#include "client/gateway/notify/push_services.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/base64.h"
 
-#include <inttypes.h>
-#include <netinet/in.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 
-#define IN_FLIGHT_MAX 100
-#define SERVICES_MAX  16
-#define HOST_SIZE     256
+#define REQUESTS_MAX 50 /* The maximum number of requests in flight to one service. */
+/* A message that has waited this long in a queue is returned to the dispatcher, which checks
+ * whether it is still true. */
+#define WAIT_MAX_MS 60000
+/* The pause after a 429 without Retry-After, and the longest pause that a service can ask for. */
+#define PAUSE_DEFAULT_S 10
+#define PAUSE_MAX_S     86400
 /* How long a push service keeps an undelivered message. An older message is no longer useful. */
 #define TTL_S 86400
 /* The lifetime of a VAPID token, which must not exceed a day (RFC 8292, section 2). */
 #define TOKEN_S     43200
 #define HEADER_SIZE 2048
 
+struct push_delivery {
+    struct push_delivery *next;
+    struct kz_push *push;
+    char *endpoint;
+    struct kz_push_target target;
+    uint64_t queued_ms;
+    struct curl_slist *headers;
+    kz_delivery_callback sent;
+    void *data;
+    size_t body_size;
+    uint8_t body[];
+};
+
+/* The messages for one service. */
+struct push_queue {
+    struct push_delivery *first;
+    struct push_delivery *last;
+    unsigned request_count;
+    uint64_t paused_until_ms;
+};
+
 struct kz_push {
     struct kz_transfers *transfers;
     struct kz_push_key *key;
-    char services[SERVICES_MAX][HOST_SIZE];
-    unsigned service_count;
-    char test[HOST_SIZE]; /* The HOST:PORT of the test service, or empty if there is none. */
-    char certificate[1024];
+    struct kz_push_services services;
+    struct push_queue queues[KZ_PUSH_SERVICES_MAX];
+    json_t *authorizations; /* An object with the Authorization header for each origin. */
+    time_t authorizations_since;
     char portal[1024];
+    bool is_aborted;
 };
 
-/* The parsed endpoint to which a message is sent. */
-struct push_target {
-    CURLU *url;
-    char origin[HOST_SIZE + 16]; /* The endpoint's origin: https://HOST[:PORT]. */
-    bool is_test;
-};
-
-struct push_delivery {
-    struct kz_push *push;
-    struct push_target target;
-    struct curl_slist *headers;
-    uint8_t body[KZ_PUSH_TEXT_MAX + KZ_PUSH_EXTRA];
-    kz_delivery_callback sent;
-    void *data;
-};
-
-/* ---- Allowed endpoints ---- */
-
-static bool is_listed(const struct kz_push *push, const char *host)
+static uint64_t now_ms(void)
 {
-    for (unsigned i = 0; i < push->service_count; i++)
-        if (strcasecmp(push->services[i], host) == 0) return true;
-    return false;
-}
-
-/* Writes the component PART of URL to OUT, or an empty string if URL has none. Returns OUT. */
-static const char *part_of(CURLU *url, CURLUPart part, char out[static HOST_SIZE])
-{
-    char *text = NULL;
-    bool is_present = curl_url_get(url, part, &text, 0) == CURLUE_OK && strlen(text) < HOST_SIZE;
-
-    (void)snprintf(out, HOST_SIZE, "%s", is_present ? text : "");
-    curl_free(text);
-    return out;
-}
-
-/* Parses ENDPOINT with libcurl's own parser, so that this check and the transfer see the same host.
- * Returns true if the endpoint is allowed, in which case the caller must free the URL in
- * OUT_TARGET. */
-static bool read_target(const struct kz_push *push, const char *endpoint,
-                        struct push_target *out_target)
-{
-    char scheme[HOST_SIZE];
-    char host[HOST_SIZE];
-    char port[HOST_SIZE];
-    char user[HOST_SIZE];
-    char address[HOST_SIZE * 2];
-    struct push_target target = {.url = curl_url()};
-
-    KZ_ASSERT(target.url != NULL);
-    bool is_allowed = curl_url_set(target.url, CURLUPART_URL, endpoint, 0) == CURLUE_OK &&
-                      strcmp(part_of(target.url, CURLUPART_SCHEME, scheme), "https") == 0 &&
-                      part_of(target.url, CURLUPART_USER, user)[0] == '\0' &&
-                      part_of(target.url, CURLUPART_HOST, host)[0] != '\0';
-    if (is_allowed) {
-        (void)part_of(target.url, CURLUPART_PORT, port);
-        (void)snprintf(address, sizeof address, "%s:%s", host, port);
-        target.is_test = push->test[0] != '\0' && strcasecmp(push->test, address) == 0;
-        bool is_default_port = port[0] == '\0' || strcmp(port, "443") == 0;
-        is_allowed = target.is_test || (is_default_port && is_listed(push, host));
-        (void)snprintf(target.origin, sizeof target.origin, "https://%.*s", HOST_SIZE,
-                       is_default_port ? host : address);
-    }
-    if (is_allowed) {
-        *out_target = target;
-    } else {
-        curl_url_cleanup(target.url);
-    }
-    return is_allowed;
-}
-
-bool kz_push_allows(const struct kz_push *push, const char *endpoint)
-{
-    struct push_target target;
-    size_t size = strlen(endpoint);
-
-    if (size > KZ_SUBSCRIPTION_TEXT_MAX) return false;
-    for (size_t i = 0; i < size; i++)
-        if (endpoint[i] <= ' ' || endpoint[i] > '~') return false;
-    if (!read_target(push, endpoint, &target)) return false;
-    curl_url_cleanup(target.url);
-    return true;
-}
-
-/* Returns true if ADDRESS is a public Internet address, and not one of this machine or of a private
- * network. */
-static bool is_public(const struct sockaddr *address)
-{
-    static const struct {
-        uint32_t first;
-        unsigned bits;
-    } local[] = {{0x00000000, 8},  {0x0a000000, 8},  {0x64400000, 10}, {0x7f000000, 8},
-                 {0xa9fe0000, 16}, {0xac100000, 12}, {0xc0000000, 24}, {0xc0a80000, 16},
-                 {0xc6120000, 15}, {0xe0000000, 3}};
-
-    /* Public IPv6 addresses are in 2000::/3. The 6to4 range 2002::/16 is excluded because it can
-     * lead to any IPv4 address. */
-    if (address->sa_family == AF_INET6) {
-        const uint8_t *bytes = ((const struct sockaddr_in6 *)address)->sin6_addr.s6_addr;
-        return bytes[0] >> 5 == 1 && !(bytes[0] == 0x20 && bytes[1] == 0x02);
-    }
-    if (address->sa_family != AF_INET) return false;
-    uint32_t number = ntohl(((const struct sockaddr_in *)address)->sin_addr.s_addr);
-    for (size_t i = 0; i < sizeof local / sizeof local[0]; i++)
-        if ((number ^ local[i].first) >> (32 - local[i].bits) == 0) return false;
-    return true;
-}
-
-static curl_socket_t open_socket(void *data, curlsocktype purpose, struct curl_sockaddr *address)
-{
-    const struct push_target *target = data;
-    (void)purpose;
-
-    if (!target->is_test && !is_public(&address->addr)) return CURL_SOCKET_BAD;
-    return socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
+    return uv_hrtime() / 1000000;
 }
 
 /* ---- Signing and encrypting the message ---- */
@@ -190,6 +105,25 @@ static void write_authorization(const struct kz_push *push, const char *origin,
     (void)write_base64url(kz_push_key_public(push->key), KZ_POINT_SIZE, next);
 }
 
+/* Returns the Authorization header for ORIGIN. It is reused for half of its token's lifetime,
+ * because push services ask not to get a new token with each message. */
+static const char *authorization_for(struct kz_push *push, const char *origin)
+{
+    char header[HEADER_SIZE];
+    time_t now = time(NULL);
+
+    if (now < push->authorizations_since || now - push->authorizations_since >= TOKEN_S / 2) {
+        (void)json_object_clear(push->authorizations);
+        push->authorizations_since = now;
+    }
+    if (json_object_get(push->authorizations, origin) == NULL) {
+        write_authorization(push, origin, header);
+        int failed = json_object_set_new(push->authorizations, origin, json_string(header));
+        KZ_ASSERT(failed == 0); /* It fails only if memory runs out. */
+    }
+    return json_string_value(json_object_get(push->authorizations, origin));
+}
+
 /* Encrypts the payload that the portal's service worker displays. Returns the size of BODY, or 0 if
  * the browser's key is invalid. */
 static size_t write_body(const struct kz_notification_text *message, uint8_t *body)
@@ -207,6 +141,15 @@ static size_t write_body(const struct kz_notification_text *message, uint8_t *bo
 
 /* ---- Sending the message ---- */
 
+static curl_socket_t open_socket(void *data, curlsocktype purpose, struct curl_sockaddr *address)
+{
+    const struct kz_push_target *target = data;
+    (void)purpose;
+
+    if (!target->is_test && !kz_push_services_is_public(&address->addr)) return CURL_SOCKET_BAD;
+    return socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
+}
+
 static size_t discard(char *bytes, size_t item_size, size_t size, void *data)
 {
     (void)bytes;
@@ -214,37 +157,73 @@ static size_t discard(char *bytes, size_t item_size, size_t size, void *data)
     return item_size * size;
 }
 
-static void finish(struct push_delivery *delivery, enum kz_delivery_result result)
+/* Returns the number of seconds for which the service of QUEUE must still be left alone. */
+static uint32_t pause_left_s(const struct push_queue *queue)
 {
-    delivery->sent(delivery->data, &(struct kz_delivery){.result = result});
+    uint64_t now = now_ms();
+
+    return now < queue->paused_until_ms ? (uint32_t)((queue->paused_until_ms - now + 999) / 1000)
+                                        : 0;
+}
+
+/* Reports RESULT and frees DELIVERY. The reason names only the origin, because the rest of the
+ * endpoint identifies a browser. */
+static void finish(struct push_delivery *delivery, enum kz_delivery_result result,
+                   const char *cause)
+{
+    char reason[2 * KZ_PUSH_HOST_SIZE];
+    struct kz_delivery report = {.result = result};
+
+    (void)snprintf(reason, sizeof reason, "%s: %s", delivery->target.origin, cause);
+    if (result != KZ_DELIVERY_ACCEPTED) report.reason = reason;
+    if (result == KZ_DELIVERY_RETRY)
+        report.retry_after_s = pause_left_s(&delivery->push->queues[delivery->target.service]);
+    delivery->sent(delivery->data, &report);
     curl_slist_free_all(delivery->headers);
-    curl_url_cleanup(delivery->target.url);
+    free(delivery->endpoint);
     free(delivery);
 }
+
+/* Pauses QUEUE for as long as the response of EASY, which had STATUS 429 or 503, asks. */
+static void pause_queue(struct push_queue *queue, CURL *easy, long status)
+{
+    curl_off_t pause_s = 0;
+
+    (void)curl_easy_getinfo(easy, CURLINFO_RETRY_AFTER, &pause_s); /* It also parses dates. */
+    if (pause_s <= 0) pause_s = status == 429 ? PAUSE_DEFAULT_S : 0;
+    uint64_t until_ms = now_ms() + 1000 * (uint64_t)(pause_s < PAUSE_MAX_S ? pause_s : PAUSE_MAX_S);
+    if (until_ms > queue->paused_until_ms) queue->paused_until_ms = until_ms;
+}
+
+static void advance(const struct kz_push *push, struct push_queue *queue);
 
 static void on_done(void *data, CURL *easy, CURLcode code, long status)
 {
     struct push_delivery *delivery = data;
+    struct kz_push *push = delivery->push;
+    struct push_queue *queue = &push->queues[delivery->target.service];
     enum kz_delivery_result result = KZ_DELIVERY_RETRY;
+    char cause[32];
 
+    KZ_ASSERT(queue->request_count > 0);
+    queue->request_count--;
+    if (status >= 200 && status < 300) result = KZ_DELIVERY_ACCEPTED;
+    if (status == 404 || status == 410) result = KZ_DELIVERY_REJECTED;
+    if (status == 429 || status == 503) pause_queue(queue, easy, status);
     curl_easy_cleanup(easy);
-    if (code == CURLE_OK && status >= 200 && status < 300) {
-        result = KZ_DELIVERY_ACCEPTED;
-    } else if (code == CURLE_OK && (status == 404 || status == 410)) {
-        result = KZ_DELIVERY_REJECTED;
-    } else {
+    if (result == KZ_DELIVERY_RETRY)
         kz_logger_write(KZ_LEVEL_WARNING, "push_failed service=%s status=%ld reason=%s",
                         delivery->target.origin, status, curl_easy_strerror(code));
-    }
-    finish(delivery, result);
+    (void)snprintf(cause, sizeof cause, "HTTP status %ld", status);
+    finish(delivery, result, status >= 200 ? cause : curl_easy_strerror(code));
+    advance(push, queue);
 }
 
 static void set_headers(struct push_delivery *delivery, CURL *easy)
 {
-    char authorization[HEADER_SIZE];
+    const char *authorization = authorization_for(delivery->push, delivery->target.origin);
     char ttl[32];
 
-    write_authorization(delivery->push, delivery->target.origin, authorization);
     (void)snprintf(ttl, sizeof ttl, "TTL: %d", TTL_S);
     const char *const lines[] = {authorization, ttl, "Urgency: high", "Content-Encoding: aes128gcm",
                                  "Content-Type: application/octet-stream"};
@@ -253,21 +232,13 @@ static void set_headers(struct push_delivery *delivery, CURL *easy)
     (void)curl_easy_setopt(easy, CURLOPT_HTTPHEADER, delivery->headers);
 }
 
-static void send_message(void *context, const struct kz_notification_text *message,
-                         kz_delivery_callback sent, void *data)
+static void post(struct push_delivery *delivery)
 {
-    struct kz_push *push = context;
-    struct push_delivery *delivery = kz_allocator_system.allocate(NULL, sizeof *delivery);
-
-    *delivery = (struct push_delivery){.push = push, .sent = sent, .data = data};
-    size_t size = write_body(message, delivery->body);
-    if (size == 0 || !read_target(push, message->to->address, &delivery->target)) {
-        finish(delivery, size == 0 ? KZ_DELIVERY_REJECTED : KZ_DELIVERY_RETRY);
-        return;
-    }
+    const struct kz_push *push = delivery->push;
     CURL *easy = curl_easy_init();
+
     KZ_ASSERT(easy != NULL);
-    (void)curl_easy_setopt(easy, CURLOPT_CURLU, delivery->target.url);
+    (void)curl_easy_setopt(easy, CURLOPT_URL, delivery->endpoint);
     (void)curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "https");
     (void)curl_easy_setopt(easy, CURLOPT_PROXY, "");
     (void)curl_easy_setopt(easy, CURLOPT_FOLLOWLOCATION, 0L);
@@ -277,59 +248,95 @@ static void send_message(void *context, const struct kz_notification_text *messa
     (void)curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, open_socket);
     (void)curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, &delivery->target);
     (void)curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, discard);
-    (void)curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE, (long)size);
-    (void)curl_easy_setopt(easy, CURLOPT_POSTFIELDS, delivery->body);
-    if (delivery->target.is_test) (void)curl_easy_setopt(easy, CURLOPT_CAINFO, push->certificate);
+    (void)curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE, (long)delivery->body_size);
+    (void)curl_easy_setopt(easy, CURLOPT_POSTFIELDS, &delivery->body[0]);
+    if (delivery->target.is_test)
+        (void)curl_easy_setopt(easy, CURLOPT_CAINFO, push->services.test_certificate);
     set_headers(delivery, easy);
     kz_transfers_begin(push->transfers, easy, on_done, delivery);
 }
 
-/* ---- Creating the channel ---- */
-
-/* Parses the comma-separated host names in TEXT. Returns false if a name is empty, too long or
- * malformed, or if there are too many. */
-static bool read_services(struct kz_push *push, const char *text)
+/* Returns the reason not to post the first message of QUEUE, or NULL. */
+static const char *find_obstacle(const struct kz_push *push, const struct push_queue *queue)
 {
-    while (*text != '\0') {
-        size_t size = strcspn(text, ", ");
-        if (size == 0 || size >= HOST_SIZE || push->service_count == SERVICES_MAX) return false;
-        for (size_t i = 0; i < size; i++)
-            if (text[i] <= ' ' || strchr("/:@*", text[i]) != NULL) return false;
-        memcpy(push->services[push->service_count++], text, size);
-        text += size;
-        text += strspn(text, ", ");
+    if (push->is_aborted) return "the notifier is stopping";
+    if (pause_left_s(queue) > 0) return "the service has asked for a pause";
+    if (now_ms() - queue->first->queued_ms > WAIT_MAX_MS) return "the service is too slow";
+    return NULL;
+}
+
+/* Posts or returns the messages of QUEUE, until the next one must wait for a request to end. */
+static void advance(const struct kz_push *push, struct push_queue *queue)
+{
+    while (queue->first != NULL) {
+        struct push_delivery *delivery = queue->first;
+        const char *obstacle = find_obstacle(push, queue);
+        if (obstacle == NULL && queue->request_count == REQUESTS_MAX) return;
+        queue->first = delivery->next;
+        if (obstacle != NULL) {
+            finish(delivery, KZ_DELIVERY_RETRY, obstacle);
+        } else {
+            queue->request_count++;
+            post(delivery);
+        }
     }
-    return true;
 }
 
-static bool read_test(struct kz_push *push, const char *text)
+static void send_message(void *context, const struct kz_notification_text *message,
+                         kz_delivery_callback sent, void *data)
 {
-    size_t size = strcspn(text, ",");
+    struct kz_push *push = context;
+    struct kz_push_target target;
+    uint8_t body[KZ_PUSH_TEXT_MAX + KZ_PUSH_EXTRA];
 
-    if (text[size] != ',' || size >= sizeof push->test) return false;
-    (void)snprintf(push->test, sizeof push->test, "%.*s", (int)size, text);
-    (void)snprintf(push->certificate, sizeof push->certificate, "%s", text + size + 1);
-    return true;
+    if (!kz_push_services_find(&push->services, message->to->address, &target)) {
+        sent(data, &(struct kz_delivery){.result = KZ_DELIVERY_RETRY,
+                                         .reason = "the service is no longer in push-services"});
+        return;
+    }
+    size_t size = write_body(message, body);
+    if (size == 0) {
+        sent(data, &(struct kz_delivery){.result = KZ_DELIVERY_REJECTED,
+                                         .reason = "the browser's key is invalid"});
+        return;
+    }
+    struct push_queue *queue = &push->queues[target.service];
+    struct push_delivery *delivery = kz_allocator_system.allocate(NULL, sizeof *delivery + size);
+    *delivery = (struct push_delivery){.push = push,
+                                       .endpoint = strdup(message->to->address),
+                                       .target = target,
+                                       .queued_ms = now_ms(),
+                                       .sent = sent,
+                                       .data = data,
+                                       .body_size = size};
+    KZ_ASSERT(delivery->endpoint != NULL);
+    memcpy(delivery->body, body, size);
+    *(queue->first == NULL ? &queue->first : &queue->last->next) = delivery;
+    queue->last = delivery;
+    advance(push, queue);
 }
+
+void kz_push_abort(struct kz_push *push)
+{
+    if (push == NULL) return;
+    push->is_aborted = true; /* The end of each request then empties its queue. */
+    kz_transfers_abort(push->transfers);
+}
+
+/* ---- Creating the channel ---- */
 
 enum kz_status kz_push_create(const struct kz_push_options *options, struct kz_transfers *transfers,
                               struct kz_push **out_push, struct kz_error *error)
 {
     struct kz_push *push = kz_allocator_system.allocate(NULL, sizeof *push);
-    enum kz_status status = KZ_OK;
+    enum kz_status status =
+        kz_push_services_parse(options->services, options->test, &push->services, error);
 
     push->transfers = transfers;
+    push->authorizations = json_object();
     (void)snprintf(push->portal, sizeof push->portal, "%s", options->portal);
-    if (!read_services(push, options->services)) {
-        status = kz_error_set(
-            error, KZ_USAGE,
-            "push-services: \"%.60s\" is not allowed; allowed: host names separated by commas",
-            options->services);
-    } else if (options->test != NULL && !read_test(push, options->test)) {
-        status = kz_error_set(error, KZ_USAGE, "push-test: the value must be HOST:PORT,FILE");
-    } else if (options->key != NULL) {
+    if (status == KZ_OK && options->key != NULL)
         status = kz_push_key_open(options->key, &push->key, error);
-    }
     if (status == KZ_OK) {
         *out_push = push;
     } else {
@@ -342,16 +349,25 @@ void kz_push_destroy(struct kz_push *push)
 {
     if (push == NULL) return;
     kz_push_key_destroy(push->key);
+    json_decref(push->authorizations);
     free(push);
 }
 
 struct kz_sender kz_push_sender(struct kz_push *push)
 {
-    return (struct kz_sender){
-        .send = send_message, .context = push, .in_flight_max = IN_FLIGHT_MAX};
+    /* A limit for the whole channel would let one slow service fill it. The queues are bounded all
+     * the same, because each subscription has at most one message in flight. */
+    return (struct kz_sender){.send = send_message, .context = push, .in_flight_max = UINT_MAX};
 }
 
 const uint8_t *kz_push_public(const struct kz_push *push)
 {
     return kz_push_key_public(push->key);
+}
+
+bool kz_push_allows(const struct kz_push *push, const char *endpoint)
+{
+    struct kz_push_target target;
+
+    return kz_push_services_find(&push->services, endpoint, &target);
 }

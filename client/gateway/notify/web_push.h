@@ -16,9 +16,12 @@
 struct kz_push;
 
 struct kz_push_options {
-    const char *services; /* The comma-separated host names of the allowed push services. */
+    /* The allowed push services, separated by commas. Each is a host name, or *.DOMAIN for all
+     * hosts below a domain. */
+    const char *services;
     /* A local push service to allow for testing, or NULL for none. The format is HOST:PORT,FILE,
-     * where FILE holds the TLS certificate to trust for that service. */
+     * where FILE holds the TLS certificate to trust for that service. Several services are
+     * joined with "+". */
     const char *test;
     /* The path of the PEM file with the private key that signs push requests (VAPID). The file is
      * created if it is missing. With NULL, the other options are only validated. */
@@ -32,6 +35,9 @@ struct kz_push_options {
 enum kz_status kz_push_create(const struct kz_push_options *options, struct kz_transfers *transfers,
                               struct kz_push **out_push, struct kz_error *error);
 void kz_push_destroy(struct kz_push *push); /* Frees PUSH, which may be NULL. */
+
+/* Ends the messages in flight with KZ_DELIVERY_RETRY, and refuses later ones. PUSH may be NULL. */
+void kz_push_abort(struct kz_push *push);
 
 struct kz_sender kz_push_sender(struct kz_push *push);
 

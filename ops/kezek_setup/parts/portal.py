@@ -13,7 +13,8 @@ GATEWAY, PSEUDONYMS, NOTIFIER = "kezek-gateway", "kezek-pseudonyms", "kezek-mess
 PORT = 8080
 LISTEN = f"127.0.0.1:{PORT}"
 NOTIFIER_SOCKET = "/run/kezek-messages/socket"
-PUSH_SERVICES = "fcm.googleapis.com,updates.push.services.mozilla.com,web.push.apple.com"
+PUSH_SERVICES = ("fcm.googleapis.com,jmt17.google.com,updates.push.services.mozilla.com,*.push.apple.com,"
+                 "*.notify.windows.com")
 STALL_TIMEOUT_S = 45
 
 

@@ -129,7 +129,7 @@ class Messages(unittest.TestCase):
         self.assertEqual(self.town.post(path, wanted, code)[0], 200)
         self.town.wait_for(lambda: mail.messages)
         self.assertEqual(mail.envelopes, [("FROM:<kezek@example.kz>", "ana@example.kz")])
-        token = re.search(rf"https://kezek\.example\.kz/kk/n/{number}#confirm=([0-9a-f]{{32}})\n", mail.messages[0].get_content())
+        token = re.search(rf"https://kezek\.example\.kz/kk/n/{number}#confirm=([0-9a-f]{{32}})\r\n", mail.messages[0].get_content())
         self.assertEqual(self.town.post(path + "/confirm", {"token": token[1]})[0], 200)
 
         browser = run_browser()

@@ -2,86 +2,41 @@
 """A mail server and a push service on loopback, which keep what they get."""
 from __future__ import annotations
 
-import email
-import email.message
-import email.policy
 import http.server
 import pathlib
-import socketserver
 import ssl
 import subprocess
 import threading
 
-
-class MailServer(socketserver.ThreadingTCPServer):
-    """Takes every message, but says of the addresses in `unknown` that there are none."""
-
-    daemon_threads = True
-
-    def __init__(self) -> None:
-        self.messages: list[email.message.EmailMessage] = []
-        self.envelopes: list[tuple[str, str]] = []
-        self.unknown: set[str] = set()
-        super().__init__(("127.0.0.1", 0), MailSession)
-        threading.Thread(target=self.serve_forever, daemon=True).start()
-
-    @property
-    def url(self) -> str:
-        return f"smtp://127.0.0.1:{self.server_address[1]}"
-
-
-class MailSession(socketserver.StreamRequestHandler):
-    server: MailServer
-
-    def say(self, line: str) -> None:
-        self.wfile.write(f"{line}\r\n".encode())
-
-    def handle(self) -> None:
-        self.say("220 mail.example.kz")
-        sender = receiver = ""
-        for line in self.rfile:
-            word, _, rest = line.decode().strip().partition(" ")
-            if word.upper() == "MAIL":
-                sender = rest
-            if word.upper() == "RCPT":
-                receiver = rest.removeprefix("TO:").strip("<>")
-            if word.upper() == "DATA":
-                self.take(sender, receiver)
-            elif word.upper() == "QUIT":
-                return self.say("221 bye")
-            elif word.upper() == "RCPT" and receiver in self.server.unknown:
-                self.say("550 5.1.1 nobody has this address")
-            else:
-                self.say("250 mail.example.kz")
-
-    def take(self, sender: str, receiver: str) -> None:
-        self.say("354 go on")
-        lines = []
-        while (line := self.rfile.readline()) != b".\r\n":
-            lines.append(line.removeprefix(b"."))
-        self.server.envelopes.append((sender, receiver))
-        self.server.messages.append(email.message_from_bytes(b"".join(lines), policy=email.policy.default))
-        self.say("250 thank you")
+from mail_server import MailServer  # noqa: F401
 
 
 class PushService(http.server.ThreadingHTTPServer):
     """Takes every message, and answers with `status`."""
 
     daemon_threads = True
+    request_queue_size = 128
 
     def __init__(self, directory: pathlib.Path) -> None:
         self.requests: list[tuple[str, dict[str, str], bytes]] = []
         self.status = 201
+        self.retry_after: str | None = None
+        self.may_answer = threading.Event()
+        self.may_answer.set()
         super().__init__(("127.0.0.1", 0), PushRequest)
         self.certificate = directory / "push.pem"
         key = directory / "push.key"
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj",
-                        "/CN=localhost", "-addext", "subjectAltName=DNS:localhost", "-keyout", key, "-out", self.certificate],
-                       check=True, capture_output=True)
+        if not key.exists():
+            subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
+                            "-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost", "-keyout", key,
+                            "-out", self.certificate], check=True, capture_output=True)
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(self.certificate, key)
         self.socket = context.wrap_socket(self.socket, server_side=True)
         threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def handle_error(self, *_: object) -> None:
+        """A client may close its connection before the answer."""
 
     @property
     def host(self) -> str:
@@ -95,7 +50,10 @@ class PushRequest(http.server.BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers["Content-Length"]))
         self.server.requests.append((self.path, dict(self.headers), body))
+        self.server.may_answer.wait()
         self.send_response(self.server.status)
+        if self.server.retry_after:
+            self.send_header("Retry-After", self.server.retry_after)
         self.send_header("Location", "https://localhost:1/elsewhere")
         self.send_header("Content-Length", "0")
         self.end_headers()
