@@ -15,12 +15,13 @@ kz_library(kz_gateway
     api/family_code_index.c api/jws.c api/load_shedding.c api/past_position_cache.c api/place_availability_times.c
     api/rate_limit.c api/read_your_writes.c api/recent_entries.c api/reply.c api/response_cache.c api/router.c
     api/notifier_probe.c api/pseudonym_readiness.c api/signed_commands.c api/submit.c
+    api/population_register.c api/handlers/new_application.c
     api/handlers/demo.c api/handlers/events.c api/handlers/family_commands.c api/handlers/health_and_metrics.c
     api/handlers/pages.c api/handlers/place_claims.c api/handlers/preview.c api/handlers/proofs.c
     api/handlers/pseudonyms.c api/handlers/queries.c api/handlers/staff.c api/handlers/subscriptions.c
     api/handlers/whatif.c
     http/connections_per_address.c http/cors.c http/ip_address.c http/request.c http/response.c http/server.c
-    ipc/client.c ipc/server.c
+    ipc/client.c ipc/program_runner.c ipc/server.c
     notify/curl_transfers.c
     notify/database.c
     notify/database_file.c

@@ -188,6 +188,8 @@ static bool check_serve(struct config_check *check)
     return switch_user(check) &&
            check_path(check, "pages", options->pages, KZ_PATH_INPUT, read_pages) &&
            check_path(check, "contacts", options->contacts, KZ_PATH_INPUT, read_contacts) &&
+           check_path(check, "population-program", options->population_program, KZ_PATH_PROGRAM,
+                      NULL) &&
            check_path(check, "demo-key", options->demo_key, KZ_PATH_KEY, read_key) &&
            check_mirror(check);
 }

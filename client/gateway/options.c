@@ -89,6 +89,20 @@ static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command
         {"--applications-an-hour", kz_option_number, &options->applications_an_hour, .min = 1,
          .max = RATE_LIMIT_MAX, .commands = SERVE, .default_value = "1000", .value_name = "N",
          .help = "Rate limit for new applications per hour from one IP address"},
+        {"--population-program", TEXT(population_program), .commands = SERVE, .value_name = "FILE",
+         .help = "Program that checks a child in the population register. It reads {iin, "
+                 "birth_year} as JSON from standard input, and exits with 0 to confirm or 65 to "
+                 "refuse"},
+        {"--population-parent", kz_option_switch, &options->population_parent, .commands = SERVE,
+         .help = "Ask families for a parent's identity number, and pass it to that program as "
+                 "parent_iin"},
+        {"--population-timeout-ms", kz_option_number, &options->population_timeout_ms, .min = 100,
+         .max = 20000, .commands = SERVE, .default_value = "3000", .value_name = "MS",
+         .help = "Time after which an application is accepted without that program's answer"},
+        {"--population-refusals-an-hour", kz_option_number, &options->population_refusals_an_hour,
+         .min = 1, .max = RATE_LIMIT_MAX, .commands = SERVE, .default_value = "60",
+         .value_name = "N",
+         .help = "Rate limit for that program's refusals per hour, for one IP address or partner"},
         {"--origins", TEXT(origins), .flags = KZ_OPTION_REPEATABLE, .commands = SERVE,
          .value_name = "SITE,…",
          .help = "Web sites whose pages may call the API (CORS), such as https://portal.example, "
@@ -172,6 +186,17 @@ static enum kz_status check_serve(const struct kz_gateway_options *options, stru
     if (options->demo && !kz_address_is_loopback(&options->listen))
         return kz_error_set(error, KZ_USAGE, "--demo needs a loopback address in --listen, not %s",
                             options->listen.text);
+
+    const char *program = options->population_program;
+    if (options->population_parent && program[0] == '\0')
+        return kz_error_set(error, KZ_USAGE, "--population-parent needs --population-program");
+    if (program[0] != '\0' && program[0] != '/')
+        return kz_error_set(error, KZ_USAGE,
+                            "--population-program must be an absolute path, not \"%.60s\"",
+                            program);
+    if (program[0] != '\0' && access(program, X_OK) != 0)
+        return kz_error_set(error, KZ_USAGE, "--population-program: cannot run %s: %s", program,
+                            strerror(errno));
 
     const char *expected = kz_cors_validate(options->origins);
     if (expected == NULL) return KZ_OK;

@@ -41,6 +41,10 @@ struct kz_gateway_options {
     uint64_t pseudonym_rate;
     uint64_t pseudonyms_a_day;
     uint64_t applications_an_hour;
+    char population_program[KZ_OPTION_SIZE];
+    bool population_parent;
+    uint64_t population_timeout_ms;
+    uint64_t population_refusals_an_hour;
     char origins[KZ_OPTION_SIZE];
     char messages[KZ_OPTION_SIZE]; /* The Unix socket of the notifier process. */
     char addresses[KZ_OPTION_SIZE];

@@ -11,6 +11,7 @@
 #include "client/gateway/api/handlers/place_claims.h"
 #include "client/gateway/api/notifier_probe.h"
 #include "client/gateway/api/past_position_cache.h"
+#include "client/gateway/api/population_register.h"
 #include "client/gateway/api/pseudonym_readiness.h"
 #include "client/gateway/api/rate_limit.h"
 #include "client/gateway/api/response_cache.h"
@@ -129,6 +130,7 @@ static void on_signal(uv_signal_t *signal, int number)
     service->gateway.is_stopping = true;
     kz_logger_write(KZ_LEVEL_INFO, "stopping signal=%d", number);
     kz_http_server_stop(service->gateway.server);
+    kz_population_stop(service->gateway.population);
     kz_whatif_launcher_stop(service->gateway.whatif);
     (void)uv_timer_start(&service->stopping, on_stopping, 0, 20);
 }
@@ -292,6 +294,7 @@ int kz_serve(const struct kz_gateway_options *options)
     gateway->loop = &service.loop;
     gateway->events = kz_events_create(gateway);
     gateway->codes = kz_code_index_create();
+    gateway->population = kz_population_create(&service.loop, gateway->limits, options);
     gateway->whatif = kz_whatif_launcher_create(&service.loop, options->data);
     watch_signals(&service);
     raise_file_limit();
@@ -308,6 +311,7 @@ int kz_serve(const struct kz_gateway_options *options)
     kz_cache_destroy(gateway->cache);
     kz_past_positions_destroy(gateway->past_positions);
     kz_wishless_counts_destroy(gateway->wishless);
+    kz_population_destroy(gateway->population);
     kz_rate_limit_destroy(gateway->limits);
     kz_claims_destroy(gateway->claims);
     kz_actor_activity_destroy(gateway->devices);

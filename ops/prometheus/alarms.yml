@@ -100,6 +100,11 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "The notifier does not respond, so families get no notifications"}
+      - alert: KezekPopulationRegisterDown
+        expr: kezek_gateway_population_register_up == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "The population register does not answer, so applications are accepted unchecked"}
       - alert: KezekGatewayErrors
         expr: sum without (status) (rate(kezek_gateway_answers_total{status="5xx"}[5m]))
           / sum without (status) (rate(kezek_gateway_answers_total[5m])) > 0.05

@@ -171,6 +171,8 @@ enum kz_status kz_service_access_check(const struct kz_service_access *service, 
     if (use == KZ_PATH_SOCKET) return check_parent(service, path, error);
     if (use == KZ_PATH_DIRECTORY && stat(path, &file) == 0 && !S_ISDIR(file.st_mode))
         return kz_error_set(error, KZ_USAGE, "%s is not a directory; correct the path", path);
+    if (use == KZ_PATH_PROGRAM && stat(path, &file) == 0 && S_ISDIR(file.st_mode))
+        return kz_error_set(error, KZ_USAGE, "%s is a directory; name the program's file", path);
     *out_is_readable = access(path, needs[use].mode) == 0;
     if (*out_is_readable) return KZ_OK;
     if (errno == ENOENT && (use == KZ_PATH_KEY || use == KZ_PATH_DIRECTORY))

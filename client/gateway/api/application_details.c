@@ -4,6 +4,7 @@
 #include "client/gateway/api/application_details.h"
 
 #include "client/gateway/api/authentication.h"
+#include "client/gateway/api/handlers/events.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/handlers/proofs.h"
 #include "client/gateway/api/past_position_cache.h"
@@ -62,6 +63,22 @@ static struct kz_past_position find_past_position(struct kz_gateway *gateway,
     return past;
 }
 
+/* Returns the value of `family.population`, from the entry that created application NUMBER. */
+static const char *read_population_check(const struct kz_gateway *gateway, uint64_t number)
+{
+    struct kz_entry_summary entry;
+    struct kz_actor_fields actor = {.role = KZ_ROLE_NONE};
+
+    if (!kz_events_find(gateway->events, number, &entry)) return "unknown";
+    if (entry.has_population_marker) return "checked";
+    (void)kz_machine_actor(kz_mirror_machine(gateway->mirror), entry.actor, &actor);
+    /* A revoked actor has no role, but a signature shows that the entry came from a staff device.
+     * An entry without an actor was imported. */
+    bool is_by_staff =
+        actor.role == KZ_ROLE_NONE ? entry.is_signed || entry.actor == 0 : actor.role != KZ_PORTAL;
+    return is_by_staff ? "staff" : "unchecked";
+}
+
 size_t kz_application_write(const struct kz_call *call, uint64_t number, bool with_family,
                             char out[static KZ_APPLICATION_TEXT_SIZE])
 {
@@ -82,6 +99,9 @@ size_t kz_application_write(const struct kz_call *call, uint64_t number, bool wi
     }
     history.past = find_past_position(call->gateway, &application, local.date);
     history.proven = kz_proofs_last_covered(call->gateway, &application, &history.proven_time);
+    if (with_family && call->gateway->population != NULL &&
+        kz_auth_has_role(call, KZ_CLERK, application.queue.territory, 0))
+        history.population = read_population_check(call->gateway, number);
     return kz_view_application(&view, &local, &application, &history, audience, out);
 }
 

@@ -25,6 +25,7 @@ struct kz_past_positions;
 struct kz_wishless_counts;
 struct kz_files;
 struct kz_notifier_probe;
+struct kz_population;
 struct kz_pseudonyms;
 struct kz_pseudonym_readiness;
 struct kz_whatif_launcher;
@@ -50,6 +51,7 @@ struct kz_gateway {
     /* The connection to the process that sends notifications, or NULL if none is configured. */
     struct kz_ipc_client *notifier;
     struct kz_notifier_probe *notifier_probe; /* It is NULL if `notifier` is. */
+    struct kz_population *population; /* The population register, or NULL if there is none. */
     struct kz_cluster_clock *clock;
     struct kz_cache *cache;
     struct kz_load load;

@@ -11,6 +11,10 @@
 enum kz_limit {
     KZ_LIMIT_APPLICATIONS_OF_CHILD,
     KZ_LIMIT_APPLICATIONS_OF_ADDRESS,
+    /* Refusals by the population register, per child, per parent, and per address or partner. */
+    KZ_LIMIT_REFUSALS_OF_CHILD,
+    KZ_LIMIT_REFUSALS_OF_PARENT,
+    KZ_LIMIT_REFUSALS_OF_SENDER,
     KZ_LIMIT_CLAIMS, /* Refused attempts to claim a kindergarten place, per application. */
     /* Failed lookups of a child's identity number. They are counted for each application and for
      * each staff key, to prevent guessing. */

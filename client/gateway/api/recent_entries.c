@@ -2,9 +2,11 @@
 /* A ring buffer of entry summaries, which falls back to the ledger on disk for older entries. */
 #include "client/gateway/api/recent_entries.h"
 
+#include "client/gateway/api/population_register.h"
 #include "statemachine/base/allocator.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #define SLOTS     16384
 #define READ_SIZE 65536 /* The most bytes of records in one read. */
@@ -58,6 +60,11 @@ static struct kz_entry_summary summarize(const struct kz_machine *machine, uint6
         .queue = {.territory = territory_of(entry)},
         .type = (uint8_t)entry->type,
         .result = result,
+        .is_signed = entry->signature.key_size > 0,
+        .has_population_marker =
+            entry->type == KZ_APPLICATION &&
+            memcmp(entry->application.evidence, KZ_POPULATION_MARKER, KZ_ID_SIZE) == 0,
+        .actor = entry->actor,
     };
 
     if (summary.application == 0) return summary;

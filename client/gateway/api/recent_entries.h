@@ -6,8 +6,8 @@
 
 #include "client/replay/mirror/mirror.h"
 
-/* The public summary of a ledger entry. For privacy, it omits the kindergarten at which a family
- * claimed a place. */
+/* The summary of a ledger entry. For privacy, it omits the kindergarten at which a family claimed a
+ * place. */
 struct kz_entry_summary {
     uint64_t index;
     int64_t time;
@@ -17,6 +17,10 @@ struct kz_entry_summary {
     struct kz_queue_id queue;
     uint8_t type;
     uint8_t result;
+    /* The remaining members are not public. */
+    bool is_signed;
+    bool has_population_marker;
+    uint32_t actor;
 };
 
 struct kz_recent;

@@ -145,6 +145,13 @@ static void on_outcome(void *data, const struct kezek_outcome *outcome)
     struct kz_write *write = data;
     bool is_decided = outcome->code == KEZEK_OK || outcome->code == KEZEK_REFUSED;
 
+    if (write->on_conflict != NULL && outcome->result != NULL &&
+        strcmp(outcome->result, "conflict") == 0) {
+        void (*on_conflict)(struct kz_write *) = write->on_conflict;
+        write->on_conflict = NULL;
+        on_conflict(write);
+        return;
+    }
     if (is_decided && !outcome->repeated && write->on_decided != NULL) write->on_decided(write);
     if (outcome->code != KEZEK_OK) {
         kz_write_reply_outcome(write, outcome);

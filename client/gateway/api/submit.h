@@ -17,6 +17,10 @@ struct kz_write {
     /* An optional callback that runs as soon as the cluster has accepted or refused the command. It
      * does not run if the command is a retry whose first attempt is already in the ledger. */
     void (*on_decided)(struct kz_write *write);
+    /* An optional callback that takes over if the request id belongs to a different command. It
+     * runs at most once, and must submit again or respond. */
+    void (*on_conflict)(struct kz_write *write);
+    bool is_confirmed;         /* True if the new application carries KZ_POPULATION_MARKER. */
     uint8_t child[KZ_ID_SIZE]; /* The child's pseudonym, if the command creates an application. */
     /* Some commands register an actor, which is a public key with a role. For such a command, this
      * is the new actor's ID. */

@@ -18,8 +18,10 @@
 
 struct kz_program;
 
-/* Creates the channel for the executable at PATH. */
+/* Creates the channel for the executable at PATH, which must outlive it. */
 struct kz_program *kz_program_create(uv_loop_t *loop, const char *path);
+/* Makes all messages in flight end within seconds, for a shutdown. PROGRAM may be NULL. */
+void kz_program_stop(struct kz_program *program);
 /* Frees PROGRAM, which may be NULL. No instance of the program may still be running. */
 void kz_program_destroy(struct kz_program *program);
 

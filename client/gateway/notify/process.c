@@ -143,6 +143,7 @@ static void on_signal(uv_signal_t *signal, int number)
 
     if (process->server == NULL) return;
     kz_logger_write(KZ_LEVEL_INFO, "stopping signal=%d", number);
+    kz_program_stop(process->program);
     kz_ipc_server_close(process->server);
     process->server = NULL;
     process->stop_deadline_ms = uv_now(&process->loop) + STOP_WAIT_MS;

@@ -235,6 +235,7 @@ static char *put_family(char *out, const struct kz_view *view,
     }
     out = put_date(out, "last_day", is_referred ? application->last_day : 0);
     out = put_bool(out, "by_grant", application->by_grant);
+    if (history->population != NULL) out = put_string(out, "population", history->population);
     if (kz_view_has_wishes(view)) {
         out = put_bool(out, "extended", application->extended);
         out = put_twins(out, view->machine, application);

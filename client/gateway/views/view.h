@@ -114,6 +114,7 @@ struct kz_view_history {
     uint64_t proven;
     int64_t proven_time;
     struct kz_passed_over passed_over; /* Its index is 0 if the application was not passed over. */
+    const char *population; /* The value of `family.population`, or NULL to omit that member. */
 };
 
 /* Returns true if families can store a list of preferred kindergartens (rule R31). This requires

@@ -45,7 +45,8 @@ def with_attributes(path: Path, content: bytes) -> File:
 
 def configuration_paths() -> list[Path]:
     options = files.read_options(paths.GATEWAY_CONFIG) | files.read_options(paths.NOTIFIER_CONFIG)
-    named = [Path(options[name]) for name in ("contacts", "mail-login", "program") if name in options]
+    named = [Path(options[name]) for name in ("contacts", "mail-login", "program", "population-program")
+             if name in options]
     found = [path for path in [*paths.CONFIG.rglob("*"), paths.NGINX_SITE] if path.is_file()]
     return sorted({*named, *(path for path in found if path.suffix != ".example")})
 

@@ -89,6 +89,9 @@ def check_services(machine: Machine) -> Finding:
         return wrong(f"the gateway is not ready: {page[1]}", f"sudo journalctl -e -u {portal.GATEWAY}")
     if portal.NOTIFIER in units and portal.metric("notifier_up") == 0:
         return wrong("the notifier does not respond", f"sudo systemctl restart {portal.NOTIFIER}")
+    if portal.GATEWAY in units and portal.metric("population_register_up") == 0:
+        return wrong("the population register did not answer the last check, so applications are accepted unchecked",
+                     f"sudo journalctl -u {portal.GATEWAY} --grep population_register")
     for guest in machine.state.guests:
         if guest.kind == "gateway" and guest.machine_id and (problem := links.problem_of(guest)):
             return wrong(problem, "Run `sudo kezek-setup check` there, or invite it again.",

@@ -10,6 +10,7 @@ from kezek_setup.parts import portal, web
 from kezek_setup.transfer.ticket import Parcel
 
 CONTACTS = paths.CONFIG / "contacts.json"
+POPULATION_PROGRAM = paths.CONFIG / "population-program"
 
 
 def describe() -> Parcel:
@@ -18,11 +19,16 @@ def describe() -> Parcel:
     if not site.proxy and (site.certificate is None or site.key is None):
         raise Failure(f"{paths.NGINX_SITE} names no certificate, which a further gateway needs too. Finish this "
                       f"machine's set-up, or add the gateway by hand: {paths.MANUAL}/gateway.md")
+    # An older gateway would refuse these options, so they travel in a member that only a newer one reads.
+    population = {name: value for name, value in options.items() if name.startswith("population-")}
+    program = Path(population["population-program"]).read_bytes() if "population-program" in population else b""
     configuration = files.change_options(paths.GATEWAY_CONFIG.read_text(), {
         **portal.standard_paths(paths.GATEWAY_CONFIG), "messages": None, "listen": portal.LISTEN,
+        **dict.fromkeys(population),
         "contacts": str(CONTACTS) if "contacts" in options else None})
     return {"configuration": configuration, "pseudonym_keys": portal.trusted_pseudonym_keys().decode(),
             "contacts": Path(options["contacts"]).read_bytes().hex() if "contacts" in options else "",
+            "population": {"options": population, "program": program.hex()} if program else None,
             "domain": site.domain, "proxy": site.proxy,
             "certificate": site.certificate.read_text() if site.certificate else "",
             "certificate_key": site.key.read_text() if site.key else ""}
@@ -34,6 +40,16 @@ def require_room(state: State, parcel: Parcel) -> None:
     web.require_room(state, bool(parcel["proxy"]))
 
 
+def install_population_program(state: State, parcel: Parcel) -> dict[str, str | None]:
+    """Installs the population register's program, if the parcel has one, and returns its options."""
+    population = parcel.get("population")
+    if not population:
+        return {}
+    state.write_configuration(POPULATION_PROGRAM, bytes.fromhex(population["program"]), 0o750, f"root:{portal.GATEWAY}")
+    with state.applying(POPULATION_PROGRAM):  # The gateway starts the file anew for each check, and needs no restart.
+        return {**population["options"], "population-program": str(POPULATION_PROGRAM)}
+
+
 def apply(state: State, parcel: Parcel, first_machine: str, is_joining: bool = False) -> None:
     """On a further gateway, installs what describe() returned, and reloads whatever has changed."""
     files.make_directory(paths.PSEUDONYM_KEYS.parent, owner=portal.PSEUDONYMS)
@@ -42,7 +58,8 @@ def apply(state: State, parcel: Parcel, first_machine: str, is_joining: bool = F
     files.write(paths.PSEUDONYM_KEYS, parcel["pseudonym_keys"].encode(), owner=portal.PSEUDONYMS)
     if parcel["contacts"]:
         state.write_configuration(CONTACTS, bytes.fromhex(parcel["contacts"]))
-    state.write_configuration(paths.GATEWAY_CONFIG, parcel["configuration"].encode())
+    configuration = files.change_options(parcel["configuration"], install_population_program(state, parcel))
+    state.write_configuration(paths.GATEWAY_CONFIG, configuration.encode())
     with state.applying(CONTACTS) as has_new_contacts:
         if is_joining or str(paths.GATEWAY_CONFIG) in state.unapplied:
             portal.start(state, restart=True)

@@ -30,6 +30,7 @@ ALARMS = {
     "KezekNoApplications": ("kezek_gateway_pseudonyms_ready", "0 1x29", "0x30"),
     "KezekPseudonymsNotReady": ("kezek_gateway_pseudonyms_ready", "0 1x29", "0x30"),
     "KezekNotifierDown": ("kezek_gateway_notifier_up", "1x17 0x12", "0x30"),
+    "KezekPopulationRegisterDown": ("kezek_gateway_population_register_up", "1x14 0x5 1x9", "0x30"),
     "KezekNotReady": ("kezek_ready", "0 1x29", "0x30"),
     "KezekDamaged": ("kezek_damaged_index", "7x3 0x26", "7x30"),
     "KezekDiffers": ("kezek_digest_differs", "0x30", "1x30"),

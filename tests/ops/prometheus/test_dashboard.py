@@ -52,7 +52,8 @@ class Dashboard(unittest.TestCase):
         # An alert's query has no data while all is well, but each of its metrics has.
         queries += sorted(set(re.findall(r"\bkezek_\w+(?:{.*?})?", RULES.read_text())))
         self.assertGreater(len(queries), 20)
-        with portal.Town("2026-11-24T10:00:00+05:00", 1, 3, "--messages", "no-notifier") as town:
+        with portal.Town("2026-11-24T10:00:00+05:00", 1, 3, "--messages", "no-notifier",
+                         "--population-program", "/bin/true") as town:
             self.start(town)
             for query in queries:
                 portal.cluster.wait_for(lambda query=query: self.has_data(query), what=f"data for {query}")

@@ -46,9 +46,11 @@ void kz_get_proof(struct kz_call *call);
 void kz_post_demo_staff(struct kz_call *call);
 void kz_post_demo_clock(struct kz_call *call);
 
-/* Commands that create or change an application (family_commands.c). The handler for claiming a
- * kindergarten place is in place_claims.h. */
+/* The creation of an application (new_application.c). */
 void kz_post_application(struct kz_call *call);
+
+/* Commands that change an application (family_commands.c). The handler for claiming a kindergarten
+ * place is in place_claims.h. */
 void kz_post_find(struct kz_call *call);
 void kz_post_decline(struct kz_call *call);
 void kz_post_withdraw(struct kz_call *call);

@@ -4,6 +4,7 @@
 #include "client/gateway/api/cluster_clock.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/notifier_probe.h"
+#include "client/gateway/api/population_register.h"
 #include "client/gateway/api/pseudonym_readiness.h"
 
 #include <inttypes.h>
@@ -81,6 +82,28 @@ static void write_local_services(FILE *out, const struct kz_gateway *gateway)
                  kz_notifier_probe_is_up(gateway->notifier_probe));
 }
 
+static void write_population(FILE *out, const struct kz_population_metrics *metrics)
+{
+    static const char *const results[KZ_POPULATION_RESULT_END] = {
+        [KZ_POPULATION_CONFIRMED] = "confirmed",   [KZ_POPULATION_REFUSED] = "refused",
+        [KZ_POPULATION_LIMITED] = "limited",       [KZ_POPULATION_FAILED] = "failed",
+        [KZ_POPULATION_OVERLOADED] = "overloaded", [KZ_POPULATION_NO_PARENT] = "no_parent",
+    };
+    const char *name = "kezek_gateway_population_checks_total";
+
+    write_metric(out, "kezek_gateway_population_register_up", "gauge",
+                 "0 if the last run of the population register's program gave no answer, otherwise "
+                 "1. Present only with the option population-program.",
+                 metrics->is_up);
+    (void)fprintf(out,
+                  "# HELP %s Checks in the population register by result. After failed, overloaded "
+                  "and no_parent, the application is accepted unchecked.\n# TYPE %s counter\n",
+                  name, name);
+    for (unsigned i = 0; i < KZ_POPULATION_RESULT_END; i++)
+        (void)fprintf(out, "%s{result=\"%s\"} %" PRIu64 "\n", name, results[i],
+                      metrics->results[i]);
+}
+
 void kz_get_metrics(struct kz_call *call)
 {
     const struct kz_gateway *gateway = call->gateway;
@@ -116,6 +139,8 @@ void kz_get_metrics(struct kz_call *call)
         "Failed reads, writes and syncs in the data directory that did not stop the gateway.",
         kz_mirror_disk_error_count(gateway->mirror));
     write_local_services(out, gateway);
+    if (gateway->population != NULL)
+        write_population(out, kz_population_metrics(gateway->population));
     (void)fclose(out);
     reply_text(call, 200, text);
     free(text);

@@ -8,6 +8,7 @@
 #include "client/gateway/api/handlers/events.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/handlers/place_claims.h"
+#include "client/gateway/api/population_register.h"
 #include "client/gateway/api/submit.h"
 #include "client/gateway/openapi.h"
 #include "client/gateway/views/calendar_reminder.h"
@@ -42,6 +43,12 @@ void kz_get_openapi(struct kz_call *call)
                                                     .size = sizeof openapi});
 }
 
+static json_t *describe_population_check(const struct kz_population *population)
+{
+    if (population == NULL) return json_null();
+    return json_pack("{sb}", "parent", (int)kz_population_needs_parent(population));
+}
+
 void kz_get_config(struct kz_call *call)
 {
     const struct kz_gateway *gateway = call->gateway;
@@ -53,9 +60,10 @@ void kz_get_config(struct kz_call *call)
         return;
     }
     kz_reply(call, 200,
-             json_pack("{ss ss sb sf sI}", "version", KZ_VERSION, "cluster",
+             json_pack("{ss ss sb sf so sI}", "version", KZ_VERSION, "cluster",
                        kz_hex_write(cluster, sizeof cluster, text), "demo", (int)gateway->is_demo,
-                       "clock_rate", kz_cluster_clock_rate(gateway->clock), "rules",
+                       "clock_rate", kz_cluster_clock_rate(gateway->clock), "population_check",
+                       describe_population_check(gateway->population), "rules",
                        (json_int_t)kz_machine_rules(kz_mirror_machine(gateway->mirror))));
 }
 

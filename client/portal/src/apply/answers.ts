@@ -12,6 +12,8 @@ export interface Answers {
   /** The year that the family has confirmed, though the number has another one. */
   sure?: number;
   kind: Kind;
+  /** The parent's identity number. It is undefined unless the gateway asks for it. */
+  parent?: string;
 }
 
 export type Question = "town" | "iin" | "kind";
@@ -37,5 +39,8 @@ export function findErrors(question: Question, answers: Answers): Wrong[] {
   if (!readIin(digits)) return [{ id: "iin", text: apply.iin_wrong }];
   if (isAdult(digits)) return [{ id: "iin", text: apply.iin_adult }];
   if (!answers.year) return [{ id: "year", text: apply.year_missing }];
-  return isOddYear(answers) && answers.sure !== answers.year ? [{ id: "sure", text: apply.year_odd }] : [];
+  if (isOddYear(answers) && answers.sure !== answers.year) return [{ id: "sure", text: apply.year_odd }];
+  if (answers.parent === undefined) return [];
+  if (!readIin(answers.parent)) return [{ id: "parent", text: apply.parent_wrong }];
+  return digitsOf(answers.parent) === digits ? [{ id: "parent", text: apply.parent_same }] : [];
 }

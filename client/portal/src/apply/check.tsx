@@ -4,9 +4,11 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { button, network } from "words";
 import { apply } from "words/families";
 
+import type { Contacts } from "../data/answers";
 import type { Problem } from "../data/ask";
 import { Button } from "../parts/button";
 import { CodeDigits } from "../parts/code";
+import { Department } from "../parts/frame";
 
 export interface Row {
   name: string;
@@ -37,12 +39,19 @@ export function Summary({ rows, onChange }: { rows: Row[]; onChange: (step: numb
 }
 
 /** Why there is no application, and where help is. It takes the focus. */
-export function Refused({ problem }: { problem: Problem }) {
+export function Refused({ problem, contacts }: { problem: Problem; contacts?: Contacts }) {
+  const needsDesk = problem.type === "not_confirmed" || problem.type === "too_many";
   const box = useRef<HTMLElement>(null);
   useLayoutEffect(() => box.current?.focus(), [problem]);
   return (
     <section class="card summary" role="alert" tabIndex={-1} ref={box}>
       <h2>{problem.title}</h2>
+      {needsDesk && (contacts?.address || contacts?.phone) && (
+        <div>
+          <p>{apply.at_desk}</p>
+          <Department contacts={contacts} />
+        </div>
+      )}
       <p>
         <a href={`/${language}/help`}>{apply.duplicate_help}</a>
       </p>

@@ -79,6 +79,17 @@ export function Iin({ answers, errors, onAnswer, now }: QuestionProps & { now: s
           )}
         </div>
       )}
+      {answers.parent !== undefined && (
+        <Field
+          id="parent"
+          label={apply.parent}
+          hint={apply.parent_hint}
+          error={errorOf(errors, "parent")}
+          value={answers.parent}
+          onInput={(parent) => onAnswer({ parent })}
+          digits
+        />
+      )}
     </>
   );
 }

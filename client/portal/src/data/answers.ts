@@ -107,6 +107,8 @@ export interface Application {
     referral: number | null;
     last_day: string | null;
     by_grant: boolean;
+    /** The check in the population register. Only clerks get it, and only if there is a register. */
+    population?: "checked" | "unchecked" | "staff" | "unknown";
     /** More time was given for this referral's papers. This and its twins only where the rules have version 4. */
     extended?: boolean;
     /** The children who go with it, first the one that it names. */

@@ -7,6 +7,8 @@ export interface Config {
   clock_rate: number;
   /** The version of the rules that holds. */
   rules: number;
+  /** It is set if the gateway checks children in a population register. */
+  population_check?: { parent: boolean } | null;
   /** Whether the gateway has a notifier. */
   notifications: boolean;
 }

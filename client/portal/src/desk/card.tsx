@@ -167,6 +167,7 @@ function Known({ application, town, onOpen }: KnownProps) {
     [desk.position, application.position > 0 && count(application.position)],
     [desk.category, begin(category[application.category])],
     [desk.applied, appliedOn(application.applied_at)],
+    [desk.population, family?.population && desk[`population_${family.population}`]],
     [desk.kindergarten, gardens?.find(({ kindergarten }) => kindergarten === family?.kindergarten)?.name],
     [desk.last_day, last && dayWeekday(last)],
     [desk.unused, family?.unused],

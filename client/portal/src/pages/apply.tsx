@@ -10,9 +10,10 @@ import { OnItsWay, Refused, type Row, Send, Summary, Unkept } from "../apply/che
 import { Group, Iin, Town } from "../apply/questions";
 import { useStep } from "../apply/step";
 import type { Territory } from "../data/answers";
-import { newKey } from "../data/ask";
+import { newKey, useAsk } from "../data/ask";
 import { childOf } from "../data/children";
 import { drawCode, hashCode } from "../data/code";
+import type { Config } from "../data/config";
 import { applicationsSent, APPLY, deliver, giveUp, keepWritten, useSending, type Written } from "../data/sending";
 import { isForgetful } from "../data/store";
 import { chooseTown, useTerritories } from "../data/territories";
@@ -29,9 +30,10 @@ const TITLES = { town: apply.town_question, iin: apply.iin_question, kind: apply
 const NOTHING: Answers = { iin: "", kind: "ordinary" };
 
 /** The code is drawn first and only its hash is sent, so a lost answer loses nothing. */
-async function makeApplication({ territory, year, kind, iin }: Answers): Promise<Written> {
+async function makeApplication({ territory, year, kind, iin, parent }: Answers): Promise<Written> {
   const drawn = drawCode();
-  const body = { territory, birth_year: year, kind, iin: digitsOf(iin), secret_hash: await hashCode(drawn) };
+  const parent_iin = parent && digitsOf(parent);
+  const body = { territory, birth_year: year, kind, iin: digitsOf(iin), parent_iin, secret_hash: await hashCode(drawn) };
   return { path: APPLY, body, key: newKey(), drawn };
 }
 
@@ -40,11 +42,12 @@ const newName = () => `apply.${newKey()}`;
 
 function rowsOf(answers: Answers, questions: Question[], town?: Territory): Row[] {
   const at = (name: Question) => questions.indexOf(name);
-  const iin = digitsOf(answers.iin);
+  const spaced = (iin: string) => `${digitsOf(iin).slice(0, 6)} ${digitsOf(iin).slice(6)}`;
   return [
     { name: apply.town, value: town?.name ?? "", step: at("town") },
-    { name: apply.iin, value: `${iin.slice(0, 6)} ${iin.slice(6)}`, step: at("iin") },
+    { name: apply.iin, value: spaced(answers.iin), step: at("iin") },
     { name: apply.year, value: String(answers.year), step: at("iin") },
+    ...(answers.parent ? [{ name: apply.parent, value: spaced(answers.parent), step: at("iin") }] : []),
     { name: apply.group, value: begin(kinds[answers.kind]), step: at("kind") },
   ];
 }
@@ -55,6 +58,7 @@ export function Page() {
 
 function Apply() {
   const towns = useTerritories().value?.territories ?? [];
+  const config = useAsk<Config>("config").value;
   const [typed, setAnswers] = useTyped("answers", NOTHING);
   const [wanted, goTo] = useStep();
   const [isSent, setSent] = useState(false);
@@ -74,7 +78,13 @@ function Apply() {
   // Where there is one town, nobody is asked for it.
   const isOne = towns.length === 1;
   const questions: Question[] = isOne ? ["iin", "kind"] : ["town", "iin", "kind"];
-  const answers = { ...typed, territory: typed.territory ?? (isOne ? towns[0].territory : undefined) };
+  // Until the configuration arrives after a reload, a parent's number that was already typed shows that it is needed.
+  const needsParent = config ? config.population_check?.parent : typed.parent !== undefined;
+  const answers = {
+    ...typed,
+    territory: typed.territory ?? (isOne ? towns[0].territory : undefined),
+    parent: needsParent ? (typed.parent ?? "") : undefined,
+  };
   const town = towns.find(({ territory }) => territory === answers.territory);
   const missing = questions.findIndex((question) => findErrors(question, answers).length > 0);
   const step = missing < 0 ? wanted : Math.min(wanted, missing);
@@ -122,7 +132,7 @@ function Apply() {
       band={
         <>
           <Heading step={step} all={questions.length + 1} title={question ? TITLES[question] : apply.check} onBack={() => goTo(step - 1)} />
-          {(!question || !typed.iin) && sending.problem && <Refused problem={sending.problem} />}
+          {(!question || !typed.iin) && sending.problem && <Refused problem={sending.problem} contacts={town?.contacts} />}
           {question ? (
             <Ask
               key={question}

@@ -86,11 +86,10 @@ function switchTo(event: Event, other: string, fragment = location.hash) {
   leaveFor(pathname.replace(/^\/\w+/, `/${other}`) + search + fragment);
 }
 
-function Foot({ town }: { town?: Territory }) {
-  const contacts: Contacts | undefined = town?.contacts;
+/** The education department's name, telephone number, address and opening hours. */
+export function Department({ contacts }: { contacts?: Contacts }) {
   return (
-    <footer class="foot">
-      {town && <p>{town.name}</p>}
+    <>
       {contacts?.department && <b>{contacts.department}</b>}
       {contacts?.phone && (
         <p>
@@ -99,6 +98,15 @@ function Foot({ town }: { town?: Territory }) {
       )}
       {contacts?.address && <p>{address(contacts.address)}</p>}
       {contacts?.hours && <p>{contacts.hours}</p>}
+    </>
+  );
+}
+
+function Foot({ town }: { town?: Territory }) {
+  return (
+    <footer class="foot">
+      {town && <p>{town.name}</p>}
+      <Department contacts={town?.contacts} />
       <p class="staff screen">
         <a href={`/${language}/staff`}>{frame.staff}</a>
       </p>
