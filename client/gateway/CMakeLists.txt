@@ -38,6 +38,7 @@ kz_library(kz_gateway
     notify/notification.c
     notify/process.c
     notify/push_services.c
+    notify/push_key_check.c
     notify/store_v1.c
     notify/subscription.c
     notify/subscription_requests.c

@@ -41,6 +41,16 @@ static bool read_point(const EVP_PKEY *pair, uint8_t out[static KZ_POINT_SIZE])
 
 /* ---- The server's key ---- */
 
+/* A key file has no checksum, but damage to either half of the key makes the halves disagree. */
+static bool has_matching_halves(EVP_PKEY *pair)
+{
+    EVP_PKEY_CTX *context = EVP_PKEY_CTX_new(pair, NULL);
+    bool is_matching = context != NULL && EVP_PKEY_pairwise_check(context) == 1;
+
+    EVP_PKEY_CTX_free(context);
+    return is_matching;
+}
+
 enum kz_status kz_push_key_open(const char *path, struct kz_push_key **out_key,
                                 struct kz_error *error)
 {
@@ -50,7 +60,8 @@ enum kz_status kz_push_key_open(const char *path, struct kz_push_key **out_key,
     if (status != KZ_OK) return status;
 
     struct kz_push_key *key = calloc(1, sizeof *key);
-    if (key != NULL && EVP_PKEY_get_bits(pair) == 256 && read_point(pair, key->point)) {
+    if (key != NULL && EVP_PKEY_get_bits(pair) == 256 && has_matching_halves(pair) &&
+        read_point(pair, key->point)) {
         key->pair = pair;
         *out_key = key;
         return KZ_OK;
@@ -58,7 +69,10 @@ enum kz_status kz_push_key_open(const char *path, struct kz_push_key **out_key,
     free(key);
     EVP_PKEY_free(pair);
     ERR_clear_error();
-    return kz_error_set(error, KZ_MALFORMED, "%s has no P-256 key", path);
+    return kz_error_set(error, KZ_MALFORMED,
+                        "%s has no P-256 key, or is damaged. Restore it from a backup, or move it "
+                        "away to get a new key",
+                        path);
 }
 
 void kz_push_key_destroy(struct kz_push_key *key)

@@ -62,7 +62,9 @@ static enum kz_status status_of(struct kz_database *database, int code, const ch
     enum kz_status status = KZ_IO;
 
     if (primary == SQLITE_OK || primary == SQLITE_DONE) return KZ_OK;
-    if (primary == SQLITE_IOERR) {
+    /* SQLite reports a page that the disk failed to read as corruption. */
+    if (primary == SQLITE_CORRUPT && errno == EIO) primary = SQLITE_IOERR;
+    if (primary == SQLITE_IOERR || primary == SQLITE_READONLY) {
         database->io_errors++;
         database->needs_reconnect = true;
     }
@@ -128,6 +130,10 @@ static enum kz_status reconnect(struct kz_database *database, struct kz_error *e
     errno = 0;
     int code = sqlite3_open_v2(uri, &database->sqlite, flags, NULL);
     sqlite3_free(uri);
+    /* If SQLite cannot open the file for writing, it silently opens it for reading. */
+    if (code == SQLITE_OK && !database->is_read_only &&
+        sqlite3_db_readonly(database->sqlite, "main"))
+        code = SQLITE_CANTOPEN;
     if (code == SQLITE_OK)
         code = sqlite3_db_config(database->sqlite, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);
     /* A reader may have to wait briefly while the notifier resets the WAL. */
@@ -337,12 +343,35 @@ static enum kz_status sync_wal(struct kz_database *database, struct kz_error *er
     return status_of(database, wal->pMethods->xSync(wal, SQLITE_SYNC_NORMAL), "sync", error);
 }
 
+/* Moves the WAL into the database and empties it. If a reader prevents that, it syncs the WAL. */
+static enum kz_status checkpoint(struct kz_database *database, struct kz_error *error)
+{
+    if (!database->needs_checkpoint) return KZ_OK;
+    errno = 0;
+    int code =
+        sqlite3_wal_checkpoint_v2(database->sqlite, "main", SQLITE_CHECKPOINT_TRUNCATE, NULL, NULL);
+    if (code == SQLITE_BUSY) return sync_wal(database, error);
+    database->needs_checkpoint = code != SQLITE_OK;
+    return status_of(database, code, "write", error);
+}
+
+/* Makes the last commit durable. SQLite cannot distinguish a damaged WAL from a torn one and drops
+ * the rest silently, so the commit also moves into the database, where damage is detected. If only
+ * that fails, kz_database_maintain() repeats it. */
+static enum kz_status make_durable(struct kz_database *database, struct kz_error *error)
+{
+    enum kz_status status = sync_wal(database, error);
+
+    if (status == KZ_OK) (void)checkpoint(database, NULL);
+    return status;
+}
+
 enum kz_status kz_database_end(struct kz_database *database, enum kz_status status,
                                struct kz_error *error)
 {
     if (status == KZ_OK) status = run(database, "COMMIT", NULL, 0, NULL, error);
     if (status == KZ_OK)
-        return database->mode == KZ_COMMIT_DURABLE ? sync_wal(database, error) : KZ_OK;
+        return database->mode == KZ_COMMIT_DURABLE ? make_durable(database, error) : KZ_OK;
     if (database->sqlite != NULL && !sqlite3_get_autocommit(database->sqlite) &&
         run(database, "ROLLBACK", NULL, 0, NULL, NULL) != KZ_OK)
         database->needs_reconnect = true;
@@ -418,17 +447,6 @@ enum kz_status kz_database_check_structure(struct kz_database *database, struct 
 
     return status != KZ_OK || is_valid ? status
                                        : status_of(database, SQLITE_CORRUPT, "read", error);
-}
-
-static enum kz_status checkpoint(struct kz_database *database, struct kz_error *error)
-{
-    if (!database->needs_checkpoint) return KZ_OK;
-    errno = 0;
-    int code =
-        sqlite3_wal_checkpoint_v2(database->sqlite, "main", SQLITE_CHECKPOINT_TRUNCATE, NULL, NULL);
-    if (code == SQLITE_BUSY) return sync_wal(database, error);
-    database->needs_checkpoint = code != SQLITE_OK;
-    return status_of(database, code, "write", error);
 }
 
 /* Rebuilds the database. secure_delete overwrites a deleted row, but not the copies that SQLite

@@ -16,15 +16,13 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/random.h>
 #include <unistd.h>
 
 #define NAME           "addresses"
 #define DAMAGED_PREFIX NAME ".damaged-"
 #define DAMAGED_MAX    100
-#define PAGE_SIZE      4096
-
-/* The start of the header: SQLite's magic string, the page size, and WAL mode. */
-static const uint8_t HEADER[] = "SQLite format 3\0\x10\0\2\2";
+#define HEADER_SIZE    20
 
 enum file_kind { FILE_MISSING, FILE_VERSION_1, FILE_DATABASE };
 
@@ -40,7 +38,7 @@ static enum kz_status refuse(const struct store_file *file, const char *reason,
                              struct kz_error *error)
 {
     return kz_error_set(error, KZ_CORRUPT,
-                        "%s is damaged or is not a subscription store: %s. Restore it from a "
+                        "%s is not a subscription store, or is damaged: %s. Restore it from a "
                         "backup. Without a backup, move it and any " NAME "-wal out of the "
                         "directory; all families must then add their addresses again",
                         file->path, reason);
@@ -48,9 +46,17 @@ static enum kz_status refuse(const struct store_file *file, const char *reason,
 
 /* ---- Identifying the file ---- */
 
+/* Checks SQLite's magic string and the two bytes that select a rollback journal (1) or a WAL (2).
+ */
+static bool is_sqlite_header(const uint8_t header[static HEADER_SIZE])
+{
+    return memcmp(header, "SQLite format 3", 16) == 0 && header[18] == header[19] &&
+           (header[18] == 1 || header[18] == 2);
+}
+
 static enum kz_status read_content(struct store_file *file, int descriptor, struct kz_error *error)
 {
-    uint8_t header[sizeof HEADER - 1];
+    uint8_t header[HEADER_SIZE];
     struct stat stat;
     size_t size = 0;
 
@@ -65,9 +71,8 @@ static enum kz_status read_content(struct store_file *file, int descriptor, stru
                                &file->size, error);
     }
     file->kind = FILE_DATABASE;
-    file->size = (size_t)stat.st_size;
     if (size == 0) return refuse(file, "it is empty", error);
-    if (size < sizeof header || memcmp(header, HEADER, sizeof header) != 0)
+    if (size < sizeof header || !is_sqlite_header(header))
         return refuse(file, "its header is invalid", error);
     return KZ_OK;
 }
@@ -131,6 +136,15 @@ static void report_damage(const struct store_file *file, uint32_t damaged, const
 
 /* ---- Creation and migration ---- */
 
+static enum kz_status put_store_id(struct kz_database *database, struct kz_error *error)
+{
+    struct kz_sql_value row[] = {KZ_SQL_INTEGER_OF(KZ_COUNTER_STORE_ID), KZ_SQL_INTEGER_OF(0)};
+    ssize_t size = getrandom(&row[1].integer, sizeof row[1].integer, 0);
+
+    KZ_ASSERT(size == sizeof row[1].integer);
+    return kz_database_put(database, "counters", row, 2, error);
+}
+
 /* Builds in memory the database that replaces a missing or version 1 FILE. */
 static enum kz_status build(const struct store_file *file, kz_database_import_fn *import,
                             struct kz_database **out_database, uint32_t *out_damaged,
@@ -141,16 +155,18 @@ static enum kz_status build(const struct store_file *file, kz_database_import_fn
     enum kz_status status = kz_database_connect(NULL, false, &database, error);
 
     if (status != KZ_OK) return status;
-    (void)snprintf(sql, sizeof sql, "PRAGMA page_size = %d", PAGE_SIZE);
-    status = kz_database_execute(database, sql, NULL, NULL, error);
-    if (status == KZ_OK) status = kz_database_begin(database, KZ_COMMIT_UNSYNCED, error);
+    status = kz_database_begin(database, KZ_COMMIT_UNSYNCED, error);
     (void)snprintf(sql, sizeof sql, "PRAGMA user_version = %d", KZ_DATABASE_VERSION);
     if (status == KZ_OK) status = kz_database_execute(database, sql, NULL, NULL, error);
     for (size_t i = 0; status == KZ_OK && kz_database_schema[i].sql != NULL; i++)
         status = kz_database_execute(database, kz_database_schema[i].sql, NULL, NULL, error);
-    if (status == KZ_OK && file->kind == FILE_VERSION_1)
-        status = import(database, file->bytes, file->size, out_damaged, error);
+    if (status == KZ_OK)
+        status = file->kind == FILE_MISSING
+                     ? put_store_id(database, error)
+                     : import(database, file->bytes, file->size, out_damaged, error);
     status = kz_database_end(database, status, error);
+    /* A version 1 file may still contain erased subscriptions, which were imported and deleted. */
+    if (status == KZ_OK) status = kz_database_execute(database, "VACUUM", NULL, NULL, error);
     if (status == KZ_OK) {
         *out_database = database;
     } else {
@@ -200,6 +216,11 @@ static enum kz_status create(const struct store_file *file, kz_database_import_f
     kz_database_disconnect(database);
     if (status == KZ_OK && file->kind == FILE_VERSION_1)
         kz_logger_write(KZ_LEVEL_INFO, "store_migrated file=%s", file->path);
+    if (status == KZ_OK && file->kind == FILE_MISSING)
+        kz_logger_write(KZ_LEVEL_WARNING,
+                        "store_created file=%s hint=unless this is the first start, the families' "
+                        "addresses were lost; restore them from a backup",
+                        file->path);
     return status;
 }
 
@@ -307,6 +328,9 @@ static enum kz_status connect_and_verify(const struct store_file *file, bool is_
 
     if (status == KZ_OK) status = verify_structure(file, database, error);
     if (status == KZ_OK) status = scan_tables(database, false, &damaged, error);
+    /* A copy that SQLite's own tools made may have a rollback journal. */
+    if (status == KZ_OK && !is_read_only)
+        status = kz_database_execute(database, "PRAGMA journal_mode = WAL", NULL, NULL, error);
     if (status == KZ_OK && damaged > 0 && is_read_only) report_damage(file, damaged, file->path);
     if (status == KZ_OK && damaged > 0 && !is_read_only)
         status = drop_damaged_rows(file, database, error);

@@ -19,7 +19,7 @@ const struct kz_schema_object kz_database_schema[] = {
      "notified_last_day INTEGER, notified_years INTEGER, notified_list INTEGER, "
      "notified_conditions INTEGER, sent_at INTEGER, requested_at INTEGER, ended_at INTEGER, "
      "push_key BLOB, push_secret BLOB, address TEXT, checksum BLOB)"},
-    /* Row 1 is the highest subscription number at the time of the last erasure. */
+    /* The rows are listed in enum kz_counter_id. */
     {"counters", "CREATE TABLE counters (id INTEGER PRIMARY KEY, value INTEGER, checksum BLOB)"},
     {NULL, NULL},
 };

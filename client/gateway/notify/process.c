@@ -9,6 +9,7 @@
 #include "client/gateway/ipc/client.h"
 #include "client/gateway/notify/external_program.h"
 #include "client/gateway/notify/mail.h"
+#include "client/gateway/notify/push_key_check.h"
 #include "client/gateway/notify/subscription_requests.h"
 #include "client/gateway/notify/web_push.h"
 #include "client/replay/mirror/libuv_loop_setup.h"
@@ -17,6 +18,7 @@
 
 #include <kezek/kezek_uv.h>
 #include <signal.h>
+#include <unistd.h>
 
 #define DAY_MS  INT64_C(86400000)
 #define POLL_MS 20
@@ -194,8 +196,11 @@ static enum kz_status open_channels(struct process *process, struct kz_sender *s
         if (status == KZ_OK) senders[KZ_CHANNEL_MAIL] = kz_mail_sender(process->mail);
     }
     if (status == KZ_OK && (push.services[0] != '\0' || push.test != NULL)) {
+        bool is_key_new = access(key, F_OK) != 0;
         status = kz_push_create(&push, process->transfers, &process->push, error);
         if (status == KZ_OK) senders[KZ_CHANNEL_PUSH] = kz_push_sender(process->push);
+        if (status == KZ_OK)
+            (void)kz_push_key_check(process->store, kz_push_public(process->push), is_key_new);
     }
     return status;
 }

@@ -2,13 +2,12 @@
 /* Reads and writes the tables `subscriptions` and `counters` (see database_schema.c). */
 #include "client/gateway/notify/subscription_rows.h"
 
+#include "client/gateway/notify/database_schema.h"
 #include "client/gateway/notify/store_v1.h"
 #include "statemachine/base/assert.h"
 
 #include <inttypes.h>
 #include <sys/random.h>
-
-#define LAST_NUMBER_ID 1
 
 enum kz_status kz_subscription_rows_put(struct kz_database *database,
                                         const struct kz_subscription *subscription,
@@ -50,7 +49,7 @@ enum kz_status kz_subscription_rows_put(struct kz_database *database,
 enum kz_status kz_subscription_rows_delete(struct kz_database *database, uint64_t number,
                                            uint64_t last_number, struct kz_error *error)
 {
-    const struct kz_sql_value counter[] = {KZ_SQL_INTEGER_OF(LAST_NUMBER_ID),
+    const struct kz_sql_value counter[] = {KZ_SQL_INTEGER_OF(KZ_COUNTER_LAST_NUMBER),
                                            KZ_SQL_INTEGER_OF(last_number)};
 
     KZ_ASSERT(number <= last_number);
@@ -133,7 +132,8 @@ static void read_subscription(void *context, const struct kz_sql_value *columns)
 static void read_counter(void *context, const struct kz_sql_value *columns)
 {
     struct row_reading *reading = context;
-    if (columns[0].integer == LAST_NUMBER_ID) reading->last_number = (uint64_t)columns[1].integer;
+    if (columns[0].integer == KZ_COUNTER_LAST_NUMBER)
+        reading->last_number = (uint64_t)columns[1].integer;
 }
 
 enum kz_status kz_subscription_rows_read(struct kz_database *database,
