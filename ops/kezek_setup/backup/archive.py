@@ -16,6 +16,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from kezek_setup.backup import notifier_store
 from kezek_setup.base import files, paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
@@ -74,9 +75,8 @@ def collect(state: State) -> Archive:
     archive[paths.PSEUDONYM_KEYS] = with_attributes(paths.PSEUDONYM_KEYS, portal.trusted_pseudonym_keys())
     notifier = files.read_options(paths.NOTIFIER_CONFIG)
     if "addresses" in notifier:
-        for path in sorted(Path(notifier["addresses"]).iterdir()):
-            if path.name != "lock":
-                archive[paths.ADDRESSES / path.name] = with_attributes(path, files.read_untrusted(path))
+        for path, content in notifier_store.read_for_backup(Path(notifier["addresses"])).items():
+            archive[paths.ADDRESSES / path.name] = with_attributes(path, content)
     site = web.Site.installed()
     if site.certificate is not None and site.key is not None:
         archive[CERTIFICATE] = File(site.certificate.read_bytes())

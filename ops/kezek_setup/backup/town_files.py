@@ -2,7 +2,7 @@
 """Puts the files of an archive back. Data and configuration that are already on this machine are kept."""
 from pathlib import Path
 
-from kezek_setup.backup import archive
+from kezek_setup.backup import archive, notifier_store
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import say
@@ -47,6 +47,8 @@ def put_back(state: State, stored: archive.Archive, written: dict[str, list[str]
             continue
         if service is not None and not path.exists():
             files.make_directory(path.parent, owner=service)
+            if path == paths.ADDRESSES / notifier_store.NAME:
+                notifier_store.prepare_restore(path.parent)
             files.write(path, content, owner=service)
         elif service is None and state.may_replace(path):
             state.written[str(path)] = state.written.get(str(path), []) + written.get(str(path), [])
@@ -70,6 +72,6 @@ def put_back_certificate(state: State, stored: archive.Archive, domain: str) -> 
 def from_loose_files(pseudonym_keys: Path | None, addresses: Path | None) -> archive.Archive:
     """Builds an archive from the copies that the operator of a town without kezek-setup has kept."""
     stored = {} if pseudonym_keys is None else {paths.PSEUDONYM_KEYS: archive.File(pseudonym_keys.read_bytes())}
-    for path in sorted(addresses.iterdir()) if addresses is not None else []:
-        stored[paths.ADDRESSES / path.name] = archive.File(path.read_bytes())
+    for path, content in notifier_store.read_loose_copy(addresses).items() if addresses is not None else []:
+        stored[paths.ADDRESSES / path.name] = archive.File(content)
     return stored

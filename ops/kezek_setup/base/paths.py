@@ -22,6 +22,7 @@ BACKUP_LEDGER = BACKUP / "ledger"
 BACKUP_ARCHIVES = BACKUP / "secrets"
 
 SETUP = Path("/var/lib/kezek-setup")
+NOTIFIER_STORE_ID = SETUP / "notifier-store-id"
 STATE = SETUP / "state.json"
 MACHINE_KEY = SETUP / "key"
 HISTORY = SETUP / "history.json"

@@ -24,7 +24,8 @@ class Archives(sandbox.Sandbox):
         self.state = State()
         self.administrator = mock.Mock()
         self.recovery_path = self.new_recovery_file(self.state)
-        self.secrets = {paths.PSEUDONYM_KEYS: b"22 pseudonym key", paths.ADDRESSES / "addresses": b"ana@example.kz",
+        self.secrets = {paths.PSEUDONYM_KEYS: b"22 pseudonym key",
+                        paths.ADDRESSES / "addresses": b"messages\1\0\0\0\0\0\0\0ana@example.kz",
                         paths.ADDRESSES / "push-key": b"push key", paths.MAIL_LOGIN: b"name:password",
                         self.root / "srv/contacts.json": b"{phone numbers}"}
         for path, content in self.secrets.items():
