@@ -244,11 +244,11 @@ enum kezek_code kz_cli_fetch_territory(struct kezek_connection *connection, cons
 void kz_cli_warn_of_offset_change(const struct kezek_command *command,
                                   const struct kezek_territory *territory, int64_t time);
 
-/* ---- commands/show_and_position.c ---- */
+/* ---- commands/twin_warnings.c ---- */
 
 /* Prints a warning if the accepted COMMAND linked application A to the application B of the child's
  * twin, but B has no link yet. A link has only one direction (rule R35), so the user needs a second
- * command to link B to A. */
+ * command to link B to A. After `twin` and `wish`, it also warns if the twins' lists differ. */
 void kz_cli_warn_of_twin(struct kezek_connection *connection, const struct kezek_command *command);
 
 /* ---- commands/kindergarten_listing.c ---- */

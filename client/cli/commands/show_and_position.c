@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The commands `show` and `position`, and the warning that `kezek twin` prints if two twins are
- * linked in only one direction. */
+/* The commands `show` and `position`. */
 #include "client/cli/cli.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 #define TIMEOUT_MS    10000
 #define POSITIONS_MAX 4096
@@ -60,20 +58,6 @@ int kz_cli_show(const struct cli *cli, const struct subcommand *self)
 }
 
 /* ---- twin ---- */
-
-void kz_cli_warn_of_twin(struct kezek_connection *connection, const struct kezek_command *command)
-{
-    const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_APPLICATION,
-                                            .number = command->twin};
-
-    if (strcmp(command->type, "twin") != 0 || command->twin == 0) return;
-    const struct kezek_answer *answer = kezek_ask(connection, &question);
-    if (answer->code != KEZEK_OK || answer->application->twin != 0) return;
-    (void)kz_cli_fail(EXIT_OK,
-                      "%" PRIu64 " is now linked to %" PRIu64
-                      ", but there is no link back yet; run: kezek twin %" PRIu64 " %" PRIu64,
-                      command->application, command->twin, command->twin, command->application);
-}
 
 /* ---- position ---- */
 

@@ -5,6 +5,8 @@
 
 #include "client/cli/actors/set.h"
 #include "client/cli/arguments/when_option.h"
+#include "client/cli/commands/closure_report.h"
+#include "client/cli/commands/revocation.h"
 #include "client/common/json/application_date_checks.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/date.h"
@@ -29,7 +31,9 @@ struct command_builder {
     struct kezek_territory territory;
     /* The kindergarten's current state. The ID in it is 0 until the state has been fetched. */
     struct kezek_kindergarten kindergarten;
-    struct actors actors; /* For `actor set`, the actors before the command. */
+    struct actors actors;            /* For `actor set`, the actors before the command. */
+    struct kz_closure closure;       /* For `kindergarten set`, the state before the command. */
+    struct kz_free_places remaining; /* For `revoke`, the kindergarten's other free places. */
     /* The required options that are missing, in the form ", --birth-year, --kind". */
     char missing[NAMES_SIZE];
     /* The generated secret code for the family's receipt, or empty if none was generated. */
@@ -379,6 +383,9 @@ static void warn(const struct command_builder *builder, const struct kezek_outco
         kz_cli_warn_of_one_administrator(cli);
     }
     kz_cli_warn_of_twin(builder->connection, command);
+    kz_revocation_warn(&builder->remaining);
+    if (!outcome->repeated)
+        kz_closure_report(builder->connection, &builder->closure, outcome->index);
     /* Catch a user who enters hours instead of minutes. Every real UTC offset is a multiple of 15
      * minutes. */
     if (strcmp(command->type, "territory") == 0 && command->utc_offset_minutes % 15 != 0) {
@@ -415,6 +422,10 @@ int kz_cli_entry(const struct cli *cli, const struct subcommand *self)
     }
     if (code == EXIT_OK) code = find_changed(&builder);
     if (code == EXIT_OK) code = kz_cli_confirm_closing(&builder.command, &builder.territory);
+    if (code == EXIT_OK && strcmp(self->entry_type, "revoke") == 0)
+        code = kz_revocation_prepare(builder.connection, &builder.command, &builder.remaining);
+    if (code == EXIT_OK && strcmp(self->entry_type, "kindergarten") == 0)
+        builder.closure = kz_closure_prepare(builder.connection, &builder.command);
     if (code == EXIT_OK) {
         struct kezek_outcome outcome = *kezek_submit(builder.connection, &builder.command);
         code = report_outcome(&builder, &outcome);

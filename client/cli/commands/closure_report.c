@@ -1,0 +1,208 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the applications that a closure affects. The nodes list only waiting applications, so the
+ * other live ones are found by querying the state of every possible application number. */
+#include "client/cli/commands/closure_report.h"
+
+#include "statemachine/record/record.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#define PAGE_COUNT    4096 /* The maximum number of applications in one query. */
+#define IN_FLIGHT_MAX 512
+#define NAMED_MAX     20 /* The maximum number of applications that one line of the report names. */
+
+struct affected_group {
+    uint64_t count;
+    uint64_t numbers[NAMED_MAX];
+};
+
+struct closure_survey {
+    struct kezek_connection *connection;
+    uint32_t territory;
+    uint32_t kindergarten;
+    json_t *open; /* A set whose keys are the numbers of the territory's open kindergartens. */
+    struct affected_group wishing;
+    struct affected_group stranded; /* Those of `wishing` that wish for no open kindergarten. */
+    struct affected_group referred;
+    struct kezek_error error; /* The first failure. Its text is empty if there was none. */
+};
+
+static bool succeeded(struct closure_survey *survey, const struct kezek_answer *answer)
+{
+    if (answer->code != KEZEK_OK && survey->error.text[0] == '\0')
+        (void)snprintf(survey->error.text, sizeof survey->error.text, "%s",
+                       answer->text[0] != '\0' ? answer->text : "a query failed");
+    return survey->error.text[0] == '\0';
+}
+
+static void read_open_kindergartens(struct closure_survey *survey)
+{
+    struct kezek_question question = {sizeof question, .what = KEZEK_ASK_KINDERGARTENS,
+                                      .territory = survey->territory, .first = 1,
+                                      .count = KZ_CLI_PAGE};
+
+    while (question.first != 0) {
+        const struct kezek_answer *answer = kezek_ask(survey->connection, &question);
+        if (!succeeded(survey, answer)) return;
+        for (uint32_t i = 0; i < answer->count; i++) {
+            const struct kezek_kindergarten *one = &answer->kindergartens[i];
+            if (one->open)
+                (void)json_object_setn_new_nocheck(survey->open, (const char *)&one->kindergarten,
+                                                   sizeof one->kindergarten, json_true());
+        }
+        question.first = answer->next;
+    }
+}
+
+static bool is_open(const struct closure_survey *survey, uint32_t kindergarten)
+{
+    return json_object_getn(survey->open, (const char *)&kindergarten, sizeof kindergarten) != NULL;
+}
+
+static void add(struct affected_group *group, uint64_t number)
+{
+    if (group->count < NAMED_MAX) group->numbers[group->count] = number;
+    group->count++;
+}
+
+static void on_application(void *data, const struct kezek_answer *answer)
+{
+    struct closure_survey *survey = data;
+    bool is_wished = false;
+    bool has_open_wish = false;
+
+    if (!succeeded(survey, answer)) return;
+    const struct kezek_application *application = answer->application;
+    if (application->kindergarten == survey->kindergarten)
+        add(&survey->referred, application->number);
+    if (application->kindergarten != 0) return;
+    for (unsigned i = 0; i < KZ_WISHES_MAX; i++) {
+        is_wished = is_wished || application->wishes[i] == survey->kindergarten;
+        has_open_wish = has_open_wish || is_open(survey, application->wishes[i]);
+    }
+    if (is_wished) add(&survey->wishing, application->number);
+    if (is_wished && !has_open_wish) add(&survey->stranded, application->number);
+}
+
+static void examine(struct closure_survey *survey, const uint64_t *numbers, uint32_t count)
+{
+    struct kezek_question question = {sizeof question, .what = KEZEK_ASK_APPLICATION,
+                                      .freshness = KEZEK_LOCAL};
+
+    for (uint32_t i = 0; i < count && survey->error.text[0] == '\0'; i++) {
+        question.number = numbers[i];
+        (void)kezek_client_ask(kezek_connection_client(survey->connection), &question,
+                               on_application, survey, &survey->error);
+        if (i % IN_FLIGHT_MAX == IN_FLIGHT_MAX - 1)
+            (void)kezek_connection_run(survey->connection, 0, 0);
+    }
+    (void)kezek_connection_run(survey->connection, 0, 0);
+}
+
+static void examine_queue(struct closure_survey *survey, uint16_t birth_year, const char *kind)
+{
+    uint64_t numbers[PAGE_COUNT];
+    struct kezek_question question = {sizeof question,
+                                      .what = KEZEK_ASK_QUEUE,
+                                      .freshness = KEZEK_LOCAL,
+                                      .territory = survey->territory,
+                                      .birth_year = birth_year,
+                                      .kind = kind,
+                                      .first = 1,
+                                      .count = PAGE_COUNT};
+
+    for (uint32_t count = PAGE_COUNT; count == PAGE_COUNT && survey->error.text[0] == '\0';
+         question.first += count) {
+        const struct kezek_answer *answer = kezek_ask(survey->connection, &question);
+        if (!succeeded(survey, answer)) return;
+        count = answer->queue->count;
+        for (uint32_t i = 0; i < count; i++)
+            numbers[i] = answer->queue->numbers[i];
+        examine(survey, numbers, count);
+    }
+}
+
+static bool is_live_without_position(const struct kezek_position *position)
+{
+    return position->state != NULL && position->position == 0 &&
+           strcmp(position->state, "enrolled") != 0 && strcmp(position->state, "withdrawn") != 0;
+}
+
+/* Examines the live applications that are not waiting and whose numbers are less than END. */
+static void examine_others(struct closure_survey *survey, uint64_t end)
+{
+    uint64_t numbers[PAGE_COUNT];
+    struct kezek_question question = {sizeof question, .what = KEZEK_ASK_POSITIONS,
+                                      .freshness = KEZEK_LOCAL, .numbers = numbers};
+
+    for (uint64_t next = 1; next < end && survey->error.text[0] == '\0';) {
+        uint32_t count = 0;
+        for (question.count = 0; question.count < PAGE_COUNT && next < end; question.count++)
+            numbers[question.count] = next++;
+        const struct kezek_answer *answer = kezek_ask(survey->connection, &question);
+        if (!succeeded(survey, answer)) return;
+        for (uint32_t i = 0; i < answer->count && i < question.count; i++)
+            if (is_live_without_position(&answer->positions[i])) numbers[count++] = numbers[i];
+        examine(survey, numbers, count);
+    }
+}
+
+static void print_group(const char *title, const struct affected_group *group)
+{
+    (void)fprintf(stderr, "  %s: %" PRIu64, title, group->count);
+    for (uint64_t i = 0; i < group->count && i < NAMED_MAX; i++)
+        (void)fprintf(stderr, "%s%" PRIu64, i == 0 ? " (applications " : ", ", group->numbers[i]);
+    if (group->count > 0) (void)fputs(group->count > NAMED_MAX ? " and others)" : ")", stderr);
+    (void)fputc('\n', stderr);
+}
+
+struct kz_closure kz_closure_prepare(struct kezek_connection *connection,
+                                     const struct kezek_command *command)
+{
+    struct kz_closure closure = {
+        .places = {.territory = command->territory, .kindergarten = command->kindergarten}};
+
+    if (command->open) return closure;
+    struct closure_survey survey = {
+        .connection = connection, .territory = command->territory, .open = json_object()};
+    read_open_kindergartens(&survey);
+    closure.is_closing = survey.error.text[0] != '\0' || is_open(&survey, command->kindergarten);
+    json_decref(survey.open);
+    closure.has_places = closure.is_closing && survey.error.text[0] == '\0' &&
+                         kz_free_places_count(connection, &closure.places)->code == KEZEK_OK;
+    return closure;
+}
+
+void kz_closure_report(struct kezek_connection *connection, const struct kz_closure *closure,
+                       uint64_t index)
+{
+    struct closure_survey survey = {.connection = connection,
+                                    .territory = closure->places.territory,
+                                    .kindergarten = closure->places.kindergarten};
+
+    if (!closure->is_closing) return;
+    (void)fflush(stdout);
+    (void)kz_cli_fail(EXIT_OK, "kindergarten %" PRIu32 " is now closed", survey.kindergarten);
+    if (closure->has_places)
+        (void)fprintf(stderr, "  free places that were retracted: %" PRIu64 "\n",
+                      closure->places.count);
+    survey.open = json_object();
+    read_open_kindergartens(&survey);
+    for (uint16_t year = KZ_BIRTH_YEAR_MIN; year <= KZ_BIRTH_YEAR_MAX; year++) {
+        examine_queue(&survey, year, "ordinary");
+        examine_queue(&survey, year, "correctional");
+    }
+    examine_others(&survey, index);
+    json_decref(survey.open);
+    if (survey.error.text[0] != '\0') {
+        (void)fprintf(stderr, "  the affected families could not be counted: %s\n",
+                      survey.error.text);
+        return;
+    }
+    print_group("families without a place that have it on their list", &survey.wishing);
+    print_group("of these, families that need a new list because all of theirs are closed",
+                &survey.stranded);
+    print_group("children who are referred to it and can still be enrolled", &survey.referred);
+}

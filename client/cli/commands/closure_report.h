@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reports on standard error what the closure of a kindergarten affects (R13). A failed query never
+ * prevents the closure. */
+#ifndef KZ_CLI_COMMANDS_CLOSURE_REPORT_H
+#define KZ_CLI_COMMANDS_CLOSURE_REPORT_H
+
+#include "client/cli/commands/free_places.h"
+
+/* The facts that the closure itself erases. */
+struct kz_closure {
+    bool is_closing; /* True if the command closes a kindergarten that is open. */
+    bool has_places; /* True if `places` could be read. */
+    struct kz_free_places places;
+};
+
+/* Returns the state before the `kindergarten` COMMAND. */
+struct kz_closure kz_closure_prepare(struct kezek_connection *connection,
+                                     const struct kezek_command *command);
+
+/* Prints the report after the command was accepted as the entry INDEX. It queries every waiting
+ * application of the territory, and the state of all others. */
+void kz_closure_report(struct kezek_connection *connection, const struct kz_closure *closure,
+                       uint64_t index);
+
+#endif
