@@ -22,6 +22,7 @@ kz_library(kz_gateway
     api/handlers/whatif.c
     http/connections_per_address.c http/cors.c http/ip_address.c http/request.c http/response.c http/server.c
     ipc/client.c ipc/program_runner.c ipc/server.c
+    notify/change_feed.c
     notify/curl_transfers.c
     notify/database.c
     notify/database_file.c
@@ -35,6 +36,7 @@ kz_library(kz_gateway
     notify/mail_reply.c
     notify/mail_session.c
     notify/mail_threads.c
+    notify/metrics.c
     notify/notification.c
     notify/process.c
     notify/push_services.c
@@ -45,6 +47,7 @@ kz_library(kz_gateway
     notify/subscription_rows.c
     notify/subscription_store.c
     notify/templates.c
+    notify/transitions.c
     notify/web_push.c
     pseudonyms/client.c pseudonyms/iin.c pseudonyms/key_file.c pseudonyms/recorded_fingerprint.c pseudonyms/server.c
     views/application.c views/calendar_reminder.c views/date_text.c views/forecast.c views/local_time.c views/places.c

@@ -100,6 +100,27 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "The notifier does not respond, so families get no notifications"}
+      - alert: KezekNotifierStalled
+        expr: kezek_notifier_sending == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "The notifier runs but sends nothing, because its mirror is behind or its store fails"}
+      - alert: KezekNotificationsRefused
+        expr: kezek_notifier_failing == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations: {summary: "A channel refuses notifications, and has accepted none for 15 minutes"}
+      - alert: KezekNotificationBacklog
+        expr: kezek_notifier_backlog > 20
+        for: 15m
+        labels: {severity: warning}
+        annotations: {summary: "More than 20 notifications have been waiting in a channel for 15 minutes"}
+      - alert: KezekRecipientsUnknown
+        expr: increase(kezek_notifier_attempts_total{result="no_recipient"}[1h]) > 10
+          and increase(kezek_notifier_attempts_total{result="no_recipient"}[1h])
+          > ignoring (result) increase(kezek_notifier_attempts_total{result="accepted"}[1h])
+        labels: {severity: warning}
+        annotations: {summary: "A channel says of most recipients that they do not exist"}
       - alert: KezekPopulationRegisterDown
         expr: kezek_gateway_population_register_up == 0
         for: 10m

@@ -212,11 +212,13 @@ bool kz_machine_next_bulletin(const struct kz_machine *machine, uint32_t territo
 bool kz_machine_next_places(const struct kz_machine *machine, uint32_t territory, uint64_t *cursor,
                             struct kz_places_view *out_view);
 
-/* These functions look up a territory or an actor by its number, and return false if it does not
- * exist. Returned texts are valid until the next entry is applied. */
+/* These functions look up a territory, a kindergarten or an actor by its number, and return false
+ * if it does not exist. Returned texts are valid until the next entry is applied. */
 bool kz_machine_territory(const struct kz_machine *machine, uint32_t number,
                           struct kz_territory_fields *out_territory,
                           struct kz_policy_fields *out_policy);
+bool kz_machine_kindergarten(const struct kz_machine *machine, uint32_t number,
+                             struct kz_kindergarten_fields *out_kindergarten);
 bool kz_machine_actor(const struct kz_machine *machine, uint32_t number,
                       struct kz_actor_fields *out_actor);
 

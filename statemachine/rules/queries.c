@@ -110,6 +110,13 @@ bool kz_machine_territory(const struct kz_machine *machine, uint32_t number,
            kz_machine_territory_at(machine, slot + 1, out_territory, out_policy);
 }
 
+bool kz_machine_kindergarten(const struct kz_machine *machine, uint32_t number,
+                             struct kz_kindergarten_fields *out_kindergarten)
+{
+    uint32_t slot = kz_kindergarten_find(machine, number);
+    return slot != KZ_NO_SLOT && kz_machine_kindergarten_at(machine, slot + 1, out_kindergarten);
+}
+
 /* ---- Lookup by ordinal. Nothing is removed from these tables, so ordinal = slot + 1. ---- */
 
 bool kz_machine_territory_at(const struct kz_machine *machine, uint32_t ordinal,

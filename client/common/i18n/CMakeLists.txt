@@ -4,7 +4,7 @@
 set(arrays "")
 foreach(language kk ru en)
     set(all "")
-    foreach(file ${language}.json staff/${language}.json auditors/${language}.json)
+    foreach(file ${language}.json staff/${language}.json auditors/${language}.json notifications/${language}.json)
         set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
         file(READ ${file} bytes HEX)
         string(APPEND all "${bytes}")

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Probes the notifier with an empty request. Every version of the notifier refuses that request,
- * which shows that it is running. */
+/* Probes the notifier with a request for its metrics. An older notifier refuses that request,
+ * which still shows that it is running. */
 #include "client/gateway/api/notifier_probe.h"
 
 #include "client/common/process/logger.h"
 #include "statemachine/base/allocator.h"
 
+#include <jansson.h>
 #include <stdlib.h>
 
 #define INTERVAL_MS 1000
@@ -13,6 +14,7 @@
 struct kz_notifier_probe {
     uv_timer_t timer;
     struct kz_ipc_client *notifier;
+    json_t *response; /* The last one, or NULL. */
     bool is_up;
     bool is_failure_logged;
 };
@@ -24,6 +26,8 @@ static void on_response(void *data, const char *line)
     struct kz_notifier_probe *probe = data;
 
     if (uv_is_closing((uv_handle_t *)&probe->timer)) return;
+    json_decref(probe->response);
+    probe->response = line == NULL ? NULL : json_loads(line, 0, NULL);
     probe->is_up = line != NULL;
     if (probe->is_up && probe->is_failure_logged) kz_logger_write(KZ_LEVEL_INFO, "notifier_up");
     if (!probe->is_up && !probe->is_failure_logged)
@@ -38,7 +42,7 @@ static void on_response(void *data, const char *line)
 static void on_timer(uv_timer_t *timer)
 {
     struct kz_notifier_probe *probe = timer->data;
-    kz_ipc_client_send(probe->notifier, "{}", on_response, probe);
+    kz_ipc_client_send(probe->notifier, KZ_NOTIFIER_METRICS_REQUEST, on_response, probe);
 }
 
 struct kz_notifier_probe *kz_notifier_probe_open(uv_loop_t *loop, struct kz_ipc_client *notifier)
@@ -54,7 +58,10 @@ struct kz_notifier_probe *kz_notifier_probe_open(uv_loop_t *loop, struct kz_ipc_
 
 static void on_closed(uv_handle_t *handle)
 {
-    free(handle->data);
+    struct kz_notifier_probe *probe = handle->data;
+
+    json_decref(probe->response);
+    free(probe);
 }
 
 void kz_notifier_probe_close(struct kz_notifier_probe *probe)
@@ -65,4 +72,10 @@ void kz_notifier_probe_close(struct kz_notifier_probe *probe)
 bool kz_notifier_probe_is_up(const struct kz_notifier_probe *probe)
 {
     return probe->is_up;
+}
+
+const char *kz_notifier_probe_metrics(const struct kz_notifier_probe *probe)
+{
+    const char *text = json_string_value(json_object_get(probe->response, "metrics"));
+    return text == NULL ? "" : text;
 }

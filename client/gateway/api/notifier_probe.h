@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Checks every second whether the notifier responds, and logs each change once. */
+/* Asks the notifier for its metrics every second, which also shows whether it responds. Each change
+ * of that is logged once. */
 #ifndef KZ_API_NOTIFIER_PROBE_H
 #define KZ_API_NOTIFIER_PROBE_H
 
 #include "client/gateway/ipc/client.h"
 
 #include <stdbool.h>
+
+#define KZ_NOTIFIER_METRICS_REQUEST "{\"do\":\"metrics\"}"
 
 struct kz_notifier_probe *kz_notifier_probe_open(uv_loop_t *loop, struct kz_ipc_client *notifier);
 
@@ -15,5 +18,9 @@ void kz_notifier_probe_close(struct kz_notifier_probe *probe);
 
 /* Returns true if the notifier responded to the last check. */
 bool kz_notifier_probe_is_up(const struct kz_notifier_probe *probe);
+
+/* Returns the metrics of the last response in Prometheus's text format, or "" if it had none. The
+ * text is valid until control returns to the event loop. */
+const char *kz_notifier_probe_metrics(const struct kz_notifier_probe *probe);
 
 #endif

@@ -1,41 +1,47 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The dispatcher of notifications. It keeps one queue of jobs for each channel, and a list of jobs
- * that wait for a retry with exponential backoff. */
+/* The dispatcher of notifications. A job moves from the queue of checks to the queue of its
+ * channel, and from there into flight. It waits in a separate list for a retry, or for daytime. */
 #include "client/gateway/notify/dispatcher.h"
 
 #include "client/common/process/logger.h"
 #include "statemachine/base/allocator.h"
+#include "statemachine/base/assert.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 
-#define TICK_MS    1000
-#define COMPACT_MS 3600000
-#define DAY_MS     INT64_C(86400000)
+#define TICK_MS 1000
+#define HOUR_MS INT64_C(3600000)
+#define DAY_MS  (24 * HOUR_MS)
 /* The time after which an unconfirmed subscription is erased. */
 #define UNCONFIRMED_MS (7 * DAY_MS)
-/* The delay before the first retry. It doubles with each further attempt. */
+/* The time after which an address is erased even if its final notification was not accepted. */
+#define ENDED_MS (30 * DAY_MS)
+/* Daytime, in minutes after the territory's midnight. */
+#define DAYTIME_BEGIN (7 * 60)
+#define DAYTIME_END   (22 * 60)
+/* The delay before the first retry. It doubles with each further attempt, up to the maximum. */
 #define RETRY_FIRST_MS 1000
-#define RETRY_MAX_MS   3600000 /* The maximum delay between retries. */
-/* The maximum number of attempts for one message. Together they take about a day. */
-#define ATTEMPTS_MAX 35
-/* The maximum number of subscriptions that are checked in one iteration of the event loop. */
-#define CHECKS_MAX 1000
+#define RETRY_MAX_MS   600000
+#define WARNING_MS     60000 /* The time between warnings while a channel keeps failing. */
+/* The maximum number of jobs that one queue runs in one iteration of the event loop. */
+#define JOBS_MAX 1000
 
 /* A job to check one subscription and to send it the notification that is due, if any. */
 struct notification_job {
     struct kz_dispatcher *dispatcher;
     struct notification_job *next;
-    /* The subscription's ID. The job holds no pointer, because the subscription may be erased while
-     * the job waits. */
+    /* The subscription's number. The job holds no pointer, because the subscription may be erased
+     * while the job waits. */
     uint64_t subscription;
     uint8_t channel;
-    unsigned attempts;
-    uint64_t due_ms;                   /* The time of the next retry, on the event loop's clock. */
-    enum kz_notification notification; /* The notification that is in flight. */
-    /* What the family will have been told once this notification is sent. After sending, it is
-     * stored in the subscription, so that the same news is not sent again. */
-    struct kz_notified_state notified;
+    bool is_backlog;
+    unsigned failures;
+    /* A waiting job runs when both have come: a time on the event loop's clock, and one on the
+     * cluster's. */
+    uint64_t retry_ms;
+    int64_t daytime;
+    struct kz_report report; /* What the message in flight says. */
 };
 
 struct job_queue {
@@ -43,26 +49,29 @@ struct job_queue {
     struct notification_job **last;
 };
 
+struct channel {
+    struct job_queue due;
+    unsigned in_flight;
+    uint64_t next_warning_ms;
+    struct kz_channel_metrics metrics;
+};
+
 struct kz_dispatcher {
     struct kz_dispatcher_options options;
-    struct kz_catalogue *catalogues[3];
+    struct kz_catalogue *catalogues[KZ_SUBSCRIPTION_LANGUAGES];
     uv_timer_t wake; /* Fires when there may be something to send. */
     uv_timer_t tick;
-    struct job_queue ready[KZ_CHANNEL_END];
-    struct notification_job *retries; /* The jobs that wait for a retry, in no particular order. */
-    unsigned in_flight[KZ_CHANNEL_END];
-    uint64_t compacted_ms;
+    struct job_queue checks;
+    struct job_queue waiting;
+    struct channel channels[KZ_CHANNEL_END];
     /* True if a write to the subscription store failed. Sending pauses until it succeeds again. */
     bool has_store_error;
     bool is_stopping;
     unsigned open_timers;
-    /* Message counts since the last summary was logged: successful sends, retries and failures. */
-    uint64_t sent;
-    uint64_t retried;
-    uint64_t failed;
+    uint64_t unlogged[KZ_DELIVERY_END]; /* The attempts since the last summary in the log. */
 };
 
-/* ---- The job queues ---- */
+/* ---- Jobs ---- */
 
 static void on_wake(uv_timer_t *timer);
 
@@ -72,24 +81,38 @@ static void wake(struct kz_dispatcher *dispatcher)
         (void)uv_timer_start(&dispatcher->wake, on_wake, 0, 0);
 }
 
-static void push(struct kz_dispatcher *dispatcher, struct notification_job *job)
+static void push(struct job_queue *queue, struct notification_job *job)
 {
-    struct job_queue *job_queue = &dispatcher->ready[job->channel];
-
     job->next = NULL;
-    *job_queue->last = job;
-    job_queue->last = &job->next;
-    wake(dispatcher);
+    *(queue->first == NULL ? &queue->first : queue->last) = job;
+    queue->last = &job->next;
 }
 
-static struct notification_job *pop(struct job_queue *job_queue)
+static struct notification_job *pop(struct job_queue *queue)
 {
-    struct notification_job *job = job_queue->first;
+    struct notification_job *job = queue->first;
 
-    if (job == NULL) return NULL;
-    job_queue->first = job->next;
-    if (job_queue->first == NULL) job_queue->last = &job_queue->first;
+    if (job != NULL) queue->first = job->next;
     return job;
+}
+
+static void set_backlog(struct notification_job *job, bool is_backlog)
+{
+    struct kz_channel_metrics *metrics = &job->dispatcher->channels[job->channel].metrics;
+
+    if (job->is_backlog == is_backlog) return;
+    KZ_ASSERT(is_backlog || metrics->backlog > 0);
+    job->is_backlog = is_backlog;
+    metrics->backlog = is_backlog ? metrics->backlog + 1 : metrics->backlog - 1;
+    if (metrics->backlog == 0) metrics->is_failing = false;
+}
+
+/* Frees JOB. SUBSCRIPTION is NULL if it was erased. */
+static void finish(struct notification_job *job, struct kz_subscription *subscription)
+{
+    if (subscription != NULL) subscription->is_queued = false;
+    set_backlog(job, false);
+    free(job);
 }
 
 void kz_dispatcher_check(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription)
@@ -100,340 +123,379 @@ void kz_dispatcher_check(struct kz_dispatcher *dispatcher, struct kz_subscriptio
                                      .subscription = subscription->number,
                                      .channel = subscription->channel};
     subscription->is_queued = true;
-    push(dispatcher, job);
+    push(&dispatcher->checks, job);
+    wake(dispatcher);
 }
 
-void kz_dispatcher_application_changed(struct kz_dispatcher *dispatcher, uint64_t application,
-                                       int64_t time)
+/* ---- The store ---- */
+
+static void note_store_status(struct kz_dispatcher *dispatcher, enum kz_status status,
+                              const struct kz_error *error)
 {
-    struct kz_subscription *subscriptions[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
-    unsigned count =
-        kz_subscription_store_list(dispatcher->options.store, application, subscriptions);
-
-    for (unsigned i = 0; i < count; i++) {
-        if (time > subscriptions[i]->changed_at) subscriptions[i]->changed_at = time;
-        kz_dispatcher_check(dispatcher, subscriptions[i]);
-    }
-}
-
-void kz_dispatcher_check_all(struct kz_dispatcher *dispatcher)
-{
-    uint32_t cursor = 0;
-
-    for (struct kz_subscription *subscription;
-         (subscription = kz_subscription_store_next(dispatcher->options.store, &cursor)) != NULL;)
-        kz_dispatcher_check(dispatcher, subscription);
-}
-
-/* ---- Finding the notifications that are due ---- */
-
-/* The current state of a subscription's application, with its territory's local time. */
-struct context {
-    struct kz_application_view application;
-    struct kz_local local;
-    int64_t now;
-};
-
-/* Fills OUT with the current state of the application that SUBSCRIPTION is for. Returns false if
- * the subscription is obsolete, for one of these reasons:
- * - The child has enrolled, or the application was withdrawn.
- * - The family's secret code has been replaced.
- * - The family did not confirm its notification address in time. */
-static bool read_context(const struct kz_subscription *subscription,
-                         const struct kz_machine *machine, int64_t now, struct context *out)
-{
-    uint8_t code[KZ_ID_SIZE];
-    const struct kz_view view = {.machine = machine, .now = now};
-
-    out->now = now;
-    return kz_machine_application(machine, subscription->application, &out->application) &&
-           out->application.state != KZ_ENROLLED && out->application.state != KZ_WITHDRAWN &&
-           kz_machine_secret(machine, subscription->application, code) &&
-           memcmp(code, subscription->code_hash, sizeof code) == 0 &&
-           (subscription->is_confirmed || subscription->sent_at == 0 ||
-            now - subscription->sent_at < UNCONFIRMED_MS) &&
-           kz_local_read(&view, out->application.queue.territory, &out->local);
-}
-
-static void record_state(struct kz_dispatcher *dispatcher,
-                         const struct kz_subscription *subscription)
-{
-    struct kz_error error;
-
-    if (kz_subscription_store_put_unsynced(dispatcher->options.store, subscription, &error) ==
-        KZ_OK)
-        return;
-    if (!dispatcher->has_store_error)
-        kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error.text);
+    if (status == KZ_OK || dispatcher->has_store_error) return;
+    kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error->text);
     dispatcher->has_store_error = true;
 }
 
-static bool is_equal(const struct kz_notified_state *a, const struct kz_notified_state *b)
+static void store(struct kz_dispatcher *dispatcher, const struct kz_subscription *subscription)
 {
-    return a->turn == b->turn && a->last_day == b->last_day && a->years == b->years;
+    struct kz_error error;
+    enum kz_status status =
+        kz_subscription_store_put_unsynced(dispatcher->options.store, subscription, &error);
+
+    note_store_status(dispatcher, status, &error);
 }
 
-/* Returns the notification that is due for SUBSCRIPTION. OUT_NOTIFIED receives the record of what
- * the family will then have been told. The caller stores that record in the subscription after
- * sending.
- *
- * News of an event, such as the offer of a place, expires. It is skipped if the application last
- * changed more than a day ago.
- */
-static enum kz_notification find_due(struct kz_dispatcher *dispatcher,
-                                     struct kz_subscription *subscription,
-                                     const struct context *context,
-                                     struct kz_notified_state *out_notified)
+static void erase(struct notification_job *job, struct kz_subscription *subscription)
 {
-    struct kz_notified_state notified = subscription->notified;
-    enum kz_notification notification = KZ_NOTIFICATION_NONE;
+    struct kz_error error;
+    enum kz_status status =
+        kz_subscription_store_erase_unsynced(job->dispatcher->options.store, subscription, &error);
 
-    if (!subscription->is_confirmed) {
-        bool was_requested =
-            subscription->outcome == KZ_OUTCOME_SENT || subscription->outcome == KZ_OUTCOME_FAILED;
-        return was_requested ? KZ_NOTIFICATION_NONE : KZ_NOTIFICATION_CONFIRM;
-    }
-    for (;;) {
-        notification =
-            kz_notification_find(&context->application, &context->local, &notified, out_notified);
-        if (!kz_notification_can_expire(notification) ||
-            context->now - subscription->changed_at < DAY_MS)
-            break;
-        notified = *out_notified;
-        if (subscription->outcome == KZ_OUTCOME_TRYING) subscription->outcome = KZ_OUTCOME_FAILED;
-    }
-    if (notification == KZ_NOTIFICATION_NONE && !is_equal(out_notified, &subscription->notified)) {
-        subscription->notified = *out_notified;
-        record_state(dispatcher, subscription);
-    }
-    return notification;
-}
-
-void kz_dispatcher_repeat(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription)
-{
-    subscription->notified.turn = 0;
-    (void)dispatcher->options.current_state(dispatcher->options.context, &subscription->changed_at);
-    kz_dispatcher_check(dispatcher, subscription);
+    note_store_status(job->dispatcher, status, &error);
+    finish(job, NULL);
 }
 
 void kz_dispatcher_mark_notified(struct kz_dispatcher *dispatcher,
                                  struct kz_subscription *subscription)
 {
-    struct context context;
-    struct kz_notified_state notified;
+    struct kz_situation situation;
     int64_t now = 0;
     const struct kz_machine *machine =
         dispatcher->options.current_state(dispatcher->options.context, &now);
 
-    if (machine == NULL || !read_context(subscription, machine, now, &context)) return;
-    while (kz_notification_find(&context.application, &context.local, &subscription->notified,
-                                &notified) != KZ_NOTIFICATION_NONE)
-        subscription->notified = notified;
+    if (machine != NULL && kz_situation_read(machine, now, subscription->application, &situation))
+        subscription->notified = kz_notified_all(&situation);
+}
+
+void kz_dispatcher_repeat(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription)
+{
+    subscription->notified.turn = 0;
+    kz_dispatcher_check(dispatcher, subscription);
+}
+
+void kz_dispatcher_end(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription)
+{
+    memset(subscription->code_hash, 0, sizeof subscription->code_hash);
+    kz_dispatcher_check(dispatcher, subscription);
+}
+
+/* ---- Finding what is due ---- */
+
+/* Returns true if the record of an address changed in more than the entry that it covers. That
+ * entry alone is not worth a write, because the steps after an earlier one are found again. */
+static bool has_changed(const struct kz_notified_state *a, const struct kz_notified_state *b)
+{
+    return a->pending != b->pending || a->turn != b->turn || a->years != b->years ||
+           a->list != b->list || a->conditions != b->conditions;
+}
+
+/* Returns the notification that is due for SUBSCRIPTION, and stores what that changed. */
+static enum kz_notification find_due(struct kz_dispatcher *dispatcher,
+                                     struct kz_subscription *subscription,
+                                     const struct kz_situation *situation, int64_t now)
+{
+    const struct kz_subscription before = *subscription;
+    enum kz_notification due =
+        kz_notification_find(situation, subscription->code_hash, &subscription->notified);
+
+    if (!kz_notification_is_final(due)) {
+        subscription->ended_at = 0;
+    } else if (subscription->ended_at == 0) {
+        subscription->ended_at = now;
+    }
+    if (subscription->requested_at == 0) /* Version 1 of the store did not record it. */
+        subscription->requested_at = subscription->sent_at == 0 ? now : subscription->sent_at;
+    if (!subscription->is_confirmed) {
+        bool is_asked =
+            subscription->outcome == KZ_OUTCOME_SENT || subscription->outcome == KZ_OUTCOME_FAILED;
+        due = is_asked ? KZ_NOTIFICATION_NONE : KZ_NOTIFICATION_CONFIRM;
+    }
+    if (due == KZ_NOTIFICATION_NONE && subscription->outcome == KZ_OUTCOME_TRYING) {
+        subscription->outcome = KZ_OUTCOME_NONE; /* The notification is no longer true. */
+        subscription->notification = KZ_NOTIFICATION_NONE;
+    }
+    if (has_changed(&before.notified, &subscription->notified) ||
+        before.ended_at != subscription->ended_at || before.outcome != subscription->outcome ||
+        before.requested_at != subscription->requested_at)
+        store(dispatcher, subscription);
+    return due;
+}
+
+static bool has_expired(const struct kz_subscription *subscription, int64_t now)
+{
+    if (subscription->is_confirmed)
+        return subscription->ended_at != 0 && now - subscription->ended_at >= ENDED_MS;
+    return subscription->ended_at != 0 || now - subscription->requested_at >= UNCONFIRMED_MS;
+}
+
+/* Returns the time at which daytime begins, or 0 if it is daytime. */
+static int64_t next_daytime(const struct kz_local *local)
+{
+    if (local->minutes >= DAYTIME_BEGIN && local->minutes < DAYTIME_END) return 0;
+    return kz_local_time(local, local->date + (local->minutes >= DAYTIME_END), DAYTIME_BEGIN);
+}
+
+/* Returns true if MACHINE lacks entries that SUBSCRIPTION already covers, because its node lags or
+ * was restored. Its state could then undo what the family was told. */
+static bool is_behind(const struct kz_machine *machine, const struct kz_subscription *subscription)
+{
+    return kz_notified_covers(&subscription->notified, kz_machine_applied(machine) + 1,
+                              kz_machine_time(machine));
+}
+
+/* Returns the subscription of JOB if a notification can be sent to it now. JOB's report and
+ * OUT_SITUATION then describe it. Otherwise returns NULL, and JOB is finished or waits. */
+static struct kz_subscription *examine(struct notification_job *job,
+                                       const struct kz_machine *machine, int64_t now,
+                                       struct kz_situation *out_situation)
+{
+    struct kz_dispatcher *dispatcher = job->dispatcher;
+    struct kz_subscription *subscription =
+        kz_subscription_store_find(dispatcher->options.store, job->subscription);
+
+    if (subscription == NULL) {
+        finish(job, NULL);
+        return NULL;
+    }
+    if (is_behind(machine, subscription) ||
+        !kz_situation_read(machine, now, subscription->application, out_situation)) {
+        push(&dispatcher->waiting, job);
+        return NULL;
+    }
+    subscription->territory = out_situation->local.territory.territory;
+    enum kz_notification due = find_due(dispatcher, subscription, out_situation, now);
+    bool is_just_requested =
+        due == KZ_NOTIFICATION_CONFIRM && now - subscription->requested_at < HOUR_MS;
+
+    job->daytime = is_just_requested ? 0 : next_daytime(&out_situation->local);
+    if (has_expired(subscription, now)) {
+        erase(job, subscription);
+    } else if (due == KZ_NOTIFICATION_NONE) {
+        finish(job, subscription);
+    } else if (job->daytime != 0) {
+        set_backlog(job, false);
+        push(&dispatcher->waiting, job);
+    } else {
+        set_backlog(job, true);
+        job->report = kz_report_of(due, out_situation);
+        return subscription;
+    }
+    return NULL;
 }
 
 /* ---- Sending, and recording the outcome ---- */
 
-static void finish(struct notification_job *job, struct kz_subscription *subscription)
-{
-    subscription->is_queued = false;
-    /* Check the subscription again, because its application may have changed while the message was
-     * in flight. */
-    kz_dispatcher_check(job->dispatcher, subscription);
-    free(job);
-}
-
-static void erase(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription)
-{
-    struct kz_error error;
-
-    if (kz_subscription_store_erase(dispatcher->options.store, subscription, &error) == KZ_OK)
-        return;
-    kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error.text);
-    dispatcher->has_store_error = true;
-}
-
-static void schedule_retry(struct notification_job *job)
+static void count_attempt(const struct notification_job *job, const struct kz_delivery *delivery)
 {
     struct kz_dispatcher *dispatcher = job->dispatcher;
+    struct channel *channel = &dispatcher->channels[job->channel];
+
+    KZ_ASSERT(channel->in_flight > 0);
+    channel->in_flight--;
+    channel->metrics.attempts[delivery->result]++;
+    dispatcher->unlogged[delivery->result]++;
+    if (delivery->result == KZ_DELIVERY_ACCEPTED) channel->metrics.is_failing = false;
+    if (delivery->result == KZ_DELIVERY_RETRY && job->failures == 0)
+        channel->metrics.is_failing = true;
+}
+
+static void log_failure(const struct notification_job *job, uint64_t application,
+                        const struct kz_delivery *delivery)
+{
+    struct channel *channel = &job->dispatcher->channels[job->channel];
+    const char *name = kz_channel_name(job->channel);
+    const char *reason = delivery->reason == NULL ? "unknown" : delivery->reason;
+    uint64_t now_ms = uv_now(job->dispatcher->options.loop);
+
+    if (delivery->result == KZ_DELIVERY_REJECTED) {
+        kz_logger_write(KZ_LEVEL_WARNING,
+                        "address_unknown channel=%s application=%" PRIu64 " reason=%s", name,
+                        application, reason);
+    } else if (now_ms >= channel->next_warning_ms ||
+               (job->failures == 0 && !channel->metrics.is_failing)) {
+        channel->next_warning_ms = now_ms + WARNING_MS;
+        kz_logger_write(KZ_LEVEL_WARNING,
+                        "notification_refused channel=%s application=%" PRIu64 " reason=%s", name,
+                        application, reason);
+    }
+}
+
+static void schedule_retry(struct notification_job *job, uint32_t retry_after_s)
+{
     uint64_t wait_ms = RETRY_FIRST_MS;
 
-    for (unsigned i = 1; i < job->attempts && wait_ms < RETRY_MAX_MS; i++)
+    for (unsigned i = 0; i < job->failures && wait_ms < RETRY_MAX_MS; i++)
         wait_ms *= 2;
-    job->due_ms =
-        uv_now(dispatcher->options.loop) + (wait_ms < RETRY_MAX_MS ? wait_ms : RETRY_MAX_MS);
-    job->next = dispatcher->retries;
-    dispatcher->retries = job;
-    dispatcher->retried++;
+    if (wait_ms > RETRY_MAX_MS) wait_ms = RETRY_MAX_MS;
+    if (wait_ms < retry_after_s * UINT64_C(1000)) wait_ms = retry_after_s * UINT64_C(1000);
+    job->failures++;
+    job->retry_ms = uv_now(job->dispatcher->options.loop) + wait_ms;
+    push(&job->dispatcher->waiting, job);
 }
 
 static void on_sent(void *data, const struct kz_delivery *delivery)
 {
-    enum kz_delivery_result result = delivery->result;
+    static const uint8_t outcomes[KZ_DELIVERY_END] = {[KZ_DELIVERY_ACCEPTED] = KZ_OUTCOME_SENT,
+                                                      [KZ_DELIVERY_RETRY] = KZ_OUTCOME_TRYING,
+                                                      [KZ_DELIVERY_REJECTED] = KZ_OUTCOME_FAILED};
     struct notification_job *job = data;
     struct kz_dispatcher *dispatcher = job->dispatcher;
     struct kz_subscription *subscription =
         kz_subscription_store_find(dispatcher->options.store, job->subscription);
-    int64_t now = 0;
 
-    dispatcher->in_flight[job->channel]--;
-    if (subscription == NULL) {
-        free(job);
-        return;
-    }
+    if (subscription != NULL && delivery->result != KZ_DELIVERY_ACCEPTED &&
+        !dispatcher->is_stopping)
+        log_failure(job, subscription->application, delivery);
+    count_attempt(job, delivery);
     wake(dispatcher);
-    subscription->notification = (uint8_t)job->notification;
-    if (result == KZ_DELIVERY_RETRY && ++job->attempts < ATTEMPTS_MAX) {
-        subscription->outcome = KZ_OUTCOME_TRYING;
-        schedule_retry(job);
+    if (subscription == NULL) {
+        finish(job, NULL);
         return;
     }
-    if (result == KZ_DELIVERY_REJECTED && job->channel == KZ_CHANNEL_PUSH) {
-        free(job);
-        erase(dispatcher, subscription); /* The browser has revoked its permission. */
-        return;
-    }
-    (void)dispatcher->options.current_state(dispatcher->options.context, &now);
-    subscription->outcome = result == KZ_DELIVERY_ACCEPTED ? KZ_OUTCOME_SENT : KZ_OUTCOME_FAILED;
-    subscription->sent_at = now;
-    if (job->notification != KZ_NOTIFICATION_CONFIRM) subscription->notified = job->notified;
-    record_state(dispatcher, subscription);
-    if (result == KZ_DELIVERY_ACCEPTED) {
-        dispatcher->sent++;
+    subscription->notification = (uint8_t)job->report.notification;
+    subscription->outcome = outcomes[delivery->result];
+    if (delivery->result == KZ_DELIVERY_RETRY) {
+        if (job->failures == 0) store(dispatcher, subscription);
+        schedule_retry(job, delivery->retry_after_s);
+    } else if (kz_notification_is_final(job->report.notification)) {
+        erase(job, subscription);
     } else {
-        dispatcher->failed++;
+        (void)dispatcher->options.current_state(dispatcher->options.context,
+                                                &subscription->sent_at);
+        kz_notified_add_report(&subscription->notified, &job->report);
+        subscription->notified.pending |= subscription->recurred;
+        store(dispatcher, subscription);
+        finish(job, subscription);
+        kz_dispatcher_check(dispatcher, subscription); /* More may be due. */
     }
-    finish(job, subscription);
 }
 
-/* Checks the subscription of JOB and sends the notification that is due, if any. */
-static void run_job(struct notification_job *job, const struct kz_machine *machine, int64_t now)
+static void send_message(struct notification_job *job, struct kz_subscription *subscription,
+                         const struct kz_situation *situation)
 {
+    static struct kz_notification_text message;
     struct kz_dispatcher *dispatcher = job->dispatcher;
     const struct kz_sender *sender = &dispatcher->options.senders[job->channel];
-    struct kz_subscription *subscription =
-        kz_subscription_store_find(dispatcher->options.store, job->subscription);
-    struct context context;
-    static struct kz_notification_text message;
 
-    if (subscription == NULL) {
-        free(job);
-        return;
-    }
-    if (!read_context(subscription, machine, now, &context)) {
-        free(job);
-        erase(dispatcher, subscription);
-        return;
-    }
-    job->notification = find_due(dispatcher, subscription, &context, &job->notified);
-    if (job->notification == KZ_NOTIFICATION_NONE) {
-        subscription->is_queued = false;
-        free(job);
-        return;
-    }
-    dispatcher->in_flight[job->channel]++;
+    dispatcher->channels[job->channel].in_flight++;
+    subscription->recurred = 0;
     if (sender->send == NULL) {
-        /* The channel is disabled. Retry, because the operator may enable it again. */
-        on_sent(job, &(struct kz_delivery){.result = KZ_DELIVERY_RETRY});
+        on_sent(job, &(struct kz_delivery){.result = KZ_DELIVERY_RETRY,
+                                           .reason = "this channel is no longer configured"});
         return;
     }
-    kz_notification_text_write(subscription, job->notification, &context.application,
+    kz_notification_text_write(subscription, job->report.notification, situation,
                                dispatcher->catalogues[subscription->language],
                                dispatcher->options.portal, &message);
     sender->send(sender->context, &message, on_sent, job);
 }
 
+static bool can_send(const struct kz_dispatcher *dispatcher, unsigned number)
+{
+    const struct kz_sender *sender = &dispatcher->options.senders[number];
+    const struct channel *channel = &dispatcher->channels[number];
+
+    return channel->due.first != NULL && !dispatcher->has_store_error &&
+           (sender->send == NULL || channel->in_flight < sender->in_flight_max);
+}
+
 static void on_wake(uv_timer_t *timer)
 {
     struct kz_dispatcher *dispatcher = timer->data;
+    struct kz_situation situation;
     int64_t now = 0;
     const struct kz_machine *machine =
         dispatcher->options.current_state(dispatcher->options.context, &now);
-    unsigned checked = 0;
 
     /* If nothing can be sent now, the next tick tries again. */
     if (machine == NULL || dispatcher->has_store_error || dispatcher->is_stopping) return;
-    for (unsigned channel = 0; channel < KZ_CHANNEL_END; channel++) {
-        unsigned limit = dispatcher->options.senders[channel].send == NULL
-                             ? CHECKS_MAX
-                             : dispatcher->options.senders[channel].in_flight_max;
-        while (dispatcher->in_flight[channel] < limit && dispatcher->ready[channel].first != NULL) {
-            if (checked++ == CHECKS_MAX) {
-                wake(dispatcher);
-                return;
-            }
-            run_job(pop(&dispatcher->ready[channel]), machine, now);
-        }
+    for (unsigned i = 0; i < JOBS_MAX && dispatcher->checks.first != NULL; i++) {
+        struct notification_job *job = pop(&dispatcher->checks);
+        if (examine(job, machine, now, &situation) != NULL)
+            push(&dispatcher->channels[job->channel].due, job);
     }
+    for (unsigned number = 0; number < KZ_CHANNEL_END; number++) {
+        for (unsigned i = 0; i < JOBS_MAX && can_send(dispatcher, number); i++) {
+            struct notification_job *job = pop(&dispatcher->channels[number].due);
+            struct kz_subscription *subscription = examine(job, machine, now, &situation);
+            if (subscription != NULL) send_message(job, subscription, &situation);
+        }
+        if (can_send(dispatcher, number)) wake(dispatcher);
+    }
+    if (dispatcher->checks.first != NULL) wake(dispatcher);
 }
 
 /* ---- Periodic work, once a second ---- */
 
-static void requeue_due_retries(struct kz_dispatcher *dispatcher)
+static void release_waiting_jobs(struct kz_dispatcher *dispatcher)
 {
+    struct job_queue waiting = dispatcher->waiting;
     uint64_t now_ms = uv_now(dispatcher->options.loop);
+    int64_t now = 0;
 
-    for (struct notification_job **link = &dispatcher->retries; *link != NULL;) {
-        struct notification_job *job = *link;
-        if (job->due_ms > now_ms) {
-            link = &job->next;
-        } else {
-            *link = job->next;
-            push(dispatcher, job);
-        }
+    (void)dispatcher->options.current_state(dispatcher->options.context, &now);
+    dispatcher->waiting.first = NULL;
+    for (struct notification_job *job; (job = pop(&waiting)) != NULL;) {
+        bool has_come = job->retry_ms <= now_ms && job->daytime <= now;
+        push(has_come ? &dispatcher->checks : &dispatcher->waiting, job);
     }
 }
 
-static unsigned count_in_flight(const struct kz_dispatcher *dispatcher)
+static bool is_idle(const struct kz_dispatcher *dispatcher)
 {
-    unsigned count = 0;
-
-    for (unsigned channel = 0; channel < KZ_CHANNEL_END; channel++)
-        count += dispatcher->in_flight[channel];
-    return count;
+    for (unsigned number = 0; number < KZ_CHANNEL_END; number++)
+        if (dispatcher->channels[number].in_flight > 0) return false;
+    return true;
 }
 
 static void log_summary(struct kz_dispatcher *dispatcher)
 {
-    bool is_quiet = dispatcher->sent + dispatcher->retried + dispatcher->failed == 0;
+    const uint64_t *counts = dispatcher->unlogged;
+    uint64_t accepted = counts[KZ_DELIVERY_ACCEPTED];
 
-    if (is_quiet || count_in_flight(dispatcher) > 0) return;
+    if (accepted + counts[KZ_DELIVERY_RETRY] + counts[KZ_DELIVERY_REJECTED] == 0) return;
+    if (!is_idle(dispatcher)) return;
     kz_logger_write(KZ_LEVEL_INFO, "messages told=%" PRIu64 " again=%" PRIu64 " failed=%" PRIu64,
-                    dispatcher->sent, dispatcher->retried, dispatcher->failed);
-    dispatcher->sent = dispatcher->retried = dispatcher->failed = 0;
+                    accepted, counts[KZ_DELIVERY_RETRY], counts[KZ_DELIVERY_REJECTED]);
+    memset(dispatcher->unlogged, 0, sizeof dispatcher->unlogged);
 }
 
 static void on_tick(uv_timer_t *timer)
 {
     struct kz_dispatcher *dispatcher = timer->data;
-    uint64_t now_ms = uv_now(timer->loop);
     struct kz_error error;
+    enum kz_status status = kz_subscription_store_compact(dispatcher->options.store, &error);
 
-    if (dispatcher->has_store_error || now_ms - dispatcher->compacted_ms > COMPACT_MS) {
-        dispatcher->compacted_ms = now_ms;
-        bool is_compacted =
-            kz_subscription_store_compact(dispatcher->options.store, &error) == KZ_OK;
-        if (!is_compacted && !dispatcher->has_store_error)
-            kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error.text);
-        dispatcher->has_store_error = !is_compacted;
-    }
-    requeue_due_retries(dispatcher);
+    note_store_status(dispatcher, status, &error);
+    dispatcher->has_store_error = status != KZ_OK;
+    release_waiting_jobs(dispatcher);
     log_summary(dispatcher);
     wake(dispatcher);
+}
+
+struct kz_dispatcher_metrics kz_dispatcher_metrics(const struct kz_dispatcher *dispatcher)
+{
+    int64_t now = 0;
+    struct kz_dispatcher_metrics metrics = {
+        .is_sending = !dispatcher->has_store_error &&
+                      dispatcher->options.current_state(dispatcher->options.context, &now) != NULL};
+
+    for (unsigned number = 0; number < KZ_CHANNEL_END; number++)
+        metrics.channels[number] = dispatcher->channels[number].metrics;
+    return metrics;
 }
 
 /* ---- Creating and closing ---- */
 
 struct kz_dispatcher *kz_dispatcher_create(const struct kz_dispatcher_options *options)
 {
-    static const char *const languages[] = {"kk", "ru", "en"};
+    static const char *const languages[KZ_SUBSCRIPTION_LANGUAGES] = {"kk", "ru", "en"};
     struct kz_dispatcher *dispatcher = kz_allocator_system.allocate(NULL, sizeof *dispatcher);
 
     dispatcher->options = *options;
-    dispatcher->compacted_ms = uv_now(options->loop);
-    for (unsigned i = 0; i < 3; i++)
+    for (unsigned i = 0; i < KZ_SUBSCRIPTION_LANGUAGES; i++)
         dispatcher->catalogues[i] = kz_catalogue_open(languages[i]);
-    for (unsigned channel = 0; channel < KZ_CHANNEL_END; channel++)
-        dispatcher->ready[channel].last = &dispatcher->ready[channel].first;
     (void)uv_timer_init(options->loop, &dispatcher->wake);
     (void)uv_timer_init(options->loop, &dispatcher->tick);
     dispatcher->wake.data = dispatcher->tick.data = dispatcher;
@@ -441,19 +503,22 @@ struct kz_dispatcher *kz_dispatcher_create(const struct kz_dispatcher_options *o
     return dispatcher;
 }
 
+static void free_jobs(struct job_queue *queue)
+{
+    for (struct notification_job *job; (job = pop(queue)) != NULL;)
+        free(job);
+}
+
 static void on_closed(uv_handle_t *handle)
 {
     struct kz_dispatcher *dispatcher = handle->data;
 
     if (--dispatcher->open_timers > 0) return;
-    for (unsigned channel = 0; channel < KZ_CHANNEL_END; channel++)
-        for (struct notification_job *job; (job = pop(&dispatcher->ready[channel])) != NULL;)
-            free(job);
-    for (struct notification_job *job; (job = dispatcher->retries) != NULL;) {
-        dispatcher->retries = job->next;
-        free(job);
-    }
-    for (unsigned i = 0; i < 3; i++)
+    free_jobs(&dispatcher->checks);
+    free_jobs(&dispatcher->waiting);
+    for (unsigned number = 0; number < KZ_CHANNEL_END; number++)
+        free_jobs(&dispatcher->channels[number].due);
+    for (unsigned i = 0; i < KZ_SUBSCRIPTION_LANGUAGES; i++)
         kz_catalogue_close(dispatcher->catalogues[i]);
     free(dispatcher);
 }
@@ -461,11 +526,12 @@ static void on_closed(uv_handle_t *handle)
 bool kz_dispatcher_stop(struct kz_dispatcher *dispatcher)
 {
     dispatcher->is_stopping = true;
-    return count_in_flight(dispatcher) == 0;
+    return is_idle(dispatcher);
 }
 
 void kz_dispatcher_close(struct kz_dispatcher *dispatcher)
 {
+    KZ_ASSERT(is_idle(dispatcher));
     dispatcher->open_timers = 2;
     uv_close((uv_handle_t *)&dispatcher->wake, on_closed);
     uv_close((uv_handle_t *)&dispatcher->tick, on_closed);

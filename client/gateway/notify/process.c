@@ -5,10 +5,13 @@
 
 #include "client/common/process/logger.h"
 #include "client/gateway/api/cluster_clock.h"
+#include "client/gateway/api/notifier_probe.h"
 #include "client/gateway/api/rate_limit.h"
 #include "client/gateway/ipc/client.h"
+#include "client/gateway/notify/change_feed.h"
 #include "client/gateway/notify/external_program.h"
 #include "client/gateway/notify/mail.h"
+#include "client/gateway/notify/metrics.h"
 #include "client/gateway/notify/push_key_check.h"
 #include "client/gateway/notify/subscription_requests.h"
 #include "client/gateway/notify/web_push.h"
@@ -20,7 +23,6 @@
 #include <signal.h>
 #include <unistd.h>
 
-#define DAY_MS  INT64_C(86400000)
 #define POLL_MS 20
 /* How long a shutdown waits for messages in flight. The next process sends the others again. */
 #define STOP_WAIT_MS 3000
@@ -36,6 +38,7 @@ struct process {
     struct kz_mirror *mirror;
     struct kz_subscription_store *store;
     struct kz_dispatcher *dispatcher;
+    struct kz_change_feed *feed;
     struct kz_transfers *transfers;
     /* The three delivery channels. Each is NULL if the operator has not enabled it. */
     struct kz_program *program;
@@ -59,44 +62,27 @@ static const struct kz_machine *current_state(void *context, int64_t *out_now)
     return process->has_begun && kz_mirror_is_current(process->mirror) ? machine : NULL;
 }
 
-/* Runs at startup, because the previous notifier may have exited with notifications unsent. It
- * tells the dispatcher which applications changed in the last 24 hours, and then schedules a check
- * of all subscriptions. */
-static void check_recent_changes(struct process *process)
-{
-    const struct kz_machine *machine = kz_mirror_machine(process->mirror);
-    int64_t since = kz_machine_time(machine) - DAY_MS;
-    struct kz_queue_view queue;
-    const struct kz_step *steps = NULL;
-    uint32_t count = 0;
-
-    for (uint32_t ordinal = 1; kz_machine_queue_at(machine, ordinal, &queue); ordinal++) {
-        if (!kz_mirror_steps(process->mirror, queue.id, &steps, &count)) continue;
-        for (; count > 0 && steps[count - 1].time >= since; count--)
-            kz_dispatcher_application_changed(process->dispatcher, steps[count - 1].application,
-                                              steps[count - 1].time);
-    }
-    kz_dispatcher_check_all(process->dispatcher);
-}
-
 static void on_entry(void *context, const struct kz_mirror_entry *entry)
 {
     const struct process *process = context;
-    const struct kz_machine *machine = kz_mirror_machine(process->mirror);
-    struct kz_machine_change change;
-    uint32_t cursor = 0;
-
-    if (!process->has_begun || entry->result != KZ_RESULT_OK) return;
-    while (kz_machine_next_change(machine, &cursor, &change))
-        kz_dispatcher_application_changed(process->dispatcher, change.application,
-                                          entry->entry->time);
-    if (entry->entry->type == KZ_PUBLISH) kz_dispatcher_check_all(process->dispatcher);
+    kz_change_feed_add_entry(process->feed, entry);
 }
 
 static void on_event(void *context, enum kz_logger_level level, const char *text)
 {
     (void)context;
     kz_logger_write(level, "ledger text=%s", text);
+}
+
+static void on_request(void *context, const char *line, char out[KZ_IPC_RESPONSE_SIZE])
+{
+    struct process *process = context;
+
+    if (strcmp(line, KZ_NOTIFIER_METRICS_REQUEST) == 0) {
+        kz_notifier_metrics_write(process->dispatcher, process->store, out);
+    } else {
+        kz_subscription_requests_handle(&process->requests, line, out);
+    }
 }
 
 /* ---- Shutdown ---- */
@@ -109,6 +95,7 @@ static void abort_messages(const struct process *process)
 
 static void close_all(struct process *process)
 {
+    kz_change_feed_close(process->feed);
     kz_dispatcher_close(process->dispatcher);
     kz_mail_close(process->mail);
     kz_transfers_close(process->transfers);
@@ -134,7 +121,7 @@ static void on_timer(uv_timer_t *timer)
     } else if (kz_mirror_is_current(process->mirror) && kz_cluster_clock_is_known(process->clock)) {
         (void)uv_timer_stop(timer);
         process->has_begun = true;
-        check_recent_changes(process);
+        kz_change_feed_start(process->feed);
         kz_logger_write(KZ_LEVEL_INFO, "ready");
     }
 }
@@ -218,6 +205,8 @@ static enum kz_status open_dispatcher(struct process *process, struct kz_error *
 
     if (status != KZ_OK) return status;
     process->dispatcher = kz_dispatcher_create(&dispatcher_options);
+    process->feed =
+        kz_change_feed_create(&process->loop, process->mirror, process->store, process->dispatcher);
     process->requests = (struct kz_subscription_requests){
         .store = process->store,
         .dispatcher = process->dispatcher,
@@ -257,9 +246,8 @@ int kz_notifier_run(const struct kz_gateway_options *options)
         kz_event_loop_init(&process.loop, &error) == KZ_OK &&
         kz_subscription_store_open(options->addresses, &process.store, &error) == KZ_OK &&
         open_cluster(&process, &error) && open_dispatcher(&process, &error) == KZ_OK &&
-        kz_ipc_server_open(&process.loop, options->messages, KZ_IPC_LINE_MAX,
-                           kz_subscription_requests_handle, &process.requests, &process.server,
-                           &error) == KZ_OK;
+        kz_ipc_server_open(&process.loop, options->messages, KZ_IPC_LINE_MAX, on_request, &process,
+                           &process.server, &error) == KZ_OK;
     if (!is_open) {
         kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
         /* Exit code 2 means that the options are invalid, so a restart would not help. */

@@ -10,6 +10,7 @@ enum kz_delivery_result {
     /* The message was not accepted, for any reason other than KZ_DELIVERY_REJECTED. */
     KZ_DELIVERY_RETRY,
     KZ_DELIVERY_REJECTED, /* The receiving side said clearly that the address does not exist. */
+    KZ_DELIVERY_END,
 };
 
 /* The end of one attempt to send a message. */

@@ -45,3 +45,9 @@ bool kz_subscription_address_is_valid(enum kz_channel channel, const char *text)
     return channel == KZ_CHANNEL_PROGRAM && size >= 3 && size <= 64 &&
            has_only(text, size, "+@_.-");
 }
+
+const char *kz_channel_name(enum kz_channel channel)
+{
+    static const char *const names[KZ_CHANNEL_END] = {NULL, "program", "mail", "push"};
+    return names[channel];
+}

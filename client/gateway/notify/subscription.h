@@ -22,6 +22,9 @@ enum kz_channel {
     KZ_CHANNEL_END
 };
 
+/* Returns the name of CHANNEL in the HTTP API, the log and the metrics. */
+const char *kz_channel_name(enum kz_channel channel);
+
 enum kz_message_outcome {
     KZ_OUTCOME_NONE,
     KZ_OUTCOME_SENT,
@@ -52,9 +55,6 @@ struct kz_subscription {
     char *address; /* The address, allocated with malloc(). */
 
     /* ---- The remaining fields exist only in memory, and are not saved to the file ---- */
-    /* The time of the last ledger entry that changed the subscribed application, or 0 if it has not
-     * changed recently. The dispatcher uses it to avoid reporting old events. */
-    int64_t changed_at;
     uint32_t territory; /* The application's territory, or 0 until the dispatcher has read it. */
     /* The bits of `notified.pending` that were set since the message in flight was written. */
     uint32_t recurred;

@@ -274,10 +274,6 @@ static json_t *confirm(const struct subscription_request *request)
         if (memcmp(subscription->token, token, sizeof token) != 0) continue;
         if (!subscription->is_confirmed) {
             subscription->is_confirmed = true;
-            /* The dispatcher sends no notification about a change that is more than a day old. Mark
-             * the application as changed now, so that the new subscriber is told its current
-             * state. */
-            subscription->changed_at = request->now;
             if (kz_subscription_store_put(handler->store, subscription, &error) != KZ_OK) {
                 subscription->is_confirmed = false;
                 return problem("busy", error.text);

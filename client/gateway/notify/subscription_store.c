@@ -83,6 +83,11 @@ unsigned kz_subscription_store_list(
     return count;
 }
 
+uint32_t kz_subscription_store_count(const struct kz_subscription_store *store)
+{
+    return store->subscriptions.count;
+}
+
 struct kz_subscription *kz_subscription_store_next(const struct kz_subscription_store *store,
                                                    uint32_t *cursor)
 {

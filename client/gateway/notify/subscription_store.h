@@ -67,6 +67,8 @@ unsigned kz_subscription_store_list(
     const struct kz_subscription_store *store, uint64_t application,
     struct kz_subscription *out_subscriptions[static KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX]);
 
+uint32_t kz_subscription_store_count(const struct kz_subscription_store *store);
+
 /* Returns the next subscription in an iteration over the store, or NULL at the end. *CURSOR must
  * start at 0. The caller may erase the most recently returned subscription during the iteration. */
 struct kz_subscription *kz_subscription_store_next(const struct kz_subscription_store *store,

@@ -10,7 +10,10 @@ foreach(name store store_damage store_faults)
     kz_test(test_gateway_${name} notify/test_${name}.c notify/store_fixture.c notify/faulty_disk.c LINKS kz_gateway)
 endforeach()
 kz_test(test_gateway_mail_login notify/test_mail_login.c LINKS kz_gateway)
-kz_test(test_gateway_teller notify/test_teller.c LINKS kz_gateway kz_rules_check)
+kz_test(test_gateway_dispatcher notify/test_dispatcher.c LINKS kz_gateway kz_rules_check)
+kz_test(test_gateway_transitions notify/test_transitions.c LINKS kz_gateway kz_rules_check)
+target_compile_definitions(test_gateway_transitions PRIVATE
+    KZ_NOTIFICATIONS_PAGE="${PROJECT_SOURCE_DIR}/docs/reference/notifications.md")
 
 # A gateway beside real nodes.
 add_test(NAME gateway_interface COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_interface.py ${PROJECT_BINARY_DIR}/interface)

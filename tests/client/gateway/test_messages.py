@@ -107,7 +107,7 @@ class Messages(unittest.TestCase):
         self.add(number, code, "+77010000001")
         self.call_everybody(1)
         message = self.town.wait_for(lambda: self.messenger.told()[1:])[0]
-        self.assertEqual(message["text"], "Есть новости об очереди в детский сад. https://kezek.example.kz/ru/")
+        self.assertEqual(message["text"], f"Ваш черёд: выберите сад до 27.11 https://kezek.example.kz/n/{number}")
         told = self.town.wait_for(lambda: [one for one in self.ask(number, code)["addresses"] if one["news"] == "turn"])[0]
         self.assertEqual((told["outcome"], told["told_at"][:13]), ("told", "2026-11-25T07"))
         self.assertEqual(self.town.post(f"/api/v1/applications/{number}/claim", {"kindergartens": [1]}, code)[0], 200)
@@ -145,13 +145,14 @@ class Messages(unittest.TestCase):
 
         self.call_everybody(1)
         self.town.wait_for(lambda: mail.messages[1:] and push.requests)
-        self.assertEqual(mail.messages[1]["subject"], "Балабақша кезегінде жаңалық бар.")
-        self.assertIn("Кезегіңіз келді! Балабақша таңдаңыз. Соңғы күн: 2026\u00a0ж. 27\u00a0қараша", mail.messages[1].get_content())
+        self.assertEqual(mail.messages[1]["subject"], f"Балабақша таңдау кезегіңіз келді (өтініш № {number})")
+        self.assertIn("балабақшаны таңдаңыз. Соңғы күн: 2026\u00a0ж. 27\u00a0қараша", mail.messages[1].get_content())
         target, headers, body = push.requests[0]
         self.assertEqual((target, headers["Content-Encoding"], headers["TTL"]), ("/send/1", "aes128gcm", "86400"))
         read = run_browser(private=browser["private"], secret=base64.b64encode(b"s" * 16).decode(),
                            body=base64.b64encode(body).decode(), authorization=headers["Authorization"])
-        self.assertEqual(read["message"], {"text": "There is news in the queue to kindergartens.", "link": f"/en/n/{number}"})
+        self.assertEqual(read["message"], {"link": f"/en/n/{number}", "text": "It is your turn to choose a kindergarten. Please "
+                                           "choose a kindergarten on your application's page. The last day is 27\u00a0November\u00a02026."})
         self.assertEqual((read["key"], read["claims"]["aud"], read["claims"]["sub"]),
                          (answer["push_key"], f"https://{push.host}", "https://kezek.example.kz"))
 
@@ -159,10 +160,8 @@ class Messages(unittest.TestCase):
         push.status = 410
         mail.unknown.add("ana@example.kz")
         self.assertEqual(self.town.post(f"/api/v1/applications/{number}/claim", {"kindergartens": [1]}, code)[0], 200)
-        left = self.town.wait_for(lambda: (self.ask(number, code)["addresses"][2:] == []) and self.ask(number, code)["addresses"])
-        self.town.wait_for(lambda: self.ask(number, code)["addresses"][0]["outcome"] == "failed")
-        self.assertEqual([one["address"] for one in left], ["ana@example.kz", "https://localhost/1"])
-        self.assertEqual(self.town.wait_for(lambda: self.ask(number, code)["addresses"][1]["outcome"]), "trying")
+        self.town.wait_for(lambda: [one["outcome"] for one in self.ask(number, code)["addresses"]] == ["failed", "trying", "failed"])
+        self.assertIn(f"address_unknown channel=push application={number} ", (self.town.directory / "messages.log").read_text())
 
     def test_nothing_is_lost_or_told_twice_when_the_process_ends(self):
         families = [self.join(each) for each in (1, 2)]

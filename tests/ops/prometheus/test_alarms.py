@@ -30,6 +30,9 @@ ALARMS = {
     "KezekNoApplications": ("kezek_gateway_pseudonyms_ready", "0 1x29", "0x30"),
     "KezekPseudonymsNotReady": ("kezek_gateway_pseudonyms_ready", "0 1x29", "0x30"),
     "KezekNotifierDown": ("kezek_gateway_notifier_up", "1x17 0x12", "0x30"),
+    "KezekNotifierStalled": ("kezek_notifier_sending", "1x14 0x15", "0x30"),
+    "KezekNotificationsRefused": ("kezek_notifier_failing", "0x10 1x19", "1x30"),
+    "KezekNotificationBacklog": ("kezek_notifier_backlog", "24000x5 3x24", "21x30"),
     "KezekPopulationRegisterDown": ("kezek_gateway_population_register_up", "1x14 0x5 1x9", "0x30"),
     "KezekNotReady": ("kezek_ready", "0 1x29", "0x30"),
     "KezekDamaged": ("kezek_damaged_index", "7x3 0x26", "7x30"),
@@ -43,7 +46,7 @@ ALARMS = {
 }
 ONE_FOR_ALL = {"KezekNoLeader", "KezekQuorumLost", "KezekNoApplications"}
 # These need several series, and test_outages.py covers them.
-OF_SEVERAL_SERIES = {"KezekAllGatewaysDown", "KezekNodesAbsent", "KezekGatewaysAbsent", "KezekGatewayErrors"}
+OF_SEVERAL_SERIES = {"KezekRecipientsUnknown", "KezekAllGatewaysDown", "KezekNodesAbsent", "KezekGatewaysAbsent", "KezekGatewayErrors"}
 
 
 class Alarms(unittest.TestCase):

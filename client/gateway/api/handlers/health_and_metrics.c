@@ -80,6 +80,7 @@ static void write_local_services(FILE *out, const struct kz_gateway *gateway)
     write_metric(out, "kezek_gateway_notifier_up", "gauge",
                  "1 if the notifier responds, otherwise 0. Present only with the option messages.",
                  kz_notifier_probe_is_up(gateway->notifier_probe));
+    (void)fputs(kz_notifier_probe_metrics(gateway->notifier_probe), out);
 }
 
 static void write_population(FILE *out, const struct kz_population_metrics *metrics)

@@ -1,0 +1,350 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Walks the queue rules with seeded random entries, and compares what each family is notified of
+ * with the table of transitions. Every notification on the way is written in all languages. */
+#include "tests/statemachine/base/testing.h"
+
+#include "client/gateway/notify/templates.h"
+#include "client/gateway/notify/transitions.h"
+#include "tests/statemachine/rules/town.h"
+
+#include <stdio.h>
+
+#define FAMILIES      8
+#define KINDERGARTENS 2
+#define ROWS_MAX      64
+/* The longest address for which the manual promises text messages of one part. */
+#define PORTAL "https://balabaqsha.ekibastuz.gv.kz"
+
+struct family {
+    uint64_t application;
+    uint8_t code_hash[KZ_ID_SIZE];
+    struct kz_notified_state notified;
+    unsigned state; /* The bit of its state before the last entry. */
+};
+
+static struct town town;
+static struct family families[FAMILIES];
+static struct kz_steps steps;
+static struct kz_catalogue *catalogues[KZ_SUBSCRIPTION_LANGUAGES];
+static bool is_row_reached[ROWS_MAX];
+static uint32_t
+    written[KZ_NOTIFICATION_END]; /* For each notification, the states it was seen in. */
+static uint64_t seed;
+
+static uint32_t below(uint32_t limit)
+{
+    seed = seed * 6364136223846793005U + 1442695040888963407U;
+    return (uint32_t)(seed >> 33) % limit;
+}
+
+static struct kz_situation situation_of(const struct family *family)
+{
+    struct kz_situation situation;
+    assert_true(kz_situation_read(town.machine, town.time, family->application, &situation));
+    return situation;
+}
+
+/* ---- The texts ---- */
+
+static size_t count_characters(const char *text)
+{
+    size_t count = 0;
+    for (; *text != '\0'; text++)
+        count += ((unsigned char)*text & 0xC0) != 0x80;
+    return count;
+}
+
+static void check_texts(enum kz_notification notification, struct kz_situation situation)
+{
+    static struct kz_notification_text text;
+    uint32_t state = 1U << situation.application.state;
+    bool has_day = notification == KZ_NOTIFICATION_TURN || notification == KZ_NOTIFICATION_PLACE ||
+                   notification == KZ_NOTIFICATION_LAST_DAY ||
+                   notification == KZ_NOTIFICATION_DEADLINE;
+
+    if ((written[notification] & state) != 0) return;
+    written[notification] |= state;
+    situation.application.number = 123456;
+    for (uint8_t language = 0; language < KZ_SUBSCRIPTION_LANGUAGES; language++) {
+        struct kz_subscription to = {.language = language, .channel = KZ_CHANNEL_PROGRAM};
+        const struct kz_catalogue *catalogue = catalogues[language];
+
+        kz_notification_text_write(&to, notification, &situation, catalogue, PORTAL, &text);
+        size_t count = count_characters(text.short_text);
+        assert_in_range(count, 40, count == strlen(text.short_text) ? 160 : 70);
+        assert_non_null(strstr(text.short_text, ".kz/n/123456"));
+        if (has_day) assert_true(strcspn(text.short_text, "0123") < strcspn(text.short_text, "/"));
+
+        to.channel = KZ_CHANNEL_PUSH;
+        kz_notification_text_write(&to, notification, &situation, catalogue, PORTAL, &text);
+        assert_null(strstr(text.summary, "Garden"));
+        if (has_day) assert_non_null(strstr(text.summary, "202"));
+
+        to.channel = KZ_CHANNEL_MAIL;
+        kz_notification_text_write(&to, notification, &situation, catalogue, PORTAL, &text);
+        assert_non_null(strstr(text.summary, "123456"));
+        assert_non_null(strstr(text.long_text, "/n/123456\n"));
+        assert_int_equal(text.unsubscribe[0] == '\0', kz_notification_is_final(notification));
+        if (has_day) assert_non_null(strstr(text.long_text, "202"));
+    }
+}
+
+/* ---- Comparing an entry's effect with the table ---- */
+
+static void subscribe(struct family *family)
+{
+    const struct kz_situation situation = situation_of(family);
+
+    assert_true(kz_machine_secret(town.machine, family->application, family->code_hash));
+    family->notified = kz_notified_all(&situation);
+}
+
+/* Delivers everything that is due, and returns it as bits. */
+static uint32_t deliver(struct family *family)
+{
+    const struct kz_situation situation = situation_of(family);
+    uint32_t delivered = 0;
+
+    for (enum kz_notification due;
+         (due = kz_notification_find(&situation, family->code_hash, &family->notified)) != 0;) {
+        const struct kz_report report = kz_report_of(due, &situation);
+        assert_int_equal(delivered & (1U << due), 0);
+        delivered |= 1U << due;
+        check_texts(due, situation);
+        kz_notified_add_report(&family->notified, &report);
+        if (!kz_notification_is_final(due)) continue;
+        subscribe(family);
+        break;
+    }
+    return delivered;
+}
+
+/* Notes the steps of FAMILY, and returns the notifications that the table demands for them. */
+static uint32_t note_steps(struct family *family, bool *out_has_moved)
+{
+    uint32_t demanded = 0;
+
+    for (uint32_t i = 0; i < steps.count; i++) {
+        const struct kz_step *step = &steps.items[i];
+        const struct kz_transition_row *row = kz_transition_of_step(step);
+        bool is_change =
+            step->state_before != step->state_after || step->set_before != step->set_after;
+        if (step->application != family->application || step->state_after == KZ_NOT_HERE) continue;
+        if (row == NULL && is_change)
+            fail_msg("the table lacks entry type %u from state %u to %u", step->type,
+                     step->state_before, step->state_after);
+        if (row == NULL) continue;
+        is_row_reached[row - kz_transitions] = true;
+        if (row->notification != KZ_NOTIFICATION_NONE) demanded |= 1U << row->notification;
+        (void)kz_notified_add_step(&family->notified, step);
+        *out_has_moved = true;
+    }
+    return demanded;
+}
+
+static void check_family(struct family *family, const struct kz_entry *entry)
+{
+    /* These conditions wait while they do not concern the family, so they can follow any change. */
+    const uint32_t postponed = 1U << KZ_NOTIFICATION_YEAR | 1U << KZ_NOTIFICATION_WISH_CLOSED |
+                               1U << KZ_NOTIFICATION_LIST_NEEDED;
+    const struct kz_application_view application = situation_of(family).application;
+    bool has_moved = entry->type == KZ_WISH;
+    uint32_t demanded = note_steps(family, &has_moved);
+    uint32_t allowed = demanded | (has_moved ? postponed : 0);
+    bool was_live = (family->state & (1U << KZ_ENROLLED | 1U << KZ_WITHDRAWN)) == 0;
+
+    /* The tests of the notifier's process check who is passed over. */
+    if (entry->type == KZ_GRANT && application.state == KZ_WAITING && below(8) == 0)
+        (void)kz_notified_add_passed_over(&family->notified);
+    if (entry->type == KZ_REINSTATE) allowed |= 1U << KZ_NOTIFICATION_LIST_CHANGED;
+    uint32_t delivered = was_live || demanded != 0 ? deliver(family) : 0;
+
+    for (size_t i = 0; i < kz_transition_count; i++) {
+        const struct kz_transition_row *row = &kz_transitions[i];
+        if (row->type != entry->type || row->after != 0 || (row->before & family->state) == 0)
+            continue;
+        allowed |= 1U << row->notification;
+        is_row_reached[i] |=
+            row->notification == KZ_NOTIFICATION_NONE || (delivered & 1U << row->notification) != 0;
+    }
+    if ((demanded & ~delivered) != 0 || (delivered & ~allowed) != 0)
+        fail_msg("entry type %u: the table demands %#x and allows %#x, but %#x was due",
+                 entry->type, demanded, allowed, delivered);
+    family->state = 1U << (application.owed ? KZ_STATE_OWED : application.state);
+}
+
+static void apply(struct kz_entry entry)
+{
+    if (town_apply(&town, entry) != KZ_RESULT_OK) return;
+    assert_true(kz_steps_read(&steps, town.machine, &entry));
+    for (unsigned i = 0; i < FAMILIES; i++)
+        if (families[i].application != 0) check_family(&families[i], &entry);
+}
+
+/* ---- Random entries ---- */
+
+static void join(struct family *family)
+{
+    const struct kz_entry entry = town_entry(KZ_APPLICATION);
+    struct kz_entry secret = town_entry(KZ_SECRET);
+    bool has_moved = false;
+
+    family->application = town_application(&town, KZ_GENERAL);
+    family->state = 1U << KZ_WAITING;
+    assert_true(kz_steps_read(&steps, town.machine, &entry));
+    assert_int_equal(note_steps(family, &has_moved), 0);
+    secret.secret = (struct kz_secret_fields){family->application, {2}};
+    assert_int_equal(town_apply(&town, secret), KZ_RESULT_OK);
+    subscribe(family);
+}
+
+static struct kz_entry entry_of_territory(enum kz_entry_type type)
+{
+    struct kz_entry entry = town_entry(type);
+    struct kz_territory_fields territory;
+    uint32_t kindergarten = 1 + below(KINDERGARTENS);
+
+    if (type == KZ_POLICY) {
+        assert_true(kz_machine_territory(town.machine, 1, &territory, &entry.policy));
+        entry.policy.by_wishes = below(2) == 0 ? KZ_SETTING_ON : KZ_SETTING_OFF;
+        entry.policy.stop_list_days = (int32_t)below(2);
+        entry.policy.unused_limit = 1 + (int32_t)below(3);
+        entry.policy.access_days = entry.policy.referral_days = 2;
+    } else if (type == KZ_CALENDAR) {
+        entry.calendar = (struct kz_calendar_fields){(int32_t)(town.time / DAY + below(4)), false};
+    } else if (type == KZ_KINDERGARTEN) {
+        entry.kindergarten =
+            (struct kz_kindergarten_fields){kindergarten, 1, {"Garden", 6}, below(3) != 0};
+    } else if (type == KZ_VACANCY || type == KZ_RETRACT) {
+        entry.places = (struct kz_places_fields){kindergarten, 2021, KZ_ORDINARY, 1};
+    }
+    return entry;
+}
+
+static struct kz_entry random_entry(enum kz_entry_type type)
+{
+    struct kz_entry entry = town_entry(type);
+    uint64_t number = families[below(FAMILIES)].application;
+    uint32_t kindergarten = 1 + below(KINDERGARTENS);
+
+    switch (type) {
+    case KZ_RECLASSIFY:
+        entry.reclassify = (struct kz_reclassify_fields){number, (uint8_t)below(3), {1}};
+        break;
+    case KZ_CORRECT:
+        entry.correct =
+            (struct kz_correct_fields){number, below(4) == 0 ? 2022 : 2021, KZ_ORDINARY};
+        break;
+    case KZ_CLAIM: entry.claim = (struct kz_claim_fields){number, kindergarten}; break;
+    case KZ_SECRET:
+        entry.secret = (struct kz_secret_fields){number, {1, (uint8_t)below(256)}};
+        break;
+    case KZ_WISH: entry.wish = (struct kz_wish_fields){number, {below(KINDERGARTENS + 1)}}; break;
+    case KZ_TWIN:
+        entry.twin = (struct kz_twin_fields){number, families[below(FAMILIES)].application, {1}};
+        break;
+    case KZ_EXTEND:
+        entry.extend = (struct kz_extend_fields){number, (int32_t)(town.time / DAY) + 6};
+        break;
+    case KZ_REDATE:
+        entry.redate.application = number;
+        entry.redate.applied_at = town.time - below(400) * DAY;
+        entry.redate.evidence[0] = 1;
+        break;
+    case KZ_WITHDRAW:
+    case KZ_REINSTATE:
+    case KZ_DECLINE:
+    case KZ_READY:
+    case KZ_ENROL:
+    case KZ_REST:
+    case KZ_REVOKE: entry.application_only.application = number; break;
+    default: return entry_of_territory(type);
+    }
+    return entry;
+}
+
+static void apply_what_is_due(void)
+{
+    for (struct kz_entry entry; kz_machine_due(town.machine, town.time, &entry, 1) == 1;)
+        apply(entry);
+}
+
+static void walk(uint64_t first_seed)
+{
+    struct kz_entry version = town_entry(KZ_VERSION_ENTRY);
+
+    seed = first_seed;
+    memset(families, 0, sizeof families);
+    town = town_create();
+    version.version.rules = kz_rules_known();
+    apply(version);
+    for (unsigned i = 0; i < FAMILIES; i++)
+        join(&families[i]);
+    for (int half_day = 1; half_day < 200; half_day++) {
+        town_set_hour(&town, half_day / 2, half_day % 2 == 0 ? 7 : 18);
+        apply_what_is_due();
+        apply(random_entry(below(2) == 0 ? KZ_VACANCY : KZ_REINSTATE));
+        for (unsigned i = 0; i < 8; i++) {
+            enum kz_entry_type type = 1 + below(KZ_ENTRY_TYPE_END - 1);
+            if (kz_type_is_cluster(type) || kz_type_is_clock(type) || type == KZ_ACTOR) continue;
+            apply(random_entry(type));
+            apply_what_is_due();
+        }
+    }
+    town_destroy(&town);
+}
+
+/* ---- The tests ---- */
+
+static void every_entry_type_has_a_row(void **state)
+{
+    (void)state;
+    for (unsigned type = 1; type < KZ_ENTRY_TYPE_END; type++) {
+        size_t i = 0;
+        while (i < kz_transition_count && kz_transitions[i].type != type)
+            i++;
+        if (i == kz_transition_count) fail_msg("entry type %u has no row", type);
+    }
+}
+
+static void the_table_has_exactly_the_transitions_of_the_rules(void **state)
+{
+    static const char *const languages[] = {"kk", "ru", "en"};
+    (void)state;
+    assert_in_range(kz_transition_count, 1, ROWS_MAX);
+    for (unsigned i = 0; i < KZ_SUBSCRIPTION_LANGUAGES; i++)
+        catalogues[i] = kz_catalogue_open(languages[i]);
+    for (uint64_t first_seed = 1; first_seed <= 40; first_seed++)
+        walk(first_seed);
+    for (size_t i = 0; i < kz_transition_count; i++)
+        if (kz_transitions[i].before != 0 && !is_row_reached[i])
+            fail_msg("the rules never reached row %zu, of type %u", i, kz_transitions[i].type);
+    for (unsigned i = 0; i < KZ_SUBSCRIPTION_LANGUAGES; i++)
+        kz_catalogue_close(catalogues[i]);
+    kz_steps_finish(&steps);
+}
+
+static void the_manual_describes_every_notification(void **state)
+{
+    static char page[32768];
+    char cell[64];
+    FILE *file = fopen(KZ_NOTIFICATIONS_PAGE, "r");
+    (void)state;
+    assert_non_null(file);
+    assert_true(fread(page, 1, sizeof page - 1, file) > 0);
+    assert_int_equal(fclose(file), 0);
+    for (unsigned notification = 1; notification < KZ_NOTIFICATION_END; notification++) {
+        (void)snprintf(cell, sizeof cell, "| `%s` |", kz_notification_name(notification));
+        if (strstr(page, cell) == NULL) fail_msg("the manual lacks %s", cell);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(every_entry_type_has_a_row),
+        cmocka_unit_test(the_table_has_exactly_the_transitions_of_the_rules),
+        cmocka_unit_test(the_manual_describes_every_notification),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
