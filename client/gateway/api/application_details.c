@@ -94,8 +94,8 @@ size_t kz_application_write(const struct kz_call *call, uint64_t number, bool wi
         audience = is_family_or_clerk(call, &application) ? KZ_ITS_FAMILY_OR_CLERK : KZ_ITS_HEAD;
     if (audience == KZ_ITS_FAMILY_OR_CLERK && local.policy.by_wishes == KZ_SETTING_ON) {
         const struct kz_change_index *changes = kz_mirror_changes(call->gateway->mirror);
-        (void)kz_passed_over_find_in(kz_change_index_history(changes, application.queue),
-                                     &application, 0, &history.passed_over);
+        (void)kz_passed_over_find(kz_change_index_history(changes, application.queue), &application,
+                                  0, &history.passed_over);
     }
     history.past = find_past_position(call->gateway, &application, local.date);
     history.proven = kz_proofs_last_covered(call->gateway, &application, &history.proven_time);

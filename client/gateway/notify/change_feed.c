@@ -4,6 +4,7 @@
  * territories cost one pass over the subscriptions. */
 #include "client/gateway/notify/change_feed.h"
 
+#include "client/replay/explain/passed_over.h"
 #include "client/replay/report/count_map.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
@@ -11,6 +12,22 @@
 #include <stdlib.h>
 
 #define COLLECT_MS 1000
+#define DAY_MS     INT64_C(86400000)
+/* How far back a family's history is searched for a day on which it was passed over: each evening,
+ * and after a start. */
+#define EVENING_SEARCH_MS (4 * DAY_MS)
+#define START_SEARCH_MS   (30 * DAY_MS)
+#define SEARCHES_MAX      100 /* The maximum number of searches in one iteration of the event loop. */
+
+/* The work that is due for the subscriptions of a territory. */
+#define CHECK  1U
+#define SEARCH 2U
+
+/* One pass over all subscriptions. */
+struct pass {
+    struct kz_count_map territories; /* The work for each territory. */
+    uint32_t everywhere;             /* The work for all territories. */
+};
 
 struct kz_change_feed {
     uv_timer_t timer;
@@ -18,9 +35,9 @@ struct kz_change_feed {
     struct kz_subscription_store *store;
     struct kz_dispatcher *dispatcher;
     bool has_started;
-    /* The territories whose subscriptions are to be checked. They have a count other than 0. */
-    struct kz_count_map territories;
-    bool has_all_territories;
+    struct pass next; /* The pass whose work is being collected. */
+    struct pass running;
+    uint32_t cursor; /* The position of the running pass in the store, or 0 if none is running. */
 };
 
 /* ---- Entries about one application ---- */
@@ -68,36 +85,74 @@ static void add_own_list(struct kz_change_feed *feed, const struct kz_mirror_ent
 
 /* ---- Entries about a territory ---- */
 
-static uint32_t *mark_of(struct kz_change_feed *feed, uint32_t territory)
+static struct kz_queue_history history_of(const struct kz_change_feed *feed,
+                                          struct kz_queue_id queue)
 {
-    uint32_t *mark = kz_count_map_at(&feed->territories, territory);
+    return kz_change_index_history(kz_mirror_changes(feed->mirror), queue);
+}
 
-    KZ_ASSERT(mark != NULL);
-    return mark;
+/* Notes if the family of SUBSCRIPTION was passed over in the last WINDOW_MS, after it subscribed.
+ */
+static void search_passed_over(struct kz_change_feed *feed, struct kz_subscription *subscription,
+                               int64_t window_ms)
+{
+    const struct kz_machine *machine = kz_mirror_machine(feed->mirror);
+    int64_t since = kz_machine_time(machine) - window_ms;
+    struct kz_application_view application;
+    struct kz_passed_over passed_over;
+    struct kz_error error;
+
+    if (since < subscription->requested_at) since = subscription->requested_at;
+    if (!kz_machine_application(machine, subscription->application, &application) ||
+        !kz_passed_over_find(history_of(feed, application.queue), &application, since,
+                             &passed_over))
+        return;
+    uint32_t added = kz_notified_add_passed_over(&subscription->notified);
+    subscription->recurred |= added;
+    if (added != 0) (void)kz_subscription_store_put_unsynced(feed->store, subscription, &error);
+}
+
+/* Returns the work of PASS for TERRITORY, or for all territories if it is 0. */
+static uint32_t *work_of(struct pass *pass, uint32_t territory)
+{
+    uint32_t *work =
+        territory == 0 ? &pass->everywhere : kz_count_map_at(&pass->territories, territory);
+
+    KZ_ASSERT(work != NULL);
+    return work;
 }
 
 static void on_timer(uv_timer_t *timer)
 {
     struct kz_change_feed *feed = timer->data;
+    struct pass *pass = &feed->running;
     struct kz_subscription *subscription = NULL;
 
-    for (uint32_t at = 0; (subscription = kz_subscription_store_next(feed->store, &at)) != NULL;) {
-        if (feed->has_all_territories || subscription->territory == 0 ||
-            *mark_of(feed, subscription->territory) != 0)
-            kz_dispatcher_check(feed->dispatcher, subscription);
+    if (feed->cursor == 0) {
+        kz_count_map_finish(&pass->territories);
+        *pass = feed->next;
+        feed->next = (struct pass){.everywhere = 0};
     }
-    feed->has_all_territories = false;
-    kz_count_map_finish(&feed->territories);
+    for (unsigned searches = 0; searches < SEARCHES_MAX;) {
+        subscription = kz_subscription_store_next(feed->store, &feed->cursor);
+        if (subscription == NULL) break;
+        uint32_t work = pass->everywhere | *work_of(pass, subscription->territory);
+        if ((work & SEARCH) != 0) {
+            bool is_start = (pass->everywhere & SEARCH) != 0;
+            search_passed_over(feed, subscription, is_start ? START_SEARCH_MS : EVENING_SEARCH_MS);
+            searches++;
+        }
+        if (work != 0) kz_dispatcher_check(feed->dispatcher, subscription);
+    }
+    if (subscription == NULL) feed->cursor = 0;
+    if (feed->cursor != 0 || feed->next.everywhere != 0 || feed->next.territories.used != 0)
+        (void)uv_timer_start(timer, on_timer, feed->cursor != 0 ? 1 : COLLECT_MS, 0);
 }
 
-/* Schedules a check of the subscriptions in TERRITORY, or of all subscriptions if it is 0. */
-static void check_territory(struct kz_change_feed *feed, uint32_t territory)
+/* Schedules WORK for the subscriptions in TERRITORY, or for all subscriptions if it is 0. */
+static void collect(struct kz_change_feed *feed, uint32_t territory, uint32_t work)
 {
-    if (territory == 0) {
-        feed->has_all_territories = true;
-    } else {
-        *mark_of(feed, territory) = 1;
-    }
+    *work_of(&feed->next, territory) |= work;
     if (!uv_is_active((uv_handle_t *)&feed->timer))
         (void)uv_timer_start(&feed->timer, on_timer, COLLECT_MS, 0);
 }
@@ -112,11 +167,12 @@ void kz_change_feed_add_entry(struct kz_change_feed *feed, const struct kz_mirro
     for (uint32_t i = 0; i < entry->step_count; i++)
         add_step(feed, &entry->steps[i]);
     switch (fields->type) {
-    case KZ_PUBLISH:
-    case KZ_MORNING: check_territory(feed, fields->clock.territory); break;
-    case KZ_POLICY: check_territory(feed, fields->policy.territory); break;
-    case KZ_KINDERGARTEN: check_territory(feed, fields->kindergarten.territory); break;
-    case KZ_CALENDAR: check_territory(feed, 0); break;
+    /* A family that was passed over can add the kindergartens whose places were just published. */
+    case KZ_PUBLISH: collect(feed, fields->clock.territory, CHECK | SEARCH); break;
+    case KZ_MORNING: collect(feed, fields->clock.territory, CHECK); break;
+    case KZ_POLICY: collect(feed, fields->policy.territory, CHECK); break;
+    case KZ_KINDERGARTEN: collect(feed, fields->kindergarten.territory, CHECK); break;
+    case KZ_CALENDAR: collect(feed, 0, CHECK); break;
     default: check_application(feed, kz_record_application(fields)); break;
     }
 }
@@ -142,12 +198,11 @@ void kz_change_feed_start(struct kz_change_feed *feed)
         kz_dispatcher_check(feed->dispatcher, subscription);
     }
     for (uint32_t ordinal = 1; kz_machine_queue_at(machine, ordinal, &queue); ordinal++) {
-        const struct kz_step *steps = NULL;
-        uint32_t count = 0;
-        if (!kz_mirror_steps(feed->mirror, queue.id, &steps, &count)) continue;
-        for (uint32_t i = 0; i < count; i++)
-            add_step(feed, &steps[i]);
+        const struct kz_queue_history history = history_of(feed, queue.id);
+        for (uint32_t i = 0; i < history.count; i++)
+            add_step(feed, kz_queue_history_at(history, i));
     }
+    collect(feed, 0, SEARCH);
 }
 
 struct kz_change_feed *kz_change_feed_create(uv_loop_t *loop, struct kz_mirror *mirror,
@@ -166,7 +221,8 @@ static void on_closed(uv_handle_t *handle)
 {
     struct kz_change_feed *feed = handle->data;
 
-    kz_count_map_finish(&feed->territories);
+    kz_count_map_finish(&feed->next.territories);
+    kz_count_map_finish(&feed->running.territories);
     free(feed);
 }
 

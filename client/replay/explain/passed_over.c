@@ -70,9 +70,9 @@ static int32_t date_of(const struct kz_step *step)
     return kz_date_at(step->time, step->utc_offset_minutes, &minutes);
 }
 
-bool kz_passed_over_find_in(struct kz_queue_history history,
-                            const struct kz_application_view *application, int64_t since,
-                            struct kz_passed_over *out)
+bool kz_passed_over_find(struct kz_queue_history history,
+                         const struct kz_application_view *application, int64_t since,
+                         struct kz_passed_over *out)
 {
     struct backward_scan scan = {.application = application,
                                  .set = application->owed ? KZ_OWED : application->category};
@@ -101,12 +101,4 @@ bool kz_passed_over_find_in(struct kz_queue_history history,
     KZ_ASSERT(found->kindergarten_count > 0);
     *out = *found;
     return true;
-}
-
-bool kz_passed_over_find(const struct kz_step *steps, uint32_t count,
-                         const struct kz_application_view *application, int64_t since,
-                         struct kz_passed_over *out)
-{
-    const struct kz_queue_history history = {.steps = steps, .count = count};
-    return kz_passed_over_find_in(history, application, since, out);
 }

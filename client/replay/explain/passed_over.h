@@ -28,12 +28,7 @@ struct kz_passed_over {
  * period counts in which it has waited without interruption and with its present wishes. HISTORY is
  * that of its queue, up to the state that APPLICATION describes. It is scanned backwards, so the
  * cost is at most linear in the steps of that period. */
-bool kz_passed_over_find_in(struct kz_queue_history history,
-                            const struct kz_application_view *application, int64_t since,
-                            struct kz_passed_over *out);
-
-/* Calls kz_passed_over_find_in() for a history that is an array of COUNT STEPS. */
-bool kz_passed_over_find(const struct kz_step *steps, uint32_t count,
+bool kz_passed_over_find(struct kz_queue_history history,
                          const struct kz_application_view *application, int64_t since,
                          struct kz_passed_over *out);
 
