@@ -9,13 +9,18 @@ const OFFLINE = ["/kk/offline", "/ru/offline", "/en/offline"];
 self.addEventListener("install", (event) => event.waitUntil(prepare()));
 self.addEventListener("activate", (event) => event.waitUntil(takeOver()));
 self.addEventListener("push", (event) => event.waitUntil(show(event.data.json())));
+self.addEventListener("pushsubscriptionchange", (event) => event.waitUntil(renewPush(event.newSubscription)));
 self.addEventListener("notificationclick", (event) => event.waitUntil(lead(event.notification)));
 self.addEventListener("fetch", (event) => {
   const { request } = event;
   const { origin, pathname } = new URL(request.url);
   if (request.method !== "GET" || origin !== location.origin) return;
-  if (request.mode === "navigate") event.respondWith(open(event));
-  else if (pathname.startsWith("/assets/")) event.respondWith(fromCache(request));
+  if (request.mode === "navigate") {
+    event.respondWith(open(event));
+    event.waitUntil(renewPush()); // Some browsers fire no pushsubscriptionchange, and an earlier renewal may have failed.
+  } else if (pathname.startsWith("/assets/")) {
+    event.respondWith(fromCache(request));
+  }
 });
 
 async function prepare() {
@@ -69,14 +74,68 @@ async function fromCache(request) {
   return (await caches.match(request)) ?? fetch(request);
 }
 
-/** A message of the queue. On a locked screen it says only that there is news. */
+/** Shows a notification. It replaces an earlier one only if that has the same link and the same text. */
 const show = ({ text, link }) =>
-  self.registration.showNotification("Kezek", { body: text, data: link, tag: link, renotify: true });
+  self.registration.showNotification("Kezek", { body: text, data: link, tag: `${link} ${text}`, renotify: true });
 
 /** Opens the page that has the news, or brings it to the front. */
 async function lead(notification) {
   notification.close();
   const url = new URL(notification.data, location.origin).href;
-  const open = (await self.clients.matchAll({ type: "window" })).find((client) => client.url.split("#")[0] === url);
+  const open = (await self.clients.matchAll({ type: "window" })).find((client) => client.url.split("#")[0] === url.split("#")[0]);
   return open ? open.focus() : self.clients.openWindow(url);
+}
+
+/** Runs ACT on the tokens that src/data/pushTokens.ts saves, and resolves to its result. */
+const withTokens = (mode, act) =>
+  new Promise((resolve, reject) => {
+    const opening = indexedDB.open("kezek-push", 1);
+    opening.onupgradeneeded = () => opening.result.createObjectStore("tokens", { keyPath: "application" });
+    opening.onerror = reject;
+    opening.onsuccess = () => {
+      const transaction = opening.result.transaction("tokens", mode);
+      const request = act(transaction.objectStore("tokens"));
+      transaction.oncomplete = () => resolve(request.result);
+      transaction.onabort = reject;
+      opening.result.close();
+    };
+  });
+
+/** Sends the browser's push subscription to the notifier for each child that still has an earlier one there. */
+async function renewPush(newSubscription) {
+  const { pushManager } = self.registration;
+  try {
+    const tokens = await withTokens("readonly", (store) => store.getAll());
+    if (tokens.length === 0) return;
+    const applicationServerKey = Uint8Array.from(atob(tokens[0].key), (character) => character.charCodeAt(0));
+    const subscription =
+      newSubscription ??
+      (await pushManager.getSubscription()) ??
+      (await pushManager.subscribe({ userVisibleOnly: true, applicationServerKey }));
+    const outdated = tokens.filter(({ endpoint }) => endpoint !== subscription.endpoint);
+    await Promise.allSettled(outdated.map((saved) => renewChild(saved, subscription)));
+  } catch {
+    // The permission is gone, or the push service is unreachable. The next page that opens tries again.
+  }
+}
+
+async function renewChild(saved, subscription) {
+  const { application, token } = saved;
+  const { endpoint } = subscription;
+  const read = (name) => btoa(String.fromCharCode(...new Uint8Array(subscription.getKey(name))));
+  const { ok, status } = await fetch(`/api/v1/applications/${application}/addresses/renew`, {
+    method: "POST",
+    headers: { "Content-Type": "application/json" },
+    body: JSON.stringify({ token, address: endpoint, keys: { p256dh: read("p256dh"), auth: read("auth") } }),
+  });
+  if (!ok && status !== 404) return;
+  await withTokens("readwrite", (store) => {
+    const request = store.get(application);
+    request.onsuccess = () => {
+      if (request.result?.token !== token) return; // A page has forgotten the child or subscribed again meanwhile.
+      if (ok) store.put({ ...saved, endpoint });
+      else store.delete(application);
+    };
+    return request;
+  });
 }

@@ -27,6 +27,7 @@ export const own = {
     { birth_year: 2023, kind: "ordinary", state: "open", free: 1, last_day: null },
   ],
   referred: [{ application: 96402, birth_year: 2021, kind: "ordinary", referral: 211630, last_day: "2026-11-24" }],
+  ended: [],
 };
 
 const devices = [

@@ -80,7 +80,7 @@ test("the first page tells of the evening's list and of places that are open to 
   answers.bulletins.lists.push({ ...listed("published", 10), birth_year: 2021 });
   await visit("/kk/", answers, async (page) => {
     await page.getByText("Жаңа тізімдегі бос орындар: 44. Таңдау басталады: ертең, 07:00").waitFor();
-    await page.getByRole("link", { name: "Қазір баршаға ашық: 3" }).click();
+    await page.getByRole("link", { name: "Қазір баршаға ашық орындар: 3" }).click();
     await page.waitForURL("**/kk/places/1");
   });
   const ofTheChild = (page) => page.getByText("Жаңа тізімдегі бос орындар: 34.").waitFor();

@@ -57,7 +57,7 @@ test("what changes is told before it is written, and what was tried is what is w
     await page.fill("#access_days", "5");
     await change(page, "Орын қалай беріледі");
     await page.click("#by_wishes label:last-child");
-    await page.locator(".notice", { hasText: /Отбасы өзі таңдайды → Тілек бойынша[^]*Жұмыс күні:\s3 → 5/ }).waitFor();
+    await page.locator(".notice", { hasText: /Отбасы өзі таңдайды → Отбасылардың тізімдері бойынша[^]*Жұмыс күні:\s3 → 5/ }).waitFor();
     await page.getByRole("button", { name: "Есептеу" }).click();
     await page.locator("tr", { hasText: /Кезекпен берілген орын\s*1\s112\s*650/ }).waitFor();
     await page.getByText("Тілегін айтпаған отбасы").waitFor();

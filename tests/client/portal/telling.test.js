@@ -1,131 +1,188 @@
 // SPDX-License-Identifier: Apache-2.0
-/* Where a family wants to be told. */
+/* The notifications section of a family's page: addresses, links in messages, and the name and telephone number. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { FAMILY, findBarriers, reload, visit } from "./browser.js";
-import { launchBrowser } from "./chromium.js";
+import { BLANK, FAMILY, visit } from "./browser.js";
+import { settle } from "./chromium.js";
+import { CONTACT, digestOf, MAIL, notifier, refusal, tokenOf, TOLD } from "./notifier.js";
+import { inspectScreens } from "./screens.js";
 import { CODE, NUMBER, town } from "./town.js";
 
-const PATH = `applications/${NUMBER}/addresses`;
-const PUSH_KEY = Buffer.from([4, ...Array(64).fill(7)]).toString("base64");
-const MAIL = { number: 1, way: "mail", address: "ana@example.kz", language: "kk", confirmed: true, news: null, outcome: null, told_at: null };
-const TOLD = { ...MAIL, news: "turn", outcome: "told", told_at: "2026-11-24T07:01:04+05:00" };
-const all = (...addresses) => ({ ways: ["mail", "program", "push"], push_key: PUSH_KEY, addresses });
+const PAGE = `/en/n/${NUMBER}`;
+const by = `Receipt ${CODE}`;
+const PHONE = { ...MAIL, number: 2, way: "program", address: "+7 ••• ••• •• 67" };
+const BROWSER = { ...MAIL, number: 3, way: "push", address: "https://push.example", digest: digestOf("https://push.example/9") };
+const LOOKS = [
+  { at: "2026-11-24T06:30:00+05:00", actor: 41, role: "kindergarten", kindergarten: 3 },
+  { at: "2026-11-20T15:00:00+05:00", actor: 7, role: "clerk", kindergarten: null },
+];
 
-/** A town whose family has ADDRESSES; what is written is in `written`. */
-function tellingTown(addresses, answers) {
-  const written = [];
-  const take = (answer) => ({ body, headers }) => {
-    written.push({ ...JSON.parse(body), by: headers.authorization });
-    return answer;
-  };
-  const answer = town({
-    [PATH]: (request) => (request.body ? take(answers.add)(request) : all(...addresses)),
-    [`${PATH}/erase`]: take(all()),
-    [`${PATH}/confirm`]: take(answers?.confirm ?? { confirmed: true }),
-  });
-  return { written, answer };
+/** Opens the family's page in a town whose notifier has FIRST, and calls ACT with the page and the notifier's state. */
+function open(first, act, { path = PAGE, ...options } = {}) {
+  const { state, answers } = notifier(first);
+  return visit(path, town(answers), (page) => act(page, state), { remembers: FAMILY, ...options });
+}
+const press = (page, name) => page.getByRole("button", { name, exact: true }).last().click();
+async function enter(page, selector, text) {
+  await page.fill(selector, text);
+  await page.keyboard.press("Enter");
 }
 
-test("a family gives an address, sees what came of it, and takes it back", async () => {
-  const wrong = { status: 400, body: { type: "invalid", title: "?", status: 400 } };
-  const answers = { add: wrong };
-  const { written, answer } = tellingTown([], answers);
-  await visit(`/kk/n/${NUMBER}`, answer, async (page) => {
-    await page.getByRole("button", { name: "Электрондық поштаға хабарлау" }).click();
+test("a family adds an address, and each kind of mistake has its own text", () =>
+  open({}, async (page, state) => {
+    await page.getByText("between 07:00 and 22:00").waitFor();
+    await press(page, "Send me text messages");
+    await enter(page, "#address", "701");
+    await page.getByText("like this: +7 701 000 00 00").waitFor();
+    await press(page, "Tell me by e-mail");
     assert.equal(await page.getAttribute("#address", "inputmode"), "email"); // A phone's keyboard has an @ then.
-    await page.fill("#address", " ana@example ");
+    assert.equal(await page.inputValue("#address"), "");
+    await enter(page, "#address", " ana@example ");
+    await page.getByText("like this: name@example.kz").waitFor();
+
+    state.failure = refusal(429, "too_many", { "Retry-After": "40000" });
+    await enter(page, "#address", "ana@example.kz");
+    await page.getByText("Please try again tomorrow").waitFor();
+    state.failure = refusal(429, "too_many", { "Retry-After": "2" });
     await page.keyboard.press("Enter");
-    await page.locator(".error").getByText("Мекенжайда қате бар").waitFor();
-    answers.add = all({ ...MAIL, confirmed: false });
-    await page.fill("#address", "ana@example.kz");
+    await page.getByText("(too_many)").waitFor();
+
+    state.failure = undefined;
     await page.keyboard.press("Enter");
-    await page.getByText("Оған сілтеме жібердік").waitFor();
-    await page.getByRole("button", { name: "Өшіру" }).click();
-    await page.getByText("Күн сайын қараудың қажеті жоқ").waitFor();
-  }, { remembers: FAMILY });
-  const by = `Receipt ${CODE}`;
-  assert.deepEqual(written, [
-    { way: "mail", language: "kk", address: "ana@example", by },
-    { way: "mail", language: "kk", address: "ana@example.kz", by },
-    { number: 1, by },
-  ]);
+    await page.getByText("We have sent a link there").waitFor();
+    assert.equal(await page.innerText("#telling li b"), "a•••@example.kz");
+    assert.deepEqual(state.posted.at(-1), { action: "", way: "mail", language: "en", address: "ana@example.kz", by });
+    await press(page, "Switch off");
+    await page.getByText("You need not look every day").waitFor();
+  }));
+
+test("the page says what was delivered and what was not, and a confirmation is no news", () => {
+  const addresses = [
+    TOLD,
+    { ...TOLD, ...PHONE, notification: "confirm", outcome: "told", told_at: TOLD.told_at },
+    { ...BROWSER, notification: "of_a_later_version", outcome: "trying" },
+    { ...TOLD, number: 4, notification: "lapsed", outcome: "failed" },
+    { ...MAIL, number: 5, confirmed: false, notification: "confirm", outcome: "failed" },
+  ];
+  return open({ addresses }, async (page) => {
+    await page.getByText("at most five addresses").waitFor();
+    const [told, confirmed, trying, failed, link] = await page.locator("#telling li p").allInnerTexts();
+    assert.match(told, /^The notification “.+” was delivered: today,\s07:01/);
+    assert.equal(confirmed, "Notifications are on. There has been no news yet.");
+    assert.match(trying, /“News about the application” has not been delivered yet/);
+    assert.match(failed, /was not delivered.*enter it again/);
+    assert.match(link, /confirmation link was not delivered.*enter it again/);
+  });
 });
 
-test("the page says when the family was told, and how an iPhone gets messages", async () => {
-  await visit(`/en/n/${NUMBER}`, tellingTown([TOLD]).answer, async (page) => {
-    await page.getByText("Told: today,\u00a007:01").waitFor();
-    await page.getByRole("button", { name: "Tell me by e-mail" }).click();
-    assert.deepEqual(await findBarriers(page), []);
+test("one parent sees the other's number masked, and reads that switching it off sends a last message", () =>
+  open({ addresses: [PHONE] }, async (page, state) => {
+    await press(page, "Switch off");
+    await page.getByText("A last message will be sent there").waitFor();
+    assert.equal(await page.innerText("#telling li b"), "+7 ••• ••• •• 67");
+    assert.deepEqual(state.posted, []);
+    await press(page, "Switch off");
+    await page.getByText("You need not look every day").waitFor();
+    assert.deepEqual(state.posted, [{ action: "/erase", number: 2, by }]);
+  }));
+
+test("a town without notifications is not asked for addresses", () =>
+  visit(PAGE, town({ config: { ...town().config, notifications: false } }), async (page) => {
+    await settle(page);
+    assert.deepEqual(page.sent.filter(({ path }) => path.includes("/addresses")), []);
+    assert.equal(await page.locator("#telling").count(), 0);
+  }, { remembers: FAMILY }));
+
+test("a notifier that is down is reported, and the section returns with it", () =>
+  open({ addresses: [TOLD], failure: refusal(503, "busy") }, async (page, state) => {
+    await page.getByText("The notification service is not answering").waitFor();
+    state.failure = undefined;
+    await press(page, "Try again");
+    await page.getByText("was delivered").waitFor();
+  }));
+
+test("an iPhone is told how it gets notifications", () => {
+  const act = async (page) => {
     await page.addInitScript(() => delete window.PushManager);
-    await reload(page);
+    await page.show(PAGE);
     await page.getByText("Add to Home Screen").waitFor();
     assert.equal(await page.getByRole("button", { name: "Tell me on this phone" }).count(), 0);
-  }, { remembers: FAMILY, userAgent: "Mozilla/5.0 (iPhone; CPU iPhone OS 17_0 like Mac OS X)" });
+  };
+  return open({}, act, { path: BLANK, userAgent: "Mozilla/5.0 (iPhone; CPU iPhone OS 17_0 like Mac OS X)" });
 });
 
-test("who opens the link of a first message confirms it without the family's code, and the token is gone from the address", async () => {
-  const { written, answer } = tellingTown([]);
-  await visit(`/ru/n/${NUMBER}#confirm=${"ab".repeat(16)}`, answer, async (page) => {
-    const said = page.getByText("Теперь новости будут приходить на этот адрес");
+test("a confirmation link needs no code, survives a notifier that is down, and leaves the address bar", () => {
+  const act = async (page, state) => {
+    await page.getByText("nothing has changed").waitFor();
+    state.failure = undefined;
+    await press(page, "Try again");
+    const said = page.getByText("news will come to this address");
     await said.waitFor();
     const { y, height } = await said.boundingBox();
     assert.ok(y >= 0 && y + height <= 640, `a phone shows it at once, not at ${y}`);
     assert.equal(new URL(page.url()).hash, "");
-    assert.equal(await page.locator(".telling").count(), 0);
+    assert.deepEqual(state.posted.at(-1), { action: "/confirm", token: tokenOf(1), by: undefined });
 
-    const confirmed = page.waitForResponse(`**/${PATH}/confirm`); // The same in a tab that has the page open.
-    await page.evaluate(() => (location.hash = `confirm=${"cd".repeat(16)}`));
-    await confirmed;
-    await said.waitFor();
-  });
-  assert.deepEqual(written, ["ab", "cd"].map((byte) => ({ token: byte.repeat(16), by: undefined })));
+    state.failure = refusal(404, "not_found"); // The same in a tab that has the page open.
+    await page.evaluate((token) => (location.hash = `confirm=${token}`), tokenOf(2));
+    await page.getByText("no longer valid").waitFor();
+    await page.evaluate(() => (location.hash = "confirm=abc"));
+    await page.getByText("This link is incomplete").waitFor();
+  };
+  return open({ failure: refusal(503, "busy") }, act, { path: `${PAGE}#confirm=${tokenOf(1)}`, remembers: {} });
 });
 
-test("the question whether an address is the family's is no news that it was told", async () => {
-  const { answer } = tellingTown([{ ...TOLD, news: "confirm" }]);
-  await visit(`/en/n/${NUMBER}`, answer, async (page) => {
-    assert.equal(await page.locator(".telling li .quiet").textContent(), "Switched on");
-  }, { remembers: FAMILY });
+test("an e-mail's link unsubscribes without the code, but only after a question", () => {
+  const act = async (page, state) => {
+    await press(page, "Cancel");
+    assert.deepEqual(state.posted, []);
+    await page.evaluate((token) => (location.hash = `stop=${token}`), tokenOf(1));
+    await press(page, "Switch off");
+    await page.getByText("This address will get no more notifications.").waitFor();
+    assert.deepEqual(state.posted, [{ action: "/unsubscribe", token: tokenOf(1), by: undefined }]);
+    assert.equal(new URL(page.url()).hash, "");
+  };
+  return open({ addresses: [MAIL] }, act, { path: `${PAGE}#stop=${tokenOf(1)}`, remembers: {} });
 });
 
-test("a phone subscribes with the server's key, and its worker shows that there is news", async (t) => {
-  const browser = await launchBrowser("CHROMIUM_FULL"); // The headless shell shows no notifications.
-  t.after(() => browser.close());
-  const answers = { add: all({ ...MAIL, way: "push", address: "https://push.example/1" }) };
-  const { written, answer } = tellingTown([], answers);
-  await visit(`/kk/n/${NUMBER}`, answer, async (page, context) => {
-    await context.grantPermissions(["notifications"]);
-    // Chromium without a window has no push service of its own.
-    await page.evaluate(() => {
-      let made = null;
-      PushManager.prototype.getSubscription = async () => made;
-      PushManager.prototype.subscribe = async ({ applicationServerKey: key }) =>
-        (made = { endpoint: "https://push.example/1", options: { applicationServerKey: key.buffer }, getKey: (name) => (name === "auth" ? new Uint8Array(16) : key).buffer });
-    });
-    await page.getByRole("button", { name: "Осы телефонға хабарлау" }).click();
-    await page.getByText("Осы телефон", { exact: true }).waitFor();
+test("a family leaves and erases its name and number in a town that has no way to notify it", () =>
+  open({ ways: [] }, async (page, state) => {
+    await press(page, "Leave a name and a number");
+    const text = await page.innerText("#telling");
+    assert.match(text, /clerks can see them.*only while your child is referred there[^]*erased when/);
+    assert.doesNotMatch(text, /need not look|07:00/);
+    await press(page, "Save");
+    await page.getByText("Please enter your name").waitFor();
+    await page.fill("#contact-name", CONTACT.name);
+    await enter(page, "#contact-phone", "701");
+    await page.getByText("like this: +7 701 000 00 00").waitFor();
+    await enter(page, "#contact-phone", "+7 (701) 000-00-67");
+    await page.getByText("Your family left them").waitFor();
+    assert.deepEqual(state.posted.at(-1), { action: "/contact", ...CONTACT, by });
+    assert.doesNotMatch(await page.evaluate(() => JSON.stringify([localStorage, sessionStorage])), /Айгүл|0000067/);
+    await press(page, "Erase name and number");
+    await page.getByText("have been erased").waitFor();
+    assert.equal(state.contact, null);
+  }));
 
-    const session = await context.newCDPSession(page);
-    const registered = new Promise((resolve) => {
-      session.on("ServiceWorker.workerRegistrationUpdated", ({ registrations: [one] }) => one && resolve(one));
-    });
-    await session.send("ServiceWorker.enable");
-    const { registrationId, scopeURL } = await registered;
-    const data = JSON.stringify({ text: "Балабақша кезегінде жаңалық бар.", link: `/kk/n/${NUMBER}` });
-    let shown;
-    while (!shown) { // A message for a worker that is not active yet is lost.
-      await session.send("ServiceWorker.deliverPushMessage", { origin: scopeURL.replace(/\/$/, ""), registrationId, data });
-      shown = await page.evaluate(async () => {
-        const [one] = await (await navigator.serviceWorker.ready).getNotifications();
-        return one && { body: one.body, data: one.data };
-      });
-    }
-    assert.deepEqual(shown, { body: "Балабақша кезегінде жаңалық бар.", data: `/kk/n/${NUMBER}` });
-  }, { remembers: FAMILY, browser, serviceWorkers: "allow" });
-  const auth = Buffer.alloc(16).toString("base64");
-  assert.deepEqual(written.map(({ by, ...body }) => body), [
-    { way: "push", language: "kk", address: "https://push.example/1", keys: { p256dh: PUSH_KEY, auth } },
-  ]);
+test("a family sees that staff entered its number, and who looked at it", () =>
+  open({ contact: { ...CONTACT, by: "staff" }, looks: LOOKS }, async (page) => {
+    await page.locator(".contact li", { hasText: "Айгөлек" }).waitFor();
+    assert.match(await page.innerText(".contact"), /A clerk of the department entered them[^]*Айгөлек\s+today,\s06:30\s+The department\s+20\sNovember/);
+  }));
+
+test("each screen of the notifications section is accessible and fits (matrix)", () => {
+  const having = (first) => () => notifier(first).answers;
+  const click = (selector) => (page) => page.locator(selector).first().click();
+  const path = `/n/${NUMBER}`;
+  const addresses = [TOLD, { ...PHONE, confirmed: false }, { ...BROWSER, notification: "turn", outcome: "failed" }];
+  const answers = town();
+  const screens = [
+    ["addresses", path, having({ addresses, contact: CONTACT, looks: LOOKS }), click("#telling .plain"), "#telling .notice"],
+    ["contact", path, having({}), click(".contact .way"), "#contact-name"],
+    ["stop", `${path}#stop=${tokenOf(1)}`, having({ failure: refusal(503, "busy") }), null, "#telling .button"],
+    ["address", path, having({ ways: ["mail"] }), click("#telling .way"), "#address"],
+  ];
+  return visit(BLANK, answers, (page) => inspectScreens(page, answers, screens), { remembers: FAMILY });
 });

@@ -5,6 +5,7 @@ import { useEffect, useState } from "preact/hooks";
 import type { Application } from "./answers";
 import { ask, type Asked, useAsk } from "./ask";
 import { hashCode, readCode } from "./code";
+import { forgetPushToken } from "./pushTokens";
 import { keep, recall } from "./store";
 
 export interface Child {
@@ -44,8 +45,9 @@ export function keepSeen(seen: Application) {
   if (child) keepChild({ ...child, seen });
 }
 
-export function forgetChild(application: number) {
+export async function forgetChild(application: number) {
   keep("children", allChildren().filter((child) => child.application !== application));
+  await forgetPushToken(application);
 }
 
 const AGAIN_MS = 60_000;

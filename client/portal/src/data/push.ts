@@ -1,37 +1,95 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Messages that this browser shows though no page is open (Web Push). static/worker.js shows them. */
-import { areEqual, fromBase64, toBase64 } from "../bytes";
+/** This browser's Web Push subscription, which all its children share. static/worker.js shows the notifications. */
+import { areEqual, fromBase64, fromText, sha256, toBase64, toHex } from "../bytes";
+import type { Addresses } from "./answers";
+import { ask, type Problem } from "./ask";
+import type { Child } from "./children";
+import { forgetPushToken, keepPushToken, type PushToken, pushTokenOf, pushTokens } from "./pushTokens";
 
-export interface Subscription {
-  address: string;
-  keys: { p256dh: string; auth: string };
-}
-
-/** Whether this browser can. On iPhones it can once the portal is on the home screen. */
+/** Whether this browser supports Web Push. An iPhone does once the portal is on its home screen. */
 export const canPush = () => "serviceWorker" in navigator && "PushManager" in window && "Notification" in window;
 
 export const isIphone = () => /iPhone|iPad/.test(navigator.userAgent);
 
-/** The address at which this browser is reached already. */
-export async function findOwnAddress(): Promise<string | undefined> {
+const digestOf = async ({ endpoint }: PushSubscription) => toHex(await sha256(fromText(endpoint))).slice(0, 16);
+
+async function findSubscription(): Promise<PushSubscription | null | undefined> {
   if (!canPush()) return undefined;
-  const worker = await navigator.serviceWorker.getRegistration();
-  return (await worker?.pushManager.getSubscription())?.endpoint;
+  return (await navigator.serviceWorker.getRegistration())?.pushManager.getSubscription();
 }
 
-/** Asks the person, then the browser's push service. KEY is the server's. Returns: nothing when one of them refuses. */
-export async function subscribe(key: string): Promise<Subscription | undefined> {
-  if ((await Notification.requestPermission()) !== "granted") return undefined;
+/** Returns the `digest` by which the gateway's list identifies this browser, if it has a subscription. */
+export async function findOwnDigest(): Promise<string | undefined> {
+  const subscription = await findSubscription();
+  return subscription ? digestOf(subscription) : undefined;
+}
+
+/** Returns a subscription for the server's KEY. The present one is kept unless it IS_DEAD or has another key. */
+export async function subscribe(key: string, isDead = false): Promise<PushSubscription> {
   const { pushManager } = await navigator.serviceWorker.ready;
-  const server = fromBase64(key);
+  const applicationServerKey = fromBase64(key);
   const old = await pushManager.getSubscription();
-  const known = old?.options.applicationServerKey;
-  if (old && !(known && areEqual(new Uint8Array(known), server))) await old.unsubscribe(); // The server has a new key.
+  const oldKey = old?.options.applicationServerKey;
+  if (old && !isDead && oldKey && areEqual(new Uint8Array(oldKey), applicationServerKey)) return old;
+  await old?.unsubscribe();
+  return pushManager.subscribe({ userVisibleOnly: true, applicationServerKey });
+}
+
+function describe(subscription: PushSubscription) {
+  const read = (name: PushEncryptionKeyName) => toBase64(new Uint8Array(subscription.getKey(name)!));
+  return { address: subscription.endpoint, keys: { p256dh: read("p256dh"), auth: read("auth") } };
+}
+
+/** Returns false if the notifier no longer has the subscription. It then stays off. */
+async function renew(saved: PushToken, subscription: PushSubscription, key: string): Promise<boolean> {
+  const { application, token } = saved;
   try {
-    const made = await pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: server });
-    const read = (name: PushEncryptionKeyName) => toBase64(new Uint8Array(made.getKey(name)!));
-    return { address: made.endpoint, keys: { p256dh: read("p256dh"), auth: read("auth") } };
-  } catch {
-    return undefined;
+    await ask(`applications/${application}/addresses/renew`, { body: { token, ...describe(subscription) } });
+  } catch (problem) {
+    if ((problem as Problem).status !== 404) throw problem;
+    await forgetPushToken(application);
+    return false;
   }
+  await keepPushToken({ application, token, key, endpoint: subscription.endpoint });
+  return true;
+}
+
+/** Moves the other children of this browser to SUBSCRIPTION. The worker repeats what fails here. */
+async function renewOthers({ application }: Child, subscription: PushSubscription, key: string) {
+  const others = (await pushTokens()).filter((saved) => saved.application !== application);
+  const outdated = others.filter(({ endpoint }) => endpoint !== subscription.endpoint);
+  await Promise.allSettled(outdated.map((saved) => renew(saved, subscription, key)));
+}
+
+/** Makes SUBSCRIPTION this browser's address for CHILD, in the place of its earlier one. Throws: a Problem. */
+export async function register(child: Child, subscription: PushSubscription, key: string, language: string) {
+  const { application, code } = child;
+  const saved = await pushTokenOf(application);
+  if (!saved || !(await renew(saved, subscription, key))) {
+    const body = { way: "push", language, ...describe(subscription) };
+    const { token } = await ask<Addresses>(`applications/${application}/addresses`, { code, body });
+    if (token) await keepPushToken({ application, token, key, endpoint: subscription.endpoint });
+  }
+  await renewOthers(child, subscription, key);
+}
+
+/** Repairs what the worker cannot: it renews a subscription that the browser replaced or lost without an event, and
+ * gets the token of one that an earlier portal made. It never asks the person, and never switches on what was off.
+ * Returns: whether the list of addresses has changed. */
+export async function repair(child: Child, { push_key: key, addresses }: Addresses): Promise<boolean> {
+  if (!key || !canPush() || Notification.permission !== "granted") return false;
+  const saved = await pushTokenOf(child.application);
+  const ownDigest = await findOwnDigest();
+  const listed = addresses.find(({ digest }) => digest === ownDigest);
+  if (!saved && (!listed || listed.outcome === "failed")) return false;
+
+  const subscription = await subscribe(key);
+  const isListed = listed?.digest === (await digestOf(subscription));
+  if (saved) {
+    if (!isListed) await renew(saved, subscription, key);
+    await renewOthers(child, subscription, key);
+  } else {
+    await register(child, subscription, key, listed!.language);
+  }
+  return !isListed;
 }

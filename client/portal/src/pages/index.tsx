@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { language } from "calendar";
 import { useState } from "preact/hooks";
-import { button, frame, listed, network, state } from "words";
+import { button, frame, listed, network, places, state } from "words";
 import { home } from "words/families";
 
 import type { Bulletins, List, Territory } from "../data/answers";
@@ -69,7 +69,9 @@ export function Page() {
             <NextHour>
               {free("published") > 0 && !town.settings.by_wishes
                 ? rich(home.new_list, { n: <b>{count(free("published"))}</b>, when: <b>{nearTime(town.next_morning, town.now)}</b> })
-                : rich(home.list, { when: <b>{nearTime(town.next_evening, town.now)}</b> })}
+                : town.settings.halted
+                  ? places.halted
+                  : rich(home.list, { when: <b>{nearTime(town.next_evening, town.now)}</b> })}
             </NextHour>
           )}
         </>

@@ -120,8 +120,8 @@ function Receipt({ child }: { child: Child }) {
         <Confirm
           question={receipt.forget_question}
           act={receipt.forget_act}
-          onYes={() => {
-            forgetChild(number);
+          onYes={async () => {
+            await forgetChild(number);
             location.assign(`/${language}/`);
           }}
           onNo={() => forget(false)}

@@ -2,7 +2,7 @@
 /** A town's figures, open to all: its queues, the settings in words, the kindergartens. */
 import { language } from "calendar";
 import { useEffect, useState } from "preact/hooks";
-import { button, check, kind as kinds, network, speech, town as words } from "words";
+import { button, check, kind as kinds, network, places, speech, town as words } from "words";
 
 import type { Kindergarten, Queue, Queues, Settings, Territory } from "../data/answers";
 import { useKept } from "../data/kept";
@@ -41,6 +41,7 @@ export function Page() {
           <h1>{town?.name ?? (isUnknown ? words.unknown : words.title)}</h1>
           {queues && problem && <p role="status">{problem.title}</p>}
           {town && queues && <Total town={town} queues={queues} />}
+          {town?.settings.halted && <p class="bold">{places.halted}</p>}
           <Towns towns={known} town={town} page="town" onTown={setNumber} />
         </>
       }
@@ -104,8 +105,10 @@ function QueueList({ territory, queues }: { territory: number; queues: Queue[] }
 
 function Rules({ settings }: { settings: Settings }) {
   const facts: Fact[] = [
-    [words.evening, settings.evening],
-    [words.morning, settings.morning],
+    [words.way, settings.by_wishes ? words.by_wishes : words.by_hand],
+    [words.lists, settings.halted ? words.halted : words.daily],
+    [words.evening, !settings.halted && settings.evening],
+    [settings.by_wishes ? words.given : words.morning, settings.morning],
     [words.ratio, `${settings.first_priority}:${settings.general}`],
     [settings.access_unit === "working" ? words.access_working : words.access_calendar, settings.access_days],
     [words.referral, settings.referral_days],

@@ -25,7 +25,9 @@ interface NowProps {
 /** What can be done now, in one line, and the next hour that matters. */
 export function Now({ answer, lists, application, byWishes, again }: NowProps) {
   const { now } = answer;
-  const next = <NextHour>{t(position.next_list, { when: nearTime(answer.next_evening, now) })}</NextHour>;
+  const next = (
+    <NextHour>{answer.halted ? places.halted : t(position.next_list, { when: nearTime(answer.next_evening, now) })}</NextHour>
+  );
   const has = (state: List["state"]) => lists.find((list) => list.state === state);
   const published = has("published");
   const priority = has("priority");

@@ -86,6 +86,12 @@ export interface ReachStatus {
   addresses: Delivery[];
 }
 
+/** A page of the looks of one device at families' names and telephone numbers, newest first. */
+export interface DeviceLooks {
+  looks: { id: number; at: string; application: number }[];
+  more: boolean;
+}
+
 export interface Found {
   /** The child's pseudonym, for a clerk's record. */
   child: string;

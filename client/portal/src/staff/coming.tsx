@@ -1,102 +1,172 @@
 // SPDX-License-Identifier: Apache-2.0
+/** The children who are referred to a kindergarten, by last day: to find, to reach, to enrol and to print. */
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { button } from "words";
+import { button, when } from "words";
 import { kindergarten } from "words/staff";
 
-import { readIin } from "../data/iin";
-import { Button } from "../parts/button";
-import { Field } from "../parts/field";
-import { daysBetween, nearDay } from "../words/dates";
-import { rich, t } from "../words/say";
+import { useNotifications } from "../data/config";
+import { Button, Way } from "../parts/button";
+import { Icon } from "../parts/icons";
+import { daysBetween, dayWeekday, fullDate, hour } from "../words/dates";
+import { t } from "../words/say";
 import type { OwnKindergarten, Referred } from "./answers";
-import { Again, refusalOf } from "./refused";
+import { EndedRows } from "./ended";
+import { Enrolment } from "./enrolment";
+import { Reach } from "./reach";
 import { queueName } from "./report";
+import { type Matches, Search } from "./search";
+import type { Session } from "./session";
 import type { Writing } from "./writing";
 
+/** A longer list would hide the rest of the page. Paper always has all rows. */
+const FIRST_ROWS = 20;
+
+type Part = "enrolment" | "reach";
+
 interface ComingProps {
+  session: Session;
   own: OwnKindergarten;
   town?: string;
   writing: Writing;
-  onEnrolled: () => void;
+  /** Loads the list again. */
+  onChange: () => void;
 }
 
-/** Who has a referral to this kindergarten. The number on the birth certificate enrols the right child only. */
-export function Coming({ own, town, writing, onEnrolled }: ComingProps) {
-  const [open, setOpen] = useState<number>();
+export function Coming({ session, own, town, writing, onChange }: ComingProps) {
+  const [open, setOpen] = useState<{ application: number; part: Part }>();
+  const [matches, setMatches] = useState<Matches>();
+  const [isWhole, setWhole] = useState(false);
   const [done, setDone] = useState("");
-
-  const toggle = (application: number) => {
-    writing.forget();
-    setDone("");
-    setOpen(open === application ? undefined : application);
-  };
-  async function enrol(application: number, iin: string) {
-    const changed = await writing.send(`applications/${application}/enrol`, { type: "enrol", application }, { iin });
-    if (!changed) return;
-    setOpen(undefined);
-    setDone(t(kindergarten.enrolled, { application: String(application) }));
-    onEnrolled();
-  }
+  /** A new key empties the search field. */
+  const [searchKey, setSearchKey] = useState(0);
+  const canReach = useNotifications();
 
   const referred = [...own.referred].sort((a, b) => a.last_day.localeCompare(b.last_day) || a.application - b.application);
+  const isMatch = ({ application }: { application: number }) => !!matches?.applications.includes(application);
+  const shown = matches ? referred.filter(isMatch) : isWhole ? referred : referred.slice(0, FIRST_ROWS);
+  const endedMatches = matches && shown.length === 0 ? own.ended.filter(isMatch) : [];
+  const outcome = shown.length > 0 ? kindergarten.found : endedMatches.length > 0 ? kindergarten.found_ended : kindergarten.not_found;
+  /** The identity number of a search leads straight to the enrolment of that child. */
+  const opened = open ?? (matches?.iin && shown[0] ? { application: shown[0].application, part: "enrolment" } : undefined);
+
+  function showMatches(found?: Matches) {
+    writing.forget();
+    setDone("");
+    setOpen(undefined);
+    setMatches(found);
+    if (found) onChange(); // The referral may be newer than the list.
+  }
+  function showAll() {
+    setWhole(isWhole || !matches);
+    showMatches(undefined);
+    setSearchKey(searchKey + 1);
+  }
+  function toggle(application: number, part: Part) {
+    writing.forget();
+    setDone("");
+    setOpen(opened?.application === application && opened.part === part ? { application: 0, part } : { application, part });
+  }
+  async function enrol(application: number, iin: string) {
+    if (!(await writing.send(`applications/${application}/enrol`, { type: "enrol", application }, { iin }))) return;
+    showMatches(undefined);
+    setSearchKey(searchKey + 1);
+    setDone(t(kindergarten.enrolled, { application: String(application) }));
+    onChange();
+  }
+
+  const row = (child: Referred) => {
+    const { application, birth_year } = child;
+    const part = opened?.application === application ? opened.part : undefined;
+    return (
+      <li key={application}>
+        <div class="entry">
+          <Name child={child} isOpen={part === "reach"} onToggle={canReach ? () => toggle(application, "reach") : undefined} />
+          <Button onClick={() => toggle(application, "enrolment")}>{part === "enrolment" ? button.cancel : kindergarten.enrol}</Button>
+        </div>
+        {part === "reach" && <Reach session={session} application={application} now={own.now} isReferred />}
+        {part === "enrolment" && (
+          <Enrolment year={birth_year} iin={matches?.iin} town={town} writing={writing} onEnrol={(iin) => writing.once(() => enrol(application, iin))} />
+        )}
+      </li>
+    );
+  };
   return (
-    <section>
+    <section class="coming">
       <h2>{t(kindergarten.coming, { n: referred.length })}</h2>
-      <p class="forward" role="status">
-        {done}
+      {referred.length + own.ended.length > 0 && <Search key={searchKey} session={session} number={own.kindergarten} onResult={showMatches} />}
+      <p class={matches ? "screen" : "forward screen"} role="status">
+        {matches ? outcome : done}
       </p>
-      {referred.length === 0 && <p class="quiet">{kindergarten.nobody}</p>}
-      <ul class="rows">
-        {referred.map((child) => (
-          <li key={child.application}>
-            <div class="entry">
-              <div>
-                <b>{child.application}</b>
-                <p class="quiet">{queueName(child)}</p>
-                <LastDay child={child} now={own.now} />
-              </div>
-              <Button onClick={() => toggle(child.application)}>{open === child.application ? button.cancel : kindergarten.enrol}</Button>
-            </div>
-            {open === child.application && <Enrol town={town} writing={writing} onEnrol={(iin) => enrol(child.application, iin)} />}
-          </li>
-        ))}
-      </ul>
+      {referred.length === 0 && !matches && <p class="quiet">{kindergarten.nobody}</p>}
+      <div class="screen">
+        <Days referred={shown} now={own.now} row={row} />
+        {endedMatches.length > 0 && <EndedRows ended={endedMatches} now={own.now} />}
+        {(matches || shown.length < referred.length) && <Button onClick={showAll}>{kindergarten.all}</Button>}
+      </div>
+      {referred.length > 0 && (
+        <>
+          <Sheet referred={referred} now={own.now} />
+          <p class="quiet note">{kindergarten.ask_clerk}</p>
+          <Way icon="print" onClick={() => print()}>
+            {kindergarten.print}
+          </Way>
+        </>
+      )}
     </section>
   );
 }
 
-function LastDay({ child, now }: { child: Referred; now: string }) {
-  const isLast = daysBetween(now, child.last_day) <= 0;
-  const day = <span class={isLast ? "whole back bold" : "whole"}>{nearDay(child.last_day, now)}</span>;
-  return <p class="small">{rich(kindergarten.last_day, { date: day })}</p>;
+function Name({ child, isOpen, onToggle }: { child: Referred; isOpen?: boolean; onToggle?: () => void }) {
+  const name = (
+    <span>
+      <b>{child.application}</b> <span class="quiet whole">{queueName(child)}</span>
+    </span>
+  );
+  if (!onToggle) return <div>{name}</div>;
+  return (
+    <button class="way" type="button" aria-expanded={isOpen} onClick={onToggle}>
+      <Icon name={isOpen ? "open" : "forward"} size={20} />
+      {name}
+    </button>
+  );
 }
 
-function Enrol({ town, writing, onEnrol }: { town?: string; writing: Writing; onEnrol: (iin: string) => void }) {
-  const [typed, setTyped] = useState("");
-  const [isWrong, setWrong] = useState(false);
-  const { problem } = writing;
-  const refusal = problem && refusalOf(problem, town, { other_child: kindergarten.other_child });
+interface DaysProps {
+  /** Sorted by last day. */
+  referred: Referred[];
+  now: string;
+  row: (child: Referred) => ComponentChildren;
+}
 
-  function submit(event: Event) {
-    event.preventDefault();
-    const iin = readIin(typed);
-    setWrong(!iin);
-    writing.forget();
-    if (iin) onEnrol(iin);
-  }
+function Days({ referred, now, row }: DaysProps) {
+  const days = [...new Set(referred.map(({ last_day }) => last_day))];
   return (
-    <form class="opened" onSubmit={submit}>
-      <Field
-        id="iin"
-        label={kindergarten.iin}
-        value={typed}
-        onInput={setTyped}
-        error={isWrong ? kindergarten.wrong_iin : refusal}
-        digits
-        focused
-      />
-      <Again problem={problem} />
-      <Button disabled={writing.isBusy}>{kindergarten.enrol}</Button>
-    </form>
+    <>
+      {days.map((day) => (
+        <div key={day}>
+          <h3 class={daysBetween(now, day) <= 0 ? "back" : undefined}>
+            {t(kindergarten.last_day, { date: dayWeekday(day, now) })}
+            {daysBetween(now, day) === 0 && <span class="screen"> ({when.today})</span>}
+          </h3>
+          <ul class="rows">{referred.filter(({ last_day }) => last_day === day).map(row)}</ul>
+        </div>
+      ))}
+    </>
+  );
+}
+
+/** The whole list for paper, whatever is open or searched for on the screen. It has no personal data. */
+function Sheet({ referred, now }: { referred: Referred[]; now: string }) {
+  const row = (child: Referred) => (
+    <li key={child.application}>
+      <Name child={child} />
+    </li>
+  );
+  return (
+    <div class="paper">
+      <p>{t(kindergarten.printed, { when: `${fullDate(now)}, ${hour(now)}` })}</p>
+      <Days referred={referred} now={now} row={row} />
+    </div>
   );
 }

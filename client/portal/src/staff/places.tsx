@@ -58,7 +58,7 @@ export function Places({ own, town, writing, onChange }: PlacesProps) {
   }
 
   return (
-    <section>
+    <section class="screen">
       <h2>{t(kindergarten.own, { n: groups.reduce((sum, { free }) => sum + free, 0) })}</h2>
       <p class="forward" role="status">
         {done}

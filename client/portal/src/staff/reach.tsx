@@ -2,7 +2,7 @@
 /** How staff reach a family: what was delivered to it, its name and telephone number, and a reminder. */
 import { useEffect, useRef, useState } from "preact/hooks";
 import { button, network } from "words";
-import { reach } from "words/notifications";
+import { reach } from "words/addresses";
 
 import type { Contact } from "../data/answers";
 import { ask, type Problem, useAsk } from "../data/ask";

@@ -65,7 +65,7 @@ export function Report({ own, town, writing, onChange }: ReportProps) {
   }
 
   return (
-    <form class="card report" onSubmit={submit}>
+    <form class="card report screen" onSubmit={submit}>
       <h2>{kindergarten.report}</h2>
       <Choice
         id="year"
@@ -113,7 +113,7 @@ export function Report({ own, town, writing, onChange }: ReportProps) {
       <p class="forward" role="status">
         {done}
       </p>
-      <NextHour>{t(kindergarten.list_at, { time: nearTime(own.next_evening, own.now) })}</NextHour>
+      <NextHour>{own.halted ? kindergarten.halted : t(kindergarten.list_at, { time: nearTime(own.next_evening, own.now) })}</NextHour>
     </form>
   );
 }

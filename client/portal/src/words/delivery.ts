@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The sentence that says what became of the last notification to an address, for families and staff alike. */
 import titles from "titles";
-import { delivery } from "words/notifications";
+import { delivery } from "words/addresses";
 
 import type { Delivery } from "../data/answers";
 import { nearTime } from "./dates";

@@ -2,10 +2,12 @@
 /** For administrators: allows a device whose 16 digits were compared by phone, and removes devices. */
 import { useState } from "preact/hooks";
 import { button, network } from "words";
+import { looks } from "words/addresses";
 import { allow, role as roles } from "words/staff";
 
 import type { Kindergarten } from "../../data/answers";
 import { ask, useAsk } from "../../data/ask";
+import { useNotifications } from "../../data/config";
 import { useFragment } from "../../data/fragment";
 import { useTerritories } from "../../data/territories";
 import { Button } from "../../parts/button";
@@ -16,6 +18,7 @@ import type { Actor, Actors, Device, Role } from "../../staff/answers";
 import { Gate, isGlobalAdministrator } from "../../staff/gate";
 import { Digits } from "../../staff/introduction";
 import { digitsOf } from "../../staff/key";
+import { Looks } from "../../staff/looks";
 import { Refused } from "../../staff/refused";
 import type { Session } from "../../staff/session";
 import { readLink, type Wanted } from "../../staff/wanted";
@@ -44,6 +47,8 @@ function Devices({ session, actor }: { session: Session; actor: Actor }) {
   const allowing = useWriting(session, actor);
   const removing = useWriting(session, actor);
   const known = asked.value?.actors.filter(({ role }) => SHOWN.includes(role)) ?? [];
+  const removed = asked.value?.actors.filter(({ role }) => role === "none") ?? [];
+  const hasLooks = useNotifications();
   const isKnown = known.some(({ key_hash, role }) => key_hash === wanted?.key_hash && role === wanted.role);
 
   useFragment(() => {
@@ -109,6 +114,7 @@ function Devices({ session, actor }: { session: Session; actor: Actor }) {
                   isBusy={removing.isBusy}
                   onRemove={() => remove(device)}
                 />
+                {hasLooks && !PROGRAMS.includes(device.role) && <Looks session={session} actor={device.number} />}
               </li>
             ))}
           </ul>
@@ -116,7 +122,27 @@ function Devices({ session, actor }: { session: Session; actor: Actor }) {
       ) : (
         <p role="status">{!asked.problem && network.loading}</p>
       )}
+      {hasLooks && removed.length > 0 && <Removed session={session} devices={removed} />}
     </Frame>
+  );
+}
+
+/** What a lost or misused device has seen matters most after it was removed. */
+function Removed({ session, devices }: { session: Session; devices: Device[] }) {
+  const newestFirst = [...devices].sort((a, b) => b.since.localeCompare(a.since));
+  return (
+    <section>
+      <h2>{t(looks.removed, { n: devices.length })}</h2>
+      <ul class="rows">
+        {newestFirst.map(({ number, key_hash, since }) => (
+          <li key={number}>
+            <p class="note bold">{digitsOf(key_hash)}</p>
+            <p class="quiet">{t(looks.removed_on, { date: fullDate(since) })}</p>
+            <Looks session={session} actor={number} />
+          </li>
+        ))}
+      </ul>
+    </section>
   );
 }
 

@@ -12,6 +12,7 @@ import { Failed } from "../../parts/failed";
 import { Frame } from "../../parts/frame";
 import type { Actor, OwnKindergarten } from "../../staff/answers";
 import { Coming } from "../../staff/coming";
+import { EndedReferrals } from "../../staff/ended";
 import { Gate } from "../../staff/gate";
 import { Places } from "../../staff/places";
 import { Report } from "../../staff/report";
@@ -78,7 +79,8 @@ function Kindergarten({ session, actor }: { session: Session; actor: Actor }) {
         </>
       }
     >
-      <Coming own={own} town={town?.name} writing={enrolling} onEnrolled={asked.again} />
+      <Coming session={session} own={own} town={town?.name} writing={enrolling} onChange={asked.again} />
+      <EndedReferrals ended={own.ended} now={own.now} />
       <Places own={own} town={town?.name} writing={taking} onChange={setWritten} />
     </Frame>
   );

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What the links in a message lead to. Their tokens stand in for the family code. */
+import { useEffect, useState } from "preact/hooks";
+import { button } from "words";
+import { telling } from "words/addresses";
+
+import { ask, type Problem } from "../data/ask";
+import { Button } from "../parts/button";
+import { Confirm } from "../parts/confirm";
+import { explain } from "./problems";
+
+interface LinkProps {
+  number: number;
+  /** `#confirm=TOKEN` or `#stop=TOKEN`. */
+  fragment: string;
+  onDone: (fragment: string) => void;
+}
+
+/** A phone shows the top of the page at first. */
+const bringIntoView = (element: Element | null) => element?.scrollIntoView({ block: "center" });
+
+/** The fragment stays in the address until it is dealt with, so that a reload or a change of language keeps it. */
+const forgetFragment = () => history.replaceState(null, "", location.pathname + location.search);
+
+/** Confirms an address at once. Before it unsubscribes one, it asks, because mail scanners open links too. */
+export function Link({ number, fragment, onDone }: LinkProps) {
+  const [, action, token] = /^#(confirm|stop)=([0-9a-f]{32})$/.exec(fragment) ?? [];
+  const [isAsking, setAsking] = useState(action === "stop");
+  const [result, setResult] = useState<{ text: string; isFinal: boolean }>();
+
+  function finish(text?: string) {
+    forgetFragment();
+    setAsking(false);
+    if (text) setResult({ text, isFinal: true });
+  }
+  async function send() {
+    const path = `applications/${number}/addresses`;
+    try {
+      if (action === "stop") await ask(`${path}/unsubscribe?token=${token}`, { body: {} });
+      else await ask(`${path}/confirm`, { body: { token } });
+      finish(action === "stop" ? telling.stopped : telling.confirmed);
+      onDone(fragment);
+    } catch (error) {
+      const problem = error as Problem;
+      if (problem.status === 404) return finish(action === "stop" ? telling.stopped : telling.old_link);
+      setAsking(false);
+      setResult({ text: problem.status >= 500 ? telling.link_down : explain(problem), isFinal: false });
+    }
+  }
+  useEffect(() => {
+    if (!action) finish(telling.broken_link);
+    if (action === "confirm") send();
+  }, []);
+
+  if (isAsking) {
+    return (
+      <section class="screen" ref={bringIntoView}>
+        <Confirm question={telling.stop_question} act={telling.stop} onYes={send} onNo={() => finish()}>
+          {telling.stop_how}
+        </Confirm>
+      </section>
+    );
+  }
+  return result ? (
+    <section key="result" class="notice screen" role="status" ref={bringIntoView}>
+      <p>{result.text}</p>
+      {!result.isFinal && <Button onClick={send}>{button.again}</Button>}
+    </section>
+  ) : null;
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The part of a family's page that comes from the notifier: its addresses, and its name and telephone number. */
+import { useEffect } from "preact/hooks";
+import { button, network } from "words";
+import { telling } from "words/addresses";
+
+import type { Addresses, Application } from "../data/answers";
+import { useAsk } from "../data/ask";
+import type { Child } from "../data/children";
+import { Button } from "../parts/button";
+import { AddressList } from "./addresses";
+import { ContactForm } from "./contact";
+import { explain } from "./problems";
+
+export { Link } from "./link";
+
+const REFRESH_MS = 15_000;
+
+export function Section({ application, child }: { application: Application; child: Child }) {
+  const asked = useAsk<Addresses>(`applications/${child.application}/addresses`, { code: child.code });
+  const { value, problem, again } = asked;
+  const isChanging = value?.addresses.some(({ confirmed, outcome }) => outcome === "trying" || (!confirmed && outcome === null));
+  useEffect(() => {
+    const timer = isChanging ? setInterval(() => document.hidden || again(), REFRESH_MS) : undefined;
+    return () => clearInterval(timer);
+  }, [isChanging, again]);
+
+  // The rest of the page explains a wrong code.
+  if (problem?.status === 401 || problem?.status === 404) return null;
+  const hasWays = !value || value.ways.length + value.addresses.length > 0;
+  return (
+    <section id="telling" class="screen telling">
+      {hasWays && <h2>{telling.title}</h2>}
+      {!value && !problem && <p class="quiet">{network.loading}</p>}
+      {problem && (
+        <div class="note" role="status">
+          <p class="bold">{explain(problem)}</p>
+          <Button onClick={again}>{button.again}</Button>
+        </div>
+      )}
+      {value && hasWays && <AddressList application={application} child={child} answer={value} onAnswer={asked.take} />}
+      {value && <ContactForm application={application} child={child} answer={value} onAnswer={asked.take} />}
+    </section>
+  );
+}

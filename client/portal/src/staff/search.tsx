@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The head's search among the referrals of one kindergarten. */
+import { useRef, useState } from "preact/hooks";
+import { button } from "words";
+import { kindergarten } from "words/staff";
+
+import { ask, type Problem } from "../data/ask";
+import { readIin } from "../data/iin";
+import { Button } from "../parts/button";
+import { Field } from "../parts/field";
+import { refusalOf } from "./refused";
+import type { Session } from "./session";
+
+export interface Matches {
+  applications: number[];
+  /** The identity number that was searched for. It is absent after a search by application number. */
+  iin?: string;
+}
+
+interface SearchProps {
+  session: Session;
+  number: number;
+  /** Gets undefined when the earlier result no longer belongs to what is typed. */
+  onResult: (matches?: Matches) => void;
+}
+
+const APPLICATION = /^\d{1,10}$/;
+
+export function Search({ session: { authorize }, number, onResult }: SearchProps) {
+  const [typed, setTyped] = useState("");
+  const [error, setError] = useState<string>();
+  /** Counts the edits and the searches, so that a late answer is not taken for that of another child. */
+  const version = useRef(0);
+
+  function change(text: string) {
+    version.current++;
+    setTyped(text);
+    setError(undefined);
+    onResult(undefined);
+  }
+  async function submit(event: Event) {
+    event.preventDefault();
+    change(typed);
+    const asked = version.current;
+    const digits = typed.replace(/\s/g, "");
+    const iin = readIin(typed);
+    if (digits === "") return;
+    if (APPLICATION.test(digits)) return onResult({ applications: [Number(digits)] });
+    if (!iin) return setError(kindergarten.wrong_iin);
+    try {
+      const { applications } = await ask<Matches>(`kindergartens/${number}/search`, { authorize, body: { iin } });
+      if (asked === version.current) onResult({ applications, iin });
+    } catch (problem) {
+      if (asked === version.current) setError(refusalOf(problem as Problem));
+    }
+  }
+  return (
+    <form class="asking" role="search" onSubmit={submit}>
+      <Field id="find" label={kindergarten.find} value={typed} onInput={change} error={error} digits />
+      <Button>{button.find}</Button>
+    </form>
+  );
+}

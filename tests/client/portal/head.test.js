@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+/* How the head of a kindergarten finds, reaches and enrols children, and how an administrator reviews the looks. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { BLANK } from "./browser.js";
+import { CONTACT, MAIL, notifier, refusal, TOLD } from "./notifier.js";
+import { actor, IIN, office, OTHER_HASH, own, work } from "./office.js";
+import { inspectScreens } from "./screens.js";
+import { NUMBER, town } from "./town.js";
+
+const PAGE = "/en/staff/kindergarten";
+const head = [actor("kindergarten", { kindergarten: 3 })];
+const referral = (application, last_day = "2026-11-24") => ({ application, birth_year: 2022, kind: "ordinary", referral: 7, last_day });
+const ENDED = ["lapsed", "declined", "revoked", "withdrawn"].map((how, i) => ({ ...referral(50 + i), how, date: "2026-11-20" }));
+/** The numbers rise while the last days fall. */
+const MANY = Array.from({ length: 300 }, (_, i) => referral(1000 + i, `2026-11-${29 - Math.floor(i / 50)}`));
+
+/** Returns the identity number that begins with these seven digits. */
+function iinOf(beginning) {
+  for (let serial = 1000; ; serial++) {
+    const digits = `${beginning}${serial}`;
+    const check = [...digits].reduce((sum, digit, i) => sum + (i + 1) * digit, 0) % 11;
+    if (check < 10) return digits + check;
+  }
+}
+
+const garden = (referred, more) => office(head, { "kindergartens/3": { ...own, referred, ended: ENDED }, ...more });
+const press = (page, name) => page.getByRole("button", { name }).last().click();
+async function enter(page, selector, text) {
+  await page.fill(selector, text);
+  await page.keyboard.press("Enter");
+}
+
+test("the page asks before it enrols a child whose identity number points to another year", () => {
+  const enrolled = [];
+  const enrol = ({ body }) => enrolled.push(JSON.parse(body).iin) && own;
+  return work(PAGE, garden([referral(NUMBER)], { [`applications/${NUMBER}/enrol`]: enrol }), async (page) => {
+    await press(page, "Enrol");
+    for (const [beginning, question] of [
+      ["2403155", "The identity number says 2024, and the place is for 2022."],
+      ["2103156", "The identity number says 2021, and the place is for 2022."],
+      ["2203154", "The identity number says 1922, and the place is for 2022."],
+      ["9999995", "This identity number has no date of birth, and the place is for 2022."],
+    ]) {
+      await enter(page, "#iin", iinOf(beginning));
+      await page.getByText(question).waitFor();
+    }
+    assert.deepEqual(enrolled, []);
+    await press(page, "The certificate says 2022: enrol");
+    await page.getByText("The child is enrolled").waitFor();
+    await press(page, "Enrol");
+    await enter(page, "#iin", iinOf("2203155"));
+    await page.getByText("The child is enrolled").waitFor();
+    assert.deepEqual(enrolled, [iinOf("9999995"), iinOf("2203155")]);
+  });
+});
+
+test("among 300 referrals the nearest last day is first, a search leads to enrolment, and paper has all", () => {
+  const enrolled = [];
+  const found = { [IIN]: [1007], [iinOf("2201015")]: [50] };
+  const answers = garden(MANY, {
+    "kindergartens/3/search": ({ body }) => ({ applications: found[JSON.parse(body).iin] ?? [] }),
+    "applications/1007/enrol": ({ body }) => enrolled.push(JSON.parse(body).iin) && own,
+  });
+  return work(PAGE, answers, async (page) => {
+    const rows = page.locator(".coming .entry");
+    assert.match(await rows.first().innerText(), /^1250/);
+    assert.ok((await rows.first().boundingBox()).height < 60);
+    assert.match(await page.innerText("main"), /more time.*contact the department’s clerk[^]*time ran out: 20\sNovember[^]*declined/);
+    await press(page, "Show the whole list");
+    await rows.nth(299).waitFor();
+
+    await enter(page, "#find", iinOf("2201015"));
+    await page.getByText("referral is no longer valid").waitFor();
+    await enter(page, "#find", iinOf("2202025"));
+    await page.getByText("has had no referral").waitFor();
+    await enter(page, "#find", "229999500016");
+    await page.getByText("Check the 12 digits").waitFor();
+    await enter(page, "#find", "1123");
+    await page.getByText("can be enrolled").waitFor();
+    assert.match((await rows.allInnerTexts()).join(), /^1123[^,]*$/);
+
+    await enter(page, "#find", IIN);
+    await page.locator("#iin").waitFor();
+    await page.emulateMedia({ media: "print" });
+    assert.equal(await page.locator("main li:visible").count(), 300);
+    assert.equal(await page.locator("main :is(input, button):visible").count(), 0);
+    await page.emulateMedia({ media: null });
+    await press(page, "Enrol");
+    await page.getByText("The child is enrolled").waitFor();
+    assert.deepEqual(enrolled, [IIN]);
+  });
+});
+
+test("a name and a number appear only on a press, for one family, and are neither stored nor printed", () => {
+  const { state, answers } = notifier({ contact: CONTACT, addresses: [TOLD, { ...TOLD, way: "program", outcome: "failed" }] });
+  const other = notifier({}, 5).answers;
+  return work(PAGE, garden([referral(NUMBER), referral(5)], { ...answers, ...other }), async (page) => {
+    await press(page, String(NUMBER));
+    await page.getByText("The family will see on its page who looked").waitFor();
+    assert.match(await page.innerText(".reach"), /E-mail.*was delivered: today,\s07:01[^]*Text message.*was not delivered/);
+    assert.deepEqual(state.posted, []);
+    await press(page, "Show name and telephone");
+    assert.equal(await page.getAttribute(".reach a", "href"), `tel:${CONTACT.phone}`);
+    assert.deepEqual(state.posted.map(({ action }) => action), ["/look"]);
+    assert.doesNotMatch(await page.evaluate(() => JSON.stringify([localStorage, sessionStorage])), /Айгүл|0000067/);
+    await page.emulateMedia({ media: "print" });
+    assert.doesNotMatch(await page.innerText("body"), /Айгүл|0000067/);
+    await page.emulateMedia({ media: null });
+
+    await press(page, /^5 /);
+    await page.getByText("has not switched notifications on").waitFor();
+    await page.getByText("has not left a name").waitFor();
+    assert.equal(await page.locator(".reach :is(a, button)").count(), 0);
+  });
+});
+
+test("a family is reminded once a day, each refusal is explained, and enrolment needs no notifier", () => {
+  const { state, answers } = notifier({ addresses: [MAIL] });
+  return work(PAGE, garden([referral(NUMBER)], { ...answers, [`applications/${NUMBER}/enrol`]: own }), async (page) => {
+    const reopen = async (change) => {
+      Object.assign(state, { addresses: [MAIL], reminded_at: null });
+      await press(page, "Enrol");
+      await press(page, String(NUMBER));
+      await page.getByRole("button", { name: "Remind this family" }).waitFor();
+      Object.assign(state, change);
+      await press(page, "Remind this family");
+    };
+    await reopen({});
+    await page.getByText(/last reminder.*today.*next reminder tomorrow/).waitFor();
+    await reopen({ reminded_at: own.now }); // A clerk was faster.
+    await page.getByRole("alert").getByText("next reminder tomorrow").waitFor();
+    await reopen({ addresses: [] });
+    await page.getByRole("alert").getByText("A reminder cannot be sent").waitFor();
+    await reopen({ failure: refusal(503, "busy") });
+    await page.getByText("The notification service is not answering").waitFor();
+
+    await press(page, "Enrol");
+    await enter(page, "#iin", IIN);
+    await page.getByText("The child is enrolled").waitFor();
+  });
+});
+
+test("while a territory is halted no page promises a list, and the town's settings say so", () => {
+  const [territory] = town().territories.territories;
+  const halted = { ...territory, settings: { ...territory.settings, halted: true, by_wishes: true } };
+  const { bulletins } = town();
+  const answers = office(head, {
+    "kindergartens/3": { ...own, halted: true },
+    territories: { index: 1, territories: [halted] },
+    bulletins: { ...bulletins, halted: true, lists: [] },
+  });
+  return work(BLANK, answers, async (page) => {
+    for (const path of [PAGE, "/en/", "/en/places/1", "/en/town/1"]) {
+      await page.show(path);
+      await page.getByText("The department has paused").waitFor();
+      assert.doesNotMatch(await page.innerText("main"), /18:00/, path);
+    }
+    assert.match(await page.innerText(".facts"), /By the families’ lists[^]*Paused/);
+  });
+});
+
+function administration() {
+  const { actors } = office([]).actors;
+  const removed = { ...actor("none", { number: 9, key_hash: OTHER_HASH }), since: "2026-11-01", last_entry: null };
+  const look = (id) => ({ id, at: "2026-10-30T09:15:00+05:00", application: 700 + id });
+  return office([actor("administrator")], {
+    ...notifier().answers,
+    actors: { index: 1, next_number: 42, actors: [...actors, removed] },
+    "actors/3/looks": { looks: [], more: false },
+    "actors/9/looks": { looks: [look(8), look(5)], more: true },
+    "actors/9/looks?before=5": { looks: [look(2)], more: false },
+    "actors/41/looks": refusal(503, "busy"),
+  });
+}
+
+test("an administrator lists the looks of a device, also of a removed one", () =>
+  work("/en/staff/allow", administration(), async (page) => {
+    await page.getByText("Removed devices: 1").waitFor();
+    for (const button of await page.locator(".looks .plain").all()) await button.click();
+    await page.getByText("The notification service is not answering").waitFor();
+    await page.getByText("has not looked at any").waitFor();
+    await press(page, "More");
+    await page.getByText("Application: 702").waitFor();
+    assert.deepEqual(await page.locator(".looks b").allInnerTexts(), [708, 705, 702].map((number) => `Application: ${number}`));
+  }));
+
+test("each screen of the head's list and of the looks is accessible and fits (matrix)", () => {
+  const referred = [referral(NUMBER), { ...referral(285, "2026-11-26"), kind: "correctional" }, referral(286, "2026-11-26")];
+  const reachable = () => garden(referred, notifier({ contact: CONTACT, addresses: [TOLD, { ...MAIL, confirmed: false }] }).answers);
+  const look = async (page) => {
+    await press(page, String(NUMBER));
+    await page.locator(".reach .button").first().click();
+  };
+  const doubt = async (page) => {
+    await page.locator(".entry .button").first().click();
+    await enter(page, "#iin", iinOf("2403155"));
+  };
+  const screens = [
+    ["reach", "/staff/kindergarten", reachable, look, ".reach a"],
+    ["doubt", "/staff/kindergarten", reachable, doubt, ".coming .notice"],
+    ["looks", "/staff/allow", administration, (page) => page.locator(".looks .plain").last().click(), ".looks li"],
+    ["ended", "/staff/kindergarten", reachable, (page) => enter(page, "#find", "50"), ".coming .ended"],
+  ];
+  const answers = office([]);
+  return work(BLANK, answers, (page) => inspectScreens(page, answers, screens));
+});
