@@ -43,12 +43,15 @@ kz_library(kz_gateway
     notify/push_key_check.c
     notify/store_v1.c
     notify/subscription.c
-    notify/subscription_requests.c
     notify/subscription_rows.c
     notify/subscription_store.c
     notify/templates.c
     notify/transitions.c
     notify/web_push.c
+    notify/contacts/contact_store.c notify/contacts/retention.c notify/contacts/staff_log.c
+    notify/contacts/stored_numbers.c notify/contacts/typed_text.c
+    notify/requests/contacts.c notify/requests/handler.c notify/requests/mask.c notify/requests/reminders.c
+    notify/requests/request.c notify/requests/responses.c notify/requests/subscriptions.c
     pseudonyms/client.c pseudonyms/iin.c pseudonyms/key_file.c pseudonyms/recorded_fingerprint.c pseudonyms/server.c
     views/application.c views/calendar_reminder.c views/date_text.c views/forecast.c views/local_time.c views/places.c
     views/position_changes.c views/preview.c views/queue.c views/referrals.c views/territory_and_kindergarten.c

@@ -74,7 +74,8 @@ def restore_from_loose_files(admin: Administrator, visitors: Visitors, backup: m
     demand("The recovery file is" in output, "the restore wrote no recovery file")
     visitors.demand_duplicate(child)
     addresses = visitors.request(f"applications/{child.application}/addresses", code=child.code)[1]["addresses"]
-    demand([one["address"] for one in addresses] == [child.address], "the notification address is lost")
+    masked = f"{child.address[0]}•••@{child.address.split('@')[1]}"
+    demand([one["address"] for one in addresses] == [masked], "the notification address is lost")
     new.destroy()
 
 

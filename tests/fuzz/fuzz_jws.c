@@ -12,12 +12,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    static const char text[] = "GET /api/v1/staff HTTP/1.1\r\nHost: a\r\n\r\n";
-    static struct kz_http_request request;
+    static const struct kz_jws_target request = {KZ_HTTP_GET, "/api/v1/staff", ""};
     uint8_t key_hash[32];
-    size_t used = 0;
 
-    if (request.path == NULL) (void)kz_http_request_feed(&request, text, sizeof text - 1, &used);
     char *token = malloc(size + 1);
     if (token == NULL) return 0;
     memcpy(token, data, size);

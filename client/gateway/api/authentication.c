@@ -30,22 +30,29 @@ static const char *read_code(struct kz_call *call, const char *code)
     return NULL;
 }
 
+static const char *check_signature(const struct kz_call *call, const char *token,
+                                   uint8_t out_key_hash[static KZ_HASH_SIZE])
+{
+    const struct kz_http_request *request = call->request;
+    const struct kz_jws_target target = {request->method, request->path, request->query};
+
+    return kz_jws_check(token, &target, (int64_t)time(NULL), out_key_hash);
+}
+
 static const char *read_authorization(struct kz_call *call, const char *text)
 {
     if (strncasecmp(text, "Receipt ", 8) == 0) return read_code(call, text + 8);
     if (strncasecmp(text, "Staff ", 6) != 0)
         return "Authorization: must be Receipt followed by a family code, or Staff followed by a "
                "JWS";
-    const char *failure =
-        kz_jws_check(text + 6, call->request, (int64_t)time(NULL), call->principal.key_hash);
+    const char *failure = check_signature(call, text + 6, call->principal.key_hash);
     call->principal.is_staff = failure == NULL;
     return failure;
 }
 
 static const char *read_partner(struct kz_call *call, const char *text)
 {
-    const char *failure =
-        kz_jws_check(text, call->request, (int64_t)time(NULL), call->principal.partner);
+    const char *failure = check_signature(call, text, call->principal.partner);
 
     if (failure != NULL) return failure;
     call->principal.is_partner = kz_auth_key_has_role(call, call->principal.partner, KZ_PORTAL);

@@ -101,7 +101,7 @@ static size_t read_key(const json_t *header, uint8_t out_spki[static SPKI_SIZE_M
 }
 
 /* Returns true if PAYLOAD names the method, path and query of REQUEST. */
-static bool matches_request(const json_t *payload, const struct kz_http_request *request)
+static bool matches_request(const json_t *payload, const struct kz_jws_target *request)
 {
     const char *path = json_string_value(json_object_get(payload, "path"));
     size_t path_size = strlen(request->path);
@@ -109,15 +109,15 @@ static bool matches_request(const json_t *payload, const struct kz_http_request 
     if (!member_equals(payload, "method", request->method == KZ_HTTP_POST ? "POST" : "GET"))
         return false;
     if (path == NULL || strncmp(path, request->path, path_size) != 0) return false;
-    const char *query = path[path_size] == '?' ? path + path_size + 1 : path + path_size;
-    return strcmp(query, request->query) == 0;
+    if (path[path_size] == '\0') return request->query[0] == '\0';
+    return path[path_size] == '?' && strcmp(path + path_size + 1, request->query) == 0;
 }
 
 /* Verifies a JSON Web Signature (JWS) token, whose HEADER and PAYLOAD are already decoded. TOKEN is
  * the whole token, and SIGNATURE_TEXT points to its last part, the signature. Returns NULL if the
  * token is valid for REQUEST, or else an error message. */
 static const char *check_parts(const json_t *header, const json_t *payload, const char *token,
-                               const char *signature_text, const struct kz_http_request *request,
+                               const char *signature_text, const struct kz_jws_target *request,
                                int64_t now_s, uint8_t out_key_hash[static 32])
 {
     uint8_t spki[SPKI_SIZE_MAX];
@@ -144,7 +144,7 @@ static const char *check_parts(const json_t *header, const json_t *payload, cons
     return NULL;
 }
 
-const char *kz_jws_check(const char *token, const struct kz_http_request *request, int64_t now_s,
+const char *kz_jws_check(const char *token, const struct kz_jws_target *request, int64_t now_s,
                          uint8_t out_key_hash[static 32])
 {
     const char *payload_text = strchr(token, '.');

@@ -12,10 +12,17 @@
 
 #define KZ_JWS_VALID_S 300
 
+/* The parts of a request that a signature covers. */
+struct kz_jws_target {
+    enum kz_http_method method;
+    const char *path;
+    const char *query;
+};
+
 /* Verifies that TOKEN is a valid JWS for REQUEST's method, path and query. NOW_S is the real time,
  * in seconds since 1970. On success, returns NULL and writes the hash that identifies the signing
  * key in the ledger to OUT_KEY_HASH. Otherwise returns an error message for developers. */
-const char *kz_jws_check(const char *token, const struct kz_http_request *request, int64_t now_s,
+const char *kz_jws_check(const char *token, const struct kz_jws_target *request, int64_t now_s,
                          uint8_t out_key_hash[static 32]);
 
 #endif

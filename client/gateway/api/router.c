@@ -80,6 +80,17 @@ static const struct route routes[] = {
     {KZ_HTTP_POST, "/api/v1/applications/#/addresses", kz_post_address, false},
     {KZ_HTTP_POST, "/api/v1/applications/#/addresses/erase", kz_post_address_erase, false},
     {KZ_HTTP_POST, "/api/v1/applications/#/addresses/confirm", kz_post_address_confirm, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/addresses/renew", kz_post_address_renew, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/addresses/unsubscribe", kz_post_address_unsubscribe,
+     false},
+    {KZ_HTTP_GET, "/api/v1/applications/#/addresses/offered", kz_get_addresses_offered, false},
+    {KZ_HTTP_GET, "/api/v1/applications/#/addresses/status", kz_get_address_status, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/addresses/remind", kz_post_remind, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/addresses/contact", kz_post_contact, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/addresses/contact/erase", kz_post_contact_erase, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/addresses/look", kz_post_look, false},
+    {KZ_HTTP_POST, "/api/v1/territories/#/contacts", kz_post_contact_import, false},
+    {KZ_HTTP_GET, "/api/v1/actors/#/looks", kz_get_looks, false},
     {KZ_HTTP_POST, "/api/v1/pseudonyms", kz_post_pseudonyms, false},
     {KZ_HTTP_POST, "/api/v1/territories/#/known", kz_post_known, false},
     {KZ_HTTP_POST, "/api/v1/territories/#/trial", kz_post_trial, false},
@@ -171,7 +182,8 @@ static bool read_body(struct kz_call *call)
     json_error_t error = {.text = "it is empty"};
     char detail[JSON_ERROR_TEXT_LENGTH + 60];
 
-    if (request->method != KZ_HTTP_POST) return true;
+    /* A mail program unsubscribes with a form that is not JSON (RFC 8058). */
+    if (request->method != KZ_HTTP_POST || call->run == kz_post_address_unsubscribe) return true;
     if (request->body_size > 0) {
         call->body = json_loadb(request->body, request->body_size, JSON_REJECT_DUPLICATES, &error);
     }

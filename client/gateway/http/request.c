@@ -305,8 +305,13 @@ const char *kz_http_request_header(const struct kz_http_request *request, const 
 bool kz_http_request_field(const struct kz_http_request *request, const char *name, char *out,
                            size_t capacity)
 {
+    return kz_http_query_field(request->query, name, out, capacity);
+}
+
+bool kz_http_query_field(const char *query, const char *name, char *out, size_t capacity)
+{
     size_t name_size = strlen(name);
-    const char *field = request->query;
+    const char *field = query;
 
     while (*field != '\0') {
         size_t size = strcspn(field, "&");

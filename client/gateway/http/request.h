@@ -64,5 +64,7 @@ const char *kz_http_request_header(const struct kz_http_request *request, const 
  * bytes. */
 bool kz_http_request_field(const struct kz_http_request *request, const char *name, char *out,
                            size_t capacity);
+/* Does the same for the text QUERY. */
+bool kz_http_query_field(const char *query, const char *name, char *out, size_t capacity);
 
 #endif

@@ -6,7 +6,7 @@
 
 #include <uv.h>
 
-#define KZ_IPC_LINE_MAX 8192 /* The maximum size of a request, in bytes. */
+#define KZ_IPC_LINE_MAX 16384 /* The maximum size of a request, in bytes. */
 
 /* Receives the RESPONSE to a request: a line without its newline, valid only during the call.
  * RESPONSE is NULL if the other process is unavailable, or has not responded within 3 seconds. */

@@ -21,5 +21,15 @@ const struct kz_schema_object kz_database_schema[] = {
      "push_key BLOB, push_secret BLOB, address TEXT, checksum BLOB)"},
     /* The rows are listed in enum kz_counter_id. */
     {"counters", "CREATE TABLE counters (id INTEGER PRIMARY KEY, value INTEGER, checksum BLOB)"},
+    /* The fields of struct kz_family_contact, struct kz_look and struct kz_reminder. */
+    {"contacts", "CREATE TABLE contacts (application INTEGER PRIMARY KEY, code_hash BLOB, "
+                 "name TEXT, phone TEXT, at INTEGER, is_by_staff INTEGER, checksum BLOB)"},
+    {"looks", "CREATE TABLE looks (id INTEGER PRIMARY KEY, application INTEGER, code_hash BLOB, "
+              "territory INTEGER, actor INTEGER, role INTEGER, kindergarten INTEGER, at INTEGER, "
+              "checksum BLOB)"},
+    {NULL, "CREATE INDEX looks_by_application ON looks (application)"},
+    {NULL, "CREATE INDEX looks_by_actor ON looks (actor)"},
+    {"reminders", "CREATE TABLE reminders (application INTEGER PRIMARY KEY, referral INTEGER, "
+                  "at INTEGER, checksum BLOB)"},
     {NULL, NULL},
 };

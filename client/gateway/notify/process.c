@@ -9,11 +9,13 @@
 #include "client/gateway/api/rate_limit.h"
 #include "client/gateway/ipc/client.h"
 #include "client/gateway/notify/change_feed.h"
+#include "client/gateway/notify/contacts/retention.h"
+#include "client/gateway/notify/contacts/stored_numbers.h"
 #include "client/gateway/notify/external_program.h"
 #include "client/gateway/notify/mail.h"
 #include "client/gateway/notify/metrics.h"
 #include "client/gateway/notify/push_key_check.h"
-#include "client/gateway/notify/subscription_requests.h"
+#include "client/gateway/notify/requests/handler.h"
 #include "client/gateway/notify/web_push.h"
 #include "client/replay/mirror/libuv_loop_setup.h"
 #include "client/replay/mirror/mirror.h"
@@ -44,7 +46,8 @@ struct process {
     struct kz_program *program;
     struct kz_mail *mail;
     struct kz_push *push;
-    struct kz_subscription_requests requests;
+    struct kz_request_handler requests;
+    struct kz_retention retention;
     struct kz_ipc_server *server;
     /* True once the mirror has caught up after startup, so that notifications may be sent. */
     bool has_begun;
@@ -64,8 +67,12 @@ static const struct kz_machine *current_state(void *context, int64_t *out_now)
 
 static void on_entry(void *context, const struct kz_mirror_entry *entry)
 {
-    const struct process *process = context;
+    struct process *process = context;
+
     kz_change_feed_add_entry(process->feed, entry);
+    if (process->has_begun && entry->result == KZ_RESULT_OK)
+        kz_retention_entry_applied(&process->retention, kz_mirror_machine(process->mirror),
+                                   entry->entry);
 }
 
 static void on_event(void *context, enum kz_logger_level level, const char *text)
@@ -81,7 +88,7 @@ static void on_request(void *context, const char *line, char out[KZ_IPC_RESPONSE
     if (strcmp(line, KZ_NOTIFIER_METRICS_REQUEST) == 0) {
         kz_notifier_metrics_write(process->dispatcher, process->store, out);
     } else {
-        kz_subscription_requests_handle(&process->requests, line, out);
+        kz_request_handle(&process->requests, line, out);
     }
 }
 
@@ -99,6 +106,7 @@ static void close_all(struct process *process)
     kz_dispatcher_close(process->dispatcher);
     kz_mail_close(process->mail);
     kz_transfers_close(process->transfers);
+    kz_retention_close(&process->retention);
     kz_cluster_clock_close(process->clock);
     kz_mirror_close(process->mirror, NULL, NULL);
     kezek_uv_close(process->kezek, NULL, NULL);
@@ -204,10 +212,12 @@ static enum kz_status open_dispatcher(struct process *process, struct kz_error *
     enum kz_status status = open_channels(process, dispatcher_options.senders, error);
 
     if (status != KZ_OK) return status;
+    kz_stored_numbers_normalize(process->store);
     process->dispatcher = kz_dispatcher_create(&dispatcher_options);
     process->feed =
         kz_change_feed_create(&process->loop, process->mirror, process->store, process->dispatcher);
-    process->requests = (struct kz_subscription_requests){
+    process->requests = (struct kz_request_handler){
+        .database = kz_subscription_store_database(process->store),
         .store = process->store,
         .dispatcher = process->dispatcher,
         .push = process->push,
@@ -218,6 +228,9 @@ static enum kz_status open_dispatcher(struct process *process, struct kz_error *
     };
     for (unsigned channel = 0; channel < KZ_CHANNEL_END; channel++)
         process->requests.has_channel[channel] = dispatcher_options.senders[channel].send != NULL;
+    process->retention = (struct kz_retention){
+        .database = process->requests.database, .current_state = current_state, .context = process};
+    kz_retention_open(&process->retention, &process->loop);
     return KZ_OK;
 }
 

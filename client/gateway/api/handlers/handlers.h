@@ -66,11 +66,21 @@ void kz_post_extend(struct kz_call *call);
 void kz_post_revoke(struct kz_call *call);
 void kz_post_redate(struct kz_call *call);
 
-/* Families' notification addresses (subscriptions.c). */
+/* Families' notification addresses, names and telephone numbers (subscriptions.c). */
+void kz_get_addresses_offered(struct kz_call *call);
 void kz_get_addresses(struct kz_call *call);
 void kz_post_address(struct kz_call *call);
 void kz_post_address_erase(struct kz_call *call);
 void kz_post_address_confirm(struct kz_call *call);
+void kz_post_address_renew(struct kz_call *call);
+void kz_post_address_unsubscribe(struct kz_call *call);
+void kz_get_address_status(struct kz_call *call);
+void kz_post_remind(struct kz_call *call);
+void kz_post_contact(struct kz_call *call);
+void kz_post_contact_erase(struct kz_call *call);
+void kz_post_contact_import(struct kz_call *call);
+void kz_post_look(struct kz_call *call);
+void kz_get_looks(struct kz_call *call);
 
 /* Endpoints for staff (staff.c). */
 void kz_get_staff(struct kz_call *call);

@@ -60,9 +60,10 @@ void kz_get_config(struct kz_call *call)
         return;
     }
     kz_reply(call, 200,
-             json_pack("{ss ss sb sf so sI}", "version", KZ_VERSION, "cluster",
+             json_pack("{ss ss sb sb sf so sI}", "version", KZ_VERSION, "cluster",
                        kz_hex_write(cluster, sizeof cluster, text), "demo", (int)gateway->is_demo,
-                       "clock_rate", kz_cluster_clock_rate(gateway->clock), "population_check",
+                       "notifications", gateway->notifier != NULL, "clock_rate",
+                       kz_cluster_clock_rate(gateway->clock), "population_check",
                        describe_population_check(gateway->population), "rules",
                        (json_int_t)kz_machine_rules(kz_mirror_machine(gateway->mirror))));
 }
