@@ -105,6 +105,15 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations: {summary: "The notifier runs but sends nothing, because its mirror is behind or its store fails"}
+      - alert: KezekNotifierStoreDamaged
+        expr: kezek_notifier_store_damage > 0
+        labels: {severity: warning}
+        annotations: {summary: "The notifier found damaged records in its store"}
+      - alert: KezekAddressesLost
+        expr: 10 * kezek_notifier_subscriptions < max_over_time(kezek_notifier_subscriptions[1d])
+          and max_over_time(kezek_notifier_subscriptions[1d]) >= 5
+        labels: {severity: warning}
+        annotations: {summary: "The notifier has less than a tenth of the addresses that it had within the last day"}
       - alert: KezekNotificationsRefused
         expr: kezek_notifier_failing == 1
         for: 15m

@@ -60,7 +60,11 @@ class ReleasedStore(unittest.TestCase):
         assert status == 200, answer
         town.stop("messages")
         shutil.copytree(cls.directory, town.directory / "released")
+        town.stop("gateway")
+        town.stop("keys")
         use_programs("now")
+        town.start_keys()
+        town.start_gateway()
 
     def setUp(self) -> None:
         shutil.rmtree(self.directory)
@@ -123,6 +127,7 @@ class ReleasedStore(unittest.TestCase):
             self.messenger.start()
             self.assertEqual(self.count_subscribed(), FAMILIES - lost)
             self.assertRegex(self.log.read_text(), rf"error store_damaged .* records=1 .*addresses\.damaged-{lost}")
+            self.town.wait_for(lambda: b"kezek_notifier_store_damage %d" % lost in self.town.get("/metrics")[1])
             self.town.stop("messages")
         self.assertRaisesRegex(Failure, "damaged", notifier_store.read_for_backup, self.directory)
 

@@ -61,6 +61,10 @@ void kz_notifier_metrics_write(const struct kz_dispatcher *dispatcher,
         metrics.is_sending);
     write_gauge(file, "kezek_notifier_subscriptions", "Addresses in the notifier's store.",
                 kz_subscription_store_count(store));
+    write_gauge(file, "kezek_notifier_store_damage",
+                "Damaged copies of the store that have not been removed, plus the damaged records "
+                "and pages that were read since the start.",
+                kz_subscription_store_damage(store));
     write_channels(file, metrics.channels);
     (void)fclose(file);
 

@@ -31,6 +31,8 @@ ALARMS = {
     "KezekPseudonymsNotReady": ("kezek_gateway_pseudonyms_ready", "0 1x29", "0x30"),
     "KezekNotifierDown": ("kezek_gateway_notifier_up", "1x17 0x12", "0x30"),
     "KezekNotifierStalled": ("kezek_notifier_sending", "1x14 0x15", "0x30"),
+    "KezekNotifierStoreDamaged": ("kezek_notifier_store_damage", "1x5 0x24", "0x10 1x19"),
+    "KezekAddressesLost": ("kezek_notifier_subscriptions", "900x10 300x19", "12x10 0x19"),
     "KezekNotificationsRefused": ("kezek_notifier_failing", "0x10 1x19", "1x30"),
     "KezekNotificationBacklog": ("kezek_notifier_backlog", "24000x5 3x24", "21x30"),
     "KezekPopulationRegisterDown": ("kezek_gateway_population_register_up", "1x14 0x5 1x9", "0x30"),
