@@ -14,7 +14,7 @@
 struct kz_transfers {
     CURLM *multi;
     uv_timer_t timer;
-    LIST_HEAD(, transfer) running;
+    LIST_HEAD(transfer_list, transfer) running;
 };
 
 struct transfer {

@@ -107,7 +107,11 @@ static int on_trace(CURL *easy, curl_infotype type, char *bytes, size_t size, vo
 
     if (type == CURLINFO_HEADER_OUT)
         session->is_quitting = size >= 4 && memcmp(bytes, "QUIT", 4) == 0;
-    if (session->is_quitting) return 0;
+    if (session->is_quitting) {
+        /* libcurl has sent QUIT after a refusal. The result must not wait for the reply. */
+        kz_mail_session_interrupt(session);
+        return 0;
+    }
     if (type == CURLINFO_HEADER_OUT) {
         session->is_at_recipient = size >= 5 && memcmp(bytes, "RCPT ", 5) == 0;
         session->reply = (struct kz_mail_reply){0};

@@ -26,7 +26,7 @@ struct kz_mail_session *kz_mail_session_create(const struct kz_mail_server *serv
 void kz_mail_session_destroy(struct kz_mail_session *session);
 
 /* Sends the formatted e-mail TEXT to the address TO. Unless it is accepted, OUT_REASON receives a
- * line for the log. */
+ * line for the log, and the session can only be disconnected. */
 enum kz_delivery_result kz_mail_session_send(struct kz_mail_session *session, const char *to,
                                              const char *text,
                                              char out_reason[static KZ_MAIL_REPLY_SIZE]);

@@ -7,7 +7,7 @@ import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).with_name("notify")))
 
-from mail_server import FAULTS, HANG, MailServer  # noqa: E402
+from mail_server import FAULTS, HANG, Fault, MailServer  # noqa: E402
 from notifying_town import NotifyingTown  # noqa: E402
 
 
@@ -23,6 +23,7 @@ class MailChannel(unittest.TestCase):
 
     def test_only_an_unknown_recipient_is_given_up(self):
         town, server = self.town, self.server
+        server.fault = Fault("QUIT", HANG)
         server.unknown.add("Nobody@example.kz")
         unknown = town.subscribe("mail", "Nobody@example.kz")
         town.wait_for(lambda: town.outcome(unknown) == "failed")

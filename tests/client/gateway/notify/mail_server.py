@@ -27,7 +27,7 @@ DELIVERED_PER_CONNECTION = 10
 
 @dataclasses.dataclass(frozen=True)
 class Fault:
-    stage: str  # GREETING, EHLO, MAIL, RCPT, DATA, or END for the end of the data.
+    stage: str  # GREETING, EHLO, MAIL, RCPT, DATA, QUIT, or END for the end of the data.
     reply: str  # HANG, CLOSE, or the reply's lines. "{to}" stands for the recipient.
 
 
@@ -126,7 +126,7 @@ class MailSession(socketserver.StreamRequestHandler):
             for line in self.rfile:
                 verb, _, argument = line.decode().strip().partition(" ")
                 if verb.upper() == "QUIT":
-                    return self.reply("221 Bye")
+                    return None if self.fails("QUIT") else self.reply("221 Bye")
                 self.execute(verb.upper().replace("HELO", "EHLO"), argument)
 
     def execute(self, verb: str, argument: str) -> None:

@@ -1,0 +1,100 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""Measures how long the notifications of a city's morning take to reach a local Postfix. It needs root.
+
+A node, a gateway and the notifier run on this machine. Each family that will be called subscribes by e-mail through the
+gateway and confirms its address. The clock runs from 07:00, when the node calls the families, until Postfix has logged
+the last delivery. Postfix syncs each e-mail to its queue, and then discards it. The result is one line of JSON.
+"""
+from __future__ import annotations
+
+import argparse
+import concurrent.futures
+import datetime
+import json
+import pathlib
+import sys
+import time
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(ROOT / "tests/client/gateway/notify"), str(ROOT / "tests/statemachine/rules")]
+
+import debian_mail_servers as debian  # noqa: E402
+import nodes  # noqa: E402
+from mail_server import MailServer  # noqa: E402
+from model import stories  # noqa: E402
+from notifying_town import NotifyingTown, portal  # noqa: E402
+
+KINDERGARTENS = 420
+CHILDREN_PER_PLACE = 4
+CLIENTS = 8
+TIMEOUT_S = 3600
+EVENING = "2026-11-16"
+MORNING = datetime.datetime.fromisoformat("2026-11-17T07:00:00+05:00")
+
+
+def code_of(child: int) -> portal.Code:
+    return portal.Code(child.to_bytes(16, "big"))
+
+
+def city(places: int) -> list[dict]:
+    """Returns a ledger that ends with the evening on which PLACES are published."""
+    story = stories.Smooth()
+    for number in range(3, KINDERGARTENS + 1):
+        story.write("kindergarten", kindergarten=number, territory=1, name=f"№{number}", open=True)
+    for child in range(places * CHILDREN_PER_PLACE):
+        story.apply_for(secret_hash=code_of(child).hash)
+    for number in range(min(places, KINDERGARTENS)):
+        story.vacancy(len(range(number, places, KINDERGARTENS)), number + 1)
+    story.evening(EVENING)
+    return story.entries
+
+
+def subscribe(town: NotifyingTown, applications: list[int]) -> None:
+    """Subscribes and confirms each family. A mock receives the confirmation links, because Postfix discards them."""
+    mock = MailServer()
+    town.start_notifier("--mail-server", mock.url, "--mail-from", debian.SENDER)
+    with concurrent.futures.ThreadPoolExecutor(CLIENTS) as clients:
+        list(clients.map(lambda child: town.subscribe("mail", f"family{child}@example.kz",
+                                                      (applications[child], code_of(child))), range(len(applications))))
+        portal.cluster.wait_for(lambda: len(mock.messages) >= len(applications), TIMEOUT_S, "the confirmation links")
+        list(clients.map(lambda message: town.confirm(message.get_content()), mock.messages))
+    town.stop("messages")
+
+
+def measure(town: NotifyingTown, postfix: debian.DebianMailServer, count: int) -> float:
+    """Returns the seconds from 07:00 until Postfix has delivered COUNT e-mails."""
+    town.start_notifier("--mail-server", postfix.url, "--mail-from", debian.SENDER)
+    town.set_clock((MORNING - datetime.timedelta(seconds=15)).isoformat())
+    if postfix.delivered_count() > 0:
+        raise RuntimeError("e-mails were sent before the morning")
+    deadline = time.monotonic() + TIMEOUT_S
+    while postfix.delivered_count() < count:
+        if time.monotonic() > deadline:
+            raise TimeoutError(f"Postfix delivered only {postfix.delivered_count()} of {count} e-mails")
+        time.sleep(0.5)
+    return (town.now() - MORNING).total_seconds()
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--build", type=nodes.programs, default="build/release")
+    parser.add_argument("--notifications", type=int, default=24_297, help="families that are called (default: 24297)")
+    options = parser.parse_args()
+    count = options.notifications
+    if count < 1:
+        parser.error(f"--notifications must be at least 1, not {count}")
+    debian.enter(debian.Postfix)
+    portal.KEZEK, portal.AUDIT, portal.GATEWAY, portal.cluster.PROGRAM = (
+        str(options.build / "bin" / name) for name in ("kezek", "kezek-audit", "kezek-gateway", "kezekd"))
+    entries = city(count)
+    with debian.Postfix() as postfix, NotifyingTown(f"{EVENING}T18:01:00+05:00", entries) as town:
+        subscribe(town, [entry["index"] for entry in entries if entry["type"] == "application"][:count])
+        seconds = measure(town, postfix, count)
+        print(json.dumps({"name": "notifications", "notifications": count, "delivered": postfix.delivered_count(),
+                          "seconds": seconds}))
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
