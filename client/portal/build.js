@@ -32,6 +32,7 @@ const pages = (await readdir(join(here, "src/pages"), { recursive: true }))
 const common = {
   absWorkingDir: here,
   bundle: true,
+  charset: "utf8",
   format: "esm",
   jsx: "automatic",
   jsxImportSource: "preact",
@@ -67,11 +68,13 @@ async function renderPages(language) {
   return rendered.pages;
 }
 
-/** Bundles a page's script, and beside it what the page loads later by import(). Returns: the script's path. */
+/** Bundles a page's script, and beside it what the page loads later by import(). Returns: the paths of the script and of
+ * the chunks that it imports at once. */
 async function bundle(page, language) {
-  const { outputFiles } = await esbuild.build({
+  const { outputFiles, metafile } = await esbuild.build({
     ...common,
     plugins: [spoken(language)],
+    metafile: true,
     splitting: true,
     outdir: join(out, "assets", language),
     entryNames: `${page.replace("/", "-")}-[hash]`,
@@ -85,7 +88,8 @@ async function bundle(page, language) {
   for (const file of outputFiles) await write(relative(out, file.path), file.contents);
   const entry = outputFiles.find(({ path }) => !path.includes("/later-"));
   weigh("js", `${language}/${page}`, entry.contents);
-  return `/${relative(out, entry.path)}`;
+  const shared = metafile.outputs[relative(here, entry.path)].imports.filter(({ kind }) => kind === "import-statement");
+  return [entry, ...shared].map(({ path }) => `/${relative(out, resolve(here, path))}`);
 }
 
 async function bundleLook() {
@@ -130,7 +134,7 @@ const manifest = (language, name) => ({
 });
 
 /** The file of a page. The gateway replaces its comments: the department's telephone, and openapi.json, /{lang}/n/{n}. */
-function document(language, page, { title, html }, look, script) {
+function document(language, page, { title, html }, look, [script, ...shared]) {
   const data = page === "n" ? "<!--kezek:data-->" : "";
   return `<!doctype html>
 <html lang="${language}">
@@ -141,7 +145,7 @@ function document(language, page, { title, html }, look, script) {
 <link rel="icon" href="/icon.svg">
 <link rel="manifest" href="/${language}/app.webmanifest">
 <link rel="stylesheet" href="${look}">
-<script type="module" src="${script}"></script>
+<script type="module" src="${script}"></script>${shared.map((path) => `\n<link rel="modulepreload" href="${path}">`).join("")}
 <div id="page">${html.replace(/\[kezek:(\w+)\]/g, "<!--kezek:$1-->")}</div>
 ${data}`;
 }

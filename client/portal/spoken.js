@@ -3,6 +3,7 @@
  * Node's ICU knows about it and a browser may not. src/words/calendar.d.ts says what each name is. "titles" is
  * described in src/words/titles.d.ts. */
 import { readFileSync } from "node:fs";
+import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 
 const LETTERS = "абвгдежзийклмнопрстуфхцчшщъыьэюяёәғқңөұүһі";
@@ -35,12 +36,27 @@ function titles(file) {
   return Object.fromEntries(names.map((name) => [name.replace(/_title$/, ""), message[name]]));
 }
 
+/** Imports each group of a catalogue as a module of its own. esbuild puts a module into one chunk, so otherwise a page
+ * would load at once the sentences of the code that it loads later. */
+const importGroups = (source) =>
+  source.replace(/^import \{([^}]+)\} from "words((?:\/\w+)?)";/gm, (_, names, folder) =>
+    [...names.matchAll(/(\w+)(?: as (\w+))?/g)].map(([, name, as = name]) => `import ${as} from "group:${folder}#${name}";`).join(" "),
+  );
+
 /** An esbuild plugin. */
 export const spoken = (language) => ({
   name: "spoken",
   setup(build) {
     const words = (folder) => fileURLToPath(new URL(`../common/i18n${folder}/${language}.json`, import.meta.url));
-    build.onResolve({ filter: /^words(\/\w+)?$/ }, ({ path }) => ({ path: words(path.slice("words".length)) }));
+    build.onLoad({ filter: /\.tsx?$/ }, async ({ path }) => ({
+      contents: importGroups(await readFile(path, "utf8")),
+      loader: path.endsWith("x") ? "tsx" : "ts",
+    }));
+    build.onResolve({ filter: /^group:/ }, ({ path }) => ({ path: path.slice("group:".length), namespace: "group" }));
+    build.onLoad({ filter: /.*/, namespace: "group" }, async ({ path }) => {
+      const [folder, name] = path.split("#");
+      return { contents: JSON.stringify(JSON.parse(await readFile(words(folder), "utf8"))[name]), loader: "json" };
+    });
     build.onResolve({ filter: /^calendar$/ }, () => ({ path: language, namespace: "calendar" }));
     build.onLoad({ filter: /.*/, namespace: "calendar" }, () => ({
       contents: JSON.stringify(calendar(language)),

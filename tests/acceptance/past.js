@@ -34,10 +34,10 @@ test("the worked example of the rules is told: from 4 back to 7, and why", () =>
     const [, , , , , , g] = await applications();
     await onPhone(async (page) => {
       await openAll(page, "en", g);
-      const { position, cause, note } = WORDS.en;
+      const { position, note } = WORDS.en;
       assert.match(await page.innerText("h1"), /\b7$/);
       const [line] = await linesOf(page);
-      for (const sentence of [fill(position.back, { n: 3 }), fill(cause.unused, { n: 1 }), note.between]) {
+      for (const sentence of [fill(position.back, { n: 3 }), "1 family did not choose in time", note.between]) {
         assert.ok(line.includes(plain(sentence)), `${line}: ${sentence}`);
       }
       const drawn = await page.locator(".stairs text").allTextContents();
@@ -84,7 +84,10 @@ test("each cause has its sentence in each language, and the moves add up", () =>
           await openAll(page, language, best);
           const text = (await linesOf(page)).join("\n");
           assert.doesNotMatch(text, /[{}]|undefined|NaN/);
-          for (const cause of causes) assert.ok(text.includes(plain(words.cause[cause]).split("{")[0]), `${language} ${cause}: ${text}`);
+          for (const cause of causes) {
+            const parts = (words.moved[cause] ?? words.cause[cause]).split(/{\w+}|\[.*?]/).map((part) => plain(part).trim());
+            assert.ok(parts.every((part) => text.includes(part)), `${language} ${cause}: ${text}`);
+          }
         }
         for (const cause of causes) missing.delete(cause);
       }

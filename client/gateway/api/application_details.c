@@ -210,9 +210,12 @@ void kz_application_describe(const struct kz_call *call, const json_t *applicati
     kz_catalogue_format(catalogue, "listed", state, NULL, 0, out_position, 64);
     if (position > 0) (void)snprintf(out_position, 64, "%" JSON_INTEGER_FORMAT, position);
     /* A "referred" application has been given a kindergarten place. Its usual message contains the
-     * deadline for enrolling, which only the family may see. OUT_NEXT is public, so for such an
-     * application it receives only the name of the state. */
-    bool is_referred = strcmp(state, "referred") == 0;
-    kz_catalogue_format(catalogue, is_referred ? "listed" : "state", message_key, fillings, 2,
-                        out_next, 512);
+     * deadline for enrolling, which only the family may see, and OUT_NEXT is public. */
+    if (strcmp(state, "referred") == 0) {
+        kz_catalogue_format(catalogue, "position", "referred", NULL, 0, out_next, 512);
+    } else if (position == 1 && strcmp(message_key, "waiting") == 0) {
+        kz_catalogue_format(catalogue, "position", "first", NULL, 0, out_next, 512);
+    } else {
+        kz_catalogue_format(catalogue, "state", message_key, fillings, 2, out_next, 512);
+    }
 }

@@ -41,9 +41,19 @@ async function takeOver() {
 /** Without what its own script reads: the page of every number is /kk/n/#. */
 const pageOf = (url) => new URL(url).pathname.replace(/\/\d.*/, "/#");
 
+/** Returns the language of the page that this phone saw last. A page that is stored again moves to the end of the cache. */
+async function findLastLanguage() {
+  const paths = (await (await caches.open(CACHE)).keys()).map(({ url }) => new URL(url).pathname);
+  return paths.filter((path) => /^\/(kk|ru|en)\//.test(path) && !OFFLINE.includes(path)).pop()?.slice(1, 3);
+}
+
 /** The page as it is; without a network as it was, or the same page of another number, or one that says so. */
 async function open(event) {
   const { request } = event;
+  // A text message links to /n/NUMBER. Without a saved language, the gateway chooses one. Both keep the fragment.
+  const { pathname, search } = new URL(request.url);
+  const language = pathname.startsWith("/n/") && (await findLastLanguage());
+  if (language) return Response.redirect(`/${language}${pathname}${search}`);
   try {
     const response = await fetch(request);
     event.waitUntil(keep(request.url, response.clone()));
@@ -52,7 +62,8 @@ async function open(event) {
     const cache = await caches.open(CACHE);
     const wanted = pageOf(request.url);
     const known = (await cache.keys()).find(({ url }) => pageOf(url) === wanted);
-    const offline = OFFLINE.find((path) => path.startsWith(wanted.slice(0, 3))) ?? OFFLINE[0];
+    const prefix = pathname.startsWith("/n/") ? `/${navigator.language}` : wanted;
+    const offline = OFFLINE.find((path) => path.startsWith(prefix.slice(0, 3))) ?? OFFLINE[0];
     const found = (await cache.match(request.url)) ?? (await cache.match(known ?? offline));
     if (found) return found;
     throw error;
@@ -69,9 +80,14 @@ async function keep(url, response) {
   await Promise.all((text.match(ASSETS) ?? []).map(async (path) => (await cache.match(path)) ?? cache.add(path)));
 }
 
-/** These never change. */
+/** These never change. What a page loads with import() is kept too, so that it is there without a network. */
 async function fromCache(request) {
-  return (await caches.match(request)) ?? fetch(request);
+  const kept = await caches.match(request);
+  if (kept) return kept;
+  const response = await fetch(request);
+  const copy = response.clone();
+  if (response.ok) caches.open(CACHE).then((cache) => cache.put(request, copy)).catch(() => {});
+  return response;
 }
 
 /** Shows a notification. It replaces an earlier one only if that has the same link and the same text. */

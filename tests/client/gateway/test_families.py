@@ -165,14 +165,16 @@ class Families(unittest.TestCase):
         """The number and what is next are in the page, for who has no scripts. Every page has a telephone."""
         if not portal.PAGES:
             return
-        for language, next_step in ("kk", "Алда тұрған балалар: 0"), ("ru", "Детей впереди: 0"), ("en", "Children ahead: 0"):
+        for language, next_step in ("kk", "кезекте біріншісіз"), ("ru", "первые в очереди"), ("en", "first in the queue"):
             status, _, page = town.ask("GET", f"/{language}/n/{number}")
             text = re.sub("<[^>]*>", " ", page.decode().split("<script type=\"application/json\"")[0])
             self.assertEqual(status, 200)
             self.assertRegex(text, rf" 1 .*{next_step}")
             data = json.loads(re.search(r'id="first">(.*?)</script>', page.decode())[1])
             self.assertEqual(data["changes"]["days"][0]["moves"][-1]["cause"], "called")
-        self.assertIn('<span class="word">есть направление</span>', town.ask("GET", f"/ru/n/{referred}")[2].decode())
+        page = town.ask("GET", f"/ru/n/{referred}")[2].decode()
+        self.assertIn('<span class="word">есть направление</span>', page)
+        self.assertIn("нужен секретный код", page)
         for path, code in (("places/1", 200), ("apply", 200), (f"n/{number}", 200), ("n/999", 404), ("nowhere", 404)):
             status, _, page = town.ask("GET", f"/ru/{path}")
             self.assertEqual(status, code)

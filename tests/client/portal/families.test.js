@@ -189,11 +189,11 @@ test("a called family is offered the places that it may take, and no others", as
   const act = async (page) => {
     const sections = page.locator("section:has(.places)");
     await sections.getByRole("button", { name: "Таңдау" }).first().waitFor();
-    assert.match((await sections.locator("h2").allInnerTexts()).join(), /^Сізге:\s1,Баршаға ашық:\s1,Кезегі келген басқа балаларға:\s9$/);
+    assert.match((await sections.locator("h2").allInnerTexts()).join(), /^Сізге\s1 орын бар,Баршаға ашық\s1 орын бар,Кезегі келген басқа балаларға\s9 орын бар$/);
     const offered = await sections.evaluateAll((all) => all.map((section) => section.querySelectorAll("button").length));
     assert.deepEqual(offered, [1, 1, 0]);
     await page.show(`/kk/n/${NUMBER}`);
-    await page.getByText("Бос орын: 2").waitFor();
+    await page.getByText("2 бос орын бар.").waitFor();
     await page.getByRole("link", { name: "Басқа балабақшалар" }).waitFor();
   };
   const remembers = { ...FAMILY, "kezek.stars.1.2022.ordinary": [1] };

@@ -189,12 +189,12 @@ test("one of 420 kindergartens is found by its name, district and language", asy
       assert.ok((await rows.count()) <= 20, path);
       assert.ok((await page.evaluate(() => document.documentElement.scrollHeight)) < 5000, path);
       await page.fill("#search", "айголек 7"); // As on a Russian keyboard, in another order.
-      await page.getByText("Табылды: 1").waitFor();
+      await page.getByText("1 балабақша табылды.").waitFor();
       assert.match(await rows.first().innerText(), /№ 7 Айгөлек/);
       await page.fill("#search", "");
       await page.selectOption("#district", "Есіл");
       await page.selectOption("#language", { label: "орысша" });
-      await page.getByText("Табылды: 70").waitFor();
+      await page.getByText("70 балабақша табылды.").waitFor();
       await page.fill("#search", "Жұлдыз");
       await page.getByText("Мұндай балабақша табылмады.").waitFor();
       assert.deepEqual(await findBarriers(page), [], path);

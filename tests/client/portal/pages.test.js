@@ -124,7 +124,7 @@ test("each state has its sentence", async () => {
 });
 
 test("a number reads without scripts", async () => {
-  const act = async (page) => assert.match(await page.innerText("main"), /97188[^]*42[^]*Алда тұрған балалар/);
+  const act = async (page) => assert.match(await page.innerText("main"), /97188[^]*42[^]*Алдыңызда 41 бала бар/);
   await visit(`/kk/n/${NUMBER}`, town(), act, { javaScriptEnabled: false });
 });
 
@@ -139,7 +139,7 @@ test("a page whose script is off or lost says who helps", async () => {
 });
 
 test("a number says at once why it changed", async () => {
-  const act = async (page) => assert.match(await page.innerText(".band"), /42[^]*9\sорын алға[^]*3[^]*Алда тұрғандардың кезегі келді:\s3\s· 24\sқараша/);
+  const act = async (page) => assert.match(await page.innerText(".band"), /42[^]*9\sорын алға[^]*3[^]*Алда тұрған\s3 баланың кезегі келді\s· 24\sқараша/);
   await visit(`/kk/n/${NUMBER}`, town(), act);
 });
 

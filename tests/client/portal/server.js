@@ -36,7 +36,7 @@ function complete(html, number, answers) {
   return String(html)
     .replace(/<!--kezek:application-->/g, application ? number : "")
     .replace("<!--kezek:number-->", `<span class="number">${application?.position ?? ""}</span>`)
-    .replace("<!--kezek:next-->", application ? "Кезекте. Алда тұрған балалар: 41." : "")
+    .replace("<!--kezek:next-->", application ? "Сіз кезекте тұрсыз. Алдыңызда 41 бала бар." : "")
     .replace("<!--kezek:data-->", `<script type="application/json" id="first">${JSON.stringify(data)}</script>`);
 }
 

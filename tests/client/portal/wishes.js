@@ -47,7 +47,7 @@ test("a family sends its stars as wishes, in its own order, gets a place, and do
     return { application: NUMBER, state: "waiting", position: 42, index: own.index };
   };
   const act = async (page) => {
-    await page.getByText("Бұл тізім әзірге осы телефонда ғана.").waitFor();
+    await page.getByText("Бұл тізім әлі жіберілген жоқ.").waitFor();
     assert.deepEqual(await namesOn(page), ["Балапан"]); // The star of an earlier visit.
     assert.equal(await page.locator(".countdown, .next-hour").count(), 0); // Nobody has to be quick.
     await page.getByRole("button", { name: "Балабақша қосу" }).click();
@@ -96,7 +96,7 @@ test("a list that another phone sent is not overwritten, and what was chosen her
     const choose = async () => {
       await page.getByRole("button", { name: "Add a kindergarten" }).click();
       await page.getByRole("button", { name: "Күншуақ" }).click();
-      await page.getByText("this phone only").waitFor();
+      await page.getByText("This list has not been sent yet.").waitFor();
     };
     const changed = page.getByRole("alert").getByText("The list was changed meanwhile");
     await choose();
@@ -127,7 +127,7 @@ test("a list that another phone sent takes the place of what was not sent here, 
   const { answers, own } = wishingTown({ byWishes: false });
   await visit("/en/places/1", answers, async (page) => {
     await page.getByRole("button", { name: "Star: Күншуақ" }).click();
-    await page.getByText("this phone only").waitFor();
+    await page.getByText("This list has not been sent yet.").waitFor();
     own.family = { ...own.family, wishes: [3] };
     await page.show(`/en/n/${NUMBER}`);
     await page.getByText("it would be: Күншуақ, Айгөлек.").waitFor();

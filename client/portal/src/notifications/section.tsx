@@ -16,9 +16,17 @@ export { Link } from "./link";
 
 const REFRESH_MS = 15_000;
 
-export function Section({ application, child }: { application: Application; child: Child }) {
+export interface SectionProps {
+  application: Application;
+  child: Child;
+  /** Receives each new list of addresses, and undefined while the list cannot be read. */
+  onAddresses: (addresses?: Addresses) => void;
+}
+
+export function Section({ application, child, onAddresses }: SectionProps) {
   const asked = useAsk<Addresses>(`applications/${child.application}/addresses`, { code: child.code });
   const { value, problem, again } = asked;
+  useEffect(() => onAddresses(problem ? undefined : value), [value, problem]);
   const isChanging = value?.addresses.some(({ confirmed, outcome }) => outcome === "trying" || (!confirmed && outcome === null));
   useEffect(() => {
     const timer = isChanging ? setInterval(() => document.hidden || again(), REFRESH_MS) : undefined;

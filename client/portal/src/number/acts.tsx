@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 import { language } from "calendar";
 import { useState } from "preact/hooks";
-import { act, button, network, position, turn } from "words";
+import { act, button, network, position } from "words";
+import { standing } from "words/families";
 
 import type { Application } from "../data/answers";
 import type { Child } from "../data/children";
 import { saveReminder } from "../data/files";
-import type { Sending } from "../data/sending";
+import { type Sending, useSending } from "../data/sending";
 import { Way } from "../parts/button";
 import { Confirm } from "../parts/confirm";
 import { useShare } from "../parts/share";
+import { placesOf } from "../places/address";
+import { t } from "../words/say";
 
 type Asking = "rest" | "withdraw";
 
@@ -18,10 +21,33 @@ const QUESTIONS = {
   withdraw: [act.leave, act.leave_how, button.leave],
 };
 
+interface ActsProps {
+  application: Application;
+  child?: Child;
+  byWishes?: boolean;
+  /** What the link to the proof says about it. */
+  proof: string;
+  again: () => void;
+}
+
+/** Says that a write is still waiting for the network, or why it was refused. */
+export const Outcome = ({ sending }: { sending: Sending }) => (
+  <>
+    <p role="status">{sending.state === "unsent" && network.unsent}</p>
+    {sending.problem && (
+      <p class="error" role="alert">
+        {sending.problem.title}
+      </p>
+    )}
+  </>
+);
+
 /** What is seldom needed. What a family does to its application is asked once more. */
-export function Acts({ application, child, sending }: { application: Application; child?: Child; sending: Sending }) {
+export function Acts({ application, child, byWishes, proof, again }: ActsProps) {
   const [asking, ask] = useState<Asking>();
   const { application: number, state } = application;
+  const sending = useSending(`act.${number}`, again, again);
+  const isInQueue = state === "waiting" || state === "called";
   const hasEnded = state === "enrolled" || state === "withdrawn";
 
   if (asking && child) {
@@ -38,14 +64,24 @@ export function Acts({ application, child, sending }: { application: Application
   }
   return (
     <section>
-      <p role="status">{sending.state === "unsent" && network.unsent}</p>
-      {sending.problem && (
-        <p class="error" role="alert">
-          {sending.problem.title}
-        </p>
-      )}
+      <Outcome sending={sending} />
       <div class="rows open screen">
-        {(state === "waiting" || state === "called") && (
+        {isInQueue && (
+          <Way icon="check" href={`/${language}/check/${number}`} detail={proof}>
+            {button.check}
+          </Way>
+        )}
+        {(state === "resting" || (state === "waiting" && (byWishes || !child))) && (
+          <Way icon="list" href={placesOf(application)}>
+            {button.places}
+          </Way>
+        )}
+        {application.family?.twins?.map((twin) => (
+          <Way key={twin} icon="forward" href={`/${language}/n/${twin}`}>
+            {t(standing.twin, { n: String(twin) })}
+          </Way>
+        ))}
+        {isInQueue && (
           <Way icon="calendar" onClick={() => saveReminder(number, child?.code)}>
             {state === "called" ? position.reminder_last : position.reminder}
           </Way>
@@ -54,10 +90,12 @@ export function Acts({ application, child, sending }: { application: Application
         <Way icon="print" onClick={() => print()}>
           {button.print}
         </Way>
-        <Way icon="phone" href={`/${language}/receipt/${number}`}>
-          {child ? position.receipt : turn.enter_code}
-        </Way>
-        {child && (state === "waiting" || state === "called") && (
+        {child && (
+          <Way icon="phone" href={`/${language}/receipt/${number}`}>
+            {position.receipt}
+          </Way>
+        )}
+        {child && isInQueue && (
           <Way icon="clock" onClick={() => ask("rest")}>
             {button.rest}
           </Way>

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { category, cause, note, position } from "words";
+import { moved } from "words/families";
 
 import type { Day, Move } from "../data/answers";
 import { Icon } from "../parts/icons";
@@ -23,9 +24,12 @@ export function Moves({ days, most, now }: { days: Day[]; most: number; now: str
 export const linesOf = (days: Day[]) =>
   days.flatMap(({ date, moves }) => [...moves].reverse().map((move) => ({ date, move })));
 
-/** Why the number changed last, in one sentence. */
-export function LastMove({ days, now }: { days: Day[]; now: string }) {
-  const last = linesOf(days).find(({ move }) => move.by !== 0);
+/** The causes by which a family lost a turn or a place. They matter even if the number is the same as before. */
+export const isSetback = ({ cause }: Move) => /^own_(unused|lapsed|revoked|owed|declined)$/.test(cause);
+
+/** Why the number changed last, in one sentence. IS_OWN restricts it to setbacks, for a child without a number. */
+export function LastMove({ days, now, isOwn }: { days: Day[]; now: string; isOwn?: boolean }) {
+  const last = linesOf(days).find(({ move }) => (!isOwn && move.by !== 0) || isSetback(move));
   if (!last) return null;
   return (
     <p class="reason">
@@ -62,7 +66,7 @@ function Amount({ move }: { move: Move }) {
   if (move.by === 0) {
     return (
       <span class="amount">
-        <Icon name="check" />
+        <Icon name={isSetback(move) ? "info" : "check"} />
       </span>
     );
   }
@@ -78,7 +82,7 @@ function Amount({ move }: { move: Move }) {
 }
 
 function causeOf(move: Move): string {
-  const sentence = cause[move.cause as keyof typeof cause];
+  const sentence = moved[move.cause as keyof typeof moved] ?? cause[move.cause as keyof typeof cause];
   return t(sentence, {
     n: move.count,
     ratio: move.ratio ?? "",

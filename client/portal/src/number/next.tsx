@@ -1,56 +1,88 @@
 // SPDX-License-Identifier: Apache-2.0
-import { button, listed, position, state } from "words";
-import { wishes } from "words/families";
+/** The one main thing on the position page: the card with the family's next step, for each state of the application. */
+import { language } from "calendar";
+import type { ComponentChildren } from "preact";
+import { button, position, state as sentences, turn } from "words";
+import { form, next } from "words/families";
 
-import type { Application } from "../data/answers";
+import type { Application, Territory } from "../data/answers";
+import type { Child } from "../data/children";
+import { useSending } from "../data/sending";
 import { Button } from "../parts/button";
-import { Countdown } from "../parts/countdown";
-import { NextHour } from "../parts/frame";
-import { placesOf } from "../places/address";
-import { dayWeekday, nearTime } from "../words/dates";
-import { begin, t } from "../words/say";
-
-/** The catalogue's sentence that says what is next. A last day that only the family may see is left out for others. */
-export function sentenceOf(application: Application): string {
-  const date = application.family?.last_day ?? application.last_day;
-  const sentence = state[application.sentence];
-  if (sentence.includes("{date}") && !date) return `${begin(listed[application.state])}.`;
-  return t(sentence, { n: application.position - 1, date: date ? dayWeekday(date) : "" });
-}
+import { dayWeekday } from "../words/dates";
+import { t } from "../words/say";
+import { Outcome } from "./acts";
+import type { Family } from "./family";
+import { Referral } from "./referral";
+import { Choosing } from "./turn";
+import { Outlook, Waiting } from "./waiting";
 
 interface NextProps {
   application: Application;
-  /** Places go by wishes: then no hour matters to the family. */
-  byWishes?: boolean;
+  territory?: Territory;
+  /** It is omitted if this phone has no valid code. */
+  child?: Child;
+  /** The code in the link or on the phone was refused. */
+  isWrongCode: boolean;
+  family: Family;
   again: () => void;
 }
 
-/** While a child waits: who is ahead, the places, the next list. */
-export function NextStep({ application, byWishes, again }: NextProps) {
-  const known = application.family?.wishes;
-  const { ahead } = application;
-  const mayComeTomorrow = application.sentence === "first_tomorrow";
-  return (
-    <section class="card next">
-      <h2>{sentenceOf(application)}</h2>
-      {ahead && ahead.owed + ahead.out_of_turn + ahead.first_priority > 0 && (
-        <p class="quiet">
-          {ahead.owed > 0 && `${t(position.owed, { n: ahead.owed })} `}
-          {t(position.ahead, { a: ahead.out_of_turn, b: ahead.first_priority, c: ahead.general })}
+const Card = ({ children }: { children: ComponentChildren }) => <section class="card next">{children}</section>;
+
+export function NextStep({ application, territory, child, isWrongCode, family, again }: NextProps) {
+  const { application: number, state, last_day: lastDay } = application;
+  const sending = useSending(`next.${number}`, again, again);
+  const claim = useSending(`claim.${number}`, again, again);
+  const pause = state === "paused" && lastDay && <p>{t(sentences.paused, { date: dayWeekday(lastDay) })}</p>;
+
+  if (state === "enrolled") return null;
+  if (state === "withdrawn") {
+    return (
+      <Card>
+        <p>{sentences.withdrawn}</p>
+      </Card>
+    );
+  }
+  if (!child) {
+    return (
+      <Card>
+        <h2>{isWrongCode ? position.wrong_code : next.code}</h2>
+        {isWrongCode && <p role="alert">{position.wrong_code_how}</p>}
+        <p>{next[`code_${state}`]}</p>
+        <Button filled href={`/${language}/receipt/${number}`}>
+          {turn.enter_code}
+        </Button>
+        <p>
+          <a href={`/${language}/help`}>{form.no_code}</a>
         </p>
+        {pause}
+        {state === "waiting" && <Outlook {...{ application, territory, again }} />}
+      </Card>
+    );
+  }
+  if (state === "waiting") return <Waiting {...{ application, territory, family, again }} />;
+  if (state === "called") return <Choosing {...{ application, child, claim }} />;
+  return (
+    <Card>
+      {state === "referred" && <Referral {...{ application, territory, child, sending }} />}
+      {state === "paused" && (
+        <>
+          <h2>{next.paused}</h2>
+          {pause}
+          {territory && <p>{territory.settings.by_wishes ? next.then_ready : next.then_back}</p>}
+        </>
       )}
-      {byWishes && known && <p>{known.length > 0 ? wishes.nothing : wishes.say}</p>}
-      <Button filled={!byWishes} href={placesOf(application)}>
-        {button.places}
-      </Button>
-      {!byWishes && (
-        <NextHour>
-          {mayComeTomorrow
-            ? t(position.choosing, { when: nearTime(application.next_morning, application.as_of) })
-            : t(position.next_list, { when: nearTime(application.next_evening, application.as_of) })}
-        </NextHour>
+      {state === "resting" && (
+        <>
+          <h2>{next.ready}</h2>
+          <p>{sentences.resting}</p>
+          <Button filled disabled={sending.state !== "idle"} onClick={() => sending.send(`applications/${number}/ready`, {}, child.code)}>
+            {button.ready}
+          </Button>
+        </>
       )}
-      {mayComeTomorrow && <Countdown until={application.next_morning} now={application.as_of} onZero={again} />}
-    </section>
+      <Outcome sending={sending} />
+    </Card>
   );
 }

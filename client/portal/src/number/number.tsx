@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { language } from "calendar";
-import { position } from "words";
+import { position, state } from "words";
+import { standing } from "words/families";
 
 import type { Application, Changes } from "../data/answers";
 import { Icon } from "../parts/icons";
-import { dayMonth, fullDate, hour } from "../words/dates";
+import { dayMonth, hour } from "../words/dates";
 import { count, t } from "../words/say";
-import { LastMove } from "./moves";
+import { isSetback, LastMove, linesOf } from "./moves";
 
 /** The queue that an application is in: town, birth year, group. While it waits, it leads to the place in the order. Below it
  * is the application's number: the large one is its place. */
@@ -23,20 +24,28 @@ export function QueueLine({ application, town }: { application: Application; tow
   );
 }
 
+/** Says in one sentence how things stand. */
+export function standingOf(application: Application): string {
+  if (application.state !== "waiting") return standing[application.state];
+  return application.position === 1 ? position.first : t(standing.ahead, { n: application.position - 1 });
+}
+
 /** The one large thing: the number, how it changed, and when that was so. */
 export function NumberCard({ application, changes }: { application: Application; changes?: Changes }) {
+  // A family that lost a place and is back at its old number must not read that nothing has changed.
+  const isBack = application.change?.by === 0 && linesOf(changes?.days ?? []).some(({ move }) => isSetback(move));
   return (
     <>
       <div class="place">
         <h1>
           <span class="label">{position.title}</span> <Large number={application.position} />
         </h1>
-        <Change change={application.change} />
+        {!isBack && <Change change={application.change} />}
       </div>
+      <p class="bold">{application.owed ? state.owed : standingOf(application)}</p>
       <p class="quiet">
         {dayMonth(application.as_of)}, {hour(application.as_of)}
       </p>
-      <p class="quiet">{t(position.applied, { date: fullDate(application.applied_at) })}</p>
       {changes && <LastMove days={changes.days} now={application.as_of} />}
     </>
   );

@@ -14,12 +14,10 @@ interface StairsProps {
   days: Day[];
   from: string;
   today: string;
-  /** What stands above the dot; without it, the number. */
-  end?: string;
 }
 
 /** The number in the queue as stairs. The list of moves below says the same in words. */
-export function Stairs({ days, from, today, end }: StairsProps) {
+export function Stairs({ days, from, today }: StairsProps) {
   const box = useRef<HTMLDivElement>(null);
   const [width, setWidth] = useState(0);
   useLayoutEffect(() => {
@@ -30,16 +28,16 @@ export function Stairs({ days, from, today, end }: StairsProps) {
   }, []);
   return (
     <div class="stairs" ref={box} aria-hidden="true">
-      {width > 0 && <Drawing {...{ days, from, today, end, width }} />}
+      {width > 0 && <Drawing {...{ days, from, today, width }} />}
     </div>
   );
 }
 
-function Drawing({ days, from, today, end, width }: StairsProps & { width: number }) {
+function Drawing({ days, from, today, width }: StairsProps & { width: number }) {
   const { steps, months } = makeStairs(days, from, today, width, HEIGHT);
   const last = steps[steps.length - 1];
   if (!last) return null;
-  const text = end ?? count(last.position);
+  const text = count(last.position);
   const figures = (position: number) => count(position).length * FIGURE;
   const before = steps[steps.length - 2];
   /** Above the dot stands the arrow of a step back: then the text stands below it, or where there is no room, beside it. */

@@ -23,10 +23,9 @@ test("the stairs begin on the day on which the child joined", () => {
   assert.equal(steps[0].from, 0);
 });
 
-test("the turn itself is on top of all", () => {
+test("a day without a number, as in a rest, is not a step", () => {
   const { steps } = makeStairs([day("2026-11-24", 3, 0), day("2026-11-10", 5, 3)], "2026-10-15", "2026-11-24", WIDTH, 160);
-  assert.deepEqual(steps.map(({ position }) => position), [5, 3, 0]);
-  assert.ok(steps[2].y < steps[1].y);
+  assert.deepEqual(steps.map(({ position }) => position), [5, 3]);
 });
 
 test("nobody has stairs without days", () => {

@@ -21,8 +21,8 @@ export interface Stairs {
 const TOP = 42;
 const RIGHT = 14;
 
-/** Place 1 is on top, so a higher step is a nearer turn. DAYS are the newest first. A number that is 0 (not waiting) in
- * between leaves a gap; at the end it is the turn itself, on top of all. */
+/** Place 1 is on top, so a higher step is a nearer turn. DAYS are the newest first. A number that is 0 (not waiting)
+ * leaves a gap. */
 export function makeStairs(days: Day[], from: string, today: string, width: number, height: number): Stairs {
   const oldest = days[days.length - 1];
   if (!oldest) return { steps: [], months: [] };
@@ -33,8 +33,7 @@ export function makeStairs(days: Day[], from: string, today: string, width: numb
   const numbers = [{ date: start, position: oldest.before }];
   for (const { date, after } of [...days].reverse()) numbers.push({ date, position: after });
   const seen = numbers.map(({ position }) => position).filter((position) => position > 0);
-  const last = numbers[numbers.length - 1].position;
-  const best = last === 0 ? 0 : Math.min(...seen);
+  const best = Math.min(...seen);
   const worst = Math.max(...seen, best + 1);
   const y = (position: number) => TOP + ((position - best) / (worst - best)) * (height - TOP - 18);
 
@@ -44,7 +43,7 @@ export function makeStairs(days: Day[], from: string, today: string, width: numb
     y: y(position),
     position,
   }));
-  return { steps: steps.filter(({ position }, i) => position > 0 || i === steps.length - 1), months: monthsIn(start, today, x) };
+  return { steps: steps.filter(({ position }) => position > 0), months: monthsIn(start, today, x) };
 }
 
 function monthsIn(start: string, today: string, x: (date: string) => number): Stairs["months"] {

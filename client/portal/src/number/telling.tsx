@@ -1,36 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Loads the notifications section of a family's page, but only when the page needs it. */
-import { useEffect, useState } from "preact/hooks";
-import { button, network } from "words";
+import { useState } from "preact/hooks";
 
-import type { Application } from "../data/answers";
-import type { Child } from "../data/children";
 import { useNotifications } from "../data/config";
 import { useFragment } from "../data/fragment";
-import { Button } from "../parts/button";
-
-type Parts = typeof import("../notifications/section");
-
-/** Returns the parts once they are loaded, or null if that failed. */
-function useParts(isNeeded: boolean): Parts | null | undefined {
-  const [parts, setParts] = useState<Parts | null>();
-  useEffect(() => {
-    if (isNeeded) import("../notifications/section").then(setParts, () => setParts(null));
-  }, [isNeeded]);
-  return isNeeded ? parts : undefined;
-}
-
-/** Chromium never repeats a failed import(), so trying again needs a reload. */
-const NotLoaded = () => (
-  <section class="screen">
-    <p>{network.offline}</p>
-    <Button onClick={() => location.reload()}>{button.again}</Button>
-  </section>
-);
+import type { SectionProps } from "../notifications/section";
+import { NotLoaded } from "../parts/failed";
+import { useForms } from "./family";
 
 /** Where the family is notified, and how staff can call it. A town without notifications shows nothing. */
-export function Telling(props: { application: Application; child: Child }) {
-  const parts = useParts(useNotifications());
+export function Telling(props: SectionProps) {
+  const parts = useForms(useNotifications());
   return parts ? <parts.Section {...props} /> : parts === null ? <NotLoaded /> : null;
 }
 
@@ -41,7 +21,7 @@ export function Confirmed({ number, onDone }: { number: number; onDone: (fragmen
     const fragment = location.hash;
     if (/^#(confirm|stop)=/.test(fragment)) setLink(({ count }) => ({ fragment, count: count + 1 }));
   });
-  const parts = useParts(link.count > 0);
+  const parts = useForms(link.count > 0);
   if (!parts) return parts === null ? <NotLoaded /> : null;
   return <parts.Link key={link.count} number={number} fragment={link.fragment} onDone={onDone} />;
 }

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-import { button, listed, position } from "words";
+import { button, position } from "words";
+import { standing } from "words/families";
 
 import type { Application, Changes } from "../data/answers";
 import { Button } from "../parts/button";
-import { addDays } from "../words/dates";
-import { begin } from "../words/say";
+import { addDays, fullDate } from "../words/dates";
+import { t } from "../words/say";
 import { linesOf, Moves } from "./moves";
 import { Stairs } from "./stairs";
 
@@ -21,19 +22,24 @@ interface WhyProps {
 /** The stairs and the list of moves: the same steps, drawn and in words. */
 export function Why({ application, changes, most, onMore }: WhyProps) {
   const { days } = changes;
+  const { state, ahead } = application;
+  const privileged = ahead ? ahead.out_of_turn + ahead.first_priority : 0;
   const isAll = linesOf(days).length <= most;
   return (
     <section id="why">
-      <h2>{position.why}</h2>
-      {days.length === 0 && <p class="quiet">{position.none}</p>}
-      {days.some(({ before, after }) => before > 0 && before !== after) && (
+      <h2>{state === "waiting" ? position.why : standing.history}</h2>
+      <p class="quiet">
+        {t(position.applied, { date: fullDate(application.applied_at) })}.{" "}
+        {privileged > 0 && t(standing.privileged, { n: privileged })} {!!ahead?.owed && t(standing.owed, { n: ahead.owed })}
+      </p>
+      {state === "waiting" && days.length === 0 && <p class="quiet">{position.none}</p>}
+      {state === "waiting" && days.some(({ before, after }) => before > 0 && before !== after) && (
         <>
           <p class="quiet">{position.higher}</p>
           <Stairs
             days={days}
             from={changes.from ?? addDays(application.as_of, -DAYS)}
             today={application.as_of.slice(0, 10)}
-            end={application.state === "waiting" ? undefined : begin(listed[application.state])}
           />
         </>
       )}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { language } from "calendar";
-import { help, receipt } from "words/families";
+import { help, how, privileges, receipt } from "words/families";
 
 import { useTerritory } from "../data/territories";
 import { Button } from "../parts/button";
@@ -8,6 +8,8 @@ import { Frame } from "../parts/frame";
 import { address } from "../words/say";
 
 export const title = help.title;
+
+const PRIVILEGES = ["service", "large", "disability", "orphan", "needs"] as const;
 
 export function Page() {
   const town = useTerritory();
@@ -18,6 +20,7 @@ export function Page() {
     [help.code, help.code_how],
     [help.stranger, help.stranger_how],
     [help.iin, help.iin_how],
+    [help.twins, help.twins_how],
     [help.offline, help.offline_how],
   ];
   return (
@@ -52,6 +55,18 @@ export function Page() {
           </li>
         ))}
       </ul>
+      <section id="privileges">
+        <h2>{how.documents}</h2>
+        <p>{privileges.how}</p>
+        <ul class="rows open points">
+          {PRIVILEGES.map((name) => (
+            <li key={name}>
+              <h3>{privileges[name]}</h3>
+              <p>{privileges[`${name}_how`]}</p>
+            </li>
+          ))}
+        </ul>
+      </section>
     </Frame>
   );
 }

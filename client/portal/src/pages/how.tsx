@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The queue on one page, with the figures of this phone's town. */
+import { language } from "calendar";
 import { how } from "words/families";
 
 import { useTerritory } from "../data/territories";
@@ -81,6 +82,9 @@ export function Page() {
           </li>
         ))}
       </ul>
+      <p>
+        <a href={`/${language}/help#privileges`}>{how.documents}</a>
+      </p>
     </Frame>
   );
 }

@@ -1,29 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The number of a child, why it changed, and what happens next. The gateway writes the first answer into the file. */
-import { language } from "calendar";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { button, listed, position, turn } from "words";
+import { standing } from "words/families";
 
 import type { Application, Changes, Forecast, Territory } from "../data/answers";
 import { type Problem, useAsk } from "../data/ask";
 import { type Child, childOf, keepChild, takeCode } from "../data/children";
 import { useLive } from "../data/live";
-import { type Sending, useSending } from "../data/sending";
 import { chooseTown, useTerritories } from "../data/territories";
 import { Acts } from "../number/acts";
-import { NextStep, sentenceOf } from "../number/next";
-import { NumberCard, QueueLine } from "../number/number";
-import { StateCard, StateHead } from "../number/other";
+import { useFamily, useForms } from "../number/family";
+import { LastMove } from "../number/moves";
+import { NextStep } from "../number/next";
+import { NumberCard, QueueLine, standingOf } from "../number/number";
 import { Confirmed, Telling } from "../number/telling";
-import { Choosing, TurnHead } from "../number/turn";
+import { TurnHead } from "../number/turn";
 import { Wait } from "../number/wait";
 import { Why } from "../number/why";
-import { Button } from "../parts/button";
-import { Failed } from "../parts/failed";
+import { Failed, NotLoaded } from "../parts/failed";
 import { Find } from "../parts/find";
 import { Frame } from "../parts/frame";
-import { useWished } from "../wishes/wished";
-import { Wishes } from "../wishes/wishes";
 import { dayMonth, hour, nearTime } from "../words/dates";
 import { begin, t } from "../words/say";
 
@@ -120,12 +117,8 @@ function Position() {
   const { number, first } = opened;
   const [from, setFrom] = useState("");
   const [most, setMost] = useState(LINES);
-  /** When an address is confirmed, all are asked for anew. */
-  const [confirmed, setConfirmed] = useState("");
   const changes = useAsk<Changes>(number > 0 ? `applications/${number}/changes?causes=2${from}` : null, { code: childOf(number)?.code }, first?.changes);
   const { child, application, problem, again } = useApplication(opened, changes.again);
-  const sending = useSending(`act.${number}`, again, again);
-  const claim = useSending(`claim.${number}`, again, again);
   const towns = useTerritories(!first?.territory).value?.territories;
   const town = first?.territory ?? towns?.find(({ territory }) => territory === application?.territory);
 
@@ -137,95 +130,122 @@ function Position() {
       </Frame>
     );
   }
-  const { state, proven } = application;
-  /** The nodes sign a large queue's numbers in the evening and in the morning: this one may be newer. */
-  const isProven = proven && !changes.value?.days.some(({ moves }) => moves.some((move) => move.by !== 0 && move.last_index > proven.index));
-  const isCalled = state === "called";
   const more = (isAll: boolean) => {
     if (isAll) setFrom("&from=all");
     setMost(isAll ? Infinity : most + 4 * LINES);
   };
+  const isRefused = problem?.status === 401;
+  return (
+    <Known
+      {...{ application, town, most, more, again }}
+      child={isRefused ? undefined : child}
+      isWrongCode={opened.isWrong || isRefused}
+      problem={isRefused ? undefined : problem}
+      changes={changes.value}
+    />
+  );
+}
+
+interface KnownProps {
+  application: Application;
+  town?: Territory;
+  /** It is omitted if this phone has no valid code. */
+  child?: Child;
+  isWrongCode: boolean;
+  problem?: Problem;
+  changes?: Changes;
+  most: number;
+  more: (isAll: boolean) => void;
+  again: () => void;
+}
+
+/** The band says how things stand and what comes next. The family's forms follow, and then everything secondary. */
+function Known({ application, town, child, isWrongCode, problem, changes, most, more, again }: KnownProps) {
+  const { application: number, state } = application;
+  const byWishes = town?.settings.by_wishes;
+  const hasEnded = state === "enrolled" || state === "withdrawn";
+  const family = useFamily(application, child, town, again);
+  /** When an address is confirmed, all are asked for anew. */
+  const [confirmed, setConfirmed] = useState("");
+  const forms = useForms(family.hasList);
+  useEffect(() => {
+    if (location.hash === "#wishes") document.getElementById("wishes")?.scrollIntoView();
+  }, [forms]);
+
   return (
     <Frame
-      sky={isCalled ? "turn" : undefined}
+      sky={state === "called" ? "turn" : undefined}
       territory={town}
       band={
         <>
-          {problem && problem.status !== 401 && <Old application={application} problem={problem} again={again} />}
-          <Head {...{ application, claim, sending, again }} child={problem?.status === 401 ? undefined : child} territory={town} changes={changes.value} />
+          {problem && <Old application={application} problem={problem} again={again} />}
+          <div class={state === "called" ? "sides" : "sides long"}>
+            <Head application={application} territory={town} changes={changes} />
+            <NextStep territory={town} {...{ application, child, isWrongCode, family, again }} />
+          </div>
+          <Announcement text={standingOf(application)} />
         </>
       }
     >
-      {(opened.isWrong || problem?.status === 401) && (
+      {isWrongCode && (child || hasEnded) && (
         <section class="summary" role="alert">
           <h2>{position.wrong_code}</h2>
           <p>{position.wrong_code_how}</p>
         </section>
       )}
       <Confirmed number={number} onDone={setConfirmed} />
-      {child && application.family?.wishes && (state === "waiting" || state === "resting") && (
-        <Wanted {...{ application, child, again }} byWishes={town?.settings.by_wishes} />
-      )}
-      {child && problem?.status !== 401 && state !== "enrolled" && state !== "withdrawn" && (
-        <Telling key={confirmed} application={application} child={child} />
-      )}
-      {isCalled && (
-        <section>
-          <h2>{turn.missed}</h2>
-          <p>{turn.missed_how}</p>
-        </section>
-      )}
-      {state === "waiting" && <Forecasted number={number} />}
-      {changes.value && <Why {...{ application, most }} changes={changes.value} onMore={more} />}
-      {(state === "waiting" || isCalled) && (
-        <section class="notice screen">
-          <h2>{isCalled ? position.all_right : position.right}</h2>
-          <p>
-            {isCalled ? position.all_right_how : position.right_how}
-            {isProven && ` ${t(position.proven, { when: nearTime(proven.time, application.as_of) })}`}
-          </p>
-          <Button icon="check" href={`/${language}/check/${number}`}>
-            {button.check}
-          </Button>
-        </section>
-      )}
-      <Acts application={application} child={child} sending={sending} />
+      {forms === null && !family.hasNotifications && <NotLoaded />}
+      {forms && <forms.Wishes {...family} {...{ application, byWishes }} />}
+      {child && !hasEnded && <Telling key={confirmed} application={application} child={child} onAddresses={family.onAddresses} />}
+      <div class="secondary">
+        {state === "called" && <Missed application={application} limit={town?.settings.unused_limit ?? 0} />}
+        {state === "waiting" && <Forecasted number={number} />}
+        {changes && <Why {...{ application, changes, most }} onMore={more} />}
+        <Acts {...{ application, child, byWishes, again }} proof={describeProof(application, changes)} />
+      </div>
     </Frame>
   );
 }
 
-interface HeadProps {
-  application: Application;
-  child?: Child;
-  territory?: Territory;
-  changes?: Changes;
-  claim: Sending;
-  sending: Sending;
-  again: () => void;
+function describeProof({ proven, as_of }: Application, changes?: Changes): string {
+  /** The nodes sign a large queue's numbers in the evening and in the morning: this one may be newer. */
+  const isProven = proven && !changes?.days.some(({ moves }) => moves.some((move) => move.by !== 0 && move.last_index > proven.index));
+  return isProven ? `${standing.check} ${t(standing.proven, { when: nearTime(proven.time, as_of) })}` : standing.check;
 }
 
-/** What is so, and beside it what comes next. */
-function Head({ application, child, territory, changes, claim, sending, again }: HeadProps) {
+/** What is so. */
+function Head({ application, territory, changes }: { application: Application; territory?: Territory; changes?: Changes }) {
   const { state } = application;
-  const isWaiting = state === "waiting";
-  const isCalled = state === "called";
   return (
-    <>
-      <div class={isWaiting || isCalled ? "sides" : "sides long"}>
-        <div>
-          {territory && <QueueLine application={application} town={territory.name} />}
-          {isWaiting && <NumberCard application={application} changes={changes} />}
-          {isCalled && <TurnHead application={application} territory={territory} />}
-          {!isWaiting && !isCalled && <StateHead application={application} />}
-        </div>
-        {isWaiting && <NextStep application={application} byWishes={territory?.settings.by_wishes} again={again} />}
-        {isCalled && <Choosing application={application} child={child} claim={claim} />}
-        {!isWaiting && !isCalled && <StateCard {...{ application, territory, child, sending }} />}
-      </div>
-      <p class="unseen" aria-live="polite">
-        {sentenceOf(application)}
-      </p>
-    </>
+    <div>
+      {territory && <QueueLine application={application} town={territory.name} />}
+      {state === "waiting" && <NumberCard application={application} changes={changes} />}
+      {state === "called" && <TurnHead application={application} territory={territory} />}
+      {state !== "waiting" && state !== "called" && <h1 class="word">{standingOf(application)}</h1>}
+      {state === "resting" && changes && <LastMove days={changes.days.slice(0, 1)} now={application.as_of} isOwn />}
+    </div>
+  );
+}
+
+/** Tells screen readers of a change while the page is open. What the page shows at first is not repeated. */
+function Announcement({ text }: { text: string }) {
+  const first = useRef<string | undefined>(text);
+  if (text !== first.current) first.current = undefined;
+  return (
+    <p class="unseen" aria-live="polite">
+      {!first.current && text}
+    </p>
+  );
+}
+
+/** What happens if a called family does not choose in time (R27). */
+function Missed({ application: { family }, limit }: { application: Application; limit: number }) {
+  const isLast = family && limit > 0 && family.unused + 1 >= limit;
+  return (
+    <section>
+      <h2>{turn.missed}</h2>
+      <p>{isLast ? turn.missed_rest : turn.missed_how}</p>
+    </section>
   );
 }
 
@@ -241,11 +261,6 @@ function Old({ application, problem, again }: { application: Application; proble
       </button>
     </p>
   );
-}
-
-function Wanted({ application, child, byWishes, again }: { application: Application; child: Child; byWishes?: boolean; again: () => void }) {
-  const wished = useWished(application, child, application, again);
-  return <Wishes {...{ application, wished, byWishes }} />;
 }
 
 function Forecasted({ number }: { number: number }) {

@@ -9,6 +9,7 @@ import type { Application, Bulletins, Kindergarten, List, Territory } from "../d
 import { type Asked, useAsk } from "../data/ask";
 import { type Child, children, keepSeen } from "../data/children";
 import { useKept } from "../data/kept";
+import { useKindergartens } from "../data/kindergartens";
 import { mayTake } from "../data/lists";
 import { useLive } from "../data/live";
 import { useSending } from "../data/sending";
@@ -24,6 +25,7 @@ import { Now } from "../places/now";
 import { Queues } from "../places/queues";
 import { Stars } from "../places/stars";
 import { Children, useWhose } from "../places/whose";
+import { useTwins } from "../wishes/twins";
 import { toggle, useWished } from "../wishes/wished";
 import { Wishes } from "../wishes/wishes";
 import { dayMonth, hour } from "../words/dates";
@@ -83,9 +85,11 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
   const [chosen, choose] = useState<Kindergarten>();
   useLayoutEffect(() => choose(undefined), [child]); // It was meant for another one.
 
-  const kindergartens = useKept<{ kindergartens: Kindergarten[] }>(`territories/${territory}/kindergartens`).value?.kindergartens ?? [];
+  const known = useKindergartens(territory);
+  const kindergartens = known.all;
   const { application, again: askForChild } = useApplication(child, asked);
   const wished = useWished({ territory, birth_year: year, kind }, child, application, askForChild);
+  const twins = useTwins(wished.send && application);
   /** As it was when the queue was opened: then rows do not jump under the finger. */
   const firstWished = useMemo(() => wished.list, [year, kind, child]);
   const byWishes = town?.settings.by_wishes;
@@ -141,9 +145,9 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
           onChoose={claim.state === "idle" ? choose : undefined}
         />
       ))}
-      {application && wished.send && <Wishes {...{ application, wished, byWishes }} />}
+      {application && wished.send && <Wishes key={application.application} kindergartens={known} {...{ application, wished, twins, byWishes }} />}
       {lists.length > 0 && application?.state !== "called" && !wished.send && (
-        <Stars count={wished.list.length} child={child} isTomorrow={lists[0].state === "published"} />
+        <Stars wished={wished} kindergartens={known} child={child} isTomorrow={lists[0].state === "published"} />
       )}
       <Door />
     </Frame>

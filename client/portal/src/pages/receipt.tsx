@@ -6,6 +6,8 @@ import { useState } from "preact/hooks";
 import { button, position } from "words";
 import { apply, receipt } from "words/families";
 
+import type { Application, Territory } from "../data/answers";
+import type { Problem } from "../data/ask";
 import { type Child, childOf, forgetChild, keepChild, takeCode, useChild } from "../data/children";
 import { saveReminder } from "../data/files";
 import { useTerritories } from "../data/territories";
@@ -18,6 +20,7 @@ import { Qr } from "../parts/qr";
 import { Share } from "../parts/share";
 import { When } from "../parts/when";
 import { Enter } from "../receipt/enter";
+import { type Guidance, useGuide } from "../receipt/guide";
 import { savePicture } from "../receipt/picture";
 import { fullDate, hour } from "../words/dates";
 import { address, count, t } from "../words/say";
@@ -48,12 +51,28 @@ const Missing = ({ title }: { title: string }) => (
 );
 
 function Receipt({ child }: { child: Child }) {
-  const { application: number, code } = child;
-  const { value, problem, isRefused } = useChild(child);
+  const { value, problem, isRefused, again } = useChild(child);
   const town = useTerritories().value?.territories.find(({ territory }) => territory === value?.territory);
-  const [isForgetting, forget] = useState(false);
+
+  const { screen, guidance } = useGuide(child, value, town, again);
 
   if (isRefused) return <Missing title={position.wrong_code} />;
+  return screen ?? <Slip {...{ child, value, problem, town, guidance }} />;
+}
+
+interface SlipProps {
+  child: Child;
+  value?: Application;
+  problem?: Problem;
+  town?: Territory;
+  guidance?: Guidance;
+}
+
+/** The first step: the receipt, and the ways to keep it. */
+function Slip({ child, value, problem, town, guidance }: SlipProps) {
+  const { application: number, code } = child;
+  const [isForgetting, forget] = useState(false);
+  const [isSaved, setSaved] = useState(false);
 
   const lines = value
     ? [
@@ -62,6 +81,10 @@ function Receipt({ child }: { child: Child }) {
       ]
     : [];
   const link = `${location.origin}/${language}/n/${number}#c=${code}`;
+  const save = () => {
+    savePicture({ application: number, lines, code, address: link });
+    setSaved(true);
+  };
   const { department, address: place } = town?.contacts ?? {};
   return (
     <Frame
@@ -69,6 +92,7 @@ function Receipt({ child }: { child: Child }) {
       band={
         <>
           <h1 class="screen">{receipt.title}</h1>
+          {guidance?.checklist}
           <section class="card slip">
             <p>{position.number}</p>
             <p class="application">{number}</p>
@@ -90,13 +114,18 @@ function Receipt({ child }: { child: Child }) {
       }
     >
       <section class="screen keeping">
-        <Button filled icon="save" onClick={() => savePicture({ application: number, lines, code, address: link })}>
+        <Button filled={!isSaved || !guidance} icon="save" onClick={save}>
           {receipt.save}
         </Button>
         <Share url={link}>{receipt.send_link}</Share>
         <Button icon="print" onClick={() => print()}>
           {button.print}
         </Button>
+        {guidance && (
+          <Button filled={isSaved} href={guidance.href}>
+            {guidance.label}
+          </Button>
+        )}
         <p>{receipt.keep}</p>
       </section>
       {value && value.position > 0 && (
@@ -114,6 +143,9 @@ function Receipt({ child }: { child: Child }) {
         <section class="screen">
           <h2>{apply.first}</h2>
           <p>{t(receipt.where, { place: [department, address(place)].filter(Boolean).join(", ") })}</p>
+          <p>
+            <a href={`/${language}/help#privileges`}>{receipt.documents}</a>
+          </p>
         </section>
       )}
       {isForgetting ? (

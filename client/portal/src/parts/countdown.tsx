@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { places } from "words";
+import { when } from "words";
 
 import { useCountdown } from "../data/clock";
 
@@ -10,10 +10,10 @@ export function Countdown({ until, now, onZero }: { until: string; now: string; 
   const parts: [number, string][] =
     minutes > 1
       ? [
-          [Math.floor(minutes / 60), places.hours],
-          [minutes % 60, places.minutes],
+          [Math.floor(minutes / 60), when.hours],
+          [minutes % 60, when.minutes],
         ]
-      : [[seconds, places.seconds]];
+      : [[seconds, when.seconds]];
   return (
     <p class="countdown" aria-hidden="true">
       {parts

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { button } from "words";
+import { button, network } from "words";
 
-import type { Asked } from "../data/ask";
+import { type Asked, Problem } from "../data/ask";
 import { Button } from "./button";
 
 /** What happened, and "Try again", where there is no answer to show. */
@@ -14,3 +14,6 @@ export function Failed({ problem, again }: Pick<Asked<unknown>, "problem" | "aga
     </section>
   );
 }
+
+/** Stands in for a part of the page that could not be loaded. Chromium repeats a failed import() only after a reload. */
+export const NotLoaded = () => <Failed problem={new Problem("offline", network.offline)} again={() => location.reload()} />;

@@ -56,11 +56,9 @@ export function PlaceList({ list, now, kindergartens, wanted, application, stars
           const order = stars.indexOf(row.kindergarten) + 1;
           return (
             <li key={row.kindergarten} class={i < most ? undefined : "paper"}>
-              <b class="free">
-                {row.free} <span class="unseen">{places.free}</span>
-              </b>
               <div>
                 <b>{row.name}</b>
+                <p>{t(places.free, { n: row.free })}</p>
                 <p class="quiet">{[row.district, row.languages?.map((name) => speech[name]).join(", ")].filter(Boolean).join(" · ")}</p>
                 <p class="quiet">{address(row.address)}</p>
               </div>

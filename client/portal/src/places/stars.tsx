@@ -4,15 +4,32 @@ import { button, places, position } from "words";
 
 import type { Child } from "../data/children";
 import { saveReminder } from "../data/files";
+import type { Kindergartens } from "../data/kindergartens";
 import { Button } from "../parts/button";
+import { toggle, type Wished } from "../wishes/wished";
 import { t } from "../words/say";
 
+interface StarsProps {
+  wished: Wished;
+  kindergartens: Kindergartens;
+  child?: Child;
+  isTomorrow: boolean;
+}
+
 /** What the stars are for, and what to do until then. */
-export function Stars({ count, child, isTomorrow }: { count: number; child?: Child; isTomorrow: boolean }) {
+export function Stars({ wished: { list, change }, kindergartens, child, isTomorrow }: StarsProps) {
   return (
     <section class="notice screen">
-      <h2>{t(places.stars, { n: count })}</h2>
+      <h2>{t(places.stars, { n: list.length })}</h2>
       <p>{isTomorrow ? places.once_tomorrow : places.once}</p>
+      {list.filter(kindergartens.isClosed).map((closed) => (
+        <p key={closed}>
+          {t(places.star_closed, { name: kindergartens.nameOf(closed) })}{" "}
+          <button type="button" class="plain" onClick={() => change(toggle(list, closed))}>
+            {places.unstar}
+          </button>
+        </p>
+      ))}
       {child ? (
         <Button filled={isTomorrow} icon="calendar" onClick={() => saveReminder(child.application, child.code)}>
           {position.reminder}

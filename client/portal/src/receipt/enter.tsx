@@ -29,7 +29,9 @@ export function Enter() {
     setError(code ? undefined : faultOf(typed));
     if (!code) return;
     try {
-      location.assign(`/${language}/n/${await findChild(code)}`);
+      const number = await findChild(code);
+      const twin = /^#for=(\d+)$/.exec(location.hash)?.[1]; // The code was requested below this child's list.
+      location.assign(`/${language}/n/${twin ? `${twin}#wishes` : number}`);
     } catch (problem) {
       if (!(problem instanceof Problem)) throw problem;
       setError(problem.status === 404 ? receipt.code_other : problem.title);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useState } from "preact/hooks";
 import { button } from "words";
+import { wishes } from "words/families";
 
 import type { Kindergarten } from "../data/answers";
 import { Button, Way } from "../parts/button";
@@ -10,8 +11,16 @@ import { byName } from "../words/names";
 /** So many are seen at first, and so many more at each press. */
 const ROWS = 8;
 
-/** All kindergartens of the town that are not on the list, to be found and added. */
-export function Adding({ all, onAdd }: { all: Kindergarten[]; onAdd: (kindergarten: number) => void }) {
+interface AddingProps {
+  all: Kindergarten[];
+  /** The kindergartens that had places when the family was passed over. They come first. */
+  hadPlaces: number[];
+  onAdd: (kindergarten: number) => void;
+}
+
+/** All kindergartens of the town that are not on the list, to be found and added. Closed ones come last, and say so. */
+export function Adding({ all, hadPlaces, onAdd }: AddingProps) {
+  const rank = ({ kindergarten, open }: Kindergarten) => (!open ? 2 : hadPlaces.includes(kindergarten) ? 0 : 1);
   const [most, setMost] = useState(ROWS);
   const { fields, fitting } = useFilter(all, "new-");
   return (
@@ -19,14 +28,22 @@ export function Adding({ all, onAdd }: { all: Kindergarten[]; onAdd: (kindergart
       {fields}
       <div class="rows">
         {[...fitting]
-          .sort((a, b) => byName(a.name, b.name))
+          .sort((a, b) => rank(a) - rank(b) || byName(a.name, b.name))
           .slice(0, most)
-          .map(({ kindergarten, name, address, district }) => (
-            <Way key={kindergarten} icon="plus" onClick={() => onAdd(kindergarten)}>
-              {name}
-              <small>{[district, address].filter(Boolean).join(" · ")}</small>
-            </Way>
-          ))}
+          .map(({ kindergarten, name, address, district, open }) =>
+            open ? (
+              <Way key={kindergarten} icon="plus" onClick={() => onAdd(kindergarten)}>
+                {name}
+                <small>
+                  {[district, address, hadPlaces.includes(kindergarten) && wishes.had_places].filter(Boolean).join(" · ")}
+                </small>
+              </Way>
+            ) : (
+              <p key={kindergarten} class="choice">
+                {name} <small class="quiet">{wishes.closed}</small>
+              </p>
+            ),
+          )}
       </div>
       {fitting.length > most && <Button onClick={() => setMost(most + 2 * ROWS)}>{button.more}</Button>}
     </>

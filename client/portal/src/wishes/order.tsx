@@ -2,19 +2,22 @@
 import { useRef, useState } from "preact/hooks";
 import { wishes } from "words/families";
 
+import type { Kindergartens } from "../data/kindergartens";
 import { Icon } from "../parts/icons";
 import { t } from "../words/say";
+import { ListedChoice } from "./choice";
 
 interface OrderProps {
   list: number[];
-  nameOf: (kindergarten: number) => string;
+  kindergartens: Kindergartens;
   /** There unless the list is on its way. */
   onChange?: (list: number[]) => void;
 }
 
 /** The list in its order, which the family changes by dragging a row, or by buttons. Rows have no keys: their elements stay,
  * with the finger and the focus on them, and what they say moves. */
-export function Order({ list, nameOf, onChange }: OrderProps) {
+export function Order({ list, kindergartens, onChange }: OrderProps) {
+  const { nameOf } = kindergartens;
   const rows = useRef<HTMLOListElement>(null);
   const [held, hold] = useState<number>();
   const move = (from: number, to: number) => {
@@ -51,9 +54,8 @@ export function Order({ list, nameOf, onChange }: OrderProps) {
         <li class={i === held ? "held" : undefined}>
           <span class="grip" {...(onChange && grip(i))}>
             {onChange && list.length > 1 && <Icon name="grip" />}
-            {i + 1}
           </span>
-          <b>{nameOf(kindergarten)}</b>
+          <ListedChoice rank={i} kindergarten={kindergarten} kindergartens={kindergartens} />
           {onChange && (
             <>
               <button type="button" aria-disabled={i === 0} onClick={() => up(i)}>

@@ -60,15 +60,16 @@ export interface Wished {
   problem?: string;
 }
 
-/** The list of a queue, or of this phone's child in it. AGAIN asks for the application anew. */
-export function useWished(queue: Queue, child?: Child, application?: Application, again?: () => void): Wished {
+/** The list of a queue, or of this phone's child in it. It is empty until QUEUE is known. AGAIN asks for the
+ * application anew. */
+export function useWished(queue: Queue | undefined, child?: Child, application?: Application, again?: () => void): Wished {
   const [, draw] = useState({});
   const [written, setWritten] = useState(0);
   const sending = useSending<{ index: number }>(`wish.${child?.application ?? 0}`, ({ index }) => {
     setWritten(index);
     again?.();
   }, again);
-  const list = wishesOf(application ?? queue);
+  const list = queue ? wishesOf(application ?? queue) : [];
   const known = child && application?.family?.wishes;
   const draft = known && recall<Draft>(draftName(application!));
   useEffect(() => {
@@ -82,7 +83,7 @@ export function useWished(queue: Queue, child?: Child, application?: Application
     offer,
     change: (next) => {
       if (known) keep(draftName(application!), { list: next, from: known });
-      else keep(starsName(queue), next);
+      else keep(starsName(queue!), next);
       draw({});
     },
     send: isTaken

@@ -1,49 +1,82 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { network } from "words";
 import { wishes } from "words/families";
 
-import type { Application, Kindergarten } from "../data/answers";
-import { useKept } from "../data/kept";
+import type { Application } from "../data/answers";
+import type { Kindergartens } from "../data/kindergartens";
 import { Button, Way } from "../parts/button";
+import { Failed } from "../parts/failed";
 import { t } from "../words/say";
 import { Adding } from "./adding";
 import { Order } from "./order";
+import { TwinList } from "./twin";
+import type { Twins } from "./twins";
 import { toggle, type Wished, WISHES_MAX } from "./wished";
 
 interface WishesProps {
   application: Application;
   wished: Wished;
+  kindergartens: Kindergartens;
+  twins: Twins;
   /** What the town's settings say (R11). */
   byWishes?: boolean;
 }
 
+/** Makes the browser ask before the family leaves a list that it changed on this page and did not send. */
+function useLeaveWarning({ list, isSent, isOnWay }: Wished) {
+  const first = useRef(list.join()).current;
+  const isAtRisk = !isSent && !isOnWay && list.join() !== first;
+  useEffect(() => {
+    if (!isAtRisk) return;
+    const warn = (event: BeforeUnloadEvent) => {
+      event.preventDefault();
+      event.returnValue = wishes.here; // Chromium before version 119 needs it.
+    };
+    addEventListener("beforeunload", warn);
+    return () => removeEventListener("beforeunload", warn);
+  }, [isAtRisk]);
+}
+
 /** "Which kindergartens do you want?" The list, what happens with it, and whether the town has it. */
-export function Wishes({ application: { territory, state }, wished, byWishes }: WishesProps) {
+export function Wishes({ application, wished, kindergartens, twins, byWishes }: WishesProps) {
   const { list, offer, change, send, isSent, isOnWay, isUnsent, problem } = wished;
-  const all = useKept<{ kindergartens: Kindergarten[] }>(`territories/${territory}/kindergartens`).value?.kindergartens ?? [];
+  const { all, nameOf } = kindergartens;
+  const known = application.family?.wishes ?? [];
   const [isAdding, add] = useState(false);
-  const nameOf = (number: number) => all.find(({ kindergarten }) => kindergarten === number)?.name ?? `№ ${number}`;
+  useLeaveWarning(wished);
+
+  const twinWrites = new Map<number, () => void>();
+  const sendAll = () => {
+    send!();
+    twinWrites.forEach((write) => write());
+    add(false);
+    document.getElementById("wishes")!.scrollIntoView();
+  };
   return (
     <section class="screen" id="wishes">
       <h2>{wishes.title}</h2>
       <p>{byWishes ? wishes.by_wishes : wishes.by_turn}</p>
-      {state === "resting" && <p>{wishes.resting}</p>}
-      <Order list={list} nameOf={nameOf} onChange={isOnWay ? undefined : change} />
-      {!isOnWay && list.length >= WISHES_MAX && <p class="quiet">{wishes.full}</p>}
-      {!isOnWay &&
-        list.length < WISHES_MAX &&
-        (isAdding ? (
-          <Adding all={all.filter((one) => one.open && !list.includes(one.kindergarten))} onAdd={(added) => change(toggle(list, added))} />
-        ) : (
-          <Way icon="plus" onClick={() => add(true)}>
-            {wishes.add}
-          </Way>
-        ))}
-      {problem && (
-        <p class="error" role="alert">
-          {problem}
-        </p>
+      {application.state === "resting" && !isSent && <p>{wishes.resting}</p>}
+      {all.length === 0 && <Failed {...kindergartens} />}
+      <Order list={list} kindergartens={kindergartens} onChange={isOnWay ? undefined : change} />
+      <div class={isSent ? undefined : "unsent"}>
+        <p role="status">{isUnsent ? network.unsent : !isSent ? !isOnWay && wishes.here : list.length > 0 && !offer && wishes.sent}</p>
+        {problem && (
+          <p class="error" role="alert">
+            {problem}
+          </p>
+        )}
+        {send && !isSent && (
+          <Button filled disabled={isOnWay || list.length > WISHES_MAX} onClick={sendAll}>
+            {isOnWay && !isUnsent ? network.sending : wishes.send}
+          </Button>
+        )}
+      </div>
+      {!isSent && !isOnWay && (
+        <button type="button" class="plain" onClick={() => change(known)}>
+          {wishes.undo}
+        </button>
       )}
       {offer && (
         <div class="notice" role="alert">
@@ -53,14 +86,23 @@ export function Wishes({ application: { territory, state }, wished, byWishes }: 
           <Button onClick={() => change(list)}>{wishes.leave}</Button>
         </div>
       )}
-      {send && !isSent && (
-        <Button filled disabled={isOnWay || list.length > WISHES_MAX} onClick={send}>
-          {isOnWay && !isUnsent ? network.sending : wishes.send}
-        </Button>
-      )}
-      <p class="quiet" role="status">
-        {isUnsent ? network.unsent : !isSent ? !isOnWay && wishes.here : list.length > 0 && !offer && wishes.sent}
-      </p>
+      {twins.all.map((twin) => (
+        <TwinList key={twin.number} own={application} writes={twinWrites} again={twins.again} {...{ twin, wished, nameOf }} />
+      ))}
+      {!isOnWay && list.length >= WISHES_MAX && <p class="quiet">{wishes.full}</p>}
+      {!isOnWay &&
+        list.length < WISHES_MAX &&
+        (isAdding ? (
+          <Adding
+            all={all.filter((one) => !list.includes(one.kindergarten))}
+            hadPlaces={application.family?.passed_over?.kindergartens ?? []}
+            onAdd={(added) => change(toggle(list, added))}
+          />
+        ) : (
+          <Way icon="plus" onClick={() => add(true)}>
+            {wishes.add}
+          </Way>
+        ))}
     </section>
   );
 }

@@ -4,11 +4,21 @@ import { language, separator } from "calendar";
 import type { ComponentChildren } from "preact";
 
 const BRACE = /\{(\w+)\}/;
+const PLURAL = /\[([^\]]+\|[^\]]+)\]/g;
 const NO_BREAK = "\u00a0";
+
+/** Chooses among the forms in square brackets by the number N: [one|other] in English, [one|few|many] in Russian. */
+function inflect(sentence: string, n: unknown): string {
+  return sentence.replace(PLURAL, (_, text: string) => {
+    const forms = text.split("|");
+    const form = new Intl.PluralRules(language).select(Number(n));
+    return forms[form === "one" ? 0 : form === "few" ? 1 : forms.length - 1];
+  });
+}
 
 /** Puts texts and numbers into a sentence's braces. A short figure never begins a line alone. */
 export function t(sentence: string, fillings: Record<string, string | number> = {}): string {
-  const parts = sentence.split(BRACE);
+  const parts = inflect(sentence, fillings.n).split(BRACE);
   return parts
     .map((part, i) => {
       if (i % 2 === 1) return filled(fillings, part);

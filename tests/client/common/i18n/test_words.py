@@ -33,6 +33,14 @@ class Words(unittest.TestCase):
                 self.assertEqual(set(re.findall(r"{(\w+)}", other)), set(re.findall(r"{(\w+)}", text)), (language, key))
                 self.assertNotRegex(re.sub(r"{\w+}", "", other), "[{}]", (language, key))
 
+    def test_plural_forms_fit_their_language_and_have_a_number(self):
+        for language, count in ("kk", 0), ("ru", 3), ("en", 2):
+            for key, text in self.texts[language].items():
+                for forms in re.findall(r"\[([^]]*\|[^]]*)]", text):
+                    self.assertEqual(len(forms.split("|")), count, (language, key))
+                    self.assertIn("{n}", text, (language, key))
+                    self.assertNotIn(key[0], ("state", "cause", "note", "category", "message"), "C cannot inflect")
+
     def test_no_ending_hangs_on_a_brace(self):
         for language in LANGUAGES:
             for key, text in self.texts[language].items():

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Gathers what the receipt and the position page know about a family: its list, its twins and its notifications. */
+import { useEffect, useState } from "preact/hooks";
+
+import type { Addresses, Application, Territory } from "../data/answers";
+import { useAsk } from "../data/ask";
+import type { Child } from "../data/children";
+import type { Config } from "../data/config";
+import { useKindergartens } from "../data/kindergartens";
+import { hasOtherList, lacksCode, useTwins } from "../wishes/twins";
+import { useWished } from "../wishes/wished";
+import { type ListFacts, type Reach, reachOf } from "./progress";
+
+export type Family = ReturnType<typeof useFamily>;
+
+/** CHILD is omitted if this phone has no valid code. AGAIN requests the application again. */
+export function useFamily(application: Application | undefined, child: Child | undefined, town: Territory | undefined, again: () => void) {
+  const sent = child && (application?.state === "waiting" || application?.state === "resting") ? application.family?.wishes : undefined;
+  const wished = useWished(application, child, application, again);
+  const kindergartens = useKindergartens(sent && application!.territory);
+  const twins = useTwins(sent && application);
+  const config = useAsk<Config>(child ? "config" : null).value;
+  const [addresses, onAddresses] = useState<Addresses>();
+
+  const hasNotifications = !!config?.notifications;
+  const reach: Reach = addresses ? reachOf(addresses) : config && !hasNotifications ? "not_offered" : "unknown";
+  let list: ListFacts | undefined;
+  if (sent && town?.settings.by_wishes) {
+    const joined = twins.all.filter((twin) => twin.isJoined);
+    const differs = twins.all.some((twin) => hasOtherList(twin, sent) && (twin.isJoined || !twin.application?.family?.wishes?.length));
+    list = {
+      sent,
+      isChanged: !wished.isSent || !!wished.offer,
+      closedCount: sent.filter(kindergartens.isClosed).length,
+      isPassedOver: !!application!.family?.passed_over,
+      twin: differs ? "differs" : joined.some(lacksCode) ? "no_code" : undefined,
+      isComplete: kindergartens.isAnswered && twins.all.every((twin) => twin.application),
+    };
+  }
+  return { hasList: !!sent, wished, kindergartens, twins, list, hasNotifications, reach, onAddresses };
+}
+
+type Forms = typeof import("./forms");
+
+/** Loads the family's forms once they are needed. Returns null if they could not be loaded. */
+export function useForms(isNeeded: boolean): Forms | null | undefined {
+  const [forms, setForms] = useState<Forms | null>();
+  useEffect(() => {
+    if (isNeeded) import("./forms").then(setForms, () => setForms(null));
+  }, [isNeeded]);
+  return isNeeded ? forms : undefined;
+}

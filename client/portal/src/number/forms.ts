@@ -1,0 +1,6 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The forms that only a family needs. They are loaded with one import(), so that the position appears without them. A
+ * second import() would split the code that they share with the page into more files, and so cost more requests. */
+export { Link, Section } from "../notifications/section";
+export { Wishes } from "../wishes/wishes";
+export { Tasks } from "./tasks";

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Decides what a waiting family should do next. The page says that nothing is to be done only if every fact that could
+ * contradict it has been read. */
+import type { Addresses } from "../data/answers";
+
+/** `unknown` means that the answer has not arrived, and `not_offered` that the town sends no notifications. */
+export type Reach = "unknown" | "not_offered" | "none" | "unreached" | "reached";
+
+export type Task = "unsent" | "choose" | "closed" | "twin" | "passed" | "some_closed" | "notify" | "unreached";
+
+/** The facts about a family's list in a town that assigns places by wishes. */
+export interface ListFacts {
+  /** The list that the town has. */
+  sent: number[];
+  /** This phone has changes that the town does not have. */
+  isChanged: boolean;
+  /** How many kindergartens of the list are closed. */
+  closedCount: number;
+  isPassedOver: boolean;
+  /** A twin is known to have another list, or this phone lacks the code to find out. */
+  twin?: "differs" | "no_code";
+  /** The kindergartens and the twins have been read. */
+  isComplete: boolean;
+}
+
+export function reachOf({ ways, addresses }: Addresses): Reach {
+  if (addresses.some(({ confirmed, outcome }) => confirmed && outcome !== "failed")) return "reached";
+  if (ways.length === 0) return "not_offered";
+  return addresses.length > 0 ? "unreached" : "none";
+}
+
+/** Returns the task without which the list cannot lead to a place. */
+export function findListTask({ sent, isChanged, closedCount, twin }: ListFacts): Task | undefined {
+  if (isChanged) return "unsent";
+  if (sent.length === 0) return "choose";
+  if (closedCount === sent.length) return "closed";
+  return twin === "differs" ? "twin" : undefined;
+}
+
+/** Returns the most urgent task. LIST is omitted in a town where families choose when they are called. */
+export function findTask(list: ListFacts | undefined, reach: Reach): Task | undefined {
+  const task = list && findListTask(list);
+  if (task) return task;
+  if (list?.isPassedOver) return "passed";
+  if (list?.closedCount) return "some_closed";
+  if (reach === "none") return "notify";
+  if (reach === "unreached") return "unreached";
+  return list?.twin && "twin";
+}
+
+/** Returns whether the family will get a place and hear of it without doing anything more. */
+export const isDone = (list: ListFacts | undefined, reach: Reach): boolean =>
+  !!list?.isComplete && reach === "reached" && !findTask(list, reach);

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What a referred family needs: where to go, by when, with which documents, and how to give the place back. */
+import { useState } from "preact/hooks";
+import { button, position, referral } from "words";
+import { next, standing, wishes } from "words/families";
+
+import type { Application, Territory } from "../data/answers";
+import type { Child } from "../data/children";
+import { saveReminder } from "../data/files";
+import { useKindergartens } from "../data/kindergartens";
+import type { Sending } from "../data/sending";
+import { Button } from "../parts/button";
+import { Confirm } from "../parts/confirm";
+import { Failed } from "../parts/failed";
+import { dayWeekday } from "../words/dates";
+import { address, rich, t } from "../words/say";
+import { LastDays } from "./days";
+
+interface ReferralProps {
+  application: Application;
+  territory?: Territory;
+  child: Child;
+  sending: Sending;
+}
+
+export function Referral({ application, territory, child, sending }: ReferralProps) {
+  const { family } = application;
+  const kindergartens = useKindergartens(application.territory);
+  if (!family) return <h2>{next.papers}</h2>;
+  const place = kindergartens.find(family.kindergarten);
+  return (
+    <>
+      <h2>{next.papers}</h2>
+      {family.last_day && (
+        <>
+          <p>{rich(standing.last_day, { date: <b>{dayWeekday(family.last_day)}</b> })}</p>
+          <LastDays today={application.as_of} last={family.last_day} everyDay={false} />
+        </>
+      )}
+      {place ? (
+        <p class="where">
+          <b>{place.name}</b>
+          {!place.open && <strong class="error">{next.referral_closed}</strong>}
+          {place.address && <span>{address(place.address)}</span>}
+          {place.phone && <a href={`tel:${place.phone.replace(/[^+\d]/g, "")}`}>{place.phone}</a>}
+        </p>
+      ) : (
+        <Failed {...kindergartens} />
+      )}
+      <h3>{referral.papers}</h3>
+      <p>
+        {referral.papers_list} {application.kind === "correctional" && referral.papers_special}
+      </p>
+      <Button filled icon="calendar" onClick={() => saveReminder(application.application, child.code)}>
+        {position.reminder_last}
+      </Button>
+      <Unwanted {...{ application, territory, child, sending }} />
+    </>
+  );
+}
+
+/** "We do not want this place": says what that means, and asks once more. */
+function Unwanted({ application, territory, child, sending }: ReferralProps) {
+  const [isAsking, ask] = useState(false);
+  const family = application.family!;
+  const limit = territory?.settings.unused_limit ?? 0;
+  if (!isAsking) {
+    return (
+      <Button icon="undo" disabled={sending.state !== "idle"} onClick={() => ask(true)}>
+        {wishes.unwanted}
+      </Button>
+    );
+  }
+  const confirm = () => {
+    ask(false);
+    sending.send(`applications/${application.application}/decline`, {}, child.code);
+  };
+  return (
+    <Confirm question={referral.decline} act={button.decline} onYes={confirm} onNo={() => ask(false)}>
+      <p>{referral.decline_how}</p>
+      {family.wishes?.includes(family.kindergarten!) && <p>{wishes.leaves}</p>}
+      {family.by_grant && limit > 0 && <p>{t(wishes.counts, { n: family.unused + 1, all: limit })}</p>}
+    </Confirm>
+  );
+}

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A twin below the family's list: whether it has the same list, and the way to give it that list. */
+import { language } from "calendar";
+import { useState } from "preact/hooks";
+import { button, network } from "words";
+import { twins } from "words/families";
+
+import type { Application } from "../data/answers";
+import { useSending } from "../data/sending";
+import { Button } from "../parts/button";
+import { t } from "../words/say";
+import { hasOtherList, lacksCode, takesList, type Twin } from "./twins";
+import type { Wished } from "./wished";
+
+interface TwinProps {
+  own: Application;
+  twin: Twin;
+  wished: Wished;
+  nameOf: (kindergarten: number) => string;
+  /** The writes that the list's button makes besides its own, by application. */
+  writes: Map<number, () => void>;
+  again: () => void;
+}
+
+export function TwinList({ own, twin, wished, nameOf, writes, again }: TwinProps) {
+  const { number, child, application, isJoined } = twin;
+  const { list, isSent } = wished;
+  const [written, setWritten] = useState(0);
+  const onWritten = ({ index }: { index: number }) => {
+    setWritten(index);
+    again();
+  };
+  const sending = useSending(`wish.${number}`, onWritten, again);
+  const isOnWay = sending.state !== "idle" || written > (application?.index ?? written);
+  const known = application?.family?.wishes ?? [];
+  const differs = hasOtherList(twin, list);
+
+  // A list ends a rest, and another child's own list may be deliberate. Neither is changed unless the family ticks the box.
+  const isUsual = application?.state === "waiting" && (isJoined || known.length === 0 || !hasOtherList(twin, own.family!.wishes!));
+  const [choice, choose] = useState<boolean>();
+  const isIncluded = choice ?? isUsual;
+  const send = () => sending.send(`applications/${number}/wish`, { kindergartens: list, seen: { wishes: known } }, child!.code);
+  if (differs && isIncluded) writes.set(number, send);
+
+  const name = child?.name || t(twins.name, { n: String(number) });
+  const place = application?.state === "referred" && application.family?.kindergarten;
+  if (application?.state === "enrolled" || application?.state === "withdrawn") return null;
+  return (
+    <div class="notice twin">
+      <p>{t(isJoined ? twins.joined : twins.sibling, { name })}</p>
+      {place && !list.includes(place) && <p class="bold">{t(twins.referred, { name: nameOf(place) })}</p>}
+      {twin.problem && (
+        <>
+          <p role="alert">{twin.problem.title}</p>
+          <Button onClick={again}>{button.again}</Button>
+        </>
+      )}
+      {lacksCode(twin) && (
+        <>
+          <p class="bold">{twins.need_code}</p>
+          <Button href={`/${language}/receipt/${number}#for=${own.application}`}>{twins.enter}</Button>
+        </>
+      )}
+      {differs && sending.problem && (
+        <p class="error" role="alert">
+          {twins.failed} {sending.problem.title}
+        </p>
+      )}
+      {isOnWay && <p role="status">{sending.state === "unsent" ? network.unsent : network.sending}</p>}
+      {differs && !isOnWay && !isSent && (
+        <label>
+          <input type="checkbox" checked={isIncluded} onChange={() => choose(!isIncluded)} />
+          <span>{t(twins.both, { name })}</span>
+        </label>
+      )}
+      {differs && !isOnWay && isSent && list.length > 0 && (
+        <>
+          <p class="bold">{twins.differs}</p>
+          <Button onClick={send}>{t(twins.both, { name })}</Button>
+        </>
+      )}
+      {takesList(twin) && !lacksCode(twin) && !differs && isSent && list.length > 0 && <p role="status">{twins.same}</p>}
+    </div>
+  );
+}

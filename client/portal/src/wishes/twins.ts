@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The other children who need the same list: the twins that a clerk recorded, and this phone's children in the same
+ * queue. The rules place twins together only if each of them has the kindergarten on a list of its own (R32). */
+import { useEffect, useState } from "preact/hooks";
+
+import type { Application } from "../data/answers";
+import { ask, type Problem } from "../data/ask";
+import { type Child, childOf, children, keepSeen } from "../data/children";
+
+export interface Twin {
+  number: number;
+  /** A clerk has recorded the two children as twins. */
+  isJoined: boolean;
+  child?: Child;
+  /** It has the family's details only if this phone has a valid code. */
+  application?: Application;
+  /** Why the application could not be read. */
+  problem?: Problem;
+}
+
+export type Twins = ReturnType<typeof useTwins>;
+
+export const takesList = ({ application }: Twin) => application?.state === "waiting" || application?.state === "resting";
+
+export const lacksCode = (twin: Twin) => takesList(twin) && !twin.application!.family;
+
+export const hasOtherList = (twin: Twin, list: number[]) =>
+  takesList(twin) && !lacksCode(twin) && twin.application!.family!.wishes?.join() !== list.join();
+
+const queueOf = (of?: Application) => `${of?.territory} ${of?.birth_year} ${of?.kind}`;
+
+/** Reads an application with its code, or without it if the code is no longer valid. */
+async function read(number: number, code = childOf(number)?.code): Promise<Partial<Twin>> {
+  try {
+    const application = await ask<Application>(`applications/${number}`, { code, isAgain: true });
+    keepSeen(application);
+    return { application };
+  } catch (problem) {
+    return code && (problem as Problem).status === 401 ? read(number, "") : { problem: problem as Problem };
+  }
+}
+
+/** Reads the twins whenever OWN is read. Without OWN there are none. */
+export function useTwins(own?: Application) {
+  const [answers, setAnswers] = useState<Record<number, Partial<Twin>>>({});
+  const [round, setRound] = useState(0);
+  const joined = own?.family?.twins ?? [];
+  const kept = children().filter(({ seen }) => own && seen?.application !== own.application && queueOf(seen) === queueOf(own));
+  const numbers = [...new Set([...joined, ...kept.map(({ application }) => application)])];
+
+  useEffect(() => {
+    let isLatest = true;
+    for (const number of numbers) {
+      void read(number).then((answer) => isLatest && setAnswers((old) => ({ ...old, [number]: answer })));
+    }
+    return () => void (isLatest = false);
+  }, [own, round]);
+
+  const all = numbers
+    .map((number): Twin => {
+      const isNamedBack = !!answers[number]?.application?.family?.twins?.includes(own!.application);
+      return { number, isJoined: joined.includes(number) || isNamedBack, child: childOf(number), ...answers[number] };
+    })
+    .filter((twin) => !twin.application || takesList(twin) || twin.isJoined);
+  return { all, again: () => setRound((old) => old + 1) };
+}

@@ -1,0 +1,271 @@
+// SPDX-License-Identifier: Apache-2.0
+/* Tests that a family is led from its receipt to the next step, and that the position page says only what is true. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { FAMILY, findBarriers, follow, reload, visit } from "./browser.js";
+import { settle } from "./chromium.js";
+import { called, CODE, family, NUMBER, town, waiting } from "./town.js";
+
+const TWIN = NUMBER + 1;
+const PAGE = `/ru/n/${NUMBER}`;
+const NOTHING = "Больше ничего делать не нужно";
+const UNSENT = "Этот список ещё не отправлен.";
+const SENT = "Ваш список принят.";
+const BOTH = { "kezek.children": [NUMBER, TWIN].map((application) => ({ application, code: CODE, seen: { ...waiting, application } })) };
+const MAIL = {
+  number: 1,
+  way: "mail",
+  address: "a•••@example.kz",
+  digest: null,
+  language: "ru",
+  confirmed: true,
+  news: null,
+  notification: null,
+  outcome: null,
+  told_at: null,
+};
+
+const refusal = (status, type) => ({ status, body: { type, title: "Не получилось.", status } });
+
+/** Returns a town with 20 kindergartens that assigns places by wishes and sends e-mail. Tests change its parts. */
+function makeTown(wishes = [], addresses = [MAIL]) {
+  const answers = town({ max_age: 0 });
+  const territory = structuredClone(answers.territories.territories[0]);
+  territory.settings.by_wishes = true;
+  const kindergartens = Array.from({ length: 20 }, (_, i) => ({ kindergarten: i + 1, name: `№ ${i + 1} «Сад»`, open: true }));
+  const notified = { ways: ["mail"], push_key: null, addresses, contact: null, looks: [] };
+  Object.assign(answers, {
+    first: { ...answers.first, territory },
+    territories: { territories: [territory] },
+    "territories/1/kindergartens": { kindergartens },
+    config: { ...answers.config, rules: 4, notifications: true },
+    [`applications/${NUMBER}/addresses`]: ({ body }) => {
+      if (body) notified.addresses = [{ ...MAIL, confirmed: false, notification: "confirm", outcome: "told" }];
+      return notified;
+    },
+  });
+  const [own, twin] = [NUMBER, TWIN].map((application) => {
+    const child = { ...waiting, application, family: { ...family, wishes: application === NUMBER ? wishes : [], twins: [] } };
+    answers[`applications/${application}`] = ({ headers }) => (headers.authorization ? child : { ...child, family: undefined });
+    answers[`applications/${application}/wish`] = ({ body }) => {
+      child.family.wishes = JSON.parse(body).kindergartens;
+      return { application, index: ++child.index };
+    };
+    return child;
+  });
+  return { answers, settings: territory.settings, kindergartens, notified, own, twin };
+}
+
+const nextStep = (page, text) => page.locator(".next h2", { hasText: text }).waitFor();
+const press = (page, name) => page.getByRole("button", { name }).click();
+const textOf = async (page, selector) => (await page.innerText(selector)).replace(/\s+/g, " ");
+
+async function addAndSend(page, name) {
+  await press(page, "Добавить детский сад");
+  await press(page, name);
+  await page.getByRole("button", { name: "Отправить список", exact: true }).click();
+  await page.getByText(SENT).waitFor();
+}
+
+test("the receipt leads through the list and the notifications to a page on which nothing is left to do", async () => {
+  const { answers, notified, own } = makeTown([], []);
+  const current = (page, name) => page.locator("[aria-current=step]", { hasText: name }).waitFor();
+  await visit(`/ru/receipt/${NUMBER}`, answers, async (page) => {
+    await current(page, "Сохранить код");
+    await page.getByRole("link", { name: "Дальше: выбрать сады" }).click();
+    await current(page, "Выбрать сады");
+    await page.getByText("Семьи со списком выбирают первыми").waitFor();
+    await addAndSend(page, "№ 2 «Сад»");
+    assert.deepEqual(own.family.wishes, [2]);
+    assert.deepEqual(await findBarriers(page), []);
+
+    await page.getByRole("link", { name: "Дальше: уведомления" }).click();
+    await page.locator("#telling").getByRole("button", { name: "почту" }).click();
+    await page.fill("#address", "ana@example.kz");
+    await page.keyboard.press("Enter");
+    await follow(page.getByRole("link", { name: "Завершить" }));
+    await nextStep(page, "Уведомления до вас пока не доходят");
+
+    notified.addresses = [MAIL];
+    await reload(page);
+    await nextStep(page, NOTHING);
+    await current(page, "Готово");
+  }, { remembers: FAMILY });
+});
+
+test("an unsent list is marked, has its button directly below it, and outlasts a reload", async () => {
+  const { answers, own } = makeTown([1]);
+  await visit(PAGE, answers, async (page) => {
+    await nextStep(page, NOTHING);
+    await press(page, "Добавить детский сад");
+    await press(page, "№ 9 «Сад»");
+    const send = page.getByRole("button", { name: "Отправить список" });
+    const { y } = await send.boundingBox();
+    assert.ok(y >= 0 && y < 640, "the button is not on the screen");
+    await page.evaluate(() => scrollTo(0, 0));
+    const list = await page.locator("#wishes ol").boundingBox();
+    assert.ok((await send.boundingBox()).y - list.y - list.height < 100);
+    assert.doesNotMatch(await textOf(page, "#wishes ol"), /\d №/);
+    await nextStep(page, "Отправьте свой список");
+
+    const dialogs = [];
+    page.once("dialog", (dialog) => dialogs.push(dialog.type()) && dialog.accept());
+    await reload(page);
+    await page.getByText(UNSENT).waitFor();
+    assert.deepEqual(dialogs, ["beforeunload"]);
+    assert.deepEqual(own.family.wishes, [1]);
+    await press(page, "Отменить изменения");
+    await nextStep(page, NOTHING);
+  }, { remembers: FAMILY });
+});
+
+test("closed kindergartens are marked, and a family that was passed over reads where the places were", async () => {
+  const { answers, kindergartens, own } = makeTown([1, 2]);
+  for (const number of [1, 2, 4]) kindergartens[number - 1].open = false;
+  own.family.passed_over = { date: "2026-11-24", kindergartens: [3, 4, 5, 6, 7, 8, 9] };
+  await visit(PAGE, answers, async (page) => {
+    await nextStep(page, "Все сады из вашего списка закрыты");
+    const text = await textOf(page, ".next");
+    assert.match(text, /очередь подошла 24 ноября.*№ 3 «Сад», № 4 «Сад» \(сейчас закрыт\).*ещё в 2 садах/);
+    await press(page, "Добавить детский сад");
+    assert.equal(await page.locator("#wishes ol").getByText("Этот сад закрыт.").count(), 2);
+    await page.fill("#new-search", "4");
+    await page.locator("#wishes p.choice", { hasText: "закрыт" }).waitFor();
+    assert.deepEqual(await findBarriers(page), []);
+
+    kindergartens[1].open = true;
+    await reload(page);
+    await nextStep(page, "Добавьте в список другие сады");
+    own.family.passed_over = null;
+    await reload(page);
+    await nextStep(page, "В вашем списке есть закрытый сад");
+
+    Object.assign(own, called, { family: { ...own.family, wishes: [1] } });
+    await reload(page);
+    await page.locator(".next").getByText("Этот сад закрыт.").waitFor();
+    Object.assign(own, { state: "referred", sentence: "referred", kind: "correctional" });
+    Object.assign(own.family, { kindergarten: 1, referral: 5, last_day: "2026-12-02" });
+    await reload(page);
+    assert.match(await textOf(page, ".next"), /Этот сад закрыт.*отдел образования.*заключение специалистов/);
+  }, { remembers: FAMILY });
+});
+
+test("the page does not say that nothing is to be done while a fact is missing or against it", async () => {
+  const { answers, notified, settings } = makeTown([1]);
+  const check = async (page, heading, selector = "#telling h2") => {
+    await reload(page);
+    await page.locator(selector).first().waitFor();
+    await settle(page);
+    assert.equal(await page.innerText(".next h2"), heading);
+  };
+  await visit(PAGE, answers, async (page) => {
+    await nextStep(page, NOTHING);
+    notified.addresses = [{ ...MAIL, outcome: "failed" }];
+    await check(page, "Уведомления до вас пока не доходят");
+    notified.addresses = [];
+    await check(page, "Куда вам сообщить о месте?");
+    notified.addresses = [MAIL];
+    const { "territories/1/kindergartens": kindergartens } = answers;
+    answers["territories/1/kindergartens"] = refusal(503, "busy");
+    await check(page, "Ждите своей очереди");
+
+    answers["territories/1/kindergartens"] = kindergartens;
+    answers.config.notifications = false;
+    await check(page, "Ждите своей очереди", "#wishes");
+    assert.match(await textOf(page, ".next"), /Заглядывайте на эту страницу/);
+    Object.assign(settings, { by_wishes: false, halted: true });
+    await check(page, "Ждите своей очереди", "#wishes");
+    assert.doesNotMatch(await textOf(page, ".next"), /18:00/);
+  }, { remembers: FAMILY });
+});
+
+test("a browser without the code asks for it in each state that needs the family, and names the state once", async () => {
+  const { answers, own } = makeTown();
+  await visit(PAGE, answers, async (page) => {
+    for (const state of ["waiting", "called", "referred", "resting", "paused"]) {
+      Object.assign(own, state === "waiting" ? {} : called, { state, sentence: state });
+      await reload(page);
+      await nextStep(page, "Введите секретный код");
+      assert.equal(await page.getAttribute(".next .filled", "href"), `/ru/receipt/${NUMBER}`);
+      if (state === "waiting") continue;
+      assert.equal((await textOf(page, "main")).split(await textOf(page, "h1")).length, 2, state);
+      assert.equal(await page.locator(".stairs").count(), 0, state);
+    }
+  });
+});
+
+test("the number of children ahead is a sentence with the right plural form", async () => {
+  const { answers, own } = makeTown();
+  const sentences = { 1: "Вы первые в очереди.", 3: "2 ребёнка.", 12: "11 детей.", 22: "21 ребёнок." };
+  await visit(PAGE, answers, async (page) => {
+    for (const [position, sentence] of Object.entries(sentences)) {
+      own.position = Number(position);
+      await reload(page);
+      await page.locator(".band").getByText(sentence).waitFor();
+    }
+  });
+});
+
+test("one button sends the list for both twins, and a refused second write is shown and can be repeated", async () => {
+  const { answers, own, twin } = makeTown();
+  own.family.twins = [TWIN];
+  const path = `applications/${TWIN}/wish`;
+  const accept = answers[path];
+  await visit(PAGE, answers, async (page) => {
+    await page.getByText("из двойняшек").waitFor();
+    await addAndSend(page, "№ 2 «Сад»");
+    await page.getByText("У обоих детей одинаковый список.").waitFor();
+    assert.deepEqual([own.family.wishes, twin.family.wishes], [[2], [2]]);
+
+    answers[path] = refusal(500, "failed");
+    await addAndSend(page, "№ 3 «Сад»");
+    await page.getByText("Список второго ребёнка не сохранился.").waitFor();
+    await nextStep(page, "Отправьте список и для второго ребёнка");
+    assert.deepEqual(await findBarriers(page), []);
+    answers[path] = accept;
+    await press(page, "Отправить список и для второго ребёнка");
+    await nextStep(page, NOTHING);
+    assert.deepEqual(twin.family.wishes, [2, 3]);
+  }, { remembers: BOTH });
+});
+
+test("a phone without the twin's code asks for it, and returns to the list", async () => {
+  const { answers, own, twin } = makeTown([2]);
+  own.family.twins = [TWIN];
+  answers["applications/find"] = { application: TWIN };
+  await visit(PAGE, answers, async (page) => {
+    await nextStep(page, "Отправьте список и для второго ребёнка");
+    await follow(page.getByRole("link", { name: "Ввести код второго ребёнка" }));
+    await page.fill("#code", CODE);
+    await page.keyboard.press("Enter");
+    await press(page, "Отправить список и для второго ребёнка");
+    await nextStep(page, NOTHING);
+    assert.deepEqual(twin.family.wishes, [2]);
+  }, { remembers: FAMILY });
+});
+
+test("a sibling in the same queue gets the list too, unless it has another one of its own", async () => {
+  const { answers, twin } = makeTown();
+  await visit(PAGE, answers, async (page) => {
+    await addAndSend(page, "№ 2 «Сад»");
+    await page.getByText("У обоих детей одинаковый список.").waitFor();
+    twin.family.wishes = [7];
+    await reload(page);
+    await addAndSend(page, "№ 3 «Сад»");
+    await settle(page);
+    assert.deepEqual(twin.family.wishes, [7]);
+  }, { remembers: BOTH });
+});
+
+test("a link without a language opens in the language that the phone last used, and keeps its fragment", async () => {
+  await visit("/ru/help", town(), async (page) => {
+    assert.match(await textOf(page, "#privileges"), /справку с места службы.*справку об инвалидности.*ПМПК/);
+    await page.evaluate(async () => {
+      const { active } = await navigator.serviceWorker.ready;
+      while (active.state !== "activated") await new Promise((resolve) => active.addEventListener("statechange", resolve));
+    });
+    await page.show(`/n/${NUMBER}#why`);
+    assert.ok(page.url().endsWith(`${PAGE}#why`), page.url());
+  }, { serviceWorkers: "allow" });
+});
