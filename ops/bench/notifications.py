@@ -15,15 +15,19 @@ import json
 import pathlib
 import sys
 import time
+from typing import Any
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "tests/client/gateway/notify"), str(ROOT / "tests/statemachine/rules")]
+FOLDERS = ("cluster", "client/gateway", "client/gateway/notify", "statemachine/rules")
+sys.path[:0] = [str(ROOT / "tests" / folder) for folder in FOLDERS]
 
+import cluster  # noqa: E402
 import debian_mail_servers as debian  # noqa: E402
 import nodes  # noqa: E402
+import portal  # noqa: E402
 from mail_server import MailServer  # noqa: E402
 from model import stories  # noqa: E402
-from notifying_town import NotifyingTown, portal  # noqa: E402
+from notifying_town import NotifyingTown  # noqa: E402
 
 KINDERGARTENS = 420
 CHILDREN_PER_PLACE = 4
@@ -37,7 +41,7 @@ def code_of(child: int) -> portal.Code:
     return portal.Code(child.to_bytes(16, "big"))
 
 
-def city(places: int) -> list[dict]:
+def city(places: int) -> list[dict[str, Any]]:
     """Returns a ledger that ends with the evening on which PLACES are published."""
     story = stories.Smooth()
     for number in range(3, KINDERGARTENS + 1):
@@ -57,7 +61,7 @@ def subscribe(town: NotifyingTown, applications: list[int]) -> None:
     with concurrent.futures.ThreadPoolExecutor(CLIENTS) as clients:
         list(clients.map(lambda child: town.subscribe("mail", f"family{child}@example.kz",
                                                       (applications[child], code_of(child))), range(len(applications))))
-        portal.cluster.wait_for(lambda: len(mock.messages) >= len(applications), TIMEOUT_S, "the confirmation links")
+        cluster.wait_for(lambda: len(mock.messages) >= len(applications), TIMEOUT_S, "the confirmation links")
         list(clients.map(lambda message: town.confirm(message.get_content()), mock.messages))
     town.stop("messages")
 
@@ -85,10 +89,11 @@ def main() -> int:
     if count < 1:
         parser.error(f"--notifications must be at least 1, not {count}")
     debian.enter(debian.Postfix)
-    portal.KEZEK, portal.AUDIT, portal.GATEWAY, portal.cluster.PROGRAM = (
+    portal.KEZEK, portal.AUDIT, portal.GATEWAY, cluster.PROGRAM = (
         str(options.build / "bin" / name) for name in ("kezek", "kezek-audit", "kezek-gateway", "kezekd"))
     entries = city(count)
-    with debian.Postfix() as postfix, NotifyingTown(f"{EVENING}T18:01:00+05:00", entries) as town:
+    town = NotifyingTown(f"{EVENING}T18:01:00+05:00", entries)
+    with town, debian.Postfix() as postfix:
         subscribe(town, [entry["index"] for entry in entries if entry["type"] == "application"][:count])
         seconds = measure(town, postfix, count)
         print(json.dumps({"name": "notifications", "notifications": count, "delivered": postfix.delivered_count(),

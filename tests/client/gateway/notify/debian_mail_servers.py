@@ -51,9 +51,10 @@ def unpack(packages: list[str]) -> pathlib.Path:
         if not root.exists():
             with tempfile.TemporaryDirectory(dir=CACHE) as work:
                 pathlib.Path(work, "partial").mkdir()
-                subprocess.run(["apt-get", "-qq", "install", "--download-only", "--reinstall", "--no-install-recommends",
-                                "-o", f"Dir::Cache::archives={work}", "-o", "Debug::NoLocking=true",
-                                "-o", "APT::Sandbox::User=root", *packages], check=True, stdout=subprocess.DEVNULL)
+                subprocess.run(["apt-get", "-qq", "install", "--download-only", "--reinstall",
+                                "--no-install-recommends", "-o", f"Dir::Cache::archives={work}",
+                                "-o", "Debug::NoLocking=true", "-o", "APT::Sandbox::User=root", *packages],
+                               check=True, stdout=subprocess.DEVNULL)
                 for package in pathlib.Path(work).glob("*.deb"):
                     subprocess.run(["dpkg", "-x", package, f"{work}/root"], check=True)
                 pathlib.Path(work, "root").rename(root)
