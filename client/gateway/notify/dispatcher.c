@@ -59,7 +59,7 @@ struct channel {
 struct kz_dispatcher {
     struct kz_dispatcher_options options;
     struct kz_catalogue *catalogues[KZ_SUBSCRIPTION_LANGUAGES];
-    uv_timer_t wake; /* Fires when there may be something to send. */
+    uv_idle_t wake; /* Active while there may be something to send. */
     uv_timer_t tick;
     struct job_queue checks;
     struct job_queue waiting;
@@ -67,18 +67,17 @@ struct kz_dispatcher {
     /* True if a write to the subscription store failed. Sending pauses until it succeeds again. */
     bool has_store_error;
     bool is_stopping;
-    unsigned open_timers;
+    unsigned open_handles;
     uint64_t unlogged[KZ_DELIVERY_END]; /* The attempts since the last summary in the log. */
 };
 
 /* ---- Jobs ---- */
 
-static void on_wake(uv_timer_t *timer);
+static void on_wake(uv_idle_t *idle);
 
 static void wake(struct kz_dispatcher *dispatcher)
 {
-    if (!dispatcher->is_stopping && !uv_is_active((uv_handle_t *)&dispatcher->wake))
-        (void)uv_timer_start(&dispatcher->wake, on_wake, 0, 0);
+    if (!dispatcher->is_stopping) (void)uv_idle_start(&dispatcher->wake, on_wake);
 }
 
 static void push(struct job_queue *queue, struct notification_job *job)
@@ -400,14 +399,15 @@ static bool can_send(const struct kz_dispatcher *dispatcher, unsigned number)
            (sender->send == NULL || channel->in_flight < sender->in_flight_max);
 }
 
-static void on_wake(uv_timer_t *timer)
+static void on_wake(uv_idle_t *idle)
 {
-    struct kz_dispatcher *dispatcher = timer->data;
+    struct kz_dispatcher *dispatcher = idle->data;
     struct kz_situation situation;
     int64_t now = 0;
     const struct kz_machine *machine =
         dispatcher->options.current_state(dispatcher->options.context, &now);
 
+    (void)uv_idle_stop(idle);
     /* If nothing can be sent now, the next tick tries again. */
     if (machine == NULL || dispatcher->has_store_error || dispatcher->is_stopping) return;
     for (unsigned i = 0; i < JOBS_MAX && dispatcher->checks.first != NULL; i++) {
@@ -496,7 +496,7 @@ struct kz_dispatcher *kz_dispatcher_create(const struct kz_dispatcher_options *o
     dispatcher->options = *options;
     for (unsigned i = 0; i < KZ_SUBSCRIPTION_LANGUAGES; i++)
         dispatcher->catalogues[i] = kz_catalogue_open(languages[i]);
-    (void)uv_timer_init(options->loop, &dispatcher->wake);
+    (void)uv_idle_init(options->loop, &dispatcher->wake);
     (void)uv_timer_init(options->loop, &dispatcher->tick);
     dispatcher->wake.data = dispatcher->tick.data = dispatcher;
     (void)uv_timer_start(&dispatcher->tick, on_tick, TICK_MS, TICK_MS);
@@ -513,7 +513,7 @@ static void on_closed(uv_handle_t *handle)
 {
     struct kz_dispatcher *dispatcher = handle->data;
 
-    if (--dispatcher->open_timers > 0) return;
+    if (--dispatcher->open_handles > 0) return;
     free_jobs(&dispatcher->checks);
     free_jobs(&dispatcher->waiting);
     for (unsigned number = 0; number < KZ_CHANNEL_END; number++)
@@ -532,7 +532,7 @@ bool kz_dispatcher_stop(struct kz_dispatcher *dispatcher)
 void kz_dispatcher_close(struct kz_dispatcher *dispatcher)
 {
     KZ_ASSERT(is_idle(dispatcher));
-    dispatcher->open_timers = 2;
+    dispatcher->open_handles = 2;
     uv_close((uv_handle_t *)&dispatcher->wake, on_closed);
     uv_close((uv_handle_t *)&dispatcher->tick, on_closed);
 }
