@@ -74,6 +74,10 @@ static void write_offer(const struct offer *offer, const struct kezek_territory 
     } else if (offer->bulletin != 0) {
         (void)snprintf(out, REFUSAL_TEXT_SIZE,
                        "the places have been published, and can be claimed from %s", morning);
+    } else if (territory->halted) {
+        (void)snprintf(out, REFUSAL_TEXT_SIZE,
+                       "the places have been reported, but nothing is published while the "
+                       "territory is halted");
     } else {
         (void)snprintf(out, REFUSAL_TEXT_SIZE,
                        "the places will be published at %s, and can be claimed from %s", evening,

@@ -101,6 +101,13 @@ class Consequences(unittest.TestCase):
         self.assertIn("run: kezek retract 1 2021 ordinary 4\n", self.kezek("revoke", number, who="clerk").stderr)
         self.assertEqual(self.query("show", number)["state"], "waiting")
 
+    def test_a_refused_claim_promises_no_publication_in_a_halted_territory(self) -> None:
+        number = self.family()
+        self.kezek("vacancy", 1, 2021, "ordinary", 1)
+        self.assertIn("will be published at 18:00", self.kezek("claim", number, 1, code=1).stderr)
+        self.kezek("policy", "set", 1, "--halted", "true")
+        self.assertIn("nothing is published while", self.kezek("claim", number, 1, code=1).stderr)
+
     def test_twins_with_different_lists_are_pointed_out(self) -> None:
         one, other = self.family(1, 2), self.family()
         advice = f"has none, so they may be parted; to give both the same list, run: kezek wish {other} 1 2\n"
