@@ -20,7 +20,7 @@ add_test(NAME gateway_interface COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test
 if(NOT TARGET kezekd)
     return()
 endif()
-foreach(name check_config contacts demo events examples families faults history http logging lost_keys mail_channel mail_confirmation mail_servers messages nginx notifications notifications_year page_paths partners past population proxies pseudonym_keys published push_channel put_back rush sample settings staff town wishes)
+foreach(name check_config contacts demo events examples families faults history history_model http logging lost_keys mail_channel mail_confirmation mail_servers messages nginx notifications notifications_year page_paths partners past population proxies pseudonym_keys published push_channel put_back rush sample settings staff town wishes)
     add_test(NAME gateway_${name} COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
     set_tests_properties(gateway_${name} PROPERTIES SKIP_RETURN_CODE 77 ENVIRONMENT
         "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>;GOCACHE=${PROJECT_BINARY_DIR}/go;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>;KEZEK_VILLAGE=$<TARGET_FILE:kezek-village>;KEZEK_PAGES=$<$<TARGET_EXISTS:kezek-portal>:${PROJECT_BINARY_DIR}/portal>")
@@ -31,4 +31,5 @@ set_property(TEST gateway_notifications_year APPEND PROPERTY ENVIRONMENT KZ_SHOR
 add_test(NAME gateway_notifications_year_long COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_notifications_year.py)
 set_tests_properties(gateway_notifications_year_long PROPERTIES LABELS release TIMEOUT 1200 COST 300 ENVIRONMENT
     "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")
+kz_attacks_only(gateway_history_model)
 set_tests_properties(gateway_put_back PROPERTIES COST 20)

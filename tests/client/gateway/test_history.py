@@ -48,7 +48,9 @@ class WishesStory(Told):
         self.grant(bulletin, *called)
 
 
-class History(unittest.TestCase):
+class Case(unittest.TestCase):
+    """Serves a story from a gateway, and asks it as different readers."""
+
     def serve(self, story: Told) -> None:
         now = datetime.datetime.fromtimestamp(story.time / 1000 + 60, datetime.timezone.utc)
         self.town = self.enterContext(portal.Town(now.isoformat(timespec="milliseconds"), entries=story.entries))
@@ -73,6 +75,8 @@ class History(unittest.TestCase):
         found = self.as_family(f"applications/{number}")["family"]["passed_over"]
         return found and (found["date"], found["kindergartens"])
 
+
+class History(Case):
     def test_only_a_family_that_was_skipped_with_its_present_list_was_passed_over(self) -> None:
         story = WishesStory()
         skipped, changed, rested, twin, placed, promoted = (story.family(1) for _ in range(6))
