@@ -38,8 +38,8 @@ static void begin_referral(struct referral_list *list, const struct kz_step *ste
         if (list->count == list->capacity) {
             list->capacity = list->capacity == 0 ? 64 : 2 * list->capacity;
             list->items = realloc(list->items, list->capacity * sizeof *list->items);
-            KZ_ASSERT(list->items != NULL);
         }
+        KZ_ASSERT(list->items != NULL);
         referral = &list->items[list->count++];
         kz_application_map_set(&list->ordinals, step->application, list->count);
     } else if (referral->begin->index > step->index) {

@@ -79,7 +79,7 @@ struct kz_queue_history {
 /* Returns the step of HISTORY at the index I, which must be less than its count. */
 static inline const struct kz_step *kz_queue_history_at(struct kz_queue_history history, uint32_t i)
 {
-    return &history.steps[history.rows == NULL ? i : history.rows[i]];
+    return history.steps + (history.rows == NULL ? i : history.rows[i]);
 }
 
 /* A list of steps. A zeroed struct is an empty list. */
