@@ -15,7 +15,7 @@ import subprocess
 import cluster
 
 PORT = 8080
-ADMINISTRATOR, GATEWAY, OPERATOR = 1, 2, 3
+ADMINISTRATOR, GATEWAY, OPERATOR, NOTIFIER = 1, 2, 3, 4
 
 
 class Portal:
@@ -45,8 +45,9 @@ class Portal:
 
     def start(self) -> None:
         """Makes the gateway known to the cluster, and waits until it serves."""
-        gateway_key = self.directory / "portal.key"
+        gateway_key, notifier_key = self.directory / "portal.key", self.directory / "notifier.key"
         for actor, role, key in ((ADMINISTRATOR, "administrator", self.key), (GATEWAY, "portal", gateway_key),
+                                 (NOTIFIER, "auditor", notifier_key),
                                  (OPERATOR, "operator", self.key)):  # `kezek watch` is for operators
             digest = subprocess.run([str(self.programs / "kezek"), "key", "show", "--key", str(key)], check=True,
                                     stdout=subprocess.PIPE, text=True).stdout.strip()
@@ -58,11 +59,22 @@ class Portal:
         cluster.wait_for(socket.exists, what="the process that makes pseudonyms")
         # Only now: a port that was free when the story began may be taken, and a stranger would answer in our place.
         self.port = next(port for port in range(PORT, 65_536) if cluster.is_free(port))
+        notifier = self.start_notifier(notifier_key)
         self.run("--listen", f"127.0.0.1:{self.port}", "--cluster-file", self.known, "--key", gateway_key,
                  "--data", self.directory / "gateway", "--pages", self.pages, "--pseudonyms", socket,
-                 "--contacts", pathlib.Path(__file__).with_name("contacts.json"),
+                 "--contacts", pathlib.Path(__file__).with_name("contacts.json"), "--messages", notifier,
                  "--demo", "--demo-key", self.key, "--demo-clock-file", self.wanted)
         cluster.wait_for(self.is_ready, what="the gateway")
+
+    def start_notifier(self, key: pathlib.Path) -> pathlib.Path:
+        """Starts a notifier that sends nothing, but appends its text messages to a file. Returns its socket."""
+        socket, program = self.directory / "messages.socket", self.directory / "text-messages"
+        program.write_text('#!/bin/sh\ncat >>"$0.jsonl"\n')
+        program.chmod(0o700)
+        self.run("messages", "--messages", socket, "--cluster-file", self.known, "--key", key, "--program", program,
+                 "--data", self.directory / "notifier", "--addresses", self.directory / "addresses",
+                 "--portal", self.address)
+        return socket
 
     def run(self, *arguments: object) -> None:
         with (self.directory / "gateway.log").open("ab") as journal:

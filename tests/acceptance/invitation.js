@@ -219,7 +219,7 @@ const CASES = {
       await goTo(page, "/en/staff/allow");
       await page.locator("li", { hasText: new RegExp(role.portal, "i") }).getByRole("button").click();
       await shows(page, allow.sure_program);
-      await page.locator(".rows li").first().getByRole("button").click();
+      await page.locator(".rows li").first().getByRole("button").first().click();
       await shows(page, allow.sure_server);
     });
   },

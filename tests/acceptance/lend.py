@@ -29,6 +29,21 @@ OWN_TYPES = "barrier", "checkpoint"
 
 
 class Town(portal.Town):
+    def start_gateway(self, says: bytes = b"ready") -> None:
+        """Also starts the notifier, unless it is running. It shares the gateway's key, so the ledger has no actor for it."""
+        socket, program, log = (self.directory / name for name in ("messages.socket", "text-messages", "messages.log"))
+        if "messages" not in self.processes:
+            program.write_text('#!/bin/sh\ncat >>"$0.jsonl"\n')
+            program.chmod(0o700)
+            log.write_text("")
+            self.start("messages", "messages", "--messages", socket, "--endpoints", self.nodes.endpoints, "--key",
+                       self.directory / "gateway/kezek/key", "--data", self.directory / "messages-copy", "--addresses",
+                       self.directory / "addresses", "--portal", f"http://127.0.0.1:{self.port}", "--program", program)
+            self.wait_for(lambda: " ready" in log.read_text())
+        if "--messages" not in self.options:
+            self.options += ["--messages", socket]
+        super().start_gateway(says)
+
     def index(self) -> int:
         """The last entry, from a node: what the gateway tells everybody may be a second old."""
         return json.loads(self.kezek("endpoint", "status", "-o", "json"))[0]["applied_index"]
@@ -49,6 +64,8 @@ class Town(portal.Town):
         """Restores that snapshot, or else the node's ledger, as a new cluster. Reconnects the clients as the manual says."""
         node = self.nodes[1]
         self.stop("gateway")
+        self.stop("messages")
+        shutil.rmtree(self.directory / "messages-copy")
         node.stop()
         node.cluster_id = secrets.token_hex(16)
         lost = node.directory.rename(self.directory / f"lost-{node.cluster_id}")

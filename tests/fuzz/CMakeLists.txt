@@ -22,4 +22,5 @@ kz_fuzz(fuzz_ip_networks fuzz_ip_networks.c DECODER client/gateway/http/ip_addre
 kz_fuzz(fuzz_jws fuzz_jws.c DECODER client/gateway/api/jws.c LINKS kz_gateway)
 kz_fuzz(fuzz_address fuzz_address.c DECODER client/gateway/notify/store_v1.c LINKS kz_gateway)
 kz_fuzz(fuzz_mail_reply fuzz_mail_reply.c DECODER client/gateway/notify/mail_reply.c LINKS kz_gateway)
+kz_fuzz(fuzz_typed_text fuzz_typed_text.c DECODER client/gateway/notify/contacts/typed_text.c LINKS kz_gateway)
 kz_fuzz(fuzz_key_fingerprint fuzz_key_fingerprint.c DECODER statemachine/record/key_fingerprint.c LINKS kz_gateway)

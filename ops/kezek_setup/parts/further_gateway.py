@@ -68,7 +68,8 @@ def apply(state: State, parcel: Parcel, first_machine: str, is_joining: bool = F
 
     site = (web.Site(parcel["domain"], proxy=parcel["proxy"]) if parcel["proxy"] else
             web.install_certificate_copy(state, parcel["domain"], parcel["certificate"], parcel["certificate_key"]))
-    is_outdated = site != web.Site.installed() and state.may_replace(paths.NGINX_SITE)
+    is_current = site == web.Site.installed() and web.forwards_notifier_paths()
+    is_outdated = not is_current and state.may_replace(paths.NGINX_SITE)
     with state.applying(paths.CERTIFICATE_COPY, paths.NGINX_SITE) as has_changed:
         if is_joining or is_outdated or has_changed:
             web.publish(state, dataclasses.replace(site, first_machine=first_machine))

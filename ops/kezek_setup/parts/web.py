@@ -17,6 +17,7 @@ from kezek_setup.base.system import Failure
 UNIT = "nginx"
 PROXY_PORT = 8081
 CHALLENGE_ROOT = Path("/var/www/html")
+NOTIFIER_PATHS = "^/api/v1/(applications/[0-9]+/addresses|territories/[0-9]+/contacts|actors/[0-9]+/looks)"
 SYSTEM_AUTHORITIES = "/etc/ssl/certs/ca-certificates.crt"
 
 
@@ -59,14 +60,19 @@ def forwarding_to_first_machine(site: Site) -> str:
         proxy_ssl_verify on;
         proxy_ssl_verify_depth 4;
         proxy_ssl_trusted_certificate {SYSTEM_AUTHORITIES};""")
-    return f"""    # Only the town's first machine stores families' notification addresses.
-    location ~ ^/api/v1/applications/[0-9]+/addresses {{
+    return f"""    # Only the town's first machine stores families' addresses, names and telephone numbers.
+    location ~ {NOTIFIER_PATHS} {{
         limit_req zone=kezek burst=40000 nodelay;
         proxy_connect_timeout 5s;
         proxy_pass {target}
     }}
 
 """
+
+
+def forwards_notifier_paths() -> bool:
+    """Returns false for the site of an earlier version, which forwarded fewer paths to the first machine."""
+    return paths.NGINX_SITE.exists() and NOTIFIER_PATHS in paths.NGINX_SITE.read_text(errors="replace")
 
 
 def render(site: Site, has_ipv6: bool = True) -> str:

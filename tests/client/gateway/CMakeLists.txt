@@ -2,6 +2,7 @@
 add_subdirectory(whatif)
 
 kz_test(test_gateway_ip_address test_ip_address.c LINKS kz_gateway)
+kz_test(test_gateway_typed_text notify/test_typed_text.c LINKS kz_gateway)
 kz_test(test_gateway_book notify/test_book.c LINKS kz_gateway)
 kz_test(test_gateway_channels notify/test_channels.c LINKS kz_gateway)
 target_compile_definitions(test_gateway_channels PRIVATE EXAMPLE_PATH="${PROJECT_SOURCE_DIR}/ops/systemd/messages.conf.example")

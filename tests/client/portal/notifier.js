@@ -47,6 +47,7 @@ export function notifier(first = {}, application = NUMBER) {
     ways,
     push_key: ways.includes("push") ? PUSH_KEY : null,
     addresses,
+    contact_erased: state.contact_erased ?? null,
     contact: contact && { at: waiting.as_of, by: "family", ...contact, name: `${contact.name[0]}•••`, phone: maskPhone(contact.phone) },
     looks,
   });

@@ -18,6 +18,12 @@ const LOOKS = [
   { at: "2026-11-20T15:00:00+05:00", actor: 7, role: "clerk", kindergarten: null },
 ];
 
+/** The answers of a gateway that has no notifier, in a town where another gateway may have one. */
+const withoutOwnNotifier = (notifications) => ({
+  config: { ...town().config, notifications: false },
+  "applications/1/addresses/offered": { notifications },
+});
+
 /** Opens the family's page in a town whose notifier has FIRST, and calls ACT with the page and the notifier's state. */
 function open(first, act, { path = PAGE, ...options } = {}) {
   const { state, answers } = notifier(first);
@@ -88,11 +94,19 @@ test("one parent sees the other's number masked, and reads that switching it off
   }));
 
 test("a town without notifications is not asked for addresses", () =>
-  visit(PAGE, town({ config: { ...town().config, notifications: false } }), async (page) => {
+  visit(PAGE, town(withoutOwnNotifier(false)), async (page) => {
     await settle(page);
-    assert.deepEqual(page.sent.filter(({ path }) => path.includes("/addresses")), []);
+    assert.deepEqual(page.sent.filter(({ path }) => path.endsWith("/addresses")), []);
     assert.equal(await page.locator("#telling").count(), 0);
   }, { remembers: FAMILY }));
+
+test("notifications are offered if another gateway has the notifier", () =>
+  visit(PAGE, town({ ...notifier().answers, ...withoutOwnNotifier(true) }), (page) => page.locator("#telling .contact").waitFor(), {
+    remembers: FAMILY,
+  }));
+
+test("a family sees that staff erased its number", () =>
+  open({ contact_erased: { at: LOOKS[0].at, by: "staff" } }, (page) => page.getByText("erased your name and telephone number").waitFor()));
 
 test("a notifier that is down is reported, and the section returns with it", () =>
   open({ addresses: [TOLD], failure: refusal(503, "busy") }, async (page, state) => {

@@ -107,6 +107,16 @@ class Sites(sandbox.Sandbox):
         self.assertRegex(text, r"(?s)acme-challenge/ \{\s*proxy_pass http://\[::2]:80;.*https://\[::2]:443;.*verify on")
         self.assertNotIn("listen [::]", text)
 
+    def test_a_further_gateway_forwards_every_path_of_the_notifier(self):
+        text = web.render(web.Site("a.kz", proxy="10.0.0.9/32", first_machine="10.0.0.1"))
+        pattern = re.search(r"location ~ (\S+) \{[^}]*10\.0\.0\.1", text)[1]
+        for path in "applications/7/addresses/offered", "territories/1/contacts", "actors/7/looks":
+            self.assertRegex(f"/api/v1/{path}", pattern)
+        self.assertNotRegex("/api/v1/actors", pattern)
+        for site, is_current in (text, True), (text.replace(pattern, "^/api/v1/applications/[0-9]+/addresses"), False):
+            self.create(paths.NGINX_SITE, site)
+            self.assertEqual(web.forwards_notifier_paths(), is_current)
+
 
 class Layers(unittest.TestCase):
     def test_each_folder_uses_only_earlier_ones(self):

@@ -21,6 +21,7 @@ class Program(sandbox.Sandbox):
     def test_a_further_gateway_gets_the_program_and_an_older_one_no_unknown_option(self):
         copy = self.patch(further_gateway, "POPULATION_PROGRAM", paths.CONFIG / "population-program")
         self.patch(web.Site, "installed", lambda: web.Site("a.kz", proxy="10.0.0.9/32"))
+        self.patch(web, "forwards_notifier_paths", lambda: True)
         self.patch(portal, "trusted_pseudonym_keys", lambda: b"keys")
         self.patch(portal, "start", lambda state, restart: None)
         parcel = further_gateway.describe()

@@ -201,6 +201,8 @@ export interface Addresses {
   addresses: Address[];
   /** The name and the telephone number for staff, both masked. */
   contact: (Contact & { at: string; by: "family" | "staff" }) | null;
+  /** Who erased the contact, if none has been entered since. */
+  contact_erased: { at: string; by: "family" | "staff" } | null;
   /** Who looked at the contact, newest first. */
   looks: { at: string; actor: number; role: string; kindergarten: number | null }[];
   /** Only in the answer that adds a push subscription. It renews or erases that subscription without the code. */

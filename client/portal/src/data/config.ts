@@ -23,8 +23,16 @@ export const useConfig = () => useAsk<Config>(mayBeDemo() ? "config" : null).val
 /** The version of the rules that holds: an act that a later one has is not offered. */
 export const useRules = (): number => useAsk<Config>("config").value?.rules ?? 0;
 
-/** Whether to ask for notification addresses. If the configuration cannot be read, that request shows what is wrong. */
-export function useNotifications(): boolean {
-  const { value, problem } = useAsk<Config>("config");
-  return value ? value.notifications : problem !== undefined;
+/** Whether the town has a notifier, or undefined until that is known. If the answer cannot be read, it is true, so that
+ * the request for the addresses shows what is wrong. */
+export function useNotifier(isWanted = true): boolean | undefined {
+  const { value, problem } = useAsk<Config>(isWanted ? "config" : null);
+  const isAbsentHere = value?.notifications === false;
+  // Of several gateways, only one has the notifier. The proxy routes this path to it, but not the configuration.
+  const other = useAsk<Pick<Config, "notifications">>(isAbsentHere ? "applications/1/addresses/offered" : null);
+  if (isAbsentHere) return other.value?.notifications ?? (other.problem && other.problem.status !== 404);
+  return value ? !!value.notifications : problem && true;
 }
+
+/** Whether to ask for notification addresses. */
+export const useNotifications = (): boolean => useNotifier() ?? false;

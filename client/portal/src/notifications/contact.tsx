@@ -24,7 +24,7 @@ function errorsOf(problem: Problem): Errors {
   return problem.more.detail?.startsWith("name") ? { name: words.wrong_name } : { phone: telling.wrong_program };
 }
 
-export function ContactForm({ application, child, answer: { contact, looks }, onAnswer }: PartProps) {
+export function ContactForm({ application, child, answer: { contact, contact_erased: erased, looks }, onAnswer }: PartProps) {
   const [isOpen, setOpen] = useState(false);
   const [errors, setErrors] = useState<Errors>({});
   const [isErased, setErased] = useState(false);
@@ -60,6 +60,7 @@ export function ContactForm({ application, child, answer: { contact, looks }, on
         ) : (
           <p>{isErased ? words.erased : words.optional}</p>
         )}
+        {erased?.by === "staff" && <p class="quiet">{t(words.erased_by_staff, { when: nearTime(erased.at, application.as_of) })}</p>}
       </div>
       {(isOpen || contact) && (
         <>

@@ -3,9 +3,8 @@
 import { useEffect, useState } from "preact/hooks";
 
 import type { Addresses, Application, Territory } from "../data/answers";
-import { useAsk } from "../data/ask";
 import type { Child } from "../data/children";
-import type { Config } from "../data/config";
+import { useNotifier } from "../data/config";
 import { useKindergartens } from "../data/kindergartens";
 import { hasOtherList, lacksCode, useTwins } from "../wishes/twins";
 import { useWished } from "../wishes/wished";
@@ -19,11 +18,11 @@ export function useFamily(application: Application | undefined, child: Child | u
   const wished = useWished(application, child, application, again);
   const kindergartens = useKindergartens(sent && application!.territory);
   const twins = useTwins(sent && application);
-  const config = useAsk<Config>(child ? "config" : null).value;
+  const hasNotifier = useNotifier(!!child);
   const [addresses, onAddresses] = useState<Addresses>();
 
-  const hasNotifications = !!config?.notifications;
-  const reach: Reach = addresses ? reachOf(addresses) : config && !hasNotifications ? "not_offered" : "unknown";
+  const hasNotifications = !!hasNotifier;
+  const reach: Reach = addresses ? reachOf(addresses) : hasNotifier === false ? "not_offered" : "unknown";
   let list: ListFacts | undefined;
   if (sent && town?.settings.by_wishes) {
     const joined = twins.all.filter((twin) => twin.isJoined);
