@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """Lends a town (tests/client/gateway/portal.py) to the program that started this one.
 
-    lend.py INSTANT|STORY|empty OPTION…
+    lend.py INSTANT|STORY|empty|notifying OPTION…
 
 STORY is one of tests/statemachine/rules/model/stories.py, and the town begins a minute after its end. An `empty`
-town has one territory and nothing else, as after its setup.
+town has one territory and nothing else, as after its setup. A `notifying` town has a notifier.
 
 Each line of standard input is a call, ["write", "withdraw", 7]: a method of the town and its arguments. Each line of
 standard output is the answer: {"value": …} or {"error": "…"}. The first line tells the address. The end of the input
@@ -23,6 +23,7 @@ TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(TESTS / "client/gateway"), str(TESTS / "statemachine/rules")]
 
 import portal  # noqa: E402
+import test_messages  # noqa: E402
 from model import stories  # noqa: E402
 
 OWN_TYPES = "barrier", "checkpoint"
@@ -83,6 +84,23 @@ class Town(portal.Town):
         return [path for path in self.directory.rglob("*") if path.is_file() and text.encode() in path.read_bytes()]
 
 
+class NotifyingTown(Town):
+    """A town whose gateway has a notifier."""
+
+    def __init__(self, *arguments: object) -> None:
+        super().__init__(*arguments)
+        self.options += ["--messages", str(self.directory / "messages.socket")]
+
+    def start_notifier(self) -> None:
+        self.notifier = test_messages.Messenger(self)
+        self.notifier.start()
+
+    def texts(self, count: int) -> list[dict]:
+        """Waits until the department's program has been given COUNT text messages, and returns all."""
+        self.wait_for(lambda: len(self.notifier.told()) >= count)
+        return self.notifier.told()
+
+
 def tell(**answer: object) -> None:
     print(json.dumps(answer, default=str), flush=True)
 
@@ -90,6 +108,8 @@ def tell(**answer: object) -> None:
 def open_town(begin: str, *options: str) -> Town:
     if begin == "empty":
         return Town("2026-11-23T10:00:00+05:00", 1, 0, *options)
+    if begin == "notifying":
+        return NotifyingTown("2026-11-23T10:00:00+05:00", 1, 3, *options)
     if not hasattr(stories, begin):
         return Town(begin, 1, 3, *options)
     entries = getattr(stories, begin)().entries

@@ -39,7 +39,11 @@ test("a family adds an address, and each kind of mistake has its own text", () =
   open({}, async (page, state) => {
     await page.getByText("between 07:00 and 22:00").waitFor();
     await press(page, "Send me text messages");
+    await enter(page, "#address", "mother");
+    await page.getByText("like this: +7 701 000 00 00").waitFor();
+    assert.deepEqual(state.posted, []);
     await enter(page, "#address", "701");
+    await settle(page);
     await page.getByText("like this: +7 701 000 00 00").waitFor();
     await press(page, "Tell me by e-mail");
     assert.equal(await page.getAttribute("#address", "inputmode"), "email"); // A phone's keyboard has an @ then.

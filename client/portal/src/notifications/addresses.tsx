@@ -59,6 +59,11 @@ export function AddressList({ application, child, answer, onAnswer }: PartProps)
     });
   const own = addresses.find(({ digest }) => digest === ownDigest);
 
+  /** The notifier also accepts names for a department's program, but this page asks for a telephone number. */
+  function addTyped(way: TypedWay, address: string) {
+    if (way === "program" && !/^\+?\d+$/.test(address)) setError(telling.wrong_program);
+    else act(() => request("", { way, language, address }), way);
+  }
   /** DEAD is a push address that this browser replaces. */
   async function addThisBrowser(dead?: Address) {
     if ((await Notification.requestPermission()) !== "granted") return setError(telling.denied);
@@ -113,7 +118,7 @@ export function AddressList({ application, child, answer, onAnswer }: PartProps)
           way={typing}
           error={error}
           isBusy={isBusy}
-          onAdd={(address) => act(() => request("", { way: typing, language, address }), typing)}
+          onAdd={(address) => addTyped(typing, address)}
         />
       )}
       <div class="rows open">
@@ -174,7 +179,7 @@ function AddressForm({ way, error, isBusy, onAdd }: AddressFormProps) {
   const [text, setText] = useState("");
   const send = (event: Event) => {
     event.preventDefault();
-    onAdd(way === "mail" ? text.trim() : text.replace(/[\s()-]/g, ""));
+    onAdd(way === "mail" ? text.trim() : text.replace(/[\s().\u2010-\u2015-]/g, ""));
   };
   return (
     <form onSubmit={send}>

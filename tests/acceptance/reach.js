@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+/* A family subscribes and leaves its number, and the head reaches and enrols it, with a real gateway and notifier. */
+import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
+import { test } from "node:test";
+
+import { CODE } from "../client/portal/town.js";
+import { ask, fill, goTo, inTown, onPhone, pause, QUEUE, town, WORDS } from "./story.js";
+
+const { allow, contact, kindergarten, looks, message, reach, telling } = WORDS.en;
+const IIN = "229999500015";
+const NAME = "Айгүл <b>Серікқызы</b>";
+
+const press = (page, name) => page.getByRole("button", { name }).last().click();
+async function enter(page, selector, text) {
+  await page.fill(selector, text);
+  await page.keyboard.press("Enter");
+}
+
+/** Gives the browser a key as staff/key.ts stores it, and makes that key the actor NUMBER. */
+async function appoint(page, number, ...options) {
+  await page.goto(`${town.url}/icon.svg`);
+  const key = await page.evaluate(async () => {
+    const pair = await crypto.subtle.generateKey({ name: "ECDSA", namedCurve: "P-256" }, false, ["sign", "verify"]);
+    const opening = indexedDB.open("kezek-staff", 1);
+    opening.onupgradeneeded = () => opening.result.createObjectStore("keys").put(pair, "device");
+    await new Promise((resolve) => (opening.onsuccess = resolve));
+    return [...new Uint8Array(await crypto.subtle.exportKey("spki", pair.publicKey))];
+  });
+  const hash = createHash("sha256").update(Buffer.from(key)).digest("hex");
+  await town.kezek("actor", "set", number, "--territory", 1, "--key-hash", hash, ...options);
+}
+
+async function apply() {
+  const secret = Buffer.from(BigInt(CODE.slice(0, -1)).toString(16).padStart(32, "0"), "hex");
+  const body = { ...QUEUE, iin: IIN, secret_hash: createHash("sha256").update(secret).digest("hex") };
+  return (await ask("applications", { body })).body.application;
+}
+
+async function subscribe(family, application) {
+  await goTo(family, `/en/n/${application}#c=${CODE}`);
+  await press(family, telling.program);
+  await enter(family, "#address", "701");
+  await family.getByText(telling.wrong_program).waitFor();
+  await enter(family, "#address", "8 (701) 000-00-67");
+  await family.getByText("+7 ••• ••• •• 67").waitFor();
+  const [{ to, text }] = await town.texts(1);
+  assert.equal(to, "+77010000067");
+  await family.evaluate((fragment) => (location.hash = fragment), text.match(/#confirm=\w+/)[0]);
+  await family.getByText(telling.confirmed).waitFor();
+
+  await press(family, contact.leave);
+  await family.fill("#contact-name", NAME);
+  await enter(family, "#contact-phone", "8 701 000 00 68");
+  await family.getByText(contact.no_looks).waitFor();
+  assert.doesNotMatch(await family.innerText("#telling"), /Айгүл|701/);
+}
+
+async function refer(application) {
+  await town.write("vacancy", "--kindergarten", 1, "--birth-year", QUEUE.birth_year, "--kind", QUEUE.kind, "--places", 1);
+  await town.set_clock("2026-11-23T18:00:05+05:00");
+  while (!(await ask("bulletins?territory=1")).body.lists?.length) await pause();
+  await town.set_clock("2026-11-24T10:00:00+05:00");
+  await town.texts(2);
+  await town.write("claim", application, 1);
+  await town.texts(3);
+}
+
+async function reachAndEnrol(head, family, application) {
+  await appoint(head, 11, "--role", "kindergarten", "--kindergarten", 1);
+  await goTo(head, "/en/staff/kindergarten");
+  await press(head, String(application));
+  await head.locator(".reach li", { hasText: message.place_title }).waitFor();
+  await press(head, reach.show);
+  await head.getByText(`${NAME} +77010000068`).waitFor();
+  await press(head, reach.remind);
+  await head.getByText(reach.tomorrow).waitFor();
+  const texts = await town.texts(4);
+  assert.equal(texts[3].text, texts[2].text);
+
+  await family.reload();
+  await family.locator(".contact li", { hasText: "№ 1" }).waitFor();
+  await family.locator("#telling li", { hasText: message.place_title }).waitFor();
+
+  await enter(head, "#find", IIN);
+  await head.getByText(kindergarten.found).waitFor();
+  await press(head, kindergarten.enrol);
+  await head.getByText(fill(kindergarten.enrolled, { application })).waitFor();
+}
+
+async function reviewRemovedHead(administrator, application) {
+  await appoint(administrator, 12, "--role", "administrator");
+  await goTo(administrator, "/en/staff/allow");
+  const row = administrator.locator("li", { hasText: "№ 1" });
+  await row.getByRole("button", { name: allow.remove }).click();
+  await row.locator(".opened .button").click();
+  const removed = administrator.locator("section", { hasText: fill(looks.removed, { n: 1 }) });
+  await removed.getByRole("button", { name: looks.show }).click();
+  await removed.getByText(fill(looks.application, { n: application })).waitFor();
+}
+
+test("a head calls, reminds and enrols a family, and both the family and an administrator see the look", () =>
+  inTown("notifying", () =>
+    onPhone(async (family) => {
+      await town.start_notifier();
+      const application = await apply();
+      await subscribe(family, application);
+      await refer(application);
+      await onPhone((head) => reachAndEnrol(head, family, application));
+      await onPhone((administrator) => reviewRemovedHead(administrator, application));
+    })));
