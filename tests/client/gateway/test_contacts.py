@@ -330,6 +330,25 @@ class Addresses(TownCase):
             self.assertIn("tomorrow", json.loads(text)["title"])
             self.assertGreater(int(headers["Retry-After"]), 3600)
 
+    def test_adding_a_failed_address_again_repeats_the_referral(self):
+        family, mail = self.join(), self.messenger.mail
+        address = {"way": "mail", "address": "back@example.kz", "language": "en"}
+
+        def received() -> list:
+            return [message for message in mail.messages if address["address"] in message["to"]]
+
+        self.post(family, "", address)
+        token = re.search(r"#confirm=(\w{32})", self.town.wait_for(received)[0].get_content())[1]
+        self.town.post(f"{family.path}/confirm", {"token": token})
+        mail.unknown.add(address["address"])
+        self.refer(family)
+        self.town.wait_for(lambda: self.page(family)["addresses"][0]["outcome"] == "failed")
+        self.assertEqual(self.staff(self.head, f"{family.path}/remind", {})[1]["type"], "no_address")
+        mail.unknown.clear()
+        self.post(family, "", address)
+        self.town.wait_for(lambda: self.page(family)["addresses"][0]["outcome"] == "told")
+        self.assertEqual(len(received()), 2)
+
     def test_a_mail_program_unsubscribes_with_the_token_alone(self):
         family = self.join()
         phone, token = self.subscribe(family)
@@ -375,6 +394,16 @@ class LaterDays(TownCase):
         self.town.set_clock("2027-11-25T09:00:00+05:00")
         looks = f"/api/v1/actors/{self.head.number}/looks"
         self.town.wait_for(lambda: self.staff(self.administrator, looks)[1].get("looks") == [])
+
+    def test_a_notifier_without_channels_keeps_contacts(self):
+        town, words = self.town, self.town.processes["messages"].args
+        town.stop("messages")
+        town.start("messages", *words[1:words.index("--program")])
+        self.addCleanup(self.restart_notifier)
+        family = self.join()
+        town.wait_for(lambda: town.post(f"{family.path}/contact", CONTACT, family.code)[0] == 200)
+        self.assertEqual(self.page(family)["ways"], [])
+        self.add(family, "+77011234567", 400)
 
 
 if __name__ == "__main__":

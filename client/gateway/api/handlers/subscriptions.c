@@ -10,15 +10,15 @@
 #include <string.h>
 
 /* The notifier's mirror may receive an entry a moment after the gateway's. The request is then sent
- * again every RETRY_MS, for at most WAIT_MS. */
-#define RETRY_MS 25
-#define WAIT_MS  3000
+ * again, after a delay that doubles each time, until the delay would exceed RETRY_MAX_MS. */
+#define RETRY_FIRST_MS 25
+#define RETRY_MAX_MS   1600
 
 /* A request that waits for the notifier's response. */
 struct forwarded_request {
     uv_timer_t timer;
     struct kz_call *call;
-    uint64_t deadline_ms;
+    uint64_t retry_ms;
     char *line;
 };
 
@@ -59,10 +59,10 @@ static void on_response(void *data, const char *line)
     struct forwarded_request *forwarded = data;
     json_t *response = line == NULL ? NULL : json_loads(line, 0, NULL);
 
-    if (json_is_true(json_object_get(response, "behind")) &&
-        uv_now(forwarded->timer.loop) < forwarded->deadline_ms) {
+    if (json_is_true(json_object_get(response, "behind")) && forwarded->retry_ms <= RETRY_MAX_MS) {
         json_decref(response);
-        (void)uv_timer_start(&forwarded->timer, on_retry, RETRY_MS, 0);
+        (void)uv_timer_start(&forwarded->timer, on_retry, forwarded->retry_ms, 0);
+        forwarded->retry_ms *= 2;
         return;
     }
     uv_close((uv_handle_t *)&forwarded->timer, on_closed);
@@ -117,7 +117,7 @@ static void forward(struct kz_call *call, const char *action)
     (void)uv_timer_init(gateway->loop, &forwarded->timer);
     forwarded->timer.data = forwarded;
     forwarded->call = call;
-    forwarded->deadline_ms = uv_now(gateway->loop) + WAIT_MS;
+    forwarded->retry_ms = RETRY_FIRST_MS;
     forwarded->line = line;
     kz_ipc_client_send(gateway->notifier, line, on_response, forwarded);
 }

@@ -64,9 +64,8 @@ static void incomplete_or_mistyped_numbers_are_refused(void **state)
 
 static void names_are_trimmed_and_have_only_visible_characters(void **state)
 {
-    static const char *const refused[] = {"a\tb",        "a\xc2\x85", "\xff", "a\xd0",
-                                          "a\u200f",     "a\u2028b",  "\ufeff",
-                                          "\u2067a\u2069"};
+    static const char *const refused[] = {"a\tb",    "a\xc2\x85", "\xff",   "a\xd0",
+                                          "a\u200f", "a\u2028b",  "\ufeff", "\u2067a\u2069"};
     char name[KZ_NAME_SIZE];
     (void)state;
 
