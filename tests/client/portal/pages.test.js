@@ -123,6 +123,25 @@ test("each state has its sentence", async () => {
   await visit("/kk/", answers, act, SMALL);
 });
 
+test("a family's steps and its list fit a phone where places go by wishes (matrix)", async () => {
+  const details = { ...family, wishes: [1, 2], twins: [NUMBER + 1], passed_over: { date: "2026-11-24", kindergartens: [3] } };
+  const answers = structuredClone(town({ [`applications/${NUMBER}`]: { ...waiting, family: details } }));
+  answers[`applications/${NUMBER + 1}`] = { ...waiting, application: NUMBER + 1 };
+  answers.first.territory.settings.by_wishes = true;
+  answers["territories/1/kindergartens"].kindergartens[0].open = false;
+  const draft = { [`kezek.wishes.${NUMBER}`]: { list: [2, 1], from: [1, 2] } };
+  const act = async (page) => {
+    for (const language of languagesOf(0)) {
+      for (const path of [`/n/${NUMBER}`, `/receipt/${NUMBER}#step-wishes`]) {
+        await page.show(`/${language}${path}`);
+        await page.locator(".twin .button").waitFor();
+        await inspect(page, language, `/${language}${path}`);
+      }
+    }
+  };
+  await visit("/kk/offline", answers, act, { ...SMALL, remembers: { ...FAMILY, ...draft } });
+});
+
 test("a number reads without scripts", async () => {
   const act = async (page) => assert.match(await page.innerText("main"), /97188[^]*42[^]*Алдыңызда 41 бала бар/);
   await visit(`/kk/n/${NUMBER}`, town(), act, { javaScriptEnabled: false });

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /* Tests that a family is led from its receipt to the next step, and that the position page says only what is true. */
 import assert from "node:assert/strict";
+import { readFileSync, statSync } from "node:fs";
 import { test } from "node:test";
 
-import { FAMILY, findBarriers, follow, reload, visit } from "./browser.js";
+import { FAMILY, findBarriers, follow, PAGES, reload, visit } from "./browser.js";
 import { settle } from "./chromium.js";
 import { called, CODE, family, NUMBER, town, waiting } from "./town.js";
 
@@ -268,4 +269,12 @@ test("a link without a language opens in the language that the phone last used, 
     await page.show(`/n/${NUMBER}#why`);
     assert.ok(page.url().endsWith(`${PAGE}#why`), page.url());
   }, { serviceWorkers: "allow" });
+});
+
+test("the scripts that a family's page needs before it can be drawn weigh at most 30 KiB together", () => {
+  for (const page of ["kk", "ru", "en"].flatMap((language) => [`${language}/n`, `${language}/receipt`])) {
+    const scripts = readFileSync(`${PAGES}/${page}/index.html`, "utf8").match(/\/assets\/[^"]+\.js/g);
+    const size = scripts.reduce((sum, path) => sum + statSync(`${PAGES}${path}.gz`).size, 0);
+    assert.ok(size <= 30 * 1024, `${page}: ${size} bytes`);
+  }
 });

@@ -2,7 +2,7 @@
 /** What a referred family needs: where to go, by when, with which documents, and how to give the place back. */
 import { useState } from "preact/hooks";
 import { button, position, referral } from "words";
-import { next, standing, wishes } from "words/families";
+import { next, standing } from "words/families";
 
 import type { Application, Territory } from "../data/answers";
 import type { Child } from "../data/children";
@@ -67,7 +67,7 @@ function Unwanted({ application, territory, child, sending }: ReferralProps) {
   if (!isAsking) {
     return (
       <Button icon="undo" disabled={sending.state !== "idle"} onClick={() => ask(true)}>
-        {wishes.unwanted}
+        {referral.unwanted}
       </Button>
     );
   }
@@ -78,8 +78,8 @@ function Unwanted({ application, territory, child, sending }: ReferralProps) {
   return (
     <Confirm question={referral.decline} act={button.decline} onYes={confirm} onNo={() => ask(false)}>
       <p>{referral.decline_how}</p>
-      {family.wishes?.includes(family.kindergarten!) && <p>{wishes.leaves}</p>}
-      {family.by_grant && limit > 0 && <p>{t(wishes.counts, { n: family.unused + 1, all: limit })}</p>}
+      {family.wishes?.includes(family.kindergarten!) && <p>{referral.leaves}</p>}
+      {family.by_grant && limit > 0 && <p>{t(referral.counts, { n: family.unused + 1, all: limit })}</p>}
     </Confirm>
   );
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useState } from "preact/hooks";
 import { button } from "words";
-import { wishes } from "words/families";
+import { choice, wishes } from "words/families";
 
 import type { Kindergarten } from "../data/answers";
 import { Button, Way } from "../parts/button";
@@ -40,7 +40,7 @@ export function Adding({ all, hadPlaces, onAdd }: AddingProps) {
               </Way>
             ) : (
               <p key={kindergarten} class="choice">
-                {name} <small class="quiet">{wishes.closed}</small>
+                {name} <small class="quiet">{choice.closed}</small>
               </p>
             ),
           )}

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A kindergarten on a family's list. Its rank is a word, because most names begin with a number. */
 import type { ComponentChildren } from "preact";
-import { wishes } from "words/families";
+import { choice } from "words/families";
 
 import type { Kindergartens } from "../data/kindergartens";
 
@@ -17,9 +17,9 @@ interface ChoiceProps {
 export function ListedChoice({ rank, kindergarten, kindergartens, children }: ChoiceProps) {
   return (
     <div class="choice">
-      <span class="quiet">{wishes.choices.split(",")[rank]}</span>
+      <span class="quiet">{choice.ranks.split(",")[rank]}</span>
       <b>{kindergartens.nameOf(kindergarten)}</b>
-      {kindergartens.isClosed(kindergarten) ? <small class="error">{wishes.closed}</small> : children}
+      {kindergartens.isClosed(kindergarten) ? <small class="error">{choice.closed}</small> : children}
     </div>
   );
 }
