@@ -22,36 +22,19 @@ kz_library(kz_gateway
     api/handlers/whatif.c
     http/connections_per_address.c http/cors.c http/ip_address.c http/request.c http/response.c http/server.c
     ipc/client.c ipc/program_runner.c ipc/server.c
-    notify/change_feed.c
-    notify/curl_transfers.c
-    notify/database.c
-    notify/database_file.c
-    notify/database_schema.c
-    notify/dispatcher.c
-    notify/due_notification.c
-    notify/external_program.c
-    notify/mail.c
-    notify/mail_format.c
-    notify/mail_login.c
-    notify/mail_reply.c
-    notify/mail_session.c
-    notify/mail_threads.c
-    notify/metrics.c
-    notify/notification.c
-    notify/process.c
-    notify/push_services.c
-    notify/push_key_check.c
-    notify/store_v1.c
-    notify/subscription.c
-    notify/subscription_rows.c
-    notify/subscription_store.c
-    notify/templates.c
-    notify/transitions.c
-    notify/web_push.c
+    notify/change_feed.c notify/dispatcher.c notify/metrics.c notify/process.c notify/push_key_check.c
+    notify/channels/curl_transfers.c notify/channels/external_program.c notify/channels/mail.c
+    notify/channels/mail_format.c notify/channels/mail_login.c notify/channels/mail_reply.c
+    notify/channels/mail_session.c notify/channels/mail_threads.c notify/channels/push_services.c
+    notify/channels/web_push.c
     notify/contacts/contact_store.c notify/contacts/retention.c notify/contacts/staff_log.c
     notify/contacts/stored_numbers.c notify/contacts/typed_text.c
+    notify/content/due_notification.c notify/content/notification.c notify/content/subscription.c
+    notify/content/templates.c notify/content/transitions.c
     notify/requests/contacts.c notify/requests/handler.c notify/requests/mask.c notify/requests/reminders.c
     notify/requests/request.c notify/requests/responses.c notify/requests/subscriptions.c
+    notify/store/database.c notify/store/database_file.c notify/store/database_schema.c notify/store/store_v1.c
+    notify/store/subscription_rows.c notify/store/subscription_store.c
     pseudonyms/client.c pseudonyms/iin.c pseudonyms/key_file.c pseudonyms/recorded_fingerprint.c pseudonyms/server.c
     views/application.c views/calendar_reminder.c views/date_text.c views/forecast.c views/local_time.c views/places.c
     views/position_changes.c views/preview.c views/queue.c views/referrals.c views/territory_and_kindergarten.c

@@ -14,6 +14,7 @@
 #include "client/gateway/api/population_register.h"
 #include "client/gateway/api/pseudonym_readiness.h"
 #include "client/gateway/api/rate_limit.h"
+#include "client/gateway/api/recent_entries.h"
 #include "client/gateway/api/response_cache.h"
 #include "client/gateway/api/router.h"
 #include "client/gateway/ipc/client.h"
@@ -142,7 +143,7 @@ static void on_entry(void *context, const struct kz_mirror_entry *entry)
     struct service *service = context;
     if (entry->entry->type == KZ_MEMBERSHIP)
         kz_voter_history_take(&service->gateway.voters, entry->index, &entry->entry->membership);
-    kz_events_add(service->gateway.events, entry);
+    kz_recent_add(service->gateway.recent, kz_mirror_machine(service->gateway.mirror), entry);
     kz_code_index_update(service->gateway.codes, entry);
     if (service->gateway.pseudonym_readiness != NULL)
         kz_pseudonym_readiness_update(service->gateway.pseudonym_readiness, entry);
@@ -292,6 +293,7 @@ int kz_serve(const struct kz_gateway_options *options)
         return 1;
     }
     gateway->loop = &service.loop;
+    gateway->recent = kz_recent_create();
     gateway->events = kz_events_create(gateway);
     gateway->codes = kz_code_index_create();
     gateway->population = kz_population_create(&service.loop, gateway->limits, options);
@@ -316,6 +318,7 @@ int kz_serve(const struct kz_gateway_options *options)
     kz_claims_destroy(gateway->claims);
     kz_actor_activity_destroy(gateway->devices);
     kz_events_destroy(gateway->events);
+    kz_recent_destroy(gateway->recent);
     kz_code_index_destroy(gateway->codes);
     kz_whatif_launcher_destroy(gateway->whatif);
     kz_files_close(gateway->pages);

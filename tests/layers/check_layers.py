@@ -79,6 +79,8 @@ FLOORS = {
     "node/core": ["diagnostics", "raft", "peers", "ledger", "repair", "clients", "step"],
     "client/gateway": ["http", "ipc", "pseudonyms", "options", "static_files", "whatif", "views", "api", "notify",
                        "config_check", "service", "main"],
+    "client/gateway/notify": ["content", "store", "channels", "push_key_check", "dispatcher", "change_feed", "metrics",
+                              "contacts", "requests", "process"],
     "node/shell": ["base", "options", "disk", "state_images", "sockets", "admin", "signature_pool", "loop", "main"],
 }
 
@@ -87,14 +89,14 @@ LIBRARIES = {
     "uv.h": ["node/shell", "client/examples", "client/lib/uv.c", "client/replay/mirror", "client/gateway",
              "client/audit/commands/follow.c", "ops"],
     "lmdb.h": ["log/store"],
-    "sqlite3.h": ["client/gateway/notify/database.c"],
+    "sqlite3.h": ["client/gateway/notify/store/database.c"],
     "raft.h": ["node/core/raft"],
     "openssl/": ["log/merkle", "client/common/crypto"],
     "jansson.h": ["client/common/json", "client/lib/trust", "client/common/i18n", "client/cli", "client/audit/commands/explain.c",
                   "client/gateway", "ops/bench"],
     "ini.h": ["client/common/process/config_file.c"],
     "llhttp.h": ["node/shell/admin", "client/gateway/http/request"],
-    "curl/": ["client/gateway/notify"],
+    "curl/": ["client/gateway/notify/channels"],
     "xxhash.h": ["statemachine/base/xxh3_hash.c"],
 }
 
@@ -111,22 +113,21 @@ def folder_of(path: str) -> str | None:
     return max(matches, key=len, default=None)
 
 
-def floor_of(path: str) -> tuple[str, int | None] | None:
-    """Returns the folder that has floors and the floor of a file in it, None for one beside them; None without."""
+def floors_of(path: str) -> dict[str, int | None]:
+    """Returns the floor of a file in each enclosing folder that has floors. It is None for a file beside them."""
+    result = {}
     for folder, floors in FLOORS.items():
         if path.startswith(folder + "/"):
             name = path[len(folder) + 1:].split("/")[0]
             found = [floor for floor in (name, name.split(".")[0]) if floor in floors]
-            return folder, floors.index(found[0]) if found else None
-    return None
+            result[folder] = floors.index(found[0]) if found else None
+    return result
 
 
 def rises(path: str, target: str) -> bool:
     """Returns whether the file at path is on a lower floor than the one that it includes or calls."""
-    here, there = floor_of(path), floor_of(target)
-    if here is None or there is None or here[0] != there[0] or None in (here[1], there[1]):
-        return False
-    return here[1] < there[1]
+    there = floors_of(target)
+    return any(None not in (floor, there.get(folder)) and floor < there[folder] for folder, floor in floors_of(path).items())
 
 
 def check_include(path: str, quote: str, target: str) -> str | None:
@@ -154,7 +155,7 @@ def check_includes(root: pathlib.Path) -> tuple[list[str], int]:
             if folder_of(path) is None:
                 faults.append(f"{path}: its folder is in no layer (tests/layers/check_layers.py)")
                 continue
-            if path.endswith(".c") and (floor_of(path) or (None, 0))[1] is None:
+            if path.endswith(".c") and None in floors_of(path).values():
                 faults.append(f"{path}: is on no floor (tests/layers/check_layers.py)")
             for number, line in enumerate(file.read_text().splitlines(), 1):
                 match = INCLUDE.match(line)

@@ -104,7 +104,7 @@ static void write_kindergarten(struct kz_csv *csv, const struct kz_machine *mach
                                uint32_t number)
 {
     struct kz_kindergarten_fields fields;
-    if (number != 0 && kz_actions_kindergarten(machine, number, &fields))
+    if (number != 0 && kz_machine_kindergarten(machine, number, &fields))
         kz_csv_text(csv, fields.name.bytes, fields.name.size);
     else
         kz_csv_empty_cell(csv);

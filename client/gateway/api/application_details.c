@@ -4,10 +4,10 @@
 #include "client/gateway/api/application_details.h"
 
 #include "client/gateway/api/authentication.h"
-#include "client/gateway/api/handlers/events.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/handlers/proofs.h"
 #include "client/gateway/api/past_position_cache.h"
+#include "client/gateway/api/recent_entries.h"
 #include "client/gateway/views/date_text.h"
 #include "client/gateway/views/position_changes.h"
 #include "statemachine/record/date.h"
@@ -69,7 +69,7 @@ static const char *read_population_check(const struct kz_gateway *gateway, uint6
     struct kz_entry_summary entry;
     struct kz_actor_fields actor = {.role = KZ_ROLE_NONE};
 
-    if (!kz_events_find(gateway->events, number, &entry)) return "unknown";
+    if (kz_recent_read(gateway->recent, gateway->mirror, number, &entry, 1) == 0) return "unknown";
     if (entry.has_population_marker) return "checked";
     (void)kz_machine_actor(kz_mirror_machine(gateway->mirror), entry.actor, &actor);
     /* A revoked actor has no role, but a signature shows that the entry came from a staff device.

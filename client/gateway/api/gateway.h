@@ -19,6 +19,7 @@ struct kz_claims;
 struct kz_actor_activity;
 struct kz_code_index;
 struct kz_events;
+struct kz_recent;
 struct kz_rate_limit;
 struct kz_cluster_clock;
 struct kz_past_positions;
@@ -61,6 +62,7 @@ struct kz_gateway {
     struct kz_code_index *codes;
     struct kz_past_positions *past_positions;
     struct kz_wishless_counts *wishless;
+    struct kz_recent *recent;
     struct kz_events *events;
     struct kz_whatif_launcher *whatif;
     struct kz_catalogue *catalogues[KZ_LANGUAGE_END];

@@ -84,16 +84,17 @@ static bool is_arrival(const struct kz_step *step)
     return step->application != 0 && step->state_before == KZ_NOT_HERE;
 }
 
-static void collect(struct queue *queue, const struct kz_step *steps, uint32_t count)
+static void collect(struct queue *queue, struct kz_queue_history steps)
 {
     struct child *children =
-        kz_allocator_system.allocate(NULL, (count + 1) * sizeof *queue->children);
+        kz_allocator_system.allocate(NULL, (steps.count + 1) * sizeof *queue->children);
     uint32_t found = 0;
 
-    for (uint32_t i = 0; i < count; i++) {
-        if (!is_arrival(&steps[i])) continue;
-        children[found++] = (struct child){.applied_at = steps[i].applied_at,
-                                           .application = steps[i].application,
+    for (uint32_t i = 0; i < steps.count; i++) {
+        const struct kz_step *step = kz_queue_history_at(steps, i);
+        if (!is_arrival(step)) continue;
+        children[found++] = (struct child){.applied_at = step->applied_at,
+                                           .application = step->application,
                                            .set = KZ_NOT_WAITING};
     }
     qsort(children, found, sizeof *children, compare);
@@ -157,23 +158,24 @@ static int32_t date_of(const struct kz_step *step)
     return kz_date_at(step->time, step->utc_offset_minutes, &minutes);
 }
 
-static void compute_positions(struct queue *queue, const struct kz_step *steps, uint32_t count)
+static void compute_positions(struct queue *queue, struct kz_queue_history steps)
 {
     int32_t then = queue->today - KZ_PAST_DAYS;
     struct replay replay = {.queue = queue};
     uint32_t i = 0;
 
-    collect(queue, steps, count);
+    collect(queue, steps);
     replay.sums = kz_allocator_system.allocate(NULL, (queue->count + 1) * sizeof *replay.sums);
-    for (; i < count && date_of(&steps[i]) < then; i++)
-        (void)apply_step(&replay, &steps[i]);
+    for (; i < steps.count && date_of(kz_queue_history_at(steps, i)) < then; i++)
+        (void)apply_step(&replay, kz_queue_history_at(steps, i));
     for (uint32_t slot = 0; slot < queue->count; slot++)
         record_position(&replay, &queue->children[slot], then);
-    for (; i < count; i++) {
-        struct child *child = apply_step(&replay, &steps[i]);
-        if (!is_arrival(&steps[i])) continue;
-        record_position(&replay, child, date_of(&steps[i]));
-        if (steps[i].type != KZ_APPLICATION) child->past.position = UNKNOWN;
+    for (; i < steps.count; i++) {
+        const struct kz_step *step = kz_queue_history_at(steps, i);
+        struct child *child = apply_step(&replay, step);
+        if (!is_arrival(step)) continue;
+        record_position(&replay, child, date_of(step));
+        if (step->type != KZ_APPLICATION) child->past.position = UNKNOWN;
     }
     free(replay.sums);
 }
@@ -204,12 +206,11 @@ bool kz_past_positions_find(struct kz_past_positions *cache, struct kz_mirror *m
     struct queue *queue = find_queue(cache, application->queue);
 
     if (queue->today != today) {
-        const struct kz_step *steps = NULL;
-        uint32_t count = 0;
-        (void)kz_mirror_steps(mirror, application->queue, &steps, &count);
+        const struct kz_queue_history steps =
+            kz_change_index_history(kz_mirror_changes(mirror), application->queue);
         queue->today = today;
         queue->applied_index = kz_mirror_applied(mirror);
-        compute_positions(queue, steps, count);
+        compute_positions(queue, steps);
     }
     if (application->number >
         queue->applied_index) { /* It is newer than today's cached positions. */

@@ -15,8 +15,8 @@
 #ifndef KZ_NOTIFY_DISPATCHER_H
 #define KZ_NOTIFY_DISPATCHER_H
 
-#include "client/gateway/notify/sender.h"
-#include "client/gateway/notify/subscription_store.h"
+#include "client/gateway/notify/channels/sender.h"
+#include "client/gateway/notify/store/subscription_store.h"
 
 #include <uv.h>
 

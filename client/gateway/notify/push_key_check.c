@@ -3,7 +3,7 @@
 #include "client/gateway/notify/push_key_check.h"
 
 #include "client/common/process/logger.h"
-#include "client/gateway/notify/database_schema.h"
+#include "client/gateway/notify/store/database_schema.h"
 #include "statemachine/base/xxh3_hash.h"
 
 #include <inttypes.h>

@@ -4,7 +4,7 @@
 #ifndef KZ_NOTIFY_PUSH_KEY_CHECK_H
 #define KZ_NOTIFY_PUSH_KEY_CHECK_H
 
-#include "client/gateway/notify/subscription_store.h"
+#include "client/gateway/notify/store/subscription_store.h"
 
 /* Compares PUBLIC_KEY with the key that STORE has recorded, and logs an error if subscriptions need
  * the recorded one. It records PUBLIC_KEY once none does. IS_NEW says that the key has just been

@@ -41,16 +41,16 @@ struct history {
  * turn had come. Places that were open to everybody and went to the fastest family are not counted,
  * because they say nothing about the waiting time. */
 static struct history read_history(const struct kz_local *local, int64_t now, uint8_t category,
-                                   const struct kz_step *steps, size_t count)
+                                   struct kz_queue_history steps)
 {
     int32_t offset = local->territory.utc_offset_minutes;
     struct history history = {.now = month_at(now, offset)};
 
     history.first = history.now;
-    if (count > 0) history.first = month_at(steps[0].time, offset) + 1;
+    if (steps.count > 0) history.first = month_at(kz_queue_history_at(steps, 0)->time, offset) + 1;
     if (history.first < history.now - MONTHS) history.first = history.now - MONTHS;
-    for (size_t i = 0; i < count; i++) {
-        const struct kz_step *step = &steps[i];
+    for (uint32_t i = 0; i < steps.count; i++) {
+        const struct kz_step *step = kz_queue_history_at(steps, i);
         if (step->state_before != KZ_CALLED && step->type != KZ_GRANT) continue;
         if (step->state_after != KZ_REFERRED) continue;
         if (step->category != category) continue;
@@ -112,14 +112,14 @@ static json_t *months_of(const struct history *history)
 }
 
 json_t *kz_view_forecast(const struct kz_view *view, const struct kz_application_view *application,
-                         const struct kz_step *steps, size_t count)
+                         struct kz_queue_history steps)
 {
     struct kz_local local;
     uint32_t slow;
     uint32_t fast;
 
     if (!kz_local_read(view, application->queue.territory, &local)) return NULL;
-    struct history history = read_history(&local, view->now, application->category, steps, count);
+    struct history history = read_history(&local, view->now, application->category, steps);
     uint32_t total = find_rates(&history, &slow, &fast);
     uint32_t ahead = rank_in_group(view->machine, application);
     json_t *response =

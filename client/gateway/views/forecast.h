@@ -8,9 +8,8 @@
 #include "client/replay/explain/entry_queue_changes.h"
 
 /* Returns an estimate of how long APPLICATION will still wait, as JSON in the schema Forecast of
- * openapi.json. APPLICATION must be in the waiting state. STEPS is the history of its queue: an
- * array of COUNT changes, oldest first. */
+ * openapi.json. APPLICATION must be in the waiting state. STEPS is the history of its queue. */
 json_t *kz_view_forecast(const struct kz_view *view, const struct kz_application_view *application,
-                         const struct kz_step *steps, size_t count);
+                         struct kz_queue_history steps);
 
 #endif

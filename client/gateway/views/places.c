@@ -211,7 +211,7 @@ json_t *kz_view_own_kindergarten(const struct kz_view *view, const struct kz_cha
     struct kz_kindergarten_fields fields;
     struct kz_local local;
 
-    if (!kz_find_kindergarten(view->machine, kindergarten, &fields)) return NULL;
+    if (!kz_machine_kindergarten(view->machine, kindergarten, &fields)) return NULL;
     if (!kz_local_read(view, fields.territory, &local)) return NULL;
     struct places places = read_places(view->machine, fields.territory);
     json_t *own = own_places(&places, kindergarten);

@@ -121,7 +121,7 @@ json_t *kz_view_referrals(const struct kz_view *view, const struct kz_change_ind
     struct kz_local local;
     struct referral_list list = {.count = 0};
 
-    if (!kz_find_kindergarten(view->machine, kindergarten, &fields)) return NULL;
+    if (!kz_machine_kindergarten(view->machine, kindergarten, &fields)) return NULL;
     if (!kz_local_read(view, fields.territory, &local)) return NULL;
     for (uint16_t year = KZ_BIRTH_YEAR_MIN; year <= KZ_BIRTH_YEAR_MAX; year++) {
         for (unsigned kind = 0; kind < KZ_KIND_END; kind++) {

@@ -89,15 +89,6 @@ json_t *kz_view_territories(const struct kz_view *view)
                      "territories", list);
 }
 
-bool kz_find_kindergarten(const struct kz_machine *machine, uint32_t number,
-                          struct kz_kindergarten_fields *out_kindergarten)
-{
-    for (uint32_t ordinal = 1; kz_machine_kindergarten_at(machine, ordinal, out_kindergarten);
-         ordinal++)
-        if (out_kindergarten->kindergarten == number) return true;
-    return false;
-}
-
 json_t *kz_view_kindergartens(const struct kz_view *view, uint32_t territory)
 {
     static const char *const names[] = {"address", "phone", "district", "languages", NULL};

@@ -146,8 +146,4 @@ json_t *kz_view_actor(const struct kz_actor_fields *actor);
  * actors of a territory are those that its administrator may change. */
 json_t *kz_view_actors(const struct kz_view *view, uint32_t territory);
 
-/* Finds the kindergarten NUMBER. Returns false if it does not exist. */
-bool kz_find_kindergarten(const struct kz_machine *machine, uint32_t number,
-                          struct kz_kindergarten_fields *out_kindergarten);
-
 #endif

@@ -113,7 +113,7 @@ static void end_referral(struct kz_place_statistics *tally, const struct kz_mach
     uint32_t *referral = referral_of(tally, change->application);
     struct kz_kindergarten_fields kindergarten = {.open = false};
 
-    (void)kz_actions_kindergarten(machine, *referral, &kindergarten);
+    (void)kz_machine_kindergarten(machine, *referral, &kindergarten);
     *referral = 0;
     if (change->after.state == KZ_ENROLLED) return;
     tally->returned++;
@@ -177,7 +177,7 @@ void kz_place_statistics_update(struct kz_place_statistics *tally, const struct 
     switch (entry->type) {
     case KZ_VACANCY:
     case KZ_RETRACT:
-        if (!kz_actions_kindergarten(machine, fields->kindergarten, &kindergarten)) return;
+        if (!kz_machine_kindergarten(machine, fields->kindergarten, &kindergarten)) return;
         if (kindergarten.territory != tally->territory) return;
         place = (struct kz_free_place){fields->kindergarten, fields->birth_year, fields->kind,
                                        today(tally, machine)};

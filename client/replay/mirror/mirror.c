@@ -389,7 +389,6 @@ static void on_handle_closed(uv_handle_t *handle)
     kz_replica_finish(&mirror->replica);
     kz_mirror_directory_close(&mirror->directory);
     release_texts(mirror);
-    kz_steps_finish(&mirror->steps);
     kz_index_waits_finish(&mirror->waits);
     if (mirror->closed != NULL) mirror->closed(mirror->data_of_closed);
     free(mirror);

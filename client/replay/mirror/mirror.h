@@ -132,12 +132,6 @@ bool kz_mirror_explain(const struct kz_mirror *mirror, uint64_t application,
  * the mirror is closed, and the index only grows. */
 const struct kz_change_index *kz_mirror_changes(const struct kz_mirror *mirror);
 
-/* Points OUT_STEPS to all changes (steps) that QUEUE has ever had, in order, for charts and
- * forecasts. The array is valid until this function is called again. Returns false if there are
- * none. The cost is linear in their number. */
-bool kz_mirror_steps(struct kz_mirror *mirror, struct kz_queue_id queue,
-                     const struct kz_step **out_steps, uint32_t *out_count);
-
 /* The callback that receives an earlier state. MACHINE is valid only during the call. After a
  * failure, MACHINE is NULL and ERROR gives the reason. */
 typedef void (*kz_mirror_state_callback)(void *data, const struct kz_machine *machine,

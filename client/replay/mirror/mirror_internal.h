@@ -40,8 +40,7 @@ struct kz_mirror {
     uint64_t disk_error_quiet_until_ms;
     struct kz_index_waits waits;
     bool is_closing;
-    struct kz_steps steps; /* The result of the last call of kz_mirror_steps(). */
-    uint32_t handles;      /* The number of libuv handles that are still closing. */
+    uint32_t handles; /* The number of libuv handles that are still closing. */
     void (*closed)(void *data);
     void *data_of_closed;
 };

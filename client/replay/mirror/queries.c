@@ -76,27 +76,6 @@ const struct kz_change_index *kz_mirror_changes(const struct kz_mirror *mirror)
     return &mirror->directory.changes;
 }
 
-bool kz_mirror_steps(struct kz_mirror *mirror, struct kz_queue_id queue,
-                     const struct kz_step **out_steps, uint32_t *out_count)
-{
-    const struct kz_change_index *changes = &mirror->directory.changes;
-    const struct kz_change_row_list *list = kz_change_rows_find(&changes->lists, queue);
-    struct kz_steps *steps = &mirror->steps;
-    if (list == NULL || list->count == 0) return false;
-    if (steps->capacity < list->count) {
-        kz_steps_finish(steps);
-        steps->items = malloc(list->count * sizeof *steps->items);
-        KZ_ASSERT(steps->items != NULL);
-        steps->capacity = list->count;
-    }
-    for (uint32_t i = 0; i < list->count; i++)
-        steps->items[i] = changes->rows[list->rows[i]];
-    steps->count = list->count;
-    *out_steps = steps->items;
-    *out_count = steps->count;
-    return true;
-}
-
 const struct kz_verified_checkpoint *kz_mirror_checkpoint(const struct kz_mirror *mirror)
 {
     return kz_checkpoint_verifier_last_trusted(mirror->replica.verifier);

@@ -76,7 +76,7 @@ static void write_location(struct kz_csv *csv, const struct kz_machine *machine,
         kz_csv_text(csv, territory.name.bytes, territory.name.size);
     else
         write_number(csv, action->territory);
-    if (kz_actions_kindergarten(machine, action->kindergarten, &kindergarten))
+    if (kz_machine_kindergarten(machine, action->kindergarten, &kindergarten))
         kz_csv_text(csv, kindergarten.name.bytes, kindergarten.name.size);
     else
         write_number(csv, action->kindergarten);
@@ -221,7 +221,7 @@ static void write_action(const struct kz_catalogue *catalogue, const struct kz_m
     if (action->application != 0) add(&line, "№ %" PRIu64, action->application);
     if (action->twin != 0) add(&line, "№ %" PRIu64, action->twin);
     if (action->kindergarten != 0 &&
-        kz_actions_kindergarten(machine, action->kindergarten, &kindergarten))
+        kz_machine_kindergarten(machine, action->kindergarten, &kindergarten))
         add(&line, "%.*s", (int)kindergarten.name.size, kindergarten.name.bytes);
     if (action->places != 0) {
         (void)snprintf(phrase, sizeof phrase, "%" PRId32, action->places);

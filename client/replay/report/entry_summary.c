@@ -16,16 +16,6 @@ uint8_t kz_author_of(const struct kz_entry *entry, const struct kz_actor_fields 
     return has_actors ? KZ_AUTHOR_UNKNOWN : KZ_AUTHOR_IMPORT;
 }
 
-bool kz_actions_kindergarten(const struct kz_machine *machine, uint32_t number,
-                             struct kz_kindergarten_fields *out_kindergarten)
-{
-    if (number == 0) return false;
-    for (uint32_t ordinal = 1; kz_machine_kindergarten_at(machine, ordinal, out_kindergarten);
-         ordinal++)
-        if (out_kindergarten->kindergarten == number) return true;
-    return false;
-}
-
 /* ---- Data from the entry ---- */
 
 static uint8_t evidence_status(const uint8_t evidence[static KZ_ID_SIZE])
@@ -124,7 +114,7 @@ static void add_territory(const struct kz_machine *machine, struct kz_action *ac
     struct kz_territory_fields territory = {0};
     struct kz_policy_fields policy;
     if (action->territory == 0 && action->kindergarten != 0 &&
-        kz_actions_kindergarten(machine, action->kindergarten, &kindergarten))
+        kz_machine_kindergarten(machine, action->kindergarten, &kindergarten))
         action->territory = kindergarten.territory;
     if (!kz_machine_territory(machine, action->territory, &territory, &policy))
         (void)kz_machine_territory_at(machine, 1, &territory, &policy);

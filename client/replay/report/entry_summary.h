@@ -80,9 +80,4 @@ bool kz_actions_read(struct kz_actions *actions, const struct kz_machine *machin
                      const struct kz_actor_fields *writer, struct kz_action *out_action);
 void kz_actions_finish(struct kz_actions *actions);
 
-/* Finds the kindergarten with this NUMBER. Returns false if there is none. Takes O(kindergartens)
- * time. */
-bool kz_actions_kindergarten(const struct kz_machine *machine, uint32_t number,
-                             struct kz_kindergarten_fields *out_kindergarten);
-
 #endif

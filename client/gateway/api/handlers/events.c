@@ -49,7 +49,6 @@ struct listener {
 
 struct kz_events {
     struct kz_gateway *gateway;
-    struct kz_recent *recent;
     uv_timer_t timer; /* A timer that runs while any event stream is open. */
     struct listener *listeners;
     uint32_t count;
@@ -148,8 +147,8 @@ static bool send_entries(struct listener *listener)
     struct kz_entry_summary summary[BATCH_MAX];
     char text[BATCH_MAX * 400];
     size_t size = 0;
-    uint32_t count =
-        kz_recent_read(listener->events->recent, mirror, listener->next_index, summary, BATCH_MAX);
+    uint32_t count = kz_recent_read(listener->events->gateway->recent, mirror, listener->next_index,
+                                    summary, BATCH_MAX);
 
     for (uint32_t i = 0; i < count; i++) {
         bool is_wanted =
@@ -267,17 +266,6 @@ static void on_timer(uv_timer_t *timer)
     }
 }
 
-void kz_events_add(struct kz_events *events, const struct kz_mirror_entry *entry)
-{
-    kz_recent_add(events->recent, kz_mirror_machine(events->gateway->mirror), entry);
-}
-
-bool kz_events_find(const struct kz_events *events, uint64_t index,
-                    struct kz_entry_summary *out_summary)
-{
-    return kz_recent_read(events->recent, events->gateway->mirror, index, out_summary, 1) == 1;
-}
-
 /* ---- The handler ---- */
 
 /* Returns the value of the numeric query parameter NAME, or 0 if it is absent. */
@@ -342,7 +330,6 @@ struct kz_events *kz_events_create(struct kz_gateway *gateway)
     struct kz_events *events = kz_allocator_system.allocate(NULL, sizeof *events);
 
     events->gateway = gateway;
-    events->recent = kz_recent_create();
     (void)uv_timer_init(gateway->loop, &events->timer);
     events->timer.data = events;
     return events;
@@ -356,6 +343,5 @@ void kz_events_close(struct kz_events *events)
 void kz_events_destroy(struct kz_events *events)
 {
     free(events->list);
-    kz_recent_destroy(events->recent);
     free(events);
 }

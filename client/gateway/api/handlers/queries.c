@@ -5,10 +5,10 @@
 #include "client/gateway/api/authentication.h"
 #include "client/gateway/api/cluster_clock.h"
 #include "client/gateway/api/cluster_identity.h"
-#include "client/gateway/api/handlers/events.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/handlers/place_claims.h"
 #include "client/gateway/api/population_register.h"
+#include "client/gateway/api/recent_entries.h"
 #include "client/gateway/api/submit.h"
 #include "client/gateway/openapi.h"
 #include "client/gateway/views/calendar_reminder.h"
@@ -114,7 +114,8 @@ void kz_get_request(struct kz_call *call)
     } else if (!find_request(&view, key, &index, &result)) {
         kz_reply_error(call, "not_found",
                        "no entry has this key; it is safe to send the request again");
-    } else if (!kz_events_find(call->gateway->events, index, &summary)) {
+    } else if (kz_recent_read(call->gateway->recent, call->gateway->mirror, index, &summary, 1) ==
+               0) {
         kz_reply_error(call, "busy", "cannot read the gateway's mirror of the ledger");
     } else {
         json_t *application =
@@ -245,16 +246,15 @@ void kz_get_forecast(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
     struct kz_application_view application;
-    const struct kz_step *steps = NULL;
-    uint32_t count = 0;
 
     if (!kz_machine_application(view.machine, call->numbers[0], &application)) {
         kz_reply_error(call, "unknown_application", NULL);
     } else if (application.state != KZ_WAITING) {
         kz_reply_error(call, "wrong_state", "only a waiting application has a forecast");
     } else {
-        (void)kz_mirror_steps(call->gateway->mirror, application.queue, &steps, &count);
-        kz_reply_public(call, kz_view_forecast(&view, &application, steps, count));
+        const struct kz_queue_history steps =
+            kz_change_index_history(kz_mirror_changes(call->gateway->mirror), application.queue);
+        kz_reply_public(call, kz_view_forecast(&view, &application, steps));
     }
 }
 

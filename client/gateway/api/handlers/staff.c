@@ -154,7 +154,7 @@ static bool require_kindergarten_staff(struct kz_call *call)
     struct kz_kindergarten_fields kindergarten;
 
     if (!require_staff(call)) return false;
-    if (number != call->numbers[0] || !kz_find_kindergarten(machine, number, &kindergarten)) {
+    if (number != call->numbers[0] || !kz_machine_kindergarten(machine, number, &kindergarten)) {
         kz_reply_error(call, "unknown_kindergarten", NULL);
         return false;
     }

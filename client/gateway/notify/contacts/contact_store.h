@@ -5,7 +5,7 @@
 #define KZ_NOTIFY_CONTACTS_CONTACT_STORE_H
 
 #include "client/gateway/notify/contacts/typed_text.h"
-#include "client/gateway/notify/database.h"
+#include "client/gateway/notify/store/database.h"
 #include "statemachine/rules/machine.h"
 
 struct kz_family_contact {

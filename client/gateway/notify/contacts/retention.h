@@ -6,7 +6,7 @@
 #ifndef KZ_NOTIFY_CONTACTS_RETENTION_H
 #define KZ_NOTIFY_CONTACTS_RETENTION_H
 
-#include "client/gateway/notify/database.h"
+#include "client/gateway/notify/store/database.h"
 #include "statemachine/rules/machine.h"
 
 #include <uv.h>

@@ -5,7 +5,7 @@
 #ifndef KZ_NOTIFY_CONTACTS_STAFF_LOG_H
 #define KZ_NOTIFY_CONTACTS_STAFF_LOG_H
 
-#include "client/gateway/notify/database.h"
+#include "client/gateway/notify/store/database.h"
 #include "statemachine/record/state_views.h"
 
 #define KZ_STAFF_LOG_KEPT_MS (365 * INT64_C(86400000))

@@ -3,7 +3,7 @@
 #ifndef KZ_NOTIFY_CONTACTS_STORED_NUMBERS_H
 #define KZ_NOTIFY_CONTACTS_STORED_NUMBERS_H
 
-#include "client/gateway/notify/subscription_store.h"
+#include "client/gateway/notify/store/subscription_store.h"
 
 /* Converts the addresses of the external program in STORE to the international form, in memory. An
  * address that is no valid telephone number stays as it is. Of two subscriptions that turn out to

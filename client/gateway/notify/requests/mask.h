@@ -5,7 +5,7 @@
 #ifndef KZ_NOTIFY_REQUESTS_MASK_H
 #define KZ_NOTIFY_REQUESTS_MASK_H
 
-#include "client/gateway/notify/subscription.h"
+#include "client/gateway/notify/content/subscription.h"
 
 #include <jansson.h>
 

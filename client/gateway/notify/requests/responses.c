@@ -3,10 +3,10 @@
 #include "client/gateway/notify/requests/responses.h"
 
 #include "client/gateway/api/gateway.h"
+#include "client/gateway/notify/channels/web_push.h"
 #include "client/gateway/notify/contacts/contact_store.h"
 #include "client/gateway/notify/contacts/staff_log.h"
 #include "client/gateway/notify/requests/mask.h"
-#include "client/gateway/notify/web_push.h"
 #include "log/merkle/sha256.h"
 #include "statemachine/base/base64.h"
 #include "statemachine/base/hex.h"

@@ -7,10 +7,10 @@
 
 #include "client/gateway/api/gateway.h"
 #include "client/gateway/api/rate_limit.h"
+#include "client/gateway/notify/channels/web_push.h"
 #include "client/gateway/notify/contacts/contact_store.h"
 #include "client/gateway/notify/contacts/typed_text.h"
 #include "client/gateway/notify/requests/responses.h"
-#include "client/gateway/notify/web_push.h"
 #include "log/merkle/sha256.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"

@@ -1,0 +1,260 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Builds the texts of notifications from the groups `message`, `mail` and `sms` of the message
+ * catalogue. A text is named after its notification. If it depends on the application's state, the
+ * catalogue also has NAME_STATE, such as `lapsed_resting`. */
+#include "client/gateway/notify/content/templates.h"
+
+#include "client/gateway/views/date_text.h"
+#include "statemachine/base/assert.h"
+#include "statemachine/base/hex.h"
+#include "statemachine/record/date.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#define PARAGRAPH_SIZE 1536
+#define NAME_SIZE      128 /* A name in the ledger has at most 120 bytes. */
+#define SCHEME         "https://"
+/* The characters in one part of a text message that is not plain ASCII. */
+#define SMS_UNICODE_MAX 70
+
+static const char *const languages[] = {"kk", "ru", "en"};
+
+/* The notification that is being written, and the values of its placeholders. */
+struct draft {
+    enum kz_notification notification;
+    const struct kz_situation *situation;
+    const struct kz_catalogue *catalogue;
+    char title[256];
+    char number[24];
+    char position[16];
+    char date[KZ_LONG_DATE_SIZE];
+    char applied[KZ_LONG_DATE_SIZE];
+    char year[8];
+    char kind[128];
+    char category[128];
+    char town[NAME_SIZE];
+    char kindergarten[NAME_SIZE];
+    char closed[KZ_WISHES_MAX * (NAME_SIZE + 2)];
+};
+
+static void format(const struct draft *draft, const char *group, const char *name,
+                   char out[static PARAGRAPH_SIZE])
+{
+    const struct kz_placeholder values[] = {
+        {"title", draft->title},     {"number", draft->number},
+        {"n", draft->position},      {"date", draft->date},
+        {"applied", draft->applied}, {"year", draft->year},
+        {"kind", draft->kind},       {"category", draft->category},
+        {"town", draft->town},       {"kindergarten", draft->kindergarten},
+        {"closed", draft->closed},
+    };
+    kz_catalogue_format(draft->catalogue, group, name, values, sizeof values / sizeof values[0],
+                        out, PARAGRAPH_SIZE);
+}
+
+static const char *state_name(const struct draft *draft)
+{
+    return kz_enum_name(&kz_application_state_names, draft->situation->application.state);
+}
+
+/* Formats the text of the notification in GROUP, preferring the one for the application's state. */
+static void format_news(const struct draft *draft, const char *group,
+                        char out[static PARAGRAPH_SIZE])
+{
+    const char *name = kz_notification_name(draft->notification);
+    char specific[64];
+
+    (void)snprintf(specific, sizeof specific, "%s_%s", name, state_name(draft));
+    bool exists = json_object_get(kz_catalogue_group(draft->catalogue, group), specific) != NULL;
+    format(draft, group, exists ? specific : name, out);
+}
+
+/* Formats what the family should do in its present state. The result is empty if the text of the
+ * notification says that itself. */
+static void format_advice(const struct draft *draft, char out[static PARAGRAPH_SIZE])
+{
+    const struct kz_application_view *application = &draft->situation->application;
+    char name[64];
+
+    out[0] = '\0';
+    if (kz_notification_is_final(draft->notification)) return;
+    switch (draft->notification) {
+    case KZ_NOTIFICATION_PLACE_CLOSED: return;
+    case KZ_NOTIFICATION_YEAR:
+    case KZ_NOTIFICATION_WISH_CLOSED:
+    case KZ_NOTIFICATION_LIST_NEEDED:
+    case KZ_NOTIFICATION_PASSED_OVER:
+        if (application->state == KZ_WAITING) return;
+        break;
+    default: break;
+    }
+    (void)snprintf(name, sizeof name, "next_%s", application->owed ? "owed" : state_name(draft));
+    format(draft, "mail", name, out);
+}
+
+/* ---- The values of the placeholders ---- */
+
+/* Appends NAME to the text in OUT. A name in the ledger may contain control characters, which would
+ * let it pose as further lines of the message. */
+static void append_name(char *out, struct kz_text name)
+{
+    char *end = out + strlen(out);
+
+    KZ_ASSERT(name.size < NAME_SIZE);
+    for (size_t i = 0; i < name.size; i++)
+        end[i] = (unsigned char)name.bytes[i] < ' ' ? (char)' ' : name.bytes[i];
+    end[name.size] = '\0';
+}
+
+static void read_names(struct draft *draft)
+{
+    const struct kz_situation *situation = draft->situation;
+    struct kz_kindergarten_fields wish;
+
+    append_name(draft->town, situation->local.territory.name);
+    append_name(draft->kindergarten, situation->kindergarten.name);
+    for (unsigned i = 0; i < KZ_WISHES_MAX; i++) {
+        if ((situation->closed_wishes & (1U << i)) == 0 ||
+            !kz_machine_kindergarten(situation->machine, situation->application.wishes[i], &wish))
+            continue;
+        if (draft->closed[0] != '\0') append_name(draft->closed, (struct kz_text){", ", 2});
+        append_name(draft->closed, wish.name);
+    }
+}
+
+static void read_values(struct draft *draft)
+{
+    const struct kz_application_view *application = &draft->situation->application;
+    int32_t offset = draft->situation->local.territory.utc_offset_minutes;
+    int32_t minutes = 0;
+    char name[64];
+
+    (void)snprintf(name, sizeof name, "%s_title", kz_notification_name(draft->notification));
+    kz_catalogue_format(draft->catalogue, "message", name, NULL, 0, draft->title,
+                        sizeof draft->title);
+    (void)snprintf(draft->number, sizeof draft->number, "%" PRIu64, application->number);
+    (void)snprintf(draft->position, sizeof draft->position, "%" PRIu32, application->position);
+    (void)snprintf(draft->year, sizeof draft->year, "%u", (unsigned)application->queue.birth_year);
+    kz_long_date_text(draft->catalogue, application->last_day, draft->date);
+    kz_long_date_text(draft->catalogue, kz_date_at(application->applied_at, offset, &minutes),
+                      draft->applied);
+    kz_catalogue_format(draft->catalogue, "kind",
+                        kz_enum_name(&kz_kind_names, application->queue.kind), NULL, 0, draft->kind,
+                        sizeof draft->kind);
+    kz_catalogue_format(draft->catalogue, "category",
+                        kz_enum_name(&kz_category_names, application->category), NULL, 0,
+                        draft->category, sizeof draft->category);
+    read_names(draft);
+}
+
+/* ---- The three channels ---- */
+
+static void write_mail(const struct draft *draft, const char *portal, const char *token,
+                       struct kz_notification_text *message)
+{
+    char news[PARAGRAPH_SIZE];
+    char text[PARAGRAPH_SIZE];
+    FILE *out = fmemopen(message->long_text, sizeof message->long_text, "w");
+
+    KZ_ASSERT(out != NULL);
+    format(draft, "mail", "subject", text);
+    (void)snprintf(message->summary, sizeof message->summary, "%.1000s", text);
+    if (draft->notification == KZ_NOTIFICATION_YEAR &&
+        draft->situation->application.state == KZ_WAITING) {
+        format(draft, "message", "year", news); /* The page shows the same text. */
+    } else {
+        format_news(draft, "mail", news);
+    }
+    (void)fprintf(out, "%s\n\n", news);
+    if (draft->notification != KZ_NOTIFICATION_CONFIRM) {
+        format_advice(draft, text);
+        if (text[0] != '\0') (void)fprintf(out, "%s\n\n", text);
+        format(draft, "mail", "page", text);
+        (void)fprintf(out, "%s\n", text);
+    }
+    (void)fprintf(out, "%s%s\n", portal, message->link);
+    format(draft, "mail", "application", text);
+    if (draft->situation->exists) (void)fprintf(out, "\n%s\n", text);
+    if (kz_notification_is_final(draft->notification)) {
+        format(draft, "mail", "last", text);
+        (void)fprintf(out, "%s\n", text);
+    } else if (draft->notification != KZ_NOTIFICATION_CONFIRM) {
+        format(draft, "mail", "why", text);
+        (void)fprintf(out, "%s\n%s%s#stop=%s\n", text, portal, message->link, token);
+        (void)snprintf(message->unsubscribe, sizeof message->unsubscribe,
+                       "%s/api/v1/applications/%s/addresses/unsubscribe?token=%s", portal,
+                       draft->number, token);
+    }
+    (void)fclose(out);
+}
+
+static void write_push(const struct draft *draft, struct kz_notification_text *message)
+{
+    char advice[PARAGRAPH_SIZE];
+    bool is_question = draft->title[strlen(draft->title) - 1] == '?';
+
+    format_advice(draft, advice);
+    (void)snprintf(message->summary, sizeof message->summary, "%s%s%s%.700s", draft->title,
+                   is_question ? "" : ".", advice[0] == '\0' ? "" : " ", advice);
+}
+
+/* Returns true if TEXT is not plain ASCII and needs more than one part as a text message. */
+static bool exceeds_one_part(const char *text)
+{
+    size_t count = 0;
+    size_t size = 0;
+
+    for (; text[size] != '\0'; size++)
+        count += ((unsigned char)text[size] & 0xC0) != 0x80;
+    return count != size && count > SMS_UNICODE_MAX;
+}
+
+/* A text message has a short date and a link without the language. If it still does not fit into
+ * one part, the link also loses its scheme, which phones do not need. */
+static void write_sms(struct draft *draft, const char *portal, struct kz_notification_text *message)
+{
+    char text[PARAGRAPH_SIZE];
+    bool is_confirmation = draft->notification == KZ_NOTIFICATION_CONFIRM;
+    const char *path = is_confirmation ? message->link : strchr(message->link + 1, '/');
+    int year = 0;
+    int month = 0;
+    int day = 0;
+
+    kz_date_to_civil(draft->situation->application.last_day, &year, &month, &day);
+    (void)snprintf(draft->date, sizeof draft->date, "%02d.%02d", day, month);
+    format_news(draft, "sms", text);
+    (void)snprintf(message->short_text, sizeof message->short_text, "%s %s%s", text, portal, path);
+    if (!is_confirmation && exceeds_one_part(message->short_text) &&
+        strncmp(portal, SCHEME, strlen(SCHEME)) == 0)
+        (void)snprintf(message->short_text, sizeof message->short_text, "%s %s%s", text,
+                       portal + strlen(SCHEME), path);
+}
+
+void kz_notification_text_write(const struct kz_subscription *to, enum kz_notification notification,
+                                const struct kz_situation *situation,
+                                const struct kz_catalogue *catalogue, const char *portal,
+                                struct kz_notification_text *out_message)
+{
+    struct draft draft = {
+        .notification = notification, .situation = situation, .catalogue = catalogue};
+    struct kz_notification_text *message = out_message;
+    bool is_confirmation = notification == KZ_NOTIFICATION_CONFIRM;
+    char token[2 * KZ_ID_SIZE + 1];
+
+    read_values(&draft);
+    (void)kz_hex_write(to->token, KZ_ID_SIZE, token);
+    message->to = to;
+    message->summary[0] = message->unsubscribe[0] = '\0';
+    message->short_text[0] = message->long_text[0] = '\0';
+    (void)snprintf(message->link, sizeof message->link, "/%s/n/%s%s%s", languages[to->language],
+                   draft.number, is_confirmation ? "#confirm=" : "", is_confirmation ? token : "");
+    if (to->channel == KZ_CHANNEL_MAIL) {
+        write_mail(&draft, portal, token, message);
+    } else if (to->channel == KZ_CHANNEL_PUSH) {
+        write_push(&draft, message);
+    } else {
+        write_sms(&draft, portal, message);
+    }
+}
