@@ -6,9 +6,10 @@ if(NOT TARGET kezekd OR NOT TARGET kezek-portal OR NOT NODE)
     return()
 endif()
 add_test(NAME acceptance COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/beginning.js)
+add_test(NAME acceptance_desk COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/desk.js)
 add_test(NAME acceptance_long COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/index.js)
 add_test(NAME acceptance_restore COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/restore.js)
 add_test(NAME acceptance_reach COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/reach.js)
-set_tests_properties(acceptance acceptance_reach acceptance_long acceptance_restore PROPERTIES COST 100 ENVIRONMENT
+set_tests_properties(acceptance acceptance_desk acceptance_reach acceptance_long acceptance_restore PROPERTIES COST 100 ENVIRONMENT
     "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>;KEZEK_PAGES=${PROJECT_BINARY_DIR}/portal;CHROMIUM=${CHROMIUM_ENGINE}")
 set_tests_properties(acceptance_long acceptance_reach PROPERTIES LABELS release)

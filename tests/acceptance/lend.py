@@ -57,6 +57,16 @@ class Town(portal.Town):
         lines = self.kezek("watch", "--from", first, "--to", last, "-o", "json", who="gateway")
         return [entry for entry in map(json.loads, lines.splitlines()) if entry["type"] not in OWN_TYPES]
 
+    def pass_night(self, evening: str, morning: str) -> None:
+        """Moves the clock to both instants, and waits until the places are published and no call is due any more."""
+        def lists() -> list[dict]:
+            return self.get("/api/v1/bulletins?territory=1")[1]["lists"]
+
+        self.set_clock(evening)
+        self.wait_for(lambda: any(one["state"] == "published" for one in lists()))
+        self.set_clock(morning)
+        self.wait_for(lambda: all(one["state"] != "published" and not one["calls_due"] for one in lists()))
+
     def back_up(self, name: str) -> None:
         """Saves a snapshot under this name."""
         self.kezek("snapshot", "save", self.directory / name, who="gateway")

@@ -439,7 +439,7 @@ test("a family without a phone gets paper that says all", async () => {
     for (const part of ["Айгөлек", "Бәйтерек көшесі, 3", "2026 ж. 1 желтоқсан", "туу туралы куәлігі", String(NUMBER)]) {
       assert.ok(paper.replace(/\s+/g, " ").includes(part), `${part}: ${paper}`);
     }
-    await page.getByText("Екі қадаммен: «Жолдаманы қайтару», содан кейін «Санатын өзгерту».").waitFor(); // A false privilege.
+    await page.getByText("Санатын өзгерту үшін алдымен жолдаманы қайтарыңыз.").waitFor(); // A false privilege.
   });
 });
 

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { button, category as categories } from "words";
-import { desk, then } from "words/staff";
+import { desk } from "words/staff";
 
-import type { Application, Bulletins, Kindergarten } from "../data/answers";
+import type { Application, Bulletins } from "../data/answers";
 import { useAsk } from "../data/ask";
 import { drawCode, hashCode } from "../data/code";
+import { type Kindergartens, useKindergartens } from "../data/kindergartens";
 import { mayTake } from "../data/lists";
 import { Button } from "../parts/button";
+import { Failed } from "../parts/failed";
 import { Errors, Field, useErrors } from "../parts/field";
 import { Select } from "../parts/select";
 import { Refused } from "../staff/refused";
@@ -16,11 +18,12 @@ import { byName } from "../words/names";
 import { t } from "../words/say";
 import { type Act, besidesOf, commandOf, extendedDays, type Filled, type OwnForm } from "./acts";
 import { Changed } from "./changed";
-import { becameOf, Consequence, moving, Then, useTold } from "./consequence";
+import { becameOf, Consequence, moving, paragraphs, Then, useTold } from "./consequence";
 import { readDay } from "./day";
 import { markOf, NO_EVIDENCE } from "./evidence";
 import { CategoryChoice, Paper, QueueChoice, Seen, textOf } from "./fields";
 import type { FormProps } from "./form";
+import { outcomeOf } from "./outcome";
 import { changedOf } from "./ring";
 
 /** Returns: why the family can not have until that day. */
@@ -31,23 +34,7 @@ function whyNotUntil(day: string | undefined, application: Application): string 
 }
 
 /** What the clerk vouches for, where it is not the child's certificate. */
-const SEEN: Partial<Record<Act, string>> = { extend: desk.seen_extend, revoke: desk.seen_revoke };
-
-const THEN: Partial<Record<Act, string>> = {
-  claim: then.claim,
-  ready: then.ready,
-  rest: then.rest,
-  secret: then.secret,
-  withdraw: then.withdraw,
-  reinstate: then.ready,
-};
-
-/** What comes of an act, whatever is filled in. */
-function thenOf(act: Act, { family }: Application): string | undefined {
-  if (act === "revoke") return family?.by_grant ? desk.revoke_first : desk.revoke_again;
-  if (act === "decline") return family?.by_grant ? `${then.decline} ${then.unused}` : then.decline;
-  return THEN[act];
-}
+const SEEN: Partial<Record<Act, string>> = { extend: desk.seen_extend };
 
 /** Returns: whether ACT leads to another number, or to one. */
 function moves(act: Act, application: Application, { category, birth_year, kind }: Filled): boolean {
@@ -57,7 +44,7 @@ function moves(act: Act, application: Application, { category, birth_year, kind 
 }
 
 /** One act: what it needs, what the clerk has seen, and one button. */
-export function Acting({ act, application, town, writing, onDone, onClose }: FormProps & { act: Exclude<Act, OwnForm> }) {
+export function Acting({ act, application, town, settings, hasNotifier, writing, onDone, onClose }: FormProps & { act: Exclude<Act, OwnForm> }) {
   const [filled, setFilled] = useState<Filled>({ ...application, kindergarten: 0, evidence: NO_EVIDENCE, secret_hash: "", last_day: "" });
   const [typed, setTyped] = useState("");
   const [paper, setPaper] = useState("");
@@ -67,6 +54,8 @@ export function Acting({ act, application, town, writing, onDone, onClose }: For
   const needsPaper = act === "reclassify" && filled.category !== "general";
   const day = readDay(typed);
   const told = useTold(moves(act, application, filled) ? moving(application, filled, filled.category) : undefined);
+  const kindergartens = useKindergartens(application.territory);
+  const changesQueue = act === "correct" && moves(act, application, filled);
   const wrongDay = act === "extend" ? whyNotUntil(day, application) : undefined;
   const { errors, errorOf, isRight } = useErrors([
     ...(needsPaper && !paper.trim() ? [{ id: "paper", text: desk.paper_missing }] : []),
@@ -104,13 +93,13 @@ export function Acting({ act, application, town, writing, onDone, onClose }: For
       {needsPaper && <Paper value={paper} onInput={setPaper} error={errorOf("paper")} />}
       {act === "correct" && <QueueChoice value={filled} now={application.as_of} onChange={fill} />}
       {act === "claim" && (
-        <Gardens application={application} value={filled.kindergarten || undefined} onChange={(kindergarten) => fill({ kindergarten })} />
+        <Gardens application={application} kindergartens={kindergartens} value={filled.kindergarten || undefined} onChange={(kindergarten) => fill({ kindergarten })} />
       )}
       {act === "extend" && (
         <Field id="date" label={desk.new_last_day} hint={desk.date_form} value={typed} onInput={setTyped} error={errorOf("date")} maxLength={30} />
       )}
       <Then>
-        {thenOf(act, application)}
+        {paragraphs(outcomeOf(act, { application, settings, kindergartens, hasNotifier, changesQueue }))}
         {act === "extend" && day && !wrongDay && <p class="bold">{t(desk.extend_then, { date: fullDate(day) })}</p>}
         {(told.joining || told.problem) && <Consequence application={application} told={told} />}
       </Then>
@@ -128,21 +117,23 @@ export function Acting({ act, application, town, writing, onDone, onClose }: For
 
 interface GardensProps {
   application: Application;
+  kindergartens: Kindergartens;
   value?: number;
   onChange: (kindergarten: number) => void;
 }
 
 /** The kindergartens that have a place for this child now. */
-function Gardens({ application, value, onChange }: GardensProps) {
+function Gardens({ application, kindergartens, value, onChange }: GardensProps) {
   const { territory, birth_year, kind } = application;
-  const names = useAsk<{ kindergartens: Kindergarten[] }>(`territories/${territory}/kindergartens`).value?.kindergartens ?? [];
-  const lists = useAsk<Bulletins>(`bulletins?territory=${territory}`).value?.lists ?? [];
+  const bulletins = useAsk<Bulletins>(`bulletins?territory=${territory}`);
+  const lists = bulletins.value?.lists ?? [];
   const free = new Map<number, number>();
   for (const list of lists) {
     if (list.birth_year !== birth_year || list.kind !== kind || !mayTake(list, application)) continue;
     for (const place of list.places) free.set(place.kindergarten, (free.get(place.kindergarten) ?? 0) + place.free);
   }
-  const gardens = names.filter((garden) => free.has(garden.kindergarten)).sort((a, b) => byName(a.name, b.name));
+  const gardens = kindergartens.all.filter((garden) => free.has(garden.kindergarten)).sort((a, b) => byName(a.name, b.name));
+  if (gardens.length === 0 && (bulletins.problem || kindergartens.problem)) return <Failed {...(bulletins.problem ? bulletins : kindergartens)} />;
   if (gardens.length === 0) return <p>{desk.no_places}</p>;
   return (
     <Select

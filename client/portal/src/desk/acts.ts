@@ -7,6 +7,7 @@ import type { Command } from "../record/record";
 import type { Role } from "../staff/answers";
 import { addDays, fullDate } from "../words/dates";
 import { t } from "../words/say";
+import { isLive, takesWishes } from "./related";
 
 export type Act =
   | "reclassify"
@@ -22,7 +23,9 @@ export type Act =
   | "part"
   | "extend"
   | "revoke"
-  | "redate";
+  | "redate"
+  | "wish"
+  | "contact";
 
 const ACTS: Record<State, Act[]> = {
   waiting: ["reclassify", "correct", "claim", "rest", "secret", "withdraw"],
@@ -64,23 +67,30 @@ export function whyNoMoreTime(application: Application): string | undefined {
 export const isRedated = (state: State): boolean => Boolean(ADDED[state]?.includes("redate"));
 
 /** What ROLE may do to it by the rules of that version. */
-export function actsOf(application: Application, role: Role, rules: number): Act[] {
+export function actsOf(application: Application, role: Role, rules: number, hasNotifier: boolean): Act[] {
   const { state, family } = application;
   const isOffered: Partial<Record<Act, boolean>> = {
     part: Boolean(family?.twins?.length),
     extend: !whyNoMoreTime(application),
     redate: role === "administrator",
+    wish: takesWishes(application) && Boolean(family?.wishes),
+    contact: hasNotifier && isLive(application),
   };
-  return [...ACTS[state], ...((rules >= 4 && ADDED[state]) || [])].filter((act) => isOffered[act] ?? true);
+  const acts: Act[] = ["wish", ...ACTS[state], ...((rules >= 4 && ADDED[state]) || []), "contact"];
+  return acts.filter((act) => isOffered[act] ?? true);
 }
 
 /** What a state does not allow at once, with the act that makes it possible: a false privilege shows when the papers come. */
-export const STEPS: Partial<Record<State, { first: Act; act: Act }[]>> = {
-  called: [{ first: "rest", act: "correct" }],
-  referred: [
-    { first: "decline", act: "reclassify" },
-    { first: "decline", act: "correct" },
-  ],
+export const STEPS: Partial<Record<State, string[]>> = {
+  called: [desk.two_steps_called],
+  referred: [desk.two_steps, desk.two_steps_correct],
+};
+
+/** Why the list of wishes cannot be changed in a state (R31). */
+export const LIST_LOCKED: Partial<Record<State, string>> = {
+  called: desk.list_called,
+  referred: desk.list_referred,
+  paused: desk.list_paused,
 };
 
 /** What the clerk fills in. An act takes what it needs. */
@@ -95,7 +105,7 @@ export interface Filled {
 }
 
 /** The acts that have a form of their own. */
-export type OwnForm = "twin" | "part" | "redate";
+export type OwnForm = "twin" | "part" | "redate" | "wish" | "contact" | "revoke";
 
 export function commandOf(type: Exclude<Act, OwnForm>, application: number, filled: Filled): Command {
   switch (type) {

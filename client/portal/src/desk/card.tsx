@@ -1,28 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 import { language } from "calendar";
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { category, kind, listed, network } from "words";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { category, kind, listed } from "words";
 import { desk } from "words/staff";
 
 import type { Application, Changes, Kindergarten, Territory } from "../data/answers";
-import { Problem, useAsk } from "../data/ask";
-import { useRules } from "../data/config";
+import { useAsk } from "../data/ask";
+import { useNotifications, useRules } from "../data/config";
 import { useTerritories } from "../data/territories";
 import { Moves } from "../number/moves";
 import { Way } from "../parts/button";
 import { type Fact, Facts } from "../parts/facts";
-import { Failed } from "../parts/failed";
 import type { IconName } from "../parts/icons";
 import type { Actor, Role } from "../staff/answers";
+import { Reach } from "../staff/reach";
 import type { Session } from "../staff/session";
 import type { Writing } from "../staff/writing";
 import { dayWeekday } from "../words/dates";
 import { begin, count, t } from "../words/say";
-import { type Act, actsOf, isRedated, STEPS, whyNoMoreTime } from "./acts";
+import { type Act, actsOf, isRedated, LIST_LOCKED, STEPS, whyNoMoreTime } from "./acts";
 import { appliedOn } from "./applied";
 import type { Printed } from "./form";
-import type * as Forms from "./forms";
+import { type Loaded, WithForms } from "./later";
 import { Referral } from "./referral";
+import { isLive } from "./related";
+import { WishList } from "./wishList";
 
 const ICONS: Record<Act, IconName> = {
   reclassify: "up",
@@ -39,14 +41,9 @@ const ICONS: Record<Act, IconName> = {
   extend: "clock",
   revoke: "undo",
   redate: "calendar",
+  wish: "list",
+  contact: "call",
 };
-
-/** The forms come after the page: most who look a child up change nothing. */
-function useForms(): typeof Forms | Problem | undefined {
-  const [forms, setForms] = useState<typeof Forms | Problem>();
-  useEffect(() => void import("./forms").then(setForms, () => setForms(new Problem("offline", network.offline))), []);
-  return forms;
-}
 
 interface CardProps {
   application: Application;
@@ -55,6 +52,9 @@ interface CardProps {
   session: Session;
   actor: Actor;
   writing: Writing;
+  forms: Loaded;
+  /** Changes each time the application is read again. */
+  revision: number;
   onPrinted: (printed: Printed) => void;
   onChanged: () => void;
   /** Shows another application. */
@@ -62,8 +62,8 @@ interface CardProps {
 }
 
 /** All that a clerk sees of an application, what can be done to it, and its history. */
-export function Card({ application, born, session, actor, writing, onPrinted, onChanged, onOpen }: CardProps) {
-  const forms = useForms();
+export function Card({ application, born, session, actor, writing, forms, revision, onPrinted, onChanged, onOpen }: CardProps) {
+  const hasNotifier = useNotifications();
   const [act, setAct] = useState<Act>();
   const town = useTerritories().value?.territories.find(({ territory }) => territory === application.territory);
   const isOurs = actor.territory === 0 || actor.territory === application.territory;
@@ -82,33 +82,41 @@ export function Card({ application, born, session, actor, writing, onPrinted, on
         <Known application={application} town={town} onOpen={onOpen} />
       </section>
       {application.state === "referred" && application.family && <Referral application={application} town={town} />}
+      {application.family?.wishes && isLive(application) && <WishList application={application} settings={town?.settings} session={session} />}
       {isOurs ? (
         <section class="screen">
           <h2>{desk.acts}</h2>
           {!act ? (
-            <Acts application={application} role={actor.role} onChoose={setAct} />
-          ) : forms instanceof Problem ? (
-            <Failed problem={forms} again={() => location.reload()} />
-          ) : forms ? (
-            <forms.Form
-              key={act}
-              act={act}
-              application={application}
-              born={born}
-              session={session}
-              town={town?.name}
-              writing={writing}
-              onDone={done}
-              onClose={close}
-            />
+            <Acts application={application} role={actor.role} hasNotifier={hasNotifier} onChoose={setAct} />
           ) : (
-            <p role="status">{network.loading}</p>
+            <WithForms forms={forms}>
+              {({ Form }) => (
+                <Form
+                  key={act}
+                  act={act}
+                  application={application}
+                  born={born}
+                  session={session}
+                  town={town?.name}
+                  settings={town?.settings}
+                  hasNotifier={hasNotifier}
+                  writing={writing}
+                  onDone={done}
+                  onClose={close}
+                />
+              )}
+            </WithForms>
           )}
         </section>
       ) : (
         <section class="notice screen">
           <p>{t(desk.other_town, { town: town?.name ?? "" })}</p>
           <p>{[town?.contacts.department, town?.contacts.phone].filter(Boolean).join(", ")}</p>
+        </section>
+      )}
+      {isOurs && hasNotifier && isLive(application) && (
+        <section class="screen">
+          <Reach key={revision} session={session} application={application.application} now={application.as_of} isReferred={application.state === "referred"} />
         </section>
       )}
       <History key={application.index} application={application} session={session} />
@@ -124,15 +132,17 @@ export function Card({ application, born, session, actor, writing, onPrinted, on
 interface ActsProps {
   application: Application;
   role: Role;
+  hasNotifier: boolean;
   onChoose: (act: Act) => void;
 }
 
-function Acts({ application, role, onChoose }: ActsProps) {
+function Acts({ application, role, hasNotifier, onChoose }: ActsProps) {
   const rules = useRules();
   const { state } = application;
-  const acts = actsOf(application, role, rules);
+  const acts = actsOf(application, role, rules, hasNotifier);
   const notes = [
-    ...(STEPS[state] ?? []).map(({ first, act }) => t(desk.two_steps, { first: desk[first], act: desk[act] })),
+    ...(STEPS[state] ?? []),
+    application.family?.wishes && LIST_LOCKED[state],
     ...(rules >= 4 ? [state === "referred" && whyNoMoreTime(application), isRedated(state) && role !== "administrator" && desk.redate_who] : []),
   ];
   return (

@@ -71,6 +71,8 @@ export const Then = ({ children }: { children: ComponentChildren }) => (
   </div>
 );
 
+export const paragraphs = (sentences: string[]) => sentences.map((sentence) => <p key={sentence}>{sentence}</p>);
+
 /** What the ledger says to a question: see moving(). */
 export function Consequence({ application, told: { joining, problem } }: { application: Application; told: Told }) {
   if (problem) return <p class="error">{problem.title}</p>;

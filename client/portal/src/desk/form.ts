@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the forms of the acts get, and what they leave behind. */
-import type { Application } from "../data/answers";
+import type { Application, Contact, Settings } from "../data/answers";
 import type { Session } from "../staff/session";
 import type { Writing } from "../staff/writing";
 import type { Mark } from "./evidence";
@@ -14,6 +14,15 @@ export interface Printed {
   mark?: Mark;
   /** What came of it, in words. */
   became?: string;
+  /** Replaces "Written into the ledger". */
+  outcome?: string;
+  /** The family gets a slip even without a new code. */
+  isForFamily?: boolean;
+  /** A name and a telephone number were saved, so the slip says who sees them. */
+  hasContact?: boolean;
+  /** What came with a new application and is not written yet. */
+  unsentList?: number[];
+  unsentContact?: Contact;
 }
 
 export interface FormProps {
@@ -22,6 +31,8 @@ export interface FormProps {
   born: string;
   session: Session;
   town?: string;
+  settings?: Settings;
+  hasNotifier: boolean;
   writing: Writing;
   onDone: (printed: Printed) => void;
   /** `again`: somebody else changed the application meanwhile. */

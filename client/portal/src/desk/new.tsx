@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useState } from "preact/hooks";
 import { button, category as categories } from "words";
+import { contact as contactWords, outcome } from "words/desk";
 import { desk, staff, then } from "words/staff";
 
 import type { Category, Territory } from "../data/answers";
 import { drawCode, hashCode } from "../data/code";
+import { useNotifications, useRules } from "../data/config";
 import { birthOf } from "../data/iin";
+import { useKindergartens } from "../data/kindergartens";
 import { birthYears } from "../data/years";
 import { Button } from "../parts/button";
 import { Errors, Field, useErrors } from "../parts/field";
@@ -16,10 +19,12 @@ import { fullDate } from "../words/dates";
 import { t } from "../words/say";
 import { whyNot } from "./applied";
 import { Then, useTold } from "./consequence";
+import { ContactFields, NO_CONTACT, wrongInContact } from "./contact";
 import { bornOn, readDay } from "./day";
 import { markOf, NO_EVIDENCE } from "./evidence";
 import { CategoryChoice, Paper, type Queue, QueueChoice, Seen, textOf } from "./fields";
 import type { Printed } from "./form";
+import { WishFields } from "./wishFields";
 
 interface NewProps {
   iin: string;
@@ -48,6 +53,10 @@ function WillBe({ day, queue, category, town }: { day: string; queue: Queue; cat
   );
 }
 
+function Wishes({ territory, ...props }: { territory: number; list: number[]; onChange: (list: number[]) => void }) {
+  return <WishFields kindergartens={useKindergartens(territory)} {...props} />;
+}
+
 /** An application that a clerk enters for a family: with its category, and the date of a paper one. */
 export function NewApplication({ iin, child, towns, writing, onDone, onClose }: NewProps) {
   const [chosen, setTown] = useState(towns[0].territory);
@@ -57,6 +66,11 @@ export function NewApplication({ iin, child, towns, writing, onDone, onClose }: 
   const [paper, setPaper] = useState("");
   const [date, setDate] = useState("");
   const [isSeen, setSeen] = useState(false);
+  const [list, setList] = useState<number[]>([]);
+  const [contact, setContact] = useState(NO_CONTACT);
+  const takesList = useRules() >= 4;
+  const hasNotifier = useNotifications();
+  const hasContact = Boolean(contact.name.trim() || contact.phone.trim());
   const needsPaper = category !== "general";
   const typed = town.settings.register_closed ? "" : date.trim();
   const day = readDay(typed);
@@ -65,6 +79,7 @@ export function NewApplication({ iin, child, towns, writing, onDone, onClose }: 
     ...(queue.birth_year ? [] : [{ id: "year", text: desk.choose_year }]),
     ...(needsPaper && !paper.trim() ? [{ id: "paper", text: desk.paper_missing }] : []),
     ...(wrongDay ? [{ id: "date", text: wrongDay }] : []),
+    ...(hasContact ? wrongInContact(contact) : []),
     ...(isSeen ? [] : [{ id: "seen", text: desk.seen_missing }]),
   ]);
 
@@ -89,7 +104,12 @@ export function NewApplication({ iin, child, towns, writing, onDone, onClose }: 
       applied_at: day ? timeOf(day, town.now) : undefined,
     } as const;
     const entered = await writing.send<{ application: number }>("applications", command, { iin });
-    if (entered) onDone({ application: entered.application, code, mark });
+    if (!entered) return;
+    onDone({ application: entered.application, code, mark, unsentList: list.length > 0 ? list : undefined, unsentContact: hasContact ? contact : undefined });
+  }
+  function changeTown(territory: number) {
+    setTown(territory);
+    setList([]);
   }
 
   return (
@@ -102,7 +122,7 @@ export function NewApplication({ iin, child, towns, writing, onDone, onClose }: 
           label={staff.town}
           value={town.territory}
           options={towns.map(({ territory, name }) => ({ value: territory, label: name }))}
-          onChange={setTown}
+          onChange={changeTown}
         />
       )}
       <QueueChoice value={queue} now={town.now} onChange={(part) => setQueue({ ...queue, ...part })} error={errorOf("year")} />
@@ -111,7 +131,18 @@ export function NewApplication({ iin, child, towns, writing, onDone, onClose }: 
       {!town.settings.register_closed && (
         <Field id="date" label={desk.earlier} hint={desk.date_form} value={date} onInput={setDate} error={errorOf("date")} maxLength={30} />
       )}
-      <Then>{day && !wrongDay && <WillBe day={day} queue={queue} category={category} town={town} />}</Then>
+      {takesList && <Wishes key={town.territory} territory={town.territory} list={list} onChange={setList} />}
+      {hasNotifier && (
+        <>
+          <h3 class="note">{contactWords.optional}</h3>
+          <ContactFields value={contact} onChange={setContact} errorOf={errorOf} />
+        </>
+      )}
+      <Then>
+        {day && !wrongDay && <WillBe day={day} queue={queue} category={category} town={town} />}
+        {town.settings.by_wishes && <p>{list.length > 0 ? outcome.from_list : desk.list_first}</p>}
+        {hasContact && <p>{desk.contact_who}</p>}
+      </Then>
       <Seen text={needsPaper ? desk.seen_privilege : desk.seen_child} value={isSeen} onChange={setSeen} error={errorOf("seen")} />
       <Refused problem={writing.problem} town={town.name} />
       <Button filled disabled={writing.isBusy}>

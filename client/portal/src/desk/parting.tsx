@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { button } from "words";
 import { desk, then } from "words/staff";
 
-import type { Application } from "../data/answers";
-import { ask, type Problem } from "../data/ask";
 import { Button } from "../parts/button";
+import { Failed } from "../parts/failed";
 import { Errors, useErrors } from "../parts/field";
 import { Refused } from "../staff/refused";
 import { Changed } from "./changed";
@@ -13,12 +12,16 @@ import { Then } from "./consequence";
 import { markOf } from "./evidence";
 import { Paper, Seen, textOf } from "./fields";
 import type { FormProps } from "./form";
-import { changedOf, partingOf, writeAll } from "./ring";
+import { useTwins } from "./related";
+import { changedOf, partingOf, twinSteps } from "./ring";
+import { useSteps } from "./steps";
+import { Unfinished } from "./unfinished";
 
 /** Takes a child out of those who go together (R35): a wrong pair, or one of three. */
 export function Parting({ application: first, session, town, writing, onDone, onClose }: FormProps) {
-  const [others, setOthers] = useState<Application[]>();
-  const [problem, setProblem] = useState<Problem>();
+  const twins = useTwins(first, session);
+  const others = twins.value;
+  const { unfinished, write } = useSteps(writing, onDone);
   const [paper, setPaper] = useState("");
   const [isSeen, setSeen] = useState(false);
   const heading = useRef<HTMLHeadingElement>(null);
@@ -29,20 +32,17 @@ export function Parting({ application: first, session, town, writing, onDone, on
   ]);
 
   useLayoutEffect(() => heading.current?.focus(), []);
-  useEffect(() => {
-    const { authorize } = session;
-    Promise.all(numbers.map((number) => ask<Application>(`applications/${number}`, { authorize }))).then(setOthers, setProblem);
-  }, []);
 
   const submit = (event: Event) => {
     event.preventDefault();
     if (!others || !isRight()) return;
     writing.once(async () => {
       const mark = await markOf(textOf(paper, `${first.application} | ${numbers.join(", ")}`, first.as_of));
-      if (await writeAll(partingOf(first, others), mark.evidence, writing)) onDone({ application: first.application, mark });
+      await write({ steps: twinSteps(partingOf(first, others), mark.evidence), printed: { application: first.application, mark } });
     });
   };
 
+  if (unfinished) return <Unfinished progress={unfinished} writing={writing} onFinish={write} onDone={onDone} />;
   const changed = changedOf([first, ...(others ?? [])], writing);
   if (changed) return <Changed {...changed} onClose={() => onClose(true)} />;
   return (
@@ -54,7 +54,8 @@ export function Parting({ application: first, session, town, writing, onDone, on
       <Paper label={desk.certificates} value={paper} onInput={setPaper} error={errorOf("paper")} />
       <Then>{numbers.length > 1 ? then.part_one : then.part}</Then>
       <Seen text={desk.seen_twins} value={isSeen} onChange={setSeen} error={errorOf("seen")} />
-      <Refused problem={writing.problem ?? problem} town={town} />
+      <Failed {...twins} />
+      <Refused problem={writing.problem} town={town} />
       <Button filled disabled={writing.isBusy || !others}>
         {desk.write}
       </Button>

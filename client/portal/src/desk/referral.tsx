@@ -29,7 +29,9 @@ export function Referral({ application, town }: { application: Application; town
         <p>{desk.last_day}</p>
         <h2>{fullDate(family.last_day)}</h2>
         <p>
-          <small>{desk.late}</small>
+          <small>
+            {desk.late} {town?.settings.by_wishes && desk.late_rest}
+          </small>
         </p>
         <h3>{referral.papers}</h3>
         <p>{referral.papers_list}</p>

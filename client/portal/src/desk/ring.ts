@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Children who go together name each other in a ring (R35): two, or three. */
+import { step } from "words/desk";
+
 import type { Application } from "../data/answers";
 import type { Writing } from "../staff/writing";
+import { t } from "../words/say";
 import { seenOf } from "./acts";
-
-export const isLive = ({ state }: Application) => state !== "enrolled" && state !== "withdrawn";
+import { isLive } from "./related";
+import type { Step } from "./steps";
 
 export interface Naming {
   child: Application;
@@ -29,15 +32,16 @@ export function partingOf(first: Application, others: Application[]): Naming[] {
   return [...(before ? [{ child: before, twin: heir }] : []), { child: first, twin: 0 }];
 }
 
-/** Returns: whether all was written. What was begun can be written again. */
-export async function writeAll(namings: Naming[], evidence: string, writing: Writing): Promise<boolean> {
-  for (const { child, twin } of namings) {
+export const twinSteps = (namings: Naming[], evidence: string): Step[] =>
+  namings.map(({ child, twin }) => {
     const { application } = child;
-    const command = { type: "twin", application, twin, evidence } as const;
-    if (!(await writing.send(`applications/${application}/twin`, command, seenOf(child)))) return false;
-  }
-  return true;
-}
+    return {
+      name: t(step.twin, { application: String(application) }),
+      path: `applications/${application}/twin`,
+      command: { type: "twin", application, twin, evidence },
+      besides: seenOf(child),
+    };
+  });
 
 /** Of CHILDREN the one that somebody else changed meanwhile, as it was seen, and as it is. */
 export function changedOf(children: Application[], { problem }: Writing): { before: Application; now: Application } | undefined {

@@ -6,6 +6,8 @@ import { position } from "words";
 import { desk } from "words/staff";
 
 import type { Application, Territory } from "../data/answers";
+import { useNotifications } from "../data/config";
+import { useKindergartens } from "../data/kindergartens";
 import { Button } from "../parts/button";
 import { CodeDigits } from "../parts/code";
 import { Qr } from "../parts/qr";
@@ -13,6 +15,8 @@ import { fullDate } from "../words/dates";
 import { count, t } from "../words/say";
 import type { Mark } from "./evidence";
 import type { Printed } from "./form";
+import { wishesOf } from "./related";
+import { Names } from "./wishList";
 
 interface SlipsProps {
   printed: Printed;
@@ -26,7 +30,7 @@ export function Slips({ printed, application, towns }: SlipsProps) {
   const { application: number, mark } = printed;
   return (
     <section class="slips">
-      {printed.code && <FamilySlip {...printed} code={printed.code} known={application} towns={towns} />}
+      {(printed.code || printed.isForFamily) && <FamilySlip {...printed} known={application} towns={towns} />}
       {mark && <FileSlip number={number} mark={mark} />}
       <Button filled icon="print" onClick={() => print()}>
         {desk.print}
@@ -36,36 +40,50 @@ export function Slips({ printed, application, towns }: SlipsProps) {
 }
 
 /** For a family that may have no phone: what the number is, what it is for, and where to ask. */
-function FamilySlip({ application: number, code, isReplaced, known, towns }: Printed & { code: string; known?: Application; towns: Territory[] }) {
+function FamilySlip({ application: number, code, isReplaced, hasContact, known, towns }: Printed & { known?: Application; towns: Territory[] }) {
   const town = towns.find(({ territory }) => territory === known?.territory);
   const [qr, setQr] = useState<Bitmap2D>();
+  const hasNotifier = useNotifications();
+  const kindergartens = useKindergartens(known?.territory);
+  const list = known ? wishesOf(known) : [];
+  const byWishes = town?.settings.by_wishes;
   useEffect(() => {
+    if (!code) return;
     const link = `${location.origin}/${language}/n/${number}#c=${code}`;
     import("lean-qr").then(({ generate }) => setQr(generate(link)), () => {}); // Without it the digits do.
-  }, []);
+  }, [number, code]);
   const queue = known && t(position[known.kind], { town: town?.name ?? "", year: String(known.birth_year) });
   return (
-    <div class="card slip edged">
+    <div class="card slip edged long">
       <p>{desk.number}</p>
       <p class="application">{number}</p>
       <p>{queue}</p>
       {known && known.position > 0 && <p>{t(desk.on_day, { n: count(known.position), date: fullDate(known.as_of) })}</p>}
+      {list.length > 0 && <h2>{desk.list}</h2>}
+      {list.length > 0 && <Names list={list} kindergartens={kindergartens} />}
       <h2>{desk.next}</h2>
-      <p>
-        <small>{t(desk.next_how, { site: location.host })}</small>
-      </p>
-      <hr />
-      <h2>{desk.code}</h2>
-      <p>
-        <small>
-          {desk.code_note} {isReplaced && desk.old_code}
-        </small>
-      </p>
-      {qr && <Qr code={qr} label={desk.qr} />}
-      <CodeDigits code={code} />
+      <Note text={t(byWishes ? desk.next_by_wishes : desk.next_how, { site: location.host })} />
+      {byWishes && <Note text={desk.list_first} />}
+      {isReplaced && hasNotifier && <Note text={t(desk.addresses_erased, { site: location.host })} />}
+      {hasContact && <Note text={desk.contact_who} />}
+      {code && (
+        <>
+          <hr />
+          <h2>{desk.code}</h2>
+          <Note text={isReplaced ? `${desk.code_note} ${desk.old_code}` : desk.code_note} />
+          {qr && <Qr code={qr} label={desk.qr} />}
+          <CodeDigits code={code} />
+        </>
+      )}
     </div>
   );
 }
+
+const Note = ({ text }: { text: string }) => (
+  <p class="note">
+    <small>{text}</small>
+  </p>
+);
 
 const FileSlip = ({ number, mark }: { number: number; mark: Mark }) => (
   <div class="card slip edged">

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { button, kind, listed } from "words";
+import { list as listWords, outcome } from "words/desk";
 import { desk, then } from "words/staff";
 
 import type { Application } from "../data/answers";
 import { Problem } from "../data/ask";
+import { useKindergartens } from "../data/kindergartens";
 import { Button } from "../parts/button";
 import { Facts } from "../parts/facts";
 import { Errors, Field, useErrors } from "../parts/field";
@@ -12,12 +14,16 @@ import { Refused } from "../staff/refused";
 import type { Session } from "../staff/session";
 import { begin, t } from "../words/say";
 import { Changed } from "./changed";
-import { Then } from "./consequence";
+import { paragraphs, Then } from "./consequence";
 import { markOf } from "./evidence";
 import { Paper, Seen, textOf } from "./fields";
 import type { FormProps } from "./form";
-import { changedOf, isLive, ringOf, writeAll } from "./ring";
+import { isLive, takesWishes } from "./related";
+import { changedOf, ringOf, twinSteps } from "./ring";
 import { search } from "./search";
+import { useSteps } from "./steps";
+import { Unfinished } from "./unfinished";
+import { commonList, WishFields, wishOutcome, wishSteps } from "./wishFields";
 
 const queueOf = ({ birth_year, kind: its }: Application) => `${birth_year} · ${kind[its]}`;
 
@@ -43,17 +49,25 @@ function whyApart({ application, family }: Application, ring: Application[]): st
   return t(then.has_twins, { application: String(application), twins: strangers.join(", ") });
 }
 
-/** Twins, or three: finds the others, says what follows, and lets each child name the next one (R35). */
-export function Together({ application: first, session, town, writing, onDone, onClose }: FormProps) {
+/** Twins, or three: finds the others, says what follows, and lets each child name the next one (R35). They also get
+ * one list of wishes, because the rules place twins together only in a kindergarten that each of them wants (R32). */
+export function Together({ application: first, session, town, settings, writing, onDone, onClose }: FormProps) {
   const [typed, setTyped] = useState(["", ""]);
   /** For each field the child, or why there is none. */
   const [found, setFound] = useState<(Application | string)[]>();
   const [paper, setPaper] = useState("");
+  const [edited, setEdited] = useState<number[]>();
   const [isSeen, setSeen] = useState(false);
   const heading = useRef<HTMLHeadingElement>(null);
   const others = found?.filter((one): one is Application => typeof one !== "string") ?? [];
   const isFound = found !== undefined && others.length === found.length;
+  const sharing = [first, ...others];
+  const hasLists = Boolean(first.family?.wishes) && sharing.some(takesWishes);
+  const list = hasLists ? (edited ?? commonList(sharing)) : [];
+  const kindergartens = useKindergartens(first.territory);
+  const { unfinished, write } = useSteps(writing, onDone);
   const { errors, errorOf, isRight } = useErrors([
+    ...(list ? [] : [{ id: "whose", text: listWords.choose }]),
     ...(paper.trim() ? [] : [{ id: "paper", text: desk.certificates_missing }]),
     ...(isSeen ? [] : [{ id: "seen", text: desk.seen_missing }]),
   ]);
@@ -63,6 +77,7 @@ export function Together({ application: first, session, town, writing, onDone, o
   function type(place: number, text: string) {
     setTyped(typed.map((old, i) => (i === place ? text : old)));
     setFound(undefined);
+    setEdited(undefined);
   }
   async function find() {
     const [second, third] = typed;
@@ -74,22 +89,24 @@ export function Together({ application: first, session, town, writing, onDone, o
     const why = whyApart(first, ring);
     setFound(why ? [why] : all.map((child) => (typeof child === "string" ? child : (whyApart(child, ring) ?? child))));
   }
-  async function write() {
-    const ring = [first, ...others];
-    const mark = await markOf(textOf(paper, ring.map(({ application }) => application).join(", "), first.as_of));
-    if (await writeAll(ringOf(ring), mark.evidence, writing)) onDone({ application: first.application, mark });
+  /** The lists come last, because a list can lead to a referral at once. */
+  async function join() {
+    const mark = await markOf(textOf(paper, sharing.map(({ application }) => application).join(", "), first.as_of));
+    const steps = [...twinSteps(ringOf(sharing), mark.evidence), ...wishSteps(sharing, list!)];
+    await write({ steps, printed: { application: first.application, mark } });
   }
   function submit(event: Event) {
     event.preventDefault();
     if (!isFound) find();
-    else if (isRight()) writing.once(write);
+    else if (isRight()) writing.once(join);
   }
   const wrong = (place: number) => {
     const one = found?.[place];
     return typeof one === "string" ? one : undefined;
   };
 
-  const changed = changedOf([first, ...others], writing);
+  if (unfinished) return <Unfinished progress={unfinished} writing={writing} onFinish={write} onDone={onDone} />;
+  const changed = changedOf(sharing, writing);
   if (changed) return <Changed {...changed} onClose={() => onClose(true)} />;
   return (
     <form class="card edged" onSubmit={submit} noValidate>
@@ -102,8 +119,12 @@ export function Together({ application: first, session, town, writing, onDone, o
       {isFound && (
         <>
           <Facts facts={others.map(({ application, state }) => [`${desk.number} ${application}`, begin(listed[state])])} />
+          {hasLists && <WishFields sharing={sharing} list={list} kindergartens={kindergartens} onChange={setEdited} error={errorOf("whose")} />}
           <Paper label={desk.certificates} value={paper} onInput={setPaper} error={errorOf("paper")} />
-          <Then>{desk.twin_then}</Then>
+          <Then>
+            <p>{settings?.by_wishes ? outcome.twins_by_wishes : desk.twin_then}</p>
+            {first.family?.wishes && list && paragraphs(wishOutcome(sharing, list, kindergartens, settings))}
+          </Then>
           <Seen text={desk.seen_twins} value={isSeen} onChange={setSeen} error={errorOf("seen")} />
         </>
       )}

@@ -82,6 +82,14 @@ export const types = {
   rest: { number: 25, fields: {
     application: "u64",
   } },
+  wish: { number: 27, fields: {
+    application: "u64",
+    first: "u32",
+    second: "u32",
+    third: "u32",
+    fourth: "u32",
+    fifth: "u32",
+  } },
   twin: { number: 28, fields: {
     application: "u64",
     twin: "u64",

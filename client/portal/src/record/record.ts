@@ -36,7 +36,7 @@ const HAS_APPLIED_AT = 1;
 const IS_SIGNED = 2;
 const DAY_MS = 86_400_000;
 /** The types that came with version 3 of records. Signed ones of others are of version 2. */
-const OF_VERSION_3: Command["type"][] = ["twin", "extend", "revoke", "redate"];
+const OF_VERSION_3: Command["type"][] = ["wish", "twin", "extend", "revoke", "redate"];
 /** Only a policy that gives one of its settings is of version 3. */
 const needsVersion3 = (command: Command) =>
   OF_VERSION_3.includes(command.type) ||

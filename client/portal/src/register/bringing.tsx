@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { register } from "words/register";
 
 import type { Territory } from "../data/answers";
 import type { Problem } from "../data/ask";
+import { useNotifications } from "../data/config";
 import { Button } from "../parts/button";
 import { Confirm } from "../parts/confirm";
 import type { Actor } from "../staff/answers";
@@ -12,6 +13,7 @@ import type { Session } from "../staff/session";
 import { t } from "../words/say";
 import type { Checked, Fault } from "./check";
 import type { Table } from "./columns";
+import { Contacts } from "./contacts";
 import { Done } from "./done";
 import { Faults, rowName } from "./faults";
 import { bring, compare, type Compared, renew } from "./queue";
@@ -30,7 +32,7 @@ const isLeftOut = ({ wrong }: Fault) => !["twice", "in_queue", "other_day", "end
 
 /** New codes end those that families may have on paper, so this asks. The question stands below, where a double click does not
  * reach its answer. */
-function Renew({ n, onYes }: { n: number; onYes: () => void }) {
+function Renew({ n, hasNotifier, onYes }: { n: number; hasNotifier: boolean; onYes: () => void }) {
   const [isAsking, setAsking] = useState(false);
   return (
     <>
@@ -41,7 +43,7 @@ function Renew({ n, onYes }: { n: number; onYes: () => void }) {
       </section>
       {isAsking && (
         <Confirm question={t(register.renew_sure, { n })} act={register.renew_yes} onYes={onYes} onNo={() => setAsking(false)}>
-          {register.renew_ends}
+          {register.renew_ends} {hasNotifier && register.renew_erases}
         </Confirm>
       )}
     </>
@@ -63,6 +65,9 @@ export function Bringing({ session, actor, town, table, checked, mark }: Bringin
   const work = useWork();
   const [compared, setCompared] = useState<Compared[]>();
   const [refused, setRefused] = useState(new Map<number, Problem>());
+  const [reachable, setReachable] = useState(new Set<number>());
+  const hasNotifier = useNotifications();
+  const imported = useMemo(() => compared?.filter(({ place }) => place === "ours" || place === "elsewhere") ?? [], [compared]);
   const job = { session, actor, town, mark, tell: work.tell };
   const isAsked = checked.questions.some(({ answer }) => answer === undefined);
 
@@ -117,9 +122,10 @@ export function Bringing({ session, actor, town, table, checked, mark }: Bringin
         <Refused problem={work.problem} better={{ too_many: register.used_up }} />
       </section>
       {elsewhere.length > 0 && !isBusy && (
-        <Renew n={elsewhere.length} onYes={() => lookAfter(register.bringing, () => renew(elsewhere, job))} />
+        <Renew n={elsewhere.length} hasNotifier={hasNotifier} onYes={() => lookAfter(register.bringing, () => renew(elsewhere, job))} />
       )}
-      {ours.length > 0 && !isBusy && <Done children={ours} counts={counts} session={session} actor={actor} town={town} />}
+      {hasNotifier && imported.length > 0 && !isBusy && <Contacts imported={imported} job={job} onSaved={(saved) => setReachable(new Set(saved))} />}
+      {ours.length > 0 && !isBusy && <Done children={ours} reachable={reachable} counts={counts} session={session} actor={actor} town={town} />}
     </>
   );
 }

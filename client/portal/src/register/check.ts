@@ -15,6 +15,7 @@ export interface Child {
   number: string;
   name: string;
   phone: string;
+  parent: string;
   iin: string;
   birth_year: number;
   kind: Kind;
@@ -171,9 +172,9 @@ class Reader {
     const group = plainOf(this.cell(row, "group"));
     const category = privilege ? this.ask("privilege", privilege, { guess: guessCategory(privilege) }) : "general";
     const kind = group ? this.ask("group", group, { guess: guessKind(group) }) : "ordinary";
-    const [number, name, phone] = (["number", "name", "phone"] as const).map((role) => this.cell(row, role));
+    const [number, name, phone, parent] = (["number", "name", "phone", "parent"] as const).map((role) => this.cell(row, role));
     const queue = { birth_year, kind: (kind ?? "ordinary") as Kind, category: (category ?? "general") as Category };
-    return { row, number, name, phone, iin, day, order: 0, ...queue };
+    return { row, number, name, phone, parent, iin, day, order: 0, ...queue };
   }
 
   private note(fault: Fault): undefined {

@@ -2,7 +2,7 @@
 /** Finds out which column of a register is what. */
 import { readIin } from "../data/iin";
 
-export const ROLES = ["number", "name", "iin", "born", "applied", "privilege", "group", "phone"] as const;
+export const ROLES = ["number", "name", "iin", "born", "applied", "privilege", "group", "phone", "parent"] as const;
 export type Role = (typeof ROLES)[number];
 /** Only a list of rows that were left out has `origin`: the row that each had in its register. */
 export type Columns = Partial<Record<Role | "origin", number>>;
@@ -19,6 +19,8 @@ export interface Table {
  * that fits is taken, so what is special comes first. */
 const HEADINGS: [keyof Columns | null, RegExp][] = [
   ["origin", /^(тізілімдегі жол|строка реестра|row of the register)$/],
+  ["phone", /^(?=.*(родител|матер|мам[аы]|отц|пап[аы]|заявител|представител|ата-?\s?ана|анасы|.кесі|parent|mother|father|guardian))(?=.*(телефон|(^|[^а-я])тел([^а-я]|$)|phone))/],
+  ["parent", /^(?=.*(родител|матери|мам[аы]|заявител|представител|ата-?\s?ана|анасы|parent|mother|guardian))(?=.*(ф\.? *и\.? *о|фамили|имя|аты|name))|^(родител[ьи]|заявитель|ата-?\s?анасы|parents?)$/],
   [null, /родител|законн|матер|мать|мам[аы]|отц|отец|пап[аы]|заявител|ата-?\s?ана|анасы|.кесі|parent|mother|father|guardian/],
   [null, /^пол( |$)|жынысы|gender|адрес|мекен|address|возраст/],
   ["phone", /тел|phone|моб|байланыс|.ялы/],

@@ -26,6 +26,8 @@ const LETTERS_MAX = 500;
 
 interface DoneProps {
   children: Compared[];
+  /** The applications that have a contact. Their letters say who sees it. */
+  reachable: Set<number>;
   /** Of this file: the children that the queue has, those still to be brought in, and the rows that can not come in. */
   counts: { present: number; missing: number; left: number };
   session: Session;
@@ -33,14 +35,14 @@ interface DoneProps {
   town: Territory;
 }
 
-export function Done({ children, counts, session, actor, town }: DoneProps) {
+export function Done({ children, reachable, counts, session, actor, town }: DoneProps) {
   return (
     <>
       <section role="status">
         <h2>{t(register.done, { n: children.length })}</h2>
       </section>
       <List children={children} />
-      <Letters children={children} town={town} />
+      <Letters children={children} reachable={reachable} town={town} />
       <Close counts={counts} session={session} actor={actor} town={town} />
       <Forget />
     </>
@@ -64,13 +66,13 @@ function List({ children }: { children: Compared[] }) {
   );
 }
 
-function Letters({ children, town }: Pick<DoneProps, "children" | "town">) {
+function Letters({ children, reachable, town }: Pick<DoneProps, "children" | "reachable" | "town">) {
   const [first, setFirst] = useState(0);
   const chosen = children.slice(first, first + LETTERS_MAX);
   const damaged = children.find(({ name }) => name.includes("?"));
   const starts = children.flatMap((_, i) => (i % LETTERS_MAX === 0 ? [i] : []));
   const label = (from: number) => `${count(from + 1)}\u2009–\u2009${count(Math.min(from + LETTERS_MAX, children.length))}`;
-  const print = async () => (await import("./letters")).printLetters(chosen, town.contacts);
+  const print = async () => (await import("./letters")).printLetters(chosen, town, reachable);
   return (
     <section>
       <h2>{register.letters}</h2>
@@ -98,7 +100,7 @@ function Letters({ children, town }: Pick<DoneProps, "children" | "town">) {
 }
 
 /** A closed register stays closed, so this waits for the whole file, and asks. */
-function Close({ counts, session, actor, town }: Omit<DoneProps, "children">) {
+function Close({ counts, session, actor, town }: Omit<DoneProps, "children" | "reachable">) {
   const [isAsking, setAsking] = useState(false);
   const [isClosed, setClosed] = useState(town.settings.register_closed);
   const writing = useWriting(session, actor);

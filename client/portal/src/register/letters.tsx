@@ -5,7 +5,7 @@ import { render } from "preact";
 
 import { letter as kazakh } from "../../../common/i18n/register/kk.json";
 import { letter as russian } from "../../../common/i18n/register/ru.json";
-import type { Contacts } from "../data/answers";
+import type { Territory } from "../data/answers";
 import { CodeDigits } from "../parts/code";
 import { Qr } from "../parts/qr";
 import { t } from "../words/say";
@@ -14,14 +14,15 @@ import type { Compared } from "./queue";
 /** "05.03.2021", as both languages write it. */
 const dayOf = (day: string) => day.split("-").reverse().join(".");
 
-const Letter = ({ child, contacts }: { child: Compared; contacts: Contacts }) => {
+const Letter = ({ child, town: { contacts, settings }, hasContact }: { child: Compared; town: Territory; hasContact: boolean }) => {
   const { name, number, application, code, applied_day } = child;
   const told = (letter: typeof kazakh, lang: string) => (
     <div lang={lang}>
       <h2>{letter.title}</h2>
       <p>{t(letter.moved, { site: location.host, date: dayOf(applied_day) })}</p>
       <p>{letter.look}</p>
-      <p>{letter.choose}</p>
+      <p>{settings.by_wishes ? letter.wishes : letter.choose}</p>
+      {hasContact && <p>{letter.contact}</p>}
     </div>
   );
   return (
@@ -50,14 +51,14 @@ const Letter = ({ child, contacts }: { child: Compared; contacts: Contacts }) =>
 };
 
 /** Prints a page for each child, and nothing of the page itself. */
-export function printLetters(children: Compared[], contacts: Contacts) {
+export function printLetters(children: Compared[], town: Territory, reachable: Set<number>) {
   const paper = document.createElement("div");
   paper.className = "letters";
   document.getElementById("page")!.before(paper);
   render(
     <>
       {children.map((child) => (
-        <Letter key={child.row} child={child} contacts={contacts} />
+        <Letter key={child.row} child={child} town={town} hasContact={reachable.has(child.application)} />
       ))}
     </>,
     paper,

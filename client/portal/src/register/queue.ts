@@ -74,7 +74,7 @@ export interface Job {
 const later = (seconds: number) => new Promise((resolve) => setTimeout(resolve, 1000 * seconds));
 
 /** Acts on all ITEMS, some at a time, and repeats what may still succeed. Throws: what can not. */
-async function forAll<T>(items: T[], { tell }: Job, together: number, act: (item: T) => Promise<void>) {
+export async function forAll<T>(items: T[], { tell }: Job, together: number, act: (item: T) => Promise<void>) {
   let next = 0;
   let done = 0;
   let isOver = false;
@@ -99,7 +99,7 @@ async function forAll<T>(items: T[], { tell }: Job, together: number, act: (item
   await Promise.all(Array.from({ length: together }, worker));
 }
 
-const partsOf = <T>(items: T[], size: number): T[][] =>
+export const partsOf = <T>(items: T[], size: number): T[][] =>
   Array.from({ length: Math.ceil(items.length / size) }, (_, i) => items.slice(i * size, (i + 1) * size));
 
 /** Returns: each number's pseudonym, "" for none. What this browser knows is not asked again. */

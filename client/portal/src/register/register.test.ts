@@ -59,7 +59,7 @@ test("headings are found below titles, in three languages and in two rows", () =
   assert.deepEqual(columnsOf("№;Балаңы? аты-ж?ні;ЖСН;Ту?ан к?ні;?тініш к?ні;Же?ілдігі;Тобы;Телефоны"), all);
   assert.deepEqual(columnsOf("No.;Child's name;IIN;Date of birth;Date of application;Privilege;Group;Phone"), all);
   assert.deepEqual(columnsOf("№ п/п;ФИО;ИИН;Дата;;Льготы;Группа;Тел.", ";;;рождения;подачи;;;", "1;А Б;209999500011;1.1.2020;1.1.2021"), all);
-  assert.deepEqual(columnsOf("№;ФИО родителя;ИИН родителя;Дата рождения ребенка;ИИН ребенка;Дата постановки на учет"), { number: 0, born: 3, iin: 4, applied: 5 });
+  assert.deepEqual(columnsOf("№;ФИО родителя;ИИН родителя;Дата рождения ребенка;ИИН ребенка;Дата постановки на учет"), { number: 0, parent: 1, born: 3, iin: 4, applied: 5 });
   assert.deepEqual(columnsOf("а;б", "Айша;229999500015"), { iin: 1 });
   assert.deepEqual([0, 25, 26, 700].map(letterOf), ["A", "Z", "AA", "ZY"]);
 });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { button } from "words";
-import { desk, staff } from "words/staff";
+import { staff } from "words/staff";
 
 import type { Problem } from "../data/ask";
 import { Button } from "../parts/button";
@@ -9,9 +9,9 @@ import { Button } from "../parts/button";
 const OWN: Record<string, string> = {
   unauthorized: staff.unauthorized,
   not_allowed: staff.not_allowed,
-  no_access: desk.no_access,
-  no_place: desk.no_access,
-  duplicate: desk.duplicate,
+  no_access: staff.no_access,
+  no_place: staff.no_access,
+  duplicate: staff.duplicate,
 };
 
 /** Why something was not done, and in which town: many look after several, or look for a child in the wrong one. BETTER has

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** For clerks and administrators: find a child, see its application and history, act, print. */
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { kind, listed } from "words";
 import { allow, desk } from "words/staff";
 
@@ -11,8 +11,8 @@ import { useTerritories } from "../../data/territories";
 import { Card } from "../../desk/card";
 import { bornOn } from "../../desk/day";
 import type { Printed } from "../../desk/form";
+import { useForms, WithForms } from "../../desk/later";
 import { type Result, search } from "../../desk/search";
-import { NewApplication } from "../../desk/new";
 import { Slips } from "../../desk/slips";
 import { Button, Way } from "../../parts/button";
 import { Field } from "../../parts/field";
@@ -36,6 +36,8 @@ export function Page() {
 /** Longer numbers are identity numbers that lack a digit. */
 const DIGITS_MAX = 9;
 
+const withCodeOf = ({ code, isReplaced, hasContact }: Printed, next: Printed): Printed => ({ hasContact, ...next, code, isReplaced });
+
 function Desk({ session, actor }: { session: Session; actor: Actor }) {
   const [typed, setTyped] = useState("");
   const [result, setResult] = useState<Result>();
@@ -43,6 +45,10 @@ function Desk({ session, actor }: { session: Session; actor: Actor }) {
   const [isNew, setNew] = useState(false);
   const [error, setError] = useState("");
   const [printed, setPrinted] = useState<Printed>();
+  const [revision, setRevision] = useState(0);
+  const forms = useForms(result !== undefined || printed !== undefined);
+  const current = useRef<number | undefined>(undefined);
+  current.current = printed?.application;
   const writing = useWriting(session, actor);
   const all = useTerritories().value?.territories ?? [];
   const towns = all.filter(({ territory }) => actor.territory === 0 || actor.territory === territory);
@@ -53,6 +59,7 @@ function Desk({ session, actor }: { session: Session; actor: Actor }) {
     try {
       const found = await search(text, session);
       setResult(found);
+      setRevision((last) => last + 1);
       if (!found) setError(desk.wrong_number);
       choose(keepChosen ?? (found?.applications.length === 1 ? found.applications[0].application : undefined));
     } catch (reason) {
@@ -69,10 +76,15 @@ function Desk({ session, actor }: { session: Session; actor: Actor }) {
     find(typed);
   }
   function finish(what: Printed) {
-    setPrinted(what);
+    // A code exists only on its slip, so the slip stays while the clerk goes on with the same application.
+    setPrinted((last) => (last?.code && last.application === what.application && !what.code ? withCodeOf(last, what) : what));
     setNew(false);
     scrollTo(0, 0);
     find(result?.iin ?? String(what.application), what.application);
+  }
+  function added(application: number, change: Partial<Printed>) {
+    setPrinted((last) => (last?.application === application ? { ...last, ...change } : last));
+    if (current.current === application) find(result?.iin ?? String(application), application);
   }
 
   function open(application: number) {
@@ -101,10 +113,15 @@ function Desk({ session, actor }: { session: Session; actor: Actor }) {
       {printed && (
         <section>
           <p class="forward bold screen" role="status">
-            {desk.written}
+            {printed.outcome ?? desk.written}
           </p>
           {printed.became && <p class="screen">{printed.became}</p>}
-          {(printed.code || printed.mark) && <Slips printed={printed} application={shown} towns={all} />}
+          {(printed.unsentList || printed.unsentContact) && (
+            <WithForms forms={forms}>
+              {({ Additions }) => <Additions printed={printed} session={session} actor={actor} onAdded={(change) => added(printed.application, change)} />}
+            </WithForms>
+          )}
+          {(printed.code || printed.mark || printed.isForFamily) && <Slips printed={printed} application={shown} towns={all} />}
         </section>
       )}
       {result && !isNew && !result.applications.some(({ territory }) => towns.some((town) => town.territory === territory)) && (
@@ -119,6 +136,8 @@ function Desk({ session, actor }: { session: Session; actor: Actor }) {
           session={session}
           actor={actor}
           writing={writing}
+          forms={forms}
+          revision={revision}
           onPrinted={finish}
           onChanged={() => find(result?.iin ?? String(shown.application), shown.application)}
           onOpen={open}
@@ -129,14 +148,11 @@ function Desk({ session, actor }: { session: Session; actor: Actor }) {
           {isAdult(result.iin) ? (
             <p>{desk.adult}</p>
           ) : isNew ? (
-            <NewApplication
-              iin={result.iin}
-              child={result.child}
-              towns={towns}
-              writing={writing}
-              onDone={finish}
-              onClose={() => setNew(false)}
-            />
+            <WithForms forms={forms}>
+              {({ NewApplication }) => (
+                <NewApplication iin={result.iin!} child={result.child!} towns={towns} writing={writing} onDone={finish} onClose={() => setNew(false)} />
+              )}
+            </WithForms>
           ) : (
             <Button icon="plus" onClick={() => setNew(true)}>
               {desk.new}

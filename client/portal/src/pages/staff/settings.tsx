@@ -15,6 +15,7 @@ import { Select } from "../../parts/select";
 import { Edit } from "../../settings/edit";
 import { changesOf, fromTo, type Name, read, SETTINGS, type Setting, type Typed, wrongIn } from "../../settings/settings";
 import { Trial } from "../../settings/trial";
+import { WithoutWishes } from "../../settings/withoutWishes";
 import type { Actor } from "../../staff/answers";
 import { Gate } from "../../staff/gate";
 import { policyOf } from "../../staff/policy";
@@ -145,6 +146,7 @@ function Rules({ session, actor, town, onWritten, onChanged }: RulesProps) {
                 <div class="notice">
                   <h2>{words.changes}</h2>
                   <Changes old={now} now={wanted} />
+                  {wanted.by_wishes && !now.by_wishes && <WithoutWishes session={session} territory={territory} />}
                   <p class="quiet">{words.kept}</p>
                   <Trial key={JSON.stringify(wanted)} session={session} territory={territory} now={now} wanted={wanted} />
                   <Refused problem={writing.problem} />

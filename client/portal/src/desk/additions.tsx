@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Writes the list of wishes and saves the contact that came with a new application. The application and its slip exist
+ * already, so a failure here loses neither, and the clerk can try again. */
+import { useEffect, useState } from "preact/hooks";
+import { button, network } from "words";
+import { contact as words, list as listWords } from "words/desk";
+
+import type { Contact } from "../data/answers";
+import type { Problem } from "../data/ask";
+import { Button } from "../parts/button";
+import type { Actor } from "../staff/answers";
+import { Again, refusalOf } from "../staff/refused";
+import type { Session } from "../staff/session";
+import { useWriting } from "../staff/writing";
+import { saveContact } from "./contact";
+import type { Printed } from "./form";
+import { wishCommand } from "./wishFields";
+
+interface AdditionsProps {
+  printed: Printed;
+  session: Session;
+  actor: Actor;
+  /** Reports what has been added, as a change to `printed`. */
+  onAdded: (change: Partial<Printed>) => void;
+}
+
+export function Additions({ printed: { application, unsentList, unsentContact }, ...props }: AdditionsProps) {
+  return (
+    <>
+      {unsentList && <AddList application={application} list={unsentList} {...props} />}
+      {unsentContact && <AddContact application={application} contact={unsentContact} {...props} />}
+    </>
+  );
+}
+
+type AddProps = Omit<AdditionsProps, "printed"> & { application: number };
+
+function AddList({ application, list, session, actor, onAdded }: AddProps & { list: number[] }) {
+  const writing = useWriting(session, actor);
+  const write = () =>
+    writing.once(async () => {
+      if (await writing.send(`applications/${application}/wish`, wishCommand(application, list))) onAdded({ unsentList: undefined });
+    });
+  useEffect(() => void write(), []);
+  return <Outcome failure={listWords.not_written} problem={writing.problem} again={write} />;
+}
+
+function AddContact({ application, contact, session, onAdded }: AddProps & { contact: Contact }) {
+  const [problem, setProblem] = useState<Problem>();
+  function save() {
+    setProblem(undefined);
+    saveContact(application, contact, session).then(() => onAdded({ unsentContact: undefined, hasContact: true }), setProblem);
+  }
+  useEffect(save, []);
+  return <Outcome failure={words.not_saved_with_application} problem={problem} again={save} />;
+}
+
+function Outcome({ failure, problem, again }: { failure: string; problem?: Problem; again: () => void }) {
+  if (!problem) return <p class="screen">{network.sending}</p>;
+  const isUnknown = problem.type === "unsure";
+  return (
+    <div class="summary screen" role="alert">
+      {!isUnknown && <p class="bold">{failure}</p>}
+      <p>{refusalOf(problem)}</p>
+      {isUnknown ? <Again problem={problem} /> : <Button onClick={again}>{button.again}</Button>}
+    </div>
+  );
+}

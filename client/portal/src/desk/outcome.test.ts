@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Tests that the forms state only consequences that hold under the territory's settings. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { outcome } from "words/desk";
+import { desk, then } from "words/staff";
+
+import type { Application, Settings, State } from "../data/answers";
+import { t } from "../words/say";
+import type { Act } from "./acts";
+import { type Circumstances, outcomeOf } from "./outcome";
+
+const CLOSED = 9;
+const kindergartens = { nameOf: String, isClosed: (number: number) => number === CLOSED };
+
+function say(act: Act, state: State, family: Partial<Application["family"]>, settings: Partial<Settings> = {}, more: Partial<Circumstances> = {}) {
+  const application = { state, family: { unused: 0, wishes: [], ...family } } as Application;
+  return outcomeOf(act, { application, settings: { by_wishes: true, unused_limit: 3, ...settings } as Settings, kindergartens, hasNotifier: true, ...more });
+}
+
+test("a declined kindergarten leaves the list, and its place returns unless it is closed or the territory is halted", () => {
+  const leaves = t(outcome.leaves_list, { name: "1" });
+  assert.deepEqual(say("decline", "referred", { kindergarten: 1, wishes: [1, 2] }), [outcome.place_returns, then.ready, leaves, outcome.from_list]);
+  assert.deepEqual(say("decline", "referred", { kindergarten: 1, wishes: [1] }, { halted: true }), [outcome.place_halted, then.ready, leaves, desk.list_first, outcome.halted]);
+  assert.deepEqual(say("decline", "referred", { kindergarten: CLOSED }, { by_wishes: false }), [outcome.place_closed, then.ready]);
+});
+
+test("the decline that reaches the limit of unused turns leads to a rest", () => {
+  const family = { kindergarten: 1, by_grant: true, unused: 2 };
+  assert.deepEqual(say("decline", "referred", family), [outcome.place_returns, then.unused, outcome.rests_now]);
+  assert.ok(say("decline", "referred", family, { unused_limit: 0 }).includes(then.ready));
+});
+
+test("withdrawing and reinstating say that the list and the addresses are lost", () => {
+  assert.deepEqual(say("withdraw", "waiting", { wishes: [1] }), [then.withdraw, outcome.list_erased, outcome.addresses_erased]);
+  assert.deepEqual(say("reinstate", "withdrawn", {}), [then.ready, outcome.list_gone, desk.list_first, outcome.addresses_gone, outcome.add_again]);
+  assert.deepEqual(say("secret", "waiting", {}, {}, { hasNotifier: false }), [then.secret]);
+});
+
+test("a correction parts twins only if it changes the queue, and other acts name the twin that they leave out", () => {
+  assert.deepEqual(say("correct", "resting", { twins: [7] }), []);
+  assert.deepEqual(say("correct", "resting", { twins: [7] }, {}, { changesQueue: true }), [t(outcome.twins_part, { twins: "7" })]);
+  assert.deepEqual(say("rest", "called", { twins: [7] }), [outcome.rest_by_wishes, outcome.turn_ends, t(outcome.only_this_child, { twins: "7" })]);
+});
+
+test("a child that waits again is promised no place from a list of closed kindergartens", () => {
+  assert.deepEqual(say("ready", "resting", { wishes: [CLOSED] }), [then.ready, desk.all_closed]);
+  assert.deepEqual(say("revoke", "referred", { wishes: [1], by_grant: true }), [desk.revoke_first, outcome.list_stays, outcome.from_list]);
+});

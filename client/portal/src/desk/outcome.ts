@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Says what follows from an act under the territory's settings (docs/reference/rules.md, R15 to R18b, R24, R27, R37). */
+import { outcome } from "words/desk";
+import { desk, then } from "words/staff";
+
+import type { Application, Settings } from "../data/answers";
+import type { Kindergartens } from "../data/kindergartens";
+import { t } from "../words/say";
+import type { Act } from "./acts";
+import { wishesOf } from "./related";
+
+export interface Circumstances {
+  application: Application;
+  /** Missing if the territories could not be read. */
+  settings?: Settings;
+  kindergartens: Pick<Kindergartens, "nameOf" | "isClosed">;
+  hasNotifier: boolean;
+  /** The act moves the application to another queue. */
+  changesQueue?: boolean;
+}
+
+type Sentences = (string | false | undefined)[];
+
+/** What a child can expect that waits again with LIST. */
+function prospects(list: number[], { settings, kindergartens }: Circumstances): Sentences {
+  const byWishes = list.length === 0 ? desk.list_first : list.every(kindergartens.isClosed) ? desk.all_closed : outcome.from_list;
+  return [settings?.by_wishes && byWishes, settings?.halted && outcome.halted];
+}
+
+/** What becomes of the place of a referral that is given back. */
+function returnedPlace({ application, settings, kindergartens }: Circumstances): string | undefined {
+  const kindergarten = application.state === "referred" && application.family?.kindergarten;
+  if (!kindergarten) return undefined;
+  if (kindergartens.isClosed(kindergarten)) return outcome.place_closed;
+  return settings?.halted ? outcome.place_halted : outcome.place_returns;
+}
+
+function twinsSentence(sentence: string, { family }: Application): string | undefined {
+  return family?.twins?.length ? t(sentence, { twins: family.twins.join(", ") }) : undefined;
+}
+
+function decline(circumstances: Circumstances): Sentences {
+  const { application, settings, kindergartens } = circumstances;
+  const { by_grant, unused = 0, kindergarten } = application.family ?? {};
+  const rests = by_grant && !!settings?.unused_limit && unused + 1 >= settings.unused_limit;
+  const left = wishesOf(application).filter((wish) => wish !== kindergarten);
+  return [
+    returnedPlace(circumstances),
+    by_grant && then.unused,
+    rests ? outcome.rests_now : then.ready,
+    left.length < wishesOf(application).length && t(outcome.leaves_list, { name: kindergartens.nameOf(kindergarten!) }),
+    ...(rests ? [] : prospects(left, circumstances)),
+  ];
+}
+
+function revoke(circumstances: Circumstances): Sentences {
+  const { application } = circumstances;
+  const list = wishesOf(application);
+  return [application.family?.by_grant ? desk.revoke_first : desk.revoke_again, list.length > 0 && outcome.list_stays, ...prospects(list, circumstances)];
+}
+
+function correct(circumstances: Circumstances): Sentences {
+  const { application, changesQueue } = circumstances;
+  return [
+    application.owed && outcome.not_first,
+    changesQueue && twinsSentence(outcome.twins_part, application),
+    ...(changesQueue && application.state === "waiting" ? prospects(wishesOf(application), circumstances) : []),
+  ];
+}
+
+function rest({ application, settings }: Circumstances): Sentences {
+  return [
+    settings?.by_wishes ? outcome.rest_by_wishes : then.rest,
+    application.state === "called" && outcome.turn_ends,
+    application.owed && outcome.not_first,
+  ];
+}
+
+function withdraw(circumstances: Circumstances): Sentences {
+  const { application, hasNotifier } = circumstances;
+  return [then.withdraw, returnedPlace(circumstances), wishesOf(application).length > 0 && outcome.list_erased, hasNotifier && outcome.addresses_erased];
+}
+
+function reinstate(circumstances: Circumstances): Sentences {
+  const { application, hasNotifier } = circumstances;
+  return [
+    then.ready,
+    application.state === "enrolled" && outcome.place_not_freed,
+    application.family?.wishes && outcome.list_gone,
+    ...prospects([], circumstances),
+    hasNotifier && outcome.addresses_gone,
+    hasNotifier && outcome.add_again,
+  ];
+}
+
+const OUTCOMES: Partial<Record<Act, (circumstances: Circumstances) => Sentences>> = {
+  claim: () => [then.claim],
+  ready: (circumstances) => [then.ready, ...prospects(wishesOf(circumstances.application), circumstances)],
+  secret: ({ hasNotifier }) => [then.secret, hasNotifier && outcome.addresses_erased, hasNotifier && outcome.add_again],
+  correct,
+  decline,
+  reinstate,
+  rest,
+  revoke,
+  withdraw,
+};
+
+/** A family may expect these acts to apply to its twins too. */
+const FOR_ONE_CHILD: Act[] = ["claim", "decline", "ready", "rest", "revoke", "withdraw", "extend", "reclassify"];
+
+export function outcomeOf(act: Act, circumstances: Circumstances): string[] {
+  const sentences = [...(OUTCOMES[act]?.(circumstances) ?? []), FOR_ONE_CHILD.includes(act) && twinsSentence(outcome.only_this_child, circumstances.application)];
+  return sentences.filter((sentence): sentence is string => Boolean(sentence));
+}

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Says what an application's state allows, and reads its twins. */
+import { useEffect, useState } from "preact/hooks";
+
+import type { Application } from "../data/answers";
+import { ask, type Problem } from "../data/ask";
+import type { Session } from "../staff/session";
+
+export const isLive = ({ state }: Application) => state !== "enrolled" && state !== "withdrawn";
+
+/** R31 accepts a list of wishes only in these states. */
+export const takesWishes = ({ state }: Application) => state === "waiting" || state === "resting";
+
+export const wishesOf = ({ family }: Application): number[] => family?.wishes ?? [];
+
+/** `value` is undefined until all twins have been read. */
+export function useTwins(application: Application, { authorize }: Session) {
+  const numbers = application.family?.twins ?? [];
+  const [answer, setAnswer] = useState<{ value?: Application[]; problem?: Problem }>({});
+  const [attempt, setAttempt] = useState(0);
+  useEffect(() => {
+    let isCurrent = true;
+    Promise.all(numbers.map((number) => ask<Application>(`applications/${number}`, { authorize }))).then(
+      (value) => isCurrent && setAnswer({ value }),
+      (problem) => isCurrent && setAnswer({ problem }),
+    );
+    return () => void (isCurrent = false);
+  }, [application, attempt]);
+  return { value: numbers.length > 0 ? answer.value : [], problem: answer.problem, again: () => setAttempt(attempt + 1) };
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The form that revokes a referral to a place that does not exist (R37). The kindergarten's free places of the same queue
+ * cannot exist either, and the child could be referred to one of them at once (R25b). An administrator's device therefore
+ * retracts them first. A clerk may not (R30), and is told who can. */
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { button } from "words";
+import { phantom, step } from "words/desk";
+import { desk } from "words/staff";
+
+import type { Application } from "../data/answers";
+import { ask, Problem, useAsk } from "../data/ask";
+import { useKindergartens } from "../data/kindergartens";
+import { Button } from "../parts/button";
+import { Failed } from "../parts/failed";
+import { Errors, useErrors } from "../parts/field";
+import type { OwnKindergarten } from "../staff/answers";
+import { Refused } from "../staff/refused";
+import { useWriting } from "../staff/writing";
+import { t } from "../words/say";
+import { seenOf } from "./acts";
+import { Changed } from "./changed";
+import { paragraphs, Then } from "./consequence";
+import { Seen } from "./fields";
+import type { FormProps } from "./form";
+import { outcomeOf } from "./outcome";
+import { wishesOf } from "./related";
+import { changedOf } from "./ring";
+import { type Step, useSteps } from "./steps";
+import { Unfinished } from "./unfinished";
+
+/** The most places that one `retract` entry can name. */
+const PLACES_MAX = 1000;
+
+type Queued = Pick<Application, "birth_year" | "kind">;
+
+const inQueue = <T extends Queued>(rows: T[], { birth_year, kind }: Queued) => rows.filter((row) => row.birth_year === birth_year && row.kind === kind);
+
+/** Counts the free places of the application's queue in all stages. */
+const freeIn = ({ places }: OwnKindergarten, application: Application) => inQueue(places, application).reduce((sum, { free }) => sum + free, 0);
+
+function retractions(own: OwnKindergarten, application: Application): Step[] {
+  const { birth_year, kind } = application;
+  const steps: Step[] = [];
+  for (let left = freeIn(own, application); left > 0; left -= PLACES_MAX) {
+    const places = Math.min(left, PLACES_MAX);
+    const command = { type: "retract", kindergarten: own.kindergarten, birth_year, kind, places } as const;
+    steps.push({ name: t(step.retract, { n: places }), path: "retractions", command });
+  }
+  return steps;
+}
+
+/** Returns the sentences about the kindergarten's free places and its other referrals. */
+function warningsOf(own: OwnKindergarten, application: Application, mayRetract: boolean, byWishes?: boolean): string[] {
+  const n = freeIn(own, application);
+  const others = inQueue(own.referred, application).flatMap((row) => (row.application === application.application ? [] : row.application));
+  const sentences = n > 0 ? [t(phantom.free, { name: own.name, n })] : [];
+  if (n > 0 && mayRetract) {
+    sentences.push(phantom.retracted);
+    if (inQueue(own.places, application).some(({ state }) => state === "priority")) sentences.push(phantom.calls_end);
+  } else if (n > 0) {
+    sentences.push(phantom.must_retract, byWishes && wishesOf(application).includes(own.kindergarten) ? phantom.same_again : phantom.offered_again);
+  }
+  return others.length > 0 ? [...sentences, t(phantom.others, { applications: others.join(", ") })] : sentences;
+}
+
+export function Revoking({ application, session, town, settings, hasNotifier, onDone, onClose, ...props }: FormProps) {
+  const { authorize } = session;
+  const administrator = session.actors.find(({ role, territory }) => role === "administrator" && [0, application.territory].includes(territory));
+  const asAdministrator = useWriting(session, administrator ?? session.actors[0]);
+  const writing = administrator ? asAdministrator : props.writing;
+  const path = `kindergartens/${application.family?.kindergarten}`;
+  const asked = useAsk<OwnKindergarten>(path, { authorize });
+  const kindergartens = useKindergartens(application.territory);
+  const [problem, setProblem] = useState<Problem>();
+  const [isSeen, setSeen] = useState(false);
+  const heading = useRef<HTMLHeadingElement>(null);
+  const { unfinished, write } = useSteps(writing, onDone);
+  const { errors, errorOf, isRight } = useErrors(isSeen ? [] : [{ id: "seen", text: desk.seen_missing }]);
+  const own = asked.value;
+  const free = own ? freeIn(own, application) : 0;
+
+  useLayoutEffect(() => heading.current?.focus(), []);
+
+  /** Reads the places and the referral again, so that nothing is written that the form did not announce. */
+  async function revoke() {
+    const number = application.application;
+    setProblem(undefined);
+    let now: OwnKindergarten;
+    try {
+      now = await ask<OwnKindergarten>(path, { authorize });
+    } catch (error) {
+      if (!(error instanceof Problem)) throw error;
+      return setProblem(error);
+    }
+    asked.take(now);
+    const freeNow = freeIn(now, application);
+    if (freeNow > 0 && freeNow !== free) return setProblem(new Problem("places_changed", phantom.changed));
+    const isReferred = now.referred.some(({ referral }) => referral === application.family?.referral);
+    const last: Step = { name: step.revoke, path: `applications/${number}/revoke`, command: { type: "revoke", application: number }, besides: seenOf(application) };
+    await write({ steps: administrator && isReferred ? [...retractions(now, application), last] : [last], printed: { application: number } });
+  }
+  function submit(event: Event) {
+    event.preventDefault();
+    if (own && isRight()) writing.once(revoke);
+  }
+
+  if (unfinished) return <Unfinished progress={unfinished} writing={writing} onFinish={write} onDone={onDone} />;
+  const changed = changedOf([application], writing);
+  if (changed) return <Changed {...changed} onClose={() => onClose(true)} />;
+  return (
+    <form class="card edged" onSubmit={submit} noValidate>
+      <h3 tabIndex={-1} ref={heading}>
+        {desk.revoke}
+      </h3>
+      <Errors errors={errors} />
+      {!own && <Failed {...asked} />}
+      <Then>
+        {own && paragraphs(warningsOf(own, application, Boolean(administrator), settings?.by_wishes))}
+        {own && paragraphs(outcomeOf("revoke", { application, settings, kindergartens, hasNotifier }))}
+      </Then>
+      <Seen text={free > 0 ? phantom.seen : desk.seen_revoke} value={isSeen} onChange={setSeen} error={errorOf("seen")} />
+      <Refused problem={problem ?? writing.problem} town={town} better={{ no_place: phantom.changed }} />
+      <Button filled disabled={writing.isBusy || !own}>
+        {free > 0 && !administrator ? phantom.write_anyway : desk.write}
+      </Button>
+      <Button disabled={writing.isBusy} onClick={() => onClose(Boolean(writing.problem))}>
+        {button.cancel}
+      </Button>
+    </form>
+  );
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Writes an act that consists of several ledger entries, and remembers how far it got. */
+import { useState } from "preact/hooks";
+
+import type { Command } from "../record/record";
+import type { Writing } from "../staff/writing";
+import type { Printed } from "./form";
+
+export interface Step {
+  /** Names the entry for the clerk. */
+  name: string;
+  path: string;
+  command: Command;
+  /** The other members of the request's body. */
+  besides?: object;
+}
+
+/** An act of which only the first `written` steps are in the ledger. */
+export interface Progress {
+  steps: Step[];
+  written: number;
+  printed: Printed;
+}
+
+/** `write` sends the steps in order and then calls ON_DONE. If a step fails after an earlier one was written, `unfinished`
+ * is set, and `write(unfinished)` continues with the step that failed. */
+export function useSteps(writing: Writing, onDone: (printed: Printed) => void) {
+  const [unfinished, setUnfinished] = useState<Progress>();
+
+  async function write({ steps, printed, written = 0 }: Omit<Progress, "written"> & { written?: number }) {
+    for (let next = written; next < steps.length; next++) {
+      const { path, command, besides } = steps[next];
+      if (await writing.send(path, command, besides)) continue;
+      if (next > 0) setUnfinished({ steps, printed, written: next });
+      return;
+    }
+    onDone(printed);
+  }
+  return { unfinished, write };
+}

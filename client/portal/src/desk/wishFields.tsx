@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The fields in which a clerk enters one list of wishes for a child and its twins, and the entries that write it. */
+import { useState } from "preact/hooks";
+import { listed } from "words";
+import { list as words, outcome, step } from "words/desk";
+import { desk } from "words/staff";
+
+import type { Application, Settings } from "../data/answers";
+import type { Kindergartens } from "../data/kindergartens";
+import { Way } from "../parts/button";
+import { Failed } from "../parts/failed";
+import { Choice } from "../parts/field";
+import type { Command } from "../record/record";
+import { Adding } from "../wishes/adding";
+import { Order } from "../wishes/order";
+import { WISHES_MAX } from "../wishes/wished";
+import { t } from "../words/say";
+import { takesWishes, wishesOf } from "./related";
+import type { Step } from "./steps";
+import { markedName } from "./wishList";
+
+export function wishCommand(application: number, list: number[]): Command {
+  const [first = 0, second = 0, third = 0, fourth = 0, fifth = 0] = list;
+  return { type: "wish", application, first, second, third, fourth, fifth };
+}
+
+/** A child that has LIST already is left out, because the entry would end its rest (R31). */
+const recipientsOf = (children: Application[], list: number[]) =>
+  children.filter((child) => takesWishes(child) && wishesOf(child).join() !== list.join());
+
+/** Returns the entries that give LIST to CHILDREN. `seen` omits the twins, which the same act may have just changed. */
+export const wishSteps = (children: Application[], list: number[]): Step[] =>
+  recipientsOf(children, list).map((child) => {
+    const { application, state, category, birth_year, kind } = child;
+    return {
+      name: t(step.wish, { application: String(application) }),
+      path: `applications/${application}/wish`,
+      command: wishCommand(application, list),
+      besides: { seen: { state, category, birth_year, kind, wishes: child.family?.wishes } },
+    };
+  });
+
+/** Returns one child for each distinct list that is not empty. */
+const ownersOf = (children: Application[]) =>
+  children.filter((child, i) => wishesOf(child).length > 0 && children.findIndex((other) => wishesOf(other).join() === wishesOf(child).join()) === i);
+
+/** Returns the list with which a form starts, or undefined if the lists differ and the clerk must choose. */
+export function commonList(children: Application[]): number[] | undefined {
+  const owners = ownersOf(children);
+  return owners.length > 1 ? undefined : owners.flatMap(wishesOf);
+}
+
+interface WishFieldsProps {
+  /** The applications that will share the list. A new application has none yet. */
+  sharing?: Application[];
+  list?: number[];
+  kindergartens: Kindergartens;
+  onChange: (list: number[]) => void;
+  error?: string;
+}
+
+export function WishFields({ sharing = [], list, kindergartens, onChange, error }: WishFieldsProps) {
+  const [chosen, setChosen] = useState<number>();
+  const [isAdding, setAdding] = useState(false);
+  const owners = ownersOf(sharing);
+  const nameOf = (number: number) => markedName(kindergartens, number);
+  const labelOf = (owner: Application) => t(words.of, { application: String(owner.application), names: wishesOf(owner).map(nameOf).join(", ") });
+
+  function choose(number: number) {
+    setChosen(number);
+    onChange(wishesOf(owners.find(({ application }) => application === number)!));
+  }
+  return (
+    <>
+      {owners.length > 1 && (
+        <Choice id="whose" label={words.differ} value={chosen} options={owners.map((owner) => ({ value: owner.application, label: labelOf(owner) }))} onChange={choose} error={error} rows />
+      )}
+      {list && (
+        <fieldset class="chips" id="wishes">
+          <legend>{desk.list}</legend>
+          <p class="quiet">{list.length < WISHES_MAX ? words.how : words.full}</p>
+          <Order list={list} kindergartens={kindergartens} onChange={onChange} />
+        </fieldset>
+      )}
+      <Failed {...kindergartens} />
+      {list &&
+        list.length < WISHES_MAX &&
+        (isAdding ? (
+          <Adding
+            all={kindergartens.all.filter(({ kindergarten }) => !list.includes(kindergarten))}
+            hadPlaces={sharing.flatMap(({ family }) => family?.passed_over?.kindergartens ?? [])}
+            onAdd={(added) => onChange([...list, added])}
+          />
+        ) : (
+          <Way icon="plus" onClick={() => setAdding(true)}>
+            {words.add}
+          </Way>
+        ))}
+    </>
+  );
+}
+
+/** Returns the sentences that say what follows from giving LIST to CHILDREN. */
+export function wishOutcome(children: Application[], list: number[], kindergartens: Kindergartens, settings?: Settings): string[] {
+  const recipients = recipientsOf(children, list);
+  const sentences: string[] = [];
+  if (children.length > 1 && recipients.length > 0) {
+    sentences.push(t(words.written_for, { applications: recipients.map(({ application }) => application).join(", ") }));
+  }
+  for (const child of children) {
+    const application = String(child.application);
+    const place = child.state === "referred" && child.family?.kindergarten;
+    if (!takesWishes(child)) sentences.push(t(words.not_taken, { application, state: listed[child.state] }));
+    if (place && children.some(takesWishes) && !list.includes(place)) {
+      sentences.push(t(words.twin_is_there, { application, name: markedName(kindergartens, place) }));
+    }
+    if (child.state === "resting" && recipients.includes(child) && list.length > 0) sentences.push(t(words.rest_ends, { application }));
+  }
+  if (list.length === 0) return settings?.by_wishes ? [...sentences, desk.list_first] : sentences;
+  if (list.every(kindergartens.isClosed)) return [...sentences, desk.all_closed];
+  return recipients.length > 0 ? [...sentences, settings?.by_wishes ? outcome.from_list : words.by_turn] : sentences;
+}

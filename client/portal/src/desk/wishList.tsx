@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Shows an application's list of wishes on the clerk's card, with what the family should know about it. */
+import { desk } from "words/staff";
+
+import type { Application, Settings } from "../data/answers";
+import { type Kindergartens, useKindergartens } from "../data/kindergartens";
+import type { Session } from "../staff/session";
+import { ListedChoice } from "../wishes/choice";
+import { fullDate } from "../words/dates";
+import { t } from "../words/say";
+import { isLive, takesWishes, useTwins, wishesOf } from "./related";
+
+/** Returns the kindergarten's name, with a mark if it is closed. */
+export const markedName = ({ nameOf, isClosed }: Kindergartens, number: number) =>
+  isClosed(number) ? t(desk.closed, { name: nameOf(number) }) : nameOf(number);
+
+export const Names = ({ list, kindergartens }: { list: number[]; kindergartens: Kindergartens }) => (
+  <ol>
+    {list.map((number, rank) => (
+      <li key={number}>
+        <ListedChoice rank={rank} kindergarten={number} kindergartens={kindergartens} />
+      </li>
+    ))}
+  </ol>
+);
+
+/** Returns what is wrong between twins, for example after an act that was written only in part. */
+function twinWarning(application: Application, twins: Application[]): string | undefined {
+  const live = twins.filter(isLive);
+  if (live.some(({ family }) => family?.twins?.length === 0)) return desk.twins_one_way;
+  const differs = (twin: Application) => takesWishes(twin) && wishesOf(twin).join() !== wishesOf(application).join();
+  return takesWishes(application) && live.some(differs) ? desk.twins_differ : undefined;
+}
+
+interface WishListProps {
+  application: Application;
+  settings?: Settings;
+  session: Session;
+}
+
+export function WishList({ application, settings, session }: WishListProps) {
+  const kindergartens = useKindergartens(application.territory);
+  const twins = useTwins(application, session).value ?? [];
+  const list = wishesOf(application);
+  const passed = application.family?.passed_over;
+  const warnings = [
+    settings?.by_wishes && list.length === 0 && desk.list_first,
+    list.length > 0 && list.every(kindergartens.isClosed) && desk.all_closed,
+    passed && t(desk.passed_over, { date: fullDate(passed.date), names: passed.kindergartens.map((number) => markedName(kindergartens, number)).join(", ") }),
+    twinWarning(application, twins),
+  ];
+  return (
+    <section class="screen" id="list">
+      <h2>{desk.list}</h2>
+      {list.length > 0 ? <Names list={list} kindergartens={kindergartens} /> : <p>{desk.no_list}</p>}
+      {warnings.map((warning) => warning && <p class="notice note">{warning}</p>)}
+    </section>
+  );
+}

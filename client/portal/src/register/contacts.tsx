@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Imports the parents' names and telephone numbers, if the department chooses so. The browser stores neither the choice nor
+ * the data. The notifier never replaces a contact, so sending the same file again resumes an interrupted run. */
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { contacts as words, register } from "words/register";
+
+import { ask } from "../data/ask";
+import { save } from "../data/files";
+import { isShortened, phonesIn } from "../desk/phones";
+import { Button } from "../parts/button";
+import { Refused } from "../staff/refused";
+import { begin, t } from "../words/say";
+import { rowName } from "./faults";
+import { type Compared, forAll, type Job, partsOf } from "./queue";
+import { sheetOf } from "./sheet";
+import { useWork, Working } from "./working";
+
+/** The most contacts that one request can have. */
+const BATCH_MAX = 20;
+const REQUESTS_AT_ONCE = 2;
+/** More rows than these are only in the saved list. */
+const ROWS_SHOWN = 10;
+
+interface Contact {
+  application: number;
+  name: string;
+  phone: string;
+}
+
+interface Answer {
+  stored: number[];
+  kept: number[];
+  refused: { application: number; detail: string }[];
+}
+
+/** A child whose contact is not imported. */
+interface Skipped {
+  child: Compared;
+  why: string;
+}
+
+/** A row without a telephone number is neither a contact nor a mistake. */
+function readContacts(children: Compared[]): { contacts: Contact[]; wrong: Skipped[] } {
+  const contacts: Contact[] = [];
+  const wrong: Skipped[] = [];
+  for (const child of children.filter(({ phone }) => /\d/.test(phone))) {
+    const [phone] = phonesIn(child.phone);
+    if (phone) contacts.push({ application: child.application, name: child.parent.replace(/\s+/g, " ").trim() || words.unnamed, phone });
+    else wrong.push({ child, why: isShortened(child.phone) ? words.shortened : words.wrong_phone });
+  }
+  return { contacts, wrong };
+}
+
+interface ContactsProps {
+  /** The children whose applications the import created. */
+  imported: Compared[];
+  job: Job;
+  /** Reports the applications that have a contact now. */
+  onSaved: (applications: number[]) => void;
+}
+
+export function Contacts(props: ContactsProps) {
+  const [isChosen, setChosen] = useState(false);
+  return (
+    <section id="contacts">
+      <h2>{words.title}</h2>
+      <p>{words.how}</p>
+      <div class="tick">
+        <label>
+          <input id="with-contacts" type="checkbox" checked={isChosen} onChange={({ currentTarget }) => setChosen(currentTarget.checked)} />
+          <span>{words.choose}</span>
+        </label>
+      </div>
+      {isChosen && <Sending {...props} />}
+    </section>
+  );
+}
+
+function Sending({ imported, job, onSaved }: ContactsProps) {
+  const work = useWork();
+  const [total, setTotal] = useState<Answer>();
+  const isStopped = useRef(false);
+  const { contacts, wrong } = useMemo(() => readContacts(imported), [imported]);
+
+  useEffect(() => () => void (isStopped.current = true), []); // Removing the tick stops the run.
+
+  async function send() {
+    const sum: Answer = { stored: [], kept: [], refused: [] };
+    const tell: Job["tell"] = ({ done, problem }) => work.tell({ done: Math.min(done * BATCH_MAX, contacts.length), all: contacts.length, problem });
+    setTotal(undefined);
+    await forAll(partsOf(contacts, BATCH_MAX), { ...job, tell }, REQUESTS_AT_ONCE, async (batch) => {
+      if (isStopped.current) return;
+      const answer = await ask<Answer>(`territories/${job.town.territory}/contacts`, { body: { contacts: batch }, authorize: job.session.authorize });
+      sum.stored.push(...answer.stored);
+      sum.kept.push(...answer.kept);
+      sum.refused.push(...answer.refused);
+    });
+    setTotal(sum);
+    onSaved([...sum.stored, ...sum.kept]);
+  }
+  const start = () =>
+    work.run((announce) => {
+      announce(words.sending);
+      return send();
+    });
+
+  const reasons = new Map(total?.refused.map(({ application, detail }) => [application, detail]));
+  const refused = imported.flatMap((child) => (reasons.has(child.application) ? { child, why: t(words.refused, { why: reasons.get(child.application)! }) } : []));
+  return (
+    <>
+      {contacts.length === 0 && <p class="note">{words.none}</p>}
+      {contacts.length > 0 && work.sentence === undefined && <Button onClick={start}>{t(words.send, { n: contacts.length })}</Button>}
+      <Working {...work} />
+      <Refused problem={work.problem} />
+      <p class="bold note" role="status">
+        {total && t(words.done, { stored: total.stored.length, kept: total.kept.length })}
+      </p>
+      <SkippedRows rows={[...wrong, ...refused].sort((a, b) => a.child.row - b.child.row)} />
+    </>
+  );
+}
+
+function SkippedRows({ rows }: { rows: Skipped[] }) {
+  if (rows.length === 0) return null;
+  function saveList() {
+    const headings = [register.what, register.origin, register.name, register.parent, register.phone];
+    const lines = rows.map(({ child, why }) => [why, child.row + 1, child.name, child.parent, child.phone]);
+    save(new Blob([sheetOf([headings, ...lines])], { type: "text/csv" }), "kezek-phones.csv");
+  }
+  return (
+    <>
+      <h3>{t(words.skipped, { n: rows.length })}</h3>
+      <p>{words.skipped_how}</p>
+      <ul class="rows">
+        {rows.slice(0, ROWS_SHOWN).map(({ child, why }) => (
+          <li key={child.row} class="entry">
+            <div>
+              <p>{`${begin(rowName(child.row))}: ${child.phone}`}</p>
+              <p class="quiet">{why}</p>
+            </div>
+          </li>
+        ))}
+      </ul>
+      <Button icon="save" onClick={saveList}>
+        {words.save}
+      </Button>
+    </>
+  );
+}

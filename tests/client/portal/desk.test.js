@@ -1,0 +1,377 @@
+// SPDX-License-Identifier: Apache-2.0
+/* The desk's lists of wishes, twins, revocations and contacts, with the failures that a real gateway rarely shows. */
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+
+import { findBarriers } from "./browser.js";
+import { settle } from "./chromium.js";
+import { languagesOf } from "./matrix.js";
+import { CONTACT, notifier, refusal, TOLD } from "./notifier.js";
+import { actor, found, goTo, IIN, nobody, office, own, work } from "./office.js";
+import { makeRegister, toCsv, withTitles } from "./registers.js";
+import { NUMBER, town } from "./town.js";
+
+const read = (folder, language) => JSON.parse(readFileSync(new URL(`../../../client/common/i18n/${folder}/${language}.json`, import.meta.url)));
+const wordsOf = (language) => Object.assign({}, ...["staff", "desk", "register", "settings"].map((folder) => read(folder, language)));
+const { desk, list, step, phantom, contact, outcome, contacts, settings } = wordsOf("en");
+const PATH = "/en/staff/desk";
+const TWIN = NUMBER + 1;
+const THIRD = NUMBER + 2;
+const [territory] = town().territories.territories;
+
+const child = (application, family = {}, more = {}) => ({ ...found, application, ...more, family: { ...nobody, twins: [], wishes: [], ...family } });
+const referred = (application, family) =>
+  child(application, { kindergarten: 3, referral: 211630, last_day: "2026-12-01", ...family }, { state: "referred", position: 0 });
+
+/** A town that assigns places by wishes and has these applications. Kindergarten 2 is closed. `written` lists the accepted
+ * entries, and `refusals` has, by path, the answer that the next request gets instead. */
+function makeTown(children, { role = "clerk", byWishes = true, first } = {}) {
+  const written = [];
+  const refusals = {};
+  const { state, answers: addresses } = notifier(first);
+  const gardens = town()["territories/1/kindergartens"];
+  const answers = office([actor(role)], {
+    ...addresses,
+    max_age: 0,
+    config: { ...addresses.config, rules: 4 },
+    territories: { index: 1, territories: [{ ...territory, settings: { ...territory.settings, by_wishes: byWishes } }] },
+    "territories/1/kindergartens": { ...gardens, kindergartens: gardens.kindergartens.map((one) => ({ ...one, open: one.kindergarten !== 2 })) },
+    "applications/search": { child: "00".repeat(16), applications: [] },
+    "kindergartens/3": {
+      ...own,
+      places: [...own.places, ...["reported", "published", "priority", "open"].map((stage) => ({ birth_year: 2022, kind: "ordinary", state: stage, free: 1 }))],
+      referred: [{ application: NUMBER, birth_year: 2022, kind: "ordinary", referral: 211630, last_day: "2026-12-01" }],
+    },
+  });
+  const accept = (path, apply) => {
+    answers[path] = ({ body }) => {
+      const refused = refusals[path];
+      delete refusals[path];
+      if (refused) return refused;
+      written.push([path.replace("applications/", ""), ...apply(Buffer.from(JSON.parse(body).record, "base64"))]);
+      return { application: NUMBER, index: 211960 };
+    };
+  };
+  for (const one of children) {
+    const path = `applications/${one.application}`;
+    answers[path] = one;
+    accept(`${path}/wish`, (record) => (one.family.wishes = [40, 44, 48, 52, 56].map((at) => record.readUInt32LE(at)).filter(Boolean)));
+    accept(`${path}/twin`, (record) => (one.family.twins = [record.readUInt32LE(40)]));
+    for (const act of ["secret", "revoke"]) accept(`${path}/${act}`, () => []);
+  }
+  accept("retractions", (record) => [record.readInt32LE(record.length - 4)]);
+  accept("applications", () => {
+    answers["applications/search"].applications = [children[0]];
+    return [];
+  });
+  return { answers, written, refusals, state };
+}
+
+const button = (page, name) => page.getByRole("button", { name, exact: true });
+const sees = (scope, text) => scope.getByText(text).first().waitFor();
+const countPages = async (page) => (await page.pdf({ format: "A4" })).toString("latin1").match(/\/Type \/Page\b/g).length;
+
+async function find(page, text = NUMBER) {
+  await page.fill("#find", String(text));
+  await page.keyboard.press("Enter");
+  await settle(page);
+}
+
+async function open(page, act, text) {
+  await find(page, text);
+  await button(page, act).click();
+  await page.locator("form.card").waitFor();
+  await settle(page);
+}
+
+async function submit(page) {
+  await page.check("#seen");
+  await page.click("form.card .filled");
+  await settle(page);
+}
+
+async function add(page, name, words = list) {
+  await button(page, words.add).click();
+  await page.locator("form.card .way", { hasText: name }).click();
+}
+
+async function enterNew(page, words = wordsOf("en")) {
+  await open(page, words.desk.new, IIN);
+  await add(page, "Айгөлек", words.list);
+  assert.equal(await page.locator("#contact-name").evaluate((input) => getComputedStyle(input).opacity), "1");
+  await page.fill("#contact-name", CONTACT.name);
+  await page.fill("#contact-phone", "8 701 000 00 67");
+}
+
+async function findTwins(page, words = desk) {
+  await open(page, words.twin);
+  await page.fill("#twin", String(TWIN));
+  await page.fill("#third", String(THIRD));
+  await page.keyboard.press("Enter");
+  await page.fill("#paper", "№ 1");
+}
+
+const passedOver = () => [child(NUMBER, { wishes: [2], passed_over: { date: "2026-11-20", kindergartens: [1, 3] } })];
+const twins = () => [child(NUMBER, { twins: [TWIN] }), child(TWIN, { twins: [NUMBER] }, { state: "resting" })];
+const triplets = () => [child(NUMBER, { wishes: [1] }), child(TWIN, { wishes: [2, 1] }), referred(THIRD)];
+
+test("the card marks closed kindergartens, says that the family was passed over, and shows what was delivered", async () => {
+  await work(PATH, makeTown(passedOver(), { first: { addresses: [TOLD], contact: CONTACT } }).answers, async (page) => {
+    await find(page);
+    for (const text of ["Күншуақ", read("families", "en").wishes.closed, desk.all_closed, "had places: Балапан, Айгөлек"]) await sees(page.locator("#list"), text);
+    await page.locator(".reach li").waitFor();
+  });
+});
+
+test("a list is written for both twins, and a failure after the first can be finished", async () => {
+  const { answers, written, refusals } = makeTown(twins());
+  refusals[`applications/${TWIN}/wish`] = refusal(429, "too_many");
+  await work(PATH, answers, async (page) => {
+    await open(page, desk.wish);
+    await add(page, "Айгөлек");
+    await sees(page, `ends the rest of this application: ${TWIN}`);
+    await submit(page);
+    assert.match(await page.innerText("#unfinished dl"), new RegExp(`${NUMBER}\\s+Written[^]*${TWIN}\\s+Not written`));
+    await button(page, step.finish).click();
+    await sees(page.locator(".slip"), "Айгөлек");
+    await sees(page.locator(".slip"), desk.list_first);
+  });
+  assert.deepEqual(written, [[`${NUMBER}/wish`, 3], [`${TWIN}/wish`, 3]]);
+});
+
+test("the card says that twins have different lists, and no list is offered while a twin cannot be read", async () => {
+  const children = twins();
+  children[0].family.wishes = [1];
+  const { answers } = makeTown(children);
+  await work(PATH, answers, async (page) => {
+    await find(page);
+    await sees(page, desk.twins_differ);
+    answers[`applications/${TWIN}`] = refusal(503, "busy");
+    await button(page, desk.wish).click();
+    await sees(page, "(busy)");
+    assert.equal(await page.locator("form.card").count(), 0);
+  });
+});
+
+test("the clerk chooses among the lists of triplets, and is told which child takes none", async () => {
+  const { answers, written } = makeTown(triplets());
+  await work(PATH, answers, async (page) => {
+    await findTwins(page);
+    await submit(page);
+    await sees(page.locator(".summary"), list.choose);
+    assert.deepEqual(written, []);
+    await page.locator("#whose label").last().click();
+    await sees(page, `cannot take a list now: ${THIRD} (has a referral)`);
+    await sees(page, "not on the list: Айгөлек");
+    await submit(page);
+    await sees(page, desk.written);
+  });
+  assert.deepEqual(written, [[`${NUMBER}/twin`, TWIN], [`${TWIN}/twin`, THIRD], [`${THIRD}/twin`, NUMBER], [`${NUMBER}/wish`, 2, 1]]);
+});
+
+test("a revocation waits until the free places are known, and withdraws those of all stages that the form named", async () => {
+  const { answers, written } = makeTown([referred(NUMBER, { wishes: [3] })], { role: "administrator" });
+  const kindergarten = answers["kindergartens/3"];
+  answers["kindergartens/3"] = refusal(503, "busy");
+  await work(PATH, answers, async (page) => {
+    await open(page, desk.revoke);
+    assert.ok(await button(page, desk.write).isDisabled());
+    answers["kindergartens/3"] = kindergarten;
+    await page.locator("form.card [role=alert] button").click();
+    await sees(page, /for this queue:\s4\./);
+    kindergarten.places.at(-1).free = 2;
+    await submit(page);
+    await sees(page, phantom.changed);
+    assert.deepEqual(written, []);
+    await submit(page);
+    await sees(page, desk.written);
+  });
+  assert.deepEqual(written, [["retractions", 5], [`${NUMBER}/revoke`]]);
+});
+
+test("the form and the slip for a new code say what is erased, and the slip outlasts the next act", async () => {
+  const { answers, state } = makeTown([child(NUMBER, { wishes: [1, 3] })]);
+  await work(PATH, answers, async (page) => {
+    await open(page, desk.secret);
+    for (const text of [outcome.addresses_erased, outcome.add_again]) await sees(page, text);
+    await submit(page);
+    await sees(page.locator(".slip"), "were erased with the old code");
+    const code = await page.innerText(".digits");
+
+    await button(page, desk.contact).click();
+    await page.fill("#contact-name", CONTACT.name);
+    await page.fill("#contact-phone", "701");
+    await submit(page);
+    await sees(page, contact.wrong_phone);
+    await page.fill("#contact-phone", "8 (701) 000-00-67");
+    await submit(page);
+    await sees(page.locator(".slip"), desk.contact_who);
+    assert.deepEqual([state.contact, await page.innerText(".digits")], [{ ...CONTACT, by: "staff" }, code]);
+    assert.equal(await countPages(page), 1);
+
+    await button(page, desk.contact).click();
+    await sees(page, contact.replaces);
+    await button(page, contact.erase).click();
+    await sees(page, contact.erase_sure);
+    await button(page, contact.erase).click();
+    await sees(page, contact.erased);
+    assert.equal(state.contact, null);
+  });
+});
+
+test("a new application gets its slip and its list while the notifier hangs, and its contact afterwards", async () => {
+  const { answers, written, state } = makeTown([child(NUMBER)]);
+  let fail;
+  state.failure = new Promise((resolve) => (fail = () => resolve(refusal(503, "busy"))));
+  await work(PATH, answers, async (page) => {
+    await enterNew(page);
+    await page.check("#seen");
+    await page.click("form.card .filled");
+    await page.locator(".slip .digits").waitFor();
+    await sees(page.locator(".slip"), "Айгөлек");
+    fail();
+    await sees(page, contact.not_saved_with_application);
+    assert.equal(await page.getByText(desk.contact_who).count(), 0);
+    state.failure = undefined;
+    await settle(page);
+    await page.locator(".summary button").click();
+    await sees(page.locator(".slip"), desk.contact_who);
+  });
+  assert.deepEqual([written, state.contact.phone], [[["applications"], [`${NUMBER}/wish`, 3]], CONTACT.phone]);
+});
+
+function makeSettings() {
+  const { answers } = makeTown([], { role: "administrator", byWishes: false });
+  answers["territories/1/queues"] = { queues: [{ without_wishes: 1200 }, { without_wishes: 34 }] };
+  return answers;
+}
+
+async function chooseWishes(page) {
+  await page.locator(".entry .plain").first().click();
+  await page.locator("#by_wishes label").last().click();
+  await settle(page);
+}
+
+test("before the switch to wishes, the settings page counts the applications without a list", async () => {
+  const answers = makeSettings();
+  await work("/en/staff/settings", answers, async (page) => {
+    await chooseWishes(page);
+    await sees(page, "without a list of kindergartens: 1,234.");
+    answers["territories/1/queues"] = refusal(503, "busy");
+    await goTo(page, "/en/staff/settings");
+    await chooseWishes(page);
+    await sees(page, settings.without_wishes_unknown);
+  });
+});
+
+const CHILDREN = 45;
+
+/** A town for the register's import. Its notifier keeps `stored`, and refuses a request when it has `limit` contacts. */
+function makeImport() {
+  const { answers } = makeTown([], { role: "administrator" });
+  const known = [];
+  const store = { stored: new Map(), limit: Infinity, requests: 0 };
+  answers.pseudonyms = ({ body }) => ({ child: JSON.parse(body).iin.map((iin) => iin.padStart(32, "0")) });
+  answers["territories/1/known"] = () => ({ applications: known });
+  answers.applications = ({ body }) => {
+    const record = Buffer.from(JSON.parse(body).record, "base64");
+    const [child, secret] = [56, 72].map((at) => record.toString("hex", at, at + 16));
+    return { application: known.push({ application: known.length + 1, child, secret, kind: ["ordinary", "correctional"][record[38]], state: "waiting" }) };
+  };
+  answers["territories/1/contacts"] = ({ body }) => {
+    const answer = { stored: [], kept: [], refused: [] };
+    const sent = JSON.parse(body).contacts;
+    store.requests++;
+    if (sent.length > 20 || store.stored.size >= store.limit) return refusal(429, "too_many");
+    for (const { application, ...one } of sent) {
+      answer[store.stored.has(application) ? "kept" : "stored"].push(application);
+      store.stored.set(application, one);
+    }
+    return answer;
+  };
+  return { answers, store };
+}
+
+async function importRegister(page, { register }, isResumed = false) {
+  const phones = ["7.701E+10", "701", "", "дом. 2-33-44, мама 8 701 000 00 67"];
+  const rows = withTitles(makeRegister(CHILDREN).map((row, i) => [...row.slice(0, 6), CONTACT.name, phones[i] ?? "87010000067"]));
+  rows[2].splice(6, 2, "ФИО родителя", "Телефон родителя");
+  await page.setInputFiles("#file", { name: "register.csv", mimeType: "text/csv", buffer: Buffer.from(toCsv(rows)) });
+  await button(page, register.compare).click();
+  if (!isResumed) await page.getByRole("button", { name: register.bring.replace("{n}", CHILDREN) }).click();
+  await page.locator("#with-contacts").waitFor();
+}
+
+test("the import sends contacts only if chosen, lists wrong numbers, resumes, and tells the families in its letters", async () => {
+  const { answers, store } = makeImport();
+  const words = wordsOf("en");
+  const send = async (page) => {
+    assert.ok(!(await page.isChecked("#with-contacts")));
+    await page.check("#with-contacts");
+    await page.getByRole("button", { name: contacts.send.replace("{n}", CHILDREN - 3) }).click();
+  };
+  await work("/en/staff/register", answers, async (page) => {
+    await importRegister(page, words);
+    assert.equal(store.requests, 0);
+    store.limit = 20;
+    await send(page);
+    for (const text of ["(too_many)", "Row 5: 7.701E+10", contacts.shortened, "Row 6: 701"]) await sees(page, text);
+    await settle(page);
+
+    store.limit = Infinity;
+    await goTo(page, "/en/staff/register");
+    await importRegister(page, words, true);
+    await send(page);
+    await sees(page, /saved:\s22\. .*unchanged:\s20\./);
+    assert.doesNotMatch(await page.evaluate(() => JSON.stringify({ ...localStorage, ...sessionStorage })), /0000067|Айгүл/);
+
+    await page.evaluate(() => (window.print = () => {}));
+    await page.getByRole("button", { name: words.register.print.replace("{n}", CHILDREN) }).click();
+    await page.locator(".letter").first().waitFor({ state: "attached" });
+    const letters = await page.locator(".letter").allTextContents();
+    const { letter } = read("register", "ru");
+    assert.deepEqual([letter.wishes, letter.contact].map((text) => letters.filter((one) => one.includes(text)).length), [CHILDREN, CHILDREN - 3]);
+    assert.equal(await countPages(page), CHILDREN);
+  });
+  assert.deepEqual([...store.stored.values()], Array(CHILDREN - 3).fill(CONTACT));
+});
+
+async function failHalfWay(page, words, { refusals }) {
+  refusals[`applications/${TWIN}/wish`] = refusal(429, "too_many");
+  await open(page, words.desk.wish);
+  await add(page, "Айгөлек", words.list);
+  await submit(page);
+}
+
+/** Each screen: its page, its town, what leads there, and an element that it has. */
+const SCREENS = [
+  ["desk", () => makeTown(passedOver(), { first: { addresses: [TOLD], contact: CONTACT } }), (page) => find(page), ".reach li"],
+  ["desk", () => makeTown(triplets()), (page, words) => findTwins(page, words.desk).then(() => page.locator("#whose label").last().click()), "#wishes"],
+  ["desk", () => makeTown([child(NUMBER)]), enterNew, "#contact-name"],
+  ["desk", () => makeTown(twins()), failHalfWay, "#unfinished"],
+  ["desk", () => makeTown([referred(NUMBER, { wishes: [3] })]), (page, words) => open(page, words.desk.revoke), "#then p"],
+  ["desk", () => makeTown([child(NUMBER, { wishes: [1, 2] })]), (page, words) => open(page, words.desk.secret).then(() => submit(page)), ".slip .qr"],
+  ["desk", () => makeTown([child(NUMBER)], { first: { contact: CONTACT } }), (page, words) => open(page, words.desk.contact), "#contact-phone"],
+  ["settings", () => ({ answers: makeSettings() }), chooseWishes, "#without-wishes .bold"],
+  ["register", makeImport, (page, words) => importRegister(page, words).then(() => page.check("#with-contacts")), "#contacts li"],
+];
+
+test("each of these screens is accessible and fits a narrow phone (matrix)", async () => {
+  for (const [row, [name, make, act, element]] of SCREENS.entries()) {
+    for (const language of languagesOf(row, SCREENS.length)) {
+      const where = `${language}/${name} with ${element}`;
+      const made = make();
+      const look = async (page) => {
+        await page.emulateMedia({ colorScheme: language === "ru" ? "dark" : "light" });
+        await act(page, wordsOf(language), made);
+        await page.locator(element).first().waitFor();
+        assert.deepEqual(await findBarriers(page), [], where);
+        assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 320, where);
+        assert.doesNotMatch(await page.innerText("body"), /[{}]|undefined|NaN/, where);
+        assert.deepEqual(page.faults, [], where);
+      };
+      await work(`/${language}/staff/${name}`, made.answers, look, { width: 320 });
+    }
+  }
+});
