@@ -133,7 +133,9 @@ function Demonstration({ onKnown }: { onKnown: () => void }) {
           {problem}
         </p>
       )}
-      <Button onClick={() => enter("kindergarten")}>{staff.as_kindergarten}</Button>
+      <Button disabled={!gardens.value && !gardens.problem} onClick={() => enter("kindergarten")}>
+        {staff.as_kindergarten}
+      </Button>
       <Button onClick={() => enter("clerk")}>{staff.as_clerk}</Button>
       <Button onClick={() => enter("administrator")}>{staff.as_administrator}</Button>
     </section>
