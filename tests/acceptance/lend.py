@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """Lends a town (tests/client/gateway/portal.py) to the program that started this one.
 
-    lend.py INSTANT|STORY|empty|notifying OPTION…
+    lend.py INSTANT|STORY|empty OPTION…
 
 STORY is one of tests/statemachine/rules/model/stories.py, and the town begins a minute after its end. An `empty`
-town has one territory and nothing else, as after its setup. A `notifying` town has a notifier.
+town has one territory and nothing else, as after its setup.
 
 Each line of standard input is a call, ["write", "withdraw", 7]: a method of the town and its arguments. Each line of
 standard output is the answer: {"value": …} or {"error": "…"}. The first line tells the address. The end of the input
@@ -23,7 +23,6 @@ TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(TESTS / "client/gateway"), str(TESTS / "statemachine/rules")]
 
 import portal  # noqa: E402
-import test_messages  # noqa: E402
 from model import stories  # noqa: E402
 
 OWN_TYPES = "barrier", "checkpoint"
@@ -44,6 +43,12 @@ class Town(portal.Town):
         if "--messages" not in self.options:
             self.options += ["--messages", socket]
         super().start_gateway(says)
+
+    def texts(self, count: int) -> list[dict]:
+        """Waits until the department's program has been given COUNT text messages, and returns all."""
+        file = self.directory / "text-messages.jsonl"
+        self.wait_for(lambda: file.exists() and file.read_bytes().count(b"\n") >= count)
+        return [json.loads(line) for line in file.read_text().splitlines()]
 
     def index(self) -> int:
         """The last entry, from a node: what the gateway tells everybody may be a second old."""
@@ -94,23 +99,6 @@ class Town(portal.Town):
         return [path for path in self.directory.rglob("*") if path.is_file() and text.encode() in path.read_bytes()]
 
 
-class NotifyingTown(Town):
-    """A town whose gateway has a notifier."""
-
-    def __init__(self, *arguments: object) -> None:
-        super().__init__(*arguments)
-        self.options += ["--messages", str(self.directory / "messages.socket")]
-
-    def start_notifier(self) -> None:
-        self.notifier = test_messages.Messenger(self)
-        self.notifier.start()
-
-    def texts(self, count: int) -> list[dict]:
-        """Waits until the department's program has been given COUNT text messages, and returns all."""
-        self.wait_for(lambda: len(self.notifier.told()) >= count)
-        return self.notifier.told()
-
-
 def tell(**answer: object) -> None:
     print(json.dumps(answer, default=str), flush=True)
 
@@ -118,8 +106,6 @@ def tell(**answer: object) -> None:
 def open_town(begin: str, *options: str) -> Town:
     if begin == "empty":
         return Town("2026-11-23T10:00:00+05:00", 1, 0, *options)
-    if begin == "notifying":
-        return NotifyingTown("2026-11-23T10:00:00+05:00", 1, 3, *options)
     if not hasattr(stories, begin):
         return Town(begin, 1, 3, *options)
     entries = getattr(stories, begin)().entries

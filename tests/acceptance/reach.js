@@ -5,7 +5,7 @@ import { createHash } from "node:crypto";
 import { test } from "node:test";
 
 import { CODE } from "../client/portal/town.js";
-import { ask, fill, goTo, inTown, onPhone, pause, QUEUE, town, WORDS } from "./story.js";
+import { ask, fill, goTo, onPhone, pause, QUEUE, town, WORDS } from "./story.js";
 
 const { allow, contact, kindergarten, looks, message, reach, telling } = WORDS.en;
 const IIN = "229999500015";
@@ -100,12 +100,10 @@ async function reviewRemovedHead(administrator, application) {
 }
 
 test("a head calls, reminds and enrols a family, and both the family and an administrator see the look", () =>
-  inTown("notifying", () =>
-    onPhone(async (family) => {
-      await town.start_notifier();
-      const application = await apply();
-      await subscribe(family, application);
-      await refer(application);
-      await onPhone((head) => reachAndEnrol(head, family, application));
-      await onPhone((administrator) => reviewRemovedHead(administrator, application));
-    })));
+  onPhone(async (family) => {
+    const application = await apply();
+    await subscribe(family, application);
+    await refer(application);
+    await onPhone((head) => reachAndEnrol(head, family, application));
+    await onPhone((administrator) => reviewRemovedHead(administrator, application));
+  }));
