@@ -85,12 +85,14 @@ static void print_explained(const struct kz_catalogue *catalogue, const char *na
     (void)puts(text);
 }
 
+/* Programs parse this output, so it has only the causes that released versions printed. */
 static void print_json(const struct kz_step *step, const struct kz_move *move, const char *text)
 {
+    if (kz_cause_is_note(move->cause)) return;
     json_t *object =
         json_pack("{sI sI ss si si ss}", "index", (json_int_t)step->index, "time",
-                  (json_int_t)step->time, "cause", kz_cause_name(move->cause), "before",
-                  (int)move->before, "after", (int)move->after, "text", text);
+                  (json_int_t)step->time, "cause", kz_cause_name(kz_cause_released(move->cause)),
+                  "before", (int)move->before, "after", (int)move->after, "text", text);
     (void)json_dumpf(object, stdout, JSON_COMPACT);
     (void)fputc('\n', stdout);
     json_decref(object);

@@ -24,11 +24,11 @@ static const char *retract_text(const struct kz_free_places *places,
     return out;
 }
 
-/* Returns the actor with ROLE in TERRITORY as which the user can write COMMAND, or NULL. */
-static const struct kezek_actor *find_own(const struct actors *actors,
-                                          struct kezek_connection *connection,
-                                          const struct kezek_command *command, const char *role,
-                                          uint32_t territory)
+/* Returns the administrator of TERRITORY as which the user can write COMMAND, or NULL. */
+static const struct kezek_actor *find_administrator(const struct actors *actors,
+                                                    struct kezek_connection *connection,
+                                                    const struct kezek_command *command,
+                                                    uint32_t territory)
 {
     const uint8_t *key = kezek_client_key_hash(kezek_connection_client(connection));
 
@@ -36,7 +36,7 @@ static const struct kezek_actor *find_own(const struct actors *actors,
         const struct kezek_actor *actor = &actors->items[i];
         bool is_own =
             command->actor != 0 ? actor->number == command->actor : kz_actors_has_key(actor, key);
-        if (is_own && strcmp(actor->role, role) == 0 &&
+        if (is_own && strcmp(actor->role, "administrator") == 0 &&
             (actor->territory == 0 || actor->territory == territory))
             return actor;
     }
@@ -76,25 +76,17 @@ static int retract_if_allowed(struct kezek_connection *connection,
                               const struct kezek_command *command, struct kz_free_places *places)
 {
     struct actors actors = {.count = 0};
-    char text[RETRACT_TEXT_SIZE];
     int code = kz_actors_refresh(connection, &actors);
 
     if (code != EXIT_OK) return code;
     const struct kezek_actor *administrator =
-        find_own(&actors, connection, command, "administrator", places->territory);
+        find_administrator(&actors, connection, command, places->territory);
     if (actors.count == 0 || administrator != NULL) {
         code = retract(connection, administrator == NULL ? command->actor : administrator->number,
                        places);
-    } else if (find_own(&actors, connection, command, "clerk", places->territory) != NULL) {
-        code = kz_cli_fail(EXIT_REFUSED,
-                           "nothing was revoked: kindergarten %" PRIu32
-                           " has more free places in this queue (%" PRIu64
-                           "), and the family would get one of them. Its head or an administrator "
-                           "must first run: %s",
-                           places->kindergarten, places->count, retract_text(places, text));
     }
     kz_actors_finish(&actors);
-    return code; /* The node refuses a `revoke` by any other role. */
+    return code;
 }
 
 /* Returns true if the request id of COMMAND is in the ledger, so that it will change nothing. */

@@ -7,8 +7,8 @@
 #include "client/cli/commands/free_places.h"
 
 /* Prepares the `revoke` COMMAND. If the family would be given another published place of the same
- * kindergarten, retracts that kindergarten's free places in the queue, or fails if the key may not
- * retract them. OUT_REMAINING receives the free places that remain. Reports any error, and returns
+ * kindergarten, retracts that kindergarten's free places in the queue if the key may do
+ * so. OUT_REMAINING receives the free places that remain. Reports any error, and returns
  * an exit code. */
 int kz_revocation_prepare(struct kezek_connection *connection, const struct kezek_command *command,
                           struct kz_free_places *out_remaining);

@@ -17,6 +17,8 @@
 #include <string.h>
 
 #define DEFAULT_DAYS 90
+/* How long a family is shown that it was passed over. It bounds the search of each request. */
+#define PASSED_OVER_MS (31 * INT64_C(86400000))
 
 struct summarizer {
     struct kz_changes_reader reader;
@@ -95,7 +97,7 @@ size_t kz_application_write(const struct kz_call *call, uint64_t number, bool wi
     if (audience == KZ_ITS_FAMILY_OR_CLERK && local.policy.by_wishes == KZ_SETTING_ON) {
         const struct kz_change_index *changes = kz_mirror_changes(call->gateway->mirror);
         (void)kz_passed_over_find(kz_change_index_history(changes, application.queue), &application,
-                                  0, &history.passed_over);
+                                  view.now - PASSED_OVER_MS, &history.passed_over);
     }
     history.past = find_past_position(call->gateway, &application, local.date);
     history.proven = kz_proofs_last_covered(call->gateway, &application, &history.proven_time);

@@ -95,12 +95,22 @@ void kz_cluster_clock_close(struct kz_cluster_clock *clock)
     uv_close((uv_handle_t *)&clock->timer, on_closed);
 }
 
-int64_t kz_cluster_clock_now(const struct kz_cluster_clock *clock, int64_t ledger_time)
+static int64_t extrapolate(const struct kz_cluster_clock *clock, int64_t ledger_time, double rate)
 {
     if (clock->sample_ns == 0) return ledger_time;
     double passed_ms = (double)(uv_hrtime() - clock->sample_ns) / 1e6;
-    int64_t now = clock->sample_ms + (int64_t)(passed_ms * kz_cluster_clock_rate(clock));
+    int64_t now = clock->sample_ms + (int64_t)(passed_ms * rate);
     return now > ledger_time ? now : ledger_time;
+}
+
+int64_t kz_cluster_clock_now(const struct kz_cluster_clock *clock, int64_t ledger_time)
+{
+    return extrapolate(clock, ledger_time, kz_cluster_clock_rate(clock));
+}
+
+int64_t kz_cluster_clock_reached(const struct kz_cluster_clock *clock, int64_t ledger_time)
+{
+    return extrapolate(clock, ledger_time, 1);
 }
 
 double kz_cluster_clock_rate(const struct kz_cluster_clock *clock)

@@ -20,6 +20,11 @@ void kz_cluster_clock_close(struct kz_cluster_clock *clock);
  * estimate, or if no node has reported its time yet. */
 int64_t kz_cluster_clock_now(const struct kz_cluster_clock *clock, int64_t ledger_time);
 
+/* Returns a time that the cluster's clock has reached. Unlike the estimate above, it is not too
+ * late after several jumps of a demonstration's clock, so it suits actions that cannot be undone.
+ */
+int64_t kz_cluster_clock_reached(const struct kz_cluster_clock *clock, int64_t ledger_time);
+
 /* Returns true once a node has reported its time. */
 bool kz_cluster_clock_is_known(const struct kz_cluster_clock *clock);
 

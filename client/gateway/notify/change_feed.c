@@ -193,6 +193,8 @@ void kz_change_feed_start(struct kz_change_feed *feed)
             kz_situation_read(machine, kz_machine_time(machine), subscription->application,
                               &situation)) {
             kz_notified_upgrade(&subscription->notified, &situation, subscription->sent_at);
+            /* Version 1 also gave up when the mail server refused the sender. */
+            if (subscription->outcome == KZ_OUTCOME_FAILED) subscription->notified.turn = 0;
             (void)kz_subscription_store_put_unsynced(feed->store, subscription, &error);
         }
         kz_dispatcher_check(feed->dispatcher, subscription);

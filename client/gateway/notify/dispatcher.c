@@ -20,6 +20,7 @@
 /* Daytime, in minutes after the territory's midnight. */
 #define DAYTIME_BEGIN (7 * 60)
 #define DAYTIME_END   (22 * 60)
+#define NIGHT_MS      (9 * HOUR_MS)
 /* The delay before the first retry. It doubles with each further attempt, up to the maximum. */
 #define RETRY_FIRST_MS 1000
 #define RETRY_MAX_MS   600000
@@ -274,6 +275,7 @@ static struct kz_subscription *examine(struct notification_job *job,
         finish(job, subscription);
     } else if (job->daytime != 0) {
         set_backlog(job, false);
+        job->failures = 0; /* A failure in the morning raises the alert again. */
         push(&dispatcher->waiting, job);
     } else {
         set_backlog(job, true);
@@ -437,7 +439,10 @@ static void release_waiting_jobs(struct kz_dispatcher *dispatcher)
     (void)dispatcher->options.current_state(dispatcher->options.context, &now);
     dispatcher->waiting.first = NULL;
     for (struct notification_job *job; (job = pop(&waiting)) != NULL;) {
-        bool has_come = job->retry_ms <= now_ms && job->daytime <= now;
+        /* A longer wait than one night means that a node's clock was ahead and has been set back.
+         */
+        bool is_night = job->daytime > now && job->daytime - now <= NIGHT_MS;
+        bool has_come = job->retry_ms <= now_ms && !is_night;
         push(has_come ? &dispatcher->checks : &dispatcher->waiting, job);
     }
 }

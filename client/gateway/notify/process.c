@@ -61,7 +61,7 @@ static const struct kz_machine *current_state(void *context, int64_t *out_now)
     const struct process *process = context;
     const struct kz_machine *machine = kz_mirror_machine(process->mirror);
 
-    *out_now = kz_cluster_clock_now(process->clock, kz_machine_time(machine));
+    *out_now = kz_cluster_clock_reached(process->clock, kz_machine_time(machine));
     return process->has_begun && kz_mirror_is_current(process->mirror) ? machine : NULL;
 }
 

@@ -123,11 +123,10 @@ void kz_position_changes_take(struct kz_daily_summary *changes, struct kz_change
                               const struct kz_step *step, const struct kz_move *move)
 {
     struct kz_move shown = *move;
-    bool is_new_rest = move->cause == KZ_CAUSE_OWN_RESTED || move->cause == KZ_CAUSE_OWN_ON_HOLD;
 
     if (kz_cause_is_note(move->cause) && !(reader.knows_all_causes && reader.sees_private)) return;
     if (move->cause > KZ_CAUSE_RATIO && !reader.sees_private) shown.count = 0;
-    if (!reader.knows_all_causes && is_new_rest) shown.cause = KZ_CAUSE_OWN_RESTING;
+    if (!reader.knows_all_causes) shown.cause = kz_cause_released(move->cause);
     if (reader.knows_all_causes && !reader.sees_private && move->cause == KZ_CAUSE_OWN_RESTING)
         shown.cause = KZ_CAUSE_OWN_ON_HOLD;
     kz_daily_summary_take(changes, step, &shown);

@@ -100,6 +100,12 @@ const char *kz_cause_name(enum kz_cause cause)
     return names[cause];
 }
 
+enum kz_cause kz_cause_released(enum kz_cause cause)
+{
+    return cause == KZ_CAUSE_OWN_RESTED || cause == KZ_CAUSE_OWN_ON_HOLD ? KZ_CAUSE_OWN_RESTING
+                                                                         : cause;
+}
+
 bool kz_cause_is_note(enum kz_cause cause)
 {
     return cause >= KZ_CAUSE_OWN_EXTENDED;

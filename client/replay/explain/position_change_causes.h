@@ -80,6 +80,9 @@ const char *kz_cause_name(enum kz_cause cause);
 /* Returns true if CAUSE concerns only details of the application, such as its wishes. */
 bool kz_cause_is_note(enum kz_cause cause);
 
+/* Returns the cause that released versions gave for a move with CAUSE, which is not a note. */
+enum kz_cause kz_cause_released(enum kz_cause cause);
+
 /* A move, which is one line of an explanation: the change of an application's position that one
  * cause produced in one ledger entry. */
 struct kz_move {

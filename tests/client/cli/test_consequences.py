@@ -88,15 +88,15 @@ class Consequences(unittest.TestCase):
         self.assertEqual(self.query("show", number)["state"], "waiting")
         self.assertEqual(self.kezek("revoke", number, *request).stderr, "")
 
-    def test_a_clerk_is_told_what_must_be_retracted_first(self) -> None:
+    def test_a_clerk_revokes_as_before_and_is_told_what_to_have_retracted(self) -> None:
         number = self.family(1)
         self.refer(number, 3)
         self.allow(("clerk", "clerk", "--territory", 1),
                    ("head", "kindergarten", "--territory", 1, "--kindergarten", 1))
         self.assertIn("not_allowed", self.kezek("revoke", number, who="head", code=6).stderr)
-        advice = self.kezek("revoke", number, who="clerk", code=1).stderr.split("run: kezek ")[1]
-        self.assertEqual(self.query("show", number)["state"], "referred")
-        self.kezek(*advice.split(), who="head")
+        advice = self.kezek("revoke", number, who="clerk").stderr.split("run: kezek ")[1]
+        self.assertEqual(advice, "retract 1 2021 ordinary 2\n")
+        self.kezek("retract", 1, 2021, "ordinary", 1, who="head")
         self.kezek("vacancy", 1, 2021, "ordinary", 4)
         self.assertIn("run: kezek retract 1 2021 ordinary 4\n", self.kezek("revoke", number, who="clerk").stderr)
         self.assertEqual(self.query("show", number)["state"], "waiting")

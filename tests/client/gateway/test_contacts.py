@@ -251,6 +251,7 @@ class Contacts(TownCase):
         for family in known, erased:
             self.post(family, "/contact", CONTACT)
         self.post(erased, "/contact/erase", {})
+        self.town.write("secret", erased.number, "--secret-hash", portal.Code().hash)
         rows = [{"application": family.number, "name": "Д", "phone": "701" if family is wrong else "87019999999"}
                 for family in (new, known, erased, wrong, foreign, new)]
         path = "/api/v1/territories/1/contacts"

@@ -36,7 +36,7 @@ class Notifications(unittest.TestCase):
         for action, family in ("revoke", revoked), ("revoke", late), ("decline", declined), ("withdraw", withdrawn):
             town.write(action, family[0])
         town.write("extend", lapsed[0], "--last-day", "2026-12-04")
-        self.assertIn("You will be called first", town.read(revoked, "owed"))
+        self.assertIn("among the first to be called", town.read(revoked, "owed"))
         self.assertIn("do not bring documents", town.read(late, "revoked"))
         self.assertIn("You are in the queue", town.read(declined, "declined"))
         self.assertIn("you have no list", town.read(declined, "list_needed"))
@@ -112,7 +112,7 @@ class Notifications(unittest.TestCase):
         family = town.join()
         town.wait_for(lambda: town.metric("notifier_subscriptions") == 1)
         town.write("secret", family[0], "--secret-hash", portal.Code().hash)
-        self.assertIn("add your address again", town.read(family, "new_code"))
+        self.assertIn("add them and your address again", town.read(family, "new_code"))
         town.wait_for(lambda: town.metric("notifier_subscriptions") == 0)
 
 

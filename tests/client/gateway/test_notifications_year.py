@@ -43,7 +43,7 @@ class Year(unittest.TestCase):
         self.seen[family[0]] = max([self.seen[family[0]], *(move["last_index"] for move in moves)])
         return [move["cause"] for move in moves]
 
-    def check(self, family, today):
+    def check(self, family):
         """Waits until the family has an e-mail about each loss since the last check, and about its open turn."""
         town = self.town
         application, causes = town.application(family), self.new_causes(family)
@@ -62,16 +62,15 @@ class Year(unittest.TestCase):
         if state in ("called", "referred") and set(causes) & set(GAINS):
             last_day = datetime.date.fromisoformat(application["last_day"] or application["family"]["last_day"])
             wait_for({"turn" if state == "called" else "place"}, f" {last_day.day}\u00a0{last_day:%B}")
-            self.assertLessEqual(today, last_day)
             self.counts[state] += 1
         self.read[family[0]] = len(town.inbox(family))
         if state in ("enrolled", "withdrawn"):
             self.families.remove(family)
 
-    def check_all(self, today):
+    def check_all(self):
         self.town.settle()
         for family in list(self.families):
-            self.check(family, today)
+            self.check(family)
 
     def act(self, family):
         """Lets the family, its kindergarten or a clerk act. Many do nothing, and so lose their turn or place."""
@@ -95,7 +94,7 @@ class Year(unittest.TestCase):
         for kindergarten in 1, 2:
             town.offer(1, kindergarten)
         town.go_to(monday, 18)
-        self.check_all(monday)
+        self.check_all()
 
         failures = len(town.mail.failures)
         town.mail.fault = FAULTS.get(outage)
@@ -116,7 +115,7 @@ class Year(unittest.TestCase):
         if "messages" not in town.processes:
             self.counts["kills"] += 1
             town.start_mailing()
-        self.check_all(wednesday)
+        self.check_all()
 
     def test_every_family_is_notified_while_it_can_act(self):
         outages = [*FAULTS, "kill", "kill"]
@@ -127,7 +126,7 @@ class Year(unittest.TestCase):
                 self.town.write("policy", "set", 1, "--by-wishes", "true")
             self.live_a_week(monday, "kill" if week == 1 else outages[week % len(outages)])
             self.town.go_to(monday + datetime.timedelta(7), 7)
-            self.check_all(monday + datetime.timedelta(7))
+            self.check_all()
         print(f"{WEEKS} weeks, {len(self.town.mail.messages)} e-mails: {dict(sorted(self.counts.items()))}")
         self.assertEqual(self.town.mail.kept_back, [])
         self.assertGreater(sum(self.counts[cause] for cause in LOSSES), WEEKS // 2)

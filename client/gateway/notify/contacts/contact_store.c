@@ -19,10 +19,13 @@ static bool is_obsolete(const struct kz_machine *machine, const struct kz_sql_va
     struct kz_application_view application;
     uint8_t code_hash[KZ_ID_SIZE];
 
-    return !kz_machine_application(machine, number, &application) ||
-           kz_contact_state_is_final(application.state) ||
-           !kz_machine_secret(machine, number, code_hash) ||
-           columns[CODE_HASH].size != sizeof code_hash ||
+    if (!kz_machine_application(machine, number, &application) ||
+        kz_contact_state_is_final(application.state) ||
+        !kz_machine_secret(machine, number, code_hash) ||
+        columns[CODE_HASH].size != sizeof code_hash)
+        return true;
+    /* The record of an erasure outlives the code, so that an import does not undo the erasure. */
+    return columns[PHONE].size > 0 &&
            memcmp(columns[CODE_HASH].bytes, code_hash, sizeof code_hash) != 0;
 }
 

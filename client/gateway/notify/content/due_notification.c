@@ -23,10 +23,11 @@ _Static_assert(KZ_WISHES_MAX == 5, "CLOSED_WISHES has one bit for each wish");
 /* The events in the order in which they are sent. They precede the conditions, so that a family
  * reads that it lost one place before it reads that it has another. */
 static const enum kz_notification events[] = {
-    KZ_NOTIFICATION_TURN_MISSED, KZ_NOTIFICATION_LAPSED,       KZ_NOTIFICATION_DECLINED,
-    KZ_NOTIFICATION_REVOKED,     KZ_NOTIFICATION_OWED,         KZ_NOTIFICATION_RESTING,
-    KZ_NOTIFICATION_BACK,        KZ_NOTIFICATION_CATEGORY,     KZ_NOTIFICATION_QUEUE,
-    KZ_NOTIFICATION_DATE,        KZ_NOTIFICATION_LIST_CHANGED, KZ_NOTIFICATION_PASSED_OVER,
+    KZ_NOTIFICATION_UNDONE,      KZ_NOTIFICATION_TURN_MISSED, KZ_NOTIFICATION_LAPSED,
+    KZ_NOTIFICATION_DECLINED,    KZ_NOTIFICATION_REVOKED,     KZ_NOTIFICATION_OWED,
+    KZ_NOTIFICATION_RESTING,     KZ_NOTIFICATION_BACK,        KZ_NOTIFICATION_CATEGORY,
+    KZ_NOTIFICATION_QUEUE,       KZ_NOTIFICATION_DATE,        KZ_NOTIFICATION_LIST_CHANGED,
+    KZ_NOTIFICATION_PASSED_OVER,
 };
 
 /* ---- The situation ---- */
@@ -184,6 +185,9 @@ static void refresh(struct kz_notified_state *notified, const struct kz_situatio
 
     notified->index = kz_machine_applied(situation->machine);
     notified->time = kz_machine_time(situation->machine);
+    /* Every entry that ends a turn is an event. Without one, a restore has removed the turn. */
+    if (notified->turn != 0 && turn_of(application) == 0 && notified->pending == 0)
+        notified->pending = BIT(KZ_NOTIFICATION_UNDONE);
     if (notified->list != list_of(application)) {
         replace_list(notified, list_of(application));
         /* A `decline` shortens the list (R18), and has its own notification. */
@@ -202,18 +206,23 @@ static void refresh(struct kz_notified_state *notified, const struct kz_situatio
 /* ---- What is due ---- */
 
 static enum kz_notification find_final(const struct kz_situation *situation,
-                                       const uint8_t code_hash[static KZ_ID_SIZE])
+                                       const uint8_t code_hash[static KZ_ID_SIZE],
+                                       const struct kz_notified_state *notified)
 {
-    static const uint8_t switched_off[KZ_ID_SIZE];
+    static const uint8_t zeros[KZ_ID_SIZE];
+    const struct kz_application_view *application = &situation->application;
+    bool is_switched_off = memcmp(code_hash, zeros, sizeof zeros) == 0;
     uint8_t code[KZ_ID_SIZE];
 
-    if (!kz_machine_secret(situation->machine, situation->application.number, code))
+    if (!kz_machine_secret(situation->machine, application->number, code))
         return KZ_NOTIFICATION_LOST;
-    if (situation->application.state == KZ_ENROLLED) return KZ_NOTIFICATION_ENROLLED;
-    if (situation->application.state == KZ_WITHDRAWN) return KZ_NOTIFICATION_WITHDRAWN;
-    if (memcmp(code_hash, code, sizeof code) == 0) return KZ_NOTIFICATION_NONE;
-    return memcmp(code_hash, switched_off, sizeof switched_off) == 0 ? KZ_NOTIFICATION_SWITCHED_OFF
-                                                                     : KZ_NOTIFICATION_NEW_CODE;
+    /* After a restore, the number can belong to a later application of another family. */
+    if (!is_switched_off && memcmp(code_hash, code, sizeof code) != 0)
+        return application->applied_at > notified->time ? KZ_NOTIFICATION_LOST
+                                                        : KZ_NOTIFICATION_NEW_CODE;
+    if (application->state == KZ_ENROLLED) return KZ_NOTIFICATION_ENROLLED;
+    if (application->state == KZ_WITHDRAWN) return KZ_NOTIFICATION_WITHDRAWN;
+    return is_switched_off ? KZ_NOTIFICATION_SWITCHED_OFF : KZ_NOTIFICATION_NONE;
 }
 
 static enum kz_notification find_condition(const struct kz_situation *situation,
@@ -229,10 +238,10 @@ static enum kz_notification find_condition(const struct kz_situation *situation,
     if ((unknown & CLOSED_PLACE) != 0) return KZ_NOTIFICATION_PLACE_CLOSED;
     if (is_last_day_near(situation) && application->last_day != notified->last_day)
         return KZ_NOTIFICATION_LAST_DAY;
-    if (application->state == KZ_REFERRED) return KZ_NOTIFICATION_NONE;
-    if ((unknown & CLOSED_WISHES) != 0) return KZ_NOTIFICATION_WISH_CLOSED;
+    /* The rest concerns a family that waits for a turn, and so can change its list (R31). */
     if (application->state != KZ_WAITING && application->state != KZ_RESTING)
         return KZ_NOTIFICATION_NONE;
+    if ((unknown & CLOSED_WISHES) != 0) return KZ_NOTIFICATION_WISH_CLOSED;
     if ((unknown & NO_LIST) != 0) return KZ_NOTIFICATION_LIST_NEEDED;
     return years_of(situation) > notified->years ? KZ_NOTIFICATION_YEAR : KZ_NOTIFICATION_NONE;
 }
@@ -241,7 +250,7 @@ enum kz_notification kz_notification_find(const struct kz_situation *situation,
                                           const uint8_t code_hash[static KZ_ID_SIZE],
                                           struct kz_notified_state *notified)
 {
-    enum kz_notification final = find_final(situation, code_hash);
+    enum kz_notification final = find_final(situation, code_hash, notified);
 
     if (final != KZ_NOTIFICATION_NONE) return final;
     refresh(notified, situation);

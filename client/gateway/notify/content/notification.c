@@ -35,6 +35,7 @@ const char *kz_notification_name(enum kz_notification notification)
         [KZ_NOTIFICATION_NEW_CODE] = "new_code",
         [KZ_NOTIFICATION_LOST] = "lost",
         [KZ_NOTIFICATION_SWITCHED_OFF] = "switched_off",
+        [KZ_NOTIFICATION_UNDONE] = "undone",
     };
 
     KZ_ASSERT(notification < KZ_NOTIFICATION_END);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Builds the texts of notifications from the groups `message`, `mail` and `sms` of the message
- * catalogue. A text is named after its notification. If it depends on the application's state, the
- * catalogue also has NAME_STATE, such as `lapsed_resting`. */
+/* Builds the texts of notifications from the groups `message`, `mail`, `push` and `sms` of the
+ * message catalogue. A text is named after its notification. If it depends on the application's
+ * state, the catalogue also has NAME_STATE, such as `lapsed_resting`. */
 #include "client/gateway/notify/content/templates.h"
 
 #include "client/gateway/views/date_text.h"
@@ -13,7 +13,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define PARAGRAPH_SIZE 1536
+#define PARAGRAPH_SIZE 1024
 #define NAME_SIZE      128 /* A name in the ledger has at most 120 bytes. */
 #define SCHEME         "https://"
 /* The characters in one part of a text message that is not plain ASCII. */
@@ -59,6 +59,11 @@ static const char *state_name(const struct draft *draft)
     return kz_enum_name(&kz_application_state_names, draft->situation->application.state);
 }
 
+static bool has_text(const struct draft *draft, const char *group, const char *name)
+{
+    return json_object_get(kz_catalogue_group(draft->catalogue, group), name) != NULL;
+}
+
 /* Formats the text of the notification in GROUP, preferring the one for the application's state. */
 static void format_news(const struct draft *draft, const char *group,
                         char out[static PARAGRAPH_SIZE])
@@ -67,31 +72,51 @@ static void format_news(const struct draft *draft, const char *group,
     char specific[64];
 
     (void)snprintf(specific, sizeof specific, "%s_%s", name, state_name(draft));
-    bool exists = json_object_get(kz_catalogue_group(draft->catalogue, group), specific) != NULL;
-    format(draft, group, exists ? specific : name, out);
+    format(draft, group, has_text(draft, group, specific) ? specific : name, out);
 }
 
-/* Formats what the family should do in its present state. The result is empty if the text of the
- * notification says that itself. */
-static void format_advice(const struct draft *draft, char out[static PARAGRAPH_SIZE])
+/* Returns true if the text of the notification leaves open what the family should do now. */
+static bool needs_advice(const struct draft *draft)
 {
-    const struct kz_application_view *application = &draft->situation->application;
-    char name[64];
+    uint8_t state = draft->situation->application.state;
 
-    out[0] = '\0';
-    if (kz_notification_is_final(draft->notification)) return;
     switch (draft->notification) {
-    case KZ_NOTIFICATION_PLACE_CLOSED: return;
+    case KZ_NOTIFICATION_TURN:
+    case KZ_NOTIFICATION_PLACE:
+    case KZ_NOTIFICATION_LAST_DAY:
+    case KZ_NOTIFICATION_DEADLINE: return true;
+    case KZ_NOTIFICATION_CONFIRM: return false;
     case KZ_NOTIFICATION_YEAR:
     case KZ_NOTIFICATION_WISH_CLOSED:
     case KZ_NOTIFICATION_LIST_NEEDED:
-    case KZ_NOTIFICATION_PASSED_OVER:
-        if (application->state == KZ_WAITING) return;
-        break;
-    default: break;
+    case KZ_NOTIFICATION_PASSED_OVER: return state == KZ_RESTING;
+    default: /* A turn or a referral has its own notification. */
+        return !kz_notification_is_final(draft->notification) && state != KZ_CALLED &&
+               state != KZ_REFERRED;
     }
-    (void)snprintf(name, sizeof name, "next_%s", application->owed ? "owed" : state_name(draft));
+}
+
+/* Formats what the family should do in its present state, or "" if it needs no advice. */
+static void format_advice(const struct draft *draft, char out[static PARAGRAPH_SIZE])
+{
+    char name[64];
+
+    out[0] = '\0';
+    if (!needs_advice(draft)) return;
+    (void)snprintf(name, sizeof name, "next_%s",
+                   draft->situation->application.owed ? "owed" : state_name(draft));
     format(draft, "mail", name, out);
+}
+
+/* Formats the first paragraph of an e-mail. */
+static void format_paragraph(const struct draft *draft, char out[static PARAGRAPH_SIZE])
+{
+    if (draft->notification == KZ_NOTIFICATION_YEAR &&
+        draft->situation->application.state == KZ_WAITING) {
+        format(draft, "message", "year", out); /* The page shows the same text. */
+    } else {
+        format_news(draft, "mail", out);
+    }
 }
 
 /* ---- The values of the placeholders ---- */
@@ -160,13 +185,8 @@ static void write_mail(const struct draft *draft, const char *portal, const char
 
     KZ_ASSERT(out != NULL);
     format(draft, "mail", "subject", text);
-    (void)snprintf(message->summary, sizeof message->summary, "%.1000s", text);
-    if (draft->notification == KZ_NOTIFICATION_YEAR &&
-        draft->situation->application.state == KZ_WAITING) {
-        format(draft, "message", "year", news); /* The page shows the same text. */
-    } else {
-        format_news(draft, "mail", news);
-    }
+    (void)snprintf(message->summary, sizeof message->summary, "%s", text);
+    format_paragraph(draft, news);
     (void)fprintf(out, "%s\n\n", news);
     if (draft->notification != KZ_NOTIFICATION_CONFIRM) {
         format_advice(draft, text);
@@ -190,14 +210,23 @@ static void write_mail(const struct draft *draft, const char *portal, const char
     (void)fclose(out);
 }
 
+/* A push message has the text of an e-mail, unless the group `push` has one without the
+ * kindergarten's name. */
 static void write_push(const struct draft *draft, struct kz_notification_text *message)
 {
+    const char *name = kz_notification_name(draft->notification);
+    char news[PARAGRAPH_SIZE];
     char advice[PARAGRAPH_SIZE];
-    bool is_question = draft->title[strlen(draft->title) - 1] == '?';
 
+    if (has_text(draft, "push", name)) {
+        format(draft, "push", name, news);
+    } else {
+        format_paragraph(draft, news);
+    }
     format_advice(draft, advice);
-    (void)snprintf(message->summary, sizeof message->summary, "%s%s%s%.700s", draft->title,
-                   is_question ? "" : ".", advice[0] == '\0' ? "" : " ", advice);
+    if (kz_notification_is_final(draft->notification)) format(draft, "mail", "last", advice);
+    (void)snprintf(message->summary, sizeof message->summary, "%s%s%s", news,
+                   advice[0] == '\0' ? "" : " ", advice);
 }
 
 /* Returns true if TEXT is not plain ASCII and needs more than one part as a text message. */

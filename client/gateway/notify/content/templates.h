@@ -13,7 +13,7 @@
 
 struct kz_notification_text {
     const struct kz_subscription *to;
-    char summary[1024]; /* The subject of an e-mail, or the text of a push message. */
+    char summary[2048]; /* The subject of an e-mail, or the text of a push message. */
     /* The path of the page that the message links to, for example /kk/n/97188. */
     char link[128];
     /* The URL that ends the subscription on a POST (RFC 8058). It is empty in a final notification

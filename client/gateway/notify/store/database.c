@@ -22,8 +22,8 @@
 #define SQL_SIZE_MAX   256
 #define CHECKSUM_SIZE  8
 /* After a VACUUM, the next one waits for one call of kz_database_maintain() per this many pages.
- * That limits the average rate of rewriting to 2 MiB a second. */
-#define VACUUM_PAGES_PER_CALL 512
+ * That limits the average rate of rewriting to 128 KiB a second. */
+#define VACUUM_PAGES_PER_CALL 32
 
 /* Temporary tables stay in memory, so that personal data never reaches another file. */
 static const char SETTINGS[] = "PRAGMA synchronous = NORMAL; PRAGMA secure_delete = ON;"

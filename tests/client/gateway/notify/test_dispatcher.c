@@ -274,6 +274,16 @@ static void at_night_only_a_fresh_confirmation_is_sent(void **state)
     assert_non_null(strstr(wait_for_mail(), "on a break"));
 }
 
+static void a_clock_that_was_ahead_for_a_moment_delays_nothing(void **state)
+{
+    (void)state;
+    apply_to_family(KZ_REST);
+    town_set_hour(&town, 5, 23);
+    assert_string_equal(check(), "");
+    town_set_hour(&town, 0, 10);
+    assert_non_null(strstr(wait_for_mail(), "on a break"));
+}
+
 static void a_refusal_is_retried_and_visible(void **state)
 {
     (void)state;
@@ -321,7 +331,7 @@ static void an_address_is_erased_after_its_final_notification(void **state)
     (void)state;
     kz_dispatcher_end(dispatcher, address);
     assert_non_null(strstr(check(), "were switched off"));
-    assert_non_null(strstr(accepted, "This is the last e-mail"));
+    assert_non_null(strstr(accepted, "This is the last notification"));
     assert_int_equal(kz_subscription_store_count(store), 0);
 }
 
@@ -379,6 +389,48 @@ static void a_rest_that_version_1_kept_silent_about_is_sent_after_the_upgrade(vo
     assert_int_equal(attempts, 1);
 }
 
+static void a_family_whose_number_another_has_after_a_restore_is_not_told_its_news(void **state)
+{
+    (void)state;
+    pass_time(1, 9);
+    const struct kz_subscription lost = *address;
+    family = town_application(&town, KZ_GENERAL);
+    address = kz_subscription_store_add(store, family);
+    *address = (struct kz_subscription){.number = address->number,
+                                        .application = family,
+                                        .code_hash = {1},
+                                        .channel = KZ_CHANNEL_MAIL,
+                                        .language = 2,
+                                        .is_confirmed = true,
+                                        .notified = lost.notified,
+                                        .address = strdup("b@example.kz")};
+    apply_to_family(KZ_WITHDRAW);
+    assert_non_null(strstr(check(), "is missing from the queue"));
+}
+
+static void a_referral_that_a_restore_removed_is_reported(void **state)
+{
+    (void)state;
+    address->notified.turn = 99;
+    assert_non_null(strstr(check(), "the referral that we told you about is missing"));
+    assert_int_equal(attempts, 1);
+}
+
+static void a_channel_that_fails_through_the_night_is_failing_again_in_the_morning(void **state)
+{
+    (void)state;
+    call(0);
+    answer.result = KZ_DELIVERY_RETRY;
+    (void)check();
+    pass_time(1, 23);
+    while (metrics().backlog > 0)
+        (void)uv_run(&loop, UV_RUN_ONCE);
+    pass_time(2, 7);
+    while (attempts < 2)
+        (void)uv_run(&loop, UV_RUN_ONCE);
+    assert_true(metrics().is_failing);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -392,6 +444,7 @@ int main(void)
         TEST(nothing_is_sent_while_the_mirror_is_behind),
         TEST(a_mirror_that_lacks_what_the_family_knows_ends_no_subscription),
         TEST(at_night_only_a_fresh_confirmation_is_sent),
+        TEST(a_clock_that_was_ahead_for_a_moment_delays_nothing),
         TEST(a_refusal_is_retried_and_visible),
         TEST(a_refused_notification_is_dropped_when_it_is_no_longer_true),
         TEST(an_unknown_recipient_stays_listed_as_not_delivered),
@@ -399,6 +452,9 @@ int main(void)
         TEST(a_refused_final_notification_keeps_the_address_for_thirty_days),
         TEST(an_unconfirmed_address_gets_no_news_and_is_erased_after_a_week),
         TEST(a_family_whose_application_a_restore_lost_is_notified),
+        TEST(a_family_whose_number_another_has_after_a_restore_is_not_told_its_news),
+        TEST(a_referral_that_a_restore_removed_is_reported),
+        TEST(a_channel_that_fails_through_the_night_is_failing_again_in_the_morning),
         TEST(a_rest_that_version_1_kept_silent_about_is_sent_after_the_upgrade),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -79,6 +79,7 @@ static void check_texts(enum kz_notification notification, struct kz_situation s
         kz_notification_text_write(&to, notification, &situation, catalogue, PORTAL, &text);
         assert_null(strstr(text.summary, "Garden"));
         if (has_day) assert_non_null(strstr(text.summary, "202"));
+        assert_non_null(strstr(text.summary, ". ")); /* It says what happened, and what to do. */
 
         to.channel = KZ_CHANNEL_MAIL;
         kz_notification_text_write(&to, notification, &situation, catalogue, PORTAL, &text);

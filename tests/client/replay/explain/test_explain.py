@@ -25,6 +25,10 @@ LANGUAGES = ("kk", "ru", "en")
 WORDS = {name: json.loads((TESTS.parent / f"client/common/i18n/{name}.json").read_text()) for name in LANGUAGES}
 SEEDS = range(1, 6)
 OF_REFERRALS_THAT_LAPSE = {"lapsed", "pause_over", "own_lapsed", "own_paused", "own_pause_over"}
+# The JSON output has only the causes that released versions printed. The table has all.
+RELEASED = {"own_rested": "own_resting", "own_on_hold": "own_resting"}
+NOTES = {"own_extended", "own_last_day_moved", "own_joined_twin", "own_parted_twin", "own_wished", "own_wishes_removed",
+         "own_new_code"}
 
 
 def line_of(move: Move, language: str) -> dict:
@@ -36,8 +40,8 @@ def line_of(move: Move, language: str) -> dict:
     text = words["cause"][move.cause].format(**values)
     if move.further:
         text += ". " + words["note"]["between"]
-    return {"index": move.index, "time": move.time, "cause": move.cause, "before": move.before, "after": move.after,
-            "text": text}
+    return {"index": move.index, "time": move.time, "cause": RELEASED.get(move.cause, move.cause), "before": move.before,
+            "after": move.after, "text": text}
 
 
 def rows_by_day(moves: list[Move], dates: list[str]) -> Iterator[str]:
@@ -74,7 +78,7 @@ class Explanations(audit.Case):
         causes = set()
         for number, moves in explain(entries).items():
             language = LANGUAGES[number % 3]
-            expected = [line_of(move, language) for move in moves]
+            expected = [line_of(move, language) for move in moves if move.cause not in NOTES]
             self.assertEqual(self.explained(number, language), expected, f"application {number}")
             causes.update(move.cause for move in moves)
         return causes
