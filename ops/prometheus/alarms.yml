@@ -126,7 +126,7 @@ groups:
         annotations: {summary: "More than 20 notifications have been waiting in a channel for 15 minutes"}
       - alert: KezekRecipientsUnknown
         expr: increase(kezek_notifier_attempts_total{result="no_recipient"}[1h]) > 10
-          and increase(kezek_notifier_attempts_total{result="no_recipient"}[1h])
+          and ignoring (result) increase(kezek_notifier_attempts_total{result="no_recipient"}[1h])
           > ignoring (result) increase(kezek_notifier_attempts_total{result="accepted"}[1h])
         labels: {severity: warning}
         annotations: {summary: "A channel says of most recipients that they do not exist"}

@@ -96,6 +96,7 @@ class Consequences(unittest.TestCase):
         self.assertIn("not_allowed", self.kezek("revoke", number, who="head", code=6).stderr)
         advice = self.kezek("revoke", number, who="clerk").stderr.split("run: kezek ")[1]
         self.assertEqual(advice, "retract 1 2021 ordinary 2\n")
+        cluster.wait_for(lambda: self.query("show", number)["state"] == "referred")
         self.kezek("retract", 1, 2021, "ordinary", 1, who="head")
         self.kezek("vacancy", 1, 2021, "ordinary", 4)
         self.assertIn("run: kezek retract 1 2021 ordinary 4\n", self.kezek("revoke", number, who="clerk").stderr)

@@ -74,7 +74,7 @@ class Files(unittest.TestCase):
                 ("keys", "pseudonyms", "missing/socket", "cannot write in the directory missing"),
                 ("messages", "mail-login", "missing", "create it, or correct the path"),
                 ("messages", "mail-server", "mail.example", "allowed: smtp://"),
-                ("messages", "mail-from", "nobody", "allowed: kezek@example.kz"),
+                ("messages", "mail-from", "nobody", "an address such as kezek@example.kz"),
                 ("messages", "push-services", "https://push.example", "allowed: host names"),
                 ("messages", "messages", "missing/socket", "cannot write in the directory missing"),
                 ("node", "data", "missing/node", "cannot write in the directory missing")):

@@ -26,7 +26,7 @@ class Sample(unittest.TestCase):
     def test_it_is_right(self):
         node = {"id": 1, "key": "ab" * 32, "client": "127.0.0.1:1"}
         files = {"cluster.kezek": json.dumps({"cluster": "ab" * 16, "nodes": [node]}), "contacts.json": "{}",
-                 "mail-login": "name:password", "portal/index.html": "", "sms": ""}
+                 "mail-login": "name:password", "portal/index.html": "", "sms": "", "population-program": ""}
         with tempfile.TemporaryDirectory() as directory:
             for name, text in files.items():
                 path = pathlib.Path(directory, name)

@@ -18,7 +18,7 @@ class Port(unittest.TestCase):
         port, = portal.cluster.free_ports(1)
         place = pathlib.Path("nowhere")
         with mock.patch.multiple(portal, PORT=port, subprocess=mock.DEFAULT), \
-                mock.patch.object(portal.cluster, "wait_for"), \
+                mock.patch.object(portal.cluster, "wait_for"), mock.patch.object(portal.Portal, "start_notifier"), \
                 mock.patch.object(portal.Portal, "kezek"), mock.patch.object(portal.Portal, "run") as run:
             ours = portal.Portal(place, place, place, place)
             with socket.create_server(("127.0.0.1", port)):

@@ -16,6 +16,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT / "tests/client/gateway"))
 
 import portal  # noqa: E402
+from notify.notifying_town import NotifyingTown  # noqa: E402
 
 PROMETHEUS = shutil.which("prometheus")
 RULES = ROOT / "ops/prometheus/alarms.yml"
@@ -52,8 +53,10 @@ class Dashboard(unittest.TestCase):
         # An alert's query has no data while all is well, but each of its metrics has.
         queries += sorted(set(re.findall(r"\bkezek_\w+(?:{.*?})?", RULES.read_text())))
         self.assertGreater(len(queries), 20)
-        with portal.Town("2026-11-24T10:00:00+05:00", 1, 3, "--messages", "no-notifier",
-                         "--population-program", "/bin/true") as town:
+        town = NotifyingTown()
+        town.options += ["--population-program", "/bin/true"]
+        with town:
+            town.start_notifier()
             self.start(town)
             for query in queries:
                 portal.cluster.wait_for(lambda query=query: self.has_data(query), what=f"data for {query}")

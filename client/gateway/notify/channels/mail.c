@@ -90,9 +90,10 @@ static enum kz_status read_options(const struct kz_mail_options *options,
             "smtps://mail.example.kz:465",
             options->server);
     if (!kz_subscription_address_is_valid(KZ_CHANNEL_MAIL, options->from))
-        return kz_error_set(error, KZ_USAGE,
-                            "mail-from: \"%.60s\" is not allowed; allowed: kezek@example.kz",
-                            options->from);
+        return kz_error_set(
+            error, KZ_USAGE,
+            "mail-from: \"%.60s\" is not allowed; allowed: an address such as kezek@example.kz",
+            options->from);
     if (options->helo != NULL && !write_helo(options->helo, helo))
         return kz_error_set(error, KZ_USAGE,
                             "mail-helo: \"%.60s\" is not allowed; allowed: a full host name such "

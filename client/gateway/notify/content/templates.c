@@ -59,6 +59,12 @@ static const char *state_name(const struct draft *draft)
     return kz_enum_name(&kz_application_state_names, draft->situation->application.state);
 }
 
+static bool is_place_closed(const struct draft *draft)
+{
+    return draft->situation->application.state == KZ_REFERRED &&
+           !draft->situation->kindergarten.open;
+}
+
 static bool has_text(const struct draft *draft, const char *group, const char *name)
 {
     return json_object_get(kz_catalogue_group(draft->catalogue, group), name) != NULL;
@@ -99,12 +105,13 @@ static bool needs_advice(const struct draft *draft)
 /* Formats what the family should do in its present state, or "" if it needs no advice. */
 static void format_advice(const struct draft *draft, char out[static PARAGRAPH_SIZE])
 {
+    const char *state = draft->situation->application.owed ? "owed" : state_name(draft);
     char name[64];
 
+    if (is_place_closed(draft)) state = "closed";
     out[0] = '\0';
     if (!needs_advice(draft)) return;
-    (void)snprintf(name, sizeof name, "next_%s",
-                   draft->situation->application.owed ? "owed" : state_name(draft));
+    (void)snprintf(name, sizeof name, "next_%s", state);
     format(draft, "mail", name, out);
 }
 
@@ -253,7 +260,11 @@ static void write_sms(struct draft *draft, const char *portal, struct kz_notific
 
     kz_date_to_civil(draft->situation->application.last_day, &year, &month, &day);
     (void)snprintf(draft->date, sizeof draft->date, "%02d.%02d", day, month);
-    format_news(draft, "sms", text);
+    if (is_place_closed(draft) && needs_advice(draft)) {
+        format(draft, "sms", "place_closed", text); /* The other texts ask for the documents. */
+    } else {
+        format_news(draft, "sms", text);
+    }
     (void)snprintf(message->short_text, sizeof message->short_text, "%s %s%s", text, portal, path);
     if (!is_confirmation && exceeds_one_part(message->short_text) &&
         strncmp(portal, SCHEME, strlen(SCHEME)) == 0)

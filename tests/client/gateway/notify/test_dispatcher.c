@@ -196,8 +196,24 @@ static void the_last_day_is_announced_on_the_evening_before(void **state)
     pass_time(2, 17);
     assert_string_equal(check(), "");
     pass_time(2, 18);
-    assert_non_null(strstr(check(), "Your last day is near: 26\u00a0November"));
+    assert_non_null(strstr(check(), "Your last day is near."));
+    assert_non_null(strstr(accepted, "The last day is 26\u00a0November"));
     assert_string_equal(check(), "");
+}
+
+static void a_reminder_sends_nobody_to_a_closed_kindergarten(void **state)
+{
+    struct kz_entry closure = town_entry(KZ_KINDERGARTEN);
+    (void)state;
+    call(0);
+    assert_int_equal(town_claim(&town, family, 1), KZ_RESULT_OK);
+    closure.kindergarten = (struct kz_kindergarten_fields){1, 1, {"Garden", 6}, false};
+    apply(closure);
+    (void)check();
+    pass_time(7, 18);
+    assert_non_null(strstr(check(), "Your last day is near."));
+    assert_non_null(strstr(accepted, "This kindergarten has closed"));
+    assert_null(strstr(accepted, "bring the documents"));
 }
 
 static void the_question_whether_the_family_still_waits_is_asked_each_year(void **state)
@@ -438,6 +454,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(news_is_sent_once_in_the_subject_and_the_first_line),
         TEST(the_last_day_is_announced_on_the_evening_before),
+        TEST(a_reminder_sends_nobody_to_a_closed_kindergarten),
         TEST(the_question_whether_the_family_still_waits_is_asked_each_year),
         TEST(a_lost_turn_is_sent_before_the_next_one),
         TEST(an_event_that_recurs_during_its_delivery_is_sent_again),

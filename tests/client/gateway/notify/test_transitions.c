@@ -73,7 +73,8 @@ static void check_texts(enum kz_notification notification, struct kz_situation s
         size_t count = count_characters(text.short_text);
         assert_in_range(count, 40, count == strlen(text.short_text) ? 160 : 70);
         assert_non_null(strstr(text.short_text, ".kz/n/123456"));
-        if (has_day) assert_true(strcspn(text.short_text, "0123") < strcspn(text.short_text, "/"));
+        if (has_day && (situation.application.state == KZ_CALLED || situation.kindergarten.open))
+            assert_true(strcspn(text.short_text, "0123") < strcspn(text.short_text, "/"));
 
         to.channel = KZ_CHANNEL_PUSH;
         kz_notification_text_write(&to, notification, &situation, catalogue, PORTAL, &text);
