@@ -119,7 +119,7 @@ const triplets = () => [child(NUMBER, { wishes: [1] }), child(TWIN, { wishes: [2
 test("the card marks closed kindergartens, says that the family was passed over, and shows what was delivered", async () => {
   await work(PATH, makeTown(passedOver(), { first: { addresses: [TOLD], contact: CONTACT } }).answers, async (page) => {
     await find(page);
-    for (const text of ["Күншуақ", read("families", "en").wishes.closed, desk.all_closed, "had places: Балапан, Айгөлек"]) await sees(page.locator("#list"), text);
+    for (const text of ["Күншуақ", read("families", "en").choice.closed, desk.all_closed, "had places: Балапан, Айгөлек"]) await sees(page.locator("#list"), text);
     await page.locator(".reach li").waitFor();
   });
 });
