@@ -2,8 +2,10 @@
 /* A family subscribes and leaves its number, and the head reaches and enrols it, with a real gateway and notifier. */
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
+import { makeRegister, toCsv, withTitles } from "../client/portal/registers.js";
 import { CODE } from "../client/portal/town.js";
 import { ask, fill, goTo, onPhone, pause, QUEUE, town, WORDS } from "./story.js";
 
@@ -72,7 +74,7 @@ async function reachAndEnrol(head, family, application) {
   await press(head, String(application));
   await head.locator(".reach li", { hasText: message.place_title }).waitFor();
   await press(head, reach.show);
-  await head.getByText(`${NAME} +77010000068`).waitFor();
+  await head.getByText(`${NAME} +7 701 000 00 68`).waitFor();
   await press(head, reach.remind);
   await head.getByText(reach.tomorrow).waitFor();
   const texts = await town.texts(4);
@@ -107,3 +109,50 @@ test("a head calls, reminds and enrols a family, and both the family and an admi
     await onPhone((head) => reachAndEnrol(head, family, application));
     await onPhone((administrator) => reviewRemovedHead(administrator, application));
   }));
+
+const read = (folder) => JSON.parse(readFileSync(new URL(`../../client/common/i18n/${folder}/en.json`, import.meta.url)));
+const imports = read("register");
+/** It has more contacts than one request takes, and lacks the child that is enrolled above. */
+const REGISTER = makeRegister(24).filter(([, , iin]) => iin !== IIN);
+const CHILDREN = REGISTER.length;
+
+async function importContacts(page, phone, { stored, kept }) {
+  const rows = withTitles(REGISTER.map((row) => [...row.slice(0, 6), "Айгүл", phone]));
+  rows[2].splice(6, 2, "ФИО родителя", "Телефон родителя");
+  await goTo(page, "/en/staff/register");
+  await page.setInputFiles("#file", { name: "register.csv", mimeType: "text/csv", buffer: Buffer.from(toCsv(rows)) });
+  await press(page, imports.register.compare);
+  if (kept === 0) await press(page, fill(imports.register.bring, { n: CHILDREN }));
+  await page.check("#with-contacts");
+  await press(page, fill(imports.contacts.send, { n: CHILDREN }));
+  await page.getByText(fill(imports.contacts.done, { stored, kept })).waitFor();
+}
+
+test("a register's contacts are imported, and a second import neither replaces one nor restores an erased one", () =>
+  onPhone((administrator) =>
+    onPhone(async (clerk) => {
+      const { desk } = WORDS.en;
+      const deskContact = read("desk").contact;
+      const find = async (row) => {
+        await goTo(clerk, "/en/staff/desk");
+        await enter(clerk, "#find", REGISTER[row][2]);
+      };
+      await appoint(administrator, 13, "--role", "administrator");
+      await appoint(clerk, 14, "--role", "clerk");
+      await importContacts(administrator, "8 701 000 00 69", { stored: CHILDREN, kept: 0 });
+
+      await find(0);
+      await clerk.getByRole("button", { name: desk.contact, exact: true }).click();
+      await press(clerk, deskContact.erase);
+      await clerk.getByText(deskContact.erase_sure).waitFor();
+      await press(clerk, deskContact.erase);
+      await clerk.getByText(deskContact.erased).waitFor();
+
+      await importContacts(administrator, "8 701 000 00 70", { stored: 0, kept: CHILDREN });
+      await find(0);
+      await clerk.getByText(reach.no_contact).waitFor();
+      await find(CHILDREN - 1);
+      await press(clerk, reach.show);
+      await clerk.getByText("Айгүл +7 701 000 00 69").waitFor();
+    }),
+  ));

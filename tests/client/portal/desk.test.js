@@ -241,6 +241,84 @@ test("a new application gets its slip and its list while the notifier hangs, and
   assert.deepEqual([written, state.contact.phone], [[["applications"], [`${NUMBER}/wish`, 3]], CONTACT.phone]);
 });
 
+/** Enters a new application with a privilege, whose list and contact are both refused. */
+async function failAdditions(page, { refusals, state }) {
+  refusals[`applications/${NUMBER}/wish`] = refusal(429, "too_many");
+  state.failure = refusal(503, "busy");
+  await enterNew(page);
+  await page.locator("#category label", { hasText: read(".", "en").category.first_priority }).click();
+  await page.fill("#paper", "№ 1");
+  await settle(page);
+  await submit(page);
+  for (const text of [list.not_written, contact.not_saved_with_application]) await sees(page, text);
+  await settle(page);
+  state.failure = undefined;
+}
+
+test("an unsent list, an unsent contact and the slip of a mark outlast the next acts", async () => {
+  const made = makeTown([child(NUMBER), referred(TWIN)]);
+  await work(PATH, made.answers, async (page) => {
+    await failAdditions(page, made);
+    const mark = await page.locator(".hex").allInnerTexts();
+    await button(page, desk.secret).click();
+    await settle(page);
+    await submit(page);
+    await sees(page.locator(".slip"), desk.old_code);
+    assert.deepEqual([mark.length, await page.locator(".hex").allInnerTexts()], [2, mark]);
+
+    await button(page, desk.twin).click();
+    await page.fill("#twin", String(TWIN));
+    await page.keyboard.press("Enter");
+    await page.fill("#paper", "№ 2");
+    await settle(page);
+    await submit(page);
+    await page.locator(".hex").nth(3).waitFor();
+    assert.deepEqual((await page.locator(".hex").allInnerTexts()).slice(2), mark);
+
+    await page.locator(".summary", { hasText: list.not_written }).getByRole("button").click();
+    await sees(page.locator(".slip"), "Айгөлек");
+    await page.locator(".summary", { hasText: contact.not_saved_with_application }).getByRole("button").click();
+    await sees(page.locator(".slip"), desk.contact_who);
+  });
+  assert.deepEqual([made.written.at(-1), made.state.contact.phone], [[`${NUMBER}/wish`, 3], CONTACT.phone]);
+});
+
+test("a newer list or contact replaces only the unsent one of its kind", async () => {
+  const made = makeTown([child(NUMBER)]);
+  await work(PATH, made.answers, async (page) => {
+    await failAdditions(page, made);
+    await button(page, desk.wish).click();
+    await add(page, "Балапан");
+    await submit(page);
+    await page.getByText(list.not_written).waitFor({ state: "detached" });
+    await sees(page, contact.not_saved_with_application);
+
+    await button(page, desk.contact).click();
+    await page.fill("#contact-name", CONTACT.name);
+    await page.fill("#contact-phone", "8 701 000 00 68");
+    await submit(page);
+    await sees(page, contact.saved);
+    assert.equal(await page.locator(".summary").count(), 0);
+  });
+  assert.deepEqual([made.written.slice(1), made.state.contact.phone], [[[`${NUMBER}/wish`, 1]], "+77010000068"]);
+});
+
+const referredToClosed = () => ({ ...referred(NUMBER, { kindergarten: 2 }), kind: "correctional" });
+
+test("the card and the printed referral name a closure, and the conclusion that a special group needs", async () => {
+  await work(PATH, makeTown([referredToClosed(), referred(TWIN)]).answers, async (page) => {
+    await find(page);
+    await sees(page.locator(".facts"), "(closed)");
+    await page.emulateMedia({ media: "print" });
+    assert.match(await page.innerText(".slip"), /kindergarten is closed[^]*specialists’ conclusion/);
+    assert.equal(await countPages(page), 1);
+    await page.emulateMedia({ media: null });
+    await find(page, TWIN);
+    await sees(page.locator(".slip"), "Айгөлек");
+    assert.doesNotMatch(await page.innerText(".facts") + await page.innerText(".slip"), /closed|conclusion/);
+  });
+});
+
 function makeSettings() {
   const { answers } = makeTown([], { role: "administrator", byWishes: false });
   answers["territories/1/queues"] = { queues: [{ without_wishes: 1200 }, { without_wishes: 34 }] };
@@ -353,6 +431,7 @@ const SCREENS = [
   ["desk", () => makeTown([referred(NUMBER, { wishes: [3] })]), (page, words) => open(page, words.desk.revoke), "#then p"],
   ["desk", () => makeTown([child(NUMBER, { wishes: [1, 2] })]), (page, words) => open(page, words.desk.secret).then(() => submit(page)), ".slip .qr"],
   ["desk", () => makeTown([child(NUMBER)], { first: { contact: CONTACT } }), (page, words) => open(page, words.desk.contact), "#contact-phone"],
+  ["desk", () => makeTown([referredToClosed()]), (page) => find(page), ".slip .bold"],
   ["settings", () => ({ answers: makeSettings() }), chooseWishes, "#without-wishes .bold"],
   ["register", makeImport, (page, words) => importRegister(page, words).then(() => page.check("#with-contacts")), "#contacts li"],
 ];

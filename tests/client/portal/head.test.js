@@ -67,14 +67,14 @@ test("among 300 referrals the nearest last day is first, a search leads to enrol
     const rows = page.locator(".coming .entry");
     assert.match(await rows.first().innerText(), /^1250/);
     assert.ok((await rows.first().boundingBox()).height < 60);
-    assert.match(await page.innerText("main"), /more time.*contact the department’s clerk[^]*time ran out: 20\sNovember[^]*declined/);
+    assert.match(await page.innerText("main"), /more time.*contact the department’s clerk[^]*time ran out: 20\sNovember[^]*referral was given back/);
     await press(page, "Show the whole list");
     await rows.nth(299).waitFor();
 
     await enter(page, "#find", iinOf("2201015"));
     await page.getByText("referral is no longer valid").waitFor();
     await enter(page, "#find", iinOf("2202025"));
-    await page.getByText("has had no referral").waitFor();
+    await page.getByText(/no referral to your kindergarten now.*enrolled already/).waitFor();
     await enter(page, "#find", "229999500016");
     await page.getByText("Check the 12 digits").waitFor();
     await enter(page, "#find", "1123");
@@ -93,6 +93,23 @@ test("among 300 referrals the nearest last day is first, a search leads to enrol
   });
 });
 
+test("the first screen leads to the referred children, if there are any", async () => {
+  const link = (page) => page.locator('a[href="#coming"]');
+  const isOnScreen = (locator) => locator.evaluate((element) => element.getBoundingClientRect().bottom <= innerHeight);
+  const answers = garden([referral(NUMBER)]);
+  await work(PAGE, answers, async (page) => {
+    await page.setViewportSize({ width: 360, height: 560 });
+    assert.ok(await isOnScreen(link(page)));
+    await link(page).click();
+    await page.waitForFunction(() => document.querySelector(".coming .entry").getBoundingClientRect().bottom <= innerHeight);
+
+    answers["kindergartens/3"].referred = [];
+    await page.reload();
+    await page.locator(".coming").waitFor();
+    assert.equal(await link(page).count(), 0);
+  });
+});
+
 test("a name and a number appear only on a press, for one family, and are neither stored nor printed", () => {
   const { state, answers } = notifier({ contact: CONTACT, addresses: [TOLD, { ...TOLD, way: "program", outcome: "failed" }] });
   const other = notifier({}, 5).answers;
@@ -103,10 +120,11 @@ test("a name and a number appear only on a press, for one family, and are neithe
     assert.deepEqual(state.posted, []);
     await press(page, "Show name and telephone");
     assert.equal(await page.getAttribute(".reach a", "href"), `tel:${CONTACT.phone}`);
+    assert.equal(await page.innerText(".reach a"), "+7 701 000 00 67");
     assert.deepEqual(state.posted.map(({ action }) => action), ["/look"]);
     assert.doesNotMatch(await page.evaluate(() => JSON.stringify([localStorage, sessionStorage])), /Айгүл|0000067/);
     await page.emulateMedia({ media: "print" });
-    assert.doesNotMatch(await page.innerText("body"), /Айгүл|0000067/);
+    assert.doesNotMatch(await page.innerText("body"), /Айгүл|000 ?00 ?67/);
     await page.emulateMedia({ media: null });
 
     await press(page, /^5 /);

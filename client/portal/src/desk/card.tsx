@@ -170,6 +170,7 @@ function Known({ application, town, onOpen }: KnownProps) {
   const gardens = useAsk<{ kindergartens: Kindergarten[] }>(
     family?.kindergarten ? `territories/${territory}/kindergartens` : null,
   ).value?.kindergartens;
+  const garden = gardens?.find(({ kindergarten }) => kindergarten === family?.kindergarten);
   const last = family?.last_day ?? application.last_day;
   const facts: Fact[] = [
     [desk.queue, `${town?.name ?? ""} · ${application.birth_year} · ${kind[application.kind]}`],
@@ -178,7 +179,7 @@ function Known({ application, town, onOpen }: KnownProps) {
     [desk.category, begin(category[application.category])],
     [desk.applied, appliedOn(application.applied_at)],
     [desk.population, family?.population && desk[`population_${family.population}`]],
-    [desk.kindergarten, gardens?.find(({ kindergarten }) => kindergarten === family?.kindergarten)?.name],
+    [desk.kindergarten, garden && (garden.open ? garden.name : t(desk.closed, { name: garden.name }))],
     [desk.last_day, last && dayWeekday(last)],
     [desk.unused, family?.unused],
     [desk.twins, family?.twins?.length && family.twins.map((twin) => <Twin key={twin} number={twin} onOpen={onOpen} />)],

@@ -12,6 +12,8 @@ export interface Printed {
   /** The code replaces one that no longer works. */
   isReplaced?: boolean;
   mark?: Mark;
+  /** The marks of earlier acts on the same application, newest first. */
+  earlierMarks?: Mark[];
   /** What came of it, in words. */
   became?: string;
   /** Replaces "Written into the ledger". */
@@ -20,6 +22,8 @@ export interface Printed {
   isForFamily?: boolean;
   /** A name and a telephone number were saved, so the slip says who sees them. */
   hasContact?: boolean;
+  /** The act wrote the application's list of wishes. */
+  hasList?: boolean;
   /** What came with a new application and is not written yet. */
   unsentList?: number[];
   unsentContact?: Contact;

@@ -23,6 +23,7 @@ export function Referral({ application, town }: { application: Application; town
         </p>
         <p class="quiet">{t(position[kind], { town: town?.name ?? "", year: String(birth_year) })}</p>
         <h2>{garden.name}</h2>
+        {!garden.open && <p class="bold">{desk.referral_closed}</p>}
         <p>{address(garden.address)}</p>
         <p>{garden.phone}</p>
         <hr />
@@ -34,7 +35,9 @@ export function Referral({ application, town }: { application: Application; town
           </small>
         </p>
         <h3>{referral.papers}</h3>
-        <p>{referral.papers_list}</p>
+        <p>
+          {referral.papers_list} {kind === "correctional" && referral.papers_special}
+        </p>
       </div>
       <Button icon="print" onClick={() => print()}>
         {desk.print_referral}

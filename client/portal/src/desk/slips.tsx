@@ -15,6 +15,7 @@ import { fullDate } from "../words/dates";
 import { count, t } from "../words/say";
 import type { Mark } from "./evidence";
 import type { Printed } from "./form";
+import { marksOf } from "./printed";
 import { wishesOf } from "./related";
 import { Names } from "./wishList";
 
@@ -27,11 +28,13 @@ interface SlipsProps {
 
 /** What is on paper only: the family's code, and the line behind a document's mark with its key. */
 export function Slips({ printed, application, towns }: SlipsProps) {
-  const { application: number, mark } = printed;
+  const { application: number } = printed;
   return (
     <section class="slips">
       {(printed.code || printed.isForFamily) && <FamilySlip {...printed} known={application} towns={towns} />}
-      {mark && <FileSlip number={number} mark={mark} />}
+      {marksOf(printed).map((mark) => (
+        <FileSlip key={mark.evidence} number={number} mark={mark} />
+      ))}
       <Button filled icon="print" onClick={() => print()}>
         {desk.print}
       </Button>

@@ -28,13 +28,15 @@ export function useSteps(writing: Writing, onDone: (printed: Printed) => void) {
   const [unfinished, setUnfinished] = useState<Progress>();
 
   async function write({ steps, printed, written = 0 }: Omit<Progress, "written"> & { written?: number }) {
+    const wishPath = `applications/${printed.application}/wish`;
+    const printedAfter = (count: number) => ({ ...printed, hasList: steps.slice(0, count).some(({ path }) => path === wishPath) });
     for (let next = written; next < steps.length; next++) {
       const { path, command, besides } = steps[next];
       if (await writing.send(path, command, besides)) continue;
-      if (next > 0) setUnfinished({ steps, printed, written: next });
+      if (next > 0) setUnfinished({ steps, printed: printedAfter(next), written: next });
       return;
     }
-    onDone(printed);
+    onDone(printedAfter(steps.length));
   }
   return { unfinished, write };
 }

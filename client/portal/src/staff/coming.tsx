@@ -92,7 +92,7 @@ export function Coming({ session, own, town, writing, onChange }: ComingProps) {
     );
   };
   return (
-    <section class="coming">
+    <section class="coming" id="coming">
       <h2>{t(kindergarten.coming, { n: referred.length })}</h2>
       {referred.length + own.ended.length > 0 && <Search key={searchKey} session={session} number={own.kindergarten} onResult={showMatches} />}
       <p class={matches ? "screen" : "forward screen"} role="status">

@@ -98,6 +98,9 @@ function Deliveries({ status: { addresses }, now }: { status: ReachStatus; now: 
   );
 }
 
+/** Other countries group their numbers differently, so those stay as they are. */
+const groupDigits = (phone: string) => phone.replace(/^\+7(\d{3})(\d{3})(\d\d)(\d\d)$/, "+7 $1 $2 $3 $4");
+
 function Look({ contact, onPress }: { contact?: Contact; onPress: () => void }) {
   return (
     <>
@@ -107,7 +110,7 @@ function Look({ contact, onPress }: { contact?: Contact; onPress: () => void }) 
       <p role="status" translate={contact ? false : undefined}>
         {contact ? (
           <>
-            <b>{contact.name}</b> <a class="whole" href={`tel:${contact.phone.replace(/[^+\d]/g, "")}`}>{contact.phone}</a>
+            <b>{contact.name}</b> <a class="whole" href={`tel:${contact.phone.replace(/[^+\d]/g, "")}`}>{groupDigits(contact.phone)}</a>
           </>
         ) : (
           <span class="quiet">{reach.show_how}</span>

@@ -12,6 +12,7 @@ import { Card } from "../../desk/card";
 import { bornOn } from "../../desk/day";
 import type { Printed } from "../../desk/form";
 import { useForms, WithForms } from "../../desk/later";
+import { carryOver, marksOf } from "../../desk/printed";
 import { type Result, search } from "../../desk/search";
 import { Slips } from "../../desk/slips";
 import { Button, Way } from "../../parts/button";
@@ -35,8 +36,6 @@ export function Page() {
 
 /** Longer numbers are identity numbers that lack a digit. */
 const DIGITS_MAX = 9;
-
-const withCodeOf = ({ code, isReplaced, hasContact }: Printed, next: Printed): Printed => ({ hasContact, ...next, code, isReplaced });
 
 function Desk({ session, actor }: { session: Session; actor: Actor }) {
   const [typed, setTyped] = useState("");
@@ -76,8 +75,7 @@ function Desk({ session, actor }: { session: Session; actor: Actor }) {
     find(typed);
   }
   function finish(what: Printed) {
-    // A code exists only on its slip, so the slip stays while the clerk goes on with the same application.
-    setPrinted((last) => (last?.code && last.application === what.application && !what.code ? withCodeOf(last, what) : what));
+    setPrinted((last) => carryOver(last, what));
     setNew(false);
     scrollTo(0, 0);
     find(result?.iin ?? String(what.application), what.application);
@@ -121,7 +119,7 @@ function Desk({ session, actor }: { session: Session; actor: Actor }) {
               {({ Additions }) => <Additions printed={printed} session={session} actor={actor} onAdded={(change) => added(printed.application, change)} />}
             </WithForms>
           )}
-          {(printed.code || printed.mark || printed.isForFamily) && <Slips printed={printed} application={shown} towns={all} />}
+          {(printed.code || marksOf(printed).length > 0 || printed.isForFamily) && <Slips printed={printed} application={shown} towns={all} />}
         </section>
       )}
       {result && !isNew && !result.applications.some(({ territory }) => towns.some((town) => town.territory === territory)) && (

@@ -8,6 +8,7 @@ import type { Bulletins } from "../../data/answers";
 import { useAsk } from "../../data/ask";
 import { useLive } from "../../data/live";
 import { useTerritories } from "../../data/territories";
+import { Way } from "../../parts/button";
 import { Failed } from "../../parts/failed";
 import { Frame } from "../../parts/frame";
 import type { Actor, OwnKindergarten } from "../../staff/answers";
@@ -75,6 +76,13 @@ function Kindergarten({ session, actor }: { session: Session; actor: Actor }) {
         <>
           <p class="quiet">{t(kindergarten.of, { town: town?.name ?? "" })}</p>
           <h1>{own.name}</h1>
+          {own.open && own.referred.length > 0 && (
+            <div class="screen">
+              <Way icon="list" href="#coming">
+                {t(kindergarten.to_coming, { n: own.referred.length })}
+              </Way>
+            </div>
+          )}
           {own.open ? <Report own={own} town={town?.name} writing={reporting} onChange={setWritten} /> : <p>{kindergarten.closed}</p>}
         </>
       }
