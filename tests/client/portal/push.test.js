@@ -17,11 +17,14 @@ const saved = (application, number) => ({ application, token: tokenOf(1), key: P
 const renewal = (number) => ({ action: "/renew", token: tokenOf(1), address: endpoint(number), keys: KEYS, by: undefined });
 
 /** Runs in a page or in the worker, because Chromium without a window has no push service. The number of the present
- * subscription is in `service.present`, and 0 means none. A page keeps it over a reload. */
+ * subscription is in `service.present`, and 0 means none. A page keeps it over a reload. With `service.isSlow`, it
+ * answers only after the person has pressed a button that asks for the permission. */
 function fakePushService(key) {
   const service = (self.service = self.sessionStorage ?? {});
   const bytes = Uint8Array.from(atob(key), (character) => character.charCodeAt(0));
-  const getSubscription = async () =>
+  let wake;
+  const awake = service.isSlow && new Promise((resolve) => (wake = resolve));
+  const findSubscription = () =>
     Number(service.present) > 0
       ? {
           endpoint: `https://push.example/${service.present}`,
@@ -30,6 +33,10 @@ function fakePushService(key) {
           unsubscribe: async () => (service.present = 0),
         }
       : null;
+  const getSubscription = async () => {
+    await awake;
+    return findSubscription();
+  };
   const subscribe = async ({ applicationServerKey }) => {
     if (String(applicationServerKey) !== String(bytes)) throw new Error("not the server's key");
     service.present = service.last = Number(service.last ?? 10) + 1;
@@ -38,7 +45,7 @@ function fakePushService(key) {
   if (self.registration) return void Object.assign(PushManager.prototype, { getSubscription, subscribe });
   const ready = Promise.resolve({ pushManager: { getSubscription, subscribe } });
   Object.defineProperty(navigator, "serviceWorker", { value: { ready, getRegistration: () => ready, register: () => ready } });
-  self.Notification = { permission: "granted", requestPermission: async () => "granted" };
+  self.Notification = { permission: "granted", requestPermission: async () => wake?.() ?? "granted" };
 }
 
 /** Adds TOKENS to those that the browser has saved, and returns all. */
@@ -61,12 +68,13 @@ async function until(page, check) {
 }
 
 /** Opens the family's page in a browser that has the subscription PRESENT and these TOKENS. */
-function open({ addresses = [], present = 0, tokens = [] }, act) {
+function open({ addresses = [], present = 0, tokens = [], isSlow = false }, act) {
   const own = notifier({ addresses });
   const sibling = notifier({ addresses: [listed(1)] }, SIBLING);
   return visit(BLANK, town({ ...own.answers, ...sibling.answers }), async (page) => {
     await useTokens(page, ...tokens);
     await page.evaluate((number) => (sessionStorage.present = number), present);
+    if (isSlow) await page.evaluate(() => (sessionStorage.isSlow = true));
     await page.addInitScript(fakePushService, PUSH_KEY);
     await page.show(PAGE);
     await act(page, own.state, sibling.state);
@@ -106,7 +114,7 @@ test("a subscription that the other parent switched off stays off", () =>
     assert.deepEqual(state.addresses, []);
   }));
 
-test("a subscription of the released portal gets its token and keeps its language, and a forgotten child loses it", () =>
+test("a subscription of the released portal gets its token and keeps its language, and a forgotten child is unsubscribed", () =>
   open({ addresses: [listed(1)], present: 1, tokens: [saved(SIBLING, 1)] }, async (page, state) => {
     await until(page, async () => (await useTokens(page)).length === 2);
     assert.deepEqual(state.addresses.map(({ digest, language }) => [digest, language]), [[digestOf(endpoint(1)), "kk"]]);
@@ -115,6 +123,8 @@ test("a subscription of the released portal gets its token and keeps its languag
     await page.locator(".notice .button").first().click();
     await page.waitForURL("**/en/");
     assert.deepEqual(await useTokens(page), [saved(SIBLING, 1)]);
+    await until(page, () => state.addresses.length === 0);
+    assert.deepEqual(state.posted.at(-1), { action: "/unsubscribe", token: tokenOf(2), by: undefined });
   }));
 
 for (const [name, browser] of [
@@ -122,8 +132,8 @@ for (const [name, browser] of [
   ["of the released portal", { present: 1 }],
   ["that the browser has dropped", {}],
 ]) {
-  test(`one press renews a dead subscription ${name}`, () =>
-    open({ addresses: [listed(1, { notification: "turn", outcome: "failed" })], ...browser }, async (page, state) => {
+  test(`one quick press renews a dead subscription ${name}`, () =>
+    open({ addresses: [listed(1, { notification: "turn", outcome: "failed" })], isSlow: true, ...browser }, async (page, state) => {
       await page.getByText(/was not delivered.*stopped accepting/).waitFor();
       await page.getByRole("button", { name: "Switch on again on this phone" }).click();
       await page.getByText("Notifications are on").waitFor();

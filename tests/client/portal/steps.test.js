@@ -85,6 +85,7 @@ test("the receipt leads through the list and the notifications to a page on whic
     await page.locator("#telling").getByRole("button", { name: "почту" }).click();
     await page.fill("#address", "ana@example.kz");
     await page.keyboard.press("Enter");
+    await page.getByText(MAIL.address).waitFor();
     await follow(page.getByRole("link", { name: "Завершить" }));
     await nextStep(page, "Уведомления до вас пока не доходят");
 
@@ -93,6 +94,101 @@ test("the receipt leads through the list and the notifications to a page on whic
     await nextStep(page, NOTHING);
     await current(page, "Готово");
   }, { remembers: FAMILY });
+});
+
+async function assertOnFirstScreen(locator) {
+  await locator.waitFor();
+  await locator.page().evaluate(() => scrollTo(0, 0));
+  const { y, height } = await locator.boundingBox();
+  assert.ok(y >= 0 && y + height <= 640, `${locator} ends at ${y + height}`);
+}
+
+function refer(child) {
+  Object.assign(child, { state: "referred", sentence: "referred", position: 0 });
+  Object.assign(child.family, { kindergarten: 2, referral: 5, last_day: "2026-12-02" });
+}
+
+test("each step of the receipt is named, and has its main thing on the first screen", async () => {
+  await visit(`/ru/receipt/${NUMBER}`, makeTown([], []).answers, async (page) => {
+    await assertOnFirstScreen(page.locator(".digits"));
+    await page.getByRole("link", { name: "Дальше: выбрать сады" }).click();
+    await page.locator("h1", { hasText: "Выбрать сады" }).waitFor();
+    await press(page, "Добавить детский сад");
+    for (const number of [2, 3, 4, 5]) await press(page, `№ ${number} «Сад»`);
+    await assertOnFirstScreen(page.getByRole("button", { name: "Отправить список" }));
+  }, { remembers: FAMILY });
+});
+
+test("a list that is referred at once leads to the referral, which prompts for notifications", async () => {
+  const { answers, own } = makeTown([], []);
+  const accept = answers[`applications/${NUMBER}/wish`];
+  answers[`applications/${NUMBER}/wish`] = (request) => {
+    refer(own);
+    return accept(request);
+  };
+  await visit(`/ru/receipt/${NUMBER}#step-wishes`, answers, async (page) => {
+    await press(page, "Добавить детский сад");
+    await press(page, "№ 2 «Сад»");
+    await press(page, "Отправить список");
+    await page.locator(".where", { hasText: "№ 2 «Сад»" }).waitFor();
+    await page.locator(".next").getByRole("link", { name: "Настроить уведомления" }).waitFor();
+    assert.deepEqual(await findBarriers(page), []);
+
+    await page.show(`/ru/receipt/${NUMBER}`);
+    await assertOnFirstScreen(page.locator(`a[href="${PAGE}"]`));
+    assert.match(await page.innerText("h1"), /направлени/i);
+  }, { remembers: FAMILY });
+});
+
+test("a referral that comes while an address is typed is announced, and the address stays", async () => {
+  const { answers, own } = makeTown([2], []);
+  await visit(`/ru/receipt/${NUMBER}#step-telling`, answers, async (page) => {
+    await press(page, "почту");
+    await page.fill("#address", "ana@exam");
+    refer(own);
+    await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+    await page.locator(".band [role=status]", { hasText: /направлени/i }).locator(`a[href="${PAGE}"]`).waitFor();
+    assert.equal(await page.inputValue("#address"), "ana@exam");
+    assert.deepEqual(await findBarriers(page), []);
+  }, { remembers: FAMILY });
+});
+
+test("advice about the list does not hide the prompt for notifications, and fits a full list", async () => {
+  const { answers, kindergartens, notified, own } = makeTown([1, 2, 3, 4, 5], []);
+  kindergartens[0].open = false;
+  await visit(PAGE, answers, async (page) => {
+    await nextStep(page, "Куда вам сообщить о месте?");
+    await page.locator(".next h3", { hasText: "есть закрытый сад" }).waitFor();
+    own.family.passed_over = { date: "2026-11-24", kindergartens: [7] };
+    await reload(page);
+    await nextStep(page, "Куда вам сообщить о месте?");
+    assert.match(await textOf(page, ".next"), /Включить уведомления.*заменить один из садов.*№ 7 «Сад»/);
+    notified.addresses = [MAIL];
+    await reload(page);
+    await nextStep(page, "заменить один из садов");
+  }, { remembers: FAMILY });
+});
+
+test("an open page reads the addresses again when it gets the focus and when the application changes", async () => {
+  const { answers, notified, own } = makeTown([2], [{ ...MAIL, confirmed: false, notification: "confirm", outcome: "told" }]);
+  const stream = new Promise((resolve) => (answers.listen = resolve));
+  await visit(PAGE, answers, async (page) => {
+    await nextStep(page, "Уведомления до вас пока не доходят");
+    await settle(page);
+    notified.addresses = [MAIL];
+    await page.evaluate(() => dispatchEvent(new Event("focus")));
+    await nextStep(page, NOTHING);
+    refer(own);
+    notified.addresses = [{ ...MAIL, notification: "place", outcome: "failed" }];
+    (await stream).write(`event: position\ndata: ${JSON.stringify(own)}\n\n`);
+    await page.locator("#telling li .error").waitFor();
+  }, { remembers: FAMILY });
+});
+
+test("by wishes, the list of places says that stars must be sent", async () => {
+  await visit("/ru/places/1", makeTown().answers, async (page) => {
+    assert.match(await textOf(page, "section.notice"), /отправьте их как список/);
+  });
 });
 
 test("an unsent list is marked, has its button directly below it, and outlasts a reload", async () => {
@@ -110,6 +206,7 @@ test("an unsent list is marked, has its button directly below it, and outlasts a
     assert.doesNotMatch(await textOf(page, "#wishes ol"), /\d №/);
     await nextStep(page, "Отправьте свой список");
 
+    await settle(page);
     const dialogs = [];
     page.once("dialog", (dialog) => dialogs.push(dialog.type()) && dialog.accept());
     await reload(page);
@@ -148,6 +245,7 @@ test("closed kindergartens are marked, and a family that was passed over reads w
     Object.assign(own, { state: "referred", sentence: "referred", kind: "correctional" });
     Object.assign(own.family, { kindergarten: 1, referral: 5, last_day: "2026-12-02" });
     await reload(page);
+    await assertOnFirstScreen(page.locator(".next h2", { hasText: "Этот сад закрыт. Обратитесь в отдел образования" }));
     assert.match(await textOf(page, ".next"), /Этот сад закрыт.*отдел образования.*заключение специалистов/);
   }, { remembers: FAMILY });
 });

@@ -144,7 +144,7 @@ test("a confirmation link needs no code, survives a notifier that is down, and l
 
     state.failure = refusal(404, "not_found"); // The same in a tab that has the page open.
     await page.evaluate((token) => (location.hash = `confirm=${token}`), tokenOf(2));
-    await page.getByText("no longer valid").waitFor();
+    await page.locator(".band > [role=alert]:first-child", { hasText: /did not work.*no longer valid/ }).waitFor();
     await page.evaluate(() => (location.hash = "confirm=abc"));
     await page.getByText("This link is incomplete").waitFor();
   };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A family's notification addresses: what was delivered to each, and how to add, renew and erase one. */
 import { language } from "calendar";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { button } from "words";
 import { telling } from "words/addresses";
 
@@ -41,9 +41,10 @@ export function AddressList({ application, child, answer, onAnswer }: PartProps)
   const request = async (action: string, body?: object) => onAnswer(await ask<Addresses>(path + action, { code: child.code, body }));
 
   useEffect(() => void findOwnDigest().then(setOwnDigest, () => {}), [answer]);
-  useEffect(() => {
+  const repairing = useRef<Promise<void>>(undefined);
+  useLayoutEffect(() => {
     // If the repair fails, the list shows what is wrong, and the next visit tries again.
-    repair(child, answer).then((isChanged) => (isChanged ? request("") : undefined)).catch(() => {});
+    repairing.current = repair(child, answer).then((isChanged) => (isChanged ? request("") : undefined)).catch(() => {});
   }, []);
 
   const act = (action: () => Promise<void>, way?: TellingWay) =>
@@ -59,6 +60,10 @@ export function AddressList({ application, child, answer, onAnswer }: PartProps)
     });
   const own = addresses.find(({ digest }) => digest === ownDigest);
 
+  /** A quick press can come before `own` is known. */
+  async function isOwn({ way, digest }: Address) {
+    return way === "push" && digest === (await findOwnDigest().catch(() => undefined));
+  }
   /** The notifier also accepts names for a department's program, but this page asks for a telephone number. */
   function addTyped(way: TypedWay, address: string) {
     if (way === "program" && !/^\+?\d+$/.test(address)) setError(telling.wrong_program);
@@ -67,15 +72,17 @@ export function AddressList({ application, child, answer, onAnswer }: PartProps)
   /** DEAD is a push address that this browser replaces. */
   async function addThisBrowser(dead?: Address) {
     if ((await Notification.requestPermission()) !== "granted") return setError(telling.denied);
-    const subscription = await subscribe(push_key!, dead !== undefined && dead === own);
-    const isKept = dead === own && (await pushTokenOf(child.application)); // The token renews it in place.
+    await repairing.current;
+    const isOwnDead = dead !== undefined && (await isOwn(dead));
+    const subscription = await subscribe(push_key!, isOwnDead);
+    const isKept = isOwnDead && (await pushTokenOf(child.application)); // The token renews it in place.
     if (dead && !isKept) await request("/erase", { number: dead.number });
     await register(child, subscription, push_key!, language);
     await request("");
   }
   /** The token proves that the address is the sender's own, so it gets no last message. */
   async function erase(address: Address) {
-    const saved = address === own ? await pushTokenOf(child.application) : undefined;
+    const saved = (await isOwn(address)) ? await pushTokenOf(child.application) : undefined;
     await request("/erase", { number: address.number, token: saved?.token });
     if (saved) await forgetPushToken(child.application);
   }

@@ -16,8 +16,10 @@ interface LinkProps {
   onDone: (fragment: string) => void;
 }
 
-/** A phone shows the top of the page at first. */
-const bringIntoView = (element: Element | null) => element?.scrollIntoView({ block: "center" });
+/** The answer is the first thing on the page, but a tab that was already open may be scrolled. */
+function bringIntoView(element: Element | null) {
+  if (element) scrollTo(0, 0);
+}
 
 /** The fragment stays in the address until it is dealt with, so that a reload or a change of language keeps it. */
 const forgetFragment = () => history.replaceState(null, "", location.pathname + location.search);
@@ -26,12 +28,12 @@ const forgetFragment = () => history.replaceState(null, "", location.pathname + 
 export function Link({ number, fragment, onDone }: LinkProps) {
   const [, action, token] = /^#(confirm|stop)=([0-9a-f]{32})$/.exec(fragment) ?? [];
   const [isAsking, setAsking] = useState(action === "stop");
-  const [result, setResult] = useState<{ text: string; isFinal: boolean }>();
+  const [result, setResult] = useState<{ text: string; isFinal: boolean; isFailure: boolean }>();
 
-  function finish(text?: string) {
+  function finish(text?: string, isFailure = false) {
     forgetFragment();
     setAsking(false);
-    if (text) setResult({ text, isFinal: true });
+    if (text) setResult({ text, isFinal: true, isFailure });
   }
   async function send() {
     const path = `applications/${number}/addresses`;
@@ -42,19 +44,19 @@ export function Link({ number, fragment, onDone }: LinkProps) {
       onDone(fragment);
     } catch (error) {
       const problem = error as Problem;
-      if (problem.status === 404) return finish(action === "stop" ? telling.stopped : telling.old_link);
+      if (problem.status === 404) return action === "stop" ? finish(telling.stopped) : finish(telling.old_link, true);
       setAsking(false);
-      setResult({ text: problem.status >= 500 ? telling.link_down : explain(problem), isFinal: false });
+      setResult({ text: problem.status >= 500 ? telling.link_down : explain(problem), isFinal: false, isFailure: true });
     }
   }
   useEffect(() => {
-    if (!action) finish(telling.broken_link);
+    if (!action) finish(telling.broken_link, true);
     if (action === "confirm") send();
   }, []);
 
   if (isAsking) {
     return (
-      <section class="screen" ref={bringIntoView}>
+      <section class="screen link-answer" ref={bringIntoView}>
         <Confirm question={telling.stop_question} act={telling.stop} onYes={send} onNo={() => finish()}>
           {telling.stop_how}
         </Confirm>
@@ -62,8 +64,14 @@ export function Link({ number, fragment, onDone }: LinkProps) {
     );
   }
   return result ? (
-    <section key="result" class="notice screen" role="status" ref={bringIntoView}>
-      <p>{result.text}</p>
+    <section
+      key={result.text}
+      class={`card screen link-answer${result.isFailure ? " summary" : ""}`}
+      role={result.isFailure ? "alert" : "status"}
+      ref={bringIntoView}
+    >
+      {result.isFailure && <p class="error">{telling.link_failed}</p>}
+      <p class={result.isFailure ? undefined : "bold"}>{result.text}</p>
       {!result.isFinal && <Button onClick={send}>{button.again}</Button>}
     </section>
   ) : null;

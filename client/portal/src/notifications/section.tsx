@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The part of a family's page that comes from the notifier: its addresses, and its name and telephone number. */
-import { useEffect } from "preact/hooks";
+import { useEffect, useRef } from "preact/hooks";
 import { button, network } from "words";
 import { telling } from "words/addresses";
 
@@ -23,15 +23,31 @@ export interface SectionProps {
   onAddresses: (addresses?: Addresses) => void;
 }
 
+/** Calls AGAIN when the application changes, and once more when the notification about that has had time to go out. */
+function useNews({ state, sentence, position }: Application, again: () => void) {
+  const isFirst = useRef(true);
+  useEffect(() => {
+    if (isFirst.current) return void (isFirst.current = false);
+    again();
+    const timer = setTimeout(again, REFRESH_MS);
+    return () => clearTimeout(timer);
+  }, [state, sentence, position]);
+}
+
 export function Section({ application, child, onAddresses }: SectionProps) {
   const asked = useAsk<Addresses>(`applications/${child.application}/addresses`, { code: child.code });
   const { value, problem, again } = asked;
   useEffect(() => onAddresses(problem ? undefined : value), [value, problem]);
-  const isChanging = value?.addresses.some(({ confirmed, outcome }) => outcome === "trying" || (!confirmed && outcome === null));
+  const isChanging = value?.addresses.some(({ confirmed, outcome }) => outcome === "trying" || (!confirmed && outcome !== "failed"));
   useEffect(() => {
     const timer = isChanging ? setInterval(() => document.hidden || again(), REFRESH_MS) : undefined;
     return () => clearInterval(timer);
   }, [isChanging, again]);
+  useEffect(() => {
+    addEventListener("focus", again); // The link may have been opened in a window beside this one.
+    return () => removeEventListener("focus", again);
+  }, [again]);
+  useNews(application, again);
 
   // The rest of the page explains a wrong code.
   if (problem?.status === 401 || problem?.status === 404) return null;

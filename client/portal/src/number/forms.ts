@@ -3,4 +3,4 @@
  * second import() would split the code that they share with the page into more files, and so cost more requests. */
 export { Link, Section } from "../notifications/section";
 export { Wishes } from "../wishes/wishes";
-export { Tasks } from "./tasks";
+export { AddressTask, Tasks } from "./tasks";

@@ -12,7 +12,7 @@ import { Button } from "../parts/button";
 import { dayWeekday } from "../words/dates";
 import { t } from "../words/say";
 import { Outcome } from "./acts";
-import type { Family } from "./family";
+import { type Family, useForms } from "./family";
 import { Referral } from "./referral";
 import { Choosing } from "./turn";
 import { Outlook, Waiting } from "./waiting";
@@ -34,6 +34,7 @@ export function NextStep({ application, territory, child, isWrongCode, family, a
   const { application: number, state, last_day: lastDay } = application;
   const sending = useSending(`next.${number}`, again, again);
   const claim = useSending(`claim.${number}`, again, again);
+  const forms = useForms(family.reach === "none" || family.reach === "unreached");
   const pause = state === "paused" && lastDay && <p>{t(sentences.paused, { date: dayWeekday(lastDay) })}</p>;
 
   if (state === "enrolled") return null;
@@ -83,6 +84,7 @@ export function NextStep({ application, territory, child, isWrongCode, family, a
         </>
       )}
       <Outcome sending={sending} />
+      {forms && <forms.AddressTask reach={family.reach} />}
     </Card>
   );
 }

@@ -37,15 +37,19 @@ export function findListTask({ sent, isChanged, closedCount, twin }: ListFacts):
   return twin === "differs" ? "twin" : undefined;
 }
 
+/** Returns how a list that can lead to a place could do so sooner. */
+export function findAdvice({ isPassedOver, closedCount }: ListFacts): Task | undefined {
+  if (isPassedOver) return "passed";
+  return closedCount > 0 ? "some_closed" : undefined;
+}
+
 /** Returns the most urgent task. LIST is omitted in a town where families choose when they are called. */
 export function findTask(list: ListFacts | undefined, reach: Reach): Task | undefined {
   const task = list && findListTask(list);
   if (task) return task;
-  if (list?.isPassedOver) return "passed";
-  if (list?.closedCount) return "some_closed";
   if (reach === "none") return "notify";
   if (reach === "unreached") return "unreached";
-  return list?.twin && "twin";
+  return list && (findAdvice(list) ?? (list.twin && "twin"));
 }
 
 /** Returns whether the family will get a place and hear of it without doing anything more. */

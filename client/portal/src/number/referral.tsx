@@ -12,6 +12,7 @@ import type { Sending } from "../data/sending";
 import { Button } from "../parts/button";
 import { Confirm } from "../parts/confirm";
 import { Failed } from "../parts/failed";
+import { Department } from "../parts/frame";
 import { dayWeekday } from "../words/dates";
 import { address, rich, t } from "../words/say";
 import { LastDays } from "./days";
@@ -28,9 +29,16 @@ export function Referral({ application, territory, child, sending }: ReferralPro
   const kindergartens = useKindergartens(application.territory);
   if (!family) return <h2>{next.papers}</h2>;
   const place = kindergartens.find(family.kindergarten);
+  const isClosed = place && !place.open;
   return (
     <>
-      <h2>{next.papers}</h2>
+      <h2>{isClosed ? next.referral_closed : next.papers}</h2>
+      {isClosed && (
+        <>
+          <p>{next.referral_closed_how}</p>
+          <Department contacts={territory?.contacts} />
+        </>
+      )}
       {family.last_day && (
         <>
           <p>{rich(standing.last_day, { date: <b>{dayWeekday(family.last_day)}</b> })}</p>
@@ -40,7 +48,6 @@ export function Referral({ application, territory, child, sending }: ReferralPro
       {place ? (
         <p class="where">
           <b>{place.name}</b>
-          {!place.open && <strong class="error">{next.referral_closed}</strong>}
           {place.address && <span>{address(place.address)}</span>}
           {place.phone && <a href={`tel:${place.phone.replace(/[^+\d]/g, "")}`}>{place.phone}</a>}
         </p>

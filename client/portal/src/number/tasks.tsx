@@ -5,11 +5,12 @@ import { task as tasks } from "words/families";
 
 import type { Application } from "../data/answers";
 import { Button } from "../parts/button";
+import { WISHES_MAX } from "../wishes/wished";
 import { dayMonth } from "../words/dates";
 import { t } from "../words/say";
 import { Checklist, stepsOf } from "./checklist";
 import type { Family } from "./family";
-import { findListTask, findTask, isDone } from "./progress";
+import { findAdvice, findListTask, findTask, isDone, type Reach, type Task } from "./progress";
 
 const NAMES_MAX = 5;
 
@@ -29,17 +30,40 @@ export function Tasks({ application, family, children }: TasksProps) {
   const names = stepsOf(!!list, family.hasNotifications && reach !== "not_offered");
   const done = { code: true, wishes: !!list && !findListTask(list), telling: reach === "reached", done: !task };
   const current = !task ? "done" : isAboutAddress ? "telling" : "wishes";
+  const advice = isAboutAddress && list && findAdvice(list);
+  const titleOf = (one: Task | "done") => (one === "passed" && list!.sent.length >= WISHES_MAX ? tasks.passed_full : tasks[one]);
+  const passedOver = list?.isPassedOver && list.sent.length > 0 && <PassedOver application={application} family={family} />;
   return (
     <>
-      <h2>{tasks[task ?? "done"]}</h2>
+      <h2>{titleOf(task ?? "done")}</h2>
       {task !== "passed" && <p>{tasks[`${task ?? "done"}_how`]}</p>}
-      {list?.isPassedOver && list.sent.length > 0 && <PassedOver application={application} family={family} />}
+      {!isAboutAddress && passedOver}
       {task && (
         <Button filled={task !== "unsent"} href={`#${current}`}>
           {isAboutAddress ? tasks.to_telling : tasks.to_list}
         </Button>
       )}
       {(!task || !done[current]) && <Checklist names={names} current={current} isDone={(name) => done[name]} />}
+      {advice && (
+        <>
+          <h3>{titleOf(advice)}</h3>
+          {passedOver || <p>{tasks.some_closed_how}</p>}
+          <Button href="#wishes">{tasks.to_list}</Button>
+        </>
+      )}
+    </>
+  );
+}
+
+/** Prompts a family that is not waiting to set up notifications, if none reach it. */
+export function AddressTask({ reach }: { reach: Reach }) {
+  const task = findTask(undefined, reach);
+  if (!task) return null;
+  return (
+    <>
+      <h3>{tasks[task === "notify" ? "notify_news" : task]}</h3>
+      <p>{tasks[`${task}_how`]}</p>
+      <Button href="#telling">{tasks.to_telling}</Button>
     </>
   );
 }

@@ -178,6 +178,7 @@ function Known({ application, town, child, isWrongCode, problem, changes, most, 
       territory={town}
       band={
         <>
+          <Confirmed number={number} onDone={setConfirmed} />
           {problem && <Old application={application} problem={problem} again={again} />}
           <div class={state === "called" ? "sides" : "sides long"}>
             <Head application={application} territory={town} changes={changes} />
@@ -193,7 +194,6 @@ function Known({ application, town, child, isWrongCode, problem, changes, most, 
           <p>{position.wrong_code_how}</p>
         </section>
       )}
-      <Confirmed number={number} onDone={setConfirmed} />
       {forms === null && !family.hasNotifications && <NotLoaded />}
       {forms && <forms.Wishes {...family} {...{ application, byWishes }} />}
       {child && !hasEnded && <Telling key={confirmed} application={application} child={child} onAddresses={family.onAddresses} />}

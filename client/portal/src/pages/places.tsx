@@ -147,7 +147,7 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
       ))}
       {application && wished.send && <Wishes key={application.application} kindergartens={known} {...{ application, wished, twins, byWishes }} />}
       {lists.length > 0 && application?.state !== "called" && !wished.send && (
-        <Stars wished={wished} kindergartens={known} child={child} isTomorrow={lists[0].state === "published"} />
+        <Stars wished={wished} kindergartens={known} child={child} byWishes={byWishes} isTomorrow={lists[0].state === "published"} />
       )}
       <Door />
     </Frame>

@@ -11,6 +11,7 @@ import type { Problem } from "../data/ask";
 import { type Child, childOf, forgetChild, keepChild, takeCode, useChild } from "../data/children";
 import { saveReminder } from "../data/files";
 import { useTerritories } from "../data/territories";
+import { standingOf } from "../number/number";
 import { Button, Way } from "../parts/button";
 import { CodeDigits } from "../parts/code";
 import { Confirm } from "../parts/confirm";
@@ -80,7 +81,9 @@ function Slip({ child, value, problem, town, guidance }: SlipProps) {
         `${fullDate(value.applied_at)}, ${hour(value.applied_at)}`,
       ]
     : [];
-  const link = `${location.origin}/${language}/n/${number}#c=${code}`;
+  const hasMovedOn = !!value && value.state !== "waiting";
+  const page = `/${language}/n/${number}`;
+  const link = `${location.origin}${page}#c=${code}`;
   const save = () => {
     savePicture({ application: number, lines, code, address: link });
     setSaved(true);
@@ -91,8 +94,12 @@ function Slip({ child, value, problem, town, guidance }: SlipProps) {
       territory={town}
       band={
         <>
-          <h1 class="screen">{receipt.title}</h1>
-          {guidance?.checklist}
+          <h1 class="screen">{hasMovedOn ? standingOf(value) : receipt.title}</h1>
+          {hasMovedOn && (
+            <div class="screen">
+              <Button href={page}>{receipt.open}</Button>
+            </div>
+          )}
           <section class="card slip">
             <p>{position.number}</p>
             <p class="application">{number}</p>
@@ -103,13 +110,14 @@ function Slip({ child, value, problem, town, guidance }: SlipProps) {
             ))}
             <hr />
             <h2>{receipt.code}</h2>
+            <CodeDigits code={code} />
             <p>
               <small>{receipt.code_how}</small>
             </p>
             <Qr code={generate(link)} label={receipt.qr} />
-            <CodeDigits code={code} />
             <p>{t(receipt.site, { address: location.host })}</p>
           </section>
+          {guidance?.checklist}
         </>
       }
     >
@@ -128,12 +136,16 @@ function Slip({ child, value, problem, town, guidance }: SlipProps) {
         )}
         <p>{receipt.keep}</p>
       </section>
-      {value && value.position > 0 && (
+      {!hasMovedOn && (
         <section class="screen">
-          <h2>{t(receipt.position, { n: count(value.position) })}</h2>
-          <When application={value} problem={problem} />
-          <p>{receipt.position_how}</p>
-          <Button href={`/${language}/n/${number}`}>{receipt.follow}</Button>
+          {value && value.position > 0 && (
+            <>
+              <h2>{t(receipt.position, { n: count(value.position) })}</h2>
+              <When application={value} problem={problem} />
+              <p>{receipt.position_how}</p>
+            </>
+          )}
+          <Button href={page}>{receipt.follow}</Button>
         </section>
       )}
       <section class="screen">

@@ -14,14 +14,16 @@ interface StarsProps {
   kindergartens: Kindergartens;
   child?: Child;
   isTomorrow: boolean;
+  /** Places go by the lists that families have sent. */
+  byWishes?: boolean;
 }
 
 /** What the stars are for, and what to do until then. */
-export function Stars({ wished: { list, change }, kindergartens, child, isTomorrow }: StarsProps) {
+export function Stars({ wished: { list, change }, kindergartens, child, isTomorrow, byWishes }: StarsProps) {
   return (
     <section class="notice screen">
       <h2>{t(places.stars, { n: list.length })}</h2>
-      <p>{isTomorrow ? places.once_tomorrow : places.once}</p>
+      <p>{byWishes ? places.once_sent : isTomorrow ? places.once_tomorrow : places.once}</p>
       {list.filter(kindergartens.isClosed).map((closed) => (
         <p key={closed}>
           {t(places.star_closed, { name: kindergartens.nameOf(closed) })}{" "}

@@ -3,7 +3,7 @@
  * fragment names the step, so that the back button and a reload work. The position page is the last step. */
 import { language } from "calendar";
 import type { VNode } from "preact";
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { network } from "words";
 import { receipt, steps, task } from "words/families";
 
@@ -12,6 +12,7 @@ import type { Child } from "../data/children";
 import { useFragment } from "../data/fragment";
 import { Checklist, type StepName, stepsOf } from "../number/checklist";
 import { useFamily, useForms } from "../number/family";
+import { standingOf } from "../number/number";
 import { findListTask } from "../number/progress";
 import { Button } from "../parts/button";
 import { NotLoaded } from "../parts/failed";
@@ -28,7 +29,7 @@ export interface Guidance {
 const PREFIX = "#step-";
 
 /** Returns the screen of a later step, or else the guidance for the receipt itself. Returns neither if the family has no
- * further step. */
+ * further step. A list can lead to a referral at once, which only the position page shows. */
 export function useGuide(child: Child, application: Application | undefined, town: Territory | undefined, again: () => void) {
   const family = useFamily(application, child, town, again);
   const [wanted, setWanted] = useState("");
@@ -37,13 +38,22 @@ export function useGuide(child: Child, application: Application | undefined, tow
   const names = stepsOf(!!family.list, family.hasNotifications);
   const current = names.find((name) => name !== "done" && PREFIX + name === wanted) ?? "code";
   const forms = useForms(current !== "code");
-  if (application?.state !== "waiting" || names.length === 2) return {};
+  const page = `/${language}/n/${child.application}`;
+  const hasMovedOn = !!application && application.state !== "waiting";
+  const hasEnded = application?.state === "enrolled" || application?.state === "withdrawn";
+  // The step of the notifications stays, because the family may be typing an address.
+  const stays = !hasMovedOn || (wanted === `${PREFIX}telling` && !hasEnded);
+  const mustLeave = !stays && wanted.startsWith(PREFIX);
+  useEffect(() => {
+    if (mustLeave) location.replace(page);
+  }, [mustLeave]);
+  if (!application || !stays || names.length === 2) return {};
 
   const done = { code: current !== "code", wishes: !!family.list && !findListTask(family.list), telling: family.reach === "reached", done: false };
   const following = names[names.indexOf(current) + 1] as Exclude<StepName, "code">;
   const guidance: Guidance = {
     checklist: <Checklist names={names} current={current} isDone={(name) => done[name]} />,
-    href: following === "done" ? `/${language}/n/${child.application}` : PREFIX + following,
+    href: following === "done" ? page : PREFIX + following,
     label: receipt[`to_${following}`],
   };
   if (current === "code") return { guidance };
@@ -51,17 +61,23 @@ export function useGuide(child: Child, application: Application | undefined, tow
   const mayGoOn = done[current] || (current === "telling" && family.reach !== "none" && family.reach !== "unknown");
   const band = (
     <>
-      <Heading key={current} text={t(steps.step, { n: names.indexOf(current) + 1, all: names.length })} />
-      {guidance.checklist}
+      <p class="quiet">{t(steps.step, { n: names.indexOf(current) + 1, all: names.length })}</p>
+      <Heading key={current} text={steps[current]} />
+      {hasMovedOn && (
+        <section class="card" role="status">
+          <h2>{standingOf(application)}</h2>
+          <Button href={page}>{receipt.open}</Button>
+        </section>
+      )}
     </>
   );
   const screen = (
     <Frame territory={town} band={band}>
-      {current === "wishes" && family.list!.sent.length === 0 && <p>{task.choose_how}</p>}
       {forms === undefined && <p role="status">{network.loading}</p>}
       {forms === null && <NotLoaded />}
       {forms && current === "wishes" && <forms.Wishes {...family} application={application} byWishes />}
       {forms && current === "telling" && <forms.Section application={application} child={child} onAddresses={family.onAddresses} />}
+      {current === "wishes" && family.list!.sent.length === 0 && <p>{task.choose_how}</p>}
       {mayGoOn ? (
         <Button filled href={guidance.href}>
           {guidance.label}
@@ -69,6 +85,12 @@ export function useGuide(child: Child, application: Application | undefined, tow
       ) : (
         <p>
           <a href={guidance.href}>{receipt.skip}</a>
+        </p>
+      )}
+      {guidance.checklist}
+      {following !== "done" && (
+        <p>
+          <a href={page}>{receipt.open}</a>
         </p>
       )}
     </Frame>

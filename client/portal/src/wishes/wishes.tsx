@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { network } from "words";
 import { wishes } from "words/families";
 
@@ -27,7 +27,7 @@ interface WishesProps {
 function useLeaveWarning({ list, isSent, isOnWay }: Wished) {
   const first = useRef(list.join()).current;
   const isAtRisk = !isSent && !isOnWay && list.join() !== first;
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (!isAtRisk) return;
     const warn = (event: BeforeUnloadEvent) => {
       event.preventDefault();
