@@ -155,7 +155,8 @@ class StoredData(unittest.TestCase):
         self.upgrade()
         messenger.start()
         after = self.read_as_family(path)
-        self.assertEqual([(one["address"], one["confirmed"]) for one in after["addresses"]], [(f"+7 ••• ••• •• {PHONE[-2:]}", True)])
+        self.assertEqual([(one["address"], one["confirmed"]) for one in after["addresses"]],
+                         [(f"+7 ••• ••• •• {PHONE[-2:]}", True)])
         self.assertEqual(after["push_key"], before["push_key"])
         town.write("vacancy", "--kindergarten", 1, "--birth-year", 2022, "--kind", "ordinary", "--places", 1)
         town.set_clock("2026-11-24T18:00:05+05:00")

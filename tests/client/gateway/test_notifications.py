@@ -52,7 +52,7 @@ class Notifications(unittest.TestCase):
 
     def test_a_changed_outlook_is_notified(self):
         town = self.town
-        closed, changed, without_list, passed, placed = town.join(1), town.join(1), town.join(), town.join(), town.join(2)
+        closed, changed, without_list, passed, placed = (town.join(*wishes) for wishes in ([1], [1], [], [], [2]))
         town.act(passed, "wish", kindergartens=[1])
         town.write("wish", changed[0], 2)
         town.read(changed, "list_changed")
@@ -66,7 +66,8 @@ class Notifications(unittest.TestCase):
         town.read(closed, "passed_over")
 
         for number in 1, 2:
-            town.write("kindergarten", "set", number, "--territory", 1, "--name", f"Garden\n{number}", "--open", "false")
+            town.write("kindergarten", "set", number, "--territory", 1, "--name", f"Garden\n{number}",
+                       "--open", "false")
         self.assertIn("has closed: Garden 1.", town.read(closed, "wish_closed"))
         self.assertIn("has closed: Garden 2.", town.read(placed, "place_closed"))
         town.read(passed, "wish_closed")

@@ -117,8 +117,10 @@ class Outages(unittest.TestCase):
 
     def test_unknown_recipients_raise_an_alert_only_if_they_are_many_and_the_majority(self):
         alert = "KezekRecipientsUnknown"
-        for accepted, unknown, fires in (("0x30", "0+1x30", True), ("0+9x30", "0+1x30", False), ("0x30", "0x9 3x20", False)):
-            series = [{"series": f'kezek_notifier_attempts_total{{{GATEWAYS},channel="mail",result="{result}"}}', "values": values}
+        for accepted, unknown, fires in (("0x30", "0+1x30", True), ("0+9x30", "0+1x30", False),
+                                         ("0x30", "0x9 3x20", False)):
+            series = [{"series": f'kezek_notifier_attempts_total{{{GATEWAYS},channel="mail",result="{result}"}}',
+                       "values": values}
                       for result, values in (("accepted", accepted), ("no_recipient", unknown))]
             self.expect(series, *[(alert, GATEWAYS)] * fires, among=f'alertname="{alert}"')
 
