@@ -20,9 +20,9 @@
 /* Returns true if the request has a staff signature. Otherwise responds with `unauthorized`. */
 static bool require_staff(struct kz_call *call)
 {
-    if (!call->principal.is_staff)
-        kz_reply_error(call, "unauthorized", "Authorization: Staff followed by a JWS is required");
-    return call->principal.is_staff;
+    if (call->principal.is_staff) return true;
+    kz_reply_error(call, "unauthorized", "Authorization: Staff followed by a JWS is required");
+    return false;
 }
 
 /* ---- Devices ---- */
