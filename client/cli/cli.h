@@ -315,7 +315,7 @@ bool kz_cli_entry_line(const struct kezek_entry *entry, char out[static ENTRY_LI
 bool kz_cli_outcome_line(const struct kezek_outcome *outcome, char out[static ENTRY_LINE_SIZE]);
 
 /* Fetches entry INDEX from the cluster and formats it as a JSON line, as `kezek-audit export`
- * would. Returns false if the entry did not arrive. */
+ * would. Returns false if the entry did not arrive. A process may call this function only once. */
 bool kz_cli_fetch_line(struct kezek_connection *connection, uint64_t index,
                        char out[static ENTRY_LINE_SIZE]);
 

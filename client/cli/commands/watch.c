@@ -60,7 +60,7 @@ int kz_cli_fail_watch_refused(const struct kezek_client *client)
 struct fetched {
     bool came;
     bool is_refused;
-    char *line;
+    char line[ENTRY_LINE_SIZE];
 };
 
 static void on_fetched(void *data, const struct kezek_entry *entries, uint32_t count)
@@ -74,7 +74,8 @@ static void on_fetched(void *data, const struct kezek_entry *entries, uint32_t c
 bool kz_cli_fetch_line(struct kezek_connection *connection, uint64_t index,
                        char out[static ENTRY_LINE_SIZE])
 {
-    struct fetched fetched = {.line = out};
+    /* A watch cannot be cancelled, so its callback also runs during later requests. */
+    static struct fetched fetched;
     struct kezek_client *client = kezek_connection_client(connection);
     uint64_t end = kezek_now_ms() + TURN_MS;
 
@@ -82,6 +83,7 @@ bool kz_cli_fetch_line(struct kezek_connection *connection, uint64_t index,
     for (uint64_t now = kezek_now_ms(); !fetched.came && !fetched.is_refused && now < end;
          now = kezek_now_ms())
         kezek_connection_turn(connection, (uint32_t)(end - now));
+    if (fetched.came) memcpy(out, fetched.line, sizeof fetched.line);
     return fetched.came;
 }
 
