@@ -203,7 +203,13 @@ class Visitors:
 
     def subscribe(self, child: Child) -> None:
         path = f"applications/{child.application}/addresses"
-        status, body = self.request(path, {"way": "mail", "address": child.address, "language": "kk"}, child.code)
+
+        def try_once():
+            """Returns None while the notifier's mirror does not have the application yet."""
+            status, body = self.request(path, {"way": "mail", "address": child.address, "language": "kk"}, child.code)
+            return None if status == 503 and body["type"] == "busy" else (status, body)
+
+        status, body = cluster.wait_for(try_once, what="the notifier's mirror")
         demand(status == 200, f"a subscription got {status}: {body}")
         [text] = cluster.wait_for(lambda: self.mails_to(child.address), what="the e-mail that asks for confirmation")
         token = re.search(rf"https://{DOMAIN}/kk/n/{child.application}#confirm=(\w+)", text)[1]
