@@ -34,6 +34,13 @@ static const char *const entry_types[KZ_ENTRY_TYPE_END] = {
     [KZ_EXTEND] = "extend",
     [KZ_REVOKE] = "revoke",
     [KZ_REDATE] = "redate",
+    [KZ_ATTEND] = "attend",
+    [KZ_LEAVE] = "leave",
+    [KZ_TRANSFER] = "transfer",
+    [KZ_POSTPONE] = "postpone",
+    [KZ_IDENTIFY] = "identify",
+    [KZ_LOCAL_CALENDAR] = "local_calendar",
+    [KZ_DETAILS] = "details",
 };
 
 static const char *const results[KZ_RESULT_END] = {

@@ -41,6 +41,13 @@ enum kz_entry_type {
     KZ_EXTEND = 29,
     KZ_REVOKE = 30,
     KZ_REDATE = 31,
+    KZ_ATTEND = 32,
+    KZ_LEAVE = 33,
+    KZ_TRANSFER = 34,
+    KZ_POSTPONE = 35,
+    KZ_IDENTIFY = 36,
+    KZ_LOCAL_CALENDAR = 37,
+    KZ_DETAILS = 38,
     KZ_ENTRY_TYPE_END,
 };
 

@@ -22,7 +22,8 @@ const struct kz_field_type kz_field_types[KZ_FIELD_TYPE_END] = {
     [KZ_FIELD_TYPE_HOUR] = {"hour", 4, .max = KZ_HOUR_LAST},
     [KZ_FIELD_TYPE_ID] = {"id", .size = KZ_ID_SIZE},
     [KZ_FIELD_TYPE_HASH] = {"hash", .size = KZ_HASH_SIZE},
-    [KZ_FIELD_TYPE_TEXT] = {.name = "text"},
+    [KZ_FIELD_TYPE_TEXT] = {.name = "text", .text_size_max = KZ_TEXT_SIZE_MAX},
+    [KZ_FIELD_TYPE_LONG_TEXT] = {.name = "long text", .text_size_max = KZ_LONG_TEXT_SIZE_MAX},
     [KZ_FIELD_TYPE_ADDRESS] = {.name = "address"},
     [KZ_FIELD_TYPE_MEMBERS] = {.name = "members"},
     [KZ_FIELD_TYPE_SIGNATURES] = {.name = "signatures"},
@@ -56,8 +57,9 @@ bool kz_field_type_is_valid(enum kz_field_type_id type, const struct kz_enum_nam
     const struct kz_text *text = member;
 
     if (type == KZ_FIELD_TYPE_ENUM) return kz_enum_name_exists(names, *(const uint8_t *)member);
-    if (type == KZ_FIELD_TYPE_TEXT)
-        return text->size <= KZ_TEXT_SIZE_MAX && kz_utf8_is_text(text->bytes, text->size);
+    if (kz_field_types[type].text_size_max > 0)
+        return text->size <= kz_field_types[type].text_size_max &&
+               kz_utf8_is_text(text->bytes, text->size);
     if (type == KZ_FIELD_TYPE_ADDRESS)
         return text->size <= KZ_ADDRESS_SIZE_MAX && kz_utf8_is_printable(text->bytes, text->size);
     if (kz_field_types[type].max == 0) return true;
@@ -75,7 +77,7 @@ void kz_field_type_write(enum kz_field_type_id type, const void *member, struct 
     case 4: kz_write_u32(writer, *(const uint32_t *)member); break;
     case 8: kz_write_u64(writer, *(const uint64_t *)member); break;
     case 0:
-        if (type == KZ_FIELD_TYPE_TEXT)
+        if (kz_field_types[type].text_size_max > 0)
             kz_write_u16(writer, text->size);
         else
             kz_write_u8(writer, (uint8_t)text->size);
@@ -95,7 +97,8 @@ void kz_field_type_read(enum kz_field_type_id type, struct kz_reader *reader, vo
     case 4: *(uint32_t *)member = kz_read_u32(reader); break;
     case 8: *(uint64_t *)member = kz_read_u64(reader); break;
     case 0:
-        text.size = type == KZ_FIELD_TYPE_TEXT ? kz_read_u16(reader) : kz_read_u8(reader);
+        text.size =
+            kz_field_types[type].text_size_max > 0 ? kz_read_u16(reader) : kz_read_u8(reader);
         text.bytes = (const char *)kz_read_bytes(reader, text.size);
         *(struct kz_text *)member = text.bytes == NULL ? (struct kz_text){NULL, 0} : text;
         break;

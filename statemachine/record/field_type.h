@@ -35,6 +35,8 @@ enum kz_field_type_id {
     /* A list of node signatures, preceded by a u8 count. Each has a u64 node id, a 32-byte key and
      * a 64-byte signature. In JSON, [{node, key, signature}], with the signature in base64. */
     KZ_FIELD_TYPE_SIGNATURES,
+    /* Like KZ_FIELD_TYPE_TEXT, but with up to KZ_LONG_TEXT_SIZE_MAX bytes. */
+    KZ_FIELD_TYPE_LONG_TEXT,
     KZ_FIELD_TYPE_END,
 };
 
@@ -45,6 +47,8 @@ struct kz_field_type {
     bool is_number; /* True if values are written as numbers in text and JSON. */
     int64_t min;    /* MIN and MAX are the range of valid values, for types of at most 8 bytes. */
     int64_t max;
+    /* For `text` and `long text`, the largest size in bytes that can be encoded. Otherwise 0. */
+    uint16_t text_size_max;
 };
 
 extern const struct kz_field_type kz_field_types[KZ_FIELD_TYPE_END];

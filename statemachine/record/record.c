@@ -33,7 +33,7 @@ static_assert(KZ_APPLICATION_SIZE ==
 static_assert(KZ_RECORD_HEADER_SIZE + MEMBERSHIP_SIZE_MAX + KZ_TRAILER_SIZE_MAX <=
                   KZ_RECORD_SIZE_MAX,
               "the largest membership must fit into a record");
-static_assert(KZ_APPLICATION_SIZE + 2 + KZ_TEXT_SIZE_MAX + KZ_TRAILER_SIZE_MAX <=
+static_assert(KZ_APPLICATION_SIZE + 2 + KZ_LONG_TEXT_SIZE_MAX + KZ_TRAILER_SIZE_MAX <=
                   KZ_RECORD_SIZE_MAX,
               "the largest text must fit into a record");
 
@@ -360,7 +360,8 @@ bool kz_record_is_signed(const uint8_t *record)
 
 uint32_t kz_record_rules(const struct kz_entry *entry)
 {
-    return version_of(entry) >= 3 ? 4 : 1;
+    static const uint8_t rules[KZ_RECORD_VERSION + 1] = {[1] = 1, [2] = 1, [3] = 4, [4] = 5};
+    return rules[version_of(entry)];
 }
 
 bool kz_has_request(const uint8_t request[static KZ_ID_SIZE])
@@ -377,7 +378,7 @@ bool kz_actor_lacks_key(const struct kz_actor_fields *actor)
 
 bool kz_type_is_clock(enum kz_entry_type type)
 {
-    return type >= KZ_PUBLISH && type <= KZ_GRANT;
+    return (type >= KZ_PUBLISH && type <= KZ_GRANT) || type == KZ_TRANSFER;
 }
 
 bool kz_type_is_cluster(enum kz_entry_type type)

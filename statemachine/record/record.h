@@ -8,7 +8,7 @@
  * Every record begins with a 32-byte header:
  *
  *   OFFSET SIZE FIELD
- *        0    1 version (1 to 3)
+ *        0    1 version (1 to 4)
  *        1    1 type (enum kz_entry_type)
  *        2    2 flags: bit 0 if applied_at is present, bit 1 if signed; other bits are zero
  *        4    8 time, in milliseconds since 1970 UTC
@@ -26,7 +26,8 @@
  *    entries, for the entry types `secret`, `rest` and `checkpoint`, and for a `membership` entry
  *    with a cluster id or a member's key. Version 3 is used for the entry types `wish`, `twin`,
  *    `extend`, `revoke` and `redate`, and for a `policy` entry that sets the field `by_wishes` or
- *    `halted`.
+ *    `halted`. Version 4 is used for the entry types from `attend` to `details`, and for a `policy`
+ *    entry that sets the field `transfers`.
  * 3. The decoder checks only that a record is well formed. The rules check the ranges of values,
  *    and refuse an entry as `invalid`. Counts, minutes and days are therefore i32, which is wide
  *    enough for any import. Every well-formed record can be represented in JSON
@@ -44,7 +45,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define KZ_RECORD_VERSION     3 /* The highest record version that this build supports. */
+#define KZ_RECORD_VERSION     4 /* The highest record version that this build supports. */
 #define KZ_RECORD_HEADER_SIZE 32
 #define KZ_APPLICATION_SIZE   112
 #define KZ_ID_SIZE            16 /* A request id, a child's pseudonym or a 128-bit hash. */
@@ -56,6 +57,8 @@
 #define KZ_WISHES_MAX         5
 #define KZ_NAME_SIZE_MAX      120 /* The rules refuse longer names. */
 #define KZ_TEXT_SIZE_MAX      1024
+#define KZ_DETAILS_SIZE_MAX   3072 /* The rules refuse a longer content of `details`. */
+#define KZ_LONG_TEXT_SIZE_MAX 3584
 #define KZ_MEMBERS_MAX        16
 #define KZ_ADDRESS_SIZE_MAX   64
 #define KZ_RECORD_SIZE_MAX    4096
@@ -107,9 +110,10 @@ struct kz_policy_fields {
     int32_t stop_list_days;
     int32_t unused_limit;
     bool register_closed;
-    /* This setting and the next are each an enum kz_setting: on, off or omitted. */
+    /* This setting and the next two are each an enum kz_setting: on, off or omitted. */
     uint8_t by_wishes;
     uint8_t halted;
+    uint8_t transfers;
 };
 
 struct kz_calendar_fields {
@@ -156,7 +160,8 @@ struct kz_correct_fields {
     uint8_t kind;
 };
 
-/* The fields of `withdraw`, `reinstate`, `decline`, `ready`, `enrol`, `rest` and `revoke`. */
+/* The fields of `withdraw`, `reinstate`, `decline`, `ready`, `enrol`, `rest`, `revoke` and
+ * `leave`. */
 struct kz_application_only_fields {
     uint64_t application;
 };
@@ -213,6 +218,44 @@ struct kz_redate_fields {
     uint64_t application;
     int64_t applied_at;
     uint8_t evidence[KZ_ID_SIZE];
+};
+
+struct kz_attend_fields {
+    uint64_t application;
+    uint32_t kindergarten;
+    uint8_t evidence[KZ_ID_SIZE];
+};
+
+/* The members of a transfer. A single has no partner, and a pair has no second partner; these are
+ * then 0. */
+struct kz_transfer_fields {
+    uint64_t application;
+    uint64_t partner;
+    uint64_t second_partner;
+};
+
+struct kz_postpone_fields {
+    uint64_t application;
+    int32_t until;
+};
+
+struct kz_identify_fields {
+    uint64_t application;
+    uint8_t child[KZ_ID_SIZE];
+    uint8_t evidence[KZ_ID_SIZE];
+};
+
+struct kz_local_calendar_fields {
+    uint32_t territory;
+    int32_t date;
+    bool working;
+};
+
+struct kz_details_fields {
+    uint32_t territory;
+    uint32_t kindergarten; /* 0 if the entry describes the territory and its department. */
+    /* A JSON object, which the rules do not interpret. An empty content removes the details. */
+    struct kz_text content;
 };
 
 struct kz_membership_fields {
@@ -298,6 +341,12 @@ struct kz_entry {
         struct kz_twin_fields twin;
         struct kz_extend_fields extend;
         struct kz_redate_fields redate;
+        struct kz_attend_fields attend;
+        struct kz_transfer_fields transfer;
+        struct kz_postpone_fields postpone;
+        struct kz_identify_fields identify;
+        struct kz_local_calendar_fields local_calendar;
+        struct kz_details_fields details;
     };
 };
 
@@ -306,7 +355,7 @@ struct kz_entry {
  *
  * Returns the size of the record, or 0 if it does not fit or ENTRY cannot be encoded. Examples of
  * the latter are an unknown type, too many members, and a text that is not UTF-8 or is longer than
- * KZ_TEXT_SIZE_MAX.
+ * its field type allows.
  */
 size_t kz_record_encode(const struct kz_entry *entry, uint8_t *out, size_t capacity);
 
@@ -347,8 +396,8 @@ void kz_record_set_actor(uint8_t *record, uint32_t actor);
 bool kz_record_is_signed(const uint8_t *record);
 
 /* Returns the lowest version of the queue rules that a node must support in order to decode ENTRY.
- * The rules and the record format have separate version numbers. An entry in record format 3
- * requires version 4 of the rules, and an entry in an older format requires version 1. */
+ * The rules and the record format have separate version numbers. Record format 4 requires version
+ * 5 of the rules, format 3 requires version 4, and the older formats require version 1. */
 uint32_t kz_record_rules(const struct kz_entry *entry);
 
 /* Returns true if REQUEST holds a request id, which means that it is not all zeros. */
@@ -360,8 +409,8 @@ bool kz_has_request(const uint8_t request[static KZ_ID_SIZE]);
 bool kz_actor_lacks_key(const struct kz_actor_fields *actor);
 
 /* kz_type_is_clock() returns true for the entries that the leader appends when they become due:
- * `publish`, `morning` and `grant`. kz_type_is_cluster() returns true for the entries about the
- * cluster itself: `membership`, `barrier`, `digest`, `version` and `checkpoint`. */
+ * `publish`, `morning`, `grant` and `transfer`. kz_type_is_cluster() returns true for the entries
+ * about the cluster itself: `membership`, `barrier`, `digest`, `version` and `checkpoint`. */
 bool kz_type_is_clock(enum kz_entry_type type);
 bool kz_type_is_cluster(enum kz_entry_type type);
 

@@ -49,6 +49,7 @@ static const struct kz_field policy[] = {
     FIELD("register_closed", BOOL, policy.register_closed),
     SINCE(3, "by_wishes", SETTING, policy.by_wishes, NULL),
     SINCE(3, "halted", SETTING, policy.halted, NULL),
+    SINCE(4, "transfers", SETTING, policy.transfers, NULL),
 };
 
 static const struct kz_field calendar[] = {
@@ -151,6 +152,41 @@ static const struct kz_field redate[] = {
     FIELD("evidence", ID, redate.evidence),
 };
 
+static const struct kz_field attend[] = {
+    APPLICATION(attend.application),
+    NUMBER("kindergarten", attend.kindergarten),
+    FIELD("evidence", ID, attend.evidence),
+};
+
+static const struct kz_field transfer[] = {
+    APPLICATION(transfer.application),
+    OPTIONAL("partner", U64, transfer.partner, 0, 0),
+    OPTIONAL("second_partner", U64, transfer.second_partner, 0, 0),
+};
+
+static const struct kz_field postpone[] = {
+    APPLICATION(postpone.application),
+    RANGE("until", DATE, postpone.until, KZ_DATE_MIN, KZ_DATE_MAX),
+};
+
+static const struct kz_field identify[] = {
+    APPLICATION(identify.application),
+    FIELD("child", ID, identify.child),
+    FIELD("evidence", ID, identify.evidence),
+};
+
+static const struct kz_field local_calendar[] = {
+    NUMBER("territory", local_calendar.territory),
+    DATE(local_calendar.date),
+    FIELD("working", BOOL, local_calendar.working),
+};
+
+static const struct kz_field details[] = {
+    NUMBER("territory", details.territory),
+    OPTIONAL("kindergarten", U32, details.kindergarten, 0, UINT32_MAX),
+    RANGE("content", LONG_TEXT, details.content, 0, KZ_DETAILS_SIZE_MAX),
+};
+
 static const struct kz_field membership[] = {
     SINCE(2, "cluster", ID, membership.cluster, NULL),
     FIELD("members", MEMBERS, membership),
@@ -222,6 +258,13 @@ static const struct kz_schema schemas[KZ_ENTRY_TYPE_END] = {
     [KZ_EXTEND] = SCHEMA(3, extend, extend, 12),
     [KZ_REVOKE] = SCHEMA(3, application_only, application_only, 8),
     [KZ_REDATE] = SCHEMA(3, redate, redate, 32),
+    [KZ_ATTEND] = SCHEMA(4, attend, attend, 28),
+    [KZ_LEAVE] = SCHEMA(4, application_only, application_only, 8),
+    [KZ_TRANSFER] = SCHEMA(4, transfer, transfer, 24),
+    [KZ_POSTPONE] = SCHEMA(4, postpone, postpone, 12),
+    [KZ_IDENTIFY] = SCHEMA(4, identify, identify, 40),
+    [KZ_LOCAL_CALENDAR] = SCHEMA(4, local_calendar, local_calendar, 9),
+    [KZ_DETAILS] = SCHEMA(4, details, details, 8),
 };
 
 const struct kz_schema *kz_schema_of(enum kz_entry_type type)
@@ -262,8 +305,9 @@ bool kz_field_in_range(const struct kz_field *field, const struct kz_entry *entr
     if (field->type == KZ_FIELD_TYPE_ENUM)
         return kz_enum_name_exists(field->names, *(const uint8_t *)member);
     if (field->max == 0) return true;
-    int64_t value = field->type == KZ_FIELD_TYPE_TEXT ? ((const struct kz_text *)member)->size
-                                                      : kz_field_type_get(field->type, member);
+    bool is_text = kz_field_types[field->type].text_size_max > 0;
+    int64_t value =
+        is_text ? ((const struct kz_text *)member)->size : kz_field_type_get(field->type, member);
     return value >= field->min && value <= field->max;
 }
 

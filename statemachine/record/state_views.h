@@ -38,10 +38,10 @@ struct kz_application_view {
     /* True if a place is reserved for the application (the state `referred`) and was offered to it
      * in its turn. False if no place is reserved, or if the place was open to anybody. */
     bool by_grant;
-    /* The date on which the state `called`, `referred` or `paused` expires, or 0 in any other
-     * state. The date itself is still included. */
+    /* The date on which the state `called`, `referred` or `paused` expires, or on which the
+     * application's transfer does. Otherwise 0. The date itself is still included. */
     int32_t last_day;
-    /* True if the application is `referred` and its deadline for enrolling was extended (R36). */
+    /* True if the last day of the application's referral or transfer was extended (R36, R50). */
     bool extended;
     /* The IDs of the kindergartens that the family wants, most preferred first (R31). Unused
      * elements are 0. */
@@ -49,6 +49,15 @@ struct kz_application_view {
     /* The ID of the sibling's application with which this one is to be placed (R35), or 0 if there
      * is none. */
     uint64_t twin;
+    uint32_t attends; /* The ID of the kindergarten that the child attends (R42), or 0. */
+    /* The ID of the kindergarten to which a transfer would move the child, or 0 if the application
+     * is in no transfer (R49). */
+    uint32_t destination;
+    /* The index of the `transfer` entry, or 0 if the application is in no transfer. All members
+     * have the same value, so it must not be shown to families or to the public. */
+    uint64_t transfer;
+    bool confirmed; /* True if the destination has accepted the child's documents (R50). */
+    int32_t until;  /* In the state `resting`, the end date of the rest (R51). Otherwise 0. */
 };
 
 struct kz_queue_view {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The deterministic state machine, which applies ledger entries according to the rules R1 to R41 in
+/* The deterministic state machine, which applies ledger entries according to the rules R1 to R54 in
  * docs/reference/rules.md, and returns a result for each. It uses no clock, randomness, floating
  * point or I/O, and does not depend on memory addresses. Two state machines that have applied the
  * same entries therefore have the same state.
@@ -112,7 +112,7 @@ bool kz_machine_is_duplicate(const struct kz_machine *machine, const struct kz_e
 bool kz_machine_request(const struct kz_machine *machine, const uint8_t request[static KZ_ID_SIZE],
                         int64_t now, uint64_t *out_index, enum kz_result *out_result);
 
-/* ---- Clock entries, which the leader appends when they are due (R4, R22, R23, R25) ---- */
+/* ---- Clock entries, which the leader appends when they are due (R4, R22, R23, R25, R49) ---- */
 
 /* Computes the scheduled entries that the leader must append at time NOW. Stores up to CAPACITY of
  * them in OUT_ENTRIES, in the order in which they must be appended, and returns their count. Only
@@ -122,13 +122,14 @@ bool kz_machine_request(const struct kz_machine *machine, const uint8_t request[
  * The daily entries `morning` and `publish` take precedence. Only if none is due in any territory
  * does the function return `grant` entries, each of which offers a place to the next application in
  * a queue (R6, R7). It simulates the effect of each `grant` on the next, and stops where it cannot
- * predict that effect. Call it again after the returned entries have been applied.
+ * predict that effect. The grants are followed by one `transfer` for each queue in which one is due
+ * (R48). Call the function again after the returned entries have been applied.
  */
 uint32_t kz_machine_due(const struct kz_machine *machine, int64_t now, struct kz_entry *out_entries,
                         uint32_t capacity);
 
-/* Returns true if a `grant` entry, which offers a place to the next application, is due in at least
- * one queue. Takes O(1) time. */
+/* Returns true if a `grant` or a `transfer` entry is due in at least one queue. These are the clock
+ * entries that have no fixed hour. Takes O(1) time. */
 bool kz_machine_is_calling(const struct kz_machine *machine);
 
 /* Returns the earliest time, not before NOW, at which one of the daily entries `publish` or
@@ -212,6 +213,37 @@ bool kz_machine_next_bulletin(const struct kz_machine *machine, uint32_t territo
 bool kz_machine_next_places(const struct kz_machine *machine, uint32_t territory, uint64_t *cursor,
                             struct kz_places_view *out_view);
 
+/* The groups of applications that kz_machine_children() lists for a kindergarten. */
+enum kz_children {
+    KZ_CHILDREN_ATTENDING, /* They attend it (R42), and may be in a transfer to another one. */
+    KZ_CHILDREN_ARRIVING,  /* They are in a transfer whose destination it is (R49). */
+    KZ_CHILDREN_WISHING,   /* They are movers that have it among their wishes (R47). */
+    KZ_CHILDREN_END,
+};
+
+/* Stores the IDs of up to CAPACITY applications of one GROUP of KINDERGARTEN in OUT_NUMBERS, after
+ * skipping the first SKIP. They are ordered by birth year and kind, and then by ID; movers are in
+ * the order of R47 instead of by ID. Returns the size of the whole group. OUT_NUMBERS may be NULL
+ * if CAPACITY is 0. The cost is linear in CAPACITY and in the kindergarten's number of queues. */
+uint32_t kz_machine_children(const struct kz_machine *machine, uint32_t kindergarten,
+                             enum kz_children group, uint32_t skip, uint64_t *out_numbers,
+                             uint32_t capacity);
+
+/* Stores in OUT_MEMBERS the members of the transfer that the application NUMBER is in, as its
+ * `transfer` entry names them. Returns false if the application is in no transfer. */
+bool kz_machine_transfer(const struct kz_machine *machine, uint64_t number,
+                         struct kz_transfer_fields *out_members);
+
+/* Returns true if DATE is a working day in TERRITORY (R3). For a territory that does not exist,
+ * such as 0, only the `calendar` entries count. */
+bool kz_machine_is_working_day(const struct kz_machine *machine, uint32_t territory, int32_t date);
+
+/* Looks up the latest `details` of KINDERGARTEN or, if that is 0, of TERRITORY (R54). Returns the
+ * index of that entry, or 0 if there are no details. OUT_CONTENT is valid until the next entry is
+ * applied. It is UTF-8, but the rules do not check that it is JSON. */
+uint64_t kz_machine_details(const struct kz_machine *machine, uint32_t territory,
+                            uint32_t kindergarten, struct kz_text *out_content);
+
 /* These functions look up a territory, a kindergarten or an actor by its number, and return false
  * if it does not exist. Returned texts are valid until the next entry is applied. */
 bool kz_machine_territory(const struct kz_machine *machine, uint32_t number,
@@ -253,6 +285,12 @@ struct kz_machine_standing {
     uint8_t category;
     bool owed;
     uint8_t unused;
+    /* The remaining fields have the same meaning as in struct kz_application_view. */
+    bool confirmed;
+    uint32_t attends;
+    uint32_t destination;
+    uint32_t transfer;
+    int32_t until;
 };
 
 struct kz_machine_change {
