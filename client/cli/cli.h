@@ -295,7 +295,7 @@ int kz_cli_fail_refused(struct kezek_connection *connection, const struct kezek_
 
 /* ---- commands/watch.c ---- */
 
-#define ENTRY_LINE_SIZE 8192
+#define ENTRY_LINE_SIZE 24576
 
 #define QUORUM_LOST_HINT \
     "If a majority of the voters is permanently lost, see docs/operating/backup-and-recovery.md."

@@ -19,7 +19,7 @@
 #define MEMBER_SIZE_MAX (160 + 2 * 2 * KZ_ADDRESS_SIZE_MAX)
 #define ESCAPE_SIZE_MAX 6 /* The longest escape, such as \u001F. */
 
-static_assert(COMMON_SIZE_MAX + ESCAPE_SIZE_MAX * KZ_TEXT_SIZE_MAX <= KZ_LINE_SIZE_MAX,
+static_assert(COMMON_SIZE_MAX + ESCAPE_SIZE_MAX * KZ_LONG_TEXT_SIZE_MAX <= KZ_LINE_SIZE_MAX,
               "the longest text fits a line");
 static_assert(COMMON_SIZE_MAX + KZ_MEMBERS_MAX * MEMBER_SIZE_MAX <= KZ_LINE_SIZE_MAX,
               "the largest membership fits a line");

@@ -8,8 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
-static_assert(KZ_TEXT_SIZE_MAX <= KZ_LINE_TEXTS_SIZE,
-              "a line must have space for the longest text");
+static_assert(2 * KZ_MEMBERS_MAX * KZ_ADDRESS_SIZE_MAX <= KZ_LINE_TEXTS_SIZE,
+              "a line must have space for the addresses of the largest membership");
 
 struct parser {
     const json_t *json;
@@ -163,7 +163,7 @@ static enum kz_status read_field(struct parser *parser, const struct kz_field *f
     if (field->type == KZ_FIELD_TYPE_MEMBERS) return read_members(parser, field->name, value);
     if (field->type == KZ_FIELD_TYPE_SIGNATURES) return read_signatures(parser, field->name, value);
     enum kz_status status = kz_value_field(field, value, entry, parser->error);
-    if (status == KZ_OK && field->type == KZ_FIELD_TYPE_TEXT)
+    if (status == KZ_OK && kz_field_types[field->type].text_size_max > 0)
         copy_text(parser, (struct kz_text *)((uint8_t *)entry + field->offset));
     return status;
 }

@@ -69,7 +69,8 @@ bool kz_field_parse(const struct kz_field *field, const char *text, size_t size,
     case KZ_FIELD_TYPE_ID:
     case KZ_FIELD_TYPE_HASH: return kz_hex_read(text, member, form->size);
     case KZ_FIELD_TYPE_TEXT:
-        if (size > KZ_TEXT_SIZE_MAX || !kz_utf8_is_text(text, size)) return false;
+    case KZ_FIELD_TYPE_LONG_TEXT:
+        if (size > form->text_size_max || !kz_utf8_is_text(text, size)) return false;
         *(struct kz_text *)member = (struct kz_text){text, (uint16_t)size};
         return true;
     default: return false;
@@ -137,6 +138,7 @@ void kz_field_describe(const struct kz_field *field, char out[static KZ_ALLOWED_
         (void)snprintf(out, KZ_ALLOWED_SIZE, "%d hex digits", 2 * form->size);
         break;
     case KZ_FIELD_TYPE_TEXT:
+    case KZ_FIELD_TYPE_LONG_TEXT:
         (void)snprintf(out, KZ_ALLOWED_SIZE,
                        "a text of %" PRId64 " to %" PRId64 " bytes of UTF-8 (about %" PRId64
                        " Cyrillic letters)",
@@ -158,7 +160,7 @@ void kz_field_usage(const struct kz_field *field, char out[static KZ_ALLOWED_SIZ
         [KZ_FIELD_TYPE_BOOL] = "true|false", [KZ_FIELD_TYPE_SETTING] = "true|false",
         [KZ_FIELD_TYPE_DATE] = "YYYY-MM-DD", [KZ_FIELD_TYPE_HOUR] = "HH:MM",
         [KZ_FIELD_TYPE_ID] = "HEX",          [KZ_FIELD_TYPE_HASH] = "HEX",
-        [KZ_FIELD_TYPE_TEXT] = "TEXT",
+        [KZ_FIELD_TYPE_TEXT] = "TEXT",       [KZ_FIELD_TYPE_LONG_TEXT] = "TEXT",
     };
     const char *usage = usages[field->type];
     if (field->type == KZ_FIELD_TYPE_ENUM)

@@ -7,10 +7,11 @@
 
 #include "statemachine/record/schema.h"
 
-/* Sets FIELD of ENTRY from TEXT, which has SIZE bytes followed by a NUL. Numbers are decimal,
- * booleans are true or false, and field_type.h describes the other types. A string is not copied,
- * so the entry points into TEXT. List fields cannot be set in this way. Returns false if TEXT is
- * not valid for the field's type, in which case the field may still have been modified. */
+/* Sets FIELD of ENTRY from TEXT, which has SIZE bytes. Unless FIELD is a text, a NUL must follow
+ * them. Numbers are decimal, booleans are true or false, and field_type.h describes the other
+ * types. A string is not copied, so the entry points into TEXT. List fields cannot be set in this
+ * way. Returns false if TEXT is not valid for the field's type, in which case the field may still
+ * have been modified. */
 bool kz_field_parse(const struct kz_field *field, const char *text, size_t size,
                     struct kz_entry *entry);
 
@@ -18,7 +19,7 @@ bool kz_field_parse(const struct kz_field *field, const char *text, size_t size,
  * pointer to the end of the output. FIELD must not be a list. */
 char *kz_field_put(char *out, const struct kz_field *field, const void *member);
 
-#define KZ_ALLOWED_SIZE 384 /* The longest description, a list of all entry types, fits. */
+#define KZ_ALLOWED_SIZE 512 /* The longest description, a list of all entry types, fits. */
 
 /* Writes a description of the valid values of FIELD, such as "one of ordinary, correctional". */
 void kz_field_describe(const struct kz_field *field, char out[static KZ_ALLOWED_SIZE]);

@@ -21,9 +21,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define KZ_LINE_SIZE_MAX       8192  /* The maximum size of a formatted line, including the NUL. */
+#define KZ_LINE_SIZE_MAX       24576 /* The maximum size of a formatted line, including the NUL. */
 #define KZ_LINE_INPUT_SIZE_MAX 65536 /* The limit for an input line. */
-#define KZ_LINE_TEXTS_SIZE     (2 * KZ_MEMBERS_MAX * KZ_ADDRESS_SIZE_MAX)
+#define KZ_LINE_TEXTS_SIZE     KZ_LONG_TEXT_SIZE_MAX
 
 /* ---- Writing ---- */
 

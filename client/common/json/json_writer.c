@@ -75,7 +75,7 @@ static char *put_escape(char *out, char byte)
 
 char *kz_put_text(char *out, struct kz_text text)
 {
-    KZ_ASSERT(text.size <= KZ_TEXT_SIZE_MAX);
+    KZ_ASSERT(text.size <= KZ_LONG_TEXT_SIZE_MAX);
     *out++ = '"';
     for (size_t i = 0; i < text.size; i++) {
         char byte = text.bytes[i];

@@ -177,7 +177,7 @@ enum kz_status kz_value_field(const struct kz_field *field, const json_t *value,
         text = json_is_true(value) ? "true" : "false";
         size = strlen(text);
     }
-    bool is_text = field->type != KZ_FIELD_TYPE_TEXT || json_is_string(value);
+    bool is_text = kz_field_types[field->type].text_size_max == 0 || json_is_string(value);
     if (text != NULL && is_text && kz_field_parse(field, text, size, entry)) return KZ_OK;
     kz_field_describe(field, allowed);
     return kz_value_fail(field->name, value, allowed, error);

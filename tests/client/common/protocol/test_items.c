@@ -124,9 +124,9 @@ static void version_1_has_the_bytes_of_the_first_release(void **state)
     expect_first(KZ_ITEM_REQUEST, &(struct kz_request_view){1, KZ_RESULT_NOT_NEXT},
                  "01000000000000000f");
     expect_first(KZ_ITEM_TERRITORY,
-                 &(struct kz_territory_view){
-                     {5, {"Shahar", 6}, -300},
-                     {5, 1, 2, 3, 4, 6, 1, 7, 8, 9, true, KZ_SETTING_ON, KZ_SETTING_ON}},
+                 &(struct kz_territory_view){{5, {"Shahar", 6}, -300},
+                                             {5, 1, 2, 3, 4, 6, 1, 7, 8, 9, true, KZ_SETTING_ON,
+                                              KZ_SETTING_ON, KZ_SETTING_ON}},
                  "05000000d4feffff0100000002000000030000000400000006000000010700000008000000090000"
                  "00010600536861686172");
     expect_first(KZ_ITEM_KINDERGARTEN, &garden, "070000000300000001070042616c6170616e");
