@@ -8,6 +8,7 @@
 #include "statemachine/base/utf8.h"
 #include "statemachine/record/date.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -28,22 +29,26 @@ static const struct struct_member {
     size_t offset;
     size_t size;
 } members[] = {
-    MEMBER(application),   MEMBER(kindergarten),   MEMBER(territory),
-    MEMBER(birth_year),    MEMBER(kind),           MEMBER(category),
-    MEMBER(child),         MEMBER(secret_hash),    MEMBER(evidence),
-    MEMBER(applied_at),    MEMBER(places),         MEMBER(bulletin),
-    MEMBER(date),          MEMBER(name),           MEMBER(number),
-    MEMBER(role),          MEMBER(key_hash),       MEMBER(utc_offset_minutes),
-    MEMBER(evening),       MEMBER(morning),        MEMBER(first_priority),
-    MEMBER(general),       MEMBER(access_days),    MEMBER(access_unit),
-    MEMBER(referral_days), MEMBER(stop_list_days), MEMBER(unused_limit),
-    MEMBER(open),          MEMBER(working),        MEMBER(register_closed),
-    MEMBER(by_wishes),     MEMBER(halted),         MEMBER(twin),
-    MEMBER(first),         MEMBER(second),         MEMBER(third),
-    MEMBER(fourth),        MEMBER(fifth),          MEMBER(last_day),
+    MEMBER(application),    MEMBER(kindergarten),   MEMBER(territory),
+    MEMBER(birth_year),     MEMBER(kind),           MEMBER(category),
+    MEMBER(child),          MEMBER(secret_hash),    MEMBER(evidence),
+    MEMBER(applied_at),     MEMBER(places),         MEMBER(bulletin),
+    MEMBER(date),           MEMBER(name),           MEMBER(number),
+    MEMBER(role),           MEMBER(key_hash),       MEMBER(utc_offset_minutes),
+    MEMBER(evening),        MEMBER(morning),        MEMBER(first_priority),
+    MEMBER(general),        MEMBER(access_days),    MEMBER(access_unit),
+    MEMBER(referral_days),  MEMBER(stop_list_days), MEMBER(unused_limit),
+    MEMBER(open),           MEMBER(working),        MEMBER(register_closed),
+    MEMBER(by_wishes),      MEMBER(halted),         MEMBER(twin),
+    MEMBER(first),          MEMBER(second),         MEMBER(third),
+    MEMBER(fourth),         MEMBER(fifth),          MEMBER(last_day),
+    MEMBER(transfers),      MEMBER(until),          MEMBER(partner),
+    MEMBER(second_partner), MEMBER(content),
 };
 
 #define MEMBER_COUNT (sizeof members / sizeof members[0])
+
+static_assert(MEMBER_COUNT <= 64, "a uint64_t must have one bit for each member");
 
 static const struct struct_member *member_of(const struct kz_field *field)
 {
@@ -61,6 +66,13 @@ static bool is_zero(const struct kezek_command *command, const struct struct_mem
 
     KZ_ASSERT(member->size <= sizeof zeros);
     return memcmp((const uint8_t *)command + member->offset, zeros, member->size) == 0;
+}
+
+/* Returns true if a struct kezek_command of SIZE bytes has MEMBER. A program that was compiled with
+ * an earlier header has a smaller struct. */
+static bool has_member(size_t size, const struct struct_member *member)
+{
+    return member->offset + member->size <= size;
 }
 
 /* Copies FIELD from the command to the entry. MEMBER gives the field's offset and size in struct
@@ -81,6 +93,11 @@ static bool copy_to_entry(const struct kz_field *field, const struct struct_memb
         size_t size = strnlen(text, member->size);
         return size < member->size && kz_field_parse(field, text, size, entry);
     }
+    if (field->type == KZ_FIELD_TYPE_LONG_TEXT) {
+        if (command->content == NULL) return false;
+        size_t size = command->content_size > 0 ? command->content_size : strlen(command->content);
+        return kz_field_parse(field, command->content, size, entry);
+    }
     if (field->type == KZ_FIELD_TYPE_SETTING) {
         *to = *(const bool *)from ? KZ_SETTING_ON : KZ_SETTING_OFF;
         return true;
@@ -97,6 +114,13 @@ static void copy_to_command(const struct kz_field *field, const struct kz_entry 
                             struct kezek_command *command)
 {
     const struct struct_member *member = member_of(field);
+
+    if (field->type == KZ_FIELD_TYPE_LONG_TEXT) {
+        const struct kz_text *content = &entry->details.content;
+        command->content = content->size > 0 ? content->bytes : "";
+        command->content_size = content->size;
+        return;
+    }
     kz_copy_public_field(field, entry, (uint8_t *)command + member->offset, member->size);
 }
 
@@ -113,7 +137,7 @@ static void describe_non_ascii(const struct kz_field *field, const char *value,
     out[0] = '\0';
     while (value[begin] != '\0' && (value[begin] & 0x80) == 0)
         begin++;
-    if (value[begin] == '\0' || field->type == KZ_FIELD_TYPE_TEXT) return;
+    if (value[begin] == '\0' || kz_field_types[field->type].text_size_max > 0) return;
     if (!kz_utf8_is_text(value, strlen(value))) return;
     while ((value[begin + size] & 0xc0) == 0x80)
         size++;
@@ -157,6 +181,12 @@ enum kezek_code kezek_command_set(struct kezek_command *command, const char *nam
                        command->type, name);
     }
     const struct kz_field *field = &schema->fields[i];
+    if (command->size > 0 && !has_member(command->size, member_of(field))) {
+        return kz_fail(error, KEZEK_USAGE,
+                       "%s: the program's struct kezek_command has no such member; compile it with "
+                       "the header of libkezek %s",
+                       name, kezek_version());
+    }
     if (!kz_field_parse(field, value, strlen(value), &entry) || !kz_field_in_range(field, &entry)) {
         char allowed[KZ_ALLOWED_SIZE];
         char hint[HINT_SIZE];
@@ -276,7 +306,8 @@ static enum kezek_code use_code(struct kezek_command *command, uint8_t type,
     case KZ_DECLINE:
     case KZ_READY:
     case KZ_REST:
-    case KZ_WISH: return kz_code_read(digits, bytes, error);
+    case KZ_WISH:
+    case KZ_POSTPONE: return kz_code_read(digits, bytes, error);
     default:
         return kz_fail(error, KEZEK_USAGE, "an entry of type \"%s\" has no code", command->type);
     }
@@ -326,7 +357,7 @@ enum kezek_code kezek_entry_read(const struct kezek_entry *given, struct kezek_c
     const struct kz_schema *schema = kz_schema_of(entry.type);
     for (unsigned i = 0; !kz_type_is_cluster(entry.type) && i < schema->count; i++) {
         const struct kz_field *field = &schema->fields[i];
-        if (!kz_field_is_given(field, &entry)) continue;
+        if (!kz_field_is_given(field, &entry) || !has_member(size, member_of(field))) continue;
         copy_to_command(field, &entry, &command);
         command.given |= 1u << i;
     }

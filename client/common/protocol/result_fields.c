@@ -88,6 +88,11 @@ static const struct kz_item_field application_fields[] = {
     APPLICATION(BOOL, extended, extended, 2),
     APPLICATION(U64, twin, twin, 2, .optional = true),
     APPLICATION(U32, wishes, wishes, 2),
+    APPLICATION(U32, attends, attends, 2, .optional = true),
+    APPLICATION(U32, destination, destination, 2, .optional = true),
+    APPLICATION(U64, transfer, transfer, 2, .optional = true),
+    APPLICATION(BOOL, confirmed, confirmed, 2),
+    APPLICATION(DATE, until, until, 2, .optional = true),
 };
 
 #define POSITION(field_type, member, ...) \
@@ -156,6 +161,7 @@ static const struct kz_item_field territory_fields[] = {
     TERRITORY(TEXT, territory.name, name, 1, .max = KZ_NAME_SIZE_MAX),
     POLICY(SETTING, by_wishes, 2),
     POLICY(SETTING, halted, 2),
+    POLICY(SETTING, transfers, 2),
 };
 
 #define KINDERGARTEN(field_type, member, ...) \

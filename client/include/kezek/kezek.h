@@ -75,10 +75,10 @@ extern "C" {
 
 /* The version of this header. Later minor versions are backward compatible. */
 #define KEZEK_VERSION_MAJOR 1
-#define KEZEK_VERSION_MINOR 1
+#define KEZEK_VERSION_MINOR 2
 #define KEZEK_VERSION_PATCH 0
 
-/* Returns the version of the library that is loaded at run time, for example "1.1.0". */
+/* Returns the version of the library that is loaded at run time, for example "1.2.0". */
 KEZEK_API const char *kezek_version(void);
 
 /* ---- Result codes and errors ---- */
@@ -196,7 +196,8 @@ KEZEK_API void kezek_disconnect(struct kezek_connection *connection);
  *   - `applied_at`, `evidence` and `secret_hash` of an application;
  *   - `territory` and `kindergarten` of an actor, and `key_hash` if its role is "none";
  *   - the wishes `first` to `fifth`;
- *   - `by_wishes` and `halted` of a policy.
+ *   - `by_wishes`, `halted` and `transfers` of a policy;
+ *   - `kindergarten` of details.
  */
 struct kezek_command {
     size_t size;
@@ -223,8 +224,8 @@ struct kezek_command {
     /* The family code (the 40-digit secret on the family's receipt), or NULL. The library reads it
      * when the command is submitted. Its use depends on the command's type:
      * - "application" and "secret" set a new code. The library stores its hash in `secret_hash`.
-     * - "withdraw", "claim", "decline", "ready", "rest" and "wish" act for the family. If the actor
-     *   has the role "portal", it must give the code as authorization. */
+     * - "withdraw", "claim", "decline", "ready", "rest", "wish" and "postpone" act for the family.
+     *   If the actor has the role "portal", it must give the code as authorization. */
     const char *code;
 
     uint64_t application, bulletin;
@@ -263,13 +264,33 @@ struct kezek_command {
      * according to families' preferred kindergartens. If `halted` is true, no free places are
      * published. A setting that the command omits keeps its current value. */
     bool by_wishes, halted;
-    uint8_t reserved[6];
+
+    /* The following struct members were added in version 1.2 of the library. A command that uses
+     * one of them requires version 5 of the rules. */
+    /* A setting of a "policy" command. If it is true, children that attend a kindergarten may ask
+     * for another one (R47). If the command omits it, it keeps its current value. */
+    bool transfers;
+    uint8_t reserved;
+    /* For a "postpone" command, the date on which the application returns to its queue, in days
+     * since 1970-01-01 (R51). */
+    int32_t until;
+    /* The other members of a "transfer" entry, or 0 (R49). Only the cluster writes such entries, so
+     * only kezek_entry_read() sets these members. Never show them to a family. */
+    uint64_t partner, second_partner;
+    /* For a "details" command, the public facts of a kindergarten or a territory, as a JSON object
+     * of at most 3,072 bytes of UTF-8 (R54). The empty string removes the details. If
+     * `content_size` is 0, `content` is NUL-terminated. kezek_entry_read() sets `content_size` and
+     * points `content` into the entry's record, where no NUL follows it. */
+    const char *content;
+    size_t content_size;
 };
 
 /* Sets the field NAME of COMMAND from the string VALUE. The `type` of COMMAND must already be set.
  * Numbers are decimal, dates look like "2026-11-23", times of day look like "18:00", booleans are
  * "true" or "false", enum values are spelled as in the rules, and hashes and ids are hexadecimal.
- * Returns KEZEK_OK, or KEZEK_USAGE with a message that names the field and its valid range. */
+ * VALUE is copied, except for the field "content", whose VALUE must remain valid until COMMAND is
+ * submitted. Returns KEZEK_OK, or KEZEK_USAGE with a message that names the field and its valid
+ * range. */
 KEZEK_API enum kezek_code kezek_command_set(struct kezek_command *command, const char *name,
                                             const char *value, struct kezek_error *error);
 
@@ -426,8 +447,8 @@ struct kezek_application {
     uint64_t bulletin, referral;
     uint32_t kindergarten; /* The kindergarten at which the child got a place, or 0. */
     /* The date on which the current state expires, in days since 1970-01-01. It is the last day to
-     * choose a place ("called"), to enrol ("referred"), or of a pause ("paused"). It is 0 in other
-     * states. */
+     * choose a place ("called"), to enrol ("referred"), of a pause ("paused"), or of the transfer
+     * that an "enrolled" application is in. Otherwise it is 0. */
     int32_t last_day;
     uint8_t child[16]; /* The child's pseudonym. */
 
@@ -436,8 +457,21 @@ struct kezek_application {
     uint64_t twin;
     /* The IDs of the family's preferred kindergartens, best first. Unused elements are 0. */
     uint32_t wishes[5];
-    bool extended; /* True if the deadline for enrolling was extended (R36). */
-    uint8_t reserved[3];
+    bool extended; /* True if the last day of the referral or transfer was extended (R36). */
+
+    /* The following struct members were added in version 1.2 of the library. */
+    bool confirmed; /* True if `destination` has accepted the child's documents (R50). */
+    uint8_t reserved[2];
+    uint32_t attends; /* The kindergarten that an "enrolled" child attends (R42), or 0. */
+    /* The kindergarten to which a transfer would move the child, or 0 if the application is in no
+     * transfer (R49). */
+    uint32_t destination;
+    /* The index of that transfer's entry, or 0. All members of a transfer have the same value, so
+     * never show it to a family or to the public. */
+    uint64_t transfer;
+    /* In the state "resting", the date on which the rest ends (R51), in days since 1970-01-01. It
+     * is 0 if the rest has no end date. */
+    int32_t until;
 };
 
 /* The position of one application (R8). */
@@ -507,6 +541,9 @@ struct kezek_territory {
     /* `by_wishes` assigns places according to families' preferred kindergartens, and `halted`
      * suspends the publication of free places. Both were added in version 1.1 of the library. */
     bool by_wishes, halted;
+    /* True if children that attend a kindergarten may ask for another one (R47). It was added in
+     * version 1.2 of the library. */
+    bool transfers;
     uint64_t reserved[4];
 };
 

@@ -151,7 +151,8 @@ static bool needs_code(const struct kz_entry *entry)
     case KZ_DECLINE:
     case KZ_READY:
     case KZ_REST:
-    case KZ_WISH: return true;
+    case KZ_WISH:
+    case KZ_POSTPONE: return true;
     default: return false;
     }
 }
