@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Applies a ledger as JSON lines to the model: `python3 -m model [--results] [--positions] [--at I] < LEDGER`.
+"""Applies a ledger as JSON lines to the model: `python3 -m model [--results] [--positions] [--attendance] [--at I] < LEDGER`.
 
 Exits 7 when a line has a `result` that the model does not give, after naming each such line.
 """
@@ -19,6 +19,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="model", description="Applies a ledger (JSON lines on stdin) to the model.")
     parser.add_argument("--results", action="store_true", help="print 'index,result' for every entry")
     parser.add_argument("--positions", action="store_true", help="print the positions after the last entry applied")
+    parser.add_argument("--attendance", action="store_true", help="print the attendance after the last entry applied")
     parser.add_argument("--at", type=int, metavar="I", help="apply no entry after this index")
     parser.add_argument("--assert", action="store_true", dest="check", help="check the invariants after every entry")
     options = parser.parse_args()
@@ -39,6 +40,8 @@ def main() -> int:
             print(f"index {entry['index']}: the line says {entry['result']}, the model {result}", file=sys.stderr)
     if options.positions:
         print("\n".join(model.positions()))
+    if options.attendance:
+        print("\n".join(model.attendance()))
     return 7 if differences else 0
 
 

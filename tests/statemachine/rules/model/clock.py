@@ -3,11 +3,13 @@
 
 from __future__ import annotations
 
+from . import transfers
 from .entries import Entry
 from .family import refer
 from .localtime import Date, instant, last_day_of_pause, local_date, local_minute_of_day, parse_date
 from .order import next_to_call
 from .places import count_unused, end_over, give_back, wait_or_rest
+from .postponement import end_postponements
 from .state import Application, Bulletin, Grant, Queue, State, Territory
 from .wishes import callable_for, choice, open_places, twins, who_choose
 
@@ -55,6 +57,7 @@ def morning(state: State, entry: Entry) -> str:
     territory.last_morning = date
     lapse_referrals(state, entry["territory"], date)
     end_pauses(state, entry["territory"], date)
+    end_postponements(state, entry["territory"], date)
     end_bulletins(state, entry["territory"], date)
     open_bulletins(state, entry["territory"], date)
     return "ok"
@@ -62,6 +65,7 @@ def morning(state: State, entry: Entry) -> str:
 
 def lapse_referrals(state: State, number: int, date: Date) -> None:
     """R23 (a)."""
+    transfers.lapse(state, number, date)
     territory = state.territories[number]
     for application in state.of_territory(number):
         if application.state != "referred":
@@ -122,7 +126,8 @@ def open_bulletins(state: State, number: int, date: Date) -> None:
             bulletin.calls_due = uncalled
         given[bulletin.queue] = given.get(bulletin.queue, 0) + bulletin.calls_due
         bulletin.stage = "priority"
-        bulletin.last_day = state.calendar.last_day_of_access(date, territory.access_days, territory.access_unit)
+        calendar = state.calendar_of(number)
+        bulletin.last_day = calendar.last_day_of_access(date, territory.access_days, territory.access_unit)
 
 
 def grant(state: State, entry: Entry) -> str:

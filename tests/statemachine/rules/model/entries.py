@@ -13,7 +13,8 @@ Entry = dict[str, Any]
 FIELDS: dict[str, tuple[str, ...]] = {
     "territory": ("territory", "name", "utc_offset_minutes"),
     "policy": ("territory", "evening", "morning", "first_priority", "general", "access_days", "access_unit",
-               "referral_days", "stop_list_days", "unused_limit", "register_closed", "by_wishes", "halted"),
+               "referral_days", "stop_list_days", "unused_limit", "register_closed", "by_wishes", "halted",
+               "transfers"),
     "calendar": ("date", "working"),
     "kindergarten": ("kindergarten", "territory", "name", "open"),
     "application": ("territory", "birth_year", "kind", "category", "evidence", "child", "secret_hash", "applied_at"),
@@ -38,16 +39,26 @@ FIELDS: dict[str, tuple[str, ...]] = {
     "extend": ("application", "last_day"),
     "revoke": ("application",),
     "redate": ("application", "applied_at", "evidence"),
+    "attend": ("application", "kindergarten", "evidence"),
+    "leave": ("application",),
+    "transfer": ("application", "partner", "second_partner"),
+    "postpone": ("application", "until"),
+    "identify": ("application", "child", "evidence"),
+    "local_calendar": ("territory", "date", "working"),
+    "details": ("territory", "kindergarten", "content"),
 }
-"""The braces of docs/reference/rules.md. Only `applied_at`, `by_wishes` and `halted` may be missing."""
+"""The braces of docs/reference/rules.md. Only `applied_at`, `by_wishes`, `halted` and `transfers` may be missing."""
 
 WISHES = FIELDS["wish"][1:]
+MEMBERS = FIELDS["transfer"]
 
 CLUSTER = ("membership", "barrier", "digest", "checkpoint", "version")
-CLOCK_DRIVEN = ("publish", "morning", "grant")
-SINCE = {"secret": 2, "rest": 2, "wish": 4, "twin": 4, "extend": 4, "revoke": 4, "redate": 4}
+CLOCK_DRIVEN = ("publish", "morning", "grant", "transfer")
+SINCE = {"secret": 2, "rest": 2, "wish": 4, "twin": 4, "extend": 4, "revoke": 4, "redate": 4,
+         "attend": 5, "leave": 5, "transfer": 5, "postpone": 5, "identify": 5, "local_calendar": 5, "details": 5}
 """The version of the rules that brought a type."""
 NO_REQUEST = "0" * 32
+NO_EVIDENCE = "0" * 32
 
 NUMBER_MAX = 4_294_967_295
 RANGES: dict[str, tuple[int, int]] = {
@@ -67,6 +78,7 @@ RANGES: dict[str, tuple[int, int]] = {
 FIRST_DATE = Date(2000, 1, 1)
 LAST_DATE = Date(2199, 12, 31)
 NAME_BYTES_MAX = 120
+CONTENT_BYTES_MAX = 3072
 
 
 def request_of(entry: Entry) -> str | None:
@@ -93,7 +105,9 @@ def is_field_out_of_range(entry: Entry, name: str) -> bool:
     value = entry[name]
     if name == "name":
         return not is_name(value)
-    if name in ("date", "last_day"):
+    if name == "content":
+        return len(value.encode("utf-8")) > CONTENT_BYTES_MAX
+    if name in ("date", "last_day", "until"):
         date = parse_date(value)
         return date is None or not FIRST_DATE <= date <= LAST_DATE
     if name in ("evening", "morning"):
@@ -101,6 +115,8 @@ def is_field_out_of_range(entry: Entry, name: str) -> bool:
     if name == "applied_at":
         return not 0 <= value <= entry["time"]
     if entry["type"] == "actor" and name in ("territory", "kindergarten"):
+        return not 0 <= value <= NUMBER_MAX
+    if entry["type"] == "details" and name == "kindergarten":
         return not 0 <= value <= NUMBER_MAX
     if name in RANGES:
         low, high = RANGES[name]

@@ -6,6 +6,8 @@ The refusals up to `invalid` are done: what the entry names is known and in rang
 
 from __future__ import annotations
 
+from . import transfers
+from .attendance import start_attending, stop_attending
 from .entries import Entry
 from .localtime import local_date, parse_date
 from .places import count_unused, give_back, wait_or_rest
@@ -23,6 +25,8 @@ def application(state: State, entry: Entry) -> str:
     if is_before_birth(state, entry["territory"], entry.get("applied_at", entry["time"]), entry["birth_year"]):
         return "invalid"
     if state.has_other_live(entry["territory"], entry["kind"], entry["child"], entry["index"]):
+        return "duplicate"
+    if state.has_other_place(entry["territory"], entry["kind"], entry["child"], entry["index"]):
         return "duplicate"
     state.applications[entry["index"]] = Application(
         number=entry["index"],
@@ -56,6 +60,9 @@ def correct(state: State, entry: Entry) -> str:
         return "wrong_state"
     if state.has_other_live(applicant.territory, entry["kind"], applicant.child, applicant.number):
         return "duplicate"
+    if entry["kind"] != applicant.kind:
+        if state.has_other_place(applicant.territory, entry["kind"], applicant.child, applicant.number):
+            return "duplicate"
     # AMBIGUOUS (R15a): it is no longer owed, even when birth year and kind are what they were.
     applicant.birth_year = entry["birth_year"]
     applicant.kind = entry["kind"]
@@ -81,10 +88,13 @@ def withdraw(state: State, entry: Entry) -> str:
 def reinstate(state: State, entry: Entry) -> str:
     """R16a."""
     applicant = state.applications[entry["application"]]
-    if applicant.state in LIVE:
+    if applicant.state in LIVE or applicant.transfer is not None:
         return "wrong_state"
     if state.has_other_live(applicant.territory, applicant.kind, applicant.child, applicant.number):
         return "duplicate"
+    if state.has_other_place(applicant.territory, applicant.kind, applicant.child, applicant.number):
+        return "duplicate"
+    stop_attending(state, applicant)
     applicant.state = "waiting"
     return "ok"
 
@@ -121,7 +131,7 @@ def refer(state: State, entry: Entry, place: Place, by_grant: bool) -> str:
     applicant = state.applications[entry["application"]]
     territory = state.territories[applicant.territory]
     claimed = local_date(entry["time"], territory.utc_offset_minutes)
-    last_day = state.calendar.last_day_of_referral(claimed, territory.referral_days)
+    last_day = state.calendar_of(applicant.territory).last_day_of_referral(claimed, territory.referral_days)
     applicant.referral = Referral(entry["index"], place, by_grant, last_day)
     applicant.grant = None
     applicant.owed = False
@@ -132,6 +142,8 @@ def refer(state: State, entry: Entry, place: Place, by_grant: bool) -> str:
 def decline(state: State, entry: Entry) -> str:
     """R18."""
     applicant = state.applications[entry["application"]]
+    if applicant.transfer is not None:
+        return transfers.decline(state, applicant, applicant.transfer)
     if applicant.state != "referred":
         return "wrong_state"
     by_grant = applicant.referral.by_grant
@@ -168,14 +180,19 @@ def rest(state: State, entry: Entry) -> str:
 
 def secret(state: State, entry: Entry) -> str:
     """R15b. No result depends on the secret, so the model does not keep it."""
-    return "ok" if state.applications[entry["application"]].state in LIVE else "wrong_state"
+    applicant = state.applications[entry["application"]]
+    return "ok" if applicant.state in LIVE or applicant.attends else "wrong_state"
 
 
 def enrol(state: State, entry: Entry) -> str:
     """R21. The place is used up."""
     applicant = state.applications[entry["application"]]
+    if applicant.transfer is not None:
+        return transfers.confirm(state, applicant, applicant.transfer)
     if applicant.state != "referred":
         return "wrong_state"
+    if state.rules >= 5:
+        start_attending(state, applicant, applicant.referral.place[0])
     applicant.referral = None
     applicant.state = "enrolled"
     applicant.wishes = []
@@ -189,7 +206,7 @@ def extend(state: State, entry: Entry) -> str:
     last_day = parse_date(entry["last_day"])
     if (last_day - today).days > 30:
         return "invalid"
-    referral = applicant.referral
+    referral = applicant.referral or applicant.transfer
     if referral is None or referral.extended or last_day <= referral.last_day:
         return "wrong_state"
     referral.last_day = last_day
@@ -200,6 +217,8 @@ def extend(state: State, entry: Entry) -> str:
 def revoke(state: State, entry: Entry) -> str:
     """R37. The place is nowhere any more."""
     applicant = state.applications[entry["application"]]
+    if applicant.transfer is not None:
+        return transfers.revoke(applicant, applicant.transfer)
     if applicant.referral is None:
         return "wrong_state"
     applicant.owed = applicant.referral.by_grant

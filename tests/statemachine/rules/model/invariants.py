@@ -13,6 +13,7 @@ def assert_invariants(model: Model) -> None:
     assert_order(model)
     assert_places(model)
     assert_applications(model)
+    assert_attendance(model)
 
 
 def assert_order(model: Model) -> None:
@@ -52,3 +53,25 @@ def assert_applications(model: Model) -> None:
         if application.state in LIVE:
             children.append((application.territory, application.kind, application.child))
     assert len(children) == len(set(children)), f"index {model.index}"
+
+
+def assert_attendance(model: Model) -> None:
+    """Asserts that a child attends one kindergarten (R42), and that the members of a transfer are consistent (R49)."""
+    state = model.state
+    children = []
+    for application in state.applications.values():
+        what = f"index {model.index}, {application}"
+        assert application.until is None or application.state == "resting", what
+        assert application.attends not in application.wishes, what
+        assert application.attends or application.state in LIVE or not application.wishes, what
+        if application.attends:
+            assert application.state == "enrolled", what
+            children.append((application.territory, application.kind, application.child))
+    assert len(children) == len(set(children)), f"index {model.index}"
+    for transfer in state.transfers():
+        what = f"index {model.index}, {transfer}"
+        assert transfer.confirmed < set(transfer.destinations), what
+        for number, destination in transfer.destinations.items():
+            member = state.applications[number]
+            assert member.transfer is transfer and member.attends and destination in member.wishes, what
+            assert state.kindergartens[destination].open, what

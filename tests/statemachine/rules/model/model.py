@@ -5,8 +5,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from . import clock, family, office, wishes
-from .entries import CLUSTER, SINCE, WISHES, Entry, content_of, is_out_of_range, request_of
+from . import attendance, clock, family, office, postponement, transfers, wishes
+from .entries import CLUSTER, MEMBERS, SINCE, WISHES, Entry, content_of, is_out_of_range, request_of
 from .localtime import DAY_MS, parse_hour
 from .order import positions_by_walk
 from .permission import allowed_by_role, allowed_by_scope
@@ -43,6 +43,13 @@ HANDLERS: dict[str, Callable[[State, Entry], str]] = {
     "extend": family.extend,
     "revoke": family.revoke,
     "redate": family.redate,
+    "attend": attendance.attend,
+    "leave": attendance.leave,
+    "transfer": transfers.begin,
+    "postpone": postponement.postpone,
+    "identify": attendance.identify,
+    "local_calendar": office.local_calendar,
+    "details": office.details,
 }
 
 
@@ -85,6 +92,7 @@ class Model:
             result = HANDLERS[entry["type"]](self.state, entry)
         if result == "ok":
             settle(self.state)
+            postponement.forget_end_dates(self.state)
         return result
 
     def repeat_of(self, entry: Entry) -> str | None:
@@ -123,12 +131,18 @@ class Model:
                     lines.append(",".join(str(value) for value in row))
         return lines
 
+    def attendance(self) -> list[str]:
+        """Returns the lines of `kezek-audit attendance`, the header first, without line ends."""
+        return attendance.csv_lines(self.state)
+
 
 def refusal(state: State, entry: Entry) -> str | None:
     """The first of the results from `not_allowed` to `invalid` that the entry gets, if any."""
     if state.rules < SINCE.get(entry["type"], 1):
         return "invalid"
     if state.rules < 4 and entry["type"] == "policy" and (entry.get("by_wishes") or entry.get("halted")):
+        return "invalid"
+    if state.rules < 5 and entry["type"] == "policy" and entry.get("transfers"):
         return "invalid"
     has_actors = len(state.actors) > 0
     if has_actors and not allowed_by_role(state, entry):
@@ -170,6 +184,8 @@ def unknown_of(state: State, entry: Entry) -> str | None:
             return "unknown_kindergarten"
     if entry.get("twin", 0) != 0 and entry["twin"] not in state.applications:
         return "unknown_application"
+    if entry["type"] == "transfer" and any(entry[name] not in (0, *state.applications) for name in MEMBERS):
+        return "unknown_application"
     if entry["type"] == "wish" and any(entry[name] not in (0, *state.kindergartens) for name in WISHES):
         return "unknown_kindergarten"
     return None
@@ -183,10 +199,13 @@ def is_invalid_wish(entry: Entry) -> bool:
 
 
 def is_invalid_policy(state: State, entry: Entry) -> bool:
-    """R11: the evening is later in the day than the morning, and a closed register stays closed."""
+    """R11: the evening is later in the day than the morning, a closed register stays closed, and transfers need wishes."""
     if parse_hour(entry["evening"]) <= parse_hour(entry["morning"]):
         return True
-    return state.territories[entry["territory"]].register_closed and not entry["register_closed"]
+    territory = state.territories[entry["territory"]]
+    if entry.get("transfers", territory.transfers) and not entry.get("by_wishes", territory.by_wishes):
+        return True
+    return territory.register_closed and not entry["register_closed"]
 
 
 def is_invalid_actor(state: State, entry: Entry) -> bool:

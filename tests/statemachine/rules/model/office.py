@@ -6,6 +6,7 @@ The refusals up to `invalid` are done: what the entry names is known and in rang
 
 from __future__ import annotations
 
+from . import transfers
 from .entries import Entry
 from .localtime import Date, local_date, parse_date, parse_hour
 from .places import close, free_places, take_back
@@ -39,6 +40,7 @@ def policy(state: State, entry: Entry) -> str:
     known.register_closed = entry["register_closed"]
     known.by_wishes = entry.get("by_wishes", known.by_wishes)
     known.halted = entry.get("halted", known.halted)
+    known.transfers = entry.get("transfers", known.transfers)
     if ratio_before != (known.first_priority, known.general):
         for queue in state.cycle:
             if queue[0] == entry["territory"]:
@@ -49,23 +51,41 @@ def policy(state: State, entry: Entry) -> str:
 def calendar(state: State, entry: Entry) -> str:
     """R12; version 4, R26: a working day that becomes free moves last days."""
     date = parse_date(entry["date"])
-    is_lost = state.calendar.is_working_day(date) and not entry["working"]
+    losing = [number for number in state.territories if loses_a_day(state, number, entry)]
     state.calendar.decided[date] = entry["working"]
-    if state.rules >= 4 and is_lost:
-        for number, known in state.territories.items():
-            if local_date(entry["time"], known.utc_offset_minutes) <= date:
-                move_last_days(state, number, date)
+    state.local_days = {key: working for key, working in state.local_days.items() if key[1] != date}
+    for number in losing:
+        move_last_days(state, number, date)
     return "ok"
+
+
+def local_calendar(state: State, entry: Entry) -> str:
+    """Declares for one territory whether a date is a working day (R53)."""
+    date = parse_date(entry["date"])
+    is_lost = loses_a_day(state, entry["territory"], entry)
+    state.local_days[entry["territory"], date] = entry["working"]
+    if is_lost:
+        move_last_days(state, entry["territory"], date)
+    return "ok"
+
+
+def loses_a_day(state: State, number: int, entry: Entry) -> bool:
+    """Returns true if the entry turns a working day of the territory, which is not over yet, into a free one (R26)."""
+    date = parse_date(entry["date"])
+    if state.rules < 4 or entry["working"] or not state.calendar_of(number).is_working_day(date):
+        return False
+    return local_date(entry["time"], state.territories[number].utc_offset_minutes) <= date
 
 
 def move_last_days(state: State, number: int, date: Date) -> None:
     """R26: nobody loses a day."""
     dated = [a.referral for a in state.of_territory(number) if a.referral is not None]
+    dated += [transfer for transfer in state.transfers() if transfer.territory == number]
     if state.territories[number].access_unit == "working":
         dated += [b for b in state.bulletins if b.queue[0] == number and b.stage == "priority"]
     for one in dated:
         if one.last_day >= date:
-            one.last_day = state.calendar.last_day_of_referral(one.last_day, 1)
+            one.last_day = state.calendar_of(number).last_day_of_referral(one.last_day, 1)
 
 
 def kindergarten(state: State, entry: Entry) -> str:
@@ -81,6 +101,15 @@ def kindergarten(state: State, entry: Entry) -> str:
     if known.open and not entry["open"]:
         close(state, number)
     known.open = entry["open"]
+    if not known.open:
+        transfers.cancel_those_to(state, number)
+    return "ok"
+
+
+def details(state: State, entry: Entry) -> str:
+    """Validates the public facts of a territory or kindergarten (R54). No result depends on them, so none are kept."""
+    if entry["kindergarten"] != 0 and state.kindergartens[entry["kindergarten"]].territory != entry["territory"]:
+        return "wrong_territory"
     return "ok"
 
 

@@ -7,9 +7,9 @@ from .entries import CLOCK_DRIVEN, Entry
 from .state import Actor, State
 
 CLERK_TYPES = ("application", "reclassify", "correct", "withdraw", "reinstate", "claim", "decline", "ready", "secret",
-               "rest", "wish", "twin", "extend", "revoke")
-KINDERGARTEN_TYPES = ("vacancy", "retract", "enrol")
-PORTAL_TYPES = ("application", "withdraw", "claim", "decline", "ready", "rest", "wish")
+               "rest", "wish", "twin", "extend", "revoke", "attend", "leave", "postpone")
+KINDERGARTEN_TYPES = ("vacancy", "retract", "enrol", "leave", "details")
+PORTAL_TYPES = ("application", "withdraw", "claim", "decline", "ready", "rest", "wish", "postpone")
 TOWN_ROLES = ("clerk", "kindergarten", "none")
 """Version 2: what an administrator of one territory makes others, and of whom."""
 
@@ -77,7 +77,12 @@ def is_of_its_town(state: State, town: int, entry: Entry) -> bool:
 
 def is_its_own(state: State, actor: Actor, entry: Entry) -> bool:
     """R30, the role `kindergarten`: its own places, and referrals to itself; its territory field does not count."""
+    if entry["type"] == "leave":
+        return state.applications[entry["application"]].attends in (0, actor.kindergarten)
     if entry["type"] == "enrol":
+        transfer = state.applications[entry["application"]].transfer
+        if transfer is not None:
+            return transfer.destinations[entry["application"]] == actor.kindergarten
         referral = state.applications[entry["application"]].referral
         # A child that is not referred at all is `wrong_state`, which is looked for later.
         return referral is None or referral.place[0] == actor.kindergarten

@@ -34,6 +34,7 @@ class Territory:
     register_closed: bool = False
     by_wishes: bool = False
     halted: bool = False
+    transfers: bool = False
     last_publish: Date | None = None
     last_morning: Date | None = None
 
@@ -93,6 +94,23 @@ class Referral:
 
 
 @dataclass
+class Transfer:
+    """A single, a pair or a ring that has begun and not yet ended (R49). Its number is the index of its entry."""
+
+    number: int
+    territory: int
+    destinations: dict[int, int]
+    """The kindergarten to which each member goes, by application number, in the order of the entry's fields."""
+    last_day: Date
+    extended: bool = False
+    confirmed: set[int] = field(default_factory=set)
+
+    def is_single(self) -> bool:
+        """Returns true if the transfer has one member, which holds a place that was open."""
+        return len(self.destinations) == 1
+
+
+@dataclass
 class Application:
     """One child in one queue."""
 
@@ -111,6 +129,13 @@ class Application:
     pause_last_day: Date | None = None
     wishes: list[int] = field(default_factory=list)
     twin: int = 0
+    attends: int = 0
+    """The kindergarten that the child attends (R42), or 0."""
+    wish_index: int = 0
+    """The index of the latest accepted `wish`, which orders the movers (R47)."""
+    transfer: Transfer | None = None
+    until: Date | None = None
+    """The end date of a rest (R51)."""
 
     def queue(self) -> Queue:
         """The queue that it stands in."""
@@ -128,6 +153,8 @@ class State:
     founded_anew: bool = False
     """R41: whether the last entry was a `membership` of another cluster than the one before it."""
     calendar: Calendar = field(default_factory=Calendar)
+    local_days: dict[tuple[int, Date], bool] = field(default_factory=dict)
+    """R53: by territory and date, the `local_calendar` entries that no later entry has replaced."""
     territories: dict[int, Territory] = field(default_factory=dict)
     kindergartens: dict[int, Kindergarten] = field(default_factory=dict)
     actors: dict[int, Actor] = field(default_factory=dict)
@@ -159,6 +186,32 @@ class State:
     def bulletins_of(self, queue: Queue, stage: str) -> list[Bulletin]:
         """The bulletins of one queue at one stage, oldest first."""
         return [b for b in self.bulletins if b.queue == queue and b.stage == stage]
+
+    def calendar_of(self, territory: int) -> Calendar:
+        """Returns the working days of one territory (R3, R53)."""
+        local = {date: working for (number, date), working in self.local_days.items() if number == territory}
+        calendar = Calendar()
+        calendar.decided = self.calendar.decided | local
+        return calendar
+
+    def transfers(self) -> list[Transfer]:
+        """Returns the transfers that have begun and not yet ended."""
+        return list({a.transfer.number: a.transfer for a in self.applications.values() if a.transfer}.values())
+
+    def others_of_child(self, application: Application, child: str) -> list[Application]:
+        """Returns the other applications of `child` that have the territory and kind of `application`."""
+        key = (application.territory, application.kind, child)
+        return [a for a in self.applications.values() if a is not application and (a.territory, a.kind, a.child) == key]
+
+    def has_other_place(self, territory: int, kind: str, child: str, except_number: int) -> bool:
+        """Returns true if R46 applies, and another application of the child attends an open kindergarten."""
+        if not self.territories[territory].transfers:
+            return False
+        for other in self.applications.values():
+            if other.number != except_number and (other.territory, other.kind, other.child) == (territory, kind, child):
+                if other.attends and self.kindergartens[other.attends].open:
+                    return True
+        return False
 
     def has_other_live(self, territory: int, kind: str, child: str, except_number: int) -> bool:
         """R14: whether the child has a live application of that kind and territory, whatever the birth year."""

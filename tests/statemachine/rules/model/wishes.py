@@ -8,15 +8,21 @@ from .state import LIVE, Application, Bulletin, Queue, State
 
 
 def wish(state: State, entry: Entry) -> str:
-    """R31."""
+    """R31, R47, R51."""
     applicant = state.applications[entry["application"]]
     wishes = [entry[name] for name in WISHES if entry[name] != 0]
-    if applicant.state not in ("waiting", "resting"):
+    if applicant.attends in wishes:
+        return "invalid"
+    if applicant.attends:
+        if applicant.transfer is not None or (wishes and not state.territories[applicant.territory].transfers):
+            return "wrong_state"
+    elif applicant.state not in ("waiting", "resting"):
         return "wrong_state"
     if any(state.kindergartens[number].territory != applicant.territory for number in wishes):
         return "wrong_territory"
     applicant.wishes = wishes
-    if applicant.state == "resting" and wishes:
+    applicant.wish_index = entry["index"]
+    if applicant.state == "resting" and wishes and applicant.until is None:
         applicant.state = "waiting"
         applicant.unused_grants = 0
     return "ok"

@@ -6,7 +6,7 @@ from __future__ import annotations
 from typing import Any
 
 from .amends import wish_fields
-from .entries import FIELDS, Entry
+from .entries import FIELDS, SINCE, Entry
 from .localtime import DAY_MS, Date, local_date
 from .proposals import PROPOSALS, Proposer
 from .setting import Proposal
@@ -51,7 +51,9 @@ AT_THE_EDGE: dict[str, tuple[Any, ...]] = {
     "unused_limit": (255,),
     "date": ("2000-01-01", "2199-12-31"),
 }
-ABOUT_APPLICATIONS = tuple(type_ for type_, fields in FIELDS.items() if fields[0] == "application" and type_ != "grant")
+ABOUT_APPLICATIONS = tuple(
+    type_ for type_, fields in FIELDS.items() if fields[0] == "application" and type_ != "grant" and SINCE.get(type_) != 5
+)
 
 
 def wrong(proposer: Proposer) -> Proposal | None:
