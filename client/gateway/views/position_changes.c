@@ -33,6 +33,8 @@ static const char *rule_of(enum kz_cause cause)
         [KZ_CAUSE_TWIN] = "R35",
         [KZ_CAUSE_REVOKED] = "R37",
         [KZ_CAUSE_REDATED] = "R38",
+        [KZ_CAUSE_ATTENDED] = "R43",
+        [KZ_CAUSE_REST_OVER] = "R51",
         [KZ_CAUSE_RATIO] = "R11",
         [KZ_CAUSE_OWN_JOINED] = "R14",
         [KZ_CAUSE_OWN_CALLED] = "R25",
@@ -56,6 +58,9 @@ static const char *rule_of(enum kz_cause cause)
         [KZ_CAUSE_OWN_REDATED] = "R38",
         [KZ_CAUSE_OWN_RESTED] = "R18b",
         [KZ_CAUSE_OWN_ON_HOLD] = "R27",
+        [KZ_CAUSE_OWN_ATTENDED] = "R43",
+        [KZ_CAUSE_OWN_POSTPONED] = "R51",
+        [KZ_CAUSE_OWN_REST_OVER] = "R51",
         [KZ_CAUSE_OWN_EXTENDED] = "R36",
         [KZ_CAUSE_OWN_LAST_DAY_MOVED] = "R26",
         [KZ_CAUSE_OWN_JOINED_TWIN] = "R35",
@@ -63,6 +68,21 @@ static const char *rule_of(enum kz_cause cause)
         [KZ_CAUSE_OWN_WISHED] = "R31",
         [KZ_CAUSE_OWN_WISHES_REMOVED] = "R31",
         [KZ_CAUSE_OWN_NEW_CODE] = "R15b",
+        [KZ_CAUSE_OWN_START_DATE_SET] = "R51",
+        [KZ_CAUSE_OWN_IDENTIFIED] = "R52",
+        [KZ_CAUSE_OWN_PLACE_RECORDED] = "R43",
+        [KZ_CAUSE_OWN_LEFT] = "R44",
+        [KZ_CAUSE_OWN_ENROLLED_ELSEWHERE] = "R42",
+        [KZ_CAUSE_OWN_TRANSFER_BEGAN] = "R49",
+        [KZ_CAUSE_OWN_TRANSFER_CONFIRMED] = "R50",
+        [KZ_CAUSE_OWN_TRANSFER_EXTENDED] = "R50",
+        [KZ_CAUSE_OWN_TRANSFER_LAST_DAY_MOVED] = "R49",
+        [KZ_CAUSE_OWN_TRANSFER_COMPLETED] = "R50",
+        [KZ_CAUSE_OWN_TRANSFER_DECLINED] = "R50",
+        [KZ_CAUSE_OWN_TRANSFER_LAPSED] = "R50",
+        [KZ_CAUSE_OWN_TRANSFER_REVOKED] = "R50",
+        [KZ_CAUSE_OWN_TRANSFER_CLOSED] = "R50",
+        [KZ_CAUSE_OWN_TRANSFER_CANCELLED] = "R50",
     };
     KZ_ASSERT(rules[cause] != NULL);
     return rules[cause];
@@ -104,6 +124,11 @@ static json_t *move_of(const struct kz_day_cause *cause)
                   kz_instant_write(cause->time, cause->utc_offset_minutes, time), "rule",
                   rule_of(move->cause), "between", (int)cause->exceeds_count);
     add_values(move, object);
+    if (kz_cause_is_shared(move->cause)) {
+        (void)json_object_set_new(object, "first_index", json_null());
+        (void)json_object_set_new(object, "last_index", json_null());
+        (void)json_object_set_new(object, "time", json_null());
+    }
     return object;
 }
 
@@ -123,8 +148,10 @@ void kz_position_changes_take(struct kz_daily_summary *changes, struct kz_change
                               const struct kz_step *step, const struct kz_move *move)
 {
     struct kz_move shown = *move;
+    /* A corrected identity could hand an old date to another child, so everybody sees it (R52). */
+    bool may_see_note = reader.sees_private || move->cause == KZ_CAUSE_OWN_IDENTIFIED;
 
-    if (kz_cause_is_note(move->cause) && !(reader.knows_all_causes && reader.sees_private)) return;
+    if (kz_cause_is_note(move->cause) && !(reader.knows_all_causes && may_see_note)) return;
     if (move->cause > KZ_CAUSE_RATIO && !reader.sees_private) shown.count = 0;
     if (!reader.knows_all_causes) shown.cause = kz_cause_released(move->cause);
     if (reader.knows_all_causes && !reader.sees_private && move->cause == KZ_CAUSE_OWN_RESTING)

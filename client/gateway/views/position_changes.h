@@ -10,10 +10,10 @@
 /* The reader of an application's history. */
 struct kz_changes_reader {
     /* True for the family and the clerks of the territory. Only they see the number of unused
-     * turns, and the changes of details such as the wishes. */
+     * turns, and the changes of details such as the wishes and the transfers. */
     bool sees_private;
-    /* True if the client asked for the causes from KZ_CAUSE_OWN_RESTED on. Portals of earlier
-     * releases, which phones may have cached, fail on a cause that they do not know. */
+    /* True if the client asked for all causes. Portals of earlier releases, which phones may have
+     * cached, fail on a cause that they do not know (kz_cause_released()). */
     bool knows_all_causes;
 };
 
@@ -22,7 +22,8 @@ void kz_position_changes_take(struct kz_daily_summary *changes, struct kz_change
                               const struct kz_step *step, const struct kz_move *move);
 
 /* Returns a JSON array with one item for each day in CHANGES on or after the date FROM, newest
- * first. OUT_MORE is set to true if CHANGES also has earlier days. */
+ * first. A move whose entry is shared with other applications has neither an index nor a time.
+ * OUT_MORE is set to true if CHANGES also has earlier days. */
 json_t *kz_position_changes_days(const struct kz_daily_summary *changes, int32_t from,
                                  bool *out_more);
 

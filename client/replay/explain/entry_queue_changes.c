@@ -57,26 +57,78 @@ static bool add_to(struct kz_steps *steps, const struct kz_machine *machine,
     return add(steps, machine, step);
 }
 
-/* Returns true if an entry of TYPE can change an application without changing its state. */
+/* Returns true if every application that an entry of TYPE changes has a step, even if its state and
+ * its attendance stay the same. */
 static bool has_notes(enum kz_entry_type type)
 {
     return type == KZ_WISH || type == KZ_TWIN || type == KZ_SECRET || type == KZ_EXTEND ||
-           type == KZ_CALENDAR;
+           type == KZ_CALENDAR || type == KZ_LOCAL_CALENDAR || type == KZ_POSTPONE ||
+           type == KZ_IDENTIFY;
 }
 
 bool kz_step_is_note(const struct kz_step *step)
 {
-    return has_notes(step->type) && step->state_before == step->state_after;
+    return step->state_before == step->state_after &&
+           (has_notes(step->type) || step->state_after == KZ_ENROLLED);
 }
 
-static uint32_t detail_of(const struct kz_machine *machine, enum kz_entry_type type,
+enum kz_attendance_event kz_step_attendance_event(const struct kz_step *step)
+{
+    if (step->state_before != KZ_ENROLLED || step->state_after != KZ_ENROLLED ||
+        step->type == KZ_TWIN || step->type == KZ_WISH)
+        return KZ_ATTENDANCE_UNCHANGED;
+    KZ_ASSERT(step->detail < KZ_ATTENDANCE_EVENT_END);
+    return (enum kz_attendance_event)step->detail;
+}
+
+/* Returns why ENTRY cancelled the transfer of the member that CHANGE describes (R50). */
+static enum kz_attendance_event cancellation_of(const struct kz_entry *entry,
+                                                const struct kz_machine_change *change)
+{
+    if (entry->type == KZ_REVOKE) return KZ_TRANSFER_REVOKED;
+    if (entry->type == KZ_DECLINE && kz_record_application(entry) == change->application)
+        return KZ_TRANSFER_DECLINED;
+    if (entry->type == KZ_MORNING && !change->before.confirmed) return KZ_TRANSFER_LAPSED;
+    if (entry->type == KZ_KINDERGARTEN &&
+        entry->kindergarten.kindergarten == change->before.destination)
+        return KZ_TRANSFER_CLOSED;
+    return KZ_TRANSFER_CANCELLED;
+}
+
+static enum kz_attendance_event attendance_event_of(const struct kz_entry *entry,
+                                                    const struct kz_machine_change *change)
+{
+    const struct kz_machine_standing *before = &change->before;
+    const struct kz_machine_standing *after = &change->after;
+
+    if (before->state != KZ_ENROLLED || after->state != KZ_ENROLLED) return KZ_ATTENDANCE_UNCHANGED;
+    if (before->attends == 0 && after->attends != 0) return KZ_ATTENDANCE_RECORDED;
+    if (before->attends != 0 && after->attends == 0)
+        return entry->type == KZ_LEAVE ? KZ_ATTENDANCE_LEFT : KZ_ATTENDANCE_SUPERSEDED;
+    if (before->attends != after->attends) {
+        KZ_ASSERT(after->attends == before->destination && after->destination == 0);
+        return KZ_TRANSFER_COMPLETED;
+    }
+    if (before->destination == 0)
+        return after->destination != 0 ? KZ_TRANSFER_BEGAN : KZ_ATTENDANCE_UNCHANGED;
+    if (after->destination == 0) return cancellation_of(entry, change);
+    if (!before->confirmed && after->confirmed) return KZ_TRANSFER_CONFIRMED;
+    if (entry->type == KZ_EXTEND) return KZ_TRANSFER_EXTENDED;
+    if (entry->type == KZ_CALENDAR || entry->type == KZ_LOCAL_CALENDAR)
+        return KZ_TRANSFER_LAST_DAY_MOVED;
+    return KZ_ATTENDANCE_UNCHANGED;
+}
+
+static uint32_t detail_of(const struct kz_machine *machine, const struct kz_entry *entry,
                           const struct kz_machine_change *change)
 {
+    enum kz_entry_type type = entry->type;
     struct kz_application_view application;
     bool is_referral = change->after.state == KZ_REFERRED && change->before.state != KZ_REFERRED;
     uint32_t wish_count = 0;
 
-    if (!is_referral && type != KZ_TWIN && type != KZ_WISH) return 0;
+    if (!is_referral && type != KZ_TWIN && type != KZ_WISH)
+        return attendance_event_of(entry, change);
     bool exists = kz_machine_application(machine, change->application, &application);
     KZ_ASSERT(exists);
     if (is_referral) return application.kindergarten;
@@ -90,12 +142,12 @@ static uint32_t detail_of(const struct kz_machine *machine, enum kz_entry_type t
  * produces a step in both queues. A change of date also produces two steps, both in the same
  * queue. */
 static bool add_change(struct kz_steps *steps, const struct kz_machine *machine,
-                       enum kz_entry_type type, const struct kz_machine_change *change)
+                       const struct kz_entry *entry, const struct kz_machine_change *change)
 {
     const struct kz_machine_standing *before = &change->before;
     const struct kz_machine_standing *after = &change->after;
     struct kz_step step = {
-        .type = (uint8_t)type,
+        .type = (uint8_t)entry->type,
         .application = (uint32_t)change->application,
         .applied_at = change->applied_at,
         .state_before = before->state,
@@ -104,14 +156,15 @@ static bool add_change(struct kz_steps *steps, const struct kz_machine *machine,
         .set_after = set_of(after),
         .category = after->category,
         .unused = after->unused,
-        .detail = detail_of(machine, type, change),
+        .detail = detail_of(machine, entry, change),
     };
     bool is_new = before->queue.territory == 0;
     bool is_redated = !is_new && change->applied_at_before != change->applied_at;
     if (is_same_queue(before->queue, after->queue) && !is_redated) {
         bool is_same = step.state_before == step.state_after && step.set_before == step.set_after &&
-                       before->category == after->category;
-        return (is_same && !has_notes(type)) || add_to(steps, machine, after->queue, step);
+                       before->category == after->category &&
+                       kz_step_attendance_event(&step) == KZ_ATTENDANCE_UNCHANGED;
+        return (is_same && !has_notes(entry->type)) || add_to(steps, machine, after->queue, step);
     }
     if (!is_new) {
         struct kz_step leaving = step;
@@ -147,15 +200,17 @@ static bool add_ratio(struct kz_steps *steps, const struct kz_machine *machine, 
     return true;
 }
 
-/* A `morning` entry processes expired deadlines in three stages (rule R23). Returns the stage that
- * produced STEP: 0 if an assigned place lapsed, 1 if an application's pause ended, or 2 if an offer
- * to choose a place ended unused. */
+/* A `morning` entry processes expired deadlines in four stages (R23, R51). Returns the stage that
+ * produced STEP: 0 if an assigned place or a transfer lapsed, 1 if a pause ended, 2 if a rest
+ * ended, or 3 if an offer to choose a place ended unused. */
 static int stage_of(const struct kz_step *step)
 {
     switch (step->state_before) {
-    case KZ_REFERRED: return 0;
+    case KZ_REFERRED:
+    case KZ_ENROLLED: return 0;
     case KZ_PAUSED: return 1;
-    default: return 2;
+    case KZ_RESTING: return 2;
+    default: return 3;
     }
 }
 
@@ -176,7 +231,7 @@ bool kz_steps_read(struct kz_steps *steps, const struct kz_machine *machine,
     uint32_t cursor = 0;
     struct kz_machine_change change;
     while (kz_machine_next_change(machine, &cursor, &change)) {
-        if (!add_change(steps, machine, entry->type, &change)) return false;
+        if (!add_change(steps, machine, entry, &change)) return false;
     }
     if (entry->type == KZ_POLICY) return add_ratio(steps, machine, entry->policy.territory);
     if (entry->type != KZ_CORRECT && entry->type != KZ_REDATE && steps->count > 1)

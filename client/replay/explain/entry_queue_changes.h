@@ -6,13 +6,15 @@
  * Invariants:
  * 1. Every change of a position or of an application's state has a step. An application that gets a
  *    different date or queue leaves in one step and enters in the next.
- * 2. A `morning` entry processes expired deadlines in three stages (rule R23): assigned places that
- *    lapse, pauses that end, and offers that end unused. Its steps are sorted by stage, and then by
- *    application number.
+ * 2. A `morning` entry processes expired deadlines in four stages (R23, R51): assigned places and
+ *    transfers that lapse, pauses that end, rests that end, and offers that end unused. Its steps
+ *    are sorted by stage, and then by application number.
  * 3. A `grant` entry offers places to one application. That application's step precedes the steps
  *    of its twins.
- * 4. An entry that changes only the wishes, the twin, the code or the last day of an application
- * has a step in which the state and the set stay the same (kz_step_is_note()).
+ * 4. An entry that changes only a detail of an application, such as its wishes, its last day, its
+ *    attendance or its transfer, has a step in which the state and the set stay the same
+ *    (kz_step_is_note()).
+ * 5. No step names another member of a transfer.
  */
 #ifndef KZ_EXPLAIN_ENTRY_QUEUE_CHANGES_H
 #define KZ_EXPLAIN_ENTRY_QUEUE_CHANGES_H
@@ -27,6 +29,28 @@
 /* The pseudo-state of an application that is not in this queue. It is used before the step in which
  * the application enters the queue, and after the step in which it leaves. */
 #define KZ_NOT_HERE KZ_APPLICATION_STATE_END
+
+/* What happened to an application that was enrolled before an entry and still is. The numbers are
+ * stored in the change index, so new values are added at the end. */
+enum kz_attendance_event {
+    KZ_ATTENDANCE_UNCHANGED,
+    KZ_ATTENDANCE_RECORDED,   /* It attended no kindergarten, and now attends one (R43). */
+    KZ_ATTENDANCE_LEFT,       /* R44 */
+    KZ_ATTENDANCE_SUPERSEDED, /* Another application of the same child was enrolled (R42). */
+    KZ_TRANSFER_BEGAN,
+    KZ_TRANSFER_CONFIRMED, /* This member was confirmed, and others are not yet. */
+    KZ_TRANSFER_EXTENDED,
+    KZ_TRANSFER_LAST_DAY_MOVED, /* A working day became free. */
+    KZ_TRANSFER_COMPLETED,
+    /* The remaining events cancel the transfer (R50). */
+    KZ_TRANSFER_DECLINED, /* This member declined. */
+    KZ_TRANSFER_LAPSED,   /* This member was not confirmed in time. */
+    KZ_TRANSFER_REVOKED,
+    KZ_TRANSFER_CLOSED, /* This member's destination was closed. */
+    /* Another member is the reason. Which member, and what happened to it, is not recorded. */
+    KZ_TRANSFER_CANCELLED,
+    KZ_ATTENDANCE_EVENT_END,
+};
 
 /* One elementary change to a queue. The struct is kept small, because a ledger has about as many
  * steps as entries. */
@@ -58,7 +82,8 @@ struct kz_step {
     uint8_t general;
     int16_t utc_offset_minutes;
     /* For a step that begins a referral, the kindergarten. For a `twin` entry, the twin that it
-     * names. For a `wish` entry, the number of wishes. Otherwise 0. */
+     * names. For a `wish` entry, the number of wishes. For any other step of an application that
+     * stays enrolled, an enum kz_attendance_event. Otherwise 0. */
     uint32_t detail;
 };
 
@@ -66,6 +91,9 @@ _Static_assert(sizeof(struct kz_step) == 48, "steps are stored in a file and mus
 
 /* Returns true if STEP changes neither the state of its application nor any position. */
 bool kz_step_is_note(const struct kz_step *step);
+
+/* Returns what STEP did to the attendance or the transfer of an application that stays enrolled. */
+enum kz_attendance_event kz_step_attendance_event(const struct kz_step *step);
 
 /* All steps of one queue, oldest first. It refers to the memory of its source, and is valid until
  * steps are added there. */

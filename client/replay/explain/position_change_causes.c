@@ -62,6 +62,8 @@ static const char *const names[KZ_CAUSE_END] = {
     "twin",
     "revoked",
     "redated",
+    "attended",
+    "rest_over",
     "ratio",
     "own_joined",
     "own_called",
@@ -85,6 +87,9 @@ static const char *const names[KZ_CAUSE_END] = {
     "own_redated",
     "own_rested",
     "own_on_hold",
+    "own_attended",
+    "own_postponed",
+    "own_rest_over",
     "own_extended",
     "own_last_day_moved",
     "own_joined_twin",
@@ -92,6 +97,21 @@ static const char *const names[KZ_CAUSE_END] = {
     "own_wished",
     "own_wishes_removed",
     "own_new_code",
+    "own_start_date_set",
+    "own_identified",
+    "own_place_recorded",
+    "own_left",
+    "own_enrolled_elsewhere",
+    "own_transfer_began",
+    "own_transfer_confirmed",
+    "own_transfer_extended",
+    "own_transfer_last_day_moved",
+    "own_transfer_completed",
+    "own_transfer_declined",
+    "own_transfer_lapsed",
+    "own_transfer_revoked",
+    "own_transfer_closed",
+    "own_transfer_cancelled",
 };
 
 const char *kz_cause_name(enum kz_cause cause)
@@ -102,13 +122,27 @@ const char *kz_cause_name(enum kz_cause cause)
 
 enum kz_cause kz_cause_released(enum kz_cause cause)
 {
-    return cause == KZ_CAUSE_OWN_RESTED || cause == KZ_CAUSE_OWN_ON_HOLD ? KZ_CAUSE_OWN_RESTING
-                                                                         : cause;
+    KZ_ASSERT(!kz_cause_is_note(cause));
+    switch (cause) {
+    case KZ_CAUSE_ATTENDED: return KZ_CAUSE_WITHDREW;
+    case KZ_CAUSE_REST_OVER: return KZ_CAUSE_PAUSE_OVER;
+    case KZ_CAUSE_OWN_RESTED:
+    case KZ_CAUSE_OWN_ON_HOLD:
+    case KZ_CAUSE_OWN_POSTPONED: return KZ_CAUSE_OWN_RESTING;
+    case KZ_CAUSE_OWN_ATTENDED: return KZ_CAUSE_OWN_ENROLLED;
+    case KZ_CAUSE_OWN_REST_OVER: return KZ_CAUSE_OWN_PAUSE_OVER;
+    default: return cause;
+    }
 }
 
 bool kz_cause_is_note(enum kz_cause cause)
 {
     return cause >= KZ_CAUSE_OWN_EXTENDED;
+}
+
+bool kz_cause_is_shared(enum kz_cause cause)
+{
+    return cause >= KZ_CAUSE_OWN_ENROLLED_ELSEWHERE;
 }
 
 bool kz_move_exceeds_count(const struct kz_move *move)
@@ -148,6 +182,7 @@ static struct causes causes_in_morning(const struct kz_step *step)
         return (struct causes){KZ_CAUSE_PAUSE_OVER, step->state_after == KZ_RESTING
                                                         ? KZ_CAUSE_OWN_RESTING
                                                         : KZ_CAUSE_OWN_PAUSE_OVER};
+    case KZ_RESTING: return (struct causes){KZ_CAUSE_REST_OVER, KZ_CAUSE_OWN_REST_OVER};
     default: return (struct causes){KZ_CAUSE_UNUSED, KZ_CAUSE_OWN_UNUSED};
     }
 }
@@ -194,6 +229,8 @@ static struct causes causes_of(const struct kz_explainer *explainer, const struc
         [KZ_WISH] = {KZ_CAUSE_READY, KZ_CAUSE_OWN_READY},
         [KZ_REVOKE] = {KZ_CAUSE_REVOKED, KZ_CAUSE_OWN_REVOKED},
         [KZ_REDATE] = {KZ_CAUSE_REDATED, KZ_CAUSE_OWN_REDATED},
+        [KZ_ATTEND] = {KZ_CAUSE_ATTENDED, KZ_CAUSE_OWN_ATTENDED},
+        [KZ_POSTPONE] = {KZ_CAUSE_RESTED, KZ_CAUSE_OWN_POSTPONED},
     };
     if (step->type == KZ_MORNING) return causes_in_morning(step);
     if (step->type == KZ_GRANT) return causes_in_grant(step);
@@ -258,7 +295,7 @@ static void add_consequence(struct kz_explainer *explainer, const struct kz_step
                             struct kz_move move)
 {
     if (step->state_before != KZ_CALLED && step->state_before != KZ_REFERRED) return;
-    if (step->type == KZ_REST) return;
+    if (step->type == KZ_REST || step->type == KZ_POSTPONE) return;
     if (step->state_after == KZ_PAUSED) move.cause = KZ_CAUSE_OWN_PAUSED;
     if (step->state_after == KZ_RESTING) move.cause = KZ_CAUSE_OWN_RESTING;
     if (step->state_after == KZ_PAUSED || step->state_after == KZ_RESTING)
@@ -288,9 +325,30 @@ static void add_own_step(struct kz_explainer *explainer, const struct kz_step *s
 
 static enum kz_cause cause_of_note(const struct kz_step *step)
 {
+    static const enum kz_cause by_event[KZ_ATTENDANCE_EVENT_END] = {
+        [KZ_ATTENDANCE_RECORDED] = KZ_CAUSE_OWN_PLACE_RECORDED,
+        [KZ_ATTENDANCE_LEFT] = KZ_CAUSE_OWN_LEFT,
+        [KZ_ATTENDANCE_SUPERSEDED] = KZ_CAUSE_OWN_ENROLLED_ELSEWHERE,
+        [KZ_TRANSFER_BEGAN] = KZ_CAUSE_OWN_TRANSFER_BEGAN,
+        [KZ_TRANSFER_CONFIRMED] = KZ_CAUSE_OWN_TRANSFER_CONFIRMED,
+        [KZ_TRANSFER_EXTENDED] = KZ_CAUSE_OWN_TRANSFER_EXTENDED,
+        [KZ_TRANSFER_LAST_DAY_MOVED] = KZ_CAUSE_OWN_TRANSFER_LAST_DAY_MOVED,
+        [KZ_TRANSFER_COMPLETED] = KZ_CAUSE_OWN_TRANSFER_COMPLETED,
+        [KZ_TRANSFER_DECLINED] = KZ_CAUSE_OWN_TRANSFER_DECLINED,
+        [KZ_TRANSFER_LAPSED] = KZ_CAUSE_OWN_TRANSFER_LAPSED,
+        [KZ_TRANSFER_REVOKED] = KZ_CAUSE_OWN_TRANSFER_REVOKED,
+        [KZ_TRANSFER_CLOSED] = KZ_CAUSE_OWN_TRANSFER_CLOSED,
+        [KZ_TRANSFER_CANCELLED] = KZ_CAUSE_OWN_TRANSFER_CANCELLED,
+    };
+    enum kz_attendance_event event = kz_step_attendance_event(step);
+
+    if (event != KZ_ATTENDANCE_UNCHANGED) return by_event[event];
     switch (step->type) {
     case KZ_EXTEND: return KZ_CAUSE_OWN_EXTENDED;
-    case KZ_CALENDAR: return KZ_CAUSE_OWN_LAST_DAY_MOVED;
+    case KZ_CALENDAR:
+    case KZ_LOCAL_CALENDAR: return KZ_CAUSE_OWN_LAST_DAY_MOVED;
+    case KZ_POSTPONE: return KZ_CAUSE_OWN_START_DATE_SET;
+    case KZ_IDENTIFY: return KZ_CAUSE_OWN_IDENTIFIED;
     case KZ_TWIN: return step->detail != 0 ? KZ_CAUSE_OWN_JOINED_TWIN : KZ_CAUSE_OWN_PARTED_TWIN;
     case KZ_WISH: return step->detail != 0 ? KZ_CAUSE_OWN_WISHED : KZ_CAUSE_OWN_WISHES_REMOVED;
     default: KZ_ASSERT(step->type == KZ_SECRET); return KZ_CAUSE_OWN_NEW_CODE;

@@ -40,6 +40,8 @@ enum kz_cause {
     KZ_CAUSE_TWIN,
     KZ_CAUSE_REVOKED,
     KZ_CAUSE_REDATED,
+    KZ_CAUSE_ATTENDED,
+    KZ_CAUSE_REST_OVER,
     KZ_CAUSE_RATIO,
     KZ_CAUSE_OWN_JOINED,
     KZ_CAUSE_OWN_CALLED,
@@ -63,6 +65,9 @@ enum kz_cause {
     KZ_CAUSE_OWN_REDATED,
     KZ_CAUSE_OWN_RESTED,
     KZ_CAUSE_OWN_ON_HOLD,
+    KZ_CAUSE_OWN_ATTENDED,
+    KZ_CAUSE_OWN_POSTPONED,
+    KZ_CAUSE_OWN_REST_OVER,
     /* The remaining causes change neither a state nor a position (kz_cause_is_note()). */
     KZ_CAUSE_OWN_EXTENDED,
     KZ_CAUSE_OWN_LAST_DAY_MOVED,
@@ -71,6 +76,22 @@ enum kz_cause {
     KZ_CAUSE_OWN_WISHED,
     KZ_CAUSE_OWN_WISHES_REMOVED,
     KZ_CAUSE_OWN_NEW_CODE,
+    KZ_CAUSE_OWN_START_DATE_SET,
+    KZ_CAUSE_OWN_IDENTIFIED,
+    KZ_CAUSE_OWN_PLACE_RECORDED,
+    KZ_CAUSE_OWN_LEFT,
+    /* The entries of the remaining causes can name other applications (kz_cause_is_shared()). */
+    KZ_CAUSE_OWN_ENROLLED_ELSEWHERE,
+    KZ_CAUSE_OWN_TRANSFER_BEGAN,
+    KZ_CAUSE_OWN_TRANSFER_CONFIRMED,
+    KZ_CAUSE_OWN_TRANSFER_EXTENDED,
+    KZ_CAUSE_OWN_TRANSFER_LAST_DAY_MOVED,
+    KZ_CAUSE_OWN_TRANSFER_COMPLETED,
+    KZ_CAUSE_OWN_TRANSFER_DECLINED,
+    KZ_CAUSE_OWN_TRANSFER_LAPSED,
+    KZ_CAUSE_OWN_TRANSFER_REVOKED,
+    KZ_CAUSE_OWN_TRANSFER_CLOSED,
+    KZ_CAUSE_OWN_TRANSFER_CANCELLED,
     KZ_CAUSE_END,
 };
 
@@ -79,6 +100,11 @@ const char *kz_cause_name(enum kz_cause cause);
 
 /* Returns true if CAUSE concerns only details of the application, such as its wishes. */
 bool kz_cause_is_note(enum kz_cause cause);
+
+/* Returns true if the entry behind CAUSE can name or change other applications that must stay
+ * unknown to the family, such as the other members of its transfer. The index and the time of such
+ * an entry would lead to them. */
+bool kz_cause_is_shared(enum kz_cause cause);
 
 /* Returns the cause that released versions gave for a move with CAUSE, which is not a note. */
 enum kz_cause kz_cause_released(enum kz_cause cause);
@@ -117,7 +143,7 @@ struct kz_move {
 bool kz_move_exceeds_count(const struct kz_move *move);
 
 /* The maximum number of position changes (struct kz_move) that one ledger entry can produce for one
- * application. A `morning` entry produces the most, because it processes three kinds of expired
+ * application. A `morning` entry produces the most, because it processes four kinds of expired
  * deadlines. Each kind can affect both the application itself and others in its queue. */
 #define KZ_MOVES_MAX 8
 

@@ -126,9 +126,10 @@ export interface Move {
   by: number;
   before: number;
   after: number;
-  first_index: number;
-  last_index: number;
-  time: string;
+  /** These three are null for a transfer, because its entries would lead to the other families. */
+  first_index: number | null;
+  last_index: number | null;
+  time: string | null;
   rule: string;
   between: boolean;
   category?: Category;

@@ -12,8 +12,8 @@ export function Moves({ days, most, now }: { days: Day[]; most: number; now: str
   const lines = linesOf(days).slice(0, most);
   return (
     <ul class="rows moves">
-      {lines.map((line) => (
-        <li key={`${line.date}${line.move.cause}${line.move.first_index}`}>
+      {lines.map((line, i) => (
+        <li key={`${line.date}${line.move.cause}${line.move.first_index ?? lines.length - i}`}>
           <Line {...line} now={now} />
         </li>
       ))}
@@ -25,7 +25,7 @@ export const linesOf = (days: Day[]) =>
   days.flatMap(({ date, moves }) => [...moves].reverse().map((move) => ({ date, move })));
 
 /** The causes by which a family lost a turn or a place. They matter even if the number is the same as before. */
-export const isSetback = ({ cause }: Move) => /^own_(unused|lapsed|revoked|owed|declined)$/.test(cause);
+export const isSetback = ({ cause }: Move) => /^own_(transfer_)?(unused|lapsed|revoked|owed|declined|closed|cancelled)$/.test(cause);
 
 /** Why the number changed last, in one sentence. IS_OWN restricts it to setbacks, for a child without a number. */
 export function LastMove({ days, now, isOwn }: { days: Day[]; now: string; isOwn?: boolean }) {
@@ -56,7 +56,11 @@ function Line({ date, move, now }: { date: string; move: Move; now: string }) {
           </span>
         </span>
       </summary>
-      <p class="quiet">{t(position.entries, { index: entries, rule: move.rule, hour: hour(move.time) })}</p>
+      <p class="quiet">
+        {move.time === null
+          ? t(position.entry_unnamed, { rule: move.rule })
+          : t(position.entries, { index: entries, rule: move.rule, hour: hour(move.time) })}
+      </p>
     </details>
   );
 }

@@ -209,7 +209,7 @@ function Known({ application, town, child, isWrongCode, problem, changes, most, 
 
 function describeProof({ proven, as_of }: Application, changes?: Changes): string {
   /** The nodes sign a large queue's numbers in the evening and in the morning: this one may be newer. */
-  const isProven = proven && !changes?.days.some(({ moves }) => moves.some((move) => move.by !== 0 && move.last_index > proven.index));
+  const isProven = proven && !changes?.days.some(({ moves }) => moves.some((move) => move.by !== 0 && (move.last_index ?? 0) > proven.index));
   return isProven ? `${standing.check} ${t(standing.proven, { when: nearTime(proven.time, as_of) })}` : standing.check;
 }
 
