@@ -108,7 +108,8 @@ static void fill_field(struct random_entry *random, const struct kz_field *field
             *(int64_t *)member = between(random, INT64_MIN, INT64_MAX);
         break;
     case KZ_FIELD_TYPE_TEXT:
-        *(struct kz_text *)member = text(random, KZ_TEXT_SIZE_MAX, false);
+    case KZ_FIELD_TYPE_LONG_TEXT:
+        *(struct kz_text *)member = text(random, form->text_size_max, false);
         break;
     case KZ_FIELD_TYPE_MEMBERS: fill_members(random, &entry->membership); break;
     case KZ_FIELD_TYPE_SIGNATURES: fill_signatures(random, &entry->checkpoint); break;

@@ -115,7 +115,8 @@ static void each_type_is_the_clocks_the_clusters_or_a_persons(void **state)
 {
     (void)state;
     for (int type = KZ_TERRITORY; type < KZ_ENTRY_TYPE_END; type++) {
-        bool clock = type == KZ_PUBLISH || type == KZ_MORNING || type == KZ_GRANT;
+        bool clock =
+            type == KZ_PUBLISH || type == KZ_MORNING || type == KZ_GRANT || type == KZ_TRANSFER;
         bool cluster = type == KZ_MEMBERSHIP || type == KZ_BARRIER || type == KZ_DIGEST ||
                        type == KZ_VERSION_ENTRY || type == KZ_CHECKPOINT;
         assert_int_equal(kz_type_is_clock((enum kz_entry_type)type), clock);
@@ -138,13 +139,17 @@ static const struct patch patches[] = {
     {KZ_BARRIER, 0, 1, KZ_OK},
     {KZ_BARRIER, 0, 2, KZ_MALFORMED}, /* version 1 can hold it */
     {KZ_BARRIER, 0, 3, KZ_MALFORMED},
-    {KZ_BARRIER, 0, 4, KZ_NEWER},
+    {KZ_BARRIER, 0, 4, KZ_MALFORMED},
+    {KZ_BARRIER, 0, 5, KZ_NEWER},
     {KZ_BARRIER, 0, 255, KZ_NEWER},
     {KZ_MEMBERSHIP, 0, 2, KZ_MALFORMED},
     {KZ_SECRET, 0, 1, KZ_MALFORMED}, /* it can not */
     {KZ_REST, 0, 1, KZ_MALFORMED},
     {KZ_CHECKPOINT, 0, 1, KZ_MALFORMED},
     {KZ_WISH, 0, 2, KZ_MALFORMED},
+    {KZ_ATTEND, 0, 3, KZ_MALFORMED},
+    {KZ_DETAILS, 0, 3, KZ_MALFORMED},
+    {KZ_POLICY, 0, 4, KZ_MALFORMED},
     {KZ_POLICY, 0, 3, KZ_MALFORMED}, /* its settings are missing */
     {KZ_BARRIER, 1, 0, KZ_NEWER},    /* type */
     {KZ_BARRIER, 1, KZ_ENTRY_TYPE_END, KZ_NEWER},
@@ -308,6 +313,40 @@ static void what_has_no_record_is_not_encoded(void **state)
     assert_int_equal(encode(&entry, record), 0);
     entry.kindergarten.name = text("\xff");
     assert_int_equal(encode(&entry, record), 0);
+}
+
+static void the_longest_details_fit_into_a_record(void **state)
+{
+    (void)state;
+    uint8_t record[KZ_RECORD_SIZE_MAX];
+    static char content[KZ_LONG_TEXT_SIZE_MAX + 1];
+    struct kz_entry entry = entry_of(KZ_DETAILS);
+    struct kz_entry decoded;
+
+    memset(content, 'x', sizeof content);
+    entry.details.content = (struct kz_text){content, KZ_LONG_TEXT_SIZE_MAX};
+    size_t size = encode(&entry, record);
+    assert_int_equal(size, 42 + KZ_LONG_TEXT_SIZE_MAX);
+    assert_int_equal(kz_record_decode(record, size, &decoded), KZ_OK);
+
+    /* One more byte of content is neither decoded nor encoded. */
+    record[40]++;
+    record[size] = 'x';
+    assert_int_equal(kz_record_decode(record, size + 1, &decoded), KZ_MALFORMED);
+    entry.details.content.size++;
+    assert_int_equal(encode(&entry, record), 0);
+}
+
+static void a_policy_needs_version_5_only_if_it_gives_transfers(void **state)
+{
+    (void)state;
+    struct kz_entry entry = entry_of(KZ_POLICY);
+
+    assert_int_equal(kz_record_rules(&entry), 1);
+    entry.policy.by_wishes = KZ_SETTING_ON;
+    assert_int_equal(kz_record_rules(&entry), 4);
+    entry.policy.transfers = KZ_SETTING_OFF;
+    assert_int_equal(kz_record_rules(&entry), 5);
 }
 
 /* ---- Signatures ---- */
@@ -522,6 +561,8 @@ int main(void)
         cmocka_unit_test(dates_and_hours_end_where_their_spelling_ends),
         cmocka_unit_test(names_are_text_of_a_bounded_size),
         cmocka_unit_test(what_has_no_record_is_not_encoded),
+        cmocka_unit_test(the_longest_details_fit_into_a_record),
+        cmocka_unit_test(a_policy_needs_version_5_only_if_it_gives_transfers),
         cmocka_unit_test(a_signature_is_appended_and_read_back),
         cmocka_unit_test(the_signed_text_has_the_cluster_and_the_time_of_signing),
         cmocka_unit_test(a_signature_has_a_key_and_a_time),

@@ -70,6 +70,8 @@ static void numbers_never_change(void **state)
         {&kz_entry_type_names, 19, "grant"},
         {&kz_entry_type_names, 20, "membership"},
         {&kz_entry_type_names, 23, "version"},
+        {&kz_entry_type_names, 32, "attend"},
+        {&kz_entry_type_names, 38, "details"},
         {&kz_result_names, 0, "ok"},
         {&kz_result_names, 7, "invalid"},
         {&kz_result_names, 15, "not_next"},
