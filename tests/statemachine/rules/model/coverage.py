@@ -14,8 +14,10 @@ from typing import Any
 from .entries import Entry
 from .invariants import assert_invariants
 from .model import Model
+from .transfer_events import EVENTS, events_of, snapshot
 
-MEASURED = ("clock", "entries", "family", "localtime", "model", "office", "order", "permission", "places", "state", "wishes")
+MEASURED = ("clock", "entries", "family", "localtime", "model", "office", "order", "permission", "places", "state", "wishes",
+            "attendance", "matching", "postponement", "transfers")
 Arc = tuple[CodeType, int, int]
 """A step inside one function: from a line to a line, 0 for its beginning and its return."""
 
@@ -51,7 +53,37 @@ POSSIBLE: dict[str, tuple[str, ...]] = {
     "revoke": ABOUT_APPLICATION + ("invalid",),
     "redate": ABOUT_APPLICATION + ("invalid",),
 }
-"""Every result that an entry of each type can have."""
+"""Every result that an entry of each type can have, for the types of versions 1 to 4."""
+POSSIBLE_IN_5: dict[str, tuple[str, ...]] = {
+    "attend": ABOUT_APPLICATION + ("unknown_kindergarten", "invalid", "duplicate", "wrong_territory", "closed"),
+    "leave": ABOUT_APPLICATION + ("invalid",),
+    "transfer": ("ok", "not_allowed", "unknown_application", "invalid", "not_due", "not_next"),
+    "postpone": ABOUT_APPLICATION + ("invalid",),
+    "identify": ABOUT_APPLICATION + ("invalid", "duplicate"),
+    "local_calendar": ASKED_FOR + ("unknown_territory", "invalid"),
+    "details": ASKED_FOR + ("unknown_territory", "unknown_kindergarten", "invalid", "wrong_territory"),
+}
+"""The same for the types that version 5 adds."""
+
+
+class TransferCoverage:
+    """Tracks which results and events of version 5 no history has reached yet."""
+
+    def __init__(self) -> None:
+        self.missing = {f"{type_}: {result}" for type_, results in POSSIBLE_IN_5.items() for result in results}
+        self.missing.update(EVENTS)
+        self.switch_index = 0
+
+    def apply(self, model: Model, entry: Entry) -> str:
+        """Applies the entry to the model, records what it reached, and returns its result."""
+        before = snapshot(model.state)
+        result = model.apply(entry)
+        if before.rules < 5:
+            self.switch_index = entry["index"]
+        else:
+            self.missing.difference_update(events_of(before, entry, result, model.state, self.switch_index))
+        self.missing.discard(f"{entry['type']}: {result}")
+        return result
 
 
 class Coverage:
@@ -63,6 +95,7 @@ class Coverage:
         self.arcs: Counter[Arc] = Counter()
         self.results: Counter[tuple[str, str]] = Counter()
         self.situations: Counter[str] = Counter({name: 0 for name in SITUATIONS})
+        self.transfers = TransferCoverage()
 
     def observe(self, history: Iterable[Entry]) -> None:
         """Applies a history to a model, and counts the results, the situations and the steps through its code."""
@@ -70,7 +103,7 @@ class Coverage:
         for entry in history:
             sys.settrace(self.enter)
             try:
-                result = model.apply(entry)
+                result = self.transfers.apply(model, entry)
                 if entry["index"] % 20 == 0:
                     model.positions()
                     assert_invariants(model)
@@ -109,6 +142,7 @@ class Coverage:
         lines += [f"  {count:8} {name}" for name, count in self.situations.items()]
         lines.append("branches (taken, not taken)")
         never += [f"  situation: {name}" for name, count in self.situations.items() if count == 0]
+        never += [f"  version 5: {name}" for name in sorted(self.transfers.missing)]
         for where, taken, not_taken in self.branches():
             lines.append(f"  {taken:9} {not_taken:9}  {where}")
             if taken == 0:
