@@ -16,6 +16,7 @@ export const types = {
     register_closed: "bool",
     by_wishes: "setting",
     halted: "setting",
+    transfers: "setting",
   } },
   actor: { number: 5, fields: {
     number: "u32",
@@ -106,5 +107,27 @@ export const types = {
     application: "u64",
     applied_at: "time",
     evidence: "id",
+  } },
+  attend: { number: 32, fields: {
+    application: "u64",
+    kindergarten: "u32",
+    evidence: "id",
+  } },
+  leave: { number: 33, fields: {
+    application: "u64",
+  } },
+  postpone: { number: 35, fields: {
+    application: "u64",
+    until: "date",
+  } },
+  identify: { number: 36, fields: {
+    application: "u64",
+    child: "id",
+    evidence: "id",
+  } },
+  local_calendar: { number: 37, fields: {
+    territory: "u32",
+    date: "date",
+    working: "bool",
   } },
 } as const;

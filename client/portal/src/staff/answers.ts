@@ -61,6 +61,23 @@ export interface Ended {
   date: string;
 }
 
+export interface Attending {
+  application: number;
+  birth_year: number;
+  kind: Kind;
+  /** It is set while the child is in a transfer to another kindergarten. */
+  leaving: { last_day: string } | null;
+}
+
+/** A child that is in a transfer to this kindergarten. */
+export interface Arriving {
+  application: number;
+  birth_year: number;
+  kind: Kind;
+  last_day: string;
+  confirmed: boolean;
+}
+
 export interface OwnKindergarten {
   kindergarten: number;
   name: string;
@@ -76,6 +93,10 @@ export interface OwnKindergarten {
   referred: Referred[];
   /** The referrals that ended without enrolment in the last 31 days, newest first. */
   ended: Ended[];
+  /** This list and the next two are present from version 5 of the rules. */
+  attending?: Attending[];
+  arriving?: Arriving[];
+  wishing?: { birth_year: number; kind: Kind; count: number }[];
 }
 
 /** Whether a family can be reached. It has no personal data. */

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The children who are referred to a kindergarten, by last day: to find, to reach, to enrol and to print. */
+/** The children who are referred to a kindergarten or come by a transfer, by last day: to find, to reach, to enrol and to print. */
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { button, when } from "words";
-import { kindergarten } from "words/staff";
+import { arrival, kindergarten } from "words/staff";
 
 import { useNotifications } from "../data/config";
 import { Button, Way } from "../parts/button";
 import { Icon } from "../parts/icons";
 import { daysBetween, dayWeekday, fullDate, hour } from "../words/dates";
 import { t } from "../words/say";
-import type { OwnKindergarten, Referred } from "./answers";
+import type { OwnKindergarten } from "./answers";
+import { type Confirmation, type Expected, expectedOf, isArriving, TransferNews } from "./arrivals";
 import { EndedRows } from "./ended";
 import { Enrolment } from "./enrolment";
 import { Reach } from "./reach";
@@ -38,15 +39,18 @@ export function Coming({ session, own, town, writing, onChange }: ComingProps) {
   const [matches, setMatches] = useState<Matches>();
   const [isWhole, setWhole] = useState(false);
   const [done, setDone] = useState("");
+  const [confirmed, setConfirmed] = useState<Confirmation>();
   /** A new key empties the search field. */
   const [searchKey, setSearchKey] = useState(0);
   const canReach = useNotifications();
 
-  const referred = [...own.referred].sort((a, b) => a.last_day.localeCompare(b.last_day) || a.application - b.application);
+  const referred = expectedOf(own);
+  const title = t(referred.some(isArriving) ? arrival.coming : kindergarten.coming, { n: referred.length });
   const isMatch = ({ application }: { application: number }) => !!matches?.applications.includes(application);
   const shown = matches ? referred.filter(isMatch) : isWhole ? referred : referred.slice(0, FIRST_ROWS);
-  const endedMatches = matches && shown.length === 0 ? own.ended.filter(isMatch) : [];
-  const outcome = shown.length > 0 ? kindergarten.found : endedMatches.length > 0 ? kindergarten.found_ended : kindergarten.not_found;
+  const endedMatches = matches && shown.length === 0 && !own.attending?.some(isMatch) ? own.ended.filter(isMatch) : [];
+  const notExpected = own.attending?.some(isMatch) ? arrival.attends : endedMatches.length > 0 ? kindergarten.found_ended : kindergarten.not_found;
+  const outcome = shown.some(isArriving) ? arrival.found : shown.length > 0 ? kindergarten.found : notExpected;
   /** The identity number of a search leads straight to the enrolment of that child. */
   const opened = open ?? (matches?.iin && shown[0] ? { application: shown[0].application, part: "enrolment" } : undefined);
 
@@ -67,37 +71,45 @@ export function Coming({ session, own, town, writing, onChange }: ComingProps) {
     setDone("");
     setOpen(opened?.application === application && opened.part === part ? { application: 0, part } : { application, part });
   }
-  async function enrol(application: number, iin: string) {
-    if (!(await writing.send(`applications/${application}/enrol`, { type: "enrol", application }, { iin }))) return;
+  async function enrol(child: Expected, iin: string) {
+    const { application } = child;
+    const written = await writing.send<{ index: number }>(`applications/${application}/enrol`, { type: "enrol", application }, { iin });
+    if (!written) return isArriving(child) ? onChange() : undefined; // The transfer may have ended.
     showMatches(undefined);
     setSearchKey(searchKey + 1);
-    setDone(t(kindergarten.enrolled, { application: String(application) }));
+    if (isArriving(child)) setConfirmed({ application, index: written.index });
+    else setDone(t(kindergarten.enrolled, { application: String(application) }));
     onChange();
   }
 
-  const row = (child: Referred) => {
+  const row = (child: Expected) => {
     const { application, birth_year } = child;
+    const isTransfer = isArriving(child);
+    const isConfirmed = isTransfer && child.confirmed;
+    const act = isTransfer ? arrival.confirm : kindergarten.enrol;
     const part = opened?.application === application ? opened.part : undefined;
     return (
       <li key={application}>
         <div class="entry">
-          <Name child={child} isOpen={part === "reach"} onToggle={canReach ? () => toggle(application, "reach") : undefined} />
-          <Button onClick={() => toggle(application, "enrolment")}>{part === "enrolment" ? button.cancel : kindergarten.enrol}</Button>
+          <Name child={child} isOpen={part === "reach"} onToggle={canReach && !isTransfer ? () => toggle(application, "reach") : undefined} />
+          {!isConfirmed && <Button onClick={() => toggle(application, "enrolment")}>{part === "enrolment" ? button.cancel : act}</Button>}
         </div>
+        {isTransfer && <p class="quiet remark">{isConfirmed ? arrival.waits : arrival.transfer}</p>}
         {part === "reach" && <Reach session={session} application={application} now={own.now} isReferred />}
-        {part === "enrolment" && (
-          <Enrolment year={birth_year} iin={matches?.iin} town={town} writing={writing} onEnrol={(iin) => writing.once(() => enrol(application, iin))} />
+        {part === "enrolment" && (!isConfirmed || writing.isBusy) && (
+          <Enrolment year={birth_year} iin={matches?.iin} isTransfer={isTransfer} town={town} writing={writing} onEnrol={(iin) => writing.once(() => enrol(child, iin))} />
         )}
       </li>
     );
   };
   return (
-    <section class="coming" id="coming">
-      <h2>{t(kindergarten.coming, { n: referred.length })}</h2>
-      {referred.length + own.ended.length > 0 && <Search key={searchKey} session={session} number={own.kindergarten} onResult={showMatches} />}
+    <section class="coming roll" id="coming">
+      <h2>{title}</h2>
+      {referred.length + own.ended.length > 0 && <Search key={searchKey} id="find" name={title} session={session} number={own.kindergarten} onResult={showMatches} />}
       <p class={matches ? "screen" : "forward screen"} role="status">
         {matches ? outcome : done}
       </p>
+      <TransferNews own={own} confirmed={confirmed} />
       {referred.length === 0 && !matches && <p class="quiet">{kindergarten.nobody}</p>}
       <div class="screen">
         <Days referred={shown} now={own.now} row={row} />
@@ -117,7 +129,7 @@ export function Coming({ session, own, town, writing, onChange }: ComingProps) {
   );
 }
 
-function Name({ child, isOpen, onToggle }: { child: Referred; isOpen?: boolean; onToggle?: () => void }) {
+function Name({ child, isOpen, onToggle }: { child: Expected; isOpen?: boolean; onToggle?: () => void }) {
   const name = (
     <span>
       <b>{child.application}</b> <span class="quiet whole">{queueName(child)}</span>
@@ -134,9 +146,9 @@ function Name({ child, isOpen, onToggle }: { child: Referred; isOpen?: boolean; 
 
 interface DaysProps {
   /** Sorted by last day. */
-  referred: Referred[];
+  referred: Expected[];
   now: string;
-  row: (child: Referred) => ComponentChildren;
+  row: (child: Expected) => ComponentChildren;
 }
 
 function Days({ referred, now, row }: DaysProps) {
@@ -157,10 +169,11 @@ function Days({ referred, now, row }: DaysProps) {
 }
 
 /** The whole list for paper, whatever is open or searched for on the screen. It has no personal data. */
-function Sheet({ referred, now }: { referred: Referred[]; now: string }) {
-  const row = (child: Referred) => (
+function Sheet({ referred, now }: { referred: Expected[]; now: string }) {
+  const row = (child: Expected) => (
     <li key={child.application}>
       <Name child={child} />
+      {isArriving(child) && <small>{child.confirmed ? arrival.waits : arrival.transfer}</small>}
     </li>
   );
   return (

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The form in which the head of a kindergarten enrols a child by the identity number on its birth certificate. */
 import { useState } from "preact/hooks";
-import { kindergarten } from "words/staff";
+import { arrival, kindergarten } from "words/staff";
 
 import { birthOf, isAdult, readIin } from "../data/iin";
 import { Button } from "../parts/button";
@@ -16,6 +16,8 @@ interface EnrolmentProps {
   year: number;
   /** The identity number by which the child was found, if it was. */
   iin?: string;
+  /** The child comes by a transfer, so the entry only confirms its documents (R50). */
+  isTransfer: boolean;
   town?: string;
   writing: Writing;
   onEnrol: (iin: string) => void;
@@ -30,7 +32,7 @@ function doubtOf(iin: string, year: number): string | undefined {
   return t(birth.date ? kindergarten.other_year : kindergarten.no_year, { born: String(born), year: String(year) });
 }
 
-export function Enrolment({ year, iin: found = "", town, writing, onEnrol }: EnrolmentProps) {
+export function Enrolment({ year, iin: found = "", isTransfer, town, writing, onEnrol }: EnrolmentProps) {
   const [typed, setTyped] = useState(found);
   const [isWrong, setWrong] = useState(false);
   const [doubt, setDoubt] = useState<string>();
@@ -58,13 +60,14 @@ export function Enrolment({ year, iin: found = "", town, writing, onEnrol }: Enr
   return (
     <form class="opened screen" onSubmit={submit}>
       <Field id="iin" label={kindergarten.iin} value={typed} onInput={change} error={isWrong ? kindergarten.wrong_iin : refusal} digits focused />
+      {isTransfer && <p class="notice">{arrival.how}</p>}
       <Again problem={problem} />
       {doubt ? (
-        <Confirm question={doubt} act={t(kindergarten.year_right, { year: String(year) })} onYes={insist} onNo={() => setDoubt(undefined)}>
+        <Confirm question={doubt} act={t(isTransfer ? arrival.year_right : kindergarten.year_right, { year: String(year) })} onYes={insist} onNo={() => setDoubt(undefined)}>
           {kindergarten.year_how}
         </Confirm>
       ) : (
-        <Button disabled={writing.isBusy}>{kindergarten.enrol}</Button>
+        <Button disabled={writing.isBusy}>{isTransfer ? arrival.confirm : kindergarten.enrol}</Button>
       )}
     </form>
   );

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The head's search among the referrals of one kindergarten. */
+/** The head's search among the children of one kindergarten. */
 import { useRef, useState } from "preact/hooks";
 import { button } from "words";
 import { kindergarten } from "words/staff";
@@ -18,6 +18,9 @@ export interface Matches {
 }
 
 interface SearchProps {
+  id: string;
+  /** Names the list that is searched, because a page has more than one search. */
+  name: string;
   session: Session;
   number: number;
   /** Gets undefined when the earlier result no longer belongs to what is typed. */
@@ -26,7 +29,7 @@ interface SearchProps {
 
 const APPLICATION = /^\d{1,10}$/;
 
-export function Search({ session: { authorize }, number, onResult }: SearchProps) {
+export function Search({ id, name, session: { authorize }, number, onResult }: SearchProps) {
   const [typed, setTyped] = useState("");
   const [error, setError] = useState<string>();
   /** Counts the edits and the searches, so that a late answer is not taken for that of another child. */
@@ -55,8 +58,8 @@ export function Search({ session: { authorize }, number, onResult }: SearchProps
     }
   }
   return (
-    <form class="asking" role="search" onSubmit={submit}>
-      <Field id="find" label={kindergarten.find} value={typed} onInput={change} error={error} digits />
+    <form class="asking" role="search" aria-label={name} onSubmit={submit}>
+      <Field id={id} label={kindergarten.find} value={typed} onInput={change} error={error} digits />
       <Button>{button.find}</Button>
     </form>
   );

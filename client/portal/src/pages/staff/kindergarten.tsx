@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** For the head of a kindergarten: report free places, see who is coming, enrol. */
+/** For the head of a kindergarten: report free places, see who is coming and who attends, enrol, record departures. */
 import { useEffect, useRef, useState } from "preact/hooks";
 import { network } from "words";
-import { kindergarten } from "words/staff";
+import { arrival, kindergarten } from "words/staff";
 
 import type { Bulletins } from "../../data/answers";
 import { useAsk } from "../../data/ask";
@@ -12,6 +12,7 @@ import { Way } from "../../parts/button";
 import { Failed } from "../../parts/failed";
 import { Frame } from "../../parts/frame";
 import type { Actor, OwnKindergarten } from "../../staff/answers";
+import { Attendance, Wishing } from "../../staff/attendance";
 import { Coming } from "../../staff/coming";
 import { EndedReferrals } from "../../staff/ended";
 import { Gate } from "../../staff/gate";
@@ -55,6 +56,7 @@ function Kindergarten({ session, actor }: { session: Session; actor: Actor }) {
   const reporting = useWriting(session, actor);
   const enrolling = useWriting(session, actor);
   const taking = useWriting(session, actor);
+  const leaving = useWriting(session, actor);
   const towns = useTerritories().value?.territories;
 
   useOwnPlaces(actor, asked.again);
@@ -69,6 +71,8 @@ function Kindergarten({ session, actor }: { session: Session; actor: Actor }) {
     );
   }
   const town = towns?.find(({ territory }) => territory === own.territory);
+  const arriving = own.arriving?.length ?? 0;
+  const expected = own.referred.length + arriving;
   return (
     <Frame
       territory={town}
@@ -76,10 +80,10 @@ function Kindergarten({ session, actor }: { session: Session; actor: Actor }) {
         <>
           <p class="quiet">{t(kindergarten.of, { town: town?.name ?? "" })}</p>
           <h1>{own.name}</h1>
-          {own.open && own.referred.length > 0 && (
+          {own.open && expected > 0 && (
             <div class="screen">
               <Way icon="list" href="#coming">
-                {t(kindergarten.to_coming, { n: own.referred.length })}
+                {t(arriving > 0 ? arrival.to_coming : kindergarten.to_coming, { n: expected })}
               </Way>
             </div>
           )}
@@ -90,6 +94,8 @@ function Kindergarten({ session, actor }: { session: Session; actor: Actor }) {
       <Coming session={session} own={own} town={town?.name} writing={enrolling} onChange={asked.again} />
       <EndedReferrals ended={own.ended} now={own.now} />
       <Places own={own} town={town?.name} writing={taking} onChange={setWritten} />
+      <Wishing own={own} />
+      <Attendance session={session} own={own} town={town?.name} writing={leaving} onChange={asked.again} />
     </Frame>
   );
 }

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The form in which a head records that a child has left (R44), and reports its place if that is wanted.
+ *
+ * Each of the two entries keeps one request id for as long as the form is open, so no retry writes it twice. The place
+ * is reported only after this form's own `leave` was accepted, so a second device cannot report it again. */
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { button } from "words";
+import { attendance as words } from "words/staff";
+
+import { newKey } from "../data/ask";
+import { Button } from "../parts/button";
+import { Choice } from "../parts/field";
+import { t } from "../words/say";
+import type { Attending, OwnKindergarten } from "./answers";
+import { Refused } from "./refused";
+import { queueName } from "./report";
+import type { Writing } from "./writing";
+
+/** What the list says after the form has closed. */
+export interface Departed {
+  text: string;
+  isRefused?: boolean;
+}
+
+interface DepartureProps {
+  child: Attending;
+  own: OwnKindergarten;
+  town?: string;
+  writing: Writing;
+  onClose: (outcome: Departed) => void;
+}
+
+export function Departure({ child, own, town, writing, onClose }: DepartureProps) {
+  const { application, birth_year, kind } = child;
+  const [requests] = useState(() => ({ leave: newKey(), vacancy: newKey() }));
+  const [answer, setAnswer] = useState<"report" | "keep" | undefined>(own.open ? undefined : "keep");
+  const [isTried, setTried] = useState(false);
+  const [hasLeft, setLeft] = useState(false);
+  const heading = useRef<HTMLHeadingElement>(null);
+  const say = (sentence: string): string => t(sentence, { application: String(application), queue: queueName(child) });
+  const refusal = writing.problem?.type;
+
+  useLayoutEffect(() => heading.current?.focus(), []);
+  useEffect(() => {
+    if (hasLeft && refusal === "was_written") onClose({ text: say(words.done_reported) });
+    if (!hasLeft && (refusal === "wrong_state" || refusal === "not_allowed")) onClose({ text: say(words.stale), isRefused: true });
+  }, [refusal]);
+
+  async function write(): Promise<void> {
+    if (!hasLeft && !(await writing.send(`applications/${application}/leave`, { type: "leave", application }, {}, requests.leave))) return;
+    if (answer === "keep") return onClose({ text: say(words.done) });
+    setLeft(true);
+    const vacancy = { type: "vacancy", kindergarten: own.kindergarten, birth_year, kind, places: 1 } as const;
+    if (await writing.send("vacancies", vacancy, {}, requests.vacancy)) onClose({ text: say(words.done_reported) });
+  }
+  function submit(event: Event): void {
+    event.preventDefault();
+    setTried(true);
+    if (answer) writing.once(write);
+  }
+  return (
+    <form class="card edged note" onSubmit={submit}>
+      <h3 tabIndex={-1} ref={heading}>
+        {words.left}
+      </h3>
+      <p>
+        <b>{say(words.application)}</b> <span class="quiet whole">{queueName(child)}</span>
+      </p>
+      {!hasLeft && <p class="note">{words.left_how}</p>}
+      {!hasLeft && own.open && (
+        <Choice
+          id="place"
+          label={words.ask}
+          value={answer}
+          options={(["report", "keep"] as const).map((value) => ({ value, label: words[value] }))}
+          onChange={(value) => writing.isBusy || setAnswer(value)}
+          error={isTried && !answer ? words.choose : undefined}
+          rows
+        />
+      )}
+      {hasLeft && writing.problem && <p class="bold note">{refusal === "unsure" ? words.half_unsure : words.half_done}</p>}
+      <Refused problem={writing.problem} town={town} />
+      <Button disabled={writing.isBusy}>{hasLeft ? words.finish : words.write}</Button>
+      <Button disabled={writing.isBusy} onClick={() => onClose({ text: hasLeft ? say(words.done) : "" })}>
+        {button.cancel}
+      </Button>
+    </form>
+  );
+}
