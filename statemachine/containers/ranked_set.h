@@ -20,6 +20,7 @@
 #include "statemachine/base/allocator.h"
 #include "statemachine/image/image.h"
 
+#include <stdbool.h>
 #include <stdint.h>
 
 struct kz_rank_key {
@@ -63,6 +64,33 @@ struct kz_rank_key kz_ranked_at(const struct kz_ranked_pool *pool, const struct 
  * copied. Takes O(log n + keys copied) time. */
 uint32_t kz_ranked_read(const struct kz_ranked_pool *pool, const struct kz_ranked *set,
                         uint32_t rank, struct kz_rank_key *out, uint32_t capacity);
+
+#define KZ_RANKED_CURSOR_BATCH 64
+
+/* A buffered iterator over a set, which must not change meanwhile. Initialize SET and RANK, and
+ * zero USED and FILLED. */
+struct kz_ranked_cursor {
+    const struct kz_ranked *set;
+    uint32_t rank; /* The rank of the first key that has not been loaded into KEYS yet. */
+    uint32_t used;
+    uint32_t filled;
+    struct kz_rank_key keys[KZ_RANKED_CURSOR_BATCH];
+};
+
+/* Stores the next key in OUT_KEY, or returns false at the end of the set. */
+static inline bool kz_ranked_next(const struct kz_ranked_pool *pool,
+                                  struct kz_ranked_cursor *cursor, struct kz_rank_key *out_key)
+{
+    if (cursor->used == cursor->filled) {
+        cursor->filled =
+            kz_ranked_read(pool, cursor->set, cursor->rank, cursor->keys, KZ_RANKED_CURSOR_BATCH);
+        cursor->rank += cursor->filled;
+        cursor->used = 0;
+    }
+    if (cursor->filled == 0) return false;
+    *out_key = cursor->keys[cursor->used++];
+    return true;
+}
 
 /* Writes the pool's nodes to a state image, in time linear in the number of keys. The caller must
  * save each struct kz_ranked itself. */

@@ -138,7 +138,7 @@ void kz_bulletin_move_last_days(struct kz_machine *machine, const struct kz_terr
         struct kz_bulletin *bulletin = kz_bulletin_at(machine, slot);
         if (bulletin->stage != KZ_PRIORITY || bulletin->last_day < date) continue;
         touch(machine, slot);
-        bulletin->last_day = kz_calendar_working_day(machine, bulletin->last_day + 1, 1);
+        bulletin->last_day = kz_calendar_working_day(machine, territory, bulletin->last_day + 1, 1);
     }
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The entries that create, extend or end a referral, which is a kindergarten place that is reserved
- * for a child until it enrols. They are `claim`, `decline`, `enrol`, `extend` and `revoke` (R17,
- * R18, R21, R36, R37). */
+/* The entries that create, extend or cancel a referral, which is a kindergarten place that is
+ * reserved for a child until it enrols. They are `claim`, `decline`, `extend` and `revoke` (R17,
+ * R18, R36, R37). The last three also apply to a member of a transfer (R50). */
 #include "statemachine/rules/internal.h"
 
 #define EXTENDED_DAYS_MAX 30 /* The new deadline is at most this many days from today. */
@@ -50,10 +50,7 @@ void kz_claim_take(struct kz_machine *machine, const struct kz_rule_context *con
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
     const struct kz_territory *territory = kz_queue_territory(machine, application->queue);
-    /* The place stays reserved for `referral_days` working days after today's local date (R26). */
-    int32_t claimed = kz_local_date(context->entry->time, territory->utc_offset_minutes);
-    int32_t last_day =
-        kz_calendar_working_day(machine, claimed + 1, territory->policy.referral_days);
+    int32_t last_day = kz_calendar_referral_last_day(machine, territory, context->entry->time);
     bool by_grant = share != KZ_NO_SLOT;
 
     if (by_grant)
@@ -71,9 +68,21 @@ void kz_execute_claim(struct kz_machine *machine, const struct kz_rule_context *
 }
 
 /* A `decline` entry gives up the kindergarten place that is reserved for an application (R18). */
+enum kz_result kz_validate_decline(const struct kz_machine *machine,
+                                   struct kz_rule_context *context)
+{
+    const struct kz_application *application = kz_application_at(machine, context->application);
+    bool has_offer = application->state == KZ_REFERRED || kz_is_in_transfer(application);
+    return has_offer ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
+}
+
 void kz_execute_decline(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
+    if (kz_is_in_transfer(application)) {
+        kz_transfer_cancel(machine, context->application, KZ_CANCEL_DECLINED);
+        return;
+    }
 
     kz_preferences_decline(machine, context->application, application->held);
     kz_place_give_back(machine, application->held);
@@ -95,6 +104,11 @@ enum kz_result kz_validate_extend(const struct kz_machine *machine, struct kz_ru
     int32_t last_day = context->entry->extend.last_day;
 
     if (last_day > today + EXTENDED_DAYS_MAX) return KZ_RESULT_INVALID;
+    if (kz_is_in_transfer(application)) {
+        const struct kz_transfer *transfer = kz_transfer_of(machine, context->application);
+        bool can_extend = !transfer->is_extended && last_day > transfer->last_day;
+        return can_extend ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
+    }
     if ((application->flags & KZ_FLAG_EXTENDED) != 0 || last_day <= application->last_day)
         return KZ_RESULT_WRONG_STATE;
     return application->state == KZ_REFERRED ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
@@ -102,7 +116,14 @@ enum kz_result kz_validate_extend(const struct kz_machine *machine, struct kz_ru
 
 void kz_execute_extend(struct kz_machine *machine, const struct kz_rule_context *context)
 {
-    struct kz_application *application = kz_application_unlink(machine, context->application);
+    struct kz_application *application = kz_application_at(machine, context->application);
+    if (kz_is_in_transfer(application)) {
+        kz_transfer_set_last_day(machine, application->transfer, context->entry->extend.last_day);
+        kz_transfer_of(machine, context->application)->is_extended = true;
+        return;
+    }
+
+    kz_application_unlink(machine, context->application);
     application->last_day = context->entry->extend.last_day;
     application->flags |= KZ_FLAG_EXTENDED;
     kz_application_link(machine, context->application);
@@ -110,17 +131,21 @@ void kz_execute_extend(struct kz_machine *machine, const struct kz_rule_context 
 
 /* A `revoke` entry cancels the reservation of a kindergarten place that turned out not to exist.
  * The place therefore does not become free again (R37). */
+enum kz_result kz_validate_revoke(const struct kz_machine *machine, struct kz_rule_context *context)
+{
+    const struct kz_application *application = kz_application_at(machine, context->application);
+    bool is_single =
+        kz_is_in_transfer(application) && kz_transfer_of(machine, context->application)->count == 1;
+    return application->state == KZ_REFERRED || is_single ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
+}
+
 void kz_execute_revoke(struct kz_machine *machine, const struct kz_rule_context *context)
 {
-    uint8_t flags = kz_application_at(machine, context->application)->flags;
-    if ((flags & KZ_FLAG_BY_GRANT) != 0)
+    const struct kz_application *application = kz_application_at(machine, context->application);
+    if (kz_is_in_transfer(application))
+        kz_transfer_cancel(machine, context->application, KZ_CANCEL_REVOKED);
+    else if ((application->flags & KZ_FLAG_BY_GRANT) != 0)
         kz_application_owe(machine, context->application);
     else
         kz_application_enter(machine, context->application, KZ_WAITING);
-}
-
-/* An `enrol` entry admits the child to the kindergarten and ends the application (R21). */
-void kz_execute_enrol(struct kz_machine *machine, const struct kz_rule_context *context)
-{
-    kz_application_end(machine, context->application, KZ_ENROLLED);
 }

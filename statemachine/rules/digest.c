@@ -7,7 +7,7 @@
  * kz_object) and the following little-endian fields, with sizes in bytes:
  *
  *   territory     number 4, offset 4, policy (evening 4, morning 4, first_priority 4, general 4,
- *                 access_days 4, access_unit 1 (plus 2 if by_wishes, plus 4 if halted),
+ *                 access_days 4, access_unit 1 (plus 2 if by_wishes, 4 if halted, 8 if transfers),
  *                 referral_days 4, stop_list_days 4, unused_limit 4, register_closed 1),
  *                 date of the last publish 4 and of the last morning 4 (−2^31 if none), name
  *   kindergarten  number 4, territory 4, open 1, name; then, for each given field that a later
@@ -15,8 +15,10 @@
  *   actor         number 4, role 1, territory 4, kindergarten 4, key_hash 32
  *   application   number 4, territory 4, birth_year 2, kind 1, category 1, child 16,
  *                 applied_at 8, state 1, flags 1 (1 if owed, 2 if referred by grant, 4 if
- *                 extended), unused 1, index of the grant or claim 4, bulletin or kindergarten 4,
- *                 last day 4, secret 16 (not in version 1 of the rules); then, if it has a twin
+ *                 extended, 16 if attending, 32 if in a transfer, 64 if confirmed), unused 1,
+ *                 index of the grant, the claim or a mover's wish 4, bulletin or kindergarten 4,
+ *                 last day or end date 4, secret 16 (not in version 1 of the rules); then, if it
+ *                 is in a transfer, its index 4, destination 4, extended 1; then, if it has a twin
  *                 or wishes, twin 4 and each wish 4
  *   queue         territory 4, birth_year 2, kind 1, cycle 4; omitted if the cycle is 0
  *   place         kindergarten 4, birth_year 2, kind 1, reported 8, open 8; omitted if both
@@ -30,6 +32,8 @@
  *   machine       applied 8, time 8, version of the rules 4 (not in version 1); from version 4
  *                 on, the last membership's cluster id 16, and whether the last entry
  *                 bootstrapped a new cluster 1
+ *   local day     territory 4, date 4, working 1
+ *   details       territory 4, kindergarten 4, index 4, XXH3-128 of the content 16
  *
  * Invariant: between two entries, the sum covers the current state of every object.
  */
@@ -88,7 +92,8 @@ static bool write_territory(struct kz_writer *writer, const struct kz_machine *m
     write_i32(writer, policy->access_days);
     kz_write_u8(writer,
                 (uint8_t)(policy->access_unit | (policy->by_wishes == KZ_SETTING_ON ? 2 : 0) |
-                          (policy->halted == KZ_SETTING_ON ? 4 : 0)));
+                          (policy->halted == KZ_SETTING_ON ? 4 : 0) |
+                          (policy->transfers == KZ_SETTING_ON ? 8 : 0)));
     write_i32(writer, policy->referral_days);
     write_i32(writer, policy->stop_list_days);
     write_i32(writer, policy->unused_limit);
@@ -150,12 +155,13 @@ static bool write_actor(struct kz_writer *writer, const struct kz_machine *machi
 /* Converts the slot that is stored with an application's state to a public ID, because the digest
  * must not depend on slots. In the state `called`, returns the ID of the bulletin (published batch
  * of places) from which the family may choose. In the state `referred`, returns the ID of the
- * kindergarten that has reserved a place. Returns 0 in any other state. */
+ * kindergarten that has reserved a place, and for a child that attends, the ID of its kindergarten.
+ * Returns 0 in any other case. */
 static uint32_t held_number(const struct kz_machine *machine,
                             const struct kz_application *application)
 {
     if (application->state == KZ_CALLED) return kz_bulletin_at(machine, application->held)->index;
-    if (application->state != KZ_REFERRED) return 0;
+    if (application->state != KZ_REFERRED && !kz_attends(application)) return 0;
     return kz_place_kindergarten(machine, application->held)->number;
 }
 
@@ -167,6 +173,16 @@ static void write_preferences(struct kz_writer *writer, const struct kz_machine 
     kz_write_u32(writer, preferences->twin);
     for (uint32_t i = 0; i < preferences->count; i++)
         kz_write_u32(writer, kz_place_kindergarten(machine, preferences->places[i])->number);
+}
+
+static void write_transfer(struct kz_writer *writer, const struct kz_machine *machine,
+                           uint32_t application)
+{
+    const struct kz_transfer *transfer = kz_transfer_of(machine, application);
+    uint32_t destination = kz_destination_of(machine, application);
+    kz_write_u32(writer, transfer->index);
+    kz_write_u32(writer, kz_place_kindergarten(machine, destination)->number);
+    kz_write_u8(writer, transfer->is_extended);
 }
 
 static bool write_application(struct kz_writer *writer, const struct kz_machine *machine,
@@ -189,8 +205,11 @@ static bool write_application(struct kz_writer *writer, const struct kz_machine 
     fields[38] = application->unused;
     kz_put_u32(fields + 39, application->since);
     kz_put_u32(fields + 43, held_number(machine, application));
-    kz_put_u32(fields + 47, (uint32_t)application->last_day);
+    bool is_member = kz_is_in_transfer(application);
+    int32_t last_day = is_member ? kz_transfer_of(machine, slot)->last_day : application->last_day;
+    kz_put_u32(fields + 47, (uint32_t)last_day);
     if (machine->rules > 1) kz_write_bytes(writer, application->secret, sizeof application->secret);
+    if (is_member) write_transfer(writer, machine, slot);
     write_preferences(writer, machine, slot);
     return true;
 }
@@ -263,6 +282,30 @@ struct kz_hash128 kz_digest_of_day(const struct kz_machine *machine, int32_t dat
     return encoding_hash(&writer);
 }
 
+struct kz_hash128 kz_digest_of_local_day(const struct kz_territory *territory,
+                                         struct kz_rank_key day)
+{
+    uint8_t bytes[ENCODING_SIZE_MAX];
+    struct kz_writer writer = encoding_begin(bytes, KZ_OBJECT_LOCAL_DAY);
+    kz_write_u32(&writer, territory->number);
+    write_i32(&writer, (int32_t)day.applied_at);
+    kz_write_u8(&writer, day.slot == KZ_DAY_WORKING);
+    return encoding_hash(&writer);
+}
+
+struct kz_hash128 kz_digest_of_details(const struct kz_details *details)
+{
+    struct kz_hash128 content = kz_hash128(details->content, details->size);
+    uint8_t bytes[ENCODING_SIZE_MAX];
+    struct kz_writer writer = encoding_begin(bytes, KZ_OBJECT_DETAILS);
+    kz_write_u32(&writer, details->territory);
+    kz_write_u32(&writer, details->kindergarten);
+    kz_write_u32(&writer, details->index);
+    kz_write_u64(&writer, content.low);
+    kz_write_u64(&writer, content.high);
+    return encoding_hash(&writer);
+}
+
 struct kz_hash128 kz_digest_of_request(const struct kz_request *request)
 {
     uint8_t bytes[ENCODING_SIZE_MAX];
@@ -314,13 +357,8 @@ void kz_digest_touch(struct kz_machine *machine, enum kz_object object, uint32_t
         kz_vector_push(&machine->allocator, &machine->touched, sizeof(struct kz_touched));
     *touched = (struct kz_touched){.marks = marks, .slot = slot, .object = object};
     if (object == KZ_OBJECT_APPLICATION) {
-        const struct kz_application *application = kz_application_at(machine, slot);
-        touched->queue = application->number == 0 ? KZ_NO_SLOT : application->queue;
-        touched->applied_at = application->applied_at;
-        touched->state = application->state;
-        touched->category = application->category;
-        touched->flags = application->flags;
-        touched->unused = application->unused;
+        touched->applied_at = kz_application_at(machine, slot)->applied_at;
+        touched->standing = kz_standing_of(machine, slot);
     }
 }
 

@@ -50,12 +50,21 @@ static bool role_allows(const struct kz_machine *machine, const struct kz_rule *
     return true;
 }
 
-/* Looks up the sibling's application that a `twin` entry names, or the kindergartens that a `wish`
- * entry names. */
-static enum kz_result find_twin_and_wishes(const struct kz_machine *machine,
-                                           const struct kz_entry *entry,
-                                           struct kz_rule_context *context)
+/* Returns true if NUMBER is 0, which means "none", or is the ID of an application. */
+static bool is_none_or_application(const struct kz_machine *machine, uint64_t number)
 {
+    return number == 0 || kz_slot_map_find(machine, number) != KZ_NO_SLOT;
+}
+
+/* Looks up the objects that only one entry type names: the partners of a `transfer`, the sibling of
+ * a `twin`, and the kindergartens of a `wish`. */
+static enum kz_result find_others(const struct kz_machine *machine, const struct kz_entry *entry,
+                                  struct kz_rule_context *context)
+{
+    if (entry->type == KZ_TRANSFER &&
+        (!is_none_or_application(machine, entry->transfer.partner) ||
+         !is_none_or_application(machine, entry->transfer.second_partner)))
+        return KZ_RESULT_UNKNOWN_APPLICATION;
     if (entry->type == KZ_TWIN && entry->twin.twin != 0) {
         context->twin = kz_slot_map_find(machine, entry->twin.twin);
         if (context->twin == KZ_NO_SLOT) return KZ_RESULT_UNKNOWN_APPLICATION;
@@ -92,7 +101,7 @@ static enum kz_result find_named(const struct kz_machine *machine, const struct 
         if (number != 0 && context->kindergarten == KZ_NO_SLOT)
             return KZ_RESULT_UNKNOWN_KINDERGARTEN;
     }
-    return find_twin_and_wishes(machine, entry, context);
+    return find_others(machine, entry, context);
 }
 
 /* Returns the ID of the territory that the entry concerns, or 0 if there is none. The first of
@@ -111,19 +120,33 @@ static uint32_t scope_of(const struct kz_machine *machine, const struct kz_rule_
     return kz_kindergarten_at(machine, context->kindergarten)->fields.territory;
 }
 
-/* Returns true if the entry concerns ACTOR's own kindergarten. An `enrol` entry names no
- * kindergarten, so the one that has reserved a place for the child is compared. If no place is
- * reserved, the function returns true, and a later check refuses the entry as `wrong_state`. */
+/* Returns the slot of the place record that an `enrol` or a `leave` entry concerns, or KZ_NO_SLOT
+ * if the application has no such place. */
+static uint32_t place_concerned(const struct kz_machine *machine,
+                                const struct kz_rule_context *context)
+{
+    const struct kz_application *application = kz_application_at(machine, context->application);
+
+    if (context->entry->type == KZ_LEAVE)
+        return kz_attends(application) ? application->held : KZ_NO_SLOT;
+    if (kz_is_in_transfer(application)) return kz_destination_of(machine, context->application);
+    return application->state == KZ_REFERRED ? application->held : KZ_NO_SLOT;
+}
+
+/* Returns true if the entry concerns ACTOR's own kindergarten. `enrol` and `leave` name no
+ * kindergarten, so the one that expects or has the child is compared. If there is none, the
+ * function returns true, and a later check refuses the entry as `wrong_state`. */
 static bool is_own_kindergarten(const struct kz_machine *machine,
                                 const struct kz_actor_fields *actor,
                                 const struct kz_rule_context *context)
 {
-    if (context->entry->type != KZ_ENROL)
-        return context->entry->places.kindergarten == actor->kindergarten;
+    if (context->application == KZ_NO_SLOT)
+        return context->kindergarten != KZ_NO_SLOT &&
+               kz_kindergarten_at(machine, context->kindergarten)->number == actor->kindergarten;
 
-    const struct kz_application *application = kz_application_at(machine, context->application);
-    if (application->state != KZ_REFERRED) return true;
-    return kz_place_kindergarten(machine, application->held)->number == actor->kindergarten;
+    uint32_t place = place_concerned(machine, context);
+    return place == KZ_NO_SLOT ||
+           kz_place_kindergarten(machine, place)->number == actor->kindergarten;
 }
 
 /* Returns true if the administrator of a single territory may assign or remove ROLE. */

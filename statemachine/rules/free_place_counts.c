@@ -38,6 +38,17 @@ void kz_place_update_sought(struct kz_machine *machine, uint32_t slot)
     kz_queue_update_calling(machine, place->queue);
 }
 
+void kz_place_update_single(struct kz_machine *machine, uint32_t slot)
+{
+    struct kz_place *place = kz_place_at(machine, slot);
+    struct kz_ranked *singles = &kz_queue_at(machine, place->queue)->singles;
+    uint32_t order =
+        place->open > 0 ? kz_first_order(machine, &place->children[KZ_CHILDREN_WISHING]) : 0;
+
+    if (kz_set_relist(machine, singles, slot, &place->listed_order, order))
+        kz_queue_update_calling(machine, place->queue);
+}
+
 void kz_place_add_open(struct kz_machine *machine, uint32_t slot, int64_t change)
 {
     struct kz_place *place = kz_place_at(machine, slot);
@@ -48,6 +59,7 @@ void kz_place_add_open(struct kz_machine *machine, uint32_t slot, int64_t change
     place->open += (uint64_t)change;
     queue->open += (uint64_t)change;
     kz_place_update_sought(machine, slot);
+    kz_place_update_single(machine, slot);
 }
 
 void kz_place_add_reported(struct kz_machine *machine, uint32_t slot, int64_t change)

@@ -4,7 +4,7 @@
  *
  * The sections are ordered by layer, lowest first, and a file calls only into earlier sections.
  * Records are identified by their slots, which are their indexes in their tables. Unless stated
- * otherwise, a slot argument must refer to an existing record. R1 to R41 are the rules in
+ * otherwise, a slot argument must refer to an existing record. R1 to R54 are the rules in
  * docs/reference/rules.md.
  */
 #ifndef KZ_RULES_INTERNAL_H
@@ -78,6 +78,42 @@ uint32_t kz_place_find_or_add(struct kz_machine *machine, uint32_t kindergarten,
  * then by kind, with `correctional` before `ordinary`. */
 uint32_t kz_queue_in_order(const struct kz_machine *machine, uint32_t number, uint32_t rank);
 
+/* Returns the slot of the place record at RANK, counted from 0, among those of KINDERGARTEN, or
+ * KZ_NO_SLOT if RANK is past the last one. They are ordered like their queues. */
+uint32_t kz_place_in_order(const struct kz_machine *machine, uint32_t kindergarten, uint32_t rank);
+
+/* These functions return the transfer of an APPLICATION that is in one, and the slot of the place
+ * record to which it would move the application. */
+struct kz_transfer *kz_transfer_of(const struct kz_machine *machine, uint32_t application);
+uint32_t kz_destination_of(const struct kz_machine *machine, uint32_t application);
+
+/* Describes the application at SLOT by public IDs. The result is all zeros for a new record. */
+struct kz_machine_standing kz_standing_of(const struct kz_machine *machine, uint32_t slot);
+
+/* The applications of one child in one territory and kind, apart from the one at EXCEPT. */
+struct kz_child_key {
+    const uint8_t *child;
+    uint32_t territory;
+    uint8_t kind;
+    uint32_t except; /* May be KZ_NO_SLOT. */
+};
+
+enum kz_child_match {
+    KZ_MATCH_LIVE = 1,
+    KZ_MATCH_ATTENDS_OPEN = 2,   /* The child attends a kindergarten that is open. */
+    KZ_MATCH_ATTENDS_CLOSED = 4, /* The child attends a kindergarten that has been closed. */
+    KZ_MATCH_ATTENDS = KZ_MATCH_ATTENDS_OPEN | KZ_MATCH_ATTENDS_CLOSED,
+};
+
+/* Returns the key of the other applications of the same child as the one at SLOT. */
+struct kz_child_key kz_child_key_of(const struct kz_machine *machine, uint32_t slot);
+
+/* Returns the slot of an application of KEY that is in the mask MATCHES (enum kz_child_match). If
+ * there is none, returns KZ_NO_SLOT, and OUT_SEARCH records where kz_index_add_at() can insert the
+ * child into `child_index`. OUT_SEARCH may be NULL. */
+uint32_t kz_child_find(const struct kz_machine *machine, struct kz_child_key key, unsigned matches,
+                       struct kz_index_search *out_search);
+
 /* ---- digest.c: the incremental state digest ---- */
 
 enum kz_object {
@@ -92,6 +128,8 @@ enum kz_object {
     KZ_OBJECT_DAY,
     KZ_OBJECT_REQUEST,
     KZ_OBJECT_MACHINE,
+    KZ_OBJECT_LOCAL_DAY,
+    KZ_OBJECT_DETAILS,
 };
 
 /* The state digest is the sum of the hashes of all objects. These two functions keep it current:
@@ -104,12 +142,15 @@ void kz_digest_touch(struct kz_machine *machine, enum kz_object object, uint32_t
                      uint8_t *marks);
 void kz_digest_settle(struct kz_machine *machine);
 
-/* These functions update the state digest when a calendar day or a remembered request changes. The
- * caller subtracts the object's old hash and adds its new hash. Other objects use
- * kz_digest_touch(), which needs a `marks` field that days and requests do not have. */
+/* These functions update the state digest when a calendar day, a remembered request or the details
+ * of an object change. The caller subtracts the old hash and adds the new hash. Other objects use
+ * kz_digest_touch(), which needs a `marks` field that these do not have. */
 void kz_digest_add(struct kz_machine *machine, struct kz_hash128 hash);
 void kz_digest_subtract(struct kz_machine *machine, struct kz_hash128 hash);
 struct kz_hash128 kz_digest_of_day(const struct kz_machine *machine, int32_t date);
+struct kz_hash128 kz_digest_of_local_day(const struct kz_territory *territory,
+                                         struct kz_rank_key day);
+struct kz_hash128 kz_digest_of_details(const struct kz_details *details);
 struct kz_hash128 kz_digest_of_request(const struct kz_request *request);
 
 /* Activates version RULES of the rules. Version 1 hashes applications differently from later
@@ -121,7 +162,7 @@ void kz_digest_begin_rules(struct kz_machine *machine, uint32_t rules);
 struct kz_hash128 kz_digest_of(const struct kz_machine *machine, enum kz_object object,
                                uint32_t slot);
 
-/* ---- calendar.c: local time and working days (R2, R3) ---- */
+/* ---- calendar.c: local time and working days (R2, R3, R53) ---- */
 
 int32_t kz_local_date(int64_t time, int32_t utc_offset_minutes);
 
@@ -129,10 +170,21 @@ int32_t kz_local_date(int64_t time, int32_t utc_offset_minutes);
  * DATE. */
 int64_t kz_local_instant(int32_t date, int32_t minutes, int32_t utc_offset_minutes);
 
-bool kz_calendar_is_working(const struct kz_machine *machine, int32_t date);
+/* Sets DATE in the territory's own calendar (R53). KZ_DAY_BY_WEEKDAY removes the date from it, so
+ * that the shared calendar decides again. */
+void kz_calendar_set_local_day(struct kz_machine *machine, struct kz_territory *territory,
+                               int32_t date, enum kz_day value);
 
-/* Returns the COUNT-th working day on or after DATE. COUNT must be at least 1. */
-int32_t kz_calendar_working_day(const struct kz_machine *machine, int32_t date, int32_t count);
+bool kz_calendar_is_working(const struct kz_machine *machine, const struct kz_territory *territory,
+                            int32_t date);
+
+/* Returns the COUNT-th working day of TERRITORY on or after DATE. COUNT must be at least 1. */
+int32_t kz_calendar_working_day(const struct kz_machine *machine,
+                                const struct kz_territory *territory, int32_t date, int32_t count);
+
+/* Returns the last day of a referral or a transfer that begins at TIME (R26). */
+int32_t kz_calendar_referral_last_day(const struct kz_machine *machine,
+                                      const struct kz_territory *territory, int64_t time);
 
 /* ---- deduplication.c: duplicate requests (R29) ---- */
 
@@ -177,8 +229,8 @@ bool kz_queue_is_by_wishes(const struct kz_machine *machine, const struct kz_que
  * - A waiting application wants a kindergarten that has an open place. */
 bool kz_queue_has_sought_places(const struct kz_machine *machine, const struct kz_queue *queue);
 
-/* Updates the state machine's set of the queues in which an application is due to be offered a
- * place. The queue at SLOT is inserted if such an offer is due, and removed if none is. */
+/* Updates the state machine's sets of the queues in which a `grant` or a `transfer` is due. The
+ * queue at SLOT is inserted or removed as needed. */
 void kz_queue_update_calling(struct kz_machine *machine, uint32_t slot);
 
 /* Schedules a check of the queue's bulletins (published batches of places). After the current
@@ -205,6 +257,10 @@ bool kz_place_is_wanted(const struct kz_place *place);
  * wanted by a waiting application. */
 void kz_place_update_sought(struct kz_machine *machine, uint32_t slot);
 
+/* Does the same for the queue's set `singles`. A record belongs in that set if its kindergarten has
+ * a place that anybody may claim, and is wanted by a mover. */
+void kz_place_update_single(struct kz_machine *machine, uint32_t slot);
+
 /* These functions add CHANGE, which may be negative, to a kindergarten's count of free places that
  * are `reported` (not yet published) or `open` (available to anybody). */
 void kz_place_add_reported(struct kz_machine *machine, uint32_t slot, int64_t change);
@@ -215,6 +271,21 @@ void kz_place_add_open(struct kz_machine *machine, uint32_t slot, int64_t change
  * the number of unfinished bulletins that include the kindergarten. */
 uint64_t kz_place_free(const struct kz_machine *machine, const struct kz_place *place,
                        enum kz_stage stage);
+
+/* ---- mover_graph.c: the movers, and the transfer that is due (R47, R48) ---- */
+
+/* Inserts an application that attends and is in no transfer into the graph of movers, or removes it
+ * if INSERT is false. It does nothing if the application has no wishes. */
+void kz_movers_update_sets(struct kz_machine *machine, uint32_t application, bool insert);
+
+/* Adds the pairs and rings that lead through PLACE to the graph's counts, or subtracts them if ADD
+ * is false. Call it after its kindergarten has reopened, and before it closes. */
+void kz_movers_count_cycles(struct kz_machine *machine, uint32_t place, bool add);
+
+/* Returns the members and the destinations of the transfer that is due in QUEUE, whose
+ * `is_transferring` must be true. */
+struct kz_transfer kz_movers_due_transfer(const struct kz_machine *machine,
+                                          const struct kz_queue *queue);
 
 /* ---- wish_and_twin_state.c: wishes and twins (R31, R32, R35) ---- */
 
@@ -227,16 +298,18 @@ void kz_preferences_update_sets(struct kz_machine *machine, uint32_t application
 /* These functions change an application's preferences: the kindergartens that it wants (its
  * wishes), and its link to a sibling.
  * - kz_preferences_set() replaces the preferences. The new ones may be empty.
+ * - kz_preferences_remove_wishes() removes all wishes, and keeps the link.
  * - kz_preferences_decline() removes the kindergarten of PLACE from the wishes (R18).
  * - kz_preferences_move() must follow a move of the application to another queue (R15a). A wish
  *   refers to a kindergarten's record for one queue, so it is redirected to that kindergarten's
  *   record for the new queue.
  *
- * Before changing the wishes of a waiting application, remove the application from its sorted sets
- * with kz_application_unlink().
+ * Before changing the wishes of a waiting or attending application, remove the application from its
+ * sorted sets with kz_application_unlink().
  */
 void kz_preferences_set(struct kz_machine *machine, uint32_t application,
                         struct kz_preferences preferences);
+void kz_preferences_remove_wishes(struct kz_machine *machine, uint32_t application);
 void kz_preferences_decline(struct kz_machine *machine, uint32_t application, uint32_t place);
 void kz_preferences_move(struct kz_machine *machine, uint32_t application);
 
@@ -308,7 +381,7 @@ bool kz_turns_next(struct kz_turns *turns, struct kz_turn *out_turn);
 bool kz_turns_are_possible(const struct kz_machine *machine, const struct kz_queue *queue,
                            const struct kz_bulletin *bulletin);
 
-/* ---- applications.c: the states of applications (R14 to R16a, R18a) ---- */
+/* ---- application_states.c: the state transitions of applications ---- */
 
 /* Sets of application states, as bit masks. */
 #define KZ_IN(state) (1U << (state))
@@ -319,6 +392,17 @@ bool kz_turns_are_possible(const struct kz_machine *machine, const struct kz_que
 static inline bool kz_is_in(const struct kz_application *application, unsigned states)
 {
     return (states >> application->state & 1) != 0;
+}
+
+static inline bool kz_is_live_or_attends(const struct kz_application *application)
+{
+    return kz_is_in(application, KZ_IN_LIVE) || kz_attends(application);
+}
+
+/* Returns true if EVIDENCE is the hash of a document, which means that it is not all zeros. */
+static inline bool kz_has_evidence(const uint8_t evidence[static KZ_ID_SIZE])
+{
+    return kz_has_request(evidence);
 }
 
 /* These functions bracket a change to the fields by which an application is sorted or assigned to
@@ -352,11 +436,45 @@ void kz_application_enter(struct kz_machine *machine, uint32_t slot, uint8_t sta
 void kz_application_owe(struct kz_machine *machine, uint32_t slot);
 void kz_application_end(struct kz_machine *machine, uint32_t slot, uint8_t state);
 
+/* Ends the rest of a `resting` application, and resets its count of unused offers (R18a). */
+void kz_application_ready(struct kz_machine *machine, uint32_t slot);
+
+/* These functions make an `enrolled` application attend the kindergarten of PLACE, or stop
+ * attending and lose its wishes (R42). It must not be in a transfer, and no other application of
+ * the child may attend in the same territory and kind. No free place is affected. */
+void kz_application_start_attending(struct kz_machine *machine, uint32_t slot, uint32_t place);
+void kz_application_stop_attending(struct kz_machine *machine, uint32_t slot);
+
 /* These functions handle a family that was offered a place and did not use it (R27). The first
  * increments the application's count of unused offers. The second suspends the application
  * (`resting`) if that count has reached the territory's limit, and makes it `waiting` otherwise. */
 void kz_application_count_unused(struct kz_machine *machine, uint32_t slot);
 void kz_application_wait_or_rest(struct kz_machine *machine, uint32_t slot);
+
+/* ---- transfers.c: the life cycle of transfers (R49, R50) ---- */
+
+/* Returns the fields of the `transfer` entry that names the members of TRANSFER. */
+struct kz_transfer_fields kz_transfer_fields_of(const struct kz_machine *machine,
+                                                const struct kz_transfer *transfer);
+
+/* Moves the last day of the transfer at SLOT to a later date. */
+void kz_transfer_set_last_day(struct kz_machine *machine, uint32_t slot, int32_t last_day);
+
+/* Confirms APPLICATION, which is a member of a transfer. If it is the last one, the transfer is
+ * completed. */
+void kz_transfer_confirm(struct kz_machine *machine, uint32_t application);
+
+enum kz_cancellation {
+    KZ_CANCEL_DECLINED, /* The member's destination is removed from its wishes. */
+    KZ_CANCEL_LAPSED,   /* All members that are not confirmed lose their wishes. */
+    KZ_CANCEL_REVOKED,  /* The place of a single disappears. */
+    KZ_CANCEL_OBSOLETE, /* A destination has closed, or the member was enrolled elsewhere. */
+};
+
+/* Cancels the transfer of which APPLICATION is a member. Unless CAUSE says otherwise, the members
+ * keep their wishes and their order, and the place of a single is returned (R24). */
+void kz_transfer_cancel(struct kz_machine *machine, uint32_t application,
+                        enum kz_cancellation cause);
 
 /* ---- bulletins.c: the life cycle of bulletins (R22, R23, R25a) ---- */
 
@@ -484,6 +602,13 @@ KZ_RULE_OF(twin)
 KZ_RULE_OF(extend)
 KZ_RULE_OF(revoke)
 KZ_RULE_OF(redate)
+KZ_RULE_OF(attend)
+KZ_RULE_OF(leave)
+KZ_RULE_OF(transfer)
+KZ_RULE_OF(postpone)
+KZ_RULE_OF(identify)
+KZ_RULE_OF(local_calendar)
+KZ_RULE_OF(details)
 #undef KZ_RULE_OF
 
 #endif

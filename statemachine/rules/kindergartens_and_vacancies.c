@@ -51,20 +51,35 @@ static void take_back(struct kz_machine *machine, uint32_t slot, uint64_t count)
     KZ_ASSERT(count == 0);
 }
 
-/* Takes back all free places of the kindergarten, for every birth year and kind, as `retract`
- * entries would (R20). */
-static void take_back_all(struct kz_machine *machine, uint32_t slot)
+/* Calls VISIT for the kindergarten's place record of every birth year and kind. */
+static void for_each_place(struct kz_machine *machine, uint32_t kindergarten,
+                           void (*visit)(struct kz_machine *machine, uint32_t place))
 {
-    const struct kz_kindergarten *kindergarten = kz_kindergarten_at(machine, slot);
-    const struct kz_ranked *places = &kz_territory_at(machine, kindergarten->territory)->places;
-    struct kz_rank_key key = {kindergarten->number, 0, 0};
-    uint32_t rank = kz_ranked_rank(machine->ranks, places, key);
+    uint32_t slot;
+    for (uint32_t i = 0; (slot = kz_place_in_order(machine, kindergarten, i)) != KZ_NO_SLOT; i++)
+        visit(machine, slot);
+}
 
-    for (; rank < places->count; rank++) {
-        key = kz_ranked_at(machine->ranks, places, rank);
-        if (key.applied_at != kindergarten->number) return;
-        take_back(machine, key.slot, count_free(machine, kz_place_at(machine, key.slot)));
-    }
+static void forget_exchanges(struct kz_machine *machine, uint32_t place)
+{
+    kz_movers_count_cycles(machine, place, false);
+}
+
+static void restore_exchanges(struct kz_machine *machine, uint32_t place)
+{
+    kz_movers_count_cycles(machine, place, true);
+}
+
+/* Cancels the transfers to a closed kindergarten (R50), and takes back all its free places, as a
+ * `retract` entry would (R20). */
+static void close_place(struct kz_machine *machine, uint32_t slot)
+{
+    const struct kz_place *place = kz_place_at(machine, slot);
+    const struct kz_ranked *arriving = &place->children[KZ_CHILDREN_ARRIVING];
+
+    while (arriving->count > 0)
+        kz_transfer_cancel(machine, kz_slot_at(machine, arriving, 0), KZ_CANCEL_OBSOLETE);
+    take_back(machine, slot, count_free(machine, place));
 }
 
 /* A `kindergarten` entry creates, renames, closes or reopens a kindergarten (R13). */
@@ -90,8 +105,12 @@ void kz_execute_kindergarten(struct kz_machine *machine, const struct kz_rule_co
         slot = kz_table_add(&machine->kindergartens);
         uint64_t hash = kz_lookup_hash(machine, fields->kindergarten);
         kz_index_add(&machine->kindergarten_index, hash, slot);
+        kz_kindergarten_at(machine, slot)->details = KZ_NO_SLOT;
     }
     struct kz_kindergarten *kindergarten = kz_kindergarten_at(machine, slot);
+    bool was_open = kindergarten->fields.open;
+    if (was_open && !fields->open) for_each_place(machine, slot, forget_exchanges);
+
     kz_digest_touch(machine, KZ_OBJECT_KINDERGARTEN, slot, &kindergarten->marks);
     kindergarten->number = fields->kindergarten;
     kindergarten->territory = context->territory;
@@ -99,7 +118,8 @@ void kz_execute_kindergarten(struct kz_machine *machine, const struct kz_rule_co
     kindergarten->fields.name = (struct kz_text){NULL, 0};
     kindergarten->name.size = (uint8_t)fields->name.size;
     memcpy(kindergarten->name.bytes, fields->name.bytes, fields->name.size);
-    if (!fields->open) take_back_all(machine, slot);
+    if (!was_open && fields->open) for_each_place(machine, slot, restore_exchanges);
+    if (!fields->open) for_each_place(machine, slot, close_place);
 }
 
 /* With a `vacancy` entry, a kindergarten reports free places (R19). */

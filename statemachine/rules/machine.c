@@ -45,13 +45,13 @@ static const struct kz_rule rules[KZ_ENTRY_TYPE_END] = {
     [KZ_REINSTATE] = {RULE(reinstate), .states = KZ_IN_ENDED, .roles = STAFF},
     [KZ_CLAIM] = {RULE(claim), .kindergarten_offset = AT(claim.kindergarten), .roles = FAMILY,
                   .states = KZ_IN(KZ_WAITING) | KZ_IN(KZ_CALLED) | KZ_IN(KZ_RESTING)},
-    [KZ_DECLINE] = {EXECUTE(decline), .states = KZ_IN(KZ_REFERRED), .roles = FAMILY},
+    [KZ_DECLINE] = {RULE(decline), .states = KZ_IN_ANY, .roles = FAMILY},
     [KZ_READY] = {EXECUTE(ready), .states = KZ_IN(KZ_RESTING), .roles = FAMILY},
     [KZ_VACANCY] = {RULE(vacancy), .kindergarten_offset = AT(places.kindergarten),
                     .roles = KINDERGARTEN},
     [KZ_RETRACT] = {RULE(retract), .kindergarten_offset = AT(places.kindergarten),
                     .roles = KINDERGARTEN},
-    [KZ_ENROL] = {EXECUTE(enrol), .states = KZ_IN(KZ_REFERRED), .roles = KINDERGARTEN},
+    [KZ_ENROL] = {RULE(enrol), .states = KZ_IN_ANY, .roles = KINDERGARTEN},
     [KZ_PUBLISH] = {.validate = kz_validate_clock,
                     EXECUTE(publish),
                     .territory_offset = AT(clock.territory)},
@@ -59,23 +59,37 @@ static const struct kz_rule rules[KZ_ENTRY_TYPE_END] = {
                     EXECUTE(morning),
                     .territory_offset = AT(clock.territory)},
     [KZ_GRANT] = {RULE(grant), .states = KZ_IN_ANY},
-    [KZ_SECRET] = {EXECUTE(secret), .states = KZ_IN_LIVE, .roles = STAFF, .since = 2},
+    [KZ_SECRET] = {RULE(secret), .states = KZ_IN_ANY, .roles = STAFF, .since = 2},
     [KZ_REST] = {EXECUTE(rest), .states = KZ_IN(KZ_WAITING) | KZ_IN(KZ_CALLED), .roles = FAMILY,
                  .since = 2},
     [KZ_WISH] = {RULE(wish), .states = KZ_IN_ANY, .roles = FAMILY, .since = 4},
     [KZ_TWIN] = {RULE(twin), .states = KZ_IN_ANY, .roles = STAFF, .since = 4},
     [KZ_EXTEND] = {RULE(extend), .states = KZ_IN_ANY, .roles = STAFF, .since = 4},
-    [KZ_REVOKE] = {EXECUTE(revoke), .states = KZ_IN(KZ_REFERRED), .roles = STAFF, .since = 4},
+    [KZ_REVOKE] = {RULE(revoke), .states = KZ_IN_ANY, .roles = STAFF, .since = 4},
     [KZ_REDATE] = {RULE(redate), .states = KZ_IN_ANY, .roles = ADMINISTRATOR, .since = 4},
+    [KZ_ATTEND] = {RULE(attend), .kindergarten_offset = AT(attend.kindergarten),
+                   .states = KZ_IN_ANY, .roles = STAFF, .since = 5},
+    [KZ_LEAVE] = {RULE(leave), .states = KZ_IN_ANY, .roles = STAFF | KINDERGARTEN, .since = 5},
+    [KZ_TRANSFER] = {RULE(transfer), .states = KZ_IN_ANY, .since = 5},
+    [KZ_POSTPONE] = {RULE(postpone), .states = KZ_IN_ANY, .roles = FAMILY, .since = 5},
+    [KZ_IDENTIFY] = {RULE(identify), .states = KZ_IN_ANY, .roles = ADMINISTRATOR, .since = 5},
+    [KZ_LOCAL_CALENDAR] = {EXECUTE(local_calendar),
+                           .territory_offset = AT(local_calendar.territory), .roles = ADMINISTRATOR,
+                           .since = 5},
+    [KZ_DETAILS] = {RULE(details), .territory_offset = AT(details.territory),
+                    .kindergarten_offset = AT(details.kindergarten), .roles = KINDERGARTEN,
+                    .since = 5},
 };
 
 /* Returns true if ENTRY is a `policy` entry that enables a setting which the active rules do not
- * have yet. The settings `by_wishes` and `halted` require version 4. Disabling them is allowed in
- * any version. */
+ * have yet. The settings `by_wishes` and `halted` require version 4, and `transfers` requires
+ * version 5. Disabling them is allowed in any version. */
 static bool is_policy_too_new(const struct kz_machine *machine, const struct kz_entry *entry)
 {
-    if (machine->rules >= 4 || entry->type != KZ_POLICY) return false;
-    return entry->policy.by_wishes == KZ_SETTING_ON || entry->policy.halted == KZ_SETTING_ON;
+    if (machine->rules >= 5 || entry->type != KZ_POLICY) return false;
+    if (entry->policy.transfers == KZ_SETTING_ON) return true;
+    return machine->rules < 4 &&
+           (entry->policy.by_wishes == KZ_SETTING_ON || entry->policy.halted == KZ_SETTING_ON);
 }
 
 /* Authorizes and validates ENTRY without changing the state, and returns its result. If the result

@@ -13,7 +13,7 @@
 
 #define TAG_REGISTERS 0x3152474dU /* "MGR1" */
 #define FIRST_RULES   1
-#define LAYOUT        16 /* The version of the record layout in state.h. */
+#define LAYOUT        17 /* The version of the record layout in state.h. */
 
 #define REGISTERS      offsetof(struct kz_machine, layout)
 #define REGISTERS_SIZE (sizeof(struct kz_machine) - REGISTERS)
@@ -41,6 +41,9 @@ static const struct {
     TABLE(shares, share, MANY_SHIFT),
     TABLE(applications, application, MOST_SHIFT),
     TABLE(preferences, preferences, MANY_SHIFT),
+    TABLE(edges, edge, MANY_SHIFT),
+    TABLE(transfers, transfer, MANY_SHIFT),
+    TABLE(details, details, FEW_SHIFT),
     TABLE(requests, request, MOST_SHIFT),
     TABLE(numbers, slot_map_word, MOST_SHIFT),
 };

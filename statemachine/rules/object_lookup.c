@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The lookup of territories, kindergartens, actors, queues and places by their keys, and the
- * creation of queue and place records. Each type has a hash index. Types that are iterated in order
- * also have a ranked set. */
+/* The lookup of territories, kindergartens, actors, queues, places and children by their keys, and
+ * the creation of queue and place records. Each type has a hash index. Types that are iterated in
+ * order also have a ranked set. */
 #include "statemachine/rules/internal.h"
 
 #include <string.h>
@@ -127,4 +127,88 @@ uint32_t kz_queue_in_order(const struct kz_machine *machine, uint32_t number, ui
 
     if (kz_ranked_read(machine->ranks, order, first + rank, &key, 1) == 0) return KZ_NO_SLOT;
     return kz_queue_at(machine, key.slot)->id.territory == number ? key.slot : KZ_NO_SLOT;
+}
+
+uint32_t kz_place_in_order(const struct kz_machine *machine, uint32_t kindergarten, uint32_t rank)
+{
+    const struct kz_kindergarten *owner = kz_kindergarten_at(machine, kindergarten);
+    const struct kz_ranked *places = &kz_territory_at(machine, owner->territory)->places;
+    struct kz_rank_key key = {owner->number, 0, 0};
+    uint32_t first = kz_ranked_rank(machine->ranks, places, key);
+
+    if (kz_ranked_read(machine->ranks, places, first + rank, &key, 1) == 0) return KZ_NO_SLOT;
+    return key.applied_at == owner->number ? key.slot : KZ_NO_SLOT;
+}
+
+struct kz_transfer *kz_transfer_of(const struct kz_machine *machine, uint32_t application)
+{
+    const struct kz_application *member = kz_application_at(machine, application);
+    KZ_ASSERT(kz_is_in_transfer(member) && kz_attends(member));
+    return kz_transfer_at(machine, member->transfer);
+}
+
+uint32_t kz_destination_of(const struct kz_machine *machine, uint32_t application)
+{
+    const struct kz_transfer *transfer = kz_transfer_of(machine, application);
+    uint32_t i = 0;
+    while (i + 1 < transfer->count && transfer->members[i] != application)
+        i++;
+    KZ_ASSERT(transfer->members[i] == application);
+    return transfer->destinations[i];
+}
+
+struct kz_machine_standing kz_standing_of(const struct kz_machine *machine, uint32_t slot)
+{
+    const struct kz_application *application = kz_application_at(machine, slot);
+    if (application->number == 0) return (struct kz_machine_standing){0};
+
+    struct kz_machine_standing standing = {
+        .queue = kz_queue_at(machine, application->queue)->id,
+        .state = application->state,
+        .category = application->category,
+        .owed = (application->flags & KZ_FLAG_OWED) != 0,
+        .unused = application->unused,
+        .confirmed = kz_is_confirmed(application),
+        .until = application->state == KZ_RESTING ? application->last_day : 0,
+    };
+    if (kz_attends(application))
+        standing.attends = kz_place_kindergarten(machine, application->held)->number;
+    if (kz_is_in_transfer(application)) {
+        standing.destination =
+            kz_place_kindergarten(machine, kz_destination_of(machine, slot))->number;
+        standing.transfer = kz_transfer_of(machine, slot)->index;
+    }
+    return standing;
+}
+
+/* Returns the bit of enum kz_child_match that describes OTHER, an application in `child_index`. */
+static unsigned match_of(const struct kz_machine *machine, const struct kz_application *other)
+{
+    if (!kz_attends(other)) return KZ_MATCH_LIVE;
+    return kz_place_kindergarten(machine, other->held)->fields.open ? KZ_MATCH_ATTENDS_OPEN
+                                                                    : KZ_MATCH_ATTENDS_CLOSED;
+}
+
+uint32_t kz_child_find(const struct kz_machine *machine, struct kz_child_key key, unsigned matches,
+                       struct kz_index_search *out_search)
+{
+    struct kz_index_search search =
+        kz_index_begin_search(&machine->child_index, kz_id_hash(machine, key.child));
+    uint32_t slot = kz_index_next(&search);
+    for (; slot != KZ_NO_SLOT; slot = kz_index_next(&search)) {
+        const struct kz_application *other = kz_application_at(machine, slot);
+        if (slot == key.except || memcmp(other->child, key.child, KZ_ID_SIZE) != 0) continue;
+        const struct kz_queue *queue = kz_queue_at(machine, other->queue);
+        if (queue->territory != key.territory || queue->id.kind != key.kind) continue;
+        if ((match_of(machine, other) & matches) != 0) return slot;
+    }
+    if (out_search != NULL) *out_search = search;
+    return KZ_NO_SLOT;
+}
+
+struct kz_child_key kz_child_key_of(const struct kz_machine *machine, uint32_t slot)
+{
+    const struct kz_application *application = kz_application_at(machine, slot);
+    const struct kz_queue *queue = kz_queue_at(machine, application->queue);
+    return (struct kz_child_key){application->child, queue->territory, queue->id.kind, slot};
 }

@@ -17,19 +17,25 @@ bool kz_machine_application(const struct kz_machine *machine, uint64_t number,
 
     const struct kz_application *application = kz_application_at(machine, slot);
     const struct kz_preferences *preferences = kz_preferences_of(machine, slot);
+    struct kz_machine_standing standing = kz_standing_of(machine, slot);
     struct kz_application_view view = {
         .number = number,
-        .queue = kz_queue_at(machine, application->queue)->id,
-        .category = application->category,
-        .state = application->state,
-        .owed = (application->flags & KZ_FLAG_OWED) != 0,
+        .queue = standing.queue,
+        .category = standing.category,
+        .state = standing.state,
+        .owed = standing.owed,
         .applied_at = application->applied_at,
         .position = kz_queue_position(machine, slot),
-        .unused = application->unused,
+        .unused = standing.unused,
         .by_grant = (application->flags & KZ_FLAG_BY_GRANT) != 0,
         .extended = (application->flags & KZ_FLAG_EXTENDED) != 0,
-        .last_day = application->last_day,
+        .last_day = application->state == KZ_RESTING ? 0 : application->last_day,
         .twin = preferences->twin,
+        .attends = standing.attends,
+        .destination = standing.destination,
+        .transfer = standing.transfer,
+        .confirmed = standing.confirmed,
+        .until = standing.until,
     };
     memcpy(view.child, application->child, KZ_ID_SIZE);
     for (uint32_t i = 0; i < preferences->count; i++)
@@ -42,8 +48,43 @@ bool kz_machine_application(const struct kz_machine *machine, uint64_t number,
         view.referral = application->since;
         view.kindergarten = kz_place_kindergarten(machine, application->held)->number;
     }
+    if (kz_is_in_transfer(application)) {
+        view.last_day = kz_transfer_of(machine, slot)->last_day;
+        view.extended = kz_transfer_of(machine, slot)->is_extended;
+    }
     *out_view = view;
     return true;
+}
+
+bool kz_machine_transfer(const struct kz_machine *machine, uint64_t number,
+                         struct kz_transfer_fields *out_members)
+{
+    uint32_t slot = kz_slot_map_find(machine, number);
+    if (slot == KZ_NO_SLOT || !kz_is_in_transfer(kz_application_at(machine, slot))) return false;
+
+    *out_members = kz_transfer_fields_of(machine, kz_transfer_of(machine, slot));
+    return true;
+}
+
+uint32_t kz_machine_children(const struct kz_machine *machine, uint32_t kindergarten,
+                             enum kz_children group, uint32_t skip, uint64_t *out_numbers,
+                             uint32_t capacity)
+{
+    KZ_ASSERT(group < KZ_CHILDREN_END);
+    uint32_t owner = kz_kindergarten_find(machine, kindergarten);
+    uint32_t total = 0;
+    uint32_t stored = 0;
+    if (owner == KZ_NO_SLOT) return 0;
+
+    uint32_t slot;
+    for (uint32_t i = 0; (slot = kz_place_in_order(machine, owner, i)) != KZ_NO_SLOT; i++) {
+        const struct kz_ranked *set = &kz_place_at(machine, slot)->children[group];
+        uint32_t rank = skip > total ? skip - total : 0;
+        for (; rank < set->count && stored < capacity; rank++)
+            out_numbers[stored++] = kz_ranked_at(machine->ranks, set, rank).number;
+        total += set->count;
+    }
+    return total;
 }
 
 bool kz_machine_secret(const struct kz_machine *machine, uint64_t number,
@@ -117,6 +158,21 @@ bool kz_machine_kindergarten(const struct kz_machine *machine, uint32_t number,
     return slot != KZ_NO_SLOT && kz_machine_kindergarten_at(machine, slot + 1, out_kindergarten);
 }
 
+uint64_t kz_machine_details(const struct kz_machine *machine, uint32_t territory,
+                            uint32_t kindergarten, struct kz_text *out_content)
+{
+    uint32_t owner = kindergarten == 0 ? kz_territory_find(machine, territory)
+                                       : kz_kindergarten_find(machine, kindergarten);
+    if (owner == KZ_NO_SLOT) return 0;
+    uint32_t slot = kindergarten == 0 ? kz_territory_at(machine, owner)->details
+                                      : kz_kindergarten_at(machine, owner)->details;
+    if (slot == KZ_NO_SLOT) return 0;
+
+    const struct kz_details *details = kz_details_at(machine, slot);
+    *out_content = (struct kz_text){details->content, (uint16_t)details->size};
+    return details->index;
+}
+
 /* ---- Lookup by ordinal. Nothing is removed from these tables, so ordinal = slot + 1. ---- */
 
 bool kz_machine_territory_at(const struct kz_machine *machine, uint32_t ordinal,
@@ -152,6 +208,11 @@ static const struct kz_territory *territory_or_empty(const struct kz_machine *ma
     static const struct kz_territory empty;
     uint32_t slot = kz_territory_find(machine, number);
     return slot == KZ_NO_SLOT ? &empty : kz_territory_at(machine, slot);
+}
+
+bool kz_machine_is_working_day(const struct kz_machine *machine, uint32_t territory, int32_t date)
+{
+    return kz_calendar_is_working(machine, territory_or_empty(machine, territory), date);
 }
 
 uint32_t kz_machine_listing_cost(const struct kz_machine *machine, uint32_t territory)
@@ -244,17 +305,12 @@ bool kz_machine_next_change(const struct kz_machine *machine, uint32_t *cursor,
 
     touched += (*cursor)++;
     const struct kz_application *application = kz_application_at(machine, touched->slot);
-    struct kz_queue_id queue_before = {0};
-    if (touched->queue != KZ_NO_SLOT) queue_before = kz_queue_at(machine, touched->queue)->id;
     *out_change = (struct kz_machine_change){
         .application = application->number,
         .applied_at = application->applied_at,
         .applied_at_before = touched->applied_at,
-        .before = {queue_before, touched->state, touched->category,
-                   (touched->flags & KZ_FLAG_OWED) != 0, touched->unused},
-        .after = {kz_queue_at(machine, application->queue)->id, application->state,
-                  application->category, (application->flags & KZ_FLAG_OWED) != 0,
-                  application->unused},
+        .before = touched->standing,
+        .after = kz_standing_of(machine, touched->slot),
     };
     return true;
 }

@@ -4,8 +4,6 @@
  * and `general` then take turns in a repeating cycle, by default in the ratio 1:3. */
 #include "statemachine/rules/internal.h"
 
-#define BATCH 64
-
 struct kz_rank_key kz_queue_key(const struct kz_application *application, uint32_t slot)
 {
     return (struct kz_rank_key){application->applied_at, application->number, slot};
@@ -26,15 +24,26 @@ bool kz_queue_has_sought_places(const struct kz_machine *machine, const struct k
     return queue->sought.count > 0 && kz_queue_is_by_wishes(machine, queue);
 }
 
+/* Returns true if a mover could move, and the territory's policy lets it (R48). */
+static bool has_possible_transfer(const struct kz_machine *machine, const struct kz_queue *queue)
+{
+    if (queue->singles.count == 0 && queue->exchanges.count == 0) return false;
+    const struct kz_policy_fields *policy = &kz_territory_at(machine, queue->territory)->policy;
+    return policy->transfers == KZ_SETTING_ON && policy->halted != KZ_SETTING_ON;
+}
+
 void kz_queue_update_calling(struct kz_machine *machine, uint32_t slot)
 {
     struct kz_queue *queue = kz_queue_at(machine, slot);
     struct kz_rank_key key = {queue->id.territory, kz_year_and_kind(queue->id), slot};
     bool is_calling = queue->calls_due > 0 || kz_queue_has_sought_places(machine, queue);
-    if (is_calling == queue->is_calling) return;
+    bool is_transferring = !is_calling && has_possible_transfer(machine, queue);
 
+    if (is_calling != queue->is_calling) kz_set_change(machine, &machine->calling, key, is_calling);
+    if (is_transferring != queue->is_transferring)
+        kz_set_change(machine, &machine->transferring, key, is_transferring);
     queue->is_calling = is_calling;
-    kz_set_change(machine, &machine->calling, key, is_calling);
+    queue->is_transferring = is_transferring;
 }
 
 void kz_queue_schedule_bulletin_check(struct kz_machine *machine, uint32_t slot)
@@ -154,26 +163,6 @@ static uint64_t first_priority_before(const struct turns *turns, uint64_t offset
     return low;
 }
 
-/* A buffered iterator over the keys of a ranked set, starting at a given rank. */
-struct reader {
-    const struct kz_ranked *set;
-    uint32_t rank; /* The rank of the first key that has not been loaded into KEYS yet. */
-    uint32_t used;
-    uint32_t filled;
-    struct kz_rank_key keys[BATCH];
-};
-
-static uint32_t next_number(const struct kz_ranked_pool *pool, struct reader *reader)
-{
-    if (reader->used == reader->filled) {
-        reader->filled = kz_ranked_read(pool, reader->set, reader->rank, reader->keys, BATCH);
-        reader->rank += reader->filled;
-        reader->used = 0;
-    }
-    KZ_ASSERT(reader->filled > 0);
-    return reader->keys[reader->used++].number;
-}
-
 /* Applications that are owed an offer come first, and then the category `out_of_turn`. After them,
  * the categories `first_priority` and `general` take turns (R8). */
 uint32_t kz_machine_queue_order(const struct kz_machine *machine, struct kz_queue_id id,
@@ -192,7 +181,7 @@ uint32_t kz_machine_queue_order(const struct kz_machine *machine, struct kz_queu
     uint32_t offset = first - 1;
     uint32_t turn = offset > ahead ? offset - ahead : 0;
     uint32_t i = (uint32_t)first_priority_before(&turns, turn);
-    struct reader readers[KZ_WAITING_SETS] = {
+    struct kz_ranked_cursor cursors[KZ_WAITING_SETS] = {
         [KZ_OWED] = {&queue->waiting[KZ_OWED], .rank = offset},
         [KZ_OUT_OF_TURN] = {&queue->waiting[KZ_OUT_OF_TURN],
                             .rank = offset > owed ? offset - owed : 0},
@@ -208,7 +197,10 @@ uint32_t kz_machine_queue_order(const struct kz_machine *machine, struct kz_queu
         else if (i < turns.F && offset_of_first_priority(&turns, i) == offset - ahead)
             set = KZ_FIRST_PRIORITY;
         i += set == KZ_FIRST_PRIORITY;
-        out_numbers[count++] = next_number(machine->ranks, &readers[set]);
+        struct kz_rank_key key;
+        bool is_found = kz_ranked_next(machine->ranks, &cursors[set], &key);
+        KZ_ASSERT(is_found);
+        out_numbers[count++] = key.number;
     }
     return count;
 }

@@ -3,7 +3,8 @@
  * - `publish` publishes a territory's free places in the evening (R22).
  * - `morning` enforces deadlines and makes the published places available (R23).
  * - `grant` offers a place to the next application in a queue (R25).
- * This file validates and executes them, and computes which of them are due. */
+ * This file validates and executes them, and computes which of them are due. It also computes the
+ * `transfer` entries that are due, which transfers.c validates and executes. */
 #include "statemachine/rules/internal.h"
 
 /* Returns true if the daily entry of TYPE (`publish` or `morning`) for DATE is due at TIME. This
@@ -67,30 +68,40 @@ static void lapse(struct kz_machine *machine, const struct kz_territory *territo
         kz_application_enter(machine, slot, KZ_WAITING);
 }
 
-/* Cancels the referrals (reserved places) whose deadline for enrolling is before DATE (R23 a). They
- * are processed in order of deadline, but the order does not affect the outcome. */
-static void lapse_referrals(struct kz_machine *machine, const struct kz_territory *territory,
-                            int32_t date)
+/* Returns the slot of the first record in SET, which is sorted by date, if its date is before DATE.
+ * Otherwise returns KZ_NO_SLOT. */
+static uint32_t first_before(const struct kz_machine *machine, const struct kz_ranked *set,
+                             int32_t date)
 {
-    while (territory->referrals.count > 0) {
-        struct kz_rank_key first = kz_ranked_at(machine->ranks, &territory->referrals, 0);
-        if (first.applied_at >= date) return;
-        lapse(machine, territory, first.slot, date);
-    }
+    if (set->count == 0) return KZ_NO_SLOT;
+    struct kz_rank_key first = kz_ranked_at(machine->ranks, set, 0);
+    return first.applied_at < date ? first.slot : KZ_NO_SLOT;
 }
 
-/* Ends the pauses whose last day is before DATE (R23 b). An application is paused for some days
- * after its family has missed the deadline for enrolling. A pause that began this morning has a
- * later last day, so it continues. */
-static void end_pauses(struct kz_machine *machine, const struct kz_territory *territory,
-                       int32_t date)
+/* Cancels the referrals (reserved places) and the transfers whose last day is before DATE (R23 a).
+ * They are processed in order of that day, but the order does not affect the outcome. */
+static void lapse_offers(struct kz_machine *machine, const struct kz_territory *territory,
+                         int32_t date)
 {
-    while (territory->pauses.count > 0) {
-        struct kz_rank_key first = kz_ranked_at(machine->ranks, &territory->pauses, 0);
-        if (first.applied_at >= date) return;
-        bool rests = territory->policy.by_wishes == KZ_SETTING_ON;
-        kz_application_enter(machine, first.slot, rests ? KZ_RESTING : KZ_WAITING);
-    }
+    uint32_t slot;
+    while ((slot = first_before(machine, &territory->referrals, date)) != KZ_NO_SLOT)
+        lapse(machine, territory, slot, date);
+    while ((slot = first_before(machine, &territory->transfers, date)) != KZ_NO_SLOT)
+        kz_transfer_cancel(machine, kz_transfer_at(machine, slot)->members[0], KZ_CANCEL_LAPSED);
+}
+
+/* Ends the pauses whose last day is before DATE (R23 b), and then the rests whose end date has come
+ * (R51). An application is paused for some days after its family has missed the deadline for
+ * enrolling. A pause that began this morning has a later last day, so it continues. */
+static void end_pauses_and_rests(struct kz_machine *machine, const struct kz_territory *territory,
+                                 int32_t date)
+{
+    bool rests = territory->policy.by_wishes == KZ_SETTING_ON;
+    uint32_t slot;
+    while ((slot = first_before(machine, &territory->pauses, date)) != KZ_NO_SLOT)
+        kz_application_enter(machine, slot, rests ? KZ_RESTING : KZ_WAITING);
+    while ((slot = first_before(machine, &territory->rests, date + 1)) != KZ_NO_SLOT)
+        kz_application_ready(machine, slot);
 }
 
 /* Ends the queue's bulletins whose priority period ended before DATE. During that period, only
@@ -130,14 +141,15 @@ static void open_bulletins(struct kz_machine *machine, const struct kz_queue *qu
 /* Returns the last day on which a published batch of places is reserved for the applications whose
  * turn has come (R26). DATE is the day on which that period starts. */
 static int32_t access_last_day(const struct kz_machine *machine,
-                               const struct kz_policy_fields *policy, int32_t date)
+                               const struct kz_territory *territory, int32_t date)
 {
+    const struct kz_policy_fields *policy = &territory->policy;
     if (policy->access_unit == KZ_CALENDAR_DAYS) return date + policy->access_days - 1;
-    return kz_calendar_working_day(machine, date, policy->access_days);
+    return kz_calendar_working_day(machine, territory, date, policy->access_days);
 }
 
-/* A `morning` entry starts the day in a territory (R23). It ends the expired referrals, pauses and
- * bulletins, and then starts offering the places that were published the evening before. */
+/* A `morning` entry starts the day in a territory (R23). It ends everything that has expired, and
+ * then starts offering the places that were published the evening before. */
 void kz_execute_morning(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     int32_t date = context->entry->clock.date;
@@ -146,10 +158,10 @@ void kz_execute_morning(struct kz_machine *machine, const struct kz_rule_context
 
     kz_digest_touch(machine, KZ_OBJECT_TERRITORY, context->territory, &territory->marks);
     territory->last_morning = date;
-    lapse_referrals(machine, territory, date);
-    end_pauses(machine, territory, date);
+    lapse_offers(machine, territory, date);
+    end_pauses_and_rests(machine, territory, date);
     int64_t morning = kz_local_instant(date, policy->morning, territory->utc_offset_minutes);
-    int32_t last_day = access_last_day(machine, policy, date);
+    int32_t last_day = access_last_day(machine, territory, date);
     uint32_t slot;
     for (uint32_t i = 0; (slot = kz_queue_in_order(machine, territory->number, i)) != KZ_NO_SLOT;
          i++) {
@@ -267,12 +279,19 @@ uint32_t kz_machine_due(const struct kz_machine *machine, int64_t now, struct kz
         count += due_in_queue(machine, kz_queue_at(machine, slot), time, out_entries + count,
                               capacity - count);
     }
+    /* A transfer changes which one is next, so only one is computed for each queue. */
+    for (uint32_t rank = 0; rank < machine->transferring.count && count < capacity; rank++) {
+        uint32_t slot = kz_slot_at(machine, &machine->transferring, rank);
+        struct kz_transfer transfer = kz_movers_due_transfer(machine, kz_queue_at(machine, slot));
+        out_entries[count++] = (struct kz_entry){
+            KZ_TRANSFER, .time = time, .transfer = kz_transfer_fields_of(machine, &transfer)};
+    }
     return count;
 }
 
 bool kz_machine_is_calling(const struct kz_machine *machine)
 {
-    return machine->calling.count > 0;
+    return machine->calling.count > 0 || machine->transferring.count > 0;
 }
 
 /* Returns the earliest time, not before TIME, at which a daily entry (`publish` or `morning`) is

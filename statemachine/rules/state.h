@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The data structures of the state machine. This header is private to statemachine/rules and its
- * tests. docs/reference/rules.md defines the terms and the rules R1 to R41.
+ * tests. docs/reference/rules.md defines the terms and the rules R1 to R54.
  *
  * The state consists of flat records, which are stored in tables and identified by their slots
  * (indexes in the table). Sorted sets keep the records in order:
@@ -8,16 +8,24 @@
  *   territory ─┬─ places      by (kindergarten, year, kind)
  *              ├─ bulletins   published batches of places, by (index, year, kind)
  *              ├─ referrals   applications with a reserved place, by (last day, ID)
- *              └─ pauses      paused applications, by (last day, ID)
+ *              ├─ pauses      paused applications, by (last day, ID)
+ *              ├─ rests       resting applications that have an end date, by (that date, ID)
+ *              ├─ transfers   by (last day, index)
+ *              └─ days        the dates that its own calendar decides
  *   queue ─────┬─ waiting     waiting applications, by (applied_at, ID), in four sets:
  *              │              those that are owed an offer, and the three categories
  *              ├─ wishing     the waiting applications that have wishes, in the same four sets
  *              ├─ sought      the places that are open to anybody and that somebody wants
+ *              ├─ singles     the places that are open and that a mover wants, by their first mover
+ *              ├─ exchanges   the edges that are part of a pair or a ring, by their first mover
  *              └─ bulletins   oldest first
  *   bulletin ──┬─ shares      its free places in each kindergarten
  *              └─ grants      applications that may choose from it, by (index of the grant, ID)
  *   place ─────┬─ shares      its free places in each bulletin, oldest bulletin first
- *              └─ wanted      the waiting applications that want it, in the same four sets
+ *              ├─ wanted      the waiting applications that want it, in the same four sets
+ *              ├─ children    the applications that attend it, are to come, or wish to come
+ *              └─ edges       to and from the places between which movers want to move
+ *   edge ──────── movers      the movers that attend one place and want the other
  *
  * Invariants:
  * 1. Applications are never removed, so their slots are in the same order as their IDs
@@ -28,6 +36,8 @@
  * 4. A bulletin in the stage KZ_PRIORITY has a free place for each offer that it has made
  *    (`grants`) or is still to make (`calls_due`).
  * 5. An application has a struct kz_preferences if and only if KZ_FLAG_HAS_PREFERENCES is set.
+ * 6. Only an `enrolled` application attends a kindergarten, and only one that attends can be in a
+ *    transfer. For each territory and kind, at most one application of a child attends.
  */
 #ifndef KZ_RULES_STATE_H
 #define KZ_RULES_STATE_H
@@ -69,6 +79,12 @@ struct kz_territory {
     struct kz_ranked bulletins;
     struct kz_ranked referrals;
     struct kz_ranked pauses;
+    struct kz_ranked rests;
+    struct kz_ranked transfers;
+    /* The dates whose latest entry is a `local_calendar` (R53). A key holds the date, 0, and an
+     * enum kz_day in place of a slot. */
+    struct kz_ranked days;
+    uint32_t details; /* The slot of the territory's struct kz_details, or KZ_NO_SLOT. */
     struct kz_name name;
     uint8_t marks;
 };
@@ -76,10 +92,20 @@ struct kz_territory {
 struct kz_kindergarten {
     uint32_t number;
     uint32_t territory; /* The slot of the kindergarten's territory. */
+    uint32_t details;   /* The slot of the kindergarten's struct kz_details, or KZ_NO_SLOT. */
     struct kz_name name;
     /* The fields of the last accepted `kindergarten` entry, without the name. */
     struct kz_kindergarten_fields fields;
     uint8_t marks;
+};
+
+/* The fields of the last accepted `details` entry for a territory or a kindergarten (R54). */
+struct kz_details {
+    uint32_t index; /* The index of that entry. */
+    uint32_t territory;
+    uint32_t kindergarten;
+    uint32_t size;
+    char content[KZ_DETAILS_SIZE_MAX];
 };
 
 struct kz_actor {
@@ -106,9 +132,15 @@ struct kz_queue {
     struct kz_ranked waiting[KZ_WAITING_SETS]; /* The waiting applications. */
     /* The waiting applications that list preferred kindergartens. */
     struct kz_ranked wishing[KZ_WAITING_SETS];
+    /* The candidates for a transfer (R48): the place records to which a mover could move as a
+     * single, and the edges along which a mover could move in an exchange. Each is sorted by the
+     * order of its first mover. */
+    struct kz_ranked singles;
+    struct kz_ranked exchanges;
     /* True if the queue is in the state machine's set `calling`, because an application is due to
      * be offered a place. */
     bool is_calling;
+    bool is_transferring; /* True if the queue is in the state machine's set `transferring`. */
     uint8_t marks;
 };
 
@@ -124,10 +156,41 @@ struct kz_place {
     /* A cached copy of the first application's key in each set of WANTED, or kz_no_key if that set
      * is empty. */
     struct kz_rank_key first[KZ_WAITING_SETS];
+    /* The `enrolled` applications of each enum kz_children. The movers are sorted by their order
+     * (R47), and the others by ID. */
+    struct kz_ranked children[KZ_CHILDREN_END];
+    /* The edges that begin and end here, sorted by the slot of the place at their other end. */
+    struct kz_ranked edges_out;
+    struct kz_ranked edges_in;
+    uint32_t listed_order; /* The place's sort key in its queue's `singles`, or 0 if not listed. */
     /* True if the kindergarten has places that are open to anybody, and a waiting application wants
      * it. */
     bool is_sought;
     uint8_t marks;
+};
+
+/* An edge of a queue's graph of movers (mover_graph.c). It exists for as long as a mover attends
+ * the kindergarten of one place record and wants that of another. */
+struct kz_edge {
+    uint32_t from; /* FROM and TO are the slots of the two place records. */
+    uint32_t to;
+    struct kz_ranked movers;
+    /* The number of cycles of two or three open kindergartens that contain the edge. */
+    uint32_t cycles;
+    uint32_t listed_order; /* The edge's sort key in its queue's `exchanges`, or 0 if not listed. */
+};
+
+#define KZ_TRANSFER_MEMBERS_MAX 3
+
+/* A transfer (R49). In an exchange, each member's destination is the place of the next member, and
+ * the last member's is that of the first. */
+struct kz_transfer {
+    uint32_t index; /* The index of the `transfer` entry. */
+    int32_t last_day;
+    uint32_t count; /* The number of members: 1 for a single, 2 for a pair, and 3 for a ring. */
+    uint32_t members[KZ_TRANSFER_MEMBERS_MAX];      /* The slots of their applications. */
+    uint32_t destinations[KZ_TRANSFER_MEMBERS_MAX]; /* The slots of place records. */
+    bool is_extended;
 };
 
 enum kz_stage { KZ_PUBLISHED, KZ_PRIORITY, KZ_ENDED };
@@ -161,9 +224,12 @@ struct kz_share {
 #define KZ_DENSE __attribute__((packed, aligned(4)))
 
 #define KZ_FLAG_OWED            1
-#define KZ_FLAG_BY_GRANT        2 /* The reserved place was offered in the family's turn. */
-#define KZ_FLAG_EXTENDED        4 /* The deadline for enrolling was extended (R36). */
-#define KZ_FLAG_HAS_PREFERENCES 8 /* The application has wishes or a linked sibling. */
+#define KZ_FLAG_BY_GRANT        2  /* The reserved place was offered in the family's turn. */
+#define KZ_FLAG_EXTENDED        4  /* The deadline for enrolling was extended (R36). */
+#define KZ_FLAG_HAS_PREFERENCES 8  /* The application has wishes or a linked sibling. */
+#define KZ_FLAG_ATTENDS         16 /* The child attends a kindergarten (R42). */
+#define KZ_FLAG_IN_TRANSFER     32
+#define KZ_FLAG_CONFIRMED       64 /* The transfer's destination has accepted the documents (R50). */
 
 struct KZ_DENSE kz_application {
     uint8_t child[KZ_ID_SIZE];
@@ -176,13 +242,19 @@ struct KZ_DENSE kz_application {
     /* The slot of a record whose type depends on the state:
      * - `called`: the bulletin (published batch of places) from which the family may choose.
      * - `referred`: the struct kz_place of the kindergarten that has reserved a place for the
-     *   child. */
+     *   child.
+     * - `enrolled`: the struct kz_place of the kindergarten that the child attends, if any. */
     uint32_t held;
     /* The ledger index of the `grant` or `claim` entry that put the application into its current
-     * state, if that state is `called` or `referred`. */
+     * state, if that state is `called` or `referred`. If the child attends and has wishes, the
+     * index of its latest `wish`, which is its order among the movers (R47). */
     uint32_t since;
-    /* The last date of the state `referred` or `paused`, after which that state expires. */
-    int32_t last_day;
+    union {
+        /* The last date of the state `referred` or `paused`, after which that state expires. In the
+         * state `resting`, the end date of the rest, or 0 if it has none (R51). */
+        int32_t last_day;
+        uint32_t transfer; /* If KZ_FLAG_IN_TRANSFER is set, the slot of the transfer. */
+    };
     uint8_t state : 4; /* An enum kz_application_state. */
     uint8_t category : 4;
     uint8_t flags;
@@ -236,13 +308,9 @@ struct kz_touched {
     uint32_t slot;
     uint32_t object;
     /* The remaining fields are used only if the object is an application. They hold the values that
-     * it had before the entry was executed. QUEUE is KZ_NO_SLOT if the application is new. */
-    uint32_t queue;
+     * it had before the entry was executed. */
     int64_t applied_at;
-    uint8_t state;
-    uint8_t category;
-    uint8_t flags;
-    uint8_t unused;
+    struct kz_machine_standing standing;
 };
 
 /* A growable array. */
@@ -276,6 +344,9 @@ struct kz_machine {
     struct kz_table shares;
     struct kz_table applications;
     struct kz_table preferences;
+    struct kz_table edges;
+    struct kz_table transfers;
+    struct kz_table details;
     struct kz_table requests;
     struct kz_table numbers;
 
@@ -283,9 +354,9 @@ struct kz_machine {
     struct kz_index territory_index;
     struct kz_index kindergarten_index;
     struct kz_index actor_index;
-    struct kz_index queue_index; /* Keyed by struct kz_queue_id. */
-    struct kz_index place_index; /* Keyed by the slots of the kindergarten and the queue. */
-    struct kz_index child_index;
+    struct kz_index queue_index;       /* Keyed by struct kz_queue_id. */
+    struct kz_index place_index;       /* Keyed by the slots of the kindergarten and the queue. */
+    struct kz_index child_index;       /* The live and the attending applications, by pseudonym. */
     struct kz_index preferences_index; /* Keyed by the application's slot. */
     struct kz_index request_index;
 
@@ -322,8 +393,9 @@ struct kz_machine {
     /* The queues in which an application is due to be offered a place. They are ordered by
      * territory, birth year and kind. */
     struct kz_ranked calling;
-    uint8_t cluster[KZ_ID_SIZE]; /* The cluster id in the last `membership` entry. */
-    bool has_members;            /* True if a `membership` entry has been applied. */
+    struct kz_ranked transferring; /* The queues in which a transfer is due, in the same order. */
+    uint8_t cluster[KZ_ID_SIZE];   /* The cluster id in the last `membership` entry. */
+    bool has_members;              /* True if a `membership` entry has been applied. */
     /* True if the last entry was the first `membership` entry of a new cluster that was
      * bootstrapped from this ledger (R41). */
     bool is_newly_bootstrapped;
@@ -348,6 +420,9 @@ KZ_AT(bulletin, bulletins)
 KZ_AT(share, shares)
 KZ_AT(application, applications)
 KZ_AT(preferences, preferences)
+KZ_AT(edge, edges)
+KZ_AT(transfer, transfers)
+KZ_AT(details, details)
 KZ_AT(request, requests)
 #undef KZ_AT
 
@@ -372,6 +447,40 @@ static inline void kz_set_change(struct kz_machine *machine, struct kz_ranked *s
         kz_ranked_insert(machine->ranks, set, key);
     else
         kz_ranked_remove(machine->ranks, set, key);
+}
+
+/* Keeps the record at SLOT in SET under the sort key ORDER, or out of SET if ORDER is 0. LISTED
+ * holds the key under which the record is in SET, and is updated. Returns true if it changed. */
+static inline bool kz_set_relist(struct kz_machine *machine, struct kz_ranked *set, uint32_t slot,
+                                 uint32_t *listed, uint32_t order)
+{
+    if (*listed == order) return false;
+    if (*listed != 0) kz_set_change(machine, set, (struct kz_rank_key){*listed, slot, slot}, false);
+    if (order != 0) kz_set_change(machine, set, (struct kz_rank_key){order, slot, slot}, true);
+    *listed = order;
+    return true;
+}
+
+/* Returns the order (R47) of the first mover in MOVERS, or 0 if the set is empty. */
+static inline uint32_t kz_first_order(const struct kz_machine *machine,
+                                      const struct kz_ranked *movers)
+{
+    return movers->count == 0 ? 0 : (uint32_t)kz_ranked_at(machine->ranks, movers, 0).applied_at;
+}
+
+static inline bool kz_attends(const struct kz_application *application)
+{
+    return (application->flags & KZ_FLAG_ATTENDS) != 0;
+}
+
+static inline bool kz_is_in_transfer(const struct kz_application *application)
+{
+    return (application->flags & KZ_FLAG_IN_TRANSFER) != 0;
+}
+
+static inline bool kz_is_confirmed(const struct kz_application *application)
+{
+    return (application->flags & KZ_FLAG_CONFIRMED) != 0;
 }
 
 /* Returns the territory of the queue at SLOT. */
@@ -424,9 +533,9 @@ struct kz_rule_context {
     uint32_t share;
     /* For a `grant` entry, the application whose turn it is and what it is offered. */
     struct kz_turn turn;
-    /* Validating an `application` or a `reinstate` entry looks up the child in `child_index`. This
-     * field remembers where that search ended, so that the child can be inserted without a second
-     * search. */
+    struct kz_transfer transfer; /* For a `transfer` entry, the members and their destinations. */
+    /* Validating an `application` entry looks up the child in `child_index`. This field remembers
+     * where that search ended, so that the child can be inserted without a second search. */
     struct kz_index_search child_search;
 };
 

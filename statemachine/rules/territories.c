@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The entries that define territories, their policies and the shared calendar (R10 to R12). */
+/* The entries that define territories, their policies and their calendars (R10 to R12, R53). */
 #include "statemachine/rules/internal.h"
 
 #include <string.h>
@@ -17,6 +17,7 @@ static const struct kz_policy_fields default_policy = {
     .register_closed = false,
     .by_wishes = KZ_SETTING_OFF,
     .halted = KZ_SETTING_OFF,
+    .transfers = KZ_SETTING_OFF,
 };
 
 /* A `territory` entry creates a territory, or changes its name and UTC offset (R10). */
@@ -35,6 +36,7 @@ void kz_execute_territory(struct kz_machine *machine, const struct kz_rule_conte
         territory->policy.territory = territory->number;
         territory->last_publish = KZ_DATE_NEVER;
         territory->last_morning = KZ_DATE_NEVER;
+        territory->details = KZ_NO_SLOT;
         kz_index_add(&machine->territory_index, kz_lookup_hash(machine, territory->number), slot);
         kz_ranked_insert(machine->ranks, &machine->territory_order,
                          (struct kz_rank_key){0, territory->number, slot});
@@ -47,8 +49,8 @@ void kz_execute_territory(struct kz_machine *machine, const struct kz_rule_conte
 /* Updates each of the territory's queues after the policy has changed:
  * - The categories `first_priority` and `general` take turns in a cycle, whose length may have
  *   changed (R7). The queue's step in that cycle is reduced modulo the new length.
- * - The setting `by_wishes` may have changed, so the function recomputes whether an offer of a
- *   place is due (R25b, R25c). */
+ * - The settings may have changed, so the function recomputes whether an offer of a place or a
+ *   transfer is due (R25b, R25c, R48). */
 static void update_queues(struct kz_machine *machine, const struct kz_territory *territory)
 {
     uint32_t length = (uint32_t)(territory->policy.first_priority + territory->policy.general);
@@ -63,6 +65,17 @@ static void update_queues(struct kz_machine *machine, const struct kz_territory 
     }
 }
 
+/* Returns the policy that results from FIELDS, in which an omitted setting keeps its value. */
+static struct kz_policy_fields merge_policy(const struct kz_policy_fields *current,
+                                            const struct kz_policy_fields *fields)
+{
+    struct kz_policy_fields policy = *fields;
+    if (policy.by_wishes == KZ_SETTING_OMITTED) policy.by_wishes = current->by_wishes;
+    if (policy.halted == KZ_SETTING_OMITTED) policy.halted = current->halted;
+    if (policy.transfers == KZ_SETTING_OMITTED) policy.transfers = current->transfers;
+    return policy;
+}
+
 /* A `policy` entry changes the settings of a territory (R11). */
 enum kz_result kz_validate_policy(const struct kz_machine *machine, struct kz_rule_context *context)
 {
@@ -71,56 +84,81 @@ enum kz_result kz_validate_policy(const struct kz_machine *machine, struct kz_ru
 
     if (fields->evening <= fields->morning) return KZ_RESULT_INVALID;
     if (policy->register_closed && !fields->register_closed) return KZ_RESULT_INVALID;
+    struct kz_policy_fields merged = merge_policy(policy, fields);
+    if (merged.transfers == KZ_SETTING_ON && merged.by_wishes != KZ_SETTING_ON)
+        return KZ_RESULT_INVALID;
     return KZ_RESULT_OK;
 }
 
 void kz_execute_policy(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     struct kz_territory *territory = kz_territory_at(machine, context->territory);
-    struct kz_policy_fields policy = context->entry->policy;
-    if (policy.by_wishes == KZ_SETTING_OMITTED) policy.by_wishes = territory->policy.by_wishes;
-    if (policy.halted == KZ_SETTING_OMITTED) policy.halted = territory->policy.halted;
 
     kz_digest_touch(machine, KZ_OBJECT_TERRITORY, context->territory, &territory->marks);
-    territory->policy = policy;
+    territory->policy = merge_policy(&territory->policy, &context->entry->policy);
     update_queues(machine, territory);
 }
 
-/* Postpones the territory's deadlines on or after DATE by one working day, because DATE has become
- * a day off (R26). This affects referrals (reserved places) and bulletins (published batches of
- * places).
- *
- * The referrals are sorted by deadline, so a postponed one moves towards the end of the set. The
- * loop runs backwards, so that it does not visit that referral twice.
- */
-static void move_last_days(struct kz_machine *machine, const struct kz_territory *territory,
-                           int32_t date)
+static void set_referral_last_day(struct kz_machine *machine, uint32_t slot, int32_t last_day)
 {
-    const struct kz_ranked *referrals = &territory->referrals;
-    uint32_t first = kz_ranked_rank(machine->ranks, referrals, (struct kz_rank_key){date, 0, 0});
-    for (uint32_t rank = referrals->count; rank > first; rank--) {
-        struct kz_rank_key key = kz_ranked_at(machine->ranks, referrals, rank - 1);
-        int32_t next = kz_calendar_working_day(machine, (int32_t)key.applied_at + 1, 1);
-        kz_application_unlink(machine, key.slot)->last_day = next;
-        kz_application_link(machine, key.slot);
+    kz_application_unlink(machine, slot)->last_day = last_day;
+    kz_application_link(machine, slot);
+}
+
+/* Moves each last day in SET that is on or after DATE to the next working day, by calling
+ * SET_LAST_DAY. The set is sorted by last day, so a moved record goes towards its end. The loop
+ * runs backwards, so that it does not visit that record twice. */
+static void move_last_days(struct kz_machine *machine, const struct kz_territory *territory,
+                           const struct kz_ranked *set, int32_t date,
+                           void (*set_last_day)(struct kz_machine *, uint32_t, int32_t))
+{
+    uint32_t first = kz_ranked_rank(machine->ranks, set, (struct kz_rank_key){date, 0, 0});
+    for (uint32_t rank = set->count; rank > first; rank--) {
+        struct kz_rank_key key = kz_ranked_at(machine->ranks, set, rank - 1);
+        int32_t next = kz_calendar_working_day(machine, territory, (int32_t)key.applied_at + 1, 1);
+        set_last_day(machine, key.slot, next);
     }
+}
+
+/* Postpones the territory's deadlines, because DATE has become a day off there (R26). This affects
+ * referrals, transfers and bulletins, unless that day is already over. */
+static void make_up_for_day_off(struct kz_machine *machine, const struct kz_territory *territory,
+                                int32_t date)
+{
+    if (machine->rules < 4 || kz_local_date(machine->time, territory->utc_offset_minutes) > date)
+        return;
+
+    move_last_days(machine, territory, &territory->referrals, date, set_referral_last_day);
+    move_last_days(machine, territory, &territory->transfers, date, kz_transfer_set_last_day);
     if (territory->policy.access_unit == KZ_WORKING)
         kz_bulletin_move_last_days(machine, territory, date);
 }
 
-/* A `calendar` entry declares whether a date is a working day (R12). */
+/* A `calendar` entry declares for all territories whether a date is a working day (R12). Moving a
+ * last day reads only the days after DATE, so the shared calendar can be changed last. */
 void kz_execute_calendar(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     const struct kz_calendar_fields *fields = &context->entry->calendar;
-    bool is_lost = kz_calendar_is_working(machine, fields->date) && !fields->working;
 
+    for (uint32_t slot = 0; slot < machine->territories.used; slot++) {
+        struct kz_territory *territory = kz_territory_at(machine, slot);
+        if (!fields->working && kz_calendar_is_working(machine, territory, fields->date))
+            make_up_for_day_off(machine, territory, fields->date);
+        kz_calendar_set_local_day(machine, territory, fields->date, KZ_DAY_BY_WEEKDAY);
+    }
     kz_digest_subtract(machine, kz_digest_of_day(machine, fields->date));
     machine->calendar[fields->date - KZ_DATE_MIN] = fields->working ? KZ_DAY_WORKING : KZ_DAY_OFF;
     kz_digest_add(machine, kz_digest_of_day(machine, fields->date));
-    if (!is_lost || machine->rules < 4) return;
-    for (uint32_t slot = 0; slot < machine->territories.used; slot++) {
-        const struct kz_territory *territory = kz_territory_at(machine, slot);
-        if (kz_local_date(context->entry->time, territory->utc_offset_minutes) <= fields->date)
-            move_last_days(machine, territory, fields->date);
-    }
+}
+
+/* A `local_calendar` entry declares for one territory whether a date is a working day (R53). */
+void kz_execute_local_calendar(struct kz_machine *machine, const struct kz_rule_context *context)
+{
+    const struct kz_local_calendar_fields *fields = &context->entry->local_calendar;
+    struct kz_territory *territory = kz_territory_at(machine, context->territory);
+
+    if (!fields->working && kz_calendar_is_working(machine, territory, fields->date))
+        make_up_for_day_off(machine, territory, fields->date);
+    kz_calendar_set_local_day(machine, territory, fields->date,
+                              fields->working ? KZ_DAY_WORKING : KZ_DAY_OFF);
 }

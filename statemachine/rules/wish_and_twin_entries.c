@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The entries that set an application's preferences: `wish` (R31) and `twin` (R35). */
+/* The entries that set an application's preferences: `wish` (R31, R47) and `twin` (R35). */
 #include "statemachine/rules/internal.h"
 
 /* Returns true if the list has a gap (a kindergarten after an unused element, which is 0) or names
@@ -15,6 +15,23 @@ static bool has_gap_or_duplicate(const uint32_t kindergartens[static KZ_WISHES_M
     return false;
 }
 
+/* Checks the conditions that apply to the `wish` of a child that attends a kindergarten (R47). */
+static enum kz_result validate_mover(const struct kz_machine *machine,
+                                     const struct kz_rule_context *context)
+{
+    const struct kz_application *application = kz_application_at(machine, context->application);
+    const struct kz_territory *territory = kz_queue_territory(machine, application->queue);
+
+    for (unsigned i = 0; i < context->wish_count; i++) {
+        if (context->wishes[i] == kz_place_at(machine, application->held)->kindergarten)
+            return KZ_RESULT_INVALID;
+    }
+    if (kz_is_in_transfer(application)) return KZ_RESULT_WRONG_STATE;
+    if (context->wish_count > 0 && territory->policy.transfers != KZ_SETTING_ON)
+        return KZ_RESULT_WRONG_STATE;
+    return KZ_RESULT_OK;
+}
+
 /* A `wish` entry replaces the list of kindergartens that the family wants (R31). */
 enum kz_result kz_validate_wish(const struct kz_machine *machine, struct kz_rule_context *context)
 {
@@ -22,7 +39,12 @@ enum kz_result kz_validate_wish(const struct kz_machine *machine, struct kz_rule
     uint32_t territory = kz_queue_at(machine, application->queue)->territory;
 
     if (has_gap_or_duplicate(context->entry->wish.kindergartens)) return KZ_RESULT_INVALID;
-    if (!kz_is_in(application, KZ_IN(KZ_WAITING) | KZ_IN(KZ_RESTING))) return KZ_RESULT_WRONG_STATE;
+    if (kz_attends(application)) {
+        enum kz_result refusal = validate_mover(machine, context);
+        if (refusal != KZ_RESULT_OK) return refusal;
+    } else if (!kz_is_in(application, KZ_IN(KZ_WAITING) | KZ_IN(KZ_RESTING))) {
+        return KZ_RESULT_WRONG_STATE;
+    }
     for (unsigned i = 0; i < context->wish_count; i++) {
         if (kz_kindergarten_at(machine, context->wishes[i])->territory != territory)
             return KZ_RESULT_WRONG_TERRITORY;
@@ -32,7 +54,7 @@ enum kz_result kz_validate_wish(const struct kz_machine *machine, struct kz_rule
 
 void kz_execute_wish(struct kz_machine *machine, const struct kz_rule_context *context)
 {
-    const struct kz_application *application = kz_application_at(machine, context->application);
+    struct kz_application *application = kz_application_at(machine, context->application);
     struct kz_queue_id id = kz_queue_at(machine, application->queue)->id;
     struct kz_preferences preferences = *kz_preferences_of(machine, context->application);
     preferences.count = context->wish_count;
@@ -42,9 +64,11 @@ void kz_execute_wish(struct kz_machine *machine, const struct kz_rule_context *c
 
     kz_application_unlink(machine, context->application);
     kz_preferences_set(machine, context->application, preferences);
+    if (kz_attends(application) && context->wish_count > 0) application->since = context->index;
     kz_application_link(machine, context->application);
-    if (application->state == KZ_RESTING && context->wish_count > 0)
-        kz_execute_ready(machine, context);
+
+    bool ends_rest = application->state == KZ_RESTING && application->last_day == 0;
+    if (ends_rest && context->wish_count > 0) kz_application_ready(machine, context->application);
 }
 
 /* A `twin` entry links an application to a sibling's, so that both children are placed together

@@ -50,6 +50,14 @@ void kz_preferences_set(struct kz_machine *machine, uint32_t application,
     }
     preferences.application = application;
     if (has_preferences) *kz_preferences_at(machine, slot) = preferences;
+    if (kz_attends(owner) && preferences.count == 0) owner->since = 0;
+}
+
+void kz_preferences_remove_wishes(struct kz_machine *machine, uint32_t application)
+{
+    struct kz_preferences preferences = *kz_preferences_of(machine, application);
+    preferences.count = 0;
+    kz_preferences_set(machine, application, preferences);
 }
 
 void kz_preferences_decline(struct kz_machine *machine, uint32_t application, uint32_t place)

@@ -73,8 +73,9 @@ TOPS = [*PRODUCT, "ops"]
 FLOORS = {
     "statemachine/rules": ["supported_version", "machine_lifecycle", "application_slot_map", "object_lookup", "digest",
                            "calendar", "deduplication", "prefetch", "queue_ranking", "free_place_counts",
-                           "wish_and_twin_state", "calling_order", "applications", "bulletins", "wish_and_twin_entries",
-                           "claims_and_referrals", "actors", "entry_authorization", "territories",
+                           "mover_graph", "wish_and_twin_state", "calling_order", "application_states", "transfers",
+                           "bulletins", "applications", "wish_and_twin_entries", "claims_and_referrals", "attendance",
+                           "details", "actors", "entry_authorization", "territories",
                            "kindergartens_and_vacancies", "schedule", "machine.c", "queries"],
     "node/core": ["diagnostics", "raft", "peers", "ledger", "repair", "clients", "step"],
     "client/gateway": ["http", "ipc", "pseudonyms", "options", "static_files", "whatif", "views", "api", "notify",
