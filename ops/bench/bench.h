@@ -13,6 +13,7 @@ int bench_failover(const struct bench_options *options);
 int bench_replay(const struct bench_options *options);
 int bench_machine(const struct bench_options *options);
 int bench_morning(const struct bench_options *options);
+int bench_transfers(const struct bench_options *options);
 int bench_rush(const struct bench_options *options);
 int bench_probe(const struct bench_options *options);
 int bench_year(const struct bench_options *options);

@@ -33,6 +33,9 @@ static const struct benchmark benchmarks[] = {
      bench_machine},
     {"morning", "Measure how long the state machine takes to assign a city's places by wishes",
      BENCH_MORNING, bench_morning},
+    {"transfers",
+     "Measure what wishes and transfers cost the state machine when many children move",
+     BENCH_TRANSFERS, bench_transfers},
     {"year", "Simulate a year of one queue with and without wishes, and compare the outcomes",
      BENCH_YEAR, bench_year},
 };

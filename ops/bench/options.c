@@ -80,6 +80,12 @@ static void init_parser(struct kz_option_parser *parser, enum bench_command comm
         {"--kindergartens", kz_option_number, &options->kindergartens, .min = KZ_WISHES_MAX,
          .max = 4000, .commands = BENCH_MORNING, .default_value = "420", .value_name = "N",
          .help = "Kindergartens in the city"},
+        {"--kindergartens", kz_option_number, &options->kindergartens, .min = KZ_WISHES_MAX + 1,
+         .max = 4000, .commands = BENCH_TRANSFERS, .default_value = "420", .value_name = "N",
+         .help = "Kindergartens in the city"},
+        {"--movers", kz_option_number, &options->movers, .min = 1, .max = 1000000,
+         .commands = BENCH_TRANSFERS, .default_value = "10000", .value_name = "N",
+         .help = "Children in one queue that wish for another kindergarten"},
         {"--towns", kz_option_number, &options->towns, .min = 1, .max = 10000,
          .commands = BENCH_YEAR, .default_value = "20", .value_name = "N",
          .help = "Simulated territories whose results are averaged"},
@@ -87,8 +93,8 @@ static void init_parser(struct kz_option_parser *parser, enum bench_command comm
          .commands = BENCH_YEAR, .default_value = "5", .value_name = "N",
          .help = "Kindergartens that each family wishes for"},
         {"--seed", kz_option_number, &options->seed, .min = 1, .max = INT64_MAX,
-         .commands =
-             BENCH_LOADS | BENCH_MACHINE | BENCH_MORNING | BENCH_PROBE | BENCH_RUSH | BENCH_YEAR,
+         .commands = BENCH_LOADS | BENCH_MACHINE | BENCH_MORNING | BENCH_PROBE | BENCH_RUSH |
+                     BENCH_TRANSFERS | BENCH_YEAR,
          .default_value = "1", .value_name = "N",
          .help = "Random seed. Benchmarks that use a cluster also mix in the current time"},
     };

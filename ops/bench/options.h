@@ -19,6 +19,7 @@ enum bench_command {
     BENCH_RUSH = 128,
     BENCH_YEAR = 256,
     BENCH_MORNING = 512,
+    BENCH_TRANSFERS = 1024,
     BENCH_LOADS = BENCH_APPEND | BENCH_MIX | BENCH_POSITION | BENCH_FAILOVER,
 };
 
@@ -42,6 +43,7 @@ struct bench_options {
     uint64_t open_wait;
     uint64_t families;
     uint64_t kindergartens;
+    uint64_t movers;
     uint64_t linearizable;
     uint64_t rate; /* The number of commands and queries per second that `probe` sends. */
     uint64_t threads;
