@@ -5,7 +5,7 @@ kz_library(kz_test_sim
     LINKS kz_core kz_hashing)
 
 kz_program(kezek-sim
-    attack.c beyond.c checks.c families.c faults.c harm.c kezek_sim.c shrink.c steward.c verdict.c
+    attack.c beyond.c checks.c families.c faults.c harm.c kezek_sim.c movers.c shrink.c steward.c verdict.c
     LINKS kz_test_sim)
 
 # kz_simulation(NAME arguments of tests/simulation/run)
@@ -36,3 +36,5 @@ kz_simulation_mode(members 32)
 kz_simulation_mode(hostile 40)
 kz_simulation_mode(beyond 20)
 kz_simulation_mode(far 12)
+kz_simulation_mode(transfers 64)
+set_tests_properties(sim_transfers PROPERTIES FAIL_REGULAR_EXPRESSION "(^|[^0-9])0 (singles|pairs|rings)")

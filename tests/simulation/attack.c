@@ -202,6 +202,10 @@ static void settle(struct attack *attack)
         }
         tick(attack);
     }
+    while (kz_machine_is_calling(attack->checks.machine)) {
+        if (attack->sim.now_ms > end) kz_broken("a grant or a transfer stays due after healing");
+        tick(attack);
+    }
     while (!is_converged(attack)) {
         if (attack->sim.now_ms > end) do_not_converge(attack);
         tick(attack);
@@ -239,7 +243,7 @@ void kz_attack(const struct kz_plan *plan, struct kz_verdict *verdict)
     options.journal = open_journal(plan);
     kz_sim_init(&attack.sim, &options);
     kz_checks_init(&attack.checks, &attack.sim, attack.harm.is_out);
-    kz_families_init(&attack.families, &attack.sim);
+    kz_families_init(&attack.families, &attack.sim, plan->mode == KZ_MODE_TRANSFERS);
     kz_harm_init(&attack.harm, &attack.sim, &attack.families, &attack.checks);
     kz_sim_start_all(&attack.sim);
     kz_steward_init(&attack.steward, &attack.sim, attack.harm.is_out);

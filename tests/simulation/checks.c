@@ -71,15 +71,36 @@ static uint64_t next_in_turn(const struct kz_checks *checks, const struct kz_ent
     return next;
 }
 
-/* Where places come from and go to for good. WAS: the application before an enrol. */
-static void count_places(struct kz_checks *checks, const struct kz_entry *entry,
-                         const struct kz_application_view *was)
+/* Returns true if the application is the only member of a transfer, and so holds a place. */
+static bool is_single(const struct kz_checks *checks, uint64_t number)
 {
+    struct kz_transfer_fields members;
+    return kz_machine_transfer(checks->machine, number, &members) && members.partner == 0;
+}
+
+/* Where places come from and go to for good. WAS: the application before the entry. */
+static void count_places(struct kz_checks *checks, const struct kz_entry *entry,
+                         const struct kz_application_view *was, bool was_single)
+{
+    uint32_t held = was_single ? was->destination : was->kindergarten;
     if (entry->type == KZ_VACANCY)
         checks->places[entry->places.kindergarten] += entry->places.places;
     if (entry->type == KZ_RETRACT)
         checks->places[entry->places.kindergarten] -= entry->places.places;
-    if (entry->type == KZ_ENROL) checks->enrolled[was->kindergarten]++;
+    if (entry->type == KZ_REVOKE) checks->places[held]--;
+    if (entry->type == KZ_ENROL && held != 0) checks->enrolled[held]++;
+    if (entry->type == KZ_ENROL && was_single) checks->places[was->attends]++;
+    if (entry->type == KZ_TRANSFER)
+        kz_verdict
+            ->transfers[(entry->transfer.partner != 0) + (entry->transfer.second_partner != 0)]++;
+}
+
+/* When places go by wishes, a grant may pass the first in the order over (R25c). */
+static bool is_by_wishes(const struct kz_checks *checks)
+{
+    struct kz_territory_view view;
+    return kz_machine_territory(checks->machine, 1, &view.territory, &view.policy) &&
+           view.policy.by_wishes == KZ_SETTING_ON;
 }
 
 static void replay(struct kz_checks *checks, uint64_t index, const struct kz_entry *entry,
@@ -88,16 +109,16 @@ static void replay(struct kz_checks *checks, uint64_t index, const struct kz_ent
     struct kz_outcome outcome;
     struct kz_application_view was = {0};
     uint64_t next = entry->type == KZ_GRANT ? next_in_turn(checks, entry) : 0;
-    if (entry->type == KZ_ENROL)
-        kz_machine_application(checks->machine, entry->application_only.application, &was);
+    kz_machine_application(checks->machine, kz_record_application(entry), &was);
+    bool was_single = is_single(checks, was.number);
     if (kz_machine_apply(checks->machine, index, entry, &outcome) != KZ_OK)
         kz_broken("entry %" PRIu64 " can not be applied", index);
 
     judge_time(checks, index, entry);
     note_request(checks, index, entry, &outcome);
     if (outcome.result == KZ_RESULT_OK) {
-        if (entry->type == KZ_GRANT) judge_grant(index, entry, next);
-        count_places(checks, entry, &was);
+        if (entry->type == KZ_GRANT && !is_by_wishes(checks)) judge_grant(index, entry, next);
+        count_places(checks, entry, &was, was_single);
     }
     committed->result = (uint8_t)outcome.result;
     committed->first = outcome.first_index;
@@ -279,6 +300,7 @@ static bool is_live(const struct kz_application_view *view)
 void kz_checks_domain(const struct kz_checks *checks)
 {
     static uint64_t live[KZ_ERRANDS_MAX + 1];
+    uint64_t attending[KZ_CHILDREN + 1] = {0};
     int64_t referred[KZ_KINDERGARTENS + 1] = {0};
     struct kz_application_view view;
     memset(live, 0, sizeof live);
@@ -286,7 +308,10 @@ void kz_checks_domain(const struct kz_checks *checks)
          (number = kz_machine_next_application(checks->machine, number)) != 0;) {
         kz_machine_application(checks->machine, number, &view);
         if (view.state == KZ_REFERRED) referred[view.kindergarten]++;
+        if (is_single(checks, number)) referred[view.destination]++;
         uint64_t child = kz_get_u64(view.child);
+        if (view.attends != 0 && child <= KZ_CHILDREN && attending[child]++ != 0)
+            kz_broken("the child of application %" PRIu64 " attends twice", number);
         if (!is_live(&view) || child > KZ_ERRANDS_MAX) continue;
         if (live[child] != 0)
             kz_broken("applications %" PRIu64 " and %" PRIu64 " of one child are both live",

@@ -5,6 +5,7 @@
 #include "client/common/crypto/ed25519_key.h"
 #include "log/merkle/sha256.h"
 #include "statemachine/base/bytes.h"
+#include "tests/simulation/movers.h"
 #include "tests/simulation/sim_keys.h"
 #include "tests/simulation/verdict.h"
 
@@ -12,10 +13,9 @@
 #include <string.h>
 
 #define PATIENCE_MS             1500
-#define CHILDREN                150
 #define FORGED_ONE_IN           10 /* of what is wanted for an application */
-#define CLERK                   2
-#define PORTAL                  3
+#define CLERK                   KZ_CLERK_ACTOR
+#define PORTAL                  KZ_PORTAL_ACTOR
 #define BY_KINDERGARTEN(number) (10 + (number))
 #define GATEWAY                 1 /* whose key all connections have: the administrator's */
 
@@ -76,6 +76,9 @@ static void set_up_city(struct kz_families *families)
                                                      .access_unit = KZ_CALENDAR_DAYS,
                                                      .referral_days = 2,
                                                      .unused_limit = 2};
+    if (families->with_transfers)
+        policy->entry.policy.by_wishes = policy->entry.policy.transfers = KZ_SETTING_ON;
+    families->policy = policy->entry.policy;
     for (uint32_t number = 1; number <= KZ_KINDERGARTENS; number++)
         add_kindergarten(families, number);
     if (!families->with_actors) return;
@@ -94,15 +97,21 @@ static bool city_stands(const struct kz_families *families)
     return families->next_of_city >= families->city_count;
 }
 
+/* With transfers, all children are in one queue, so that they can exchange their places. */
+static uint16_t draw_year(struct kz_families *families)
+{
+    return (uint16_t)(2021 + (families->with_transfers ? 0 : chance(families, 2)));
+}
+
 static void want_application(struct kz_families *families)
 {
     uint8_t category = (uint8_t)chance(families, KZ_CATEGORY_END);
     uint32_t actor = category == KZ_GENERAL ? PORTAL : CLERK; /* who has seen a paper */
     struct kz_errand *errand = add_errand(families, KZ_APPLICATION, actor);
     if (errand == NULL) return;
-    uint64_t child = 1 + chance(families, CHILDREN);
+    uint64_t child = 1 + chance(families, KZ_CHILDREN);
     errand->entry.application.territory = 1;
-    errand->entry.application.birth_year = (uint16_t)(2021 + chance(families, 2));
+    errand->entry.application.birth_year = draw_year(families);
     errand->entry.application.category = category;
     kz_put_u64(errand->entry.application.child, child);
     kz_sha256(code, sizeof(code), errand->entry.application.secret_hash);
@@ -153,15 +162,28 @@ static void want_places(struct kz_families *families)
     enum kz_entry_type type = chance(families, 5) == 0 ? KZ_RETRACT : KZ_VACANCY;
     struct kz_errand *errand = add_errand(families, type, BY_KINDERGARTEN(kindergarten));
     if (errand == NULL) return;
-    errand->entry.places =
-        (struct kz_places_fields){.kindergarten = kindergarten,
-                                  .birth_year = (uint16_t)(2021 + chance(families, 2)),
-                                  .places = 1 + (int32_t)chance(families, 4)};
+    errand->entry.places = (struct kz_places_fields){.kindergarten = kindergarten,
+                                                     .birth_year = draw_year(families),
+                                                     .places = 1 + (int32_t)chance(families, 4)};
+}
+
+static void want_to_move(struct kz_families *families)
+{
+    uint64_t application = known_application(families);
+    struct kz_errand *errand = application == 0 ? NULL : add_errand(families, KZ_WISH, 0);
+    if (errand == NULL) return;
+    uint32_t actor =
+        kz_draw_mover_command(families->sim, application, &families->policy, &errand->entry);
+    if (families->with_actors) errand->entry.actor = actor;
 }
 
 static void want_something(struct kz_families *families)
 {
     if (families->count == KZ_ERRANDS_MAX - 1) return; /* one is kept for kz_families_probe() */
+    if (families->with_transfers && chance(families, 5) != 0) {
+        want_to_move(families);
+        return;
+    }
     uint64_t what = chance(families, 10);
     if (what < 5)
         want_application(families);
@@ -487,10 +509,10 @@ uint32_t kz_families_unsettled(const struct kz_families *families)
     return KZ_ERRANDS_MAX;
 }
 
-void kz_families_init(struct kz_families *families, struct kz_sim *sim)
+void kz_families_init(struct kz_families *families, struct kz_sim *sim, bool with_transfers)
 {
-    *families = (struct kz_families){.sim = sim};
-    families->every_ms = 10 + (uint32_t)chance(families, 60);
+    *families = (struct kz_families){.sim = sim, .with_transfers = with_transfers};
+    families->every_ms = with_transfers ? 8 : 10 + (uint32_t)chance(families, 60);
     families->with_actors = chance(families, 2) == 0;
     set_up_city(families);
     families->city_count = families->count;

@@ -13,6 +13,9 @@
 #define KZ_CLIENTS       6
 #define KZ_ERRANDS_MAX   600
 #define KZ_KINDERGARTENS 3 /* kindergartens 1 … 3, of territory 1 */
+#define KZ_CHILDREN      150
+#define KZ_CLERK_ACTOR   2
+#define KZ_PORTAL_ACTOR  3
 
 enum kz_errand_state {
     KZ_ERRAND_NEW,       /* to be sent */
@@ -63,13 +66,15 @@ struct kz_families {
     uint32_t next_of_city;
     uint32_t every_ms; /* about, between two new errands */
     bool with_actors;
+    bool with_transfers;
+    struct kz_policy_fields policy;
     bool probing;   /* all that could harm has ended: no client crashes any more */
     bool closing;   /* nothing new; all is settled */
     uint64_t heard; /* the highest index that anybody was told */
     uint64_t answers;
 };
 
-void kz_families_init(struct kz_families *families, struct kz_sim *sim);
+void kz_families_init(struct kz_families *families, struct kz_sim *sim, bool with_transfers);
 void kz_families_finish(struct kz_families *families);
 /* One millisecond of their doings. */
 void kz_families_run(struct kz_families *families);

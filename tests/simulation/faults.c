@@ -50,8 +50,8 @@ static const struct {
     [KZ_FAULT_PLACE] = {"place", NODE, WAYS_MS, 2000},
 };
 
-static const char *const mode_names[KZ_MODE_END] = {"ordinary", "hostile", "beyond", "members",
-                                                    "far"};
+static const char *const mode_names[KZ_MODE_END] = {"ordinary", "hostile", "beyond",
+                                                    "members",  "far",     "transfers"};
 
 const char *kz_fault_name(enum kz_fault_kind kind)
 {

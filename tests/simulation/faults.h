@@ -58,10 +58,11 @@ enum kz_fault_kind {
 
 enum kz_attack_mode {
     KZ_MODE_ORDINARY,
-    KZ_MODE_HOSTILE, /* connections do not keep their order either */
-    KZ_MODE_BEYOND,  /* an entry rots on every node */
-    KZ_MODE_MEMBERS, /* the members change meanwhile (steward.h) */
-    KZ_MODE_FAR,     /* in cities whose distances change */
+    KZ_MODE_HOSTILE,   /* connections do not keep their order either */
+    KZ_MODE_BEYOND,    /* an entry rots on every node */
+    KZ_MODE_MEMBERS,   /* the members change meanwhile (steward.h) */
+    KZ_MODE_FAR,       /* in cities whose distances change */
+    KZ_MODE_TRANSFERS, /* enrolled children move to other kindergartens (movers.h) */
     KZ_MODE_END,
 };
 

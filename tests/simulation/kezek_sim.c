@@ -32,9 +32,10 @@ static const char usage[] =
     "  kezek-sim --seed S [--trace FILE]   run one; tell what happens in FILE (- for here)\n"
     "  kezek-sim --replay FILE             run a list of faults\n"
     "\n"
-    "  --mode ordinary|hostile|beyond|members|far\n"
+    "  --mode ordinary|hostile|beyond|members|far|transfers\n"
     "                                      connections reorder; an entry rots everywhere; the\n"
-    "                                      members change; the nodes are far from each other\n"
+    "                                      members change; the nodes are far from each other;\n"
+    "                                      enrolled children move\n"
     "  --out FILE                          where a shrunk list of faults goes (sim-SEED.faults)\n"
     "  --no-shrink                         do not make a broken list of faults small\n"
     "  --hashes                            a line for each seed: what it came to, and its trace\n";
@@ -94,6 +95,7 @@ static int run_seeds(const struct options *options)
     uint64_t virtual_ms = 0;
     uint64_t entries = 0;
     uint64_t slowest_ms = 0;
+    uint64_t transfers[3] = {0};
     for (uint64_t i = 0; i < options->seeds; i++) {
         struct kz_plan plan;
         struct kz_verdict verdict;
@@ -101,6 +103,8 @@ static int run_seeds(const struct options *options)
         kz_attack_apart(&plan, &verdict);
         virtual_ms += verdict.at_ms;
         entries += verdict.entries;
+        for (int kind = 0; kind < 3; kind++)
+            transfers[kind] += verdict.transfers[kind];
         if (verdict.recover_ms > slowest_ms) slowest_ms = verdict.recover_ms;
         if (options->hashes) tell(&plan, &verdict);
         int code = verdict.passed ? 0 : break_down(options, &plan, &verdict);
@@ -113,6 +117,9 @@ static int run_seeds(const struct options *options)
            " ms\n",
            options->seeds, options->from, kz_mode_name(options->mode), virtual_ms / 1000, entries,
            (double)options->seeds / (took > 0 ? took : 1), slowest_ms);
+    if (options->mode != KZ_MODE_TRANSFERS) return 0;
+    printf("%" PRIu64 " singles, %" PRIu64 " pairs, %" PRIu64 " rings\n", transfers[0],
+           transfers[1], transfers[2]);
     return 0;
 }
 
