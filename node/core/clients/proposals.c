@@ -40,6 +40,7 @@
 #include "node/core/state.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/infallible_allocation.h"
+#include "statemachine/record/schema.h"
 
 #include <string.h>
 
@@ -50,10 +51,6 @@
 /* The retry delay when memory is exhausted. It is long, because an operator must add memory
  * first. */
 #define MEMORY_RETRY_MS 10000
-
-/* The size of a `grant` record, which is the largest of the entries that the leader appends on a
- * schedule. */
-#define DUE_SIZE_MAX (KZ_RECORD_HEADER_SIZE + 16)
 
 void kz_proposals_gather(struct kz_core *core, const struct kz_event *submit)
 {
@@ -425,7 +422,9 @@ static void reserve_capacity(const struct kz_core *core, struct proposal *propos
                              uint32_t due_count)
 {
     proposal->count_max += due_count;
-    proposal->size_max += (size_t)due_count * (KZ_ENTRY_PREFIX_SIZE + DUE_SIZE_MAX);
+    for (uint32_t i = 0; i < due_count; i++) /* Clock entries have only fixed-size fields. */
+        proposal->size_max +=
+            KZ_ENTRY_PREFIX_SIZE + kz_schema_of(core->scheduled.entries[i].type)->record_size;
     const struct kz_deferred *deferred = core->inflight.first_deferred;
     for (uint32_t left = core->inflight.deferred; left > 0; left--, deferred = deferred->next) {
         if (!is_confirmed(core, proposal, deferred)) break;

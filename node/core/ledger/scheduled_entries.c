@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Asks the state machine which scheduled entries (`publish`, `morning` and `grant`) are due. It
- * asks only if all of these conditions hold:
+/* Asks the state machine which scheduled entries (`publish`, `morning`, `grant` and `transfer`)
+ * are due. It asks only if all of these conditions hold:
  * - An entry of this leader's own term has been applied.
  * - No earlier scheduled entry is in flight.
  * - The next due time has come, or an applied entry may have made a scheduled entry due. */
@@ -42,7 +42,7 @@ void kz_scheduled_entries_applied(struct kz_core *core, uint64_t index, enum kz_
 {
     struct kz_scheduled_entries *schedule = &core->scheduled;
     /* Changed settings or a scheduled entry can make another entry due. So can any entry that
-     * leaves a place to be offered to a family, because `grant` entries have no fixed hour. */
+     * makes a `grant` or a `transfer` possible, because these have no fixed hour. */
     schedule->may_be_due |= type == KZ_TERRITORY || type == KZ_POLICY || kz_type_is_clock(type) ||
                             kz_machine_is_calling(core->machine);
     if (!kz_type_is_clock(type)) return;
