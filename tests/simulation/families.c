@@ -13,6 +13,7 @@
 #include <string.h>
 
 #define PATIENCE_MS             1500
+#define MOVERS                  12
 #define FORGED_ONE_IN           10 /* of what is wanted for an application */
 #define CLERK                   KZ_CLERK_ACTOR
 #define PORTAL                  KZ_PORTAL_ACTOR
@@ -76,9 +77,8 @@ static void set_up_city(struct kz_families *families)
                                                      .access_unit = KZ_CALENDAR_DAYS,
                                                      .referral_days = 2,
                                                      .unused_limit = 2};
-    if (families->with_transfers)
-        policy->entry.policy.by_wishes = policy->entry.policy.transfers = KZ_SETTING_ON;
     families->policy = policy->entry.policy;
+    families->policy.by_wishes = families->policy.transfers = KZ_SETTING_ON;
     for (uint32_t number = 1; number <= KZ_KINDERGARTENS; number++)
         add_kindergarten(families, number);
     if (!families->with_actors) return;
@@ -117,15 +117,18 @@ static void want_application(struct kz_families *families)
     kz_sha256(code, sizeof(code), errand->entry.application.secret_hash);
 }
 
+static bool is_accepted_application(const struct kz_errand *errand)
+{
+    return errand->entry.type == KZ_APPLICATION && errand->state == KZ_ERRAND_DONE &&
+           errand->result == KZ_RESULT_OK;
+}
+
 /* Returns: the number of an application that somebody was told of; 0: none yet. */
 static uint64_t known_application(struct kz_families *families)
 {
     for (int tries = 0; tries < 10; tries++) {
         const struct kz_errand *errand = &families->errands[chance(families, families->count)];
-        if (errand->entry.type == KZ_APPLICATION && errand->state == KZ_ERRAND_DONE &&
-            errand->result == KZ_RESULT_OK) {
-            return errand->index;
-        }
+        if (is_accepted_application(errand)) return errand->index;
     }
     return 0;
 }
@@ -167,10 +170,21 @@ static void want_places(struct kz_families *families)
                                                      .places = 1 + (int32_t)chance(families, 4)};
 }
 
+/* Only the first applications move, so that many commands concern the same transfers. */
 static void want_to_move(struct kz_families *families)
 {
-    uint64_t application = known_application(families);
-    struct kz_errand *errand = application == 0 ? NULL : add_errand(families, KZ_WISH, 0);
+    uint64_t movers[MOVERS];
+    uint32_t count = 0;
+    for (uint32_t e = 0; e < families->count && count < MOVERS; e++) {
+        if (is_accepted_application(&families->errands[e]))
+            movers[count++] = families->errands[e].index;
+    }
+    if (count < MOVERS) {
+        want_application(families);
+        return;
+    }
+    uint64_t application = movers[chance(families, count)];
+    struct kz_errand *errand = add_errand(families, KZ_WISH, 0);
     if (errand == NULL) return;
     uint32_t actor =
         kz_draw_mover_command(families->sim, application, &families->policy, &errand->entry);
@@ -180,11 +194,14 @@ static void want_to_move(struct kz_families *families)
 static void want_something(struct kz_families *families)
 {
     if (families->count == KZ_ERRANDS_MAX - 1) return; /* one is kept for kz_families_probe() */
+    if (families->with_transfers && families->count == families->city_count)
+        add_errand(families, KZ_POLICY, 1)->entry.policy = families->policy;
     if (families->with_transfers && chance(families, 5) != 0) {
         want_to_move(families);
         return;
     }
     uint64_t what = chance(families, 10);
+    if (families->with_transfers && what < 4) what = 9; /* more places than waiting children */
     if (what < 5)
         want_application(families);
     else if (what < 9)
@@ -282,6 +299,11 @@ static void take_result(struct kz_families *families, unsigned i, struct kz_erra
         families->families[i].moves = true;
         break;
     case KZ_ANSWER_UNAVAILABLE:
+        /* A member that is lost for good keeps the cluster at its version of the rules. */
+        if (answer->reason == KZ_REASON_RULES && families->closing) {
+            errand->state = KZ_ERRAND_REFUSED;
+            break;
+        }
         /* In the end nobody insists: the node may be one that waits to be added. */
         families->families[i].moves = chance(families, 8) == 0 || families->closing;
         try_again(families, errand, answer->retry_ms);
@@ -512,7 +534,7 @@ uint32_t kz_families_unsettled(const struct kz_families *families)
 void kz_families_init(struct kz_families *families, struct kz_sim *sim, bool with_transfers)
 {
     *families = (struct kz_families){.sim = sim, .with_transfers = with_transfers};
-    families->every_ms = with_transfers ? 8 : 10 + (uint32_t)chance(families, 60);
+    families->every_ms = with_transfers ? 25 : 10 + (uint32_t)chance(families, 60);
     families->with_actors = chance(families, 2) == 0;
     set_up_city(families);
     families->city_count = families->count;

@@ -67,7 +67,7 @@ struct kz_families {
     uint32_t every_ms; /* about, between two new errands */
     bool with_actors;
     bool with_transfers;
-    struct kz_policy_fields policy;
+    struct kz_policy_fields policy; /* the one that switches transfers on */
     bool probing;   /* all that could harm has ended: no client crashes any more */
     bool closing;   /* nothing new; all is settled */
     uint64_t heard; /* the highest index that anybody was told */

@@ -182,6 +182,10 @@ static void set_options(struct kz_plan *plan, uint64_t *chance)
     }
     plan->run_ms = 4000 + draw(chance, 6000);
     if (plan->mode == KZ_MODE_MEMBERS) plan->run_ms *= 2;
+    if (plan->mode == KZ_MODE_TRANSFERS) { /* Places need days to open, and transfers to lapse. */
+        plan->options.demo_rate = 30000;
+        plan->run_ms = 15000;
+    }
 }
 
 static uint64_t start_plan(struct kz_plan *plan, uint64_t seed, enum kz_attack_mode mode)
