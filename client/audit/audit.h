@@ -31,6 +31,7 @@ struct kz_audit_command {
 
 int kz_audit_verify(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_positions(const struct kz_audit_command *self, int count, char **arguments);
+int kz_audit_attendance(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_digest(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_root(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_compare(const struct kz_audit_command *self, int count, char **arguments);

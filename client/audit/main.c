@@ -19,6 +19,9 @@ static const struct kz_audit_command commands[] = {
     {"check", "FILE --cluster-file FILE", "Verify a proof. No ledger is needed.", kz_audit_check},
     {"positions", "--data DIR [--at WHEN] [--territory N] [--birth-year YEAR] [--kind KIND]",
      "List all applications and their positions as CSV.", kz_audit_positions},
+    {"attendance", "--data DIR [--at WHEN] [--territory N]",
+     "List the children that attend a kindergarten, with their wishes and transfers, as CSV.",
+     kz_audit_attendance},
     {"explain",
      "--data DIR --application N [--by day] [--passed-by N] [--from WHEN] [--to WHEN] "
      "[--lang kk|ru|en] [-o table|json]",
@@ -61,7 +64,7 @@ static void print_usage(FILE *out)
     (void)fputs(
         "kezek-audit: verify and query a ledger\n\nusage: kezek-audit COMMAND [OPTIONS]\n\n", out);
     for (size_t i = 0; i < command_count; i++) {
-        (void)fprintf(out, "  %-9s  %s\n", commands[i].name, commands[i].help);
+        (void)fprintf(out, "  %-10s  %s\n", commands[i].name, commands[i].help);
     }
     (void)fputs("\npoint-in-time queries, as in `kezek` but with --data DIR [--at WHEN]:\n", out);
     kz_audit_print_queries(out);

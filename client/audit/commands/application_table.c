@@ -129,7 +129,7 @@ static void write_row(struct kz_csv *csv, const struct kz_machine *machine,
         kz_csv_number(csv, view->position);
     else
         kz_csv_empty_cell(csv);
-    write_kindergarten(csv, machine, view->kindergarten);
+    write_kindergarten(csv, machine, view->attends != 0 ? view->attends : view->kindergarten);
     if (view->last_day != 0)
         kz_csv_date(csv, view->last_day);
     else

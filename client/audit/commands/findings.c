@@ -6,6 +6,7 @@
 #include "client/audit/replay.h"
 #include "client/audit/time_to_index.h"
 #include "client/replay/report/action_text.h"
+#include "client/replay/report/attendance_findings.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -34,8 +35,11 @@ static void print_finding(const struct kz_catalogue *catalogue, const struct kz_
                           const struct kz_finding *finding)
 {
     char text[HEADING_SIZE];
-    for (uint64_t i = 0; i < finding->count && i < KZ_FINDING_ACTIONS_MAX; i++)
-        kz_action_text_line(catalogue, machine, &finding->actions[i], stdout);
+    for (uint64_t i = 0; i < finding->count && i < KZ_FINDING_ACTIONS_MAX; i++) {
+        struct kz_action action = finding->actions[i];
+        action.is_over = kz_attendance_finding_is_over(machine, finding->kind, &action);
+        kz_action_text_line(catalogue, machine, &action, stdout);
+    }
     if (finding->count <= KZ_FINDING_ACTIONS_MAX) return;
 
     char number[24];
@@ -49,10 +53,8 @@ static void print_finding(const struct kz_catalogue *catalogue, const struct kz_
 static void print_kind(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
                        const struct kz_findings *notices, enum kz_finding_kind kind)
 {
-    uint64_t count = 0;
+    uint64_t count = kz_findings_count(notices, kind);
     char text[HEADING_SIZE];
-    for (size_t i = 0; i < notices->count; i++)
-        if (notices->list[i].kind == kind) count += notices->list[i].count;
     if (count == 0) return;
 
     kz_catalogue_format(catalogue, "notice", kz_finding_name(kind), NULL, 0, text, sizeof text);

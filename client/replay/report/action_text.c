@@ -4,6 +4,7 @@
 #include "client/replay/report/action_text.h"
 
 #include "client/replay/report/findings.h"
+#include "client/replay/report/transfer_counts.h"
 #include "statemachine/record/date.h"
 
 #include <inttypes.h>
@@ -110,7 +111,13 @@ void kz_action_text_evidence(struct kz_csv *csv, const struct kz_action *action)
 /* Returns the key of ACTION's name in the message catalogue's group "entry". */
 static const char *name_of(const struct kz_action *action)
 {
+    static const char *const transfers[KZ_SHAPE_END] = {"transfer_single", "transfer_pair",
+                                                        "transfer_ring"};
     if (action->is_fingerprint) return "key_fingerprint";
+    if (action->type == KZ_TRANSFER) return transfers[kz_transfer_shape_of(&action->transfer)];
+    if (action->was_in_transfer && action->type == KZ_ENROL) return "transfer_enrol";
+    if (action->was_in_transfer && action->type == KZ_DECLINE) return "transfer_decline";
+    if (action->was_in_transfer && action->type == KZ_REVOKE) return "transfer_revoke";
     return kz_enum_name(&kz_entry_type_names, action->type);
 }
 
@@ -207,6 +214,32 @@ static void add_dates(struct line *line, const struct kz_catalogue *catalogue,
     if (action->applied_at != 0) add_message(line, catalogue, "applied_in_line", "date", date);
     kz_date_format(action->last_day, date);
     if (action->last_day != 0) add_message(line, catalogue, "last_day_in_line", "date", date);
+    kz_date_format(action->until, date);
+    if (action->until != 0) add_message(line, catalogue, "until_in_line", "date", date);
+}
+
+static void add_applications(struct line *line, const struct kz_action *action)
+{
+    const uint64_t numbers[] = {action->application, action->twin, action->transfer.partner,
+                                action->transfer.second_partner};
+    for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++)
+        if (numbers[i] != 0) add(line, "№ %" PRIu64, numbers[i]);
+}
+
+/* Appends the child's other application, with its territory if that is another one. */
+static void add_same_child(struct line *line, const struct kz_catalogue *catalogue,
+                           const struct kz_machine *machine, const struct kz_action *action)
+{
+    char number[24];
+    struct kz_territory_fields territory;
+    struct kz_policy_fields policy;
+    if (action->same_child == 0) return;
+    (void)snprintf(number, sizeof number, "%" PRIu64, action->same_child);
+    add_message(line, catalogue, "same_child_in_line", "n", number);
+    if (action->same_child_territory != action->territory &&
+        kz_machine_territory(machine, action->same_child_territory, &territory, &policy))
+        add(line, "%.*s", (int)territory.name.size, territory.name.bytes);
+    if (action->is_over) add_message(line, catalogue, "over_in_line", "", "");
 }
 
 /* Writes a description of ACTION to TEXT. */
@@ -218,8 +251,7 @@ static void write_action(const struct kz_catalogue *catalogue, const struct kz_m
     struct kz_kindergarten_fields kindergarten;
     translate(catalogue, "entry", name_of(action), phrase);
     add(&line, "%s", phrase);
-    if (action->application != 0) add(&line, "№ %" PRIu64, action->application);
-    if (action->twin != 0) add(&line, "№ %" PRIu64, action->twin);
+    add_applications(&line, action);
     if (action->kindergarten != 0 &&
         kz_machine_kindergarten(machine, action->kindergarten, &kindergarten))
         add(&line, "%.*s", (int)kindergarten.name.size, kindergarten.name.bytes);
@@ -233,6 +265,7 @@ static void write_action(const struct kz_catalogue *catalogue, const struct kz_m
         add_message(&line, catalogue,
                     action->evidence == KZ_EVIDENCE_SHOWN ? "shown_in_line" : "missing_in_line", "",
                     "");
+    add_same_child(&line, catalogue, machine, action);
     if (action->result == KZ_RESULT_OK) return;
     translate(catalogue, "result", kz_enum_name(&kz_result_names, action->result), phrase);
     add(&line, "%s", phrase);

@@ -71,13 +71,26 @@ static void read_fields(struct kz_action *action, const struct kz_entry *entry)
         action->applied_at = entry->redate.applied_at;
         action->evidence = evidence_status(entry->redate.evidence);
         break;
+    case KZ_ATTEND:
+        action->kindergarten = entry->attend.kindergarten;
+        action->evidence = evidence_status(entry->attend.evidence);
+        break;
+    case KZ_TRANSFER: action->transfer = entry->transfer; break;
+    case KZ_POSTPONE: action->until = entry->postpone.until; break;
+    case KZ_IDENTIFY: action->evidence = evidence_status(entry->identify.evidence); break;
+    case KZ_LOCAL_CALENDAR: action->territory = entry->local_calendar.territory; break;
+    case KZ_DETAILS:
+        action->territory = entry->details.territory;
+        action->kindergarten = entry->details.kindergarten;
+        break;
     default: break;
     }
 }
 
 /* ---- Data from the state machine ---- */
 
-/* Returns the state and category that the application in VIEW had before the last entry. */
+/* Returns the state, category and kindergartens that the application in VIEW had before the last
+ * entry. */
 static struct kz_machine_standing standing_before(const struct kz_machine *machine,
                                                   const struct kz_application_view *view)
 {
@@ -85,11 +98,14 @@ static struct kz_machine_standing standing_before(const struct kz_machine *machi
     struct kz_machine_change change;
     while (kz_machine_next_change(machine, &cursor, &change))
         if (change.application == view->number) return change.before;
-    return (struct kz_machine_standing){.state = view->state, .category = view->category};
+    return (struct kz_machine_standing){.state = view->state,
+                                        .category = view->category,
+                                        .attends = view->attends,
+                                        .destination = view->destination};
 }
 
-/* Adds the territory, the previous category and the kindergarten of the action's application.
- * Returns false if memory runs out. */
+/* Adds the territory, the previous category and the kindergarten of the action's application. For a
+ * member of a transfer, that kindergarten is its destination. Returns false if memory runs out. */
 static bool add_application(struct kz_actions *actions, const struct kz_machine *machine,
                             struct kz_action *action)
 {
@@ -102,6 +118,10 @@ static bool add_application(struct kz_actions *actions, const struct kz_machine 
 
     action->territory = view.queue.territory;
     if (action->type == KZ_RECLASSIFY) action->old_category = before.category;
+    action->was_in_transfer = before.destination != 0;
+    if (action->type == KZ_LEAVE) action->kindergarten = before.attends;
+    if (action->kindergarten == 0) action->kindergarten = before.destination;
+    if (action->kindergarten == 0) action->kindergarten = view.destination;
     if (action->kindergarten == 0 && before.state == KZ_REFERRED) action->kindergarten = *referral;
     if (action->kindergarten == 0) action->kindergarten = view.kindergarten;
     *referral = view.kindergarten;

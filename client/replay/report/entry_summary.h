@@ -13,7 +13,7 @@
  * time. These values extend that enum for entries that no registered actor wrote. */
 enum kz_author_kind {
     /* The Raft leader, as the author of the entries that it appends automatically on a schedule:
-     * `publish`, `morning` and `grant`. */
+     * `publish`, `morning`, `grant` and `transfer`. */
     KZ_AUTHOR_CLOCK = KZ_ROLE_END,
     /* The cluster itself, for entries such as `membership` or `version`. */
     KZ_AUTHOR_CLUSTER,
@@ -51,6 +51,7 @@ struct kz_action {
     /* True if the entry records the fingerprint of the pseudonym keys. Its result is then `ok`,
      * because the entry takes effect although the rules refuse it. */
     bool is_fingerprint;
+    bool was_in_transfer; /* True if the application was in a transfer before the entry. */
     uint32_t actor;
     uint32_t territory;
     uint32_t kindergarten;
@@ -61,6 +62,13 @@ struct kz_action {
     int64_t applied_at;
     /* In an `extend` entry, the family's new deadline for bringing its documents. */
     int32_t last_day;
+    int32_t until;                      /* In a `postpone` entry, the end date of the rest. */
+    struct kz_transfer_fields transfer; /* In a `transfer` entry, its members. */
+    /* In a finding about two applications of one child, the other application and its territory,
+     * and whether the finding no longer applies. kz_actions_read() does not set these. */
+    uint64_t same_child;
+    uint32_t same_child_territory;
+    bool is_over;
 };
 
 /* The facts about earlier entries that are needed to summarize the next one. A zeroed struct is the

@@ -5,6 +5,7 @@
 #ifndef KZ_REPORT_FINDINGS_H
 #define KZ_REPORT_FINDINGS_H
 
+#include "client/replay/report/child_index.h"
 #include "client/replay/report/entry_summary.h"
 
 /* The maximum number of entries whose details are kept for one finding. */
@@ -33,9 +34,20 @@ enum kz_finding_kind {
     KZ_FINDING_TAKEN_BACK,
     /* A family declined a place that it had been assigned, for the third time or more. */
     KZ_FINDING_DECLINED,
+    KZ_FINDING_ATTEND,
+    KZ_FINDING_IDENTIFY,
+    /* A child left its kindergarten soon after it had got there by a pair or a ring. */
+    KZ_FINDING_LEFT_AFTER_EXCHANGE,
+    /* A family declined a transfer or let it lapse, for the third time or more. */
+    KZ_FINDING_CANCELLED_TRANSFERS,
+    /* A child attends a kindergarten, and has a live application of the same kind and territory. */
+    KZ_FINDING_ATTENDS_AND_WAITS,
+    /* A child attends a kindergarten, and has a live application in another territory. */
+    KZ_FINDING_WAITS_ELSEWHERE,
+    KZ_FINDING_ATTENDS_TWICE, /* A child attends kindergartens in two territories. */
     KZ_FINDING_NOT_ALLOWED,
     KZ_FINDING_REFUSED,
-    /* An entry that the leader writes on a schedule (`publish`, `morning` or `grant`) was refused
+    /* An entry that the leader writes on a schedule (kz_type_is_clock()) was refused
      * by the rules. This indicates a faulty leader, because a correct leader writes only scheduled
      * entries that the rules accept. */
     KZ_FINDING_CLOCK_REFUSED,
@@ -72,8 +84,6 @@ struct kz_findings {
     /* Maps a territory to its UTC offset in minutes. A constant is added to make each stored value
      * positive, because the map uses 0 to mean "absent". */
     struct kz_count_map offsets;
-    /* Maps a date to its kind (working day or day off), if a `calendar` entry has set it. */
-    struct kz_count_map days;
     /* Numbers the kindergartens 1, 2, 3 and so on: maps a kindergarten's id to its number. Unlike
      * the ids, these numbers are small enough to be a part of the keys of the next map. */
     struct kz_count_map kindergartens;
@@ -83,6 +93,11 @@ struct kz_findings {
     struct kz_count_map reported;
     /* Maps an application to the number of assigned places that the family has declined. */
     struct kz_count_map declined;
+    /* Maps an application to the number of transfers that the family declined or let lapse. */
+    struct kz_count_map cancelled;
+    /* Maps an application to the time, in minutes, at which its latest exchange was completed. */
+    struct kz_count_map exchanged;
+    struct kz_child_index children;
     uint32_t kindergarten_count;
 };
 
@@ -94,6 +109,9 @@ bool kz_findings_take(struct kz_findings *findings, const struct kz_machine *mac
                       const struct kz_entry *entry, enum kz_result result,
                       const struct kz_actor_fields *writer, struct kz_action *out_action,
                       uint32_t *out_kinds);
+
+/* Returns the number of entries in all findings of KIND. */
+uint64_t kz_findings_count(const struct kz_findings *findings, enum kz_finding_kind kind);
 
 /* Discards the findings that were collected so far, at the start of the period to be audited. Keeps
  * the facts from earlier entries that are needed to detect later findings. */

@@ -50,24 +50,44 @@ static void write_finding(const struct kz_html *html, const struct kz_finding *f
     (void)fputs("</tr>\n", html->out);
 }
 
+/* Returns true if the findings of KIND describe a family's transfer or its other applications. The
+ * report gives only their number, because an entry's index can lead a reader to the application,
+ * and its author to the kindergarten. */
+static bool is_private(enum kz_finding_kind kind)
+{
+    return kind == KZ_FINDING_LEFT_AFTER_EXCHANGE || kind == KZ_FINDING_CANCELLED_TRANSFERS ||
+           kind == KZ_FINDING_ATTENDS_AND_WAITS || kind == KZ_FINDING_WAITS_ELSEWHERE ||
+           kind == KZ_FINDING_ATTENDS_TWICE;
+}
+
+static void write_kind(const struct kz_html *html, const struct kz_findings *findings,
+                       enum kz_finding_kind kind)
+{
+    uint64_t count = kz_findings_count(findings, kind);
+    if (count == 0) return;
+
+    write_message(html, "h3", "notice", kz_finding_name(kind), NULL);
+    (void)fputs("<table>\n", html->out);
+    if (is_private(kind)) {
+        (void)fputs("<tr><td>", html->out);
+        write_message(html, "small", "notice", "private", NULL);
+        (void)fputs("</td>", html->out);
+        kz_html_put_number(html, "td", count);
+        (void)fputs("</tr>\n", html->out);
+    } else {
+        for (size_t i = 0; i < findings->count; i++)
+            if (findings->list[i].kind == kind) write_finding(html, &findings->list[i]);
+    }
+    (void)fputs("</table>\n", html->out);
+}
+
 void kz_section_findings(const struct kz_html *html, const struct kz_report_data *data)
 {
     const struct kz_findings *findings = data->findings;
     (void)fputs("<section class=\"long\">\n", html->out);
     write_message(html, "h2", "notice", "title", NULL);
     write_message(html, "p", "notice", findings->count == 0 ? "nothing" : "note", NULL);
-    for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++) {
-        bool is_begun = false;
-        for (size_t i = 0; i < findings->count; i++) {
-            if (findings->list[i].kind != kind) continue;
-            if (!is_begun) {
-                write_message(html, "h3", "notice", kz_finding_name(kind), NULL);
-                (void)fputs("<table>\n", html->out);
-            }
-            is_begun = true;
-            write_finding(html, &findings->list[i]);
-        }
-        if (is_begun) (void)fputs("</table>\n", html->out);
-    }
+    for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++)
+        write_kind(html, findings, kind);
     (void)fputs("</section>\n", html->out);
 }

@@ -120,8 +120,7 @@ static void write_verdict(const struct kz_html *html, const struct kz_report_dat
     if (lost > 0)
         write_check(html, "no", CROSS, "lost", "lost_detail", lost);
     else
-        write_check(html, passed_class, CHECK_MARK, "kept", "kept_detail",
-                    flow.before + flow.reported);
+        write_check(html, passed_class, CHECK_MARK, "kept", "kept_detail", kz_flow_total(&flow));
     write_check(html, passed_class, CHECK_MARK, is_proven(data) ? "rules" : "rules_copy",
                 "rules_detail", statistics->last_index);
     if (data->agreed > 0)
@@ -153,6 +152,7 @@ void kz_html_report_write(const struct kz_html *html, const char *language,
     kz_section_places(html, data);
     kz_section_turns(html, data);
     kz_section_waits(html, data);
+    kz_section_transfers(html, data);
     kz_section_mornings(html, data);
     kz_section_unused(html, data);
     kz_section_territories(html, data);

@@ -2,6 +2,7 @@
 /* Counts kindergarten places from the entries that report, assign, return and withdraw them. */
 #include "client/replay/report/place_flow.h"
 
+#include "client/replay/report/transfer_counts.h"
 #include "statemachine/base/assert.h"
 
 #include <stdlib.h>
@@ -61,6 +62,12 @@ static bool count_kindergarten(struct kz_place_flow *places,
 
 /* ---- Places ---- */
 
+static void assert_balance(const struct kz_flow *flow)
+{
+    KZ_ASSERT(kz_flow_total(flow) == flow->enrolled + flow->moved + flow->referred + flow->held +
+                                         flow->free + flow->withdrawn);
+}
+
 /* Updates the number of free places in a kindergarten. A `vacancy` entry adds places, and a
  * `retract` entry (IS_RETRACT) removes them. */
 static bool count_report(struct kz_place_flow *places, const struct kz_places_fields *fields,
@@ -82,70 +89,97 @@ static bool count_report(struct kz_place_flow *places, const struct kz_places_fi
         flow->free += count;
         flow->reported += count;
     }
+    assert_balance(flow);
     return true;
 }
 
-/* Counts a place as reserved if APPLICATION has just received a referral (the right to enrol). This
- * happens when the family claims a place, or when a `grant` entry assigns a place from the family's
- * list of preferred kindergartens. */
-static bool refer(struct kz_place_flow *places, const struct kz_machine *machine,
-                  uint64_t application)
+/* Counts a place as reserved if APPLICATION has just received one. This happens when the family
+ * claims a place, when a `grant` entry assigns a place from the family's list of preferred
+ * kindergartens, and when a single begins (R49). */
+static bool reserve(struct kz_place_flow *places, const struct kz_machine *machine,
+                    uint64_t application)
 {
     struct kz_application_view view;
-    if (!kz_machine_application(machine, application, &view) || view.state != KZ_REFERRED)
-        return true;
-    const uint32_t *ordinal = kz_count_map_at(&places->kindergarten_of, view.kindergarten);
-    if (ordinal == NULL) return false;
-    uint32_t number = *ordinal;
-    uint32_t *referral = kz_count_map_at(&places->referral, (uint32_t)application);
-    if (referral == NULL) return false;
+    if (!kz_machine_application(machine, application, &view)) return true;
+    bool is_single = view.destination != 0;
+    if (!is_single && view.state != KZ_REFERRED) return true;
+    const uint32_t *ordinal =
+        kz_count_map_at(&places->kindergarten_of, is_single ? view.destination : view.kindergarten);
+    uint32_t *reserved = kz_count_map_at(&places->reserved, (uint32_t)application);
+    if (ordinal == NULL || reserved == NULL) return false;
+    KZ_ASSERT(*ordinal != 0 && *reserved == 0);
 
-    struct kz_place_flow_kindergarten *kindergarten = &places->kindergartens[number - 1];
+    struct kz_place_flow_kindergarten *kindergarten = &places->kindergartens[*ordinal - 1];
     struct kz_flow *flow = &places->territories[kindergarten->territory].flow;
-    *referral = number;
+    *reserved = *ordinal;
     kindergarten->free--;
     flow->free--;
-    flow->referred++;
+    flow->held += is_single;
+    flow->referred += !is_single;
+    assert_balance(flow);
     return true;
 }
 
-/* Updates the counts when a place stops being reserved for APPLICATION. There are three cases:
- * - The child enrolled, so the place is used.
- * - A clerk revoked the place as nonexistent (rule R37), or the kindergarten is closed, so the
- *   place no longer exists.
- * - In any other case, the place becomes free again (rule R24). */
-static bool end_referral(struct kz_place_flow *places, uint64_t application, bool is_enrolled,
-                         bool is_revoked)
+/* Counts a place that goes back to KINDERGARTEN. It becomes free unless that is closed (R24). */
+static void give_back(struct kz_place_flow_kindergarten *kindergarten, struct kz_flow *flow)
 {
-    uint32_t *referral = kz_count_map_at(&places->referral, (uint32_t)application);
-    if (referral == NULL) return false;
-    KZ_ASSERT(*referral != 0);
-
-    struct kz_place_flow_kindergarten *kindergarten = &places->kindergartens[*referral - 1];
-    struct kz_flow *flow = &places->territories[kindergarten->territory].flow;
-    *referral = 0;
-    flow->referred--;
-    if (is_enrolled) {
-        flow->enrolled++;
-    } else if (kindergarten->is_open && !is_revoked) {
+    if (kindergarten->is_open) {
         kindergarten->free++;
         flow->free++;
     } else {
         flow->withdrawn++;
     }
+}
+
+/* Updates the counts when a referral or a transfer has ended with CHANGE. There are four cases:
+ * - The child enrolled, so the place is used.
+ * - A single was completed, so the place is used, and the child's former place goes back (R50).
+ * - A clerk revoked the place as nonexistent (R37, R50), so it no longer exists.
+ * - In any other case, the place goes back. */
+static bool release(struct kz_place_flow *places, const struct kz_machine_change *change,
+                    bool is_revoked)
+{
+    bool is_transfer = change->before.transfer != 0;
+    uint32_t *reserved = kz_count_map_at(&places->reserved, (uint32_t)change->application);
+    if (reserved == NULL) return false;
+    if (is_transfer && *reserved == 0) return true; /* A pair or a ring reserves nothing. */
+    KZ_ASSERT(*reserved != 0);
+
+    struct kz_place_flow_kindergarten *kindergarten = &places->kindergartens[*reserved - 1];
+    struct kz_flow *flow = &places->territories[kindergarten->territory].flow;
+    *reserved = 0;
+    flow->held -= is_transfer;
+    flow->referred -= !is_transfer;
+    if (!is_transfer && change->after.state == KZ_ENROLLED) {
+        flow->enrolled++;
+    } else if (kz_transfer_end_of(change) == KZ_TRANSFER_COMPLETED) {
+        const uint32_t *left = kz_count_map_at(&places->kindergarten_of, change->before.attends);
+        if (left == NULL) return false;
+        KZ_ASSERT(*left != 0);
+        flow->moved++;
+        flow->vacated++;
+        give_back(&places->kindergartens[*left - 1], flow);
+    } else if (is_revoked) {
+        flow->withdrawn++;
+    } else {
+        give_back(kindergarten, flow);
+    }
+    assert_balance(flow);
     return true;
 }
 
-static bool end_referrals(struct kz_place_flow *places, const struct kz_machine *machine,
-                          enum kz_entry_type type)
+/* Releases the places of all referrals and transfers that the last entry has ended. */
+static bool release_all(struct kz_place_flow *places, const struct kz_machine *machine,
+                        enum kz_entry_type type)
 {
     uint32_t cursor = 0;
     struct kz_machine_change change;
     while (kz_machine_next_change(machine, &cursor, &change)) {
-        bool is_over = change.before.queue.territory != 0 && change.before.state == KZ_REFERRED &&
-                       change.after.state != KZ_REFERRED;
-        if (is_over && !end_referral(places, change.application, change.after.state == KZ_ENROLLED,
-                                     type == KZ_REVOKE))
+        bool ends_referral = change.before.queue.territory != 0 &&
+                             change.before.state == KZ_REFERRED &&
+                             change.after.state != KZ_REFERRED;
+        bool ends_transfer = kz_transfer_end_of(&change) != KZ_TRANSFER_NOT_ENDED;
+        if ((ends_referral || ends_transfer) && !release(places, &change, type == KZ_REVOKE))
             return false;
     }
     return true;
@@ -156,21 +190,33 @@ bool kz_place_flow_add_entry(struct kz_place_flow *places, const struct kz_machi
 {
     switch (entry->type) {
     case KZ_TERRITORY: return kz_place_flow_territory(places, entry->territory.territory) != NULL;
-    case KZ_KINDERGARTEN: return count_kindergarten(places, &entry->kindergarten);
+    case KZ_KINDERGARTEN:
+        return count_kindergarten(places, &entry->kindergarten) &&
+               release_all(places, machine, entry->type);
     case KZ_VACANCY: return count_report(places, &entry->places, false);
     case KZ_RETRACT: return count_report(places, &entry->places, true);
     case KZ_CLAIM:
-    case KZ_GRANT: return refer(places, machine, kz_record_application(entry));
-    default: return end_referrals(places, machine, entry->type);
+    case KZ_GRANT: return reserve(places, machine, kz_record_application(entry));
+    case KZ_TRANSFER:
+        return kz_transfer_shape_of(&entry->transfer) != KZ_SHAPE_SINGLE ||
+               reserve(places, machine, entry->transfer.application);
+    default: return release_all(places, machine, entry->type);
     }
+}
+
+uint64_t kz_flow_total(const struct kz_flow *flow)
+{
+    return flow->before + flow->reported + flow->vacated;
 }
 
 void kz_place_flow_begin(struct kz_place_flow *places)
 {
     for (uint32_t i = 0; i < places->territory_count; i++) {
         struct kz_flow *flow = &places->territories[i].flow;
-        *flow = (struct kz_flow){
-            .before = flow->free + flow->referred, .free = flow->free, .referred = flow->referred};
+        *flow = (struct kz_flow){.before = flow->free + flow->referred + flow->held,
+                                 .free = flow->free,
+                                 .referred = flow->referred,
+                                 .held = flow->held};
     }
 }
 
@@ -178,7 +224,7 @@ void kz_place_flow_finish(struct kz_place_flow *places)
 {
     kz_count_map_finish(&places->territory_of);
     kz_count_map_finish(&places->kindergarten_of);
-    kz_count_map_finish(&places->referral);
+    kz_count_map_finish(&places->reserved);
     free(places->territories);
     free(places->kindergartens);
     *places = (struct kz_place_flow){0};

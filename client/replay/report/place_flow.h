@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Accounts for what happens to kindergarten places. Every place that a kindergarten reported is
- * free, reserved for a child by a referral, used by an enrolled child, or withdrawn. The counts are
- * derived from the entries, independently of the state machine's own count of free places, so that
- * the two can be compared. */
+/* Accounts for what happens to kindergarten places. The counts are derived from the entries,
+ * independently of the state machine's own count of free places, so that the two can be compared.
+ *
+ * Invariant, in each territory:
+ *
+ *   before + reported + vacated = enrolled + moved + referred + held + free + withdrawn
+ *
+ * Of the transfers, only singles change these counts. Pairs and rings use no free place. */
 #ifndef KZ_REPORT_PLACE_FLOW_H
 #define KZ_REPORT_PLACE_FLOW_H
 
@@ -15,13 +19,19 @@ struct kz_flow {
     /* The number of places that were free or reserved when the reporting period began. */
     uint64_t before;
     uint64_t reported;
+    uint64_t vacated; /* The number of places that children left by completing a single (R50). */
     uint64_t enrolled;
+    uint64_t moved; /* The number of places that children took by completing a single. */
     /* The number of places that no longer exist: the kindergarten withdrew them, a clerk revoked
      * them, or the kindergarten closed. */
     uint64_t withdrawn;
     uint64_t referred; /* The number of places now reserved for a child who has not enrolled yet. */
+    uint64_t held;     /* The number of places now reserved for the member of a single. */
     uint64_t free;     /* The number of places that are free now. */
 };
+
+/* Returns the number of places that FLOW accounts for, which is either side of the invariant. */
+uint64_t kz_flow_total(const struct kz_flow *flow);
 
 /* The counts of kindergarten places in one territory, by what happened to them. */
 struct kz_territory_flow {
@@ -47,9 +57,10 @@ struct kz_place_flow {
     struct kz_count_map territory_of;
     /* Maps a kindergarten's id to its index in `kindergartens`, plus 1. */
     struct kz_count_map kindergarten_of;
-    /* Maps an application to the kindergarten that has reserved a place for it. The value is the
-     * kindergarten's index in `kindergartens` plus 1, or 0 if no place is reserved. */
-    struct kz_count_map referral;
+    /* Maps an application to the kindergarten that has reserved a place for it, by a referral or by
+     * a single. The value is the kindergarten's index in `kindergartens` plus 1, or 0 if no place
+     * is reserved. */
+    struct kz_count_map reserved;
 };
 
 /* Updates the counts of kindergarten places for ENTRY. It must be the last entry that MACHINE

@@ -30,6 +30,9 @@ struct kz_flow kz_section_flow(const struct kz_report_data *data, uint64_t *out_
         lost += found < flow->free ? flow->free - found : found - flow->free;
         sum.before += flow->before;
         sum.reported += flow->reported;
+        sum.vacated += flow->vacated;
+        sum.moved += flow->moved;
+        sum.held += flow->held;
         sum.enrolled += flow->enrolled;
         sum.withdrawn += flow->withdrawn;
         sum.referred += flow->referred;
@@ -51,8 +54,8 @@ void kz_section_territory_name(const struct kz_html *html, const struct kz_repor
 static void draw(const struct kz_html *html, const struct kz_flow *flow, int height,
                  bool is_labelled)
 {
-    const struct kz_chart_segment parts[] = {{flow->enrolled, ENROLLED},
-                                             {flow->referred, REFERRED},
+    const struct kz_chart_segment parts[] = {{flow->enrolled + flow->moved, ENROLLED},
+                                             {flow->referred + flow->held, REFERRED},
                                              {flow->free, FREE},
                                              {flow->withdrawn, RETURNED}};
     kz_chart_bar(html, parts, sizeof parts / sizeof parts[0], height, is_labelled);
@@ -77,10 +80,13 @@ void kz_section_places(const struct kz_html *html, const struct kz_report_data *
     kz_html_message(html, "p", "reported");
     kz_html_put_number(html, "p class=\"figure\"", flow.reported);
     if (flow.before > 0) kz_html_count(html, "p class=\"quiet\"", "before", flow.before);
+    if (flow.vacated > 0) kz_html_count(html, "p class=\"quiet\"", "vacated_note", flow.vacated);
     draw(html, &flow, 48, true);
     (void)fputs("<table class=\"keys\">\n", html->out);
     write_row(html, ENROLLED, "enrolled", flow.enrolled);
+    if (flow.moved > 0) write_row(html, ENROLLED, "moved", flow.moved);
     write_row(html, REFERRED, "referred", flow.referred);
+    if (flow.held > 0) write_row(html, REFERRED, "held", flow.held);
     write_row(html, FREE, "free", flow.free);
     write_row(html, RETURNED, "returned", flow.withdrawn);
     (void)fputs("</table>\n</section>\n", html->out);
@@ -102,7 +108,7 @@ void kz_section_territories(const struct kz_html *html, const struct kz_report_d
         (void)fputs("<div class=\"town\"><span>", html->out);
         kz_section_territory_name(html, data, places->territories[i].number);
         (void)fputs("</span>", html->out);
-        kz_html_put_number(html, "span", flow->before + flow->reported);
+        kz_html_put_number(html, "span", kz_flow_total(flow));
         draw(html, flow, 12, false);
         (void)fputs("</div>\n", html->out);
     }

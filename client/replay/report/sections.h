@@ -16,6 +16,9 @@ void kz_section_turns(const struct kz_html *html, const struct kz_report_data *d
 /* Writes the section on how long the enrolled children had waited. */
 void kz_section_waits(const struct kz_html *html, const struct kz_report_data *data);
 
+/* Writes the section that counts singles, pairs and rings, if the period had any. */
+void kz_section_transfers(const struct kz_html *html, const struct kz_report_data *data);
+
 /* Writes the section on the days when the `morning` entry, which makes the day's places available,
  * was late. */
 void kz_section_mornings(const struct kz_html *html, const struct kz_report_data *data);

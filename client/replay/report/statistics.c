@@ -76,7 +76,8 @@ static void count_change(struct kz_statistics *statistics, const struct kz_machi
      * used. */
     bool is_placed = entry->type == KZ_GRANT && after->state == KZ_REFERRED;
     if (before->state == KZ_CALLED || is_placed) end_call(period, change, entry->type, date);
-    if (after->state == KZ_ENROLLED) {
+    /* An `attend` entry also enrols a child, but with a place that the queue did not give. */
+    if (after->state == KZ_ENROLLED && entry->type == KZ_ENROL) {
         uint32_t months = months_between(kz_date_at(change->applied_at, offset, &minutes), date);
         period->enrolled[after->category]++;
         period->waits[after->category][months]++;
@@ -163,13 +164,15 @@ bool kz_statistics_add_entry(struct kz_statistics *statistics, const struct kz_m
         count_change(statistics, machine, entry, &change);
     if (entry->type == KZ_GRANT) count_call(&statistics->period, machine);
     if (entry->type == KZ_MORNING && !count_morning(statistics, machine, entry)) return false;
-    return kz_place_flow_add_entry(&statistics->places, machine, entry);
+    return kz_place_flow_add_entry(&statistics->places, machine, entry) &&
+           kz_transfer_counts_add_entry(&statistics->transfers, machine, entry);
 }
 
 void kz_statistics_begin(struct kz_statistics *statistics)
 {
     memset(&statistics->period, 0, sizeof statistics->period);
     kz_place_flow_begin(&statistics->places);
+    kz_transfer_counts_begin(&statistics->transfers);
 }
 
 uint32_t kz_statistics_wait(const uint64_t waits[static KZ_WAIT_BUCKETS], uint64_t tenths)
@@ -187,4 +190,5 @@ uint32_t kz_statistics_wait(const uint64_t waits[static KZ_WAIT_BUCKETS], uint64
 void kz_statistics_finish(struct kz_statistics *statistics)
 {
     kz_place_flow_finish(&statistics->places);
+    kz_transfer_counts_finish(&statistics->transfers);
 }

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The statistics of a report, collected in a single pass over the entries. The memory use depends
- * on the number of territories, kindergartens, months and open referrals, and not on the length of
- * the ledger. */
+ * on the number of territories, kindergartens, months, open referrals and open transfers, and not
+ * on the length of the ledger. */
 #ifndef KZ_REPORT_STATISTICS_H
 #define KZ_REPORT_STATISTICS_H
 
 #include "client/replay/report/place_flow.h"
+#include "client/replay/report/transfer_counts.h"
 #include "statemachine/record/date.h"
 
 #define KZ_FIRST_YEAR 2000 /* The first year that the rules allow in a date. */
@@ -69,6 +70,7 @@ struct kz_statistics {
     int64_t last_time;
     uint64_t waiting[KZ_CATEGORY_END]; /* The number of applications that are waiting now. */
     struct kz_place_flow places;
+    struct kz_transfer_counts transfers;
     struct kz_period period;
 };
 

@@ -2,6 +2,8 @@
 /* Writes the report's statistics as CSV, one section after another. */
 #include "client/replay/report/statistics_csv.h"
 
+#define SINGLE_ROWS 3 /* The number of counts of places that only singles change. */
+
 /* Writes the last two cells of a row, and ends the row. The first cell is a translated label, which
  * LABEL_KEY selects from the message catalogue's group "report". The second is NUMBER. */
 static void write_number(struct kz_csv *csv, const char *label_key, uint64_t number)
@@ -13,7 +15,9 @@ static void write_number(struct kz_csv *csv, const char *label_key, uint64_t num
 
 /* Writes six counts of kindergarten places for each territory. Two say where the places came from:
  * carried over or newly reported. Four say what became of them: used by an enrolled child,
- * reserved, free or withdrawn. Both groups have the same total. */
+ * reserved, free or withdrawn. Both groups have the same total. If the period had transfers, three
+ * more counts follow: the places that singles vacated, which belong to the first group, and those
+ * that singles took or still hold, which belong to the second. */
 static void write_places(struct kz_csv *csv, const struct kz_report_data *data)
 {
     const struct kz_place_flow *places = &data->statistics->places;
@@ -22,14 +26,22 @@ static void write_places(struct kz_csv *csv, const struct kz_report_data *data)
         const struct {
             const char *what;
             uint64_t number;
-        } rows[] = {{"there_before", flow->before}, {"reported", flow->reported},
-                    {"enrolled", flow->enrolled},   {"referred", flow->referred},
-                    {"free", flow->free},           {"returned", flow->withdrawn}};
+        } rows[] = {{"there_before", flow->before},
+                    {"reported", flow->reported},
+                    {"enrolled", flow->enrolled},
+                    {"referred", flow->referred},
+                    {"free", flow->free},
+                    {"returned", flow->withdrawn},
+                    {"vacated", flow->vacated},
+                    {"moved", flow->moved},
+                    {"held", flow->held}};
+        size_t count = sizeof rows / sizeof rows[0];
+        if (!kz_transfer_counts_any(&data->statistics->transfers)) count -= SINGLE_ROWS;
         struct kz_territory_fields territory = {0};
         struct kz_policy_fields policy;
         (void)kz_machine_territory(data->machine, places->territories[i].number, &territory,
                                    &policy);
-        for (size_t j = 0; j < sizeof rows / sizeof rows[0]; j++) {
+        for (size_t j = 0; j < count; j++) {
             kz_csv_message(csv, "report", "places");
             kz_csv_text(csv, territory.name.bytes, territory.name.size);
             write_number(csv, rows[j].what, rows[j].number);
@@ -90,6 +102,27 @@ static void write_mornings(struct kz_csv *csv, const struct kz_late_date dates[s
     }
 }
 
+static void write_transfers(struct kz_csv *csv, const struct kz_transfer_counts *counts)
+{
+    if (!kz_transfer_counts_any(counts)) return;
+    for (enum kz_transfer_shape shape = 0; shape < KZ_SHAPE_END; shape++) {
+        const struct kz_transfer_totals *totals = &counts->totals[shape];
+        const struct {
+            const char *what;
+            uint64_t number;
+        } rows[] = {{"begun_before", totals->before},
+                    {"begun", totals->begun},
+                    {"completed", totals->completed},
+                    {"cancelled", totals->cancelled},
+                    {"under_way", totals->open}};
+        for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+            kz_csv_message(csv, "report", "transfers");
+            kz_csv_message(csv, "report", kz_transfer_shape_name(shape));
+            write_number(csv, rows[i].what, rows[i].number);
+        }
+    }
+}
+
 void kz_statistics_csv_write(struct kz_csv *csv, const struct kz_report_data *data)
 {
     static const char *const columns[] = {"question", "whose", "what", "number"};
@@ -101,4 +134,5 @@ void kz_statistics_csv_write(struct kz_csv *csv, const struct kz_report_data *da
     write_turns(csv, data->statistics);
     write_calls(csv, period->months);
     write_mornings(csv, period->late_dates);
+    write_transfers(csv, &data->statistics->transfers);
 }

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The examples that every implementation of the rules agrees on: test_examples.py KEZEK-AUDIT."""
 
+import json
 import pathlib
 import re
 import sys
@@ -20,16 +21,17 @@ class Examples(audit.Case):
                 self.expect(0, "import", "--from", ledger, "--data", data)
                 yield number, data
 
-    def test_positions_are_equal_at_every_index_given(self):
+    def test_positions_and_attendance_are_equal_at_every_index_given(self):
         compared = 0
         for number, data in self.each():
-            for expected in sorted(EXAMPLES.rglob(f"positions-{number}*.csv")):
-                at = re.fullmatch(r"positions-\d+-at-(\d+)\.csv", expected.name)
+            for expected in sorted([*EXAMPLES.rglob(f"positions-{number}*.csv"), *EXAMPLES.rglob(f"attendance-{number}*.csv")]):
+                command = expected.name.split("-")[0]
+                at = re.fullmatch(r"\w+-\d+-at-(\d+)\.csv", expected.name)
                 arguments = ["--at", at[1]] if at else []
-                found = self.expect(0, "positions", "--data", data, *arguments).out
+                found = self.expect(0, command, "--data", data, *arguments).out
                 self.assertEqual(found.encode(), expected.read_bytes(), expected.name)
                 compared += 1
-        self.assertEqual(compared, 24)
+        self.assertEqual(compared, 44)
 
     def test_an_export_imported_exports_the_same_bytes(self):
         for number, data in self.each():
@@ -41,6 +43,12 @@ class Examples(audit.Case):
                 digests = [self.expect(0, "digest", "--data", d, "--at", at).out for d in (data, again)]
                 self.assertRegex(digests[0], r"^[0-9a-f]{32}\n$")
                 self.assertEqual(digests[0], digests[1])
+
+    def test_an_export_has_the_fields_and_results_of_the_example(self) -> None:
+        for number, data in self.each():
+            given = next(EXAMPLES.rglob(f"ledger-{number}.jsonl")).read_text().splitlines()
+            for line, exported in zip(map(json.loads, given), map(json.loads, self.export(data).splitlines()), strict=True):
+                self.assertEqual({key: exported.get(key, 0) for key in line}, line)
 
     def test_verification_succeeds(self):
         for _, data in self.each():

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The context in which one entry is checked for findings. It is private to this folder. */
+#ifndef KZ_REPORT_FINDING_CHECK_H
+#define KZ_REPORT_FINDING_CHECK_H
+
+#include "client/replay/report/findings.h"
+
+/* A failed allocation is recorded in `failed` and reported at the end. */
+struct kz_finding_check {
+    struct kz_findings *findings;
+    const struct kz_machine *machine;
+    const struct kz_entry *entry;
+    const struct kz_action *action;
+    uint32_t kinds;
+    bool failed;
+};
+
+/* Records the entry as a finding of KIND. */
+void kz_check_mark(struct kz_finding_check *check, enum kz_finding_kind kind);
+
+/* Like kz_check_mark(), but describes the entry by ACTION, which may name other applications than
+ * the entry itself does. One entry can be recorded in this way for several applications. */
+void kz_check_mark_as(struct kz_finding_check *check, enum kz_finding_kind kind,
+                      const struct kz_action *action);
+
+/* Both functions return the value of KEY in MAP, or 0 if there is none or memory runs out.
+ * kz_check_replace() then stores NUMBER as the new value. */
+uint32_t kz_check_read(struct kz_finding_check *check, struct kz_count_map *map, uint32_t key);
+uint32_t kz_check_replace(struct kz_finding_check *check, struct kz_count_map *map, uint32_t key,
+                          uint32_t number);
+
+#endif
