@@ -1,20 +1,30 @@
 # SPDX-License-Identifier: Apache-2.0
-kz_library(kz_rules_check check.c clone.c town.c LINKS kz_statemachine kz_queue_check)
+kz_library(kz_rules_check check.c check_transfers.c clone.c town.c
+    LINKS kz_statemachine kz_queue_check)
 kz_program(kz_replay replay.c LINKS kz_statemachine kz_rules_check kz_json)
 kz_test(test_rules_machine test_machine.c LINKS kz_statemachine kz_rules_check)
 kz_test(test_rules_version test_version.c LINKS kz_statemachine kz_rules_check)
 kz_test(test_rules_questions test_questions.c LINKS kz_statemachine kz_rules_check)
+kz_test(test_rules_transfers test_transfers.c LINKS kz_statemachine kz_rules_check)
 kz_test(test_rules_waiting test_waiting.c LINKS kz_waiting kz_rules_check)
 
 file(GLOB stories CONFIGURE_DEPENDS scripts/*.script)
 add_test(NAME rules_stories
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/story.py $<TARGET_FILE:kz_replay> ${stories})
+add_test(NAME rules_examples
+    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_examples.py $<TARGET_FILE:kz_replay>)
 add_test(NAME rules_property
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/property.py $<TARGET_FILE:kz_replay> --seeds 4)
 set_tests_properties(rules_property PROPERTIES COST 10)
 add_test(NAME rules_property_long
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/property.py $<TARGET_FILE:kz_replay> --seeds 30)
 set_tests_properties(rules_property_long PROPERTIES LABELS release)
+add_test(NAME rules_property_transfers
+    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/property.py $<TARGET_FILE:kz_replay> --transfers --seeds 3)
+add_test(NAME rules_property_transfers_long
+    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/property.py $<TARGET_FILE:kz_replay> --transfers --seeds 30
+        --reach-all)
+set_tests_properties(rules_property_transfers_long PROPERTIES LABELS release)
 add_test(NAME rules_model
     COMMAND python3 -m unittest test_model test_model_refusals
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})

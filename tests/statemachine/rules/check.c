@@ -3,6 +3,7 @@
 
 #include "statemachine/rules/internal.h"
 #include "tests/statemachine/containers/check.h"
+#include "tests/statemachine/rules/check_transfers.h"
 
 #include <stdlib.h>
 
@@ -19,6 +20,24 @@ static void add_table(const struct kz_machine *machine, const struct kz_table *t
         add(sum, kz_digest_of(machine, object, slot));
 }
 
+static void add_details(const struct kz_machine *machine, uint32_t slot, struct kz_hash128 *sum)
+{
+    if (slot != KZ_NO_SLOT) add(sum, kz_digest_of_details(kz_details_at(machine, slot)));
+}
+
+static void add_details_and_local_days(const struct kz_machine *machine, struct kz_hash128 *sum)
+{
+    for (uint32_t slot = 0; slot < machine->kindergartens.used; slot++)
+        add_details(machine, kz_kindergarten_at(machine, slot)->details, sum);
+    for (uint32_t slot = 0; slot < machine->territories.used; slot++) {
+        const struct kz_territory *territory = kz_territory_at(machine, slot);
+        add_details(machine, territory->details, sum);
+        for (uint32_t rank = 0; rank < territory->days.count; rank++)
+            add(sum, kz_digest_of_local_day(territory,
+                                            kz_ranked_at(machine->ranks, &territory->days, rank)));
+    }
+}
+
 static const char *check_digest(const struct kz_machine *machine)
 {
     struct kz_hash128 sum = {0, 0};
@@ -28,6 +47,7 @@ static const char *check_digest(const struct kz_machine *machine)
     add_table(machine, &machine->applications, KZ_OBJECT_APPLICATION, &sum);
     add_table(machine, &machine->queues, KZ_OBJECT_QUEUE, &sum);
     add_table(machine, &machine->places, KZ_OBJECT_PLACE, &sum);
+    add_details_and_local_days(machine, &sum);
     for (uint32_t slot = 0; slot < machine->queues.used; slot++) {
         const struct kz_ranked *bulletins = &kz_queue_at(machine, slot)->bulletins;
         for (uint32_t rank = 0; rank < bulletins->count; rank++)
@@ -99,7 +119,7 @@ static bool stands_where_it_should(const struct kz_machine *machine, uint32_t sl
     struct kz_rank_key by_day = {it->last_day, it->number, slot};
     struct kz_rank_key by_grant = {it->since, it->number, slot};
 
-    counts->live += it->state != KZ_ENROLLED && it->state != KZ_WITHDRAWN;
+    counts->live += kz_is_live_or_attends(it);
     if (owed && it->state != KZ_WAITING) return false;
     if (it->marks != 0 || kz_slot_map_find(machine, it->number) != slot) return false;
     switch (it->state) {
@@ -181,7 +201,8 @@ static const char *check_sets(const struct kz_machine *machine)
     if (counted.called != found.called) return "bulletins hold others than the called";
     if (counted.referred != found.referred) return "territories hold others than the referred";
     if (counted.paused != found.paused) return "territories hold others than the paused";
-    if (counted.live != machine->child_index.count) return "the children are not the live ones";
+    if (counted.live != machine->child_index.count)
+        return "the children are not the live and the attending ones";
     return NULL;
 }
 
@@ -276,5 +297,6 @@ const char *kz_check(const struct kz_machine *machine)
     if (wrong == NULL) wrong = check_actors(machine);
     if (wrong == NULL) wrong = check_positions(machine);
     if (wrong == NULL) wrong = check_open(machine);
+    if (wrong == NULL) wrong = kz_check_transfers(machine);
     return wrong;
 }

@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Random histories: the state machine and the naive model give the same results and positions.
+"""Random histories: the state machine and the naive model give the same results, positions and attendance.
 
-    property.py KZ_REPLAY [--seeds N] [--from S] [--entries E]
+    property.py KZ_REPLAY [--seeds N] [--from S] [--entries E] [--transfers [--reach-all]]
 
 Every second seed has actors. After each entry kz_replay looks at its invariants, works its digest out from nothing,
-and prints the result and all positions; the model's must be equal. docs/reference/rules.md decides who is wrong.
+and prints the result, the clock entries that are due, all positions and the attendance; the model's must be equal.
+docs/reference/rules.md decides who is wrong.
 """
 
 from __future__ import annotations
@@ -19,6 +20,8 @@ import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent))
 
+from model.coverage import TransferCoverage  # noqa: E402
+from model.due import due_entries, first_of_each_queue  # noqa: E402
 from model.histories import generate  # noqa: E402
 from model.model import Model  # noqa: E402
 
@@ -27,7 +30,7 @@ def replay(program: str, entries: list[dict]) -> tuple[list[str], str]:
     """Each entry's result with the positions after it, by the state machine; and what it complained about."""
     lines = [json.dumps({k: v for k, v in entry.items() if k != "result"}) for entry in entries]
     done = subprocess.run(
-        [program, "--positions-each", "--check", "--try-due"],
+        [program, "--positions-each", "--attendance", "--due-each", "--check", "--try-due"],
         input="\n".join(lines) + "\n",
         capture_output=True,
         text=True,
@@ -42,14 +45,21 @@ def first_difference(expected: str, found: str) -> str:
     return next((f"  model:   {left}\n  machine: {right}" for left, right in pairs if left != right), "")
 
 
-def run(program: str, seed: int, count: int) -> str | None:
+def comparable(model: Model, block: str) -> str:
+    """Returns what kz_replay printed for an entry, with the due entries in the form that the model gives them."""
+    result, due, *rest = block.split("\n")
+    return "\n".join([result, " ".join(["due", *first_of_each_queue(model, due.split()[1:])]), *rest])
+
+
+def run(program: str, seed: int, count: int, transfers: bool, coverage: TransferCoverage) -> str | None:
     """Replays one history. Returns the first difference, or None."""
-    entries = list(generate(seed, count, actors=seed % 2 == 1))
+    entries = list(generate(seed, count, actors=seed % 2 == 1, transfers=transfers))
     blocks, complaint = replay(program, entries)
     model = Model()
     for number, entry in enumerate(entries):
-        expected = "\n".join([model.apply(entry), *model.positions()])
-        found = blocks[number] if number < len(blocks) else complaint
+        result = coverage.apply(model, entry) if transfers else model.apply(entry)
+        expected = "\n".join([result, " ".join(["due", *due_entries(model)]), *model.positions(), *model.attendance()])
+        found = comparable(model, blocks[number]) if number < len(blocks) else complaint
         if expected != found:
             shown = json.dumps(entry, ensure_ascii=False)
             return f"seed {seed}, entry {number + 1}: {shown}\n{first_difference(expected, found)}"
@@ -63,13 +73,19 @@ def main() -> int:
     parser.add_argument("--seeds", type=int, default=60)
     parser.add_argument("--from", type=int, default=1, dest="first")
     parser.add_argument("--entries", type=int, default=400)
+    parser.add_argument("--transfers", action="store_true", help="histories that reach version 5 of the rules")
+    parser.add_argument("--reach-all", action="store_true", help="fail if a result or event of version 5 is not reached")
     options = parser.parse_args()
 
+    coverage = TransferCoverage()
     for seed in range(options.first, options.first + options.seeds):
-        difference = run(options.program, seed, options.entries)
+        difference = run(options.program, seed, options.entries, options.transfers, coverage)
         if difference is not None:
             print(difference)
             return 1
+    if options.reach_all and coverage.missing:
+        print("no history reached:", *sorted(coverage.missing), sep="\n  ")
+        return 1
     print(f"{options.seeds} histories of {options.entries} entries: equal")
     return 0
 

@@ -2,9 +2,10 @@
 /* Reads a ledger as JSON lines on standard input, applies each, prints each result.
  *
  *   kz_replay [--positions-at I]… [--positions-each] [--digest-each] [--due-each] [--check]
- *             [--try-due] [--compare]
+ *             [--attendance] [--try-due] [--compare]
  *
  * --positions-…  after that entry (each entry) the positions as CSV, then an empty line
+ * --attendance   with the positions, before the empty line, the attendance as CSV
  * --digest-each  the digest beside each result
  * --due-each     after each result one line: `due`, and what kz_machine_due names at that time
  * --try-due      after every fourth entry opens the machine once more from an image of it, applies
@@ -12,6 +13,7 @@
  * --check        looks at every invariant after each entry, and stops at the first that is broken
  * --compare      prints only where a line's own `result` differs, and then exits 1 */
 #include "client/common/json/json_lines.h"
+#include "statemachine/record/date.h"
 #include "statemachine/rules/machine.h"
 #include "tests/statemachine/rules/check.h"
 #include "tests/statemachine/rules/clone.h"
@@ -32,6 +34,7 @@ struct options {
     uint64_t positions_at[POSITIONS_AT_MAX];
     int positions_at_count;
     bool positions_each;
+    bool attendance;
     bool digest_each;
     bool due_each;
     bool try_due;
@@ -45,6 +48,8 @@ static bool parse_options(int count, char **arguments, struct options *options)
         const char *name = arguments[i];
         if (strcmp(name, "--positions-each") == 0)
             options->positions_each = true;
+        else if (strcmp(name, "--attendance") == 0)
+            options->attendance = true;
         else if (strcmp(name, "--digest-each") == 0)
             options->digest_each = true;
         else if (strcmp(name, "--due-each") == 0)
@@ -104,8 +109,30 @@ static void print_positions(const struct kz_machine *machine)
                views[i].position, views[i].number,
                kz_enum_name(&kz_category_names, views[i].category),
                kz_enum_name(&kz_application_state_names, views[i].state));
-    puts("");
     free(views);
+}
+
+static void print_attending(const struct kz_application_view *view)
+{
+    char last_day[KZ_DATE_TEXT_SIZE] = "";
+
+    printf("%" PRIu64 ",%" PRIu32 ",", view->number, view->attends);
+    for (int i = 0; i < KZ_WISHES_MAX && view->wishes[i] != 0; i++)
+        printf("%s%" PRIu32, i > 0 ? " " : "", view->wishes[i]);
+    if (view->last_day != 0) kz_date_format(view->last_day, last_day);
+    printf(",%" PRIu64 ",%" PRIu32 ",%s,%s\n", view->transfer, view->destination,
+           view->confirmed ? "true" : "false", last_day);
+}
+
+static void print_attendance(const struct kz_machine *machine)
+{
+    struct kz_application_view view;
+
+    puts("application,attends,wishes,transfer,destination,confirmed,last_day");
+    for (uint64_t number = kz_machine_next_application(machine, 0); number != 0;
+         number = kz_machine_next_application(machine, number))
+        if (kz_machine_application(machine, number, &view) && view.attends != 0)
+            print_attending(&view);
 }
 
 static void print_due(const struct kz_machine *machine, int64_t time)
@@ -116,6 +143,9 @@ static void print_due(const struct kz_machine *machine, int64_t time)
     for (uint32_t i = 0; i < count; i++) {
         if (due[i].type == KZ_GRANT)
             printf(" grant:%" PRIu64 ":%" PRIu64, due[i].grant.application, due[i].grant.bulletin);
+        else if (due[i].type == KZ_TRANSFER)
+            printf(" transfer:%" PRIu64 ":%" PRIu64 ":%" PRIu64, due[i].transfer.application,
+                   due[i].transfer.partner, due[i].transfer.second_partner);
         else
             printf(" %s:%" PRIu32, kz_enum_name(&kz_entry_type_names, due[i].type),
                    due[i].clock.territory);
@@ -211,7 +241,11 @@ static int replay_line(struct kz_machine *machine, const struct options *options
     }
     if (!options->compare) print_result(machine, options, outcome.result);
     if (options->due_each) print_due(machine, line.entry.time);
-    if (wants_positions(options, index)) print_positions(machine);
+    if (wants_positions(options, index)) {
+        print_positions(machine);
+        if (options->attendance) print_attendance(machine);
+        puts("");
+    }
     const char *wrong = options->check ? kz_check(machine) : NULL;
     if (judged != KZ_RESULT_NONE && judged != outcome.result) wrong = "it was judged otherwise";
     if (wrong == NULL && options->try_due && index % TRY_DUE_EACH == 0) wrong = try_due(machine);

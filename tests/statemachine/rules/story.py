@@ -8,10 +8,14 @@ A line is a command, with the result that it is to have (`ok` when none is writt
 
     2026-11-23 09:00              from here on it is that local hour (UTC+5); an hour alone keeps the date
     town                          territory 1 (UTC+5) with kindergartens 1 and 2
+    city                          a town at version 5, with kindergartens 1 to 4 and with `transfers` set
+    A = mover 1 2 3               a new application that attends kindergarten 1, and wishes 2 and 3 (or nothing)
     A = application general       a command; A is its index from here on, and a name for that child
     17:59 publish 1 -> not_due    at that hour; a publish or morning is for the local date unless another follows
     order A B C                   who waits in the queue, by position
     state A called                an application's state
+    attends A 1                   a column of the attendance, or nothing if A does not attend; likewise `wishes A 2 3`,
+                                  `destination A 2`, `confirmed A true` and `last_day A 2026-11-30`
 
 What is written less is queue 1 2021 ordinary: `application general` is `application 1 2021 ordinary general`, `vacancy 2
 5` is `vacancy 2 2021 ordinary 5`, `order A` is `order 1 2021 ordinary: A`. Any field is also written as name=value; and
@@ -28,6 +32,7 @@ import re
 import subprocess
 import sys
 
+from model.attendance import HEADER
 from model.story import POLICY
 
 ZONE_MINUTES = 300
@@ -64,9 +69,19 @@ FIELDS = {
     "revoke": "application",
     "redate": "application applied_at",
     "membership": "cluster",
+    "attend": "application kindergarten",
+    "leave": "application",
+    "transfer": "application partner second_partner",
+    "postpone": "application until",
+    "identify": "application child",
+    "local_calendar": "territory date working",
+    "details": "territory kindergarten content",
 }
+TOWN = ("territory 1", "kindergarten 1 1", "kindergarten 2 1")
+CITY = (*TOWN, "kindergarten 3 1", "kindergarten 4 1", "version 5", "policy 1 by_wishes=true transfers=true")
+COLUMNS = HEADER.split(",")
 WORDS = {"true": True, "false": False, "working": True, "off": False}
-CLOCK = ("publish", "morning", "grant", "barrier", "version", "membership")
+CLOCK = ("publish", "morning", "grant", "transfer", "barrier", "version", "membership")
 
 
 def digest(text: str, size: int) -> str:
@@ -100,11 +115,16 @@ class Story:
         words = words[2:] if label else words
         if not words:
             return
-        if words[0] in ("order", "state"):
+        if words[0] in ("order", "state", "attends", "wishes", "destination", "confirmed", "last_day"):
             self.claims.append((number, len(self.entries), words[0], words[1:]))
-        elif words[0] == "town":
-            for setting in ("territory 1", "kindergarten 1 1", "kindergarten 2 1"):
+        elif words[0] in ("town", "city"):
+            for setting in TOWN if words[0] == "town" else CITY:
                 self.add(number, None, setting.split(), "ok")
+        elif words[0] == "mover":
+            self.add(number, label, ["application", "general"], "ok")
+            self.add(number, None, ["attend", label, words[1]], "ok")
+            if words[2:]:
+                self.add(number, None, ["wish", label, *words[2:]], "ok")
         else:
             self.add(number, label, words, result.strip() or "ok")
 
@@ -144,6 +164,10 @@ class Story:
             "wish": dict.fromkeys(FIELDS["wish"].split()[1:], 0),
             "twin": {"evidence": "1" * 32},
             "redate": {"evidence": "1" * 32},
+            "attend": {"evidence": "1" * 32},
+            "identify": {"evidence": "1" * 32},
+            "transfer": {"partner": 0, "second_partner": 0},
+            "details": {"content": ""},
         }.get(kind, {})
 
     @staticmethod
@@ -163,13 +187,16 @@ class Story:
             entry["request"] = digest(word, 32)
         elif name == "evidence":
             entry[name] = word
+        elif name == "content":  # TEXT*COUNT repeats the text.
+            text, _, count = word.partition("*")
+            entry[name] = text * int(count or 1)
         elif name in ("child", "cluster"):
             entry[name] = digest(word, 32)
         elif name == "applied_at":
             entry["applied_at"] = self.time(datetime.datetime.fromisoformat(word))
-        elif name in ("application", "bulletin", "twin"):
+        elif name in ("application", "bulletin", "twin", "partner", "second_partner"):
             entry[name] = self.labels.get(word) or int(word)
-        elif name in ("working", "open", "register_closed", "by_wishes", "halted"):
+        elif name in ("working", "open", "register_closed", "by_wishes", "halted", "transfers"):
             entry[name] = WORDS[word]
         else:
             entry[name] = int(word) if re.fullmatch(r"-?\d+", word) else word
@@ -183,7 +210,7 @@ class Story:
     def run(self, program: str) -> str | None:
         """Plays it. Returns the first difference, or None."""
         lines = "".join(json.dumps(entry) + "\n" for entry in self.entries)
-        arguments = [program, "--positions-each", "--check", "--try-due"]
+        arguments = [program, "--positions-each", "--attendance", "--check", "--try-due"]
         done = subprocess.run(arguments, input=lines, capture_output=True, text=True, check=False)
         blocks = [block.split("\n") for block in done.stdout.split("\n\n")[:-1]]
         for number, entry, claim, words in self.claims:
@@ -197,7 +224,11 @@ class Story:
     def judge(self, claim: str, words: list[str], block: list[str]) -> tuple[str, str]:
         """What a claim says, and what is so."""
         names = {str(index): label for label, index in self.labels.items()}
-        rows = [row.split(",") for row in block[2:]]
+        rows = [row.split(",") for row in block[2 : block.index(HEADER)]]
+        if claim in COLUMNS:
+            attending = [row.split(",") for row in block[block.index(HEADER) + 1 :]]
+            values = {names.get(row[0]): row[COLUMNS.index(claim)] for row in attending}
+            return " ".join(words[1:]), values.get(words[0], "")
         if claim == "result":
             return words[0], block[0]
         if claim == "state":

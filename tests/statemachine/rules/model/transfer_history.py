@@ -28,8 +28,8 @@ class TransferHistory(History):
         self.version, self.version_from, self.long_jumps_left = 4, 0, 0
         self.switch_index = self.random.choice((0, 0, 80, 160))
         """Version 5 begins after this index."""
-        self.promptness = self.random.choice((0.05, 0.3, 0.9))
-        """The probability that a transfer that is due comes next. Movers accumulate if it is low."""
+        self.promptness = self.random.choice((0.1, 0.4, 0.9))
+        """The probability that a grant or a transfer that is due comes next. Movers accumulate if it is low."""
         self.weights = [weight * self.random.choice((0.5, 1, 1, 2)) for weight in WEIGHTS.values()]
         self.transfer_proposer = TransferProposer(self.proposer)
 
@@ -48,13 +48,19 @@ class TransferHistory(History):
     def plan(self) -> None:
         if self.random.random() < self.promptness:
             self.plan_transfer()
+            self.plan_grant()
         if self.to_do:
             return
-        if self.random.random() > (0.7 if self.model.state.rules >= 5 else 0.15):
+        if self.random.random() > (0.7 if self.model.state.rules >= 5 else 0.2):
             super().plan()
-            return
-        propose = self.random.choices(list(WEIGHTS), self.weights)[0]
-        proposal = propose(self.transfer_proposer)
+        elif self.model.state.rules >= 5 and self.random.random() < 0.15:
+            self.to_do += self.transfer_proposer.mover(self.model.index + 1)
+        else:
+            self.plan_proposal()
+
+    def plan_proposal(self) -> None:
+        """Plans one entry of version 5. At times it has a bad value, or a request id that is used twice (R29)."""
+        proposal = self.random.choices(list(WEIGHTS), self.weights)[0](self.transfer_proposer)
         if proposal is None:
             return
         type_, fields = self.transfer_proposer.spoil(proposal) if self.random.random() < 0.1 else proposal
@@ -67,10 +73,12 @@ class TransferHistory(History):
             self.to_do.append((type_, fields))
 
     def plan_transfer(self) -> None:
-        """Plans one of the transfers that are due (R48) and, at times, its confirmations."""
+        """Plans one of the transfers that are due (R48) and, at times, the enrolments that end it."""
         due = [members for queue in self.model.queues() if (members := due_transfer(self.model.state, queue))]
         if due:
             members = list(self.random.choice(due))
             self.to_do.append(("transfer", member_fields(members)))
             confirming = self.random.sample(members, self.random.choice((0, 0, 0, 1, len(members))))
-            self.to_do += [("enrol", {"application": number}) for number in confirming]
+            first = self.model.state.applications[members[0]]
+            elsewhere = [a.number for a in self.model.state.others_of_child(first, first.child) if a.referral]
+            self.to_do += [("enrol", {"application": number}) for number in elsewhere + confirming]

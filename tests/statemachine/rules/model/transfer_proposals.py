@@ -60,14 +60,27 @@ class TransferProposer:
         return random_hex(self.random, 16)
 
     def application(self) -> Proposal | None:
-        """Proposes an application for a new child or, at times, for a child that attends (R46)."""
+        """Proposes an application for a new child or, at times, for a child that attends or has left (R46)."""
         fields = self.proposer.application() or {}
         fields.pop("applied_at", None)
-        known = self.pick(lambda a: a.attends)
-        if known is not None and self.random.random() < 0.25:
+        attends = self.random.random() < 0.5
+        known = self.pick(lambda a: a.state == "enrolled" and bool(a.attends) == attends)
+        if known is not None and self.random.random() < 0.35:
             kind = self.random.choice((known.kind, known.kind, "correctional"))
             fields |= {"territory": known.territory, "child": known.child, "kind": kind}
         return "application", fields
+
+    def mover(self, index: int) -> list[Proposal]:
+        """Proposes the three entries that create a mover. The first of them will have `index`."""
+        fields = self.proposer.application() or {}
+        fields.pop("applied_at", None)
+        numbers = self.kindergartens(fields["territory"])
+        attends = self.random.choice(numbers)
+        return [
+            ("application", fields),
+            ("attend", {"application": index, "kindergarten": attends, "evidence": self.evidence()}),
+            ("wish", {"application": index} | wish_fields(self.wishes(attends, numbers))),
+        ]
 
     def attend(self) -> Proposal | None:
         child = self.pick(lambda a: a.state in ("waiting", "resting", "enrolled") and not a.attends)
@@ -76,17 +89,18 @@ class TransferProposer:
         kindergarten = self.random.choice(self.kindergartens(child.territory))
         return "attend", {"application": child.number, "kindergarten": kindergarten, "evidence": self.evidence()}
 
+    def wishes(self, attends: int, numbers: list[int]) -> list[int]:
+        """Chooses wishes among `numbers`. A wish for only the next one of the first three leads to rings."""
+        if attends in numbers[:3] and self.random.random() < 0.6:
+            return [numbers[(numbers.index(attends) + 1) % len(numbers[:3])]]
+        numbers = [number for number in numbers if number != attends or self.random.random() < 0.1]
+        return self.random.sample(numbers, min(len(numbers), self.random.choice((0, 1, 1, 1, 2, 2, 5))))
+
     def wish(self) -> Proposal | None:
-        """Proposes wishes for an attending child. A wish for only the next kindergarten by number leads to rings."""
         child = self.pick(lambda a: a.attends and a.transfer is None and (not a.wishes or self.random.random() < 0.3))
         if child is None:
             return None
-        numbers = self.kindergartens(child.territory)
-        if child.attends in numbers[:3] and self.random.random() < 0.5:
-            wishes = [numbers[(numbers.index(child.attends) + 1) % len(numbers[:3])]]
-        else:
-            numbers = [number for number in numbers if number != child.attends or self.random.random() < 0.1]
-            wishes = self.random.sample(numbers, min(len(numbers), self.random.choice((0, 1, 1, 1, 2, 2, 5))))
+        wishes = self.wishes(child.attends, self.kindergartens(child.territory))
         return "wish", {"application": child.number} | wish_fields(wishes)
 
     def about_attending(self) -> Proposal | None:
@@ -138,7 +152,7 @@ class TransferProposer:
         if child.state not in LIVE:
             return "reinstate", named
         for other in self.state.others_of_child(child, child.child):
-            if child.state == "referred" and other.attends and not other.wishes and self.random.random() < 0.5:
+            if child.state == "referred" and other.attends and other.transfer is None:
                 numbers = [number for number in self.kindergartens(child.territory) if number != other.attends]
                 return "wish", {"application": other.number} | wish_fields(numbers)
         if child.state == "referred":
@@ -188,7 +202,8 @@ class TransferProposer:
         fields = self.proposer.policy() or {}
         if self.random.random() < 0.7:
             fields |= {"by_wishes": True, "halted": False}
-        return "policy", fields | {"transfers": self.random.random() < 0.8}
+        was_set = self.state.territories[fields["territory"]].transfers
+        return "policy", fields | {"transfers": not was_set or self.random.random() < 0.6}
 
     def transfer(self) -> Proposal | None:
         """Proposes a transfer that is due with its members shuffled or replaced, or one that is not due at all."""
@@ -213,19 +228,19 @@ class TransferProposer:
 
 
 WEIGHTS: dict[Callable[[TransferProposer], Proposal | None], float] = {
-    TransferProposer.application: 10,
-    TransferProposer.attend: 10,
-    TransferProposer.wish: 16,
+    TransferProposer.application: 5,
+    TransferProposer.attend: 5,
+    TransferProposer.wish: 12,
     TransferProposer.about_attending: 3,
     TransferProposer.confirm: 6,
-    TransferProposer.disturb: 5,
+    TransferProposer.disturb: 8,
     TransferProposer.reopen: 3,
     TransferProposer.second_place: 7,
     TransferProposer.postpone: 2.5,
     TransferProposer.identify: 2,
     TransferProposer.calendar: 3,
     TransferProposer.details: 2.5,
-    TransferProposer.policy: 1.5,
+    TransferProposer.policy: 3,
     TransferProposer.transfer: 2.5,
 }
 """The relative frequency of each kind of proposal."""
