@@ -20,15 +20,18 @@ from model.explanation import Move, explain  # noqa: E402
 from model.histories import generate  # noqa: E402
 from model.stories import every_cause, worked_example  # noqa: E402
 from model.story import Told  # noqa: E402
+from model.transfer_stories import every_cause_of_version_5  # noqa: E402
 
 LANGUAGES = ("kk", "ru", "en")
 WORDS = {name: json.loads((TESTS.parent / f"client/common/i18n/{name}.json").read_text()) for name in LANGUAGES}
 SEEDS = range(1, 6)
 OF_REFERRALS_THAT_LAPSE = {"lapsed", "pause_over", "own_lapsed", "own_paused", "own_pause_over"}
 # The JSON output has only the causes that released versions printed. The table has all.
-RELEASED = {"own_rested": "own_resting", "own_on_hold": "own_resting"}
+RELEASED = {"own_rested": "own_resting", "own_on_hold": "own_resting", "own_postponed": "own_resting",
+            "rest_over": "pause_over", "own_rest_over": "own_pause_over", "attended": "withdrew", "own_attended": "own_enrolled"}
 NOTES = {"own_extended", "own_last_day_moved", "own_joined_twin", "own_parted_twin", "own_wished", "own_wishes_removed",
-         "own_new_code"}
+         "own_new_code", "own_start_date_set", "own_identified", "own_place_recorded", "own_left", "own_enrolled_elsewhere",
+         *(cause for cause in WORDS["en"]["cause"] if cause.startswith("own_transfer_"))}
 
 
 def line_of(move: Move, language: str) -> dict:
@@ -80,6 +83,10 @@ class Explanations(audit.Case):
             language = LANGUAGES[number % 3]
             expected = [line_of(move, language) for move in moves if move.cause not in NOTES]
             self.assertEqual(self.explained(number, language), expected, f"application {number}")
+            if any(move.cause in NOTES for move in moves):
+                table = self.expect(0, "explain", "--data", self.data, "--application", number, "--lang", language).out
+                self.assertEqual([(int(row[:10]), row[46:]) for row in table.splitlines()[1:]],
+                                 [(move.index, line_of(move, language)["text"]) for move in moves], f"application {number}")
             causes.update(move.cause for move in moves)
         return causes
 
@@ -88,6 +95,12 @@ class Explanations(audit.Case):
             with self.subTest(seed=seed):
                 self.data = self.place / str(seed)
                 self.compare(list(generate(seed, 400, actors=seed % 2 == 1)))
+
+    def test_random_ledgers_with_transfers_are_explained_as_by_the_model(self) -> None:
+        for seed in SEEDS:
+            with self.subTest(seed=seed):
+                self.data = self.place / str(seed)
+                self.compare(list(generate(seed, 400, actors=seed % 2 == 1, transfers=True)))
 
     def test_the_worked_example_of_the_rules(self):
         story = worked_example()
@@ -121,7 +134,9 @@ class Explanations(audit.Case):
         self.assertEqual(moves, [("lapsed", 1, 2), ("pause_over", 2, 3), ("unused", 3, 4)])
 
     def test_each_cause_has_its_sentence(self):
-        self.assertEqual(self.compare(every_cause().entries), set(WORDS["en"]["cause"]))
+        causes = self.compare(every_cause().entries)
+        self.data = self.place / "version-5"
+        self.assertEqual(causes | self.compare(every_cause_of_version_5().entries), set(WORDS["en"]["cause"]))
 
     def test_the_differences_add_up(self):
         self.import_entries(generate(3, 400))

@@ -34,12 +34,16 @@ OTHERS = {
     "policy": "ratio",
     "lapse_referrals": "lapsed",
     "end_pauses": "pause_over",
+    "end_postponements": "rest_over",
     "morning": "unused",
+    "attend": "attended",
+    "postpone": "rested",
 }
 """What others call a stage. A stage is an entry's type, or a part of a morning."""
 
-OWN = OTHERS | {"application": "joined", "claim": "claimed", "enrol": "enrolled"}
-NOTES = {"extend": "extended", "calendar": "last_day_moved", "secret": "new_code"}
+OWN = OTHERS | {"application": "joined", "claim": "claimed", "enrol": "enrolled", "postpone": "postponed"}
+NOTES = {"extend": "extended", "calendar": "last_day_moved", "secret": "new_code",
+         "local_calendar": "last_day_moved", "identify": "identified"}
 
 
 @dataclasses.dataclass
@@ -57,6 +61,15 @@ class Move:
 
 
 @dataclasses.dataclass
+class Membership:
+    """The part of one application in a transfer."""
+
+    destination: int
+    confirmed: bool
+    last_day: object
+
+
+@dataclasses.dataclass
 class Moment:
     """Everybody at one moment, and the order of calling in each queue."""
 
@@ -64,6 +77,7 @@ class Moment:
     positions: dict[int, int]
     calling: dict[Queue, tuple[int, int, int]]
     last_days: dict[int, object] = dataclasses.field(default_factory=dict)
+    memberships: dict[int, Membership] = dataclasses.field(default_factory=dict)
 
     def standing(self, number: int) -> tuple | None:
         """What counts as a change of the application itself."""
@@ -82,6 +96,9 @@ def moment_of(model: Model) -> Moment:
     """How it is now."""
     moment = Moment({n: dataclasses.replace(a) for n, a in model.state.applications.items()}, {}, {})
     moment.last_days = {n: a.referral.last_day for n, a in model.state.applications.items() if a.referral}
+    for transfer in model.state.transfers():
+        for number, destination in transfer.destinations.items():
+            moment.memberships[number] = Membership(destination, number in transfer.confirmed, transfer.last_day)
     for queue in model.queues():
         waiting, *calling = model.calling_of(queue)
         moment.calling[queue] = tuple(calling)
@@ -102,7 +119,7 @@ def stages_of(model: Model, entry: Entry) -> list[tuple[str, Moment]]:
 
         return call
 
-    parts = {name: watched(name) for name in ("lapse_referrals", "end_pauses", "take_or_call")}
+    parts = {name: watched(name) for name in ("lapse_referrals", "end_pauses", "end_postponements", "take_or_call")}
     with mock.patch.multiple(clock, **parts):
         model.apply(entry)
     return [*stages, (entry["type"], moment_of(model))]
@@ -158,7 +175,7 @@ def moves_of(entry: Entry, stage: str, before: Moment, after: Moment, number: in
     if stage == "end_pauses" and now[1] == "resting":
         cause = "resting"
     moves = [Move(entry["index"], entry["time"], f"own_{cause}", *places, values)]
-    if was is not None and was[1] in ("called", "referred") and stage != "rest":
+    if was is not None and was[1] in ("called", "referred") and stage not in ("rest", "postpone"):
         if now[1] in ("paused", "resting"):
             moves.append(Move(entry["index"], entry["time"], f"own_{now[1]}", 0, 0, values))
     for move in moves:
@@ -167,11 +184,46 @@ def moves_of(entry: Entry, stage: str, before: Moment, after: Moment, number: in
     return moves
 
 
+def transfer_cause(entry: Entry, was: Membership | None, now: Membership | None, number: int) -> str | None:
+    """Returns what the entry did to the transfer of an application that stays in its kindergarten."""
+    kind = entry["type"]
+    if was == now:
+        return None
+    if was is None:
+        return "began"
+    if now is not None:
+        return {"enrol": "confirmed", "extend": "extended"}.get(kind, "last_day_moved")
+    own_reasons = {
+        "declined": kind == "decline" and entry["application"] == number,
+        "lapsed": kind == "morning" and not was.confirmed,
+        "revoked": kind == "revoke",
+        "closed": kind == "kindergarten" and entry["kindergarten"] == was.destination,
+    }
+    return next((reason for reason, holds in own_reasons.items() if holds), "cancelled")
+
+
+def attendance_cause(entry: Entry, before: Moment, after: Moment, number: int) -> str | None:
+    """Returns what the entry did to the attendance or the transfer of an application that stays enrolled."""
+    was, now = before.applications.get(number), after.applications[number]
+    if was is None or (was.state, now.state) != ("enrolled", "enrolled"):
+        return None
+    if was.attends == now.attends:
+        cause = transfer_cause(entry, before.memberships.get(number), after.memberships.get(number), number)
+        return cause and f"transfer_{cause}"
+    if now.attends:
+        return "transfer_completed" if was.attends else "place_recorded"
+    return "left" if entry["type"] == "leave" else "enrolled_elsewhere"
+
+
 def notes_of(entry: Entry, before: Moment, after: Moment, number: int) -> list[Move]:
     """Returns the move for a detail of the application that the entry changed, such as its wishes."""
     was, now, kind = before.applications.get(number), after.applications[number], entry["type"]
     is_named = entry.get("application") == number and entry["result"] == "ok"
-    if kind == "wish" and is_named:
+    if of_attendance := attendance_cause(entry, before, after, number):
+        cause = of_attendance
+    elif kind == "postpone" and is_named and was.state == "resting":
+        cause = "start_date_set"
+    elif kind == "wish" and is_named:
         cause = "wished" if now.wishes else "wishes_removed"
     elif kind == "twin" and was.twin != now.twin:
         cause = "joined_twin" if now.twin else "parted_twin"
