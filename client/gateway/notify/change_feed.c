@@ -107,7 +107,7 @@ static void search_passed_over(struct kz_change_feed *feed, struct kz_subscripti
         !kz_passed_over_find(history_of(feed, application.queue), &application, since,
                              &passed_over))
         return;
-    uint32_t added = kz_notified_add_passed_over(&subscription->notified);
+    uint64_t added = kz_notified_add_passed_over(&subscription->notified);
     subscription->recurred |= added;
     if (added != 0) (void)kz_subscription_store_put_unsynced(feed->store, subscription, &error);
 }
@@ -173,6 +173,7 @@ void kz_change_feed_add_entry(struct kz_change_feed *feed, const struct kz_mirro
     case KZ_POLICY: collect(feed, fields->policy.territory, CHECK); break;
     case KZ_KINDERGARTEN: collect(feed, fields->kindergarten.territory, CHECK); break;
     case KZ_CALENDAR: collect(feed, 0, CHECK); break;
+    case KZ_LOCAL_CALENDAR: collect(feed, fields->local_calendar.territory, CHECK); break;
     default: check_application(feed, kz_record_application(fields)); break;
     }
 }

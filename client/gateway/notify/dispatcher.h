@@ -52,7 +52,8 @@ void kz_dispatcher_check(struct kz_dispatcher *dispatcher, struct kz_subscriptio
 void kz_dispatcher_mark_notified(struct kz_dispatcher *dispatcher,
                                  struct kz_subscription *subscription);
 
-/* Sends the notification of the current turn or referral to SUBSCRIPTION again, if there is one. */
+/* Sends the notification of the current turn, referral or transfer to SUBSCRIPTION again, if there
+ * is one. */
 void kz_dispatcher_repeat(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription);
 
 /* Switches SUBSCRIPTION off. It no longer belongs to the family code, and is erased after a final

@@ -35,17 +35,20 @@ class TransferHistory(test_history.Case):
         for number in members:
             path = f"applications/{number}/changes?from=all"
             private = self.as_family(f"{path}&causes=2")
-            self.assertEqual(own_causes(private), [move.cause for move in expected[number] if move.cause.startswith("own_")])
+            self.assertEqual(own_causes(private),
+                             [move.cause for move in expected[number] if move.cause.startswith("own_")])
             for move in moves_of(private):
                 is_shared = move["cause"].startswith(("own_transfer_", "own_enrolled_elsewhere"))
-                self.assertEqual([move[key] is None for key in ("first_index", "last_index", "time")], [is_shared] * 3, move)
+                for key in "first_index", "last_index", "time":
+                    self.assertEqual(move[key] is None, is_shared, move)
             self.assertEqual(own_causes(self.as_public(f"{path}&causes=2")), ["own_joined", "own_attended"])
             self.assertEqual(own_causes(self.as_family(path)), ["own_joined", "own_enrolled"])
 
         path = f"applications/{postponed}/changes?from=all"
         self.assertEqual(own_causes(self.as_public(f"{path}&causes=2")),
                          ["own_joined", "own_postponed", "own_identified", "own_rest_over", "own_withdrew"])
-        self.assertEqual(own_causes(self.as_family(path)), ["own_joined", "own_resting", "own_pause_over", "own_withdrew"])
+        self.assertEqual(own_causes(self.as_family(path)),
+                         ["own_joined", "own_resting", "own_pause_over", "own_withdrew"])
         path = f"applications/{waiting}/changes?from=all"
         for query, left, returned in ("&causes=2", "attended", "rest_over"), ("", "withdrew", "pause_over"):
             self.assertEqual([(move["cause"], move["by"]) for move in moves_of(self.as_public(path + query))[1:4]],

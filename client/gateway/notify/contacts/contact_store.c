@@ -2,16 +2,13 @@
 /* Reads, writes and deletes the rows of the table `contacts`. */
 #include "client/gateway/notify/contacts/contact_store.h"
 
+#include "client/gateway/notify/content/due_notification.h"
+
 #include <stdio.h>
 
 #define DELETIONS_MAX 256 /* The number of contacts that one transaction deletes. */
 
 enum { APPLICATION, CODE_HASH, NAME, PHONE, AT, IS_BY_STAFF, COLUMNS };
-
-bool kz_contact_state_is_final(uint8_t state)
-{
-    return state == KZ_ENROLLED || state == KZ_WITHDRAWN;
-}
 
 static bool is_obsolete(const struct kz_machine *machine, const struct kz_sql_value *columns)
 {
@@ -20,8 +17,7 @@ static bool is_obsolete(const struct kz_machine *machine, const struct kz_sql_va
     uint8_t code_hash[KZ_ID_SIZE];
 
     if (!kz_machine_application(machine, number, &application) ||
-        kz_contact_state_is_final(application.state) ||
-        !kz_machine_secret(machine, number, code_hash) ||
+        kz_application_has_ended(&application) || !kz_machine_secret(machine, number, code_hash) ||
         columns[CODE_HASH].size != sizeof code_hash)
         return true;
     /* The record of an erasure outlives the code, so that an import does not undo the erasure. */

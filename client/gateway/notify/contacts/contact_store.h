@@ -19,9 +19,6 @@ struct kz_family_contact {
     bool is_by_staff;
 };
 
-/* Returns true if an application in STATE has ended, so that no data is kept about its family. */
-bool kz_contact_state_is_final(uint8_t state);
-
 /* Reads the contact of APPLICATION into OUT. OUT is all zeros if there is none, or if it is
  * obsolete in MACHINE because the application has ended or has another code. */
 enum kz_status kz_contact_read(struct kz_database *database, const struct kz_machine *machine,

@@ -57,7 +57,9 @@ void kz_retention_entry_applied(struct kz_retention *retention, const struct kz_
     struct kz_error error;
 
     for (uint32_t cursor = 0; kz_machine_next_change(machine, &cursor, &change);) {
-        if (entry->type != KZ_SECRET && !kz_contact_state_is_final(change.after.state)) continue;
+        bool may_have_ended =
+            change.after.state == KZ_ENROLLED || change.after.state == KZ_WITHDRAWN;
+        if (entry->type != KZ_SECRET && !may_have_ended) continue;
         if (kz_contact_delete_obsolete(retention->database, machine, change.application,
                                        change.application, &error) != KZ_OK)
             note_failure(retention, &error);

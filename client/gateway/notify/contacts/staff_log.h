@@ -49,10 +49,10 @@ enum kz_status kz_looks_at_application(struct kz_database *database,
                                        const uint8_t code_hash[static KZ_ID_SIZE],
                                        struct kz_looks *out, struct kz_error *error);
 
-/* The last time that staff had the notification of a referral sent again. */
+/* The last time that staff had the notification of a referral or a transfer sent again. */
 struct kz_reminder {
     uint64_t application;
-    uint64_t referral;
+    uint64_t referral; /* The index of the referral or the transfer. */
     int64_t at;
 };
 

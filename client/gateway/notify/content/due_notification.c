@@ -3,6 +3,7 @@
 #include "client/gateway/notify/content/due_notification.h"
 
 #include "client/gateway/notify/content/transitions.h"
+#include "statemachine/base/assert.h"
 #include "statemachine/base/xxh3_hash.h"
 #include "statemachine/record/date.h"
 
@@ -18,19 +19,63 @@
 #define PASSED_OVER   0x80U /* The family was passed over with its present list. */
 _Static_assert(KZ_WISHES_MAX == 5, "CLOSED_WISHES has one bit for each wish");
 
-#define BIT(notification) (UINT32_C(1) << (notification))
+#define BIT KZ_NOTIFICATION_BIT
 
 /* The events in the order in which they are sent. They precede the conditions, so that a family
  * reads that it lost one place before it reads that it has another. */
 static const enum kz_notification events[] = {
-    KZ_NOTIFICATION_UNDONE,      KZ_NOTIFICATION_TURN_MISSED, KZ_NOTIFICATION_LAPSED,
-    KZ_NOTIFICATION_DECLINED,    KZ_NOTIFICATION_REVOKED,     KZ_NOTIFICATION_OWED,
-    KZ_NOTIFICATION_RESTING,     KZ_NOTIFICATION_BACK,        KZ_NOTIFICATION_CATEGORY,
-    KZ_NOTIFICATION_QUEUE,       KZ_NOTIFICATION_DATE,        KZ_NOTIFICATION_LIST_CHANGED,
+    KZ_NOTIFICATION_UNDONE,
+    KZ_NOTIFICATION_TURN_MISSED,
+    KZ_NOTIFICATION_LAPSED,
+    KZ_NOTIFICATION_DECLINED,
+    KZ_NOTIFICATION_REVOKED,
+    KZ_NOTIFICATION_OWED,
+    KZ_NOTIFICATION_RESTING,
+    KZ_NOTIFICATION_BACK,
+    KZ_NOTIFICATION_CATEGORY,
+    KZ_NOTIFICATION_QUEUE,
+    KZ_NOTIFICATION_DATE,
+    KZ_NOTIFICATION_LIST_CHANGED,
     KZ_NOTIFICATION_PASSED_OVER,
+    KZ_NOTIFICATION_IDENTITY,
+    KZ_NOTIFICATION_TRANSFER_DECLINED,
+    KZ_NOTIFICATION_TRANSFER_CANCELLED,
 };
 
+/* The final notifications that say why an enrolled application has ended. The state does not show
+ * which one is true, so the latest is noted like an event. */
+#define ENDINGS                                                                                   \
+    (BIT(KZ_NOTIFICATION_ENROLLED) | BIT(KZ_NOTIFICATION_ATTENDING) | BIT(KZ_NOTIFICATION_LEFT) | \
+     BIT(KZ_NOTIFICATION_TRANSFER_COMPLETED) | BIT(KZ_NOTIFICATION_TRANSFER_LAPSED) |             \
+     BIT(KZ_NOTIFICATION_TRANSFER_STOPPED))
+
 /* ---- The situation ---- */
+
+bool kz_application_has_ended(const struct kz_application_view *application)
+{
+    /* A member of a transfer always has wishes, because it cannot change them (R47). */
+    KZ_ASSERT(application->destination == 0 || application->wishes[0] != 0);
+    return application->state == KZ_WITHDRAWN ||
+           (application->state == KZ_ENROLLED && application->wishes[0] == 0);
+}
+
+bool kz_application_owes_documents(const struct kz_application_view *application)
+{
+    return application->state == KZ_REFERRED ||
+           (application->destination != 0 && !application->confirmed);
+}
+
+uint64_t kz_application_turn(const struct kz_application_view *application)
+{
+    if (application->state == KZ_CALLED) return application->bulletin;
+    return application->state == KZ_ENROLLED ? application->transfer : application->referral;
+}
+
+static uint32_t kindergarten_of(const struct kz_application_view *application)
+{
+    if (application->state != KZ_ENROLLED) return application->kindergarten;
+    return application->destination != 0 ? application->destination : application->attends;
+}
 
 bool kz_situation_read(const struct kz_machine *machine, int64_t now, uint64_t application,
                        struct kz_situation *out_situation)
@@ -50,16 +95,10 @@ bool kz_situation_read(const struct kz_machine *machine, int64_t now, uint64_t a
     for (unsigned i = 0; i < KZ_WISHES_MAX; i++)
         if (kz_machine_kindergarten(machine, wishes[i], &wish) && !wish.open)
             situation.closed_wishes |= 1U << i;
-    (void)kz_machine_kindergarten(machine, situation.application.kindergarten,
+    (void)kz_machine_kindergarten(machine, kindergarten_of(&situation.application),
                                   &situation.kindergarten);
     *out_situation = situation;
     return true;
-}
-
-/* Returns the bulletin or the referral of the application's turn, or 0 if it has no turn. */
-static uint64_t turn_of(const struct kz_application_view *application)
-{
-    return application->state == KZ_CALLED ? application->bulletin : application->referral;
 }
 
 static uint64_t list_of(const struct kz_application_view *application)
@@ -68,13 +107,14 @@ static uint64_t list_of(const struct kz_application_view *application)
     return kz_hash64(application->wishes, sizeof application->wishes, 0);
 }
 
-/* Returns true from the evening before the last day of the application's turn. */
+/* Returns true from the evening before the last day of the application's turn, unless the family
+ * has already done its part. */
 static bool is_last_day_near(const struct kz_situation *situation)
 {
     const struct kz_local *local = &situation->local;
     int32_t last_day = situation->application.last_day;
 
-    return turn_of(&situation->application) != 0 &&
+    return kz_application_turn(&situation->application) != 0 && !situation->application.confirmed &&
            (local->date == last_day ||
             (local->date + 1 == last_day && local->minutes >= local->policy.evening));
 }
@@ -93,7 +133,7 @@ static uint16_t years_of(const struct kz_situation *situation)
 static uint32_t conditions_of(const struct kz_situation *situation)
 {
     bool is_place_closed =
-        situation->kindergarten.kindergarten != 0 && !situation->kindergarten.open;
+        situation->application.state == KZ_REFERRED && !situation->kindergarten.open;
     bool needs_list =
         situation->local.policy.by_wishes == KZ_SETTING_ON && situation->application.wishes[0] == 0;
 
@@ -110,7 +150,7 @@ struct kz_notified_state kz_notified_all(const struct kz_situation *situation)
     return (struct kz_notified_state){
         .index = kz_machine_applied(situation->machine),
         .time = kz_machine_time(situation->machine),
-        .turn = turn_of(application),
+        .turn = kz_application_turn(application),
         .deadline = application->last_day,
         .last_day = is_last_day_near(situation) ? application->last_day : 0,
         .years = years_of(situation),
@@ -138,15 +178,27 @@ bool kz_notified_covers(const struct kz_notified_state *notified, uint64_t index
     return time != notified->time ? time < notified->time : index <= notified->index;
 }
 
-uint32_t kz_notified_add_step(struct kz_notified_state *notified, const struct kz_step *step)
+/* Returns true if the application of STEP is in no transfer after it, but may have been before. */
+static bool ends_transfer(const struct kz_step *step)
+{
+    enum kz_attendance_event event = kz_step_attendance_event(step);
+
+    return event >= KZ_TRANSFER_COMPLETED || event == KZ_ATTENDANCE_SUPERSEDED;
+}
+
+uint64_t kz_notified_add_step(struct kz_notified_state *notified, const struct kz_step *step)
 {
     const struct kz_transition_row *row = kz_transition_of_step(step);
 
     if (row == NULL || kz_notified_covers(notified, step->index, step->time)) return 0;
-    if (step->state_before != step->state_after) {
+    if (step->state_before != step->state_after || ends_transfer(step)) {
         /* A new turn is news even if it is for the same bulletin or at the same kindergarten. */
         notified->turn = 0;
         notified->conditions &= ~CLOSED_PLACE;
+    }
+    if ((BIT(row->notification) & ENDINGS) != 0) {
+        notified->pending = (notified->pending & ~ENDINGS) | BIT(row->notification);
+        return 0;
     }
     for (size_t i = 0; i < sizeof events / sizeof events[0]; i++) {
         if (events[i] != row->notification) continue;
@@ -156,7 +208,7 @@ uint32_t kz_notified_add_step(struct kz_notified_state *notified, const struct k
     return 0;
 }
 
-uint32_t kz_notified_add_passed_over(struct kz_notified_state *notified)
+uint64_t kz_notified_add_passed_over(struct kz_notified_state *notified)
 {
     if ((notified->conditions & PASSED_OVER) != 0) return 0;
     notified->conditions |= PASSED_OVER;
@@ -185,13 +237,15 @@ static void refresh(struct kz_notified_state *notified, const struct kz_situatio
 
     notified->index = kz_machine_applied(situation->machine);
     notified->time = kz_machine_time(situation->machine);
+    notified->pending &= ~ENDINGS; /* The application has wishes again, or was reinstated. */
     /* Every entry that ends a turn is an event. Without one, a restore has removed the turn. */
-    if (notified->turn != 0 && turn_of(application) == 0 && notified->pending == 0)
+    if (notified->turn != 0 && kz_application_turn(application) == 0 && notified->pending == 0)
         notified->pending = BIT(KZ_NOTIFICATION_UNDONE);
     if (notified->list != list_of(application)) {
         replace_list(notified, list_of(application));
-        /* A `decline` shortens the list (R18), and has its own notification. */
-        if ((notified->pending & BIT(KZ_NOTIFICATION_DECLINED)) == 0)
+        /* A `decline` shortens the list (R18, R50), and has its own notification. */
+        if ((notified->pending &
+             (BIT(KZ_NOTIFICATION_DECLINED) | BIT(KZ_NOTIFICATION_TRANSFER_DECLINED))) == 0)
             notified->pending |= BIT(KZ_NOTIFICATION_LIST_CHANGED);
     }
     if (application->state != KZ_RESTING) notified->pending &= ~BIT(KZ_NOTIFICATION_RESTING);
@@ -199,11 +253,22 @@ static void refresh(struct kz_notified_state *notified, const struct kz_situatio
         notified->pending &= ~(BIT(KZ_NOTIFICATION_BACK) | BIT(KZ_NOTIFICATION_PASSED_OVER));
     notified->conditions &=
         conditions_of(situation) | (application->state == KZ_WAITING ? PASSED_OVER : 0);
-    if (turn_of(application) == 0) notified->turn = 0;
+    if (kz_application_turn(application) == 0) notified->turn = 0;
     if (notified->years > years) notified->years = years; /* The date was corrected. */
 }
 
 /* ---- What is due ---- */
+
+/* Returns the notification that says why the enrolled APPLICATION has ended. */
+static enum kz_notification find_ending(const struct kz_application_view *application,
+                                        const struct kz_notified_state *notified)
+{
+    uint64_t noted = notified->pending & ENDINGS;
+
+    if (noted != 0) return (enum kz_notification)__builtin_ctzll(noted);
+    /* A mover gave up its last wish, or the enrolment is older than the record. */
+    return application->attends != 0 ? KZ_NOTIFICATION_TRANSFER_STOPPED : KZ_NOTIFICATION_ENROLLED;
+}
 
 static enum kz_notification find_final(const struct kz_situation *situation,
                                        const uint8_t code_hash[static KZ_ID_SIZE],
@@ -220,8 +285,8 @@ static enum kz_notification find_final(const struct kz_situation *situation,
     if (!is_switched_off && memcmp(code_hash, code, sizeof code) != 0)
         return application->applied_at > notified->time ? KZ_NOTIFICATION_LOST
                                                         : KZ_NOTIFICATION_NEW_CODE;
-    if (application->state == KZ_ENROLLED) return KZ_NOTIFICATION_ENROLLED;
     if (application->state == KZ_WITHDRAWN) return KZ_NOTIFICATION_WITHDRAWN;
+    if (kz_application_has_ended(application)) return find_ending(application, notified);
     return is_switched_off ? KZ_NOTIFICATION_SWITCHED_OFF : KZ_NOTIFICATION_NONE;
 }
 
@@ -230,18 +295,20 @@ static enum kz_notification find_condition(const struct kz_situation *situation,
 {
     const struct kz_application_view *application = &situation->application;
     uint32_t unknown = conditions_of(situation) & ~notified->conditions;
-    uint64_t turn = turn_of(application);
+    uint64_t turn = kz_application_turn(application);
 
+    if (turn != notified->turn && application->state == KZ_ENROLLED)
+        return KZ_NOTIFICATION_TRANSFER;
     if (turn != notified->turn)
         return application->state == KZ_CALLED ? KZ_NOTIFICATION_TURN : KZ_NOTIFICATION_PLACE;
     if (turn != 0 && application->last_day != notified->deadline) return KZ_NOTIFICATION_DEADLINE;
     if ((unknown & CLOSED_PLACE) != 0) return KZ_NOTIFICATION_PLACE_CLOSED;
     if (is_last_day_near(situation) && application->last_day != notified->last_day)
         return KZ_NOTIFICATION_LAST_DAY;
-    /* The rest concerns a family that waits for a turn, and so can change its list (R31). */
-    if (application->state != KZ_WAITING && application->state != KZ_RESTING)
-        return KZ_NOTIFICATION_NONE;
+    /* The rest concerns a family that waits for a turn, and so can change its list (R31, R47). */
+    if (turn != 0 || application->state == KZ_PAUSED) return KZ_NOTIFICATION_NONE;
     if ((unknown & CLOSED_WISHES) != 0) return KZ_NOTIFICATION_WISH_CLOSED;
+    if (application->state == KZ_ENROLLED) return KZ_NOTIFICATION_NONE;
     if ((unknown & NO_LIST) != 0) return KZ_NOTIFICATION_LIST_NEEDED;
     return years_of(situation) > notified->years ? KZ_NOTIFICATION_YEAR : KZ_NOTIFICATION_NONE;
 }
@@ -261,7 +328,7 @@ enum kz_notification kz_notification_find(const struct kz_situation *situation,
 
 bool kz_notification_is_final(enum kz_notification notification)
 {
-    return notification == KZ_NOTIFICATION_ENROLLED || notification == KZ_NOTIFICATION_WITHDRAWN ||
+    return (BIT(notification) & ENDINGS) != 0 || notification == KZ_NOTIFICATION_WITHDRAWN ||
            notification == KZ_NOTIFICATION_NEW_CODE || notification == KZ_NOTIFICATION_LOST ||
            notification == KZ_NOTIFICATION_SWITCHED_OFF;
 }
@@ -277,6 +344,7 @@ struct kz_report kz_report_of(enum kz_notification notification,
     switch (notification) {
     case KZ_NOTIFICATION_TURN:
     case KZ_NOTIFICATION_PLACE:
+    case KZ_NOTIFICATION_TRANSFER:
     case KZ_NOTIFICATION_DEADLINE:
     case KZ_NOTIFICATION_LAST_DAY:
         report.turn = all.turn;

@@ -4,7 +4,7 @@
  *
  * A notification is one of three sorts:
  * - An *event*, such as a lapsed referral, is noted when its step is seen, and stays due until it
- * is sent. The steps are in the mirror, so an event that happens during downtime is not missed.
+ *   is sent. The steps are in the mirror, so an event that happens during downtime is not missed.
  * - A *condition*, such as an open turn or a closed kindergarten, is due while it holds and the
  *   family has not been told of it.
  * - A *final* notification ends the subscription, and replaces all others.
@@ -25,9 +25,22 @@ struct kz_situation {
     struct kz_application_view application;
     struct kz_local local;
     unsigned closed_wishes; /* Bit i is set if the kindergarten of wish i is closed. */
-    /* The kindergarten of the referral. Its number is 0 if the application is not referred. */
+    /* The kindergarten of the referral, the destination of the transfer, or else the one that the
+     * child attends. Its number is 0 if there is none. */
     struct kz_kindergarten_fields kindergarten;
 };
+
+/* Returns true if APPLICATION waits for nothing: it is withdrawn, or it is enrolled and has neither
+ * wishes nor a transfer. The notifier keeps no data about the family of such an application. */
+bool kz_application_has_ended(const struct kz_application_view *application);
+
+/* Returns true if the family of APPLICATION has to bring documents to a kindergarten, for a
+ * referral or for a transfer in which it is not confirmed yet. */
+bool kz_application_owes_documents(const struct kz_application_view *application);
+
+/* Returns the index of the bulletin, the referral or the transfer for which APPLICATION has a last
+ * day, or 0 if there is none. All three are called its turn here. */
+uint64_t kz_application_turn(const struct kz_application_view *application);
 
 /* Reads the situation of APPLICATION at the time NOW. Returns false if the ledger has no territory
  * or has not reached the application's entry. */
@@ -47,12 +60,12 @@ void kz_notified_upgrade(struct kz_notified_state *notified, const struct kz_sit
  * because indexes are used again after the ledger is restored from a backup. */
 bool kz_notified_covers(const struct kz_notified_state *notified, uint64_t index, int64_t time);
 
-/* Notes STEP, unless NOTIFIED covers it. Returns the bit that it set in `pending`, or 0. */
-uint32_t kz_notified_add_step(struct kz_notified_state *notified, const struct kz_step *step);
+/* Notes STEP, unless NOTIFIED covers it. Returns the bit of the event that it added, or 0. */
+uint64_t kz_notified_add_step(struct kz_notified_state *notified, const struct kz_step *step);
 
 /* Notes that later children got places while the family waited. A family is told this once for each
  * list. Returns the bit that it set in `pending`, or 0. */
-uint32_t kz_notified_add_passed_over(struct kz_notified_state *notified);
+uint64_t kz_notified_add_passed_over(struct kz_notified_state *notified);
 
 /* Notes that the family itself has sent the list of wishes that APPLICATION has. */
 void kz_notified_add_own_list(struct kz_notified_state *notified,

@@ -4,7 +4,7 @@
 
 #include "statemachine/base/assert.h"
 
-_Static_assert(KZ_NOTIFICATION_END <= 32, "each kind is a bit of kz_notified_state.pending");
+_Static_assert(KZ_NOTIFICATION_END < 64, "each kind is a bit of kz_notified_state.pending");
 
 const char *kz_notification_name(enum kz_notification notification)
 {
@@ -36,6 +36,15 @@ const char *kz_notification_name(enum kz_notification notification)
         [KZ_NOTIFICATION_LOST] = "lost",
         [KZ_NOTIFICATION_SWITCHED_OFF] = "switched_off",
         [KZ_NOTIFICATION_UNDONE] = "undone",
+        [KZ_NOTIFICATION_IDENTITY] = "identity",
+        [KZ_NOTIFICATION_TRANSFER] = "transfer",
+        [KZ_NOTIFICATION_TRANSFER_DECLINED] = "transfer_declined",
+        [KZ_NOTIFICATION_TRANSFER_CANCELLED] = "transfer_cancelled",
+        [KZ_NOTIFICATION_ATTENDING] = "attending",
+        [KZ_NOTIFICATION_LEFT] = "left",
+        [KZ_NOTIFICATION_TRANSFER_COMPLETED] = "transfer_completed",
+        [KZ_NOTIFICATION_TRANSFER_LAPSED] = "transfer_lapsed",
+        [KZ_NOTIFICATION_TRANSFER_STOPPED] = "transfer_stopped",
     };
 
     KZ_ASSERT(notification < KZ_NOTIFICATION_END);

@@ -37,8 +37,20 @@ enum kz_notification {
     KZ_NOTIFICATION_LOST,
     KZ_NOTIFICATION_SWITCHED_OFF,
     KZ_NOTIFICATION_UNDONE,
+    KZ_NOTIFICATION_IDENTITY,
+    KZ_NOTIFICATION_TRANSFER,
+    KZ_NOTIFICATION_TRANSFER_DECLINED,
+    KZ_NOTIFICATION_TRANSFER_CANCELLED,
+    KZ_NOTIFICATION_ATTENDING,
+    KZ_NOTIFICATION_LEFT,
+    KZ_NOTIFICATION_TRANSFER_COMPLETED,
+    KZ_NOTIFICATION_TRANSFER_LAPSED,
+    KZ_NOTIFICATION_TRANSFER_STOPPED,
     KZ_NOTIFICATION_END,
 };
+
+/* The bit of NOTIFICATION in a set of notifications. */
+#define KZ_NOTIFICATION_BIT(notification) (UINT64_C(1) << (notification))
 
 /* Returns the name of NOTIFICATION in the HTTP API and in the message catalogue, or NULL for
  * KZ_NOTIFICATION_NONE. */
@@ -51,9 +63,9 @@ struct kz_notified_state {
      * entry's time. Both are 0 until the dispatcher first checks a migrated subscription. */
     uint64_t index;
     int64_t time;
-    /* The events up to that entry that are still to be sent, as bits 1 << enum kz_notification. */
-    uint32_t pending;
-    /* The bulletin or the referral of the last reported turn, or 0 if there is none. */
+    /* The events up to that entry that are still to be sent, as KZ_NOTIFICATION_BIT(). */
+    uint64_t pending;
+    /* The bulletin, the referral or the transfer that was last reported, or 0 if there is none. */
     uint64_t turn;
     int32_t deadline; /* The last day that was reported for `turn`. */
     int32_t last_day; /* The last day of which the family was last reminded, or 0. */

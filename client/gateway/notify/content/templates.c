@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Builds the texts of notifications from the groups `message`, `mail`, `push` and `sms` of the
  * message catalogue. A text is named after its notification. If it depends on the application's
- * state, the catalogue also has NAME_STATE, such as `lapsed_resting`. */
+ * state, the catalogue also has NAME_STATE, such as `lapsed_resting`, or NAME_PHASE for a phase
+ * within a state, such as `resting_postponed`. */
 #include "client/gateway/notify/content/templates.h"
 
 #include "client/gateway/views/date_text.h"
@@ -30,6 +31,7 @@ struct draft {
     char number[24];
     char position[16];
     char date[KZ_LONG_DATE_SIZE];
+    char until[KZ_LONG_DATE_SIZE];
     char applied[KZ_LONG_DATE_SIZE];
     char year[8];
     char kind[128];
@@ -48,7 +50,7 @@ static void format(const struct draft *draft, const char *group, const char *nam
         {"applied", draft->applied}, {"year", draft->year},
         {"kind", draft->kind},       {"category", draft->category},
         {"town", draft->town},       {"kindergarten", draft->kindergarten},
-        {"closed", draft->closed},
+        {"closed", draft->closed},   {"until", draft->until},
     };
     kz_catalogue_format(draft->catalogue, group, name, values, sizeof values / sizeof values[0],
                         out, PARAGRAPH_SIZE);
@@ -57,6 +59,16 @@ static void format(const struct draft *draft, const char *group, const char *nam
 static const char *state_name(const struct draft *draft)
 {
     return kz_enum_name(&kz_application_state_names, draft->situation->application.state);
+}
+
+/* Returns the name of the application's phase, which is that of its state if it has no other. */
+static const char *phase_name(const struct draft *draft)
+{
+    const struct kz_application_view *application = &draft->situation->application;
+
+    if (application->destination != 0) return application->confirmed ? "confirmed" : "moving";
+    if (application->until != 0) return "postponed";
+    return application->owed ? "owed" : state_name(draft);
 }
 
 static bool is_place_closed(const struct draft *draft)
@@ -70,14 +82,17 @@ static bool has_text(const struct draft *draft, const char *group, const char *n
     return json_object_get(kz_catalogue_group(draft->catalogue, group), name) != NULL;
 }
 
-/* Formats the text of the notification in GROUP, preferring the one for the application's state. */
+/* Formats the text of the notification in GROUP, preferring the one for the application's phase,
+ * and then the one for its state. */
 static void format_news(const struct draft *draft, const char *group,
                         char out[static PARAGRAPH_SIZE])
 {
     const char *name = kz_notification_name(draft->notification);
     char specific[64];
 
-    (void)snprintf(specific, sizeof specific, "%s_%s", name, state_name(draft));
+    (void)snprintf(specific, sizeof specific, "%s_%s", name, phase_name(draft));
+    if (!has_text(draft, group, specific))
+        (void)snprintf(specific, sizeof specific, "%s_%s", name, state_name(draft));
     format(draft, group, has_text(draft, group, specific) ? specific : name, out);
 }
 
@@ -89,6 +104,7 @@ static bool needs_advice(const struct draft *draft)
     switch (draft->notification) {
     case KZ_NOTIFICATION_TURN:
     case KZ_NOTIFICATION_PLACE:
+    case KZ_NOTIFICATION_TRANSFER:
     case KZ_NOTIFICATION_LAST_DAY:
     case KZ_NOTIFICATION_DEADLINE: return true;
     case KZ_NOTIFICATION_CONFIRM: return false;
@@ -96,22 +112,21 @@ static bool needs_advice(const struct draft *draft)
     case KZ_NOTIFICATION_WISH_CLOSED:
     case KZ_NOTIFICATION_LIST_NEEDED:
     case KZ_NOTIFICATION_PASSED_OVER: return state == KZ_RESTING;
-    default: /* A turn or a referral has its own notification. */
-        return !kz_notification_is_final(draft->notification) && state != KZ_CALLED &&
-               state != KZ_REFERRED;
+    default: /* A turn, a referral or a transfer has its own notification. */
+        return !kz_notification_is_final(draft->notification) &&
+               kz_application_turn(&draft->situation->application) == 0;
     }
 }
 
 /* Formats what the family should do in its present state, or "" if it needs no advice. */
 static void format_advice(const struct draft *draft, char out[static PARAGRAPH_SIZE])
 {
-    const char *state = draft->situation->application.owed ? "owed" : state_name(draft);
+    const char *phase = is_place_closed(draft) ? "closed" : phase_name(draft);
     char name[64];
 
-    if (is_place_closed(draft)) state = "closed";
     out[0] = '\0';
     if (!needs_advice(draft)) return;
-    (void)snprintf(name, sizeof name, "next_%s", state);
+    (void)snprintf(name, sizeof name, "next_%s", phase);
     format(draft, "mail", name, out);
 }
 
@@ -170,6 +185,7 @@ static void read_values(struct draft *draft)
     (void)snprintf(draft->position, sizeof draft->position, "%" PRIu32, application->position);
     (void)snprintf(draft->year, sizeof draft->year, "%u", (unsigned)application->queue.birth_year);
     kz_long_date_text(draft->catalogue, application->last_day, draft->date);
+    kz_long_date_text(draft->catalogue, application->until, draft->until);
     kz_long_date_text(draft->catalogue, kz_date_at(application->applied_at, offset, &minutes),
                       draft->applied);
     kz_catalogue_format(draft->catalogue, "kind",
@@ -182,6 +198,20 @@ static void read_values(struct draft *draft)
 }
 
 /* ---- The three channels ---- */
+
+/* Writes the paragraph that lists the documents, if the family has to bring them for a transfer. */
+static void write_documents(const struct draft *draft, FILE *out)
+{
+    const struct kz_application_view *application = &draft->situation->application;
+    char text[PARAGRAPH_SIZE];
+
+    if (application->destination == 0 || application->confirmed || !needs_advice(draft)) return;
+    format(draft, "referral", "papers_list", text);
+    (void)fputs(text, out);
+    format(draft, "referral", "papers_special", text);
+    if (application->queue.kind == KZ_CORRECTIONAL) (void)fprintf(out, " %s", text);
+    (void)fputs("\n\n", out);
+}
 
 static void write_mail(const struct draft *draft, const char *portal, const char *token,
                        struct kz_notification_text *message)
@@ -198,6 +228,7 @@ static void write_mail(const struct draft *draft, const char *portal, const char
     if (draft->notification != KZ_NOTIFICATION_CONFIRM) {
         format_advice(draft, text);
         if (text[0] != '\0') (void)fprintf(out, "%s\n\n", text);
+        write_documents(draft, out);
         format(draft, "mail", "page", text);
         (void)fprintf(out, "%s\n", text);
     }
@@ -247,6 +278,19 @@ static bool exceeds_one_part(const char *text)
     return count != size && count > SMS_UNICODE_MAX;
 }
 
+/* Replaces the dates of DRAFT with short ones. Only the end of a rest can be years away. */
+static void shorten_dates(struct draft *draft)
+{
+    int year = 0;
+    int month = 0;
+    int day = 0;
+
+    kz_date_to_civil(draft->situation->application.last_day, &year, &month, &day);
+    (void)snprintf(draft->date, sizeof draft->date, "%02d.%02d", day, month);
+    kz_date_to_civil(draft->situation->application.until, &year, &month, &day);
+    (void)snprintf(draft->until, sizeof draft->until, "%02d.%02d.%d", day, month, year);
+}
+
 /* A text message has a short date and a link without the language. If it still does not fit into
  * one part, the link also loses its scheme, which phones do not need. */
 static void write_sms(struct draft *draft, const char *portal, struct kz_notification_text *message)
@@ -254,12 +298,8 @@ static void write_sms(struct draft *draft, const char *portal, struct kz_notific
     char text[PARAGRAPH_SIZE];
     bool is_confirmation = draft->notification == KZ_NOTIFICATION_CONFIRM;
     const char *path = is_confirmation ? message->link : strchr(message->link + 1, '/');
-    int year = 0;
-    int month = 0;
-    int day = 0;
 
-    kz_date_to_civil(draft->situation->application.last_day, &year, &month, &day);
-    (void)snprintf(draft->date, sizeof draft->date, "%02d.%02d", day, month);
+    shorten_dates(draft);
     if (is_place_closed(draft) && needs_advice(draft)) {
         format(draft, "sms", "place_closed", text); /* The other texts ask for the documents. */
     } else {

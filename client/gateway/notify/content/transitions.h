@@ -13,6 +13,9 @@
 /* A set of states has the bit 1 << enum kz_application_state for each. A waiting application that
  * is owed a call has the bit of this pseudo-state instead of KZ_WAITING. */
 #define KZ_STATE_OWED (KZ_NOT_HERE + 1)
+/* After a step that changes only the attendance or the transfer of an enrolled application, the
+ * pseudo-state of that enum kz_attendance_event takes the place of KZ_ENROLLED. */
+#define KZ_STATE_AFTER(event) (KZ_STATE_OWED + (event))
 
 struct kz_transition_row {
     enum kz_entry_type type;

@@ -5,6 +5,7 @@
 #include "client/gateway/http/request.h"
 #include "client/gateway/notify/contacts/contact_store.h"
 #include "client/gateway/notify/contacts/staff_log.h"
+#include "client/gateway/notify/content/due_notification.h"
 #include "client/gateway/notify/requests/responses.h"
 
 #include <stdlib.h>
@@ -90,8 +91,7 @@ static const char *read_row(const struct kz_notifier_request *request, const jso
     if (!kz_machine_application(machine, out->application, &application) ||
         application.queue.territory != request->number)
         return "application: this territory has no application with this number";
-    if (kz_contact_state_is_final(application.state))
-        return "application: it is enrolled or withdrawn";
+    if (kz_application_has_ended(&application)) return "application: it is enrolled or withdrawn";
     (void)kz_machine_secret(machine, out->application, out->code_hash);
     return read_contact(row, out);
 }

@@ -21,7 +21,7 @@ enum {
     TOKEN = 1,  /* Anybody. The action itself verifies the token of a subscription. */
     FAMILY = 2, /* The holder of the application's present code. */
     CLERK = 4,  /* A clerk or an administrator of the application's territory. */
-    HEAD = 8,   /* The kindergarten to which the child is referred now. */
+    HEAD = 8,   /* The kindergarten to which the child is referred or being transferred now. */
     TERRITORY_ADMINISTRATOR = 16, /* An administrator of the territory in the path. */
     ACTOR_ADMINISTRATOR = 32,     /* An administrator who may change the actor in the path. */
 };
@@ -84,10 +84,11 @@ static bool is_allowed(const struct kz_notifier_request *request, unsigned calle
                        const struct kz_actor_fields *actor)
 {
     const struct kz_application_view *application = &request->application;
+    uint32_t expecting =
+        application->state == KZ_REFERRED ? application->kindergarten : application->destination;
 
     if (actor->role == KZ_ROLE_KINDERGARTEN)
-        return (callers & HEAD) != 0 && application->state == KZ_REFERRED &&
-               application->kindergarten == actor->kindergarten;
+        return (callers & HEAD) != 0 && expecting != 0 && expecting == actor->kindergarten;
     if (actor->role != KZ_CLERK && actor->role != KZ_ADMINISTRATOR) return false;
     if ((callers & CLERK) != 0)
         return actor->territory == 0 || actor->territory == application->queue.territory;
@@ -119,9 +120,10 @@ static json_t *authorize_staff(struct kz_notifier_request *request,
         request->actor = actor;
         return NULL;
     }
-    return kz_request_problem("not_allowed",
-                              "this device has no role in this territory that allows the request; "
-                              "a kindergarten has one only while the child is referred to it");
+    return kz_request_problem(
+        "not_allowed",
+        "this device has no role in this territory that allows the request; "
+        "a kindergarten has one only while the child is referred or being transferred to it");
 }
 
 static json_t *authorize(struct kz_notifier_request *request, const struct notifier_action *action)

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reminds a family of its referral. The reminder is recorded before it is sent, so that neither a
- * restart nor a second member of staff can send another on the same day. */
+/* Reminds a family of its referral or transfer. The reminder is recorded before it is sent, so that
+ * neither a restart nor a second member of staff can send another on the same day. */
 #include "client/gateway/notify/requests/reminders.h"
 
 #include "client/gateway/notify/contacts/staff_log.h"
+#include "client/gateway/notify/content/due_notification.h"
 #include "client/gateway/notify/requests/responses.h"
 
 json_t *kz_request_remind(const struct kz_notifier_request *request)
@@ -14,8 +15,10 @@ json_t *kz_request_remind(const struct kz_notifier_request *request)
     struct kz_reminder reminder;
     struct kz_error error;
 
-    if (request->application.state != KZ_REFERRED)
-        return kz_request_problem("wrong_state", "only a referred application can be reminded");
+    if (!kz_application_owes_documents(&request->application))
+        return kz_request_problem(
+            "wrong_state",
+            "only a referred application, or an unconfirmed member of a transfer, can be reminded");
     if (kz_reminder_read(handler->database, request->number, &reminder, &error) != KZ_OK)
         return kz_request_failure(&error);
     if (kz_request_is_today(request, reminder.at))
@@ -25,8 +28,8 @@ json_t *kz_request_remind(const struct kz_notifier_request *request)
         return kz_request_problem("no_address",
                                   "the family has no confirmed address that can be notified");
 
-    reminder =
-        (struct kz_reminder){request->number, request->application.referral, request->view.now};
+    reminder = (struct kz_reminder){request->number, kz_application_turn(&request->application),
+                                    request->view.now};
     if (kz_reminder_record(handler->database, &reminder, &error) != KZ_OK)
         return kz_request_failure(&error);
     for (unsigned i = 0; i < count; i++) {

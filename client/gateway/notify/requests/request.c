@@ -3,7 +3,7 @@
 #include "client/gateway/notify/requests/request.h"
 
 #include "client/common/process/logger.h"
-#include "client/gateway/notify/contacts/contact_store.h"
+#include "client/gateway/notify/content/due_notification.h"
 
 #include <string.h>
 
@@ -32,8 +32,10 @@ json_t *kz_request_failure(const struct kz_error *error)
 
 json_t *kz_request_refuse_ended(const struct kz_notifier_request *request)
 {
-    if (!kz_contact_state_is_final(request->application.state)) return NULL;
-    return kz_request_problem("wrong_state", "the application is enrolled or withdrawn");
+    if (!kz_application_has_ended(&request->application)) return NULL;
+    return kz_request_problem("wrong_state",
+                              "the application is withdrawn, or is enrolled and has no wishes; an "
+                              "enrolled child needs wishes for a transfer first");
 }
 
 int64_t kz_request_midnight(const struct kz_notifier_request *request, int32_t days)

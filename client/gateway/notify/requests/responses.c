@@ -6,6 +6,7 @@
 #include "client/gateway/notify/channels/web_push.h"
 #include "client/gateway/notify/contacts/contact_store.h"
 #include "client/gateway/notify/contacts/staff_log.h"
+#include "client/gateway/notify/content/due_notification.h"
 #include "client/gateway/notify/requests/mask.h"
 #include "log/merkle/sha256.h"
 #include "statemachine/base/base64.h"
@@ -167,8 +168,9 @@ json_t *kz_response_for_staff(const struct kz_notifier_request *request)
         return kz_request_failure(&error);
 
     bool is_reminded_today = kz_request_is_today(request, reminder.at);
-    bool is_relevant = is_reminded_today || reminder.referral == request->application.referral;
-    bool can_remind = request->application.state == KZ_REFERRED && !is_reminded_today &&
+    bool is_relevant =
+        is_reminded_today || reminder.referral == kz_application_turn(&request->application);
+    bool can_remind = kz_application_owes_documents(&request->application) && !is_reminded_today &&
                       kz_response_is_reachable(request);
     json_t *addresses = json_array();
     for (unsigned i = 0; i < count; i++)

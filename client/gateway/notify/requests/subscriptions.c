@@ -8,8 +8,8 @@
 #include "client/gateway/api/gateway.h"
 #include "client/gateway/api/rate_limit.h"
 #include "client/gateway/notify/channels/web_push.h"
-#include "client/gateway/notify/contacts/contact_store.h"
 #include "client/gateway/notify/contacts/typed_text.h"
+#include "client/gateway/notify/content/due_notification.h"
 #include "client/gateway/notify/requests/responses.h"
 #include "log/merkle/sha256.h"
 #include "statemachine/base/allocator.h"
@@ -337,7 +337,7 @@ json_t *kz_request_confirm_address(const struct kz_notifier_request *request)
     json_t *failure = find_by_token(request, &subscription);
 
     if (failure != NULL) return failure;
-    if (!is_listed(request, subscription) || kz_contact_state_is_final(request->application.state))
+    if (!is_listed(request, subscription) || kz_application_has_ended(&request->application))
         return kz_request_problem("not_found",
                                   "the address was erased, or this link is out of date");
     if (!subscription->is_confirmed) {
@@ -385,8 +385,8 @@ static enum kz_status switch_off(const struct kz_notifier_request *request,
 
     if (!subscription->is_confirmed)
         return kz_subscription_store_erase(handler->store, subscription, error);
-    /* The dispatcher erases it after the notification of the enrolment or the withdrawal. */
-    if (kz_contact_state_is_final(request->application.state)) return KZ_OK;
+    /* The dispatcher erases it after the notification that says why the application ended. */
+    if (kz_application_has_ended(&request->application)) return KZ_OK;
     kz_dispatcher_end(handler->dispatcher, subscription);
     return kz_subscription_store_put(handler->store, subscription, error);
 }

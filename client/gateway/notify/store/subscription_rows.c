@@ -86,7 +86,7 @@ static bool decode(const struct kz_sql_value *next, struct kz_subscription *subs
     subscription->notification = (uint8_t)next++->integer;
     notified->index = (uint64_t)next++->integer;
     notified->time = next++->integer;
-    notified->pending = (uint32_t)next++->integer;
+    notified->pending = (uint64_t)next++->integer;
     notified->turn = (uint64_t)next++->integer;
     notified->deadline = (int32_t)next++->integer;
     notified->last_day = (int32_t)next++->integer;

@@ -7,11 +7,13 @@
 #include "client/gateway/notify/content/transitions.h"
 #include "tests/statemachine/rules/town.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 
 #define FAMILIES      8
-#define KINDERGARTENS 2
-#define ROWS_MAX      64
+#define KINDERGARTENS 3
+#define ROWS_MAX      96
+#define BIT           KZ_NOTIFICATION_BIT
 /* The longest address for which the manual promises text messages of one part. */
 #define PORTAL "https://balabaqsha.ekibastuz.gv.kz"
 
@@ -20,6 +22,7 @@ struct family {
     uint8_t code_hash[KZ_ID_SIZE];
     struct kz_notified_state notified;
     unsigned state; /* The bit of its state before the last entry. */
+    bool has_ended; /* True if it had ended before the last entry, and so has no address. */
 };
 
 static struct town town;
@@ -28,8 +31,9 @@ static struct kz_steps steps;
 static struct kz_catalogue *catalogues[KZ_SUBSCRIPTION_LANGUAGES];
 static bool is_row_reached[ROWS_MAX];
 static uint32_t
-    written[KZ_NOTIFICATION_END]; /* For each notification, the states it was seen in. */
+    written[KZ_NOTIFICATION_END]; /* For each notification, the phases it was seen in. */
 static uint64_t seed;
+static uint32_t transfer_quarters; /* How many of four policies switch transfers on. */
 
 static uint32_t below(uint32_t limit)
 {
@@ -57,10 +61,14 @@ static size_t count_characters(const char *text)
 static void check_texts(enum kz_notification notification, struct kz_situation situation)
 {
     static struct kz_notification_text text;
-    uint32_t state = 1U << situation.application.state;
+    const struct kz_application_view *application = &situation.application;
+    bool is_moving = application->destination != 0;
+    uint32_t phase = application->confirmed ? 2 : is_moving || application->until != 0;
+    uint32_t state = 1U << (phase * KZ_APPLICATION_STATE_END + application->state);
     bool has_day = notification == KZ_NOTIFICATION_TURN || notification == KZ_NOTIFICATION_PLACE ||
                    notification == KZ_NOTIFICATION_LAST_DAY ||
-                   notification == KZ_NOTIFICATION_DEADLINE;
+                   notification == KZ_NOTIFICATION_DEADLINE ||
+                   notification == KZ_NOTIFICATION_TRANSFER;
 
     if ((written[notification] & state) != 0) return;
     written[notification] |= state;
@@ -88,6 +96,7 @@ static void check_texts(enum kz_notification notification, struct kz_situation s
         assert_non_null(strstr(text.long_text, "/n/123456\n"));
         assert_int_equal(text.unsubscribe[0] == '\0', kz_notification_is_final(notification));
         if (has_day) assert_non_null(strstr(text.long_text, "202"));
+        assert_null(strchr(text.long_text, '{'));
     }
 }
 
@@ -102,16 +111,16 @@ static void subscribe(struct family *family)
 }
 
 /* Delivers everything that is due, and returns it as bits. */
-static uint32_t deliver(struct family *family)
+static uint64_t deliver(struct family *family)
 {
     const struct kz_situation situation = situation_of(family);
-    uint32_t delivered = 0;
+    uint64_t delivered = 0;
 
     for (enum kz_notification due;
          (due = kz_notification_find(&situation, family->code_hash, &family->notified)) != 0;) {
         const struct kz_report report = kz_report_of(due, &situation);
-        assert_int_equal(delivered & (1U << due), 0);
-        delivered |= 1U << due;
+        assert_int_equal(delivered & BIT(due), 0);
+        delivered |= BIT(due);
         check_texts(due, situation);
         kz_notified_add_report(&family->notified, &report);
         if (!kz_notification_is_final(due)) continue;
@@ -122,22 +131,23 @@ static uint32_t deliver(struct family *family)
 }
 
 /* Notes the steps of FAMILY, and returns the notifications that the table demands for them. */
-static uint32_t note_steps(struct family *family, bool *out_has_moved)
+static uint64_t note_steps(struct family *family, bool *out_has_moved)
 {
-    uint32_t demanded = 0;
+    uint64_t demanded = 0;
 
     for (uint32_t i = 0; i < steps.count; i++) {
         const struct kz_step *step = &steps.items[i];
         const struct kz_transition_row *row = kz_transition_of_step(step);
-        bool is_change =
-            step->state_before != step->state_after || step->set_before != step->set_after;
+        bool is_change = step->state_before != step->state_after ||
+                         step->set_before != step->set_after ||
+                         kz_step_attendance_event(step) != KZ_ATTENDANCE_UNCHANGED;
         if (step->application != family->application || step->state_after == KZ_NOT_HERE) continue;
         if (row == NULL && is_change)
             fail_msg("the table lacks entry type %u from state %u to %u", step->type,
                      step->state_before, step->state_after);
         if (row == NULL) continue;
         is_row_reached[row - kz_transitions] = true;
-        if (row->notification != KZ_NOTIFICATION_NONE) demanded |= 1U << row->notification;
+        if (row->notification != KZ_NOTIFICATION_NONE) demanded |= BIT(row->notification);
         (void)kz_notified_add_step(&family->notified, step);
         *out_has_moved = true;
     }
@@ -147,32 +157,42 @@ static uint32_t note_steps(struct family *family, bool *out_has_moved)
 static void check_family(struct family *family, const struct kz_entry *entry)
 {
     /* These conditions wait while they do not concern the family, so they can follow any change. */
-    const uint32_t postponed = 1U << KZ_NOTIFICATION_YEAR | 1U << KZ_NOTIFICATION_WISH_CLOSED |
-                               1U << KZ_NOTIFICATION_LIST_NEEDED;
+    const uint64_t postponed = BIT(KZ_NOTIFICATION_YEAR) | BIT(KZ_NOTIFICATION_WISH_CLOSED) |
+                               BIT(KZ_NOTIFICATION_LIST_NEEDED);
     const struct kz_application_view application = situation_of(family).application;
     bool has_moved = entry->type == KZ_WISH;
-    uint32_t demanded = note_steps(family, &has_moved);
-    uint32_t allowed = demanded | (has_moved ? postponed : 0);
-    bool was_live = (family->state & (1U << KZ_ENROLLED | 1U << KZ_WITHDRAWN)) == 0;
+    uint64_t demanded = note_steps(family, &has_moved);
+    bool has_ended = kz_application_has_ended(&application);
+
+    /* The notifier has no address of a family whose application had ended. */
+    if (family->has_ended && entry->type != KZ_REINSTATE) {
+        subscribe(family);
+        demanded = 0;
+    }
+    if (has_ended && demanded == BIT(KZ_NOTIFICATION_TRANSFER_DECLINED))
+        demanded = BIT(KZ_NOTIFICATION_TRANSFER_STOPPED);
+    uint64_t allowed = demanded | (has_moved ? postponed : 0);
 
     /* The tests of the notifier's process check who is passed over. */
     if (entry->type == KZ_GRANT && application.state == KZ_WAITING && below(8) == 0)
         (void)kz_notified_add_passed_over(&family->notified);
-    if (entry->type == KZ_REINSTATE) allowed |= 1U << KZ_NOTIFICATION_LIST_CHANGED;
-    uint32_t delivered = was_live || demanded != 0 ? deliver(family) : 0;
+    if (entry->type == KZ_REINSTATE) allowed |= BIT(KZ_NOTIFICATION_LIST_CHANGED);
+    uint64_t delivered = !family->has_ended || demanded != 0 ? deliver(family) : 0;
 
     for (size_t i = 0; i < kz_transition_count; i++) {
         const struct kz_transition_row *row = &kz_transitions[i];
         if (row->type != entry->type || row->after != 0 || (row->before & family->state) == 0)
             continue;
-        allowed |= 1U << row->notification;
+        allowed |= BIT(row->notification);
         is_row_reached[i] |=
-            row->notification == KZ_NOTIFICATION_NONE || (delivered & 1U << row->notification) != 0;
+            row->notification == KZ_NOTIFICATION_NONE || (delivered & BIT(row->notification)) != 0;
     }
     if ((demanded & ~delivered) != 0 || (delivered & ~allowed) != 0)
-        fail_msg("entry type %u: the table demands %#x and allows %#x, but %#x was due",
+        fail_msg("entry type %u: the table demands %#" PRIx64 " and allows %#" PRIx64
+                 ", but %#" PRIx64 " was due",
                  entry->type, demanded, allowed, delivered);
     family->state = 1U << (application.owed ? KZ_STATE_OWED : application.state);
+    family->has_ended = has_ended;
 }
 
 static void apply(struct kz_entry entry)
@@ -208,12 +228,18 @@ static struct kz_entry entry_of_territory(enum kz_entry_type type)
 
     if (type == KZ_POLICY) {
         assert_true(kz_machine_territory(town.machine, 1, &territory, &entry.policy));
-        entry.policy.by_wishes = below(2) == 0 ? KZ_SETTING_ON : KZ_SETTING_OFF;
+        entry.policy.transfers = below(4) < transfer_quarters ? KZ_SETTING_ON : KZ_SETTING_OFF;
+        entry.policy.by_wishes = entry.policy.transfers == KZ_SETTING_ON || below(2) == 0
+                                     ? KZ_SETTING_ON
+                                     : KZ_SETTING_OFF;
         entry.policy.stop_list_days = (int32_t)below(2);
         entry.policy.unused_limit = 1 + (int32_t)below(3);
         entry.policy.access_days = entry.policy.referral_days = 2;
     } else if (type == KZ_CALENDAR) {
         entry.calendar = (struct kz_calendar_fields){(int32_t)(town.time / DAY + below(4)), false};
+    } else if (type == KZ_LOCAL_CALENDAR) {
+        entry.local_calendar =
+            (struct kz_local_calendar_fields){1, (int32_t)(town.time / DAY + below(4)), false};
     } else if (type == KZ_KINDERGARTEN) {
         entry.kindergarten =
             (struct kz_kindergarten_fields){kindergarten, 1, {"Garden", 6}, below(3) != 0};
@@ -241,7 +267,19 @@ static struct kz_entry random_entry(enum kz_entry_type type)
     case KZ_SECRET:
         entry.secret = (struct kz_secret_fields){number, {1, (uint8_t)below(256)}};
         break;
-    case KZ_WISH: entry.wish = (struct kz_wish_fields){number, {below(KINDERGARTENS + 1)}}; break;
+    case KZ_WISH:
+        entry.wish = (struct kz_wish_fields){number, {below(KINDERGARTENS + 1)}};
+        if (entry.wish.kindergartens[0] != 0 && below(2) == 0)
+            entry.wish.kindergartens[1] = kindergarten;
+        break;
+    case KZ_ATTEND: entry.attend = (struct kz_attend_fields){number, kindergarten, {1}}; break;
+    case KZ_POSTPONE:
+        entry.postpone =
+            (struct kz_postpone_fields){number, (int32_t)(town.time / DAY + 1 + below(3))};
+        break;
+    case KZ_IDENTIFY:
+        entry.identify = (struct kz_identify_fields){number, {0xFF, (uint8_t)below(FAMILIES)}, {1}};
+        break;
     case KZ_TWIN:
         entry.twin = (struct kz_twin_fields){number, families[below(FAMILIES)].application, {1}};
         break;
@@ -259,6 +297,7 @@ static struct kz_entry random_entry(enum kz_entry_type type)
     case KZ_READY:
     case KZ_ENROL:
     case KZ_REST:
+    case KZ_LEAVE:
     case KZ_REVOKE: entry.application_only.application = number; break;
     default: return entry_of_territory(type);
     }
@@ -271,8 +310,21 @@ static void apply_what_is_due(void)
         apply(entry);
 }
 
-static void walk(uint64_t first_seed)
+/* Applies entries that lead to transfers and end them, which the other entries rarely do. */
+static void promote_transfers(void)
 {
+    static const enum kz_entry_type types[] = {KZ_ATTEND, KZ_WISH,  KZ_WISH,
+                                               KZ_WISH,   KZ_ENROL, KZ_ENROL};
+
+    for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
+        apply(random_entry(types[i]));
+        apply_what_is_due();
+    }
+}
+
+static void walk(uint64_t first_seed, bool with_transfers)
+{
+    struct kz_entry third = town_entry(KZ_KINDERGARTEN);
     struct kz_entry version = town_entry(KZ_VERSION_ENTRY);
 
     seed = first_seed;
@@ -280,12 +332,19 @@ static void walk(uint64_t first_seed)
     town = town_create();
     version.version.rules = kz_rules_known();
     apply(version);
+    third.kindergarten = (struct kz_kindergarten_fields){3, 1, {"Garden", 6}, true};
+    apply(third);
+    transfer_quarters = with_transfers ? 3 : 0;
     for (unsigned i = 0; i < FAMILIES; i++)
         join(&families[i]);
     for (int half_day = 1; half_day < 200; half_day++) {
         town_set_hour(&town, half_day / 2, half_day % 2 == 0 ? 7 : 18);
         apply_what_is_due();
-        apply(random_entry(below(2) == 0 ? KZ_VACANCY : KZ_REINSTATE));
+        if (with_transfers) {
+            promote_transfers();
+        } else {
+            apply(random_entry(below(2) == 0 ? KZ_VACANCY : KZ_REINSTATE));
+        }
         for (unsigned i = 0; i < 8; i++) {
             enum kz_entry_type type = 1 + below(KZ_ENTRY_TYPE_END - 1);
             if (kz_type_is_cluster(type) || kz_type_is_clock(type) || type == KZ_ACTOR) continue;
@@ -293,6 +352,48 @@ static void walk(uint64_t first_seed)
             apply_what_is_due();
         }
     }
+    town_destroy(&town);
+}
+
+/* Enrols the child of a pair's member through another application (R42). Random entries hardly ever
+ * do that, because the child must have applied again before transfers were switched on. */
+static void walk_superseded_member(void)
+{
+    struct kz_entry entry = town_entry(KZ_VERSION_ENTRY);
+
+    memset(families, 0, sizeof families);
+    town = town_create();
+    entry.version.rules = kz_rules_known();
+    apply(entry);
+    for (uint32_t i = 0; i < 2; i++) {
+        join(&families[i]);
+        entry = town_entry(KZ_ATTEND);
+        entry.attend = (struct kz_attend_fields){families[i].application, 1 + i, {1}};
+        apply(entry);
+    }
+    uint64_t again = kz_machine_applied(town.machine) + 1;
+    entry = town_entry(KZ_APPLICATION);
+    entry.application.territory = 1;
+    entry.application.birth_year = 2021;
+    memcpy(entry.application.child, situation_of(&families[0]).application.child, KZ_ID_SIZE);
+    apply(entry);
+    town_vacancy(&town, 1, 1);
+    for (int half_day = 1; half_day <= 2; half_day++) {
+        town_set_hour(&town, half_day / 2, half_day % 2 == 0 ? 7 : 18);
+        apply_what_is_due();
+    }
+    assert_int_equal(town_claim(&town, again, 1), KZ_RESULT_OK);
+    transfer_quarters = 4;
+    apply(entry_of_territory(KZ_POLICY));
+    for (uint32_t i = 0; i < 2; i++) {
+        entry = town_entry(KZ_WISH);
+        entry.wish = (struct kz_wish_fields){families[i].application, {2 - i}};
+        apply(entry);
+    }
+    apply_what_is_due();
+    entry = town_entry(KZ_ENROL);
+    entry.application_only.application = again;
+    apply(entry);
     town_destroy(&town);
 }
 
@@ -316,8 +417,9 @@ static void the_table_has_exactly_the_transitions_of_the_rules(void **state)
     assert_in_range(kz_transition_count, 1, ROWS_MAX);
     for (unsigned i = 0; i < KZ_SUBSCRIPTION_LANGUAGES; i++)
         catalogues[i] = kz_catalogue_open(languages[i]);
-    for (uint64_t first_seed = 1; first_seed <= 40; first_seed++)
-        walk(first_seed);
+    for (uint64_t first_seed = 1; first_seed <= 60; first_seed++)
+        walk(first_seed, first_seed > 40);
+    walk_superseded_member();
     for (size_t i = 0; i < kz_transition_count; i++)
         if (kz_transitions[i].before != 0 && !is_row_reached[i])
             fail_msg("the rules never reached row %zu, of type %u", i, kz_transitions[i].type);
