@@ -67,8 +67,7 @@ uint32_t kz_ranked_read(const struct kz_ranked_pool *pool, const struct kz_ranke
 
 #define KZ_RANKED_CURSOR_BATCH 64
 
-/* A buffered iterator over a set, which must not change meanwhile. Initialize SET and RANK, and
- * zero USED and FILLED. */
+/* A buffered iterator over a set, which must not change meanwhile. */
 struct kz_ranked_cursor {
     const struct kz_ranked *set;
     uint32_t rank; /* The rank of the first key that has not been loaded into KEYS yet. */
@@ -76,6 +75,15 @@ struct kz_ranked_cursor {
     uint32_t filled;
     struct kz_rank_key keys[KZ_RANKED_CURSOR_BATCH];
 };
+
+/* Positions CURSOR at RANK in SET. */
+static inline void kz_ranked_begin(struct kz_ranked_cursor *cursor, const struct kz_ranked *set,
+                                   uint32_t rank)
+{
+    cursor->set = set;
+    cursor->rank = rank;
+    cursor->used = cursor->filled = 0;
+}
 
 /* Stores the next key in OUT_KEY, or returns false at the end of the set. */
 static inline bool kz_ranked_next(const struct kz_ranked_pool *pool,

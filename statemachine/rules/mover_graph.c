@@ -48,10 +48,8 @@ struct rings {
 static void rings_begin(struct rings *rings, const struct kz_machine *machine,
                         const struct kz_edge *edge)
 {
-    rings->leaving =
-        (struct kz_ranked_cursor){&kz_place_at(machine, edge->to)->edges_out, .rank = 0};
-    rings->entering =
-        (struct kz_ranked_cursor){&kz_place_at(machine, edge->from)->edges_in, .rank = 0};
+    kz_ranked_begin(&rings->leaving, &kz_place_at(machine, edge->to)->edges_out, 0);
+    kz_ranked_begin(&rings->entering, &kz_place_at(machine, edge->from)->edges_in, 0);
 }
 
 static bool rings_next(struct rings *rings, const struct kz_machine *machine)
@@ -86,12 +84,15 @@ static void update_exchanges(struct kz_machine *machine, uint32_t slot)
         kz_queue_update_calling(machine, queue);
 }
 
-static void count_cycle(struct kz_machine *machine, uint32_t slot, bool add)
+/* Adds COUNT to the cycles of the edge at SLOT, or subtracts it if ADD is false. */
+static inline void change_cycles(struct kz_machine *machine, uint32_t slot, uint32_t count,
+                                 bool add)
 {
     struct kz_edge *edge = kz_edge_at(machine, slot);
-    KZ_ASSERT(add || edge->cycles > 0);
-    edge->cycles = add ? edge->cycles + 1 : edge->cycles - 1;
-    if (edge->cycles == (add ? 1 : 0)) update_exchanges(machine, slot);
+    uint32_t before = edge->cycles;
+    KZ_ASSERT(add || before >= count);
+    edge->cycles = add ? before + count : before - count;
+    if ((before == 0) != (edge->cycles == 0)) update_exchanges(machine, slot);
 }
 
 /* Adds every cycle that contains the edge at SLOT to the counts of all its edges. If ADD is false,
@@ -102,16 +103,14 @@ static void count_cycles_through(struct kz_machine *machine, uint32_t slot, bool
     if (!is_open(machine, edge->from) || !is_open(machine, edge->to)) return;
 
     uint32_t back = find_edge(machine, edge->to, edge->from);
-    if (back != KZ_NO_SLOT) {
-        count_cycle(machine, slot, add);
-        count_cycle(machine, back, add);
-    }
+    uint32_t count = back != KZ_NO_SLOT;
+    if (back != KZ_NO_SLOT) change_cycles(machine, back, 1, add);
     struct rings rings;
-    for (rings_begin(&rings, machine, edge); rings_next(&rings, machine);) {
-        count_cycle(machine, slot, add);
-        count_cycle(machine, rings.second, add);
-        count_cycle(machine, rings.third, add);
+    for (rings_begin(&rings, machine, edge); rings_next(&rings, machine); count++) {
+        change_cycles(machine, rings.second, 1, add);
+        change_cycles(machine, rings.third, 1, add);
     }
+    change_cycles(machine, slot, count, add);
 }
 
 /* A cycle through a place contains exactly one edge that enters it. */
@@ -149,8 +148,10 @@ static void add_wish(struct kz_machine *machine, struct kz_rank_key mover, uint3
     edge->from = from;
     edge->to = to;
     kz_ranked_insert(machine->ranks, &edge->movers, mover);
-    if (is_new) change_edge(machine, slot, true);
-    update_exchanges(machine, slot);
+    if (is_new)
+        change_edge(machine, slot, true);
+    else
+        update_exchanges(machine, slot);
 }
 
 static void remove_wish(struct kz_machine *machine, struct kz_rank_key mover, uint32_t from,

@@ -181,13 +181,15 @@ uint32_t kz_machine_queue_order(const struct kz_machine *machine, struct kz_queu
     uint32_t offset = first - 1;
     uint32_t turn = offset > ahead ? offset - ahead : 0;
     uint32_t i = (uint32_t)first_priority_before(&turns, turn);
-    struct kz_ranked_cursor cursors[KZ_WAITING_SETS] = {
-        [KZ_OWED] = {&queue->waiting[KZ_OWED], .rank = offset},
-        [KZ_OUT_OF_TURN] = {&queue->waiting[KZ_OUT_OF_TURN],
-                            .rank = offset > owed ? offset - owed : 0},
-        [KZ_FIRST_PRIORITY] = {&queue->waiting[KZ_FIRST_PRIORITY], .rank = i},
-        [KZ_GENERAL] = {&queue->waiting[KZ_GENERAL], .rank = turn - i},
+    const uint32_t ranks[KZ_WAITING_SETS] = {
+        [KZ_OWED] = offset,
+        [KZ_OUT_OF_TURN] = offset > owed ? offset - owed : 0,
+        [KZ_FIRST_PRIORITY] = i,
+        [KZ_GENERAL] = turn - i,
     };
+    struct kz_ranked_cursor cursors[KZ_WAITING_SETS];
+    for (int set = 0; set < KZ_WAITING_SETS; set++)
+        kz_ranked_begin(&cursors[set], &queue->waiting[set], ranks[set]);
     uint64_t end = kz_min_u64(kz_waiting_count(queue), (uint64_t)offset + capacity);
     uint32_t count = 0;
     for (; offset < end; offset++) {

@@ -56,6 +56,9 @@ def main(program: str) -> int:
     said = run(program, "morning")
     if json.loads(said.stdout.splitlines()[-1])["calls"] != 24_297:
         faults.append(f"morning: {said.stdout}")
+    said = run(program, "transfers", "--movers", "200", "--kindergartens", "10")
+    if not 60 <= json.loads(said.stdout.splitlines()[-1])["transfers"] <= 100:
+        faults.append(f"transfers: {said.stdout}")
     said = run(program, "append", "--help")
     if said.returncode != 0 or "--connections" not in said.stdout:
         faults.append(f"append --help: exit {said.returncode}, {said.stderr!r}")
