@@ -6,8 +6,11 @@
  * - The next due time has come, or an applied entry may have made a scheduled entry due. */
 #include "node/core/ledger/scheduled_entries.h"
 
+#include "log/merkle/sha256.h"
 #include "node/core/state.h"
 #include "statemachine/base/infallible_allocation.h"
+
+#include <string.h>
 
 #define DUE_MAX         4096 /* The most entries in one batch. */
 #define REFUSED_WAIT_MS 1000 /* The wait after a batch in which no entry was accepted. */
@@ -15,6 +18,18 @@
 static bool in_flight(const struct kz_core *core)
 {
     return core->scheduled.last_index > core->applied;
+}
+
+/* Gives a `transfer` ENTRY an unpredictable request id, which the rules ignore (R29). Leaf hashes
+ * are public. Without this salt, anybody could hash guesses of the members until one matches. */
+static void salt(const struct kz_core *core, struct kz_entry *entry)
+{
+    const uint64_t input[] = {core->machine_seed, (uint64_t)entry->time,
+                              entry->transfer.application};
+    uint8_t hash[KZ_SHA256_SIZE];
+
+    kz_sha256(input, sizeof(input), hash);
+    memcpy(entry->request, hash, KZ_ID_SIZE);
 }
 
 uint32_t kz_scheduled_entries_due(struct kz_core *core, int64_t time)
@@ -26,6 +41,8 @@ uint32_t kz_scheduled_entries_due(struct kz_core *core, int64_t time)
     if (schedule->entries == NULL)
         schedule->entries = kz_alloc_resize(NULL, DUE_MAX * sizeof(schedule->entries[0]));
     uint32_t due = kz_machine_due(core->machine, time, schedule->entries, DUE_MAX);
+    for (uint32_t i = 0; i < due; i++)
+        if (schedule->entries[i].type == KZ_TRANSFER) salt(core, &schedule->entries[i]);
     schedule->may_be_due = due > 0;
     schedule->accepted = false;
     schedule->next_due = kz_machine_next_due(core->machine, time);
