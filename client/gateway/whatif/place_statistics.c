@@ -125,6 +125,50 @@ static void end_referral(struct kz_place_statistics *tally, const struct kz_mach
                1);
 }
 
+/* ---- Transfers. Only a single takes or frees a place (R49, R50) ---- */
+
+static uint32_t *single_of(struct kz_place_statistics *tally, uint64_t application)
+{
+    uint32_t *destination = kz_count_map_at(&tally->singles, (uint32_t)application);
+    KZ_ASSERT(destination != NULL);
+    return destination;
+}
+
+/* Records whether APPLICATION is in a single, and returns its destination if so, or else 0. */
+static uint32_t note_transfer(struct kz_place_statistics *tally, const struct kz_machine *machine,
+                              uint64_t application, uint32_t destination)
+{
+    struct kz_transfer_fields members;
+    bool is_single = kz_machine_transfer(machine, application, &members) && members.partner == 0;
+
+    return *single_of(tally, application) = is_single ? destination : 0;
+}
+
+/* Follows the place of a transfer that CHANGE begins or ends. A completed single frees the place
+ * that the child left. A cancelled one returns the place that it took, unless that was revoked. */
+static void count_transfer(struct kz_place_statistics *tally, const struct kz_machine *machine,
+                           const struct kz_entry *entry, const struct kz_machine_change *change)
+{
+    const struct kz_machine_standing *before = &change->before;
+    const struct kz_machine_standing *after = &change->after;
+    struct kz_kindergarten_fields kindergarten;
+    struct kz_free_place place = {0, after->queue.birth_year, after->queue.kind,
+                                  today(tally, machine)};
+
+    if (after->destination != 0) {
+        place.kindergarten = note_transfer(tally, machine, change->application, after->destination);
+        if (place.kindergarten != 0) give_place(tally, place);
+        return;
+    }
+    if (*single_of(tally, change->application) == 0 || entry->type == KZ_REVOKE) return;
+    place.kindergarten =
+        after->attends == before->destination ? before->attends : before->destination;
+    if (kz_machine_kindergarten(machine, place.kindergarten, &kindergarten) && kindergarten.open)
+        add_places(tally, place, 1);
+}
+
+/* ---- Changes of applications ---- */
+
 static void count_changes(struct kz_place_statistics *tally, const struct kz_machine *machine,
                           const struct kz_entry *entry)
 {
@@ -135,8 +179,10 @@ static void count_changes(struct kz_place_statistics *tally, const struct kz_mac
         bool was_referred =
             change.before.queue.territory != 0 && change.before.state == KZ_REFERRED;
         bool is_referred = change.after.state == KZ_REFERRED;
-        if (change.after.queue.territory != tally->territory || was_referred == is_referred)
-            continue;
+        if (change.after.queue.territory != tally->territory) continue;
+        if (change.before.destination != change.after.destination)
+            count_transfer(tally, machine, entry, &change);
+        if (was_referred == is_referred) continue;
         if (is_referred)
             begin_referral(tally, machine, entry, &change);
         else
@@ -162,8 +208,9 @@ void kz_place_statistics_begin(struct kz_place_statistics *tally, const struct k
                    places.free_places);
     while ((number = kz_machine_next_application(machine, number)) != 0) {
         (void)kz_machine_application(machine, number, &view);
-        if (view.queue.territory == territory && view.state == KZ_REFERRED)
-            *referral_of(tally, number) = view.kindergarten;
+        if (view.queue.territory != territory) continue;
+        if (view.state == KZ_REFERRED) *referral_of(tally, number) = view.kindergarten;
+        if (view.destination != 0) (void)note_transfer(tally, machine, number, view.destination);
     }
 }
 
@@ -218,5 +265,6 @@ int32_t kz_place_statistics_vacant_days(const struct kz_place_statistics *tally,
 void kz_place_statistics_finish(struct kz_place_statistics *tally)
 {
     kz_count_map_finish(&tally->referrals);
+    kz_count_map_finish(&tally->singles);
     free(tally->free);
 }

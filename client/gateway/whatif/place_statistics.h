@@ -33,6 +33,8 @@ struct kz_place_statistics {
     uint32_t capacity;
     /* Maps each application that has a place, but is not enrolled yet, to its kindergarten. */
     struct kz_count_map referrals;
+    /* Maps each application whose latest transfer is a single to its destination. */
+    struct kz_count_map singles;
 };
 
 /* Starts to collect statistics for TERRITORY. The initial free places and referrals (places

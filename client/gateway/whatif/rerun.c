@@ -26,8 +26,8 @@ static enum kz_result append(struct kz_rerun *rerun, const struct kz_entry *entr
 }
 
 /* Appends the scheduled entries that are due at TIME, as the cluster's leader would. These entries
- * publish free places in the evening, start each day in the morning, and offer places to
- * families. */
+ * publish free places in the evening, start each day in the morning, offer places to families, and
+ * begin transfers. */
 static void append_due_entries(struct kz_rerun *rerun, int64_t time)
 {
     struct kz_entry due[DUE_MAX];
@@ -41,8 +41,21 @@ static void append_due_entries(struct kz_rerun *rerun, int64_t time)
 
 static void append_and_call(struct kz_rerun *rerun, const struct kz_entry *entry)
 {
+    struct kz_application_view application;
+    bool declines_transfer =
+        entry->type == KZ_DECLINE &&
+        kz_machine_application(rerun->machine, kz_record_application(entry), &application) &&
+        application.destination != 0;
+
     (void)append(rerun, entry);
-    if (kz_machine_is_calling(rerun->machine)) append_due_entries(rerun, entry->time);
+    if (!kz_machine_is_calling(rerun->machine)) return;
+    /* A family that stops altogether sends a `wish` of five zeros with the same time. The leader
+     * did not match it again between the two entries, so neither does the rerun. */
+    if (declines_transfer) {
+        if (rerun->next_due > entry->time) rerun->next_due = entry->time + 1;
+    } else {
+        append_due_entries(rerun, entry->time);
+    }
 }
 
 /* Advances the simulation to just before the real ledger's entry with this INDEX and TIME. It
@@ -134,6 +147,9 @@ enum kz_result kz_rerun_begin(struct kz_rerun *rerun, struct kz_machine *machine
     if (kz_machine_rules(machine) < kz_rules_known()) (void)append(rerun, &entry);
     entry = (struct kz_entry){
         .type = KZ_POLICY, .time = now, .actor = rerun->families.actor, .policy = *policy};
+    /* A client that does not know `transfers` can still try a territory without `by_wishes`. */
+    if (policy->by_wishes == KZ_SETTING_OFF && policy->transfers == KZ_SETTING_OMITTED)
+        entry.policy.transfers = KZ_SETTING_OFF;
     enum kz_result result = append(rerun, &entry);
     if (result == KZ_RESULT_OK)
         append_due_entries(rerun, now);
