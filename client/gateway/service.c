@@ -17,6 +17,7 @@
 #include "client/gateway/api/recent_entries.h"
 #include "client/gateway/api/response_cache.h"
 #include "client/gateway/api/router.h"
+#include "client/gateway/details/directory.h"
 #include "client/gateway/ipc/client.h"
 #include "client/gateway/pseudonyms/client.h"
 #include "client/gateway/static_files.h"
@@ -64,8 +65,7 @@ static bool read_files(struct service *service)
     if (options->contacts[0] != '\0') {
         json_t *contacts = kz_value_load_file(options->contacts, &json_error);
         if (json_is_object(contacts)) {
-            json_decref(gateway->contacts);
-            gateway->contacts = contacts;
+            kz_directory_set_file(gateway->directory, contacts);
         } else {
             kz_logger_write(KZ_LEVEL_ERROR, "contacts_failed file=%s line=%d reason=%s",
                             options->contacts, json_error.line,
@@ -280,6 +280,7 @@ int kz_serve(const struct kz_gateway_options *options)
     gateway->has_public_entries = options->open_entries;
     gateway->demo_clock_file = kz_option_or_null(options->demo_clock_file);
     gateway->cache = kz_cache_create();
+    gateway->directory = kz_directory_create();
     gateway->past_positions = kz_past_positions_create();
     gateway->limits = kz_rate_limit_create();
     kz_rate_limit_set_max(gateway->limits, KZ_LIMIT_PSEUDONYMS,
@@ -322,7 +323,7 @@ int kz_serve(const struct kz_gateway_options *options)
     kz_code_index_destroy(gateway->codes);
     kz_whatif_launcher_destroy(gateway->whatif);
     kz_files_close(gateway->pages);
-    json_decref(gateway->contacts);
+    kz_directory_destroy(gateway->directory);
     for (unsigned i = 0; i < KZ_LANGUAGE_END; i++)
         kz_catalogue_close(gateway->catalogues[i]);
     (void)uv_loop_close(&service.loop);

@@ -229,6 +229,11 @@ uint32_t kz_machine_children(const struct kz_machine *machine, uint32_t kinderga
                              enum kz_children group, uint32_t skip, uint64_t *out_numbers,
                              uint32_t capacity);
 
+/* Returns true if an application of CHILD with KIND attends an open kindergarten of TERRITORY, so
+ * that R46 can make another one a duplicate. Takes O(1) time. */
+bool kz_machine_has_place(const struct kz_machine *machine, uint32_t territory, uint8_t kind,
+                          const uint8_t child[static KZ_ID_SIZE]);
+
 /* Stores in OUT_MEMBERS the members of the transfer that the application NUMBER is in, as its
  * `transfer` entry names them. Returns false if the application is in no transfer. */
 bool kz_machine_transfer(const struct kz_machine *machine, uint64_t number,

@@ -50,6 +50,13 @@ RECORDS: dict[str, tuple[int, list[tuple[str, object]]]] = {
     "extend": (29, [("application", "Q"), ("last_day", "i")]),
     "revoke": (30, [("application", "Q")]),
     "redate": (31, [("application", "Q"), ("applied_at", "q"), ("evidence", "hex16")]),
+    "wish": (27, [("application", "Q"), *((name, "I") for name in ("first", "second", "third", "fourth", "fifth"))]),
+    "attend": (32, [("application", "Q"), ("kindergarten", "I"), ("evidence", "hex16")]),
+    "leave": (33, [("application", "Q")]),
+    "postpone": (35, [("application", "Q"), ("until", "i")]),
+    "identify": (36, [("application", "Q"), ("child", "hex16"), ("evidence", "hex16")]),
+    "local_calendar": (37, [("territory", "I"), ("date", "i"), ("working", "?")]),
+    "details": (38, [("territory", "I"), ("kindergarten", "I"), ("content", "text")]),
 }
 
 
@@ -57,7 +64,7 @@ def encode(command: dict) -> bytes:
     """The record of a command {"type", "request", fields}; fields that are missing are zero."""
     number, fields = RECORDS[command["type"]]
     flags = int(command["type"] == "application" and "applied_at" in command)
-    version = 3 if number >= RECORDS["twin"][0] else 1
+    version = 4 if number >= RECORDS["attend"][0] else 3 if number >= RECORDS["wish"][0] else 1
     out = struct.pack("<BBHq16sI", version, number, flags, 0, bytes.fromhex(command["request"]), command.get("actor", 0))
     for name, form in fields:
         if form == "text":

@@ -48,6 +48,14 @@ static bool is_family_or_clerk(const struct kz_call *call,
            kz_auth_has_role(call, KZ_CLERK, application->queue.territory, 0);
 }
 
+/* Returns the audience of a client that may see private details of APPLICATION. */
+static enum kz_audience private_audience(const struct kz_call *call,
+                                         const struct kz_application_view *application)
+{
+    if (call->principal.is_family) return KZ_ITS_FAMILY;
+    return is_family_or_clerk(call, application) ? KZ_ITS_CLERK : KZ_ITS_HEAD;
+}
+
 static struct kz_past_position find_past_position(struct kz_gateway *gateway,
                                                   const struct kz_application_view *application,
                                                   int32_t today)
@@ -92,17 +100,20 @@ size_t kz_application_write(const struct kz_call *call, uint64_t number, bool wi
 
     if (!kz_machine_application(view.machine, number, &application)) return 0;
     if (!kz_local_read(&view, application.queue.territory, &local)) return 0;
-    if (with_family)
-        audience = is_family_or_clerk(call, &application) ? KZ_ITS_FAMILY_OR_CLERK : KZ_ITS_HEAD;
-    if (audience == KZ_ITS_FAMILY_OR_CLERK && local.policy.by_wishes == KZ_SETTING_ON) {
+    if (with_family) audience = private_audience(call, &application);
+    if (audience == KZ_ITS_HEAD) {
+        /* A head must not learn where a child comes from or goes to. */
+        if (!kz_auth_is_head(call, application.attends)) application.attends = 0;
+        if (!kz_auth_is_head(call, application.destination)) application.destination = 0;
+    }
+    if (audience >= KZ_ITS_FAMILY && local.policy.by_wishes == KZ_SETTING_ON) {
         const struct kz_change_index *changes = kz_mirror_changes(call->gateway->mirror);
         (void)kz_passed_over_find(kz_change_index_history(changes, application.queue), &application,
                                   view.now - PASSED_OVER_MS, &history.passed_over);
     }
     history.past = find_past_position(call->gateway, &application, local.date);
     history.proven = kz_proofs_last_covered(call->gateway, &application, &history.proven_time);
-    if (with_family && call->gateway->population != NULL &&
-        kz_auth_has_role(call, KZ_CLERK, application.queue.territory, 0))
+    if (audience == KZ_ITS_CLERK && call->gateway->population != NULL)
         history.population = read_population_check(call->gateway, number);
     return kz_view_application(&view, &local, &application, &history, audience, out);
 }

@@ -107,6 +107,11 @@ bool kz_auth_has_role(const struct kz_call *call, enum kz_role role, uint32_t te
     return false;
 }
 
+bool kz_auth_is_head(const struct kz_call *call, uint32_t kindergarten)
+{
+    return kindergarten != 0 && kz_auth_has_role(call, KZ_ROLE_KINDERGARTEN, 0, kindergarten);
+}
+
 bool kz_auth_may_see_private(const struct kz_call *call, uint64_t application)
 {
     const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
@@ -116,6 +121,6 @@ bool kz_auth_may_see_private(const struct kz_call *call, uint64_t application)
     if (!call->principal.is_staff || !kz_machine_application(machine, application, &view))
         return false;
     return kz_auth_has_role(call, KZ_CLERK, view.queue.territory, 0) ||
-           (view.kindergarten != 0 &&
-            kz_auth_has_role(call, KZ_ROLE_KINDERGARTEN, 0, view.kindergarten));
+           kz_auth_is_head(call, view.kindergarten) || kz_auth_is_head(call, view.attends) ||
+           kz_auth_is_head(call, view.destination);
 }

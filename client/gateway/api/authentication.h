@@ -24,8 +24,12 @@ bool kz_auth_key_has_role(const struct kz_call *call, const uint8_t key_hash[sta
 bool kz_auth_has_role(const struct kz_call *call, enum kz_role role, uint32_t territory,
                       uint32_t kindergarten);
 
+/* Returns true if the signing staff key belongs to KINDERGARTEN, and false if that is 0. */
+bool kz_auth_is_head(const struct kz_call *call, uint32_t kindergarten);
+
 /* Returns true if the authenticated client may see the private details of APPLICATION. They are
- * visible to its family, the clerks of its territory and the staff of its kindergarten. */
+ * visible to its family, the clerks of its territory and the staff of a kindergarten that the
+ * child is referred to, attends or moves to. */
 bool kz_auth_may_see_private(const struct kz_call *call, uint64_t application);
 
 #endif

@@ -87,6 +87,10 @@ struct kz_problem {
     /* The key of the error's title in the translation catalogue, or NULL to use `code` as the
      * key. */
     const char *title_key;
+    /* A more precise cause, or NULL. It is a key of the catalogue's group `refusal`, and its
+     * message is the title. */
+    const char *reason;
+    const char *title;  /* A finished title in the client's language, or NULL. */
     unsigned status;    /* The HTTP status, or 0 to derive it from the error code. */
     const char *allow;  /* The value of the Allow header, or NULL to omit that header. */
     const char *detail; /* An explanation in English, for developers. */

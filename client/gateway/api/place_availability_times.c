@@ -53,7 +53,7 @@ bool kz_availability_is_opening_due(const struct kz_view *view)
     uint32_t count = kz_machine_due(view->machine, view->now, due, DUE_MAX);
 
     for (uint32_t i = 0; i < count; i++)
-        if (due[i].type != KZ_PUBLISH) return true;
+        if (due[i].type == KZ_MORNING || due[i].type == KZ_GRANT) return true;
     return false;
 }
 

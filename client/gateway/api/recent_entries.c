@@ -43,6 +43,8 @@ static uint32_t territory_of(const struct kz_entry *entry)
     case KZ_POLICY: return entry->policy.territory;
     case KZ_KINDERGARTEN: return entry->kindergarten.territory;
     case KZ_APPLICATION: return entry->application.territory;
+    case KZ_LOCAL_CALENDAR: return entry->local_calendar.territory;
+    case KZ_DETAILS: return entry->details.territory;
     case KZ_PUBLISH:
     case KZ_MORNING: return entry->clock.territory;
     default: return 0;

@@ -27,7 +27,7 @@ struct kz_view kz_call_view(const struct kz_call *call)
         .machine = machine,
         .now = kz_cluster_clock_now(gateway->clock, kz_machine_time(machine)),
         .language = kz_languages[call->language],
-        .contacts = gateway->contacts,
+        .directory = gateway->directory,
     };
 }
 
@@ -232,8 +232,16 @@ static void add_title(const struct kz_call *call, const struct kz_problem *probl
         (void)json_object_set_new(json, "date", kz_json_date(day));
         (void)json_object_set_new(json, "hour", json_string(hour));
     }
-    write_title(call, problem->title_key != NULL ? problem->title_key : problem->code, date, hour,
-                title, sizeof title);
+    if (problem->title != NULL) {
+        (void)snprintf(title, sizeof title, "%s", problem->title);
+    } else if (problem->reason != NULL) {
+        kz_catalogue_format(call->gateway->catalogues[call->language], "refusal", problem->reason,
+                            NULL, 0, title, sizeof title);
+        (void)json_object_set_new(json, "reason", json_string(problem->reason));
+    } else {
+        write_title(call, problem->title_key != NULL ? problem->title_key : problem->code, date,
+                    hour, title, sizeof title);
+    }
     (void)json_object_set_new(json, "title", json_string(title));
 }
 

@@ -106,9 +106,9 @@ static bool is_as_seen(const struct kz_call *call)
         const char *name;
         bool is_required;
     } fields[] = {
-        {"state", true},     {"category", true},    {"birth_year", true},
-        {"kind", true},      {"applied_at", false}, {"referral", false},
-        {"extended", false}, {"twins", false},      {"wishes", false},
+        {"state", true},       {"category", true},  {"birth_year", true}, {"kind", true},
+        {"applied_at", false}, {"referral", false}, {"extended", false},  {"twins", false},
+        {"wishes", false},     {"attends", false},  {"transfer", false},  {"until", false},
     };
     const json_t *seen = json_object_get(call->body, "seen");
     uint64_t number = call->numbers[0];
@@ -127,7 +127,15 @@ static bool is_as_seen(const struct kz_call *call)
     return is_same;
 }
 
-bool kz_signed_refuse_changed(struct kz_write *write, const struct kz_policy_fields *policy)
+/* Refuses WRITE if its data has changed since the user viewed it. The field `seen` of the request
+ * body holds the values that the user saw. For a change to a territory's settings, POLICY is the
+ * new settings, and `seen` is compared with the current ones. For a change to an application,
+ * POLICY is NULL, and `seen` is compared with the current application.
+ *
+ * If a value differs, responds with the error `changed` and returns true. A retry is never refused
+ * if its first attempt is already in the ledger.
+ */
+static bool refuse_changed(struct kz_write *write, const struct kz_policy_fields *policy)
 {
     struct kz_call *call = write->call;
     uint64_t application = call->numbers[0];
@@ -144,31 +152,60 @@ bool kz_signed_refuse_changed(struct kz_write *write, const struct kz_policy_fie
     return true;
 }
 
-void kz_signed_submit(struct kz_call *call, enum kz_entry_type type,
-                      void (*done)(struct kz_write *write))
+struct kz_write *kz_signed_begin_for_family(struct kz_call *call)
 {
-    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
-    struct kz_signed_command command;
-    const char *failure = kz_signed_read(call, type, &command);
+    if (!call->principal.is_family) {
+        kz_reply_error(call, "unauthorized",
+                       "Authorization: Receipt followed by the family code is required");
+        return NULL;
+    }
+    struct kz_write *write = kz_write_begin(call);
+    return write == NULL || refuse_changed(write, NULL) ? NULL : write;
+}
+
+/* Refuses WRITE and returns true if ENTRY must not be submitted. */
+static bool refuse_entry(struct kz_write *write, const struct kz_entry *entry)
+{
+    const struct kz_machine *machine = kz_mirror_machine(write->call->gateway->mirror);
+
+    if (memcmp(entry->request, write->request, sizeof write->request) != 0) {
+        kz_write_reply_error(write, "invalid",
+                             "Idempotency-Key: must equal the record's request id");
+        return true;
+    }
+    if (kz_record_rules(entry) > kz_machine_rules(machine)) {
+        kz_write_reply_error(write, "older_rules",
+                             "this command needs newer rules; all nodes must be upgraded first");
+        return true;
+    }
+    if (entry->type == KZ_POLICY) return refuse_changed(write, &entry->policy);
+    return kz_record_application(entry) != 0 && refuse_changed(write, NULL);
+}
+
+struct kz_write *kz_signed_begin(struct kz_call *call, enum kz_entry_type type,
+                                 struct kz_signed_command *out_command)
+{
+    const char *failure = kz_signed_read(call, type, out_command);
 
     if (failure != NULL) {
         kz_reply_error(call, "invalid", failure);
-        return;
+        return NULL;
     }
-    if (!kz_signed_verify(call, &command)) {
+    if (!kz_signed_verify(call, out_command)) {
         kz_reply_error(call, "unauthorized", "signature: does not match this record and key");
-        return;
+        return NULL;
     }
     struct kz_write *write = type == KZ_ACTOR ? kz_write_begin_actor(call) : kz_write_begin(call);
+    return write == NULL || refuse_entry(write, &out_command->entry) ? NULL : write;
+}
+
+void kz_signed_submit(struct kz_call *call, enum kz_entry_type type,
+                      void (*done)(struct kz_write *write))
+{
+    struct kz_signed_command command;
+    struct kz_write *write = kz_signed_begin(call, type, &command);
+
     if (write == NULL) return;
-    if (memcmp(command.entry.request, write->request, sizeof write->request) != 0) {
-        kz_write_reply_error(write, "invalid",
-                             "Idempotency-Key: must equal the record's request id");
-    } else if (kz_record_rules(&command.entry) > kz_machine_rules(machine)) {
-        kz_write_reply_error(write, "older_rules",
-                             "this command needs newer rules; all nodes must be upgraded first");
-    } else if (!kz_signed_refuse_changed(write, type == KZ_POLICY ? &command.entry.policy : NULL)) {
-        if (type == KZ_CLAIM) write->kindergarten = command.entry.claim.kindergarten;
-        kz_write_submit_record(write, command.record, command.size, done);
-    }
+    if (type == KZ_CLAIM) write->kindergarten = command.entry.claim.kindergarten;
+    kz_write_submit_record(write, command.record, command.size, done);
 }

@@ -25,15 +25,13 @@ const char *kz_signed_read(const struct kz_call *call, enum kz_entry_type type,
  * CALL. Call this before responding with anything that only the signer may see. */
 bool kz_signed_verify(struct kz_call *call, const struct kz_signed_command *command);
 
-/* Refuses WRITE if its data has changed since the user viewed it. The field `seen` of the request
- * body holds the values that the user saw. For a change to a territory's settings, POLICY is the
- * new settings, and `seen` is compared with the current ones. For a change to an application,
- * POLICY is NULL, and `seen` is compared with the current application.
- *
- * If a value differs, responds with the error `changed` and returns true. A retry is never refused
- * if its first attempt is already in the ledger.
- */
-bool kz_signed_refuse_changed(struct kz_write *write, const struct kz_policy_fields *policy);
+/* These functions begin a write: one for the family of the application in the path, and one for the
+ * signed command of TYPE in CALL's body. They authenticate the client, and compare the body's
+ * `seen` with the current application or settings. On failure, they send an error response and
+ * return NULL. */
+struct kz_write *kz_signed_begin_for_family(struct kz_call *call);
+struct kz_write *kz_signed_begin(struct kz_call *call, enum kz_entry_type type,
+                                 struct kz_signed_command *out_command);
 
 /* Verifies the signed command of TYPE in CALL's body, and submits it. On success, calls DONE, which
  * must send the response. On failure, sends an error response. One such failure is that the data

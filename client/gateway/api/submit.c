@@ -4,6 +4,7 @@
 
 #include "client/gateway/api/place_availability_times.h"
 #include "client/gateway/api/read_your_writes.h"
+#include "client/gateway/api/refusal_reasons.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/actor_request.h"
@@ -103,6 +104,17 @@ void kz_write_reply_error(struct kz_write *write, const char *code, const char *
     kz_write_reply_problem(write, &problem);
 }
 
+static const char *find_reason(const struct kz_write *write, const struct kezek_outcome *outcome)
+{
+    struct kz_entry command;
+
+    if (outcome->record == NULL ||
+        kz_record_decode(outcome->record, outcome->record_size, &command) != KZ_OK)
+        return NULL;
+    return kz_refusal_reason(kz_mirror_machine(write->call->gateway->mirror), &command,
+                             outcome->result);
+}
+
 void kz_write_reply_outcome(struct kz_write *write, const struct kezek_outcome *outcome)
 {
     struct kz_problem problem = {.code = "busy", .retry_ms = outcome->retry_ms};
@@ -111,6 +123,7 @@ void kz_write_reply_outcome(struct kz_write *write, const struct kezek_outcome *
     if (outcome->code == KEZEK_UNAVAILABLE) problem.title_key = "no_changes";
     if (outcome->result != NULL && strcmp(outcome->result, "ok") != 0) {
         problem.code = outcome->result;
+        problem.reason = find_reason(write, outcome);
         problem.retry_ms = 0;
     } else if (outcome->code == KEZEK_UNKNOWN || outcome->code == KEZEK_CLOSED) {
         problem.code = "unknown";
@@ -140,9 +153,8 @@ static void on_applied(void *data, bool is_applied)
     }
 }
 
-static void on_outcome(void *data, const struct kezek_outcome *outcome)
+void kz_write_conclude(struct kz_write *write, const struct kezek_outcome *outcome)
 {
-    struct kz_write *write = data;
     bool is_decided = outcome->code == KEZEK_OK || outcome->code == KEZEK_REFUSED;
 
     if (write->on_conflict != NULL && outcome->result != NULL &&
@@ -160,6 +172,11 @@ static void on_outcome(void *data, const struct kezek_outcome *outcome)
     write->index = outcome->index;
     write->is_repeated = outcome->repeated;
     kz_await_written(write->call->gateway, outcome, on_applied, write);
+}
+
+static void on_outcome(void *data, const struct kezek_outcome *outcome)
+{
+    kz_write_conclude(data, outcome);
 }
 
 static void refuse(struct kz_write *write, const struct kezek_error *error)

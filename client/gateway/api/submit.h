@@ -58,6 +58,10 @@ void kz_write_submit(struct kz_write *write, struct kezek_command *command,
 void kz_write_submit_record(struct kz_write *write, const uint8_t *record, size_t size,
                             void (*done)(struct kz_write *write));
 
+/* Continues WRITE with the OUTCOME of a command that the caller submitted itself, as
+ * kz_write_submit() would. The caller must have set `done`. */
+void kz_write_conclude(struct kz_write *write, const struct kezek_outcome *outcome);
+
 /* Each of these functions sends a response and frees WRITE. */
 void kz_write_reply(struct kz_write *write, unsigned status, json_t *json);
 void kz_write_reply_error(struct kz_write *write, const char *code, const char *detail);

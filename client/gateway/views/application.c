@@ -8,7 +8,8 @@
 
 #include <string.h>
 
-#define RULES_WITH_WISHES 4
+#define RULES_WITH_WISHES     4
+#define RULES_WITH_ATTENDANCE 5
 
 /* The maximum number of siblings that are placed in the same kindergarten together with one child
  * (rule R35). */
@@ -166,6 +167,11 @@ bool kz_view_has_wishes(const struct kz_view *view)
     return kz_machine_rules(view->machine) >= RULES_WITH_WISHES;
 }
 
+bool kz_view_has_attendance(const struct kz_view *view)
+{
+    return kz_machine_rules(view->machine) >= RULES_WITH_ATTENDANCE;
+}
+
 static char *put_wishes(char *out, const struct kz_application_view *application)
 {
     out = stpcpy(kz_put_key(out, "wishes"), "[");
@@ -218,6 +224,25 @@ static char *put_twins(char *out, const struct kz_machine *machine,
     return stpcpy(out, "]");
 }
 
+/* Writes the application's own part of its transfer. The transfer's number and its other members
+ * are never written. */
+static char *put_transfer(char *out, const struct kz_machine *machine,
+                          const struct kz_application_view *application, enum kz_audience audience)
+{
+    struct kz_transfer_fields members;
+    char *brace;
+
+    if (application->destination == 0) return put_null(out, "transfer");
+    out = begin_object(out, "transfer", &brace);
+    out = put_number(out, "destination", application->destination);
+    out = put_date(out, "last_day", application->last_day);
+    out = put_bool(out, "confirmed", application->confirmed);
+    out = put_bool(out, "extended", application->extended);
+    if (audience == KZ_ITS_CLERK && kz_machine_transfer(machine, application->number, &members))
+        out = put_bool(out, "single", members.partner == 0);
+    return end_object(out, brace);
+}
+
 static char *put_family(char *out, const struct kz_view *view,
                         const struct kz_application_view *application,
                         const struct kz_view_history *history, enum kz_audience audience)
@@ -237,10 +262,16 @@ static char *put_family(char *out, const struct kz_view *view,
     out = put_bool(out, "by_grant", application->by_grant);
     if (history->population != NULL) out = put_string(out, "population", history->population);
     if (kz_view_has_wishes(view)) {
-        out = put_bool(out, "extended", application->extended);
+        out = put_bool(out, "extended", is_referred && application->extended);
         out = put_twins(out, view->machine, application);
-        if (audience == KZ_ITS_FAMILY_OR_CLERK)
+        if (audience >= KZ_ITS_FAMILY)
             out = put_passed_over(put_wishes(out, application), &history->passed_over);
+    }
+    if (kz_view_has_attendance(view)) {
+        out = application->attends == 0 ? put_null(out, "attends")
+                                        : put_number(out, "attends", application->attends);
+        out = put_transfer(out, view->machine, application, audience);
+        out = put_date(out, "until", application->until);
     }
     return end_object(out, brace);
 }

@@ -84,8 +84,10 @@ char *kz_view_reminder(const struct kz_view *view, uint64_t application, bool wi
     if (!kz_machine_application(view->machine, application, &found)) return NULL;
     if (!kz_local_read(view, found.queue.territory, &local)) return NULL;
     bool is_called = found.state == KZ_CALLED;
-    bool has_last_day = is_called || (found.state == KZ_REFERRED && with_family);
+    bool is_moving = found.destination != 0 && with_family;
+    bool has_last_day = is_called || is_moving || (found.state == KZ_REFERRED && with_family);
     const char *name = is_called ? "choose" : has_last_day ? "papers" : "look";
+    if (is_moving) name = "transfer";
     kz_catalogue_format(catalogue, "reminder", name, NULL, 0, summary, sizeof summary);
 
     FILE *out = open_memstream(&text, out_size);

@@ -6,6 +6,8 @@
 
 #include <stdlib.h>
 
+#define CALENDAR_DAYS 365
+
 #define MINUTE_MS 60000
 #define DAY_MS    (1440 * (int64_t)MINUTE_MS)
 
@@ -62,4 +64,18 @@ json_t *kz_json_date(int32_t date)
     if (date == 0) return json_null();
     kz_date_format(date, text);
     return json_string(text);
+}
+
+json_t *kz_view_calendar(const struct kz_view *view, uint32_t territory)
+{
+    struct kz_local local;
+
+    if (!kz_local_read(view, territory, &local)) return NULL;
+    json_t *days_off = json_array();
+    for (int32_t date = local.date; date <= local.date + CALENDAR_DAYS; date++)
+        if (!kz_machine_is_working_day(view->machine, territory, date))
+            (void)json_array_append_new(days_off, kz_json_date(date));
+    return json_pack("{sI sI so so so}", "index", (json_int_t)kz_machine_applied(view->machine),
+                     "territory", (json_int_t)territory, "from", kz_json_date(local.date), "to",
+                     kz_json_date(local.date + CALENDAR_DAYS), "days_off", days_off);
 }

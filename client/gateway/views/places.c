@@ -3,6 +3,7 @@
  * overview. */
 #include "client/gateway/views/view.h"
 
+#include "client/gateway/views/children.h"
 #include "client/gateway/views/referrals.h"
 #include "statemachine/base/allocator.h"
 
@@ -225,5 +226,6 @@ json_t *kz_view_own_kindergarten(const struct kz_view *view, const struct kz_cha
         kz_json_instant(&local, local.next_morning), "halted", local.policy.halted == KZ_SETTING_ON,
         "places", own);
     (void)json_object_update_new(object, kz_view_referrals(view, changes, kindergarten));
+    (void)json_object_update_new(object, kz_view_children(view, kindergarten));
     return object;
 }

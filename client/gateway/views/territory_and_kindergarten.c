@@ -2,41 +2,10 @@
 /* Builds the JSON for territories, kindergartens and actors. */
 #include "client/gateway/views/view.h"
 
+#include "client/gateway/details/directory.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/actor_request.h"
 #include "statemachine/record/date.h"
-
-#include <inttypes.h>
-#include <stdio.h>
-
-json_t *kz_contact_text(const struct kz_view *view, const json_t *object, const char *name)
-{
-    json_t *text = json_object_get(object, name);
-    return json_is_object(text) ? json_object_get(text, view->language) : text;
-}
-
-/* Returns the contact details of the territory or kindergarten with the ID NUMBER, or NULL if there
- * are none. GROUP names the section of the operator's contacts file to search. */
-static const json_t *find_contact(const struct kz_view *view, const char *group, uint32_t number)
-{
-    char key[16];
-    (void)snprintf(key, sizeof key, "%" PRIu32, number);
-    return json_object_get(json_object_get(view->contacts, group), key);
-}
-
-/* Copies contact details from the operator's contacts file to OBJECT. GROUP is the file's section
- * for territories or for kindergartens, and NUMBER is the ID to look up in it. NAMES is a
- * NULL-terminated list of the fields to copy. */
-static void add_contacts(const struct kz_view *view, const char *group, uint32_t number,
-                         const char *const *names, json_t *object)
-{
-    const json_t *contact = find_contact(view, group, number);
-
-    for (; *names != NULL; names++) {
-        json_t *text = kz_contact_text(view, contact, *names);
-        if (text != NULL) (void)json_object_set(object, *names, text);
-    }
-}
 
 static json_t *settings(const struct kz_policy_fields *policy)
 {
@@ -45,26 +14,24 @@ static json_t *settings(const struct kz_policy_fields *policy)
 
     kz_hour_format(policy->evening, evening);
     kz_hour_format(policy->morning, morning);
-    return json_pack("{ss ss si si si ss si si si sb sb sb}", "evening", evening, "morning",
+    return json_pack("{ss ss si si si ss si si si sb sb sb sb}", "evening", evening, "morning",
                      morning, "first_priority", policy->first_priority, "general", policy->general,
                      "access_days", policy->access_days, "access_unit",
                      kz_enum_name(&kz_access_unit_names, policy->access_unit), "referral_days",
                      policy->referral_days, "stop_list_days", policy->stop_list_days,
                      "unused_limit", policy->unused_limit, "register_closed",
                      (int)policy->register_closed, "by_wishes", policy->by_wishes == KZ_SETTING_ON,
-                     "halted", policy->halted == KZ_SETTING_ON);
+                     "halted", policy->halted == KZ_SETTING_ON, "transfers",
+                     policy->transfers == KZ_SETTING_ON);
 }
 
 json_t *kz_view_territory(const struct kz_view *view, uint32_t territory)
 {
-    static const char *const names[] = {"department", "phone", "address", "hours", "url", NULL};
-    /* The contacts file may override the territory's name with a translation. */
-    static const char *const spelling[] = {"name", NULL};
     struct kz_local local;
 
     if (!kz_local_read(view, territory, &local)) return NULL;
-    json_t *contacts = json_object();
-    add_contacts(view, "territories", territory, names, contacts);
+    json_t *contacts =
+        json_copy(kz_directory_find(view->directory, view->machine, territory, 0, view->language));
     json_t *object =
         json_pack("{sI ss% so so so so so}", "territory", (json_int_t)territory, "name",
                   local.territory.name.bytes, (size_t)local.territory.name.size, "now",
@@ -72,7 +39,10 @@ json_t *kz_view_territory(const struct kz_view *view, uint32_t territory)
                   kz_json_instant(&local, local.next_evening), "next_morning",
                   kz_json_instant(&local, local.next_morning), "settings", settings(&local.policy),
                   "contacts", contacts);
-    add_contacts(view, "territories", territory, spelling, object);
+    /* The details may override the territory's name with a translation. */
+    json_t *name = json_object_get(contacts, "name");
+    if (name != NULL) (void)json_object_set(object, "name", name);
+    (void)json_object_del(contacts, "name");
     return object;
 }
 
@@ -91,7 +61,6 @@ json_t *kz_view_territories(const struct kz_view *view)
 
 json_t *kz_view_kindergartens(const struct kz_view *view, uint32_t territory)
 {
-    static const char *const names[] = {"address", "phone", "district", "languages", NULL};
     struct kz_kindergarten_fields kindergarten;
     struct kz_local local;
     json_t *list = json_array();
@@ -107,7 +76,9 @@ json_t *kz_view_kindergartens(const struct kz_view *view, uint32_t territory)
             json_pack("{sI ss% sb}", "kindergarten", (json_int_t)kindergarten.kindergarten, "name",
                       kindergarten.name.bytes, (size_t)kindergarten.name.size, "open",
                       (int)kindergarten.open);
-        add_contacts(view, "kindergartens", kindergarten.kindergarten, names, item);
+        (void)json_object_update(item,
+                                 kz_directory_find(view->directory, view->machine, territory,
+                                                   kindergarten.kindergarten, view->language));
         (void)json_array_append_new(list, item);
     }
     return json_pack("{sI sI so}", "index", (json_int_t)kz_machine_applied(view->machine),

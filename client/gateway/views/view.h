@@ -15,6 +15,7 @@
 
 struct kz_catalogue;
 struct kz_change_index;
+struct kz_directory;
 struct kz_wishless_counts;
 
 /* The inputs from which a response body is built. */
@@ -22,7 +23,7 @@ struct kz_view {
     const struct kz_machine *machine;
     int64_t now; /* The cluster's current time, in milliseconds since 1970 UTC. */
     const char *language;
-    const json_t *contacts; /* The operator's file of contact details, or NULL if there is none. */
+    struct kz_directory *directory; /* Only the views of public details use it. */
 };
 
 #define KZ_INSTANT_SIZE 40
@@ -52,10 +53,8 @@ int64_t kz_local_time(const struct kz_local *local, int32_t date, int32_t minute
 json_t *kz_json_instant(const struct kz_local *local, int64_t time);
 json_t *kz_json_date(int32_t date); /* Returns DATE as a JSON string, or JSON null if DATE is 0. */
 
-/* Returns the field NAME of an OBJECT from the contacts file. If the field has one text per
- * language, returns the text in VIEW's language. Returns NULL if there is none. The result is a
- * borrowed reference. */
-json_t *kz_contact_text(const struct kz_view *view, const json_t *object, const char *name);
+/* Returns the days off of TERRITORY from today until the same day of the next year. */
+json_t *kz_view_calendar(const struct kz_view *view, uint32_t territory);
 
 /* ---- Public data ---- */
 
@@ -121,12 +120,17 @@ struct kz_view_history {
  * version 4 of the queue rules or later. */
 bool kz_view_has_wishes(const struct kz_view *view);
 
+/* Returns true if version 5 of the rules is in effect, which records attendance and has transfers
+ * and start dates. */
+bool kz_view_has_attendance(const struct kz_view *view);
+
 /* The buffer size for an application's JSON text, including the NUL. */
 #define KZ_APPLICATION_TEXT_SIZE 2048
 
-/* The audience for an application's details: the public, the head of the kindergarten to which it
- * is referred, or its family and the clerks. Each audience sees more than the one before it. */
-enum kz_audience { KZ_ANYBODY, KZ_ITS_HEAD, KZ_ITS_FAMILY_OR_CLERK };
+/* The audience for an application's details: the public, the head of a kindergarten that the child
+ * is referred to, attends or moves to, its family, or the clerks. Each audience sees more than the
+ * one before it. */
+enum kz_audience { KZ_ANYBODY, KZ_ITS_HEAD, KZ_ITS_FAMILY, KZ_ITS_CLERK };
 
 /* Writes the details of APPLICATION that AUDIENCE may see to OUT as NUL-terminated JSON, and
  * returns the length of the text. LOCAL describes the application's territory. This is the most

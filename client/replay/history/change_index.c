@@ -362,24 +362,29 @@ struct kz_queue_history kz_change_index_history(const struct kz_change_index *ch
     return (struct kz_queue_history){changes->rows, list->rows, list->count};
 }
 
-const struct kz_step *kz_change_index_find(const struct kz_change_index *changes,
+const struct kz_step *kz_change_index_step(const struct kz_change_index *changes, uint64_t index,
                                            uint64_t application)
 {
-    /* An application's id is the index of the entry that created it, so search for the first row
-     * whose entry index is at least APPLICATION. */
     uint32_t low = 1;
     uint32_t high = changes->count;
     while (low < high) {
         uint32_t middle = low + (high - low) / 2;
-        if (changes->rows[middle].index < application) {
+        if (changes->rows[middle].index < index) {
             low = middle + 1;
         } else {
             high = middle;
         }
     }
-    if (low == changes->count) return NULL;
-    const struct kz_step *step = &changes->rows[low];
-    bool is_match =
-        step->application == application && step->index == application && !is_seal(step);
-    return is_match ? step : NULL;
+    for (; low < changes->count && changes->rows[low].index == index; low++) {
+        const struct kz_step *step = &changes->rows[low];
+        if (step->application == application && !is_seal(step)) return step;
+    }
+    return NULL;
+}
+
+const struct kz_step *kz_change_index_find(const struct kz_change_index *changes,
+                                           uint64_t application)
+{
+    /* An application's id is the index of the entry that created it. */
+    return kz_change_index_step(changes, application, application);
 }

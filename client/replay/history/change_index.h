@@ -90,6 +90,11 @@ enum kz_status kz_change_index_seal(struct kz_change_index *changes, const struc
 struct kz_queue_history kz_change_index_history(const struct kz_change_index *changes,
                                                 struct kz_queue_id queue);
 
+/* Returns the first step of APPLICATION in the entry INDEX, or NULL if there is none. The cost is
+ * O(log rows), and linear in the number of that entry's steps. */
+const struct kz_step *kz_change_index_step(const struct kz_change_index *changes, uint64_t index,
+                                           uint64_t application);
+
 /* Returns the row that records how APPLICATION entered its first queue, or NULL if the application
  * does not exist or was refused. The cost is O(log rows). */
 const struct kz_step *kz_change_index_find(const struct kz_change_index *changes,

@@ -104,6 +104,32 @@ static bool send_event(struct listener *listener, const char *name, const char *
 
 /* ---- Entries ---- */
 
+/* Returns true if the public must not learn which application the entry SUMMARY concerns. These are
+ * a `transfer`, and every command with which an enrolled application can begin, confirm, extend or
+ * end one. Close together, such entries would show who exchanges with whom. */
+static bool is_private(const struct kz_mirror *mirror, const struct kz_entry_summary *summary)
+{
+    const struct kz_machine *machine = kz_mirror_machine(mirror);
+    struct kz_application_view now;
+
+    switch (summary->type) {
+    case KZ_TRANSFER:
+    case KZ_LEAVE: return true;
+    case KZ_WISH:
+    case KZ_ENROL:
+    case KZ_EXTEND:
+    case KZ_DECLINE:
+    case KZ_REVOKE: break;
+    default: return false;
+    }
+    /* A refused entry has no step, so the application's present state must decide. */
+    if (summary->result != KZ_RESULT_OK)
+        return kz_machine_application(machine, summary->application, &now) && now.attends != 0;
+    const struct kz_step *step =
+        kz_change_index_step(kz_mirror_changes(mirror), summary->index, summary->application);
+    return step == NULL || step->state_before == KZ_ENROLLED;
+}
+
 /* Formats the event for an entry into OUT, and returns its length. */
 static size_t write_entry(const struct kz_machine *machine, const struct kz_entry_summary *summary,
                           char *out, size_t capacity)
@@ -153,7 +179,12 @@ static bool send_entries(struct listener *listener)
     for (uint32_t i = 0; i < count; i++) {
         bool is_wanted =
             listener->territory == 0 || summary[i].queue.territory == listener->territory;
-        if (is_wanted) size += write_entry(machine, &summary[i], text + size, sizeof text - size);
+        if (!is_wanted) continue;
+        if (is_private(mirror, &summary[i])) {
+            summary[i].application = 0;
+            summary[i].queue.birth_year = 0;
+        }
+        size += write_entry(machine, &summary[i], text + size, sizeof text - size);
     }
     listener->next_index += count;
     if (size == 0) return true;
@@ -213,10 +244,11 @@ static bool send_position(struct listener *listener)
     const struct kz_machine *machine = kz_mirror_machine(call.gateway->mirror);
     struct kz_application_view now;
 
-    if (listener->application == 0 ||
-        !kz_machine_application(machine, listener->application, &now) ||
-        is_same(&now, &listener->known))
+    if (listener->application == 0 || !kz_machine_application(machine, listener->application, &now))
         return true;
+    /* All members of a transfer get their last day together, so an event would link them. */
+    if (now.state == KZ_ENROLLED) now.last_day = 0;
+    if (is_same(&now, &listener->known)) return true;
     listener->known = now;
     char text[KZ_APPLICATION_TEXT_SIZE];
     return kz_application_write(&call, listener->application, false, text) == 0 ||

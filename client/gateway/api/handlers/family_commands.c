@@ -3,11 +3,15 @@
  * code, and staff send them as signed records. Claims of kindergarten places are handled in
  * place_claims.c. */
 #include "client/gateway/api/family_code_index.h"
+#include "client/gateway/api/handlers/decline_and_stop.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/handlers/place_claims.h"
 #include "client/gateway/api/signed_commands.h"
 #include "client/gateway/api/submit.h"
 #include "statemachine/base/hex.h"
+#include "statemachine/record/date.h"
+
+#include <string.h>
 
 /* ---- Finding an application by its family code ---- */
 
@@ -59,13 +63,9 @@ static void write_change(struct kz_call *call, enum kz_entry_type type,
     command->code = call->principal.code;
     if (json_object_get(call->body, "record") != NULL) {
         kz_signed_submit(call, type, on_changed);
-    } else if (!call->principal.is_family) {
-        kz_reply_error(call, "unauthorized",
-                       "Authorization: Receipt followed by the family code is required");
     } else {
-        struct kz_write *write = kz_write_begin(call);
-        if (write != NULL && !kz_signed_refuse_changed(write, NULL))
-            kz_write_submit(write, command, on_changed);
+        struct kz_write *write = kz_signed_begin_for_family(call);
+        if (write != NULL) kz_write_submit(write, command, on_changed);
     }
 }
 
@@ -78,7 +78,13 @@ static void change(struct kz_call *call, enum kz_entry_type type)
 
 void kz_post_decline(struct kz_call *call)
 {
-    change(call, KZ_DECLINE);
+    const json_t *stop = json_object_get(call->body, "stop");
+
+    if (stop == NULL || json_is_false(stop)) {
+        change(call, KZ_DECLINE);
+    } else {
+        kz_decline_and_stop(call, on_changed);
+    }
 }
 
 void kz_post_withdraw(struct kz_call *call)
@@ -94,6 +100,27 @@ void kz_post_ready(struct kz_call *call)
 void kz_post_rest(struct kz_call *call)
 {
     change(call, KZ_REST);
+}
+
+void kz_post_postpone(struct kz_call *call)
+{
+    const struct kz_view view = kz_call_view(call);
+    const char *until = json_string_value(json_object_get(call->body, "until"));
+    bool is_signed = json_object_get(call->body, "record") != NULL;
+    struct kezek_command command = {.size = 0};
+
+    if (!kz_view_has_attendance(&view)) {
+        kz_reply_error(call, "older_rules",
+                       "this command needs newer rules; all nodes must be upgraded first");
+    } else if (is_signed || (until != NULL && kz_date_parse(until, strlen(until), &command.until) &&
+                             command.until >= KZ_DATE_MIN && command.until <= KZ_DATE_MAX)) {
+        write_change(call, KZ_POSTPONE, &command);
+    } else {
+        kz_reply_problem(
+            call, &(struct kz_problem){.code = "invalid",
+                                       .reason = "bad_until",
+                                       .detail = "until: must be a date such as 2027-09-01"});
+    }
 }
 
 void kz_post_wish(struct kz_call *call)
@@ -163,7 +190,23 @@ void kz_post_revoke(struct kz_call *call)
     kz_signed_submit(call, KZ_REVOKE, on_changed);
 }
 
-/* Only an administrator may send this command. */
+void kz_post_attend(struct kz_call *call)
+{
+    kz_signed_submit(call, KZ_ATTEND, on_changed);
+}
+
+/* The kindergarten that the child attends may send this command too. */
+void kz_post_leave(struct kz_call *call)
+{
+    kz_signed_submit(call, KZ_LEAVE, on_changed);
+}
+
+/* Only an administrator may send the next two commands. */
+void kz_post_identify(struct kz_call *call)
+{
+    kz_signed_submit(call, KZ_IDENTIFY, on_changed);
+}
+
 void kz_post_redate(struct kz_call *call)
 {
     kz_signed_submit(call, KZ_REDATE, on_changed);

@@ -56,6 +56,7 @@ void kz_post_decline(struct kz_call *call);
 void kz_post_withdraw(struct kz_call *call);
 void kz_post_ready(struct kz_call *call);
 void kz_post_rest(struct kz_call *call);
+void kz_post_postpone(struct kz_call *call);
 void kz_post_wish(struct kz_call *call);
 void kz_post_reclassify(struct kz_call *call);
 void kz_post_correct(struct kz_call *call);
@@ -65,6 +66,16 @@ void kz_post_twin(struct kz_call *call);
 void kz_post_extend(struct kz_call *call);
 void kz_post_revoke(struct kz_call *call);
 void kz_post_redate(struct kz_call *call);
+void kz_post_attend(struct kz_call *call);
+void kz_post_leave(struct kz_call *call);
+void kz_post_identify(struct kz_call *call);
+
+/* Public details and a territory's calendar (details_and_calendar.c). */
+void kz_get_territory_details(struct kz_call *call);
+void kz_get_kindergarten_details(struct kz_call *call);
+void kz_post_details(struct kz_call *call);
+void kz_get_calendar(struct kz_call *call);
+void kz_post_calendar(struct kz_call *call);
 
 /* Families' notification addresses, names and telephone numbers (subscriptions.c). */
 void kz_get_addresses_offered(struct kz_call *call);

@@ -8,6 +8,7 @@
 #include "client/gateway/api/rate_limit.h"
 #include "client/gateway/api/signed_commands.h"
 #include "client/gateway/api/submit.h"
+#include "client/gateway/details/directory.h"
 #include "client/gateway/pseudonyms/client.h"
 #include "client/gateway/pseudonyms/iin.h"
 #include "statemachine/base/assert.h"
@@ -96,6 +97,38 @@ static bool is_parent_acceptable(const struct kz_call *call)
     if (population == NULL || !kz_population_needs_parent(population)) return true;
     if (parent == NULL || json_is_null(parent)) return true;
     return json_is_string(parent) && kz_iin_is_valid(json_string_value(parent));
+}
+
+/* If the details of COMMAND's territory exclude its birth year, responds with `birth_year_closed`
+ * and returns true. A retry is exempt if its first attempt is already in the ledger. */
+static bool refuse_if_year_is_closed(struct kz_write *write, const struct kezek_command *command)
+{
+    const struct kz_call *call = write->call;
+    const struct kz_view view = kz_call_view(call);
+    struct kz_local local;
+    int from = KZ_BIRTH_YEAR_MIN;
+    int to = KZ_BIRTH_YEAR_MAX;
+    char years[2][12];
+    char title[512];
+    char detail[100];
+
+    if (!kz_local_read(&view, command->territory, &local)) return false;
+    (void)json_unpack(
+        kz_directory_find(view.directory, view.machine, command->territory, 0, view.language),
+        "{s?{si si}}", "birth_years", "from", &from, "to", &to);
+    if (command->birth_year >= from && command->birth_year <= to) return false;
+    if (kz_write_is_in_ledger(call, write->request, NULL, NULL)) return false;
+
+    const struct kz_placeholder fillings[] = {{"from", years[0]}, {"to", years[1]}};
+    (void)snprintf(years[0], sizeof years[0], "%d", from);
+    (void)snprintf(years[1], sizeof years[1], "%d", to);
+    kz_catalogue_format(call->gateway->catalogues[call->language], "refusal", "birth_year_closed",
+                        fillings, 2, title, sizeof title);
+    (void)snprintf(detail, sizeof detail, "birth_year: this territory takes %d to %d, not %u", from,
+                   to, (unsigned)command->birth_year);
+    kz_write_reply_problem(
+        write, &(struct kz_problem){.code = "birth_year_closed", .title = title, .detail = detail});
+    return true;
 }
 
 /* Enforces the rate limit LIMIT for SUBJECT. If the limit has been reached, responds with
@@ -287,6 +320,7 @@ static void check_and_submit(struct kz_write *write)
         kz_write_reply_error(write, "invalid", failure);
         return;
     }
+    if (refuse_if_year_is_closed(write, &command)) return;
     if (refuse_if_limited(write, KZ_LIMIT_APPLICATIONS_OF_CHILD, write->child, sizeof write->child,
                           "applications per day for one child"))
         return;

@@ -13,8 +13,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define DATA_DAYS       30 /* How many days of history a position page includes. */
-#define DEPARTMENT_SIZE 512
+#define DATA_DAYS       30   /* How many days of history a position page includes. */
+#define DEPARTMENT_SIZE 4096 /* Enough for two texts of the public details. */
 #define DEPARTMENT      "<!--kezek:department-->"
 
 /* ---- Static files ---- */

@@ -178,12 +178,13 @@ static json_t *describe(const struct kz_machine *machine,
     uint8_t secret[KZ_ID_SIZE] = {0};
 
     (void)kz_machine_secret(machine, application->number, secret);
-    return json_pack("{sI ss ss ss sI ss}", "application", (json_int_t)application->number, "child",
-                     kz_hex_write(application->child, KZ_ID_SIZE, child), "kind",
+    json_t *attends = application->attends == 0 ? NULL : json_integer(application->attends);
+    return json_pack("{sI ss ss ss sI ss so*}", "application", (json_int_t)application->number,
+                     "child", kz_hex_write(application->child, KZ_ID_SIZE, child), "kind",
                      kz_enum_name(&kz_kind_names, application->queue.kind), "state",
                      kz_enum_name(&kz_application_state_names, application->state), "applied_ms",
                      (json_int_t)application->applied_at, "secret",
-                     kz_hex_write(secret, sizeof secret, code));
+                     kz_hex_write(secret, sizeof secret, code), "attends", attends);
 }
 
 void kz_post_known(struct kz_call *call)

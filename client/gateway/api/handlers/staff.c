@@ -9,7 +9,6 @@
 #include "client/gateway/api/rate_limit.h"
 #include "client/gateway/api/signed_commands.h"
 #include "client/gateway/pseudonyms/client.h"
-#include "client/gateway/views/referrals.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/date.h"
 
@@ -333,27 +332,33 @@ static struct list_searcher list_searcher_of(const struct kz_call *call)
     return searcher;
 }
 
+static bool contains(const json_t *list, const json_t *value)
+{
+    for (size_t i = 0; i < json_array_size(list); i++)
+        if (json_equal(json_array_get(list, i), value)) return true;
+    return false;
+}
+
 static void on_list_searched(void *data, enum kz_pseudonym_result answer,
                              const uint8_t child[static KZ_PSEUDONYM_SIZE])
 {
-    static const char *const lists[] = {"referred", "ended"};
+    static const char *const lists[] = {"referred", "ended", "attending", "arriving"};
     struct kz_call *call = data;
-    const struct kz_view view = kz_call_view(call);
     const struct list_searcher searcher = list_searcher_of(call);
 
     if (!require_pseudonym(call, answer)) return;
-    json_t *referrals = kz_view_referrals(&view, kz_mirror_changes(call->gateway->mirror),
-                                          (uint32_t)call->numbers[0]);
+    json_t *kindergarten = read_kindergarten(call, (uint32_t)call->numbers[0]);
     json_t *found = json_array();
     for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
-        const json_t *list = json_object_get(referrals, lists[i]);
+        const json_t *list = json_object_get(kindergarten, lists[i]);
         for (size_t row = 0; row < json_array_size(list); row++) {
             json_t *number = json_object_get(json_array_get(list, row), "application");
-            if (is_child(call, (uint64_t)json_integer_value(number), child))
+            if (is_child(call, (uint64_t)json_integer_value(number), child) &&
+                !contains(found, number))
                 (void)json_array_append(found, number);
         }
     }
-    json_decref(referrals);
+    json_decref(kindergarten);
     if (json_array_size(found) == 0) count_miss(call, &searcher, sizeof searcher);
     kz_reply(call, 200, json_pack("{so}", "applications", found));
 }
@@ -435,10 +440,16 @@ void kz_post_enrol(struct kz_call *call)
         kz_reply_error(call, "unauthorized", "signature: does not match this record and key");
         return;
     }
-    bool may_enrol = kz_auth_has_role(call, KZ_ROLE_KINDERGARTEN, 0, view.kindergarten) ||
+    bool may_enrol = kz_auth_is_head(call, view.kindergarten) ||
+                     kz_auth_is_head(call, view.destination) ||
                      kz_auth_has_role(call, KZ_ADMINISTRATOR, view.queue.territory, 0);
     if (!may_enrol && view.state == KZ_REFERRED) {
         kz_reply_error(call, "not_allowed", "the child is referred to another kindergarten");
+    } else if (!may_enrol && view.attends != 0 &&
+               !kz_write_is_in_ledger(call, command.entry.request, NULL, NULL)) {
+        /* The rules would tell a stranger whether the child is in a transfer. */
+        kz_reply_problem(call,
+                         &(struct kz_problem){.code = "wrong_state", .reason = "not_arriving"});
     } else if (may_look_up_child(call, call->principal.key_hash, KZ_HASH_SIZE)) {
         request_pseudonym(call, on_enrol_compared);
     }

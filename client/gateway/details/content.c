@@ -1,0 +1,305 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Parses, validates and localizes the content of `details` entries. */
+#include "client/gateway/details/content.h"
+
+#include "statemachine/base/assert.h"
+#include "statemachine/base/utf8.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define COUNT(array) (sizeof(array) / sizeof(array)[0])
+
+#define DEPTH_MAX           16
+#define TEXT_CHARACTERS_MAX 300
+#define GROUPS_MAX          40
+#define CAPACITY_MAX        999
+
+static const char *const languages[] = {"kk", "ru", "en"};
+
+enum type { TEXT, URL, LANGUAGE, LANGUAGES, KIND, BIRTH_YEAR, BIRTH_YEARS, CAPACITY, GROUPS };
+
+static const char *const requirements[] = {
+    [TEXT] = "must be a text of 1 to 300 characters without control characters, < or >, or an "
+             "object with such a text for at least one of kk, ru and en",
+    [URL] = "must be a web address of at most 300 characters that begins with https:// or "
+            "http://, or an object with such an address for at least one of kk, ru and en",
+    [LANGUAGE] = "must be kk, ru or en",
+    [LANGUAGES] = "must be an array of kk, ru and en, without repetitions",
+    [KIND] = "must be ordinary or correctional",
+    [BIRTH_YEAR] = "must be a year between 2000 and 2199",
+    [BIRTH_YEARS] = "must be an object whose from and to are years between 2000 and 2199, with "
+                    "from not after to",
+    [CAPACITY] = "must be a number between 1 and 999",
+    [GROUPS] = "must be an array of at most 40 objects, each with a name",
+};
+
+struct key {
+    const char *name; /* NULL ends a table. */
+    enum type type;
+    bool is_original; /* True if the contacts file had this key before there were entries. */
+};
+
+static const struct key territory_keys[] = {
+    {"name", TEXT, true},        {"department", TEXT, true},
+    {"phone", TEXT, true},       {"address", TEXT, true},
+    {"hours", TEXT, true},       {"url", URL, true},
+    {"legal_name", TEXT, false}, {"district", TEXT, false},
+    {"region", TEXT, false},     {"birth_years", BIRTH_YEARS, false},
+    {NULL, TEXT, false},
+};
+
+static const struct key kindergarten_keys[] = {
+    {"address", TEXT, true},     {"phone", TEXT, true},
+    {"district", TEXT, true},    {"languages", LANGUAGES, true},
+    {"legal_name", TEXT, false}, {"groups", GROUPS, false},
+    {NULL, TEXT, false},
+};
+
+static const struct key group_keys[] = {
+    {"name", TEXT, false},         {"birth_year", BIRTH_YEAR, false}, {"kind", KIND, false},
+    {"language", LANGUAGE, false}, {"capacity", CAPACITY, false},     {NULL, TEXT, false},
+};
+
+enum kz_details_subject kz_details_subject_of(uint32_t kindergarten)
+{
+    return kindergarten == 0 ? KZ_DETAILS_OF_TERRITORY : KZ_DETAILS_OF_KINDERGARTEN;
+}
+
+static const struct key *keys_of(enum kz_details_subject subject)
+{
+    return subject == KZ_DETAILS_OF_TERRITORY ? territory_keys : kindergarten_keys;
+}
+
+/* ---- Parsing ---- */
+
+static bool is_too_deep(struct kz_text text)
+{
+    int depth = 0;
+    bool is_in_string = false;
+
+    for (size_t i = 0; i < text.size && depth <= DEPTH_MAX; i++) {
+        char next = text.bytes[i];
+        if (next == '"') {
+            is_in_string = !is_in_string;
+        } else if (is_in_string) {
+            i += next == '\\';
+        } else {
+            depth += (next == '[' || next == '{') - (next == ']' || next == '}');
+        }
+    }
+    return depth > DEPTH_MAX;
+}
+
+json_t *kz_details_parse(struct kz_text text, char out_problem[static KZ_DETAILS_PROBLEM_SIZE])
+{
+    json_error_t error = {.position = 0};
+
+    if (is_too_deep(text)) {
+        (void)snprintf(out_problem, KZ_DETAILS_PROBLEM_SIZE,
+                       "content: must not be nested more than %d levels deep", DEPTH_MAX);
+        return NULL;
+    }
+    json_t *content =
+        text.size == 0 ? NULL : json_loadb(text.bytes, text.size, JSON_REJECT_DUPLICATES, &error);
+    if (json_is_object(content)) return content;
+    /* Jansson's own message is not used, because it can quote half of a UTF-8 character. */
+    (void)snprintf(out_problem, KZ_DETAILS_PROBLEM_SIZE,
+                   "content: must be a JSON object without duplicate keys; see byte %d",
+                   content == NULL ? error.position : 1);
+    json_decref(content);
+    return NULL;
+}
+
+/* ---- Validation ---- */
+
+/* Returns true if the character at the start of TEXT separates lines or changes the direction of
+ * the text after it: U+2028 to U+202E, or U+2066 to U+2069. */
+static bool is_layout_control(const char *text)
+{
+    return (strncmp(text, "\xe2\x80\xa8", 3) >= 0 && strncmp(text, "\xe2\x80\xaf", 3) < 0) ||
+           (strncmp(text, "\xe2\x81\xa5", 3) > 0 && strncmp(text, "\xe2\x81\xa9", 3) <= 0);
+}
+
+static bool is_plain_string(const json_t *value)
+{
+    const char *text = json_string_value(value);
+    size_t size = json_string_length(value);
+    unsigned characters = 0;
+
+    if (text == NULL || !kz_utf8_is_printable(text, size)) return false;
+    if (strspn(text, " ") == size || strpbrk(text, "<>") != NULL) return false;
+    for (size_t i = 0; i < size; i++) {
+        if ((text[i] & 0xc0) == 0x80) continue;
+        if (++characters > TEXT_CHARACTERS_MAX || is_layout_control(text + i)) return false;
+    }
+    return true;
+}
+
+static bool is_url_string(const json_t *value)
+{
+    const char *text = json_string_value(value);
+
+    if (!is_plain_string(value) || strpbrk(text, " \"\\") != NULL) return false;
+    if (strncmp(text, "https://", 8) != 0 && strncmp(text, "http://", 7) != 0) return false;
+    return strcspn(strchr(text, '/') + 2, "/?#") > 0;
+}
+
+/* Returns true if VALUE is one valid string, or an object with valid strings by language. */
+static bool is_translated(const json_t *value, bool (*is_valid_string)(const json_t *))
+{
+    bool has_text = false;
+
+    if (!json_is_object(value)) return is_valid_string(value);
+    for (size_t i = 0; i < COUNT(languages); i++) {
+        const json_t *text = json_object_get(value, languages[i]);
+        if (text != NULL && !is_valid_string(text)) return false;
+        has_text = has_text || text != NULL;
+    }
+    return has_text;
+}
+
+static bool is_language(const json_t *value)
+{
+    for (size_t i = 0; json_is_string(value) && i < COUNT(languages); i++)
+        if (strcmp(json_string_value(value), languages[i]) == 0) return true;
+    return false;
+}
+
+static bool are_languages(const json_t *list)
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        if (!is_language(json_array_get(list, i))) return false;
+        for (size_t earlier = 0; earlier < i; earlier++)
+            if (json_equal(json_array_get(list, earlier), json_array_get(list, i))) return false;
+    }
+    return json_is_array(list);
+}
+
+static bool is_between(const json_t *value, json_int_t min, json_int_t max)
+{
+    return json_is_integer(value) && json_integer_value(value) >= min &&
+           json_integer_value(value) <= max;
+}
+
+static bool are_birth_years(const json_t *value)
+{
+    const json_t *from = json_object_get(value, "from");
+
+    return is_between(from, KZ_BIRTH_YEAR_MIN, KZ_BIRTH_YEAR_MAX) &&
+           is_between(json_object_get(value, "to"), json_integer_value(from), KZ_BIRTH_YEAR_MAX);
+}
+
+static bool are_named_groups(const json_t *list)
+{
+    for (size_t i = 0; i < json_array_size(list); i++)
+        if (json_object_get(json_array_get(list, i), "name") == NULL) return false;
+    return json_is_array(list) && json_array_size(list) <= GROUPS_MAX;
+}
+
+static bool has_type(const json_t *value, enum type type)
+{
+    uint8_t kind;
+
+    switch (type) {
+    case TEXT: return is_translated(value, is_plain_string);
+    case URL: return is_translated(value, is_url_string);
+    case LANGUAGE: return is_language(value);
+    case LANGUAGES: return are_languages(value);
+    case KIND:
+        return json_is_string(value) && kz_enum_name_find(&kz_kind_names, json_string_value(value),
+                                                          json_string_length(value), &kind);
+    case BIRTH_YEAR: return is_between(value, KZ_BIRTH_YEAR_MIN, KZ_BIRTH_YEAR_MAX);
+    case BIRTH_YEARS: return are_birth_years(value);
+    case CAPACITY: return is_between(value, 1, CAPACITY_MAX);
+    case GROUPS: return are_named_groups(value);
+    }
+    return false;
+}
+
+static bool check_groups(const json_t *groups, char out_problem[static KZ_DETAILS_PROBLEM_SIZE])
+{
+    for (size_t i = 0; i < json_array_size(groups); i++) {
+        for (const struct key *key = group_keys; key->name != NULL; key++) {
+            const json_t *value = json_object_get(json_array_get(groups, i), key->name);
+            if (value == NULL || has_type(value, key->type)) continue;
+            (void)snprintf(out_problem, KZ_DETAILS_PROBLEM_SIZE, "groups[%zu].%s: %s", i, key->name,
+                           requirements[key->type]);
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool check_value(const json_t *value, const struct key *key,
+                        char out_problem[static KZ_DETAILS_PROBLEM_SIZE])
+{
+    if (has_type(value, key->type)) return key->type != GROUPS || check_groups(value, out_problem);
+    (void)snprintf(out_problem, KZ_DETAILS_PROBLEM_SIZE, "%s: %s", key->name,
+                   requirements[key->type]);
+    return false;
+}
+
+bool kz_details_check(const json_t *content, enum kz_details_subject subject,
+                      char out_problem[static KZ_DETAILS_PROBLEM_SIZE])
+{
+    KZ_ASSERT(json_is_object(content));
+    for (const struct key *key = keys_of(subject); key->name != NULL; key++) {
+        const json_t *value = json_object_get(content, key->name);
+        if (value != NULL && !check_value(value, key, out_problem)) return false;
+    }
+    return true;
+}
+
+/* ---- Localization ---- */
+
+/* Returns a new reference to what is served of VALUE, which has the valid TYPE. */
+static json_t *localize_value(json_t *value, enum type type, const char *language)
+{
+    KZ_ASSERT(type != GROUPS);
+    if (type == BIRTH_YEARS)
+        return json_pack("{sO sO}", "from", json_object_get(value, "from"), "to",
+                         json_object_get(value, "to"));
+    if (!json_is_object(value)) return json_incref(value);
+    json_t *text = json_object_get(value, language);
+    for (size_t i = 0; text == NULL && i < COUNT(languages); i++)
+        text = json_object_get(value, languages[i]);
+    KZ_ASSERT(json_is_string(text));
+    return json_incref(text);
+}
+
+static json_t *localize_groups(const json_t *groups, const char *language)
+{
+    json_t *list = json_array();
+
+    for (size_t i = 0; i < json_array_size(groups); i++) {
+        json_t *group = json_object();
+        for (const struct key *key = group_keys; key->name != NULL; key++) {
+            json_t *value = json_object_get(json_array_get(groups, i), key->name);
+            if (value == NULL) continue;
+            (void)json_object_set_new(group, key->name, localize_value(value, key->type, language));
+        }
+        (void)json_array_append_new(list, group);
+    }
+    return list;
+}
+
+json_t *kz_details_localize(const json_t *content, enum kz_details_subject subject,
+                            const char *language, bool is_from_file)
+{
+    char problem[KZ_DETAILS_PROBLEM_SIZE];
+    json_t *localized = json_object();
+
+    for (const struct key *key = keys_of(subject); key->name != NULL; key++) {
+        json_t *value = json_object_get(content, key->name);
+        json_t *served = NULL;
+        if (is_from_file && key->is_original) {
+            served = json_incref(json_is_object(value) ? json_object_get(value, language) : value);
+        } else if (value != NULL && check_value(value, key, problem)) {
+            served = key->type == GROUPS ? localize_groups(value, language)
+                                         : localize_value(value, key->type, language);
+        }
+        if (served != NULL) (void)json_object_set_new(localized, key->name, served);
+    }
+    return localized;
+}

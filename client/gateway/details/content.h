@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The content of a `details` entry (R54): the public facts of a territory or a kindergarten, as a
+ * JSON object. docs/reference/details.md specifies its keys.
+ *
+ * The rules do not interpret the content, so the ledger can hold any text. One table of keys serves
+ * both the strict check before a write and the tolerant reading: a reader drops exactly the keys
+ * that the check would refuse.
+ */
+#ifndef KZ_DETAILS_CONTENT_H
+#define KZ_DETAILS_CONTENT_H
+
+#include "statemachine/record/record.h"
+
+#include <jansson.h>
+
+#define KZ_DETAILS_PROBLEM_SIZE 256
+
+enum kz_details_subject { KZ_DETAILS_OF_TERRITORY, KZ_DETAILS_OF_KINDERGARTEN };
+
+/* Returns the subject of a `details` entry whose field `kindergarten` is KINDERGARTEN. */
+enum kz_details_subject kz_details_subject_of(uint32_t kindergarten);
+
+/* Parses TEXT and returns a new JSON object. If TEXT is not a JSON object, has a duplicate key or
+ * is nested too deeply, returns NULL and describes the reason in OUT_PROBLEM. */
+json_t *kz_details_parse(struct kz_text text, char out_problem[static KZ_DETAILS_PROBLEM_SIZE]);
+
+/* Returns true if every known key of CONTENT has a valid value. Otherwise describes the first
+ * invalid one in OUT_PROBLEM, beginning with its key. */
+bool kz_details_check(const json_t *content, enum kz_details_subject subject,
+                      char out_problem[static KZ_DETAILS_PROBLEM_SIZE]);
+
+/* Returns a new object with the known and valid keys of CONTENT, in which each text is a string in
+ * LANGUAGE. A text that lacks LANGUAGE is given in another language. CONTENT may be NULL.
+ *
+ * IS_FROM_FILE is true for the operator's contacts file. Its original keys are not validated, and
+ * are omitted if they lack LANGUAGE, so that existing files keep their meaning. */
+json_t *kz_details_localize(const json_t *content, enum kz_details_subject subject,
+                            const char *language, bool is_from_file);
+
+#endif

@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Looks up public details in the ledger and in the contacts file, and caches the results. */
+#include "client/gateway/details/directory.h"
+
+#include "client/gateway/details/content.h"
+#include "statemachine/base/allocator.h"
+#include "statemachine/base/assert.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+struct kz_directory {
+    json_t *file; /* The contacts file, or NULL if there is none. */
+    /* Maps "TERRITORY/KINDERGARTEN/LANGUAGE" to an array of the entry's index, which is 0 for the
+     * file, and the localized details. */
+    json_t *cache;
+};
+
+struct kz_directory *kz_directory_create(void)
+{
+    struct kz_directory *directory = kz_allocator_system.allocate(NULL, sizeof *directory);
+
+    directory->cache = json_object();
+    KZ_ASSERT(directory->cache != NULL);
+    return directory;
+}
+
+void kz_directory_destroy(struct kz_directory *directory)
+{
+    if (directory == NULL) return;
+    json_decref(directory->file);
+    json_decref(directory->cache);
+    free(directory);
+}
+
+void kz_directory_set_file(struct kz_directory *directory, json_t *file)
+{
+    KZ_ASSERT(json_is_object(file));
+    json_decref(directory->file);
+    directory->file = file;
+    (void)json_object_clear(directory->cache);
+}
+
+/* Returns a new reference to the contacts file's object for KINDERGARTEN or, if that is 0, for
+ * TERRITORY. Returns NULL if the file has none. */
+static json_t *find_in_file(const struct kz_directory *directory, uint32_t territory,
+                            uint32_t kindergarten)
+{
+    const char *group = kindergarten == 0 ? "territories" : "kindergartens";
+    char key[16];
+
+    (void)snprintf(key, sizeof key, "%" PRIu32, kindergarten == 0 ? territory : kindergarten);
+    json_t *content = json_object_get(json_object_get(directory->file, group), key);
+    return json_is_object(content) ? json_incref(content) : NULL;
+}
+
+json_t *kz_directory_find(struct kz_directory *directory, const struct kz_machine *machine,
+                          uint32_t territory, uint32_t kindergarten, const char *language)
+{
+    char problem[KZ_DETAILS_PROBLEM_SIZE];
+    char key[32];
+    struct kz_text text;
+    json_int_t entry = (json_int_t)kz_machine_details(machine, territory, kindergarten, &text);
+
+    (void)snprintf(key, sizeof key, "%" PRIu32 "/%" PRIu32 "/%s", territory, kindergarten,
+                   language);
+    json_t *cached = json_object_get(directory->cache, key);
+    if (cached != NULL && json_integer_value(json_array_get(cached, 0)) == entry)
+        return json_array_get(cached, 1);
+
+    json_t *content = entry == 0 ? find_in_file(directory, territory, kindergarten)
+                                 : kz_details_parse(text, problem);
+    json_t *details =
+        kz_details_localize(content, kz_details_subject_of(kindergarten), language, entry == 0);
+    json_decref(content);
+    int failed = json_object_set_new(directory->cache, key, json_pack("[Io]", entry, details));
+    KZ_ASSERT(failed == 0);
+    return details;
+}
+
+json_t *kz_directory_read_stored(const struct kz_directory *directory,
+                                 const struct kz_machine *machine, uint32_t territory,
+                                 uint32_t kindergarten)
+{
+    char problem[KZ_DETAILS_PROBLEM_SIZE] = "";
+    struct kz_text text;
+    uint64_t entry = kz_machine_details(machine, territory, kindergarten, &text);
+    json_t *content = entry == 0 ? find_in_file(directory, territory, kindergarten)
+                                 : kz_details_parse(text, problem);
+    const char *source = entry != 0 ? "ledger" : content != NULL ? "file" : "none";
+
+    if (content == NULL) content = json_object();
+    (void)kz_details_check(content, kz_details_subject_of(kindergarten), problem);
+    return json_pack("{sI sI ss sI so ss?}", "territory", (json_int_t)territory, "kindergarten",
+                     (json_int_t)kindergarten, "source", source, "entry", (json_int_t)entry,
+                     "content", content, "problem", problem[0] == '\0' ? NULL : problem);
+}

@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The directory of public details, which looks up a territory or a kindergarten in both sources.
+ * An object that has a `details` entry uses only that entry, even if its content is invalid. Any
+ * other object uses the operator's contacts file.
+ *
+ * Invariant: a cached result names the entry that it was built from, and is used only while the
+ * state machine names the same one. Each entry is therefore parsed once for each language.
+ */
+#ifndef KZ_DETAILS_DIRECTORY_H
+#define KZ_DETAILS_DIRECTORY_H
+
+#include "statemachine/rules/machine.h"
+
+#include <jansson.h>
+
+struct kz_directory;
+
+/* Creates a directory without a contacts file. */
+struct kz_directory *kz_directory_create(void);
+void kz_directory_destroy(struct kz_directory *directory); /* DIRECTORY may be NULL. */
+
+/* Replaces the contacts file with the JSON object FILE, and takes ownership of it. */
+void kz_directory_set_file(struct kz_directory *directory, json_t *file);
+
+/* Returns the details of KINDERGARTEN or, if that is 0, of TERRITORY. The result is an object with
+ * the valid keys of docs/reference/details.md, whose texts are strings in LANGUAGE ("kk", "ru" or
+ * "en"). It is empty if there are no details. It belongs to the directory, must not be changed, and
+ * is valid until the next call. */
+json_t *kz_directory_find(struct kz_directory *directory, const struct kz_machine *machine,
+                          uint32_t territory, uint32_t kindergarten, const char *language);
+
+/* Returns the details as they are stored, for editing. The result is a new object in the schema
+ * StoredDetails of openapi.json. */
+json_t *kz_directory_read_stored(const struct kz_directory *directory,
+                                 const struct kz_machine *machine, uint32_t territory,
+                                 uint32_t kindergarten);
+
+#endif
