@@ -24,6 +24,9 @@ CORRECTIONAL_SHARE = 0.04
 CATEGORY_SHARES = [("out_of_turn", 0.04), ("first_priority", 0.24), ("general", 0.72)]
 REGISTER_ENDS = datetime.datetime(2021, 6, 1, tzinfo=datetime.timezone.utc)
 ZERO_ID = "0" * 32
+POLICY = {"territory": TERRITORY, "evening": "18:00", "morning": "07:00", "first_priority": 1, "general": 3,
+          "access_days": 3, "access_unit": "working", "referral_days": 5, "stop_list_days": 0, "unused_limit": 3,
+          "register_closed": False, "by_wishes": True}
 
 NAMES = ["Айгөлек", "Балапан", "Балдырған", "Бәйтерек", "Еркемай", "Жұлдыз", "Қарлығаш", "Күншуақ", "Нұрсәт", "Тұлпар"]
 
@@ -47,9 +50,7 @@ class City:
     def frame(self):
         """The territory, its policy, a holiday, the kindergartens."""
         yield self.command("territory", territory=TERRITORY, name="Нұр-Сұлтан", utc_offset_minutes=360)
-        yield self.command("policy", territory=TERRITORY, evening="18:00", morning="07:00", first_priority=1, general=3,
-                           access_days=3, access_unit="working", referral_days=5, stop_list_days=0, unused_limit=3,
-                           register_closed=False, by_wishes=True)
+        yield self.command("policy", **POLICY)
         yield self.command("calendar", date="2021-07-06", working=False)
         for number in range(1, KINDERGARTENS + 1):
             name = f"№{number} «{NAMES[number % len(NAMES)]}»"

@@ -10,6 +10,7 @@ the portal and the nodes go on until Ctrl-C.
 from __future__ import annotations
 
 import argparse
+import collections
 import datetime
 import fcntl
 import json
@@ -25,7 +26,9 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 sys.path.insert(0, str(ROOT / "tests" / "cluster"))
 
+import city  # noqa: E402
 import cluster  # noqa: E402  (the same helper that the tests use)
+import movers  # noqa: E402
 import portal  # noqa: E402
 
 ZONE = datetime.timezone(datetime.timedelta(hours=6))
@@ -50,6 +53,8 @@ class Demonstration:
         self.seed = seed
         self.begun = time.monotonic()
         self.alone_until = 0.0
+        self.movers = movers.Movers(seed)
+        self.watched = 0
         cluster.PROGRAM = str(self.programs / "kezekd")
         self.nodes = cluster.Cluster(3, directory=directory)
         self.children: list[subprocess.Popen] = []
@@ -150,6 +155,37 @@ class Demonstration:
         leader.start().wait_ready()
         self.step(f"node {leader.number} is started again and has caught up")
 
+    def new_entries(self) -> list[dict]:
+        """Returns the entries after the index `watched`, and advances that index."""
+        first, self.watched = self.watched + 1, self.settle()
+        if first > self.watched:
+            return []
+        return [json.loads(line) for line in self.kezek("watch", "--from", str(first), "--to", str(self.watched)).splitlines()]
+
+    def submit(self, what: str, commands: list[dict]) -> None:
+        """Loads COMMANDS, and appends the results to the answers that the summary checks."""
+        file = self.directory / f"{what}.jsonl"
+        city.write(str(file), commands)
+        done = subprocess.run([str(self.programs / "kezek"), "load", str(file), "-o", "jsonl", "--endpoints",
+                               self.nodes.endpoints], capture_output=True, text=True)
+        if done.returncode != 0:
+            raise RuntimeError(f"the {what} were not all accepted: {done.stderr.strip()}")
+        with self.answers(what).open("a") as answers:
+            answers.write(done.stdout)
+
+    def begin_transfers(self) -> None:
+        commands = self.movers.begin(self.new_entries())
+        self.submit("moves", commands)
+        self.step(f"the city allows transfers, and {len(commands) - 1:,} enrolled families wish for another kindergarten")
+
+    def answer_transfers(self) -> None:
+        """Answers the new transfers, and then those that begin because a family has declined."""
+        types: collections.Counter = collections.Counter()
+        while commands := self.movers.answer(self.new_entries()):
+            self.submit("confirmations", commands)
+            types.update(command["type"] for command in commands)
+        self.step(f"transfers: heads confirm {types['enrol']:,} children, and {types['decline']:,} families decline")
+
     def distribute(self) -> None:
         self.set_clock(9, 18)
         self.wait_for_bulletins(lambda all_: all_, "the places to be published")
@@ -159,16 +195,21 @@ class Demonstration:
         self.wait_for_bulletins(lambda all_: all(it["state"] == "priority" and it["calls_due"] == 0 for it in all_),
                                 "the calls")
         self.step("whose turn it is has a place at once if it told wishes; the others are called, and have three working days")
+        self.watched = self.settle()
         families = self.start_families(1)
         self.kill_the_leader(families)
         self.finish_families(families)
+        self.begin_transfers()
+        self.answer_transfers()
         self.set_clock(14, 7)
         self.finish_families(self.start_families(2))
 
+        self.watched = self.settle()  # Earlier transfers that are still open lapse in the next morning.
         self.set_clock(15, 7)
         self.wait_for_bulletins(lambda all_: not all_, "the places that are left to open")
         self.step("the places that are left and that nobody wishes are open to all, and families race for them")
         self.finish_families(self.start_families(3))
+        self.answer_transfers()
 
     def settle(self) -> int:
         """Waits until all nodes have applied the same. Returns: that index."""
@@ -265,6 +306,11 @@ class Demonstration:
 The portal is open. This is a family of the village Көктал, with its child's code:
 
   {self.portal.family(self.child, "en")}
+
+These are two families of the city. The first child attends a kindergarten, and the second is in a transfer:
+
+  {self.portal.family(self.movers.attending, "en")}
+  {self.portal.family(self.movers.in_transfer, "en")}
 
 (/kk/ and /ru/ are the same in Kazakh and Russian.) The line on top of each page lets the evening come, and the morning.
 To join the queue, you need a child's identity number. This one is invented: {INVENTED_IIN}

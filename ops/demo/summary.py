@@ -15,6 +15,8 @@ import datetime
 import json
 import sys
 
+import transfer_tally
+
 BY_WISHES, BY_CALL, BY_SPEED = "by wishes", "by a call", "open to all"
 
 
@@ -39,6 +41,7 @@ class History:
         self.faults: list[str] = []
         self.twice: list[str] = []
         self.last = 0
+        self.transfers = transfer_tally.Tally()
         with open(path, encoding="utf-8") as file:
             for line in file:
                 self.take(json.loads(line))
@@ -79,6 +82,7 @@ class History:
         self.counts[kind, result] += 1
         if result != "ok":
             return
+        self.transfers.take(entry)
         if kind == "territory":
             self.offset_minutes = entry["utc_offset_minutes"]
         elif kind == "application":
@@ -96,6 +100,9 @@ class History:
             self.taken_on[self.day(entry["time"]), BY_WISHES] += 1
         elif kind == "grant":
             self.called_on[entry["application"]] = entry["time"]
+        elif kind == "transfer":
+            town = self.town_of.get(("application", entry["application"]), 0)
+            self.transfers.begin(entry, town, self.day(entry["time"]))
         elif kind == "claim":
             self.taken_on[self.day(entry["time"]), BY_CALL if entry["application"] in self.called_on else BY_SPEED] += 1
 
@@ -119,6 +126,7 @@ def table(rows: list[tuple[str, str]]) -> str:
 def figures(history: History) -> str:
     count = history.counts
     grants = [time for time in history.called_on.values()]
+    held = history.transfers.outcomes("singles")["open"]  # A completed single has given its old place in return.
     rows = [
         ("entries", f"{history.last:,}"),
         ("kindergartens", f"{count['kindergarten', 'ok']:,}"),
@@ -131,13 +139,14 @@ def figures(history: History) -> str:
         ("places by turn", f"{history.taken(BY_WISHES, BY_CALL):,}  ({history.taken(BY_WISHES):,} by wishes, "
                            f"{history.taken(BY_CALL):,} by a call)"),
         ("places by speed", f"{history.taken(BY_SPEED):,}"),
-        ("places left", f"{history.places - history.taken():,}"),
-        ("enrolled", f"{count['enrol', 'ok']:,}"),
+        ("places left", f"{history.places - history.taken() - held:,}"),
+        ("enrolled", f"{count['enrol', 'ok'] - history.transfers.confirmations:,}"),
     ]
     for (day, way), number in sorted(history.taken_on.items()):
         rows.append((f"places on {day}", f"{number:,} {way}"))
     refused = sorted((result, n) for (kind, result), n in count.items() if kind == "claim" and result != "ok")
     rows.append(("claims refused", ", ".join(f"{result} {n:,}" for result, n in refused) or "none"))
+    rows += history.transfers.rows()
     rows.append(("terms", ", ".join(map(str, history.terms))))
     return table(rows)
 
@@ -157,6 +166,8 @@ def check_story(history: History) -> list[str]:
     events = {"nobody got a place by wishes": history.taken(BY_WISHES), "no family was called": history.called_on,
               "nobody who was called took a place": history.taken(BY_CALL),
               "nobody took a place that was open to all": history.taken(BY_SPEED)}
+    events |= {f"no {shape} were completed": history.transfers.outcomes(shape)["completed"]
+               for shape in transfer_tally.SHAPES}
     return [sentence for sentence, happened in events.items() if not happened]
 
 
@@ -193,7 +204,7 @@ def main() -> int:
     parser.add_argument("--digest", action="append", default=[])
     parser.add_argument("--answers", nargs="*", default=[])
     parser.add_argument("--agreement-only", action="store_true", help="judge no places: there were declines or withdrawals")
-    parser.add_argument("--story", action="store_true", help="the demonstration's calls and race must have happened")
+    parser.add_argument("--story", action="store_true", help="the demonstration's calls, race and transfers must have happened")
     parser.add_argument("--territory", type=int, default=0, help="whose figures; 0: of all")
     arguments = parser.parse_args()
 

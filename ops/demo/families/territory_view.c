@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The simulated families' view of a territory, which is updated from applications, vacancies,
- * claims, wishes and grants. */
+ * claims, wishes, grants and transfers. */
 #include "ops/demo/families/territory_view.h"
 
 #include <stdlib.h>
@@ -59,11 +59,9 @@ static void set_wishes(struct child *child, const struct kz_wish_fields *wish)
     }
 }
 
-/* Handles a grant. The child gets a place in the first of its wished kindergartens that has one. If
- * none has, the child is only marked as called. */
-static void apply_grant(struct territory_view *view, struct child *child)
+/* Gives the child a place in the first of its wished kindergartens that has one, if any has. */
+static void take_wished_place(struct territory_view *view, struct child *child)
 {
-    child->stage = CHILD_CALLED;
     for (unsigned i = 0; i < KZ_WISHES_MAX; i++) {
         if (view->free_places[child->queue][child->wishes[i]] == 0) continue;
         take_place(view, child, child->wishes[i]);
@@ -91,7 +89,13 @@ bool view_update(struct territory_view *view, uint64_t index, const struct kz_en
         return true;
     case KZ_GRANT:
         child = view_child(view, entry->grant.application);
-        if (child != NULL) apply_grant(view, child);
+        if (child == NULL) return true;
+        child->stage = CHILD_CALLED;
+        take_wished_place(view, child);
+        return true;
+    case KZ_TRANSFER:
+        child = view_child(view, entry->transfer.application);
+        if (child != NULL && entry->transfer.partner == 0) take_wished_place(view, child);
         return true;
     default: return true;
     }
