@@ -193,7 +193,7 @@ static void schedule_morning(struct families *families)
         if (child == NULL) continue;
         bool called =
             child->stage == CHILD_CALLED && morning_of(families, number) == families->morning;
-        bool races = child->stage == CHILD_WAITS && racers[child->queue] > 0;
+        bool races = child->is_in_city && child->stage == CHILD_WAITS && racers[child->queue] > 0;
         if (!called && !races) continue;
         racers[child->queue] -= races;
         families->claimants++;

@@ -17,7 +17,8 @@ struct child *view_child(struct territory_view *view, uint64_t number)
     return &view->children[number];
 }
 
-static bool add_child(struct territory_view *view, uint64_t number, unsigned queue)
+static bool add_child(struct territory_view *view, uint64_t number,
+                      const struct kz_application_fields *fields)
 {
     if (number >= view->child_capacity) {
         uint64_t capacity = view->child_capacity == 0 ? 1 << 17 : 2 * view->child_capacity;
@@ -30,7 +31,10 @@ static bool add_child(struct territory_view *view, uint64_t number, unsigned que
         view->children = children;
         view->child_capacity = capacity;
     }
-    view->children[number] = (struct child){.queue = (uint16_t)queue, .stage = CHILD_WAITS};
+    view->children[number] =
+        (struct child){.queue = (uint16_t)view_queue(fields->birth_year, fields->kind),
+                       .stage = CHILD_WAITS,
+                       .is_in_city = fields->territory == VIEW_CITY};
     return true;
 }
 
@@ -74,9 +78,7 @@ bool view_update(struct territory_view *view, uint64_t index, const struct kz_en
     struct child *child;
 
     switch (entry->type) {
-    case KZ_APPLICATION:
-        return add_child(view, index,
-                         view_queue(entry->application.birth_year, entry->application.kind));
+    case KZ_APPLICATION: return add_child(view, index, &entry->application);
     case KZ_VACANCY: add_places(view, &entry->places); return true;
     case KZ_CLAIM:
         child = view_child(view, entry->claim.application);

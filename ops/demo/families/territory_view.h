@@ -11,6 +11,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#define VIEW_CITY          1 /* The territory whose places are distributed. */
 #define VIEW_KINDERGARTENS 1024
 #define VIEW_YEAR_FIRST    2000
 #define VIEW_QUEUES        (200 * 2) /* The number of queues: 200 birth years, 2 kinds. */
@@ -20,6 +21,7 @@ enum child_stage { CHILD_NONE, CHILD_WAITS, CHILD_CALLED, CHILD_HAS_PLACE };
 struct child {
     uint16_t queue; /* The child's queue, as numbered by view_queue(). */
     uint8_t stage;
+    bool is_in_city; /* False for a child of the village. */
     /* The kindergartens that the family wants, in order of preference. Unused elements are 0. */
     uint16_t wishes[KZ_WISHES_MAX];
 };
