@@ -106,6 +106,7 @@ class Coverage:
                 result = self.transfers.apply(model, entry)
                 if entry["index"] % 20 == 0:
                     model.positions()
+                    model.attendance()
                     assert_invariants(model)
             finally:
                 sys.settrace(None)
