@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /* Makes a build speak one language: "words", "words/families" and "words/staff" are its catalogues, and "calendar" what
- * Node's ICU knows about it and a browser may not. src/words/calendar.d.ts says what each name is. "titles" is
- * described in src/words/titles.d.ts. */
+ * Node's ICU knows about it and a browser may not. src/words/calendar.d.ts says what each name is. "titles" and
+ * "causes" are described in src/words/titles.d.ts and causes.d.ts. */
 import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
@@ -67,5 +67,10 @@ export const spoken = (language) => ({
       contents: JSON.stringify(titles(path)),
       loader: "json",
     }));
+    build.onResolve({ filter: /^causes$/ }, () => ({ path: language, namespace: "causes" }));
+    build.onLoad({ filter: /.*/, namespace: "causes" }, async () => {
+      const [{ cause }, { moved }] = await Promise.all(["", "/families"].map(async (folder) => JSON.parse(await readFile(words(folder), "utf8"))));
+      return { contents: `export default ${JSON.stringify({ ...cause, ...moved })};`, loader: "js" };
+    });
   },
 });

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { ask, families, fill, goTo, onPhone, QUEUE, reloadUntil, settle, town, waitForProof, WORDS } from "./story.js";
 import { head } from "./staff.js";
 
-const { check, places, button, next, kindergarten, turn, wishes } = WORDS.kk;
+const { check, places, button, referred, kindergarten, turn, wishes } = WORDS.kk;
 
 const lists = async () => (await ask("bulletins?territory=1")).body.lists;
 
@@ -77,7 +77,7 @@ test("the page of places says what can be done at each hour, and one tap takes t
     const claims = [];
     page.on("request", (request) => request.method() === "POST" && claims.push(request.postDataJSON()));
     await page.getByRole("button", { name: button.choose }).click();
-    await page.getByText(next.papers).waitFor();
+    await page.getByText(referred.papers).waitFor();
     await page.locator(".moves", { hasText: "24 қараша, сейсенбі" }).waitFor();
     assert.deepEqual(claims, [{ kindergartens: [1, 2] }]);
     assert.equal((await ask(`applications/${first.application}`, { code: first.code })).body.family.kindergarten, 2);

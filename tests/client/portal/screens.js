@@ -7,11 +7,12 @@ import { languagesOf } from "./matrix.js";
 import { goTo } from "./office.js";
 
 /** A screen is [name, path, a function that returns its answers, what leads to it, a selector of what it shows].
- * ANSWERS is the table that the page's server reads. With KEZEK_PICTURES, screenshots are saved in that folder. */
-export async function inspectScreens(page, answers, screens) {
+ * ANSWERS is the table that the page's server reads. With KEZEK_PICTURES, screenshots are saved in that folder.
+ * PERIOD is that of languagesOf(). */
+export async function inspectScreens(page, answers, screens, period = 6) {
   await page.setViewportSize({ width: 320, height: 640 });
   for (const [row, [name, path, makeAnswers, act, selector]] of screens.entries()) {
-    for (const language of languagesOf(row, 6)) {
+    for (const language of languagesOf(row, period)) {
       const where = `${name} in ${language}`;
       Object.assign(answers, makeAnswers(), { max_age: 0 });
       await page.goto(new URL("/icon.svg", page.url()).href); // A path that differs only in its fragment would not load.

@@ -6,9 +6,12 @@ import { apply } from "words/families";
 
 import type { Contacts } from "../data/answers";
 import type { Problem } from "../data/ask";
+import { children } from "../data/children";
 import { Button } from "../parts/button";
 import { CodeDigits } from "../parts/code";
 import { Department } from "../parts/frame";
+import { t } from "../words/say";
+import type { Answers } from "./answers";
 
 export interface Row {
   name: string;
@@ -39,7 +42,7 @@ export function Summary({ rows, onChange }: { rows: Row[]; onChange: (step: numb
 }
 
 /** Why there is no application, and where help is. It takes the focus. */
-export function Refused({ problem, contacts }: { problem: Problem; contacts?: Contacts }) {
+export function Refused({ problem, contacts, answers }: { problem: Problem; contacts?: Contacts; answers: Answers }) {
   const needsDesk = problem.type === "not_confirmed" || problem.type === "too_many";
   const box = useRef<HTMLElement>(null);
   useLayoutEffect(() => box.current?.focus(), [problem]);
@@ -52,10 +55,36 @@ export function Refused({ problem, contacts }: { problem: Problem; contacts?: Co
           <Department contacts={contacts} />
         </div>
       )}
-      <p>
-        <a href={`/${language}/help`}>{apply.duplicate_help}</a>
-      </p>
+      {problem.more.reason === "has_place" ? (
+        <ToTransfer answers={answers} />
+      ) : (
+        <p>
+          <a href={`/${language}/help`}>{apply.duplicate_help}</a>
+        </p>
+      )}
     </section>
+  );
+}
+
+/** The child attends a kindergarten (R46). The refusal does not name its application, so this offers each enrolled child
+ * of that queue that the phone has, and the way to enter a code. */
+function ToTransfer({ answers: { territory, year, kind } }: { answers: Answers }) {
+  const enrolled = children().filter(
+    ({ seen }) => seen?.state === "enrolled" && seen.territory === territory && seen.birth_year === year && seen.kind === kind,
+  );
+  return (
+    <div>
+      <p>{apply.attends_how}</p>
+      {enrolled.map(({ application, name }) => (
+        <Button key={application} href={`/${language}/n/${application}#wishes`}>
+          {t(apply.attends_open, { n: String(application) })} {name && `(${name})`}
+        </Button>
+      ))}
+      <Button href={`/${language}/receipt`}>{apply.attends_code}</Button>
+      <p>
+        <a href={`/${language}/help#transfers`}>{apply.attends_help}</a>
+      </p>
+    </div>
   );
 }
 

@@ -4,7 +4,7 @@ import { apply } from "words/families";
 
 import type { Territory } from "../data/answers";
 import { birthOf, isAdult, readIin } from "../data/iin";
-import { birthYears } from "../data/years";
+import { yearsOffered } from "../data/years";
 import { Choice, Field } from "../parts/field";
 import { fullDate } from "../words/dates";
 import { byName } from "../words/names";
@@ -37,12 +37,14 @@ export function Town({ answers, errors, onAnswer, towns }: QuestionProps & { tow
 }
 
 /** The number fills in the birth year, which can be changed. */
-export function Iin({ answers, errors, onAnswer, now }: QuestionProps & { now: string }) {
+export function Iin({ answers, errors, onAnswer, town }: QuestionProps & { town?: Territory }) {
   const digits = digitsOf(answers.iin);
   const isWhole = readIin(digits) !== undefined;
   const adult = isWhole && isAdult(digits) ? apply.iin_adult : undefined;
   const birth = birthOf(digits);
-  const offered = (year?: number) => birthYears(now).find((it) => it === year);
+  const named = town?.contacts.birth_years;
+  const years = yearsOffered(town?.now ?? "2026", named);
+  const offered = (year?: number) => years.find((it) => it === year);
   const change = (iin: string) => onAnswer({ iin, year: readIin(iin) ? offered(birthOf(digitsOf(iin)).year) : undefined });
   return (
     <>
@@ -58,11 +60,16 @@ export function Iin({ answers, errors, onAnswer, now }: QuestionProps & { now: s
       {isWhole && !adult && (
         <div class="born">
           {birth.date && <p role="status">{t(apply.born, { date: fullDate(birth.date) })}</p>}
+          {named && !offered(birth.year) && (
+            <p class="bold" role="status">
+              {t(apply.year_not_taken, { years: [...new Set([named.from, named.to])].join("–") })}
+            </p>
+          )}
           <Choice
             id="year"
             label={apply.year}
             value={answers.year}
-            options={birthYears(now).map((year) => ({ value: year, label: String(year) }))}
+            options={years.map((year) => ({ value: year, label: String(year) }))}
             onChange={(year) => onAnswer({ year })}
             error={errorOf(errors, "year")}
           />

@@ -18,6 +18,8 @@ export interface Settings {
   /** Places go by the families' wishes, in the queue's order. */
   by_wishes: boolean;
   halted: boolean;
+  /** Attending children can ask for another kindergarten. An answer that a phone kept from an older gateway lacks it. */
+  transfers?: boolean;
 }
 
 export interface Contacts {
@@ -26,6 +28,8 @@ export interface Contacts {
   address?: string;
   hours?: string;
   url?: string;
+  /** The birth years for which the territory takes applications, including both ends. */
+  birth_years?: { from: number; to: number };
 }
 
 export interface Territory {
@@ -117,7 +121,23 @@ export interface Application {
     wishes?: number[];
     /** The latest day on which later children got places while this one waited with its present list. */
     passed_over?: { date: string; kindergartens: number[] } | null;
+    /** The kindergarten that the child attends. This and the next two are present from version 5 of the rules. */
+    attends?: number | null;
+    transfer?: Transfer | null;
+    /** The date on which its rest ends. */
+    until?: string | null;
   };
+}
+
+/** A child's own part in a transfer. */
+export interface Transfer {
+  destination: number;
+  last_day: string;
+  /** The destination has accepted the documents. */
+  confirmed: boolean;
+  extended: boolean;
+  /** Only staff get it. */
+  single?: boolean;
 }
 
 export interface Move {
@@ -168,6 +188,16 @@ export interface Kindergarten {
   phone?: string;
   district?: string;
   languages?: ("kk" | "ru" | "en")[];
+  legal_name?: string;
+  groups?: Group[];
+}
+
+export interface Group {
+  name?: string;
+  birth_year?: number;
+  kind?: Kind;
+  language?: "kk" | "ru" | "en";
+  capacity?: number;
 }
 
 export interface List {

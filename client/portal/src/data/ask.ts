@@ -24,7 +24,7 @@ export class Problem extends Error {
     readonly title: string,
     readonly status = 0,
     /** The other fields of the problem+json. `again` asks once more about a write that nobody answered. */
-    readonly more: { detail?: string; date?: string; hour?: string; request?: string; now?: unknown; again?: () => void } = {},
+    readonly more: { detail?: string; reason?: string; date?: string; hour?: string; request?: string; now?: unknown; again?: () => void } = {},
     /** Seconds after which the gateway wants to be asked again. */
     readonly wait = 0,
   ) {

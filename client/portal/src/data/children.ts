@@ -5,7 +5,6 @@ import { useEffect, useState } from "preact/hooks";
 import type { Application } from "./answers";
 import { ask, type Asked, useAsk } from "./ask";
 import { hashCode, readCode } from "./code";
-import { forgetPushToken, pushTokenOf } from "./pushTokens";
 import { keep, recall } from "./store";
 
 export interface Child {
@@ -43,15 +42,6 @@ export function keepChild(child: Child): boolean {
 export function keepSeen(seen: Application) {
   const child = allChildren().find(({ application }) => application === seen.application);
   if (child) keepChild({ ...child, seen });
-}
-
-/** Deletes the code, and stops this browser's notifications about the child. The request is a beacon, so it outlasts the
- * page, and a slow or missing network delays nothing. */
-export async function forgetChild(application: number) {
-  keep("children", allChildren().filter((child) => child.application !== application));
-  const saved = await pushTokenOf(application);
-  if (saved) navigator.sendBeacon?.(`/api/v1/applications/${application}/addresses/unsubscribe?token=${saved.token}`);
-  await forgetPushToken(application);
 }
 
 const AGAIN_MS = 60_000;

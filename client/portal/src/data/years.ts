@@ -4,3 +4,10 @@ const OLDEST = 7;
 
 /** Years of birth that kindergartens take, the oldest first. NOW is the territory's time. */
 export const birthYears = (now: string): number[] => Array.from({ length: OLDEST + 1 }, (_, i) => Number(now.slice(0, 4)) - OLDEST + i);
+
+/** The years for which a family can apply in a town: those that the town has named, up to this one, or else the usual ones. */
+export function yearsOffered(now: string, named?: { from: number; to: number }): number[] {
+  if (!named) return birthYears(now);
+  const last = Math.min(named.to, Number(now.slice(0, 4)));
+  return Array.from({ length: Math.max(last - named.from + 1, 0) }, (_, i) => named.from + i);
+}

@@ -13,6 +13,7 @@ import { Confirm } from "../parts/confirm";
 import { useShare } from "../parts/share";
 import { placesOf } from "../places/address";
 import { t } from "../words/say";
+import { useForms } from "./family";
 
 type Asking = "rest" | "withdraw";
 
@@ -49,6 +50,7 @@ export function Acts({ application, child, byWishes, proof, again }: ActsProps) 
   const sending = useSending(`act.${number}`, again, again);
   const isInQueue = state === "waiting" || state === "called";
   const hasEnded = state === "enrolled" || state === "withdrawn";
+  const forms = useForms(isInQueue && application.family?.until !== undefined);
 
   if (asking && child) {
     const [question, text, name] = QUESTIONS[asking];
@@ -100,6 +102,7 @@ export function Acts({ application, child, byWishes, proof, again }: ActsProps) 
             {button.rest}
           </Way>
         )}
+        {child && forms && <forms.NotBefore {...{ application, child, again }} />}
         {child && !hasEnded && (
           <Way icon="leave" onClick={() => ask("withdraw")}>
             {button.leave}

@@ -8,15 +8,21 @@ import { useNotifier } from "../data/config";
 import { useKindergartens } from "../data/kindergartens";
 import { hasOtherList, lacksCode, useTwins } from "../wishes/twins";
 import { useWished } from "../wishes/wished";
-import { type ListFacts, type Reach, reachOf } from "./progress";
+import type { ListFacts, Reach } from "./progress";
 
 export type Family = ReturnType<typeof useFamily>;
+
+function reachOf({ ways, addresses }: Addresses): Reach {
+  if (addresses.some(({ confirmed, outcome }) => confirmed && outcome !== "failed")) return "reached";
+  if (ways.length === 0) return "not_offered";
+  return addresses.length > 0 ? "unreached" : "none";
+}
 
 /** CHILD is omitted if this phone has no valid code. AGAIN requests the application again. */
 export function useFamily(application: Application | undefined, child: Child | undefined, town: Territory | undefined, again: () => void) {
   const sent = child && (application?.state === "waiting" || application?.state === "resting") ? application.family?.wishes : undefined;
   const wished = useWished(application, child, application, again);
-  const kindergartens = useKindergartens(sent && application!.territory);
+  const kindergartens = useKindergartens(sent || application?.family?.attends ? application!.territory : undefined);
   const twins = useTwins(sent && application);
   const hasNotifier = useNotifier(!!child);
   const [addresses, onAddresses] = useState<Addresses>();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { category, cause, note, position } from "words";
-import { moved } from "words/families";
+import causes from "causes";
+import { category, note, position } from "words";
 
 import type { Day, Move } from "../data/answers";
 import { Icon } from "../parts/icons";
@@ -86,8 +86,7 @@ function Amount({ move }: { move: Move }) {
 }
 
 function causeOf(move: Move): string {
-  const sentence = moved[move.cause as keyof typeof moved] ?? cause[move.cause as keyof typeof cause];
-  return t(sentence, {
+  return t(causes[move.cause], {
     n: move.count,
     ratio: move.ratio ?? "",
     old: move.old ?? "",

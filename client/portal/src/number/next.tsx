@@ -2,10 +2,10 @@
 /** The one main thing on the position page: the card with the family's next step, for each state of the application. */
 import { language } from "calendar";
 import type { ComponentChildren } from "preact";
-import { button, position, state as sentences, turn } from "words";
+import { button, network, position, state as sentences, turn } from "words";
 import { form, next } from "words/families";
 
-import type { Application, Territory } from "../data/answers";
+import type { Application, Changes, Territory } from "../data/answers";
 import type { Child } from "../data/children";
 import { useSending } from "../data/sending";
 import { Button } from "../parts/button";
@@ -13,7 +13,6 @@ import { dayWeekday } from "../words/dates";
 import { t } from "../words/say";
 import { Outcome } from "./acts";
 import { type Family, useForms } from "./family";
-import { Referral } from "./referral";
 import { Choosing } from "./turn";
 import { Outlook, Waiting } from "./waiting";
 
@@ -25,19 +24,21 @@ interface NextProps {
   /** The code in the link or on the phone was refused. */
   isWrongCode: boolean;
   family: Family;
+  changes?: Changes;
   again: () => void;
 }
 
 const Card = ({ children }: { children: ComponentChildren }) => <section class="card next">{children}</section>;
 
-export function NextStep({ application, territory, child, isWrongCode, family, again }: NextProps) {
+export function NextStep({ application, territory, child, isWrongCode, family, changes, again }: NextProps) {
   const { application: number, state, last_day: lastDay } = application;
   const sending = useSending(`next.${number}`, again, again);
   const claim = useSending(`claim.${number}`, again, again);
-  const forms = useForms(family.reach === "none" || family.reach === "unreached");
+  const until = application.family?.until;
+  const forms = useForms(state === "enrolled" || (!!child && (state === "referred" || state === "resting")) || family.reach === "none" || family.reach === "unreached");
   const pause = state === "paused" && lastDay && <p>{t(sentences.paused, { date: dayWeekday(lastDay) })}</p>;
 
-  if (state === "enrolled") return null;
+  if (state === "enrolled") return forms ? <forms.TransferStep {...{ application, territory, child, family, changes, sending, again }} /> : null;
   if (state === "withdrawn") {
     return (
       <Card>
@@ -66,7 +67,7 @@ export function NextStep({ application, territory, child, isWrongCode, family, a
   if (state === "called") return <Choosing {...{ application, child, claim }} />;
   return (
     <Card>
-      {state === "referred" && <Referral {...{ application, territory, child, sending }} />}
+      {state === "referred" && (forms ? <forms.Referral {...{ application, territory, child, sending }} /> : <p>{forms === null ? network.offline : network.loading}</p>)}
       {state === "paused" && (
         <>
           <h2>{next.paused}</h2>
@@ -76,11 +77,18 @@ export function NextStep({ application, territory, child, isWrongCode, family, a
       )}
       {state === "resting" && (
         <>
-          <h2>{next.ready}</h2>
-          <p>{sentences.resting}</p>
-          <Button filled disabled={sending.state !== "idle"} onClick={() => sending.send(`applications/${number}/ready`, {}, child.code)}>
+          {until && forms ? (
+            <forms.RestUntil until={until} />
+          ) : (
+            <>
+              <h2>{next.ready}</h2>
+              <p>{sentences.resting}</p>
+            </>
+          )}
+          <Button filled={!until} disabled={sending.state !== "idle"} onClick={() => sending.send(`applications/${number}/ready`, {}, child.code)}>
             {button.ready}
           </Button>
+          {forms && <forms.NotBefore {...{ application, child, again }} />}
         </>
       )}
       <Outcome sending={sending} />

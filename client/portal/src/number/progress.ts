@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Decides what a waiting family should do next. The page says that nothing is to be done only if every fact that could
  * contradict it has been read. */
-import type { Addresses } from "../data/answers";
 
 /** `unknown` means that the answer has not arrived, and `not_offered` that the town sends no notifications. */
 export type Reach = "unknown" | "not_offered" | "none" | "unreached" | "reached";
@@ -21,12 +20,6 @@ export interface ListFacts {
   twin?: "differs" | "no_code";
   /** The kindergartens and the twins have been read. */
   isComplete: boolean;
-}
-
-export function reachOf({ ways, addresses }: Addresses): Reach {
-  if (addresses.some(({ confirmed, outcome }) => confirmed && outcome !== "failed")) return "reached";
-  if (ways.length === 0) return "not_offered";
-  return addresses.length > 0 ? "unreached" : "none";
 }
 
 /** Returns the task without which the list cannot lead to a place. */

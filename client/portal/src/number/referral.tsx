@@ -2,7 +2,7 @@
 /** What a referred family needs: where to go, by when, with which documents, and how to give the place back. */
 import { useState } from "preact/hooks";
 import { button, position, referral } from "words";
-import { next, standing } from "words/families";
+import { referred } from "words/families";
 
 import type { Application, Territory } from "../data/answers";
 import type { Child } from "../data/children";
@@ -11,11 +11,9 @@ import { useKindergartens } from "../data/kindergartens";
 import type { Sending } from "../data/sending";
 import { Button } from "../parts/button";
 import { Confirm } from "../parts/confirm";
-import { Failed } from "../parts/failed";
 import { Department } from "../parts/frame";
-import { dayWeekday } from "../words/dates";
-import { address, rich, t } from "../words/say";
-import { LastDays } from "./days";
+import { t } from "../words/say";
+import { Deadline, Papers, Where } from "./place";
 
 interface ReferralProps {
   application: Application;
@@ -27,37 +25,21 @@ interface ReferralProps {
 export function Referral({ application, territory, child, sending }: ReferralProps) {
   const { family } = application;
   const kindergartens = useKindergartens(application.territory);
-  if (!family) return <h2>{next.papers}</h2>;
+  if (!family) return <h2>{referred.papers}</h2>;
   const place = kindergartens.find(family.kindergarten);
   const isClosed = place && !place.open;
   return (
     <>
-      <h2>{isClosed ? next.referral_closed : next.papers}</h2>
+      <h2>{isClosed ? referred.closed : referred.papers}</h2>
       {isClosed && (
         <>
-          <p>{next.referral_closed_how}</p>
+          <p>{referred.closed_how}</p>
           <Department contacts={territory?.contacts} />
         </>
       )}
-      {family.last_day && (
-        <>
-          <p>{rich(standing.last_day, { date: <b>{dayWeekday(family.last_day)}</b> })}</p>
-          <LastDays today={application.as_of} last={family.last_day} everyDay={false} />
-        </>
-      )}
-      {place ? (
-        <p class="where">
-          <b>{place.name}</b>
-          {place.address && <span>{address(place.address)}</span>}
-          {place.phone && <a href={`tel:${place.phone.replace(/[^+\d]/g, "")}`}>{place.phone}</a>}
-        </p>
-      ) : (
-        <Failed {...kindergartens} />
-      )}
-      <h3>{referral.papers}</h3>
-      <p>
-        {referral.papers_list} {application.kind === "correctional" && referral.papers_special}
-      </p>
+      {family.last_day && <Deadline today={application.as_of} last={family.last_day} />}
+      <Where application={application} kindergarten={family.kindergarten} kindergartens={kindergartens} />
+      <Papers kind={application.kind} />
       <Button filled icon="calendar" onClick={() => saveReminder(application.application, child.code)}>
         {position.reminder_last}
       </Button>

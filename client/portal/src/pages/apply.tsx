@@ -18,6 +18,7 @@ import { applicationsSent, APPLY, deliver, giveUp, keepWritten, useSending, type
 import { isForgetful } from "../data/store";
 import { chooseTown, useTerritories } from "../data/territories";
 import { KEPT_MS, leaveFor, useTyped } from "../data/typed";
+import { yearsOffered } from "../data/years";
 import { Button } from "../parts/button";
 import { Errors, useErrors } from "../parts/field";
 import { Frame } from "../parts/frame";
@@ -80,12 +81,15 @@ function Apply() {
   const questions: Question[] = isOne ? ["iin", "kind"] : ["town", "iin", "kind"];
   // Until the configuration arrives after a reload, a parent's number that was already typed shows that it is needed.
   const needsParent = config ? config.population_check?.parent : typed.parent !== undefined;
+  const townNumber = typed.territory ?? (isOne ? towns[0].territory : undefined);
+  const town = towns.find(({ territory }) => territory === townNumber);
   const answers = {
     ...typed,
-    territory: typed.territory ?? (isOne ? towns[0].territory : undefined),
+    territory: townNumber,
+    // A year that was chosen for another town may not be offered in this one.
+    year: town ? yearsOffered(town.now, town.contacts.birth_years).find((year) => year === typed.year) : typed.year,
     parent: needsParent ? (typed.parent ?? "") : undefined,
   };
-  const town = towns.find(({ territory }) => territory === answers.territory);
   const missing = questions.findIndex((question) => findErrors(question, answers).length > 0);
   const step = missing < 0 ? wanted : Math.min(wanted, missing);
   const question = questions[step];
@@ -132,7 +136,7 @@ function Apply() {
       band={
         <>
           <Heading step={step} all={questions.length + 1} title={question ? TITLES[question] : apply.check} onBack={() => goTo(step - 1)} />
-          {(!question || !typed.iin) && sending.problem && <Refused problem={sending.problem} contacts={town?.contacts} />}
+          {(!question || !typed.iin) && sending.problem && <Refused problem={sending.problem} contacts={town?.contacts} answers={answers} />}
           {question ? (
             <Ask
               key={question}
@@ -197,7 +201,7 @@ function Ask({ question, answers, towns, onAnswer, onDone }: AskProps) {
     <form class="card" onSubmit={next} noValidate>
       <Errors errors={errors} />
       {question === "town" && <Town {...asked} towns={towns} />}
-      {question === "iin" && <Iin {...asked} now={towns[0]?.now ?? "2026"} />}
+      {question === "iin" && <Iin {...asked} town={towns.find(({ territory }) => territory === answers.territory)} />}
       {question === "kind" && <Group {...asked} />}
       <Button filled>{button.continue}</Button>
     </form>

@@ -2,6 +2,7 @@
 import { language } from "calendar";
 import { help, how, privileges, receipt } from "words/families";
 
+import { useRules } from "../data/config";
 import { useTerritory } from "../data/territories";
 import { Button } from "../parts/button";
 import { Frame } from "../parts/frame";
@@ -15,14 +16,27 @@ export function Page() {
   const town = useTerritory();
   const { department, phone, address: place, hours, url } = town?.contacts ?? {};
   const code = <a href={`/${language}/receipt`}>{receipt.enter}</a>;
+  const rules = useRules();
   const points = [
     [help.number, help.number_how, code],
     [help.code, help.code_how],
     [help.stranger, help.stranger_how],
-    [help.iin, help.iin_how],
+    [help.iin, rules >= 5 ? help.iin_correct : help.iin_how],
     [help.twins, help.twins_how],
     [help.offline, help.offline_how],
+    [help.town, help.town_how],
+    [help.money, help.money_how],
   ];
+  // Until the town is known, as in the page without scripts, transfers are explained.
+  const transfers =
+    town && !town.settings.transfers
+      ? [[help.transfer, help.transfer_off]]
+      : [
+          [help.transfer, help.transfer_how],
+          [help.rule, help.rule_how],
+          [help.found, help.found_how],
+          [help.unrecorded, help.unrecorded_how],
+        ];
   return (
     <Frame
       territory={town}
@@ -55,6 +69,18 @@ export function Page() {
           </li>
         ))}
       </ul>
+      <section id="transfers">
+        <h2>{help.transfers}</h2>
+        <p class="bold">{help.free}</p>
+        <ul class="rows open points">
+          {transfers.map(([heading, text]) => (
+            <li key={heading}>
+              <h3>{heading}</h3>
+              <p>{text}</p>
+            </li>
+          ))}
+        </ul>
+      </section>
       <section id="privileges">
         <h2>{how.documents}</h2>
         <p>{privileges.how}</p>

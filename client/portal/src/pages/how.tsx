@@ -22,6 +22,7 @@ const USUAL = {
   unused_limit: 3,
   by_wishes: false,
   halted: false,
+  transfers: false,
 };
 
 export function Page() {
@@ -56,6 +57,7 @@ export function Page() {
     [how.kept, how.kept_how, unused_limit > 0 ? t(how.ready, { n: unused_limit }) : ""],
     [how.papers, t(how.papers_how, { n: settings.referral_days })],
     [how.lapsed, how.lapsed_how, stop_list_days > 0 ? t(how.stop, { n: stop_list_days }) : "", isByWishes ? how.lapsed_ready : ""],
+    ...(settings.transfers ? [[how.transfer, how.transfer_how]] : []),
   ];
   return (
     <Frame
@@ -82,6 +84,11 @@ export function Page() {
           </li>
         ))}
       </ul>
+      {settings.transfers && (
+        <p>
+          <a href={`/${language}/help#transfers`}>{how.transfer_more}</a>
+        </p>
+      )}
       <p>
         <a href={`/${language}/help#privileges`}>{how.documents}</a>
       </p>

@@ -119,9 +119,10 @@ function Join() {
 function ChildCard({ child, towns, isOne }: { child: Child; towns: Territory[]; isOne: boolean }) {
   const { value, problem } = useChild(child);
   const town = towns.find(({ territory }) => territory === value?.territory)?.name ?? "";
-  const last = value?.family?.last_day ?? value?.last_day;
+  const transfer = value?.family?.transfer;
+  const last = transfer?.last_day ?? value?.family?.last_day ?? value?.last_day;
   return (
-    <a class={value?.state === "called" ? "card child mine" : "card child"} href={`/${language}/n/${child.application}`}>
+    <a class={value?.state === "called" || transfer?.confirmed === false ? "card child mine" : "card child"} href={`/${language}/n/${child.application}`}>
       {(child.name || !isOne) && <b>{child.name || t(home.application, { n: String(child.application) })}</b>}
       <span class="quiet">{value ? t(home.child, { town, year: String(value.birth_year) }) : child.application}</span>
       {value?.state === "waiting" && (
@@ -131,7 +132,7 @@ function ChildCard({ child, towns, isOne }: { child: Child; towns: Territory[]; 
         </span>
       )}
       <span class="state">
-        <b>{value && (value.state === "called" ? state.called.split(/(?<=!) /)[0] : begin(listed[value.state]))}</b>
+        <b>{value && (value.state === "called" ? state.called.split(/(?<=!) /)[0] : transfer ? home.transfer : begin(listed[value.state]))}</b>
         <Icon name="forward" />
       </span>
       {last && <span class="quiet">{t(home.last_day, { date: dayWeekday(last) })}</span>}

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The number of a child, why it changed, and what happens next. The gateway writes the first answer into the file. */
+import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { button, listed, position, turn } from "words";
 import { standing } from "words/families";
@@ -167,22 +168,26 @@ function Known({ application, town, child, isWrongCode, problem, changes, most, 
   const family = useFamily(application, child, town, again);
   /** When an address is confirmed, all are asked for anew. */
   const [confirmed, setConfirmed] = useState("");
-  const forms = useForms(family.hasList);
+  const isAttending = !!child && !!application.family?.attends;
+  const hasTelling = !hasEnded || isAttending;
+  const forms = useForms(family.hasList || (!!child && (state === "enrolled" || state === "referred")));
   useEffect(() => {
     if (location.hash === "#wishes") document.getElementById("wishes")?.scrollIntoView();
   }, [forms]);
 
   return (
     <Frame
-      sky={state === "called" ? "turn" : undefined}
+      sky={state === "called" || application.family?.transfer?.confirmed === false ? "turn" : undefined}
       territory={town}
       band={
         <>
           <Confirmed number={number} onDone={setConfirmed} />
           {problem && <Old application={application} problem={problem} again={again} />}
           <div class={state === "called" ? "sides" : "sides long"}>
-            <Head application={application} territory={town} changes={changes} />
-            <NextStep territory={town} {...{ application, child, isWrongCode, family, again }} />
+            <Head application={application} territory={town} changes={changes}>
+              {forms && state === "enrolled" && <forms.Attendance {...{ application, family, changes }} />}
+            </Head>
+            <NextStep territory={town} {...{ application, child, isWrongCode, family, changes, again }} />
           </div>
           <Announcement text={standingOf(application)} />
         </>
@@ -194,9 +199,10 @@ function Known({ application, town, child, isWrongCode, problem, changes, most, 
           <p>{position.wrong_code_how}</p>
         </section>
       )}
-      {forms === null && !family.hasNotifications && <NotLoaded />}
-      {forms && <forms.Wishes {...family} {...{ application, byWishes }} />}
-      {child && !hasEnded && <Telling key={confirmed} application={application} child={child} onAddresses={family.onAddresses} />}
+      {forms === null && !(hasTelling && family.hasNotifications) && <NotLoaded />}
+      {forms && family.hasList && <forms.Wishes {...family} {...{ application, byWishes }} />}
+      {forms && isAttending && <forms.TransferList {...{ application, town, family }} />}
+      {child && hasTelling && <Telling key={confirmed} application={application} child={child} onAddresses={family.onAddresses} />}
       <div class="secondary">
         {state === "called" && <Missed application={application} limit={town?.settings.unused_limit ?? 0} />}
         {state === "waiting" && <Forecasted number={number} />}
@@ -213,15 +219,23 @@ function describeProof({ proven, as_of }: Application, changes?: Changes): strin
   return isProven ? `${standing.check} ${t(standing.proven, { when: nearTime(proven.time, as_of) })}` : standing.check;
 }
 
+interface HeadProps {
+  application: Application;
+  territory?: Territory;
+  changes?: Changes;
+  /** It replaces the heading of a child that is neither waiting nor called. */
+  children: ComponentChildren;
+}
+
 /** What is so. */
-function Head({ application, territory, changes }: { application: Application; territory?: Territory; changes?: Changes }) {
+function Head({ application, territory, changes, children }: HeadProps) {
   const { state } = application;
   return (
     <div>
       {territory && <QueueLine application={application} town={territory.name} />}
       {state === "waiting" && <NumberCard application={application} changes={changes} />}
       {state === "called" && <TurnHead application={application} territory={territory} />}
-      {state !== "waiting" && state !== "called" && <h1 class="word">{standingOf(application)}</h1>}
+      {state !== "waiting" && state !== "called" && (children || <h1 class="word">{standingOf(application)}</h1>)}
       {state === "resting" && changes && <LastMove days={changes.days.slice(0, 1)} now={application.as_of} isOwn />}
     </div>
   );

@@ -89,7 +89,9 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
   const kindergartens = known.all;
   const { application, again: askForChild } = useApplication(child, asked);
   const wished = useWished({ territory, birth_year: year, kind }, child, application, askForChild);
-  const twins = useTwins(wished.send && application);
+  /** A list for a transfer is sent from the application's page, which says first what it means. */
+  const takesList = !!wished.send && application?.state !== "enrolled";
+  const twins = useTwins(takesList ? application : undefined);
   /** As it was when the queue was opened: then rows do not jump under the finger. */
   const firstWished = useMemo(() => wished.list, [year, kind, child]);
   const byWishes = town?.settings.by_wishes;
@@ -145,8 +147,8 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
           onChoose={claim.state === "idle" ? choose : undefined}
         />
       ))}
-      {application && wished.send && <Wishes key={application.application} kindergartens={known} {...{ application, wished, twins, byWishes }} />}
-      {lists.length > 0 && application?.state !== "called" && !wished.send && (
+      {application && takesList && <Wishes key={application.application} kindergartens={known} {...{ application, wished, twins, byWishes }} />}
+      {lists.length > 0 && application?.state !== "called" && !takesList && (
         <Stars wished={wished} kindergartens={known} child={child} byWishes={byWishes} isTomorrow={lists[0].state === "published"} />
       )}
       <Door />

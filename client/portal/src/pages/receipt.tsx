@@ -8,7 +8,7 @@ import { apply, receipt } from "words/families";
 
 import type { Application, Territory } from "../data/answers";
 import type { Problem } from "../data/ask";
-import { type Child, childOf, forgetChild, keepChild, takeCode, useChild } from "../data/children";
+import { type Child, childOf, keepChild, takeCode, useChild } from "../data/children";
 import { saveReminder } from "../data/files";
 import { useTerritories } from "../data/territories";
 import { standingOf } from "../number/number";
@@ -21,6 +21,7 @@ import { Qr } from "../parts/qr";
 import { Share } from "../parts/share";
 import { When } from "../parts/when";
 import { Enter } from "../receipt/enter";
+import { forgetChild } from "../receipt/forget";
 import { type Guidance, useGuide } from "../receipt/guide";
 import { savePicture } from "../receipt/picture";
 import { fullDate, hour } from "../words/dates";

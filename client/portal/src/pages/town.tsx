@@ -3,11 +3,13 @@
 import { language } from "calendar";
 import { useEffect, useState } from "preact/hooks";
 import { button, check, kind as kinds, network, places, speech, town as words } from "words";
+import { about } from "words/families";
 
 import type { Kindergarten, Queue, Queues, Settings, Territory } from "../data/answers";
 import { useKept } from "../data/kept";
 import { chooseTown, useTerritories } from "../data/territories";
 import { Large } from "../number/number";
+import { About } from "../parts/about";
 import { Button, Way } from "../parts/button";
 import { type Fact, Facts } from "../parts/facts";
 import { Failed } from "../parts/failed";
@@ -114,6 +116,7 @@ function Rules({ settings }: { settings: Settings }) {
     [words.referral, settings.referral_days],
     [words.stop_list, settings.stop_list_days],
     [words.unused, settings.unused_limit],
+    [about.transfers, settings.transfers && about.by_lists],
   ];
   return (
     <section>
@@ -136,13 +139,14 @@ function Gardens({ territory }: { territory: number }) {
       <h2>{t(words.kindergartens, { n: value.kindergartens.length })}</h2>
       {fields}
       <ul class="rows gardens">
-        {(isWhole ? gardens : gardens.slice(0, FIRST)).map(({ kindergarten, name, open, address, phone, district, languages }) => (
+        {(isWhole ? gardens : gardens.slice(0, FIRST)).map(({ kindergarten, name, open, address, phone, district, languages, ...details }) => (
           <li key={kindergarten}>
             <b>{name}</b>
             {!open && <span class="quiet"> · {words.closed}</span>}
             <p class="quiet">{[district, languages?.map((spoken) => speech[spoken]).join(", ")].filter(Boolean).join(" · ")}</p>
             {address && <p class="quiet">{writeAddress(address)}</p>}
             {phone && <a href={`tel:${phone.replace(/[^+\d]/g, "")}`}>{phone}</a>}
+            <About kindergarten={{ kindergarten, name, open, ...details }} />
           </li>
         ))}
       </ul>

@@ -4,6 +4,7 @@ import { button, places, speech } from "words";
 
 import type { Application, Kindergarten, List } from "../data/answers";
 import { mayTake } from "../data/lists";
+import { About } from "../parts/about";
 import { Button } from "../parts/button";
 import { Star } from "../parts/star";
 import { daysBetween } from "../words/dates";
@@ -61,6 +62,7 @@ export function PlaceList({ list, now, kindergartens, wanted, application, stars
                 <p>{t(places.free, { n: row.free })}</p>
                 <p class="quiet">{[row.district, row.languages?.map((name) => speech[name]).join(", ")].filter(Boolean).join(" · ")}</p>
                 <p class="quiet">{address(row.address)}</p>
+                <About kindergarten={row} queue={list} />
               </div>
               {isOffered && onChoose && (
                 <button type="button" class="button" onClick={() => onChoose(row)}>

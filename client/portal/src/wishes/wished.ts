@@ -24,16 +24,18 @@ interface Draft {
 
 const isSame = (a: number[], b: number[]) => a.join() === b.join();
 const starsName = ({ territory, birth_year, kind }: Queue) => `stars.${territory}.${birth_year}.${kind}`;
-const draftName = ({ application }: Application) => `wishes.${application}`;
+/** A list for a transfer has a draft of its own, so that what the family chose in the queue is not offered again. */
+const draftName = ({ application, family }: Application) => `wishes.${application}${family?.attends ? `.from.${family.attends}` : ""}`;
 
 /** Returns: the list as the family sees it. Stars are offered until it has sent a list of its own. */
 export function wishesOf(about: Queue | Application): number[] {
   const stars = recall<number[]>(starsName(about)) ?? [];
   const known = "family" in about && about.family?.wishes;
   if (!known) return stars;
+  const { attends } = (about as Application).family!;
   const draft = recall<Draft>(draftName(about as Application));
-  if (draft && isSame(draft.from, known)) return draft.list;
-  return draft || known.length > 0 ? known : stars;
+  if (draft && isSame(draft.from, known)) return draft.list.filter((one) => one !== attends);
+  return draft || attends || known.length > 0 ? known : stars;
 }
 
 /** Returns: what was chosen here before another phone changed the list, and behind it what that phone added; nothing if it
@@ -50,8 +52,8 @@ export interface Wished {
   /** The town's list was changed by another phone. This is what was chosen here, with that. */
   offer?: number[];
   change: (list: number[]) => void;
-  /** There where the town takes the list. */
-  send?: () => void;
+  /** There where the town takes the list. It sends LIST, or else the one that the family sees. */
+  send?: (list?: number[]) => void;
   /** The town has it. */
   isSent: boolean;
   /** On its way, and while there is an offer, it stays as it is. */
@@ -76,7 +78,7 @@ export function useWished(queue: Queue | undefined, child?: Child, application?:
     if (known && draft && isSame(draft.list, known)) keep(draftName(application!), { list: known, from: known }); // It was sent.
   }, [application]);
   const isOnWay = sending.state !== "idle" || written > (application?.index ?? written);
-  const isTaken = known && ["waiting", "resting"].includes(application!.state);
+  const isTaken = known && (["waiting", "resting"].includes(application!.state) || application!.family!.attends);
   const offer = isTaken && draft && !isOnWay ? offerOf(draft, known) : undefined;
   return {
     list,
@@ -87,9 +89,9 @@ export function useWished(queue: Queue | undefined, child?: Child, application?:
       draw({});
     },
     send: isTaken
-      ? () => {
-          keep(draftName(application!), { list, from: known });
-          sending.send(`applications/${child.application}/wish`, { kindergartens: list, seen: { wishes: known } }, child.code);
+      ? (kindergartens = list) => {
+          keep(draftName(application!), { list: kindergartens, from: known });
+          sending.send(`applications/${child.application}/wish`, { kindergartens, seen: { wishes: known } }, child.code);
         }
       : undefined,
     isSent: !!known && isSame(known, list),

@@ -39,7 +39,20 @@ function useLeaveWarning({ list, isSent, isOnWay }: Wished) {
 }
 
 /** "Which kindergartens do you want?" The list, what happens with it, and whether the town has it. */
-export function Wishes({ application, wished, kindergartens, twins, byWishes }: WishesProps) {
+export function Wishes({ byWishes, ...props }: WishesProps) {
+  const { state, family } = props.application;
+  return (
+    <section class="screen" id="wishes">
+      <h2>{wishes.title}</h2>
+      <p>{byWishes ? wishes.by_wishes : wishes.by_turn}</p>
+      {state === "resting" && !props.wished.isSent && <p>{family?.until ? wishes.resting_until : wishes.resting}</p>}
+      <ListForm {...props} />
+    </section>
+  );
+}
+
+/** The list with the ways to change and send it. It belongs inside the section #wishes. */
+export function ListForm({ application, wished, kindergartens, twins }: Omit<WishesProps, "byWishes">) {
   const { list, offer, change, send, isSent, isOnWay, isUnsent, problem } = wished;
   const { all, nameOf } = kindergartens;
   const known = application.family?.wishes ?? [];
@@ -54,10 +67,7 @@ export function Wishes({ application, wished, kindergartens, twins, byWishes }: 
     document.getElementById("wishes")!.scrollIntoView();
   };
   return (
-    <section class="screen" id="wishes">
-      <h2>{wishes.title}</h2>
-      <p>{byWishes ? wishes.by_wishes : wishes.by_turn}</p>
-      {application.state === "resting" && !isSent && <p>{wishes.resting}</p>}
+    <>
       {all.length === 0 && <Failed {...kindergartens} />}
       <Order list={list} kindergartens={kindergartens} onChange={isOnWay ? undefined : change} />
       <div class={isSent ? undefined : "unsent"}>
@@ -94,7 +104,7 @@ export function Wishes({ application, wished, kindergartens, twins, byWishes }: 
         list.length < WISHES_MAX &&
         (isAdding ? (
           <Adding
-            all={all.filter((one) => !list.includes(one.kindergarten))}
+            all={all.filter((one) => !list.includes(one.kindergarten) && one.kindergarten !== application.family?.attends)}
             hadPlaces={application.family?.passed_over?.kindergartens ?? []}
             onAdd={(added) => change(toggle(list, added))}
           />
@@ -103,6 +113,6 @@ export function Wishes({ application, wished, kindergartens, twins, byWishes }: 
             {wishes.add}
           </Way>
         ))}
-    </section>
+    </>
   );
 }

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The heading of an enrolled child's page, and the kindergarten that the child attends. */
+import type { VNode } from "preact";
+import { moving, standing } from "words/families";
+
+import type { Application, Changes } from "../data/answers";
+import type { Family } from "../number/family";
+import { Where } from "../number/place";
+import { findNews } from "./news";
+
+interface AttendanceProps {
+  application: Application;
+  family: Family;
+  changes?: Changes;
+}
+
+export function Attendance({ application, family: { kindergartens }, changes }: AttendanceProps): VNode {
+  const { attends, transfer } = application.family ?? {};
+  const hasLeft = attends === null && findNews(changes)?.ending === "left";
+  return (
+    <>
+      <h1 class="word" aria-live="polite">
+        {transfer ? moving.begun : hasLeft ? moving.left : standing.enrolled}
+      </h1>
+      {!!attends && (
+        <div class="present">
+          <p>{moving.present}</p>
+          {transfer ? <p class="bold">{kindergartens.nameOf(attends)}</p> : <Where application={application} kindergarten={attends} kindergartens={kindergartens} />}
+        </div>
+      )}
+    </>
+  );
+}

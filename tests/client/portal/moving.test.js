@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: Apache-2.0
+/* The family's side of version 5 of the rules: a transfer, a start date, and the town's details. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { BLANK, FAMILY, reload, visit } from "./browser.js";
+import { settle } from "./chromium.js";
+import { inspectScreens } from "./screens.js";
+import { called, CODE, family, NUMBER, town, waiting } from "./town.js";
+
+const PAGE = `/n/${NUMBER}`;
+const PATH = `applications/${NUMBER}`;
+const IIN = "229999500015";
+const TRANSFER = { destination: 2, last_day: "2026-11-27", confirmed: false, extended: false };
+const DETAILS = {
+  legal_name: "«Күншуақ» <b>бөбекжайы</b> КМҚК",
+  groups: [{ name: "Гүлдер", birth_year: 2022, language: "kk", capacity: 25 }, { name: "Жұлдыз", birth_year: 2021 }],
+};
+const enrolled = { ...called, state: "enrolled", sentence: "enrolled", bulletin: null, last_day: null };
+const resting = { ...enrolled, state: "resting", sentence: "resting" };
+
+const historyOf = (causes) => {
+  const moves = causes.map((cause) => ({ cause, count: 1, by: 0, before: 0, after: 0, first_index: null, last_index: null, time: null, rule: "R50" }));
+  return { application: NUMBER, from: "2026-08-26", more: false, days: [{ date: "2026-11-24", before: 0, after: 0, moves }] };
+};
+
+/** Returns the answers of a town at version 5, where the child attends kindergarten 1 unless OWN says otherwise. */
+function townWith(own = {}, { causes = ["own_enrolled"], settings, closed, application = enrolled } = {}) {
+  const answers = structuredClone(town({ max_age: 0 }));
+  Object.assign(answers.first.territory.settings, { by_wishes: true, transfers: true }, settings);
+  answers.first.territory.contacts.birth_years = { from: 2021, to: 2023 };
+  answers.config.rules = 5;
+  answers.first.changes = answers[`${PATH}/changes`] = historyOf(causes);
+  const attends = application === enrolled ? 1 : null;
+  answers[PATH] = { ...application, family: { ...family, wishes: [], attends, transfer: null, until: null, ...own } };
+  const { kindergartens } = answers["territories/1/kindergartens"];
+  Object.assign(kindergartens[1], DETAILS);
+  if (closed) kindergartens[closed - 1].open = false;
+  return answers;
+}
+
+/** Lets the gateway accept COMMAND, whose effect on the family's details is EFFECT. Returns the bodies that arrive. */
+function accept(answers, command, effect) {
+  const bodies = [];
+  answers[`${PATH}/${command}`] = ({ body, headers }) => {
+    assert.equal(headers.authorization, `Receipt ${CODE}`);
+    bodies.push(JSON.parse(body));
+    Object.assign(answers[PATH].family, effect(JSON.parse(body)));
+    return { application: NUMBER, index: ++answers[PATH].index };
+  };
+  return bodies;
+}
+
+const press = (page, name) => page.getByRole("button", { name }).last().click();
+const shows = (page, text) => page.getByText(text).first().waitFor();
+
+test("a family asks for another kindergarten, declines one, stops, and removes its list after transfers are switched off", () => {
+  const answers = townWith();
+  const lists = accept(answers, "wish", ({ kindergartens }) => ({ wishes: kindergartens }));
+  const declines = accept(answers, "decline", ({ stop }) => {
+    answers[`${PATH}/changes`] = historyOf(["own_wished", "own_transfer_began", "own_transfer_declined"]);
+    return { transfer: null, wishes: stop ? [] : [3] };
+  });
+  // What the phone kept while the child was in the queue names the kindergarten that it attends now.
+  const earlier = { "kezek.stars.1.2022.ordinary": [1, 2], [`kezek.wishes.${NUMBER}`]: { list: [1, 3], from: [] } };
+  const act = async (page) => {
+    await page.locator(".present").getByText("Балапан").waitFor();
+    await page.getByRole("link", { name: "We would like another one" }).click();
+    await page.locator("#wishes h2:focus").waitFor();
+    assert.match(await page.innerText("#wishes"), /^[^\n]+\s+Your present place is safe[^]*any kindergarten[^]*Twins move separately/);
+    await press(page, "Add a kindergarten");
+    assert.doesNotMatch(await page.innerText("#wishes"), /Балапан|has not been sent/);
+    await press(page, "Күншуақ");
+    await press(page, "Айгөлек");
+    await press(page, "Send the list");
+    await shows(page, "We are looking for another place");
+    await shows(page, "yours goes to the end");
+
+    answers[PATH].family.transfer = TRANSFER; // No event reports it, so the page must ask.
+    await shows(page, "The new kindergarten has not confirmed yet.");
+    const card = await page.innerText(".next");
+    assert.match(card, /Бәйтерек көшесі,\s2[^]*<b>бөбекжайы<\/b>[^]*Гүлдер[^]*Friday\s27\sNovember[^]*certain only when all[^]*birth certificate/);
+    assert.doesNotMatch(card, /Жұлдыз/);
+    assert.equal(await page.locator("#wishes").count(), 0);
+    await press(page, "We do not want this kindergarten");
+    await press(page, "Decline the kindergarten");
+    await shows(page, "You declined the kindergarten");
+    await shows(page, "We go on looking");
+
+    answers[PATH].family.transfer = { ...TRANSFER, destination: 3, confirmed: true };
+    await reload(page);
+    await shows(page, "The new kindergarten has confirmed");
+    await press(page, "We no longer want to move");
+    await press(page, "Stop the transfer");
+    await shows(page, "please send a new list");
+    assert.deepEqual(declines, [{ seen: { transfer: TRANSFER } }, { stop: true }]);
+
+    answers[PATH].family.wishes = [2];
+    answers.first.territory.settings.transfers = false;
+    await reload(page);
+    await shows(page, "Transfers are paused");
+    assert.equal(await page.getByRole("button", { name: "Add a kindergarten" }).count(), 0);
+    await press(page, "Remove the list");
+    await press(page, "Remove the list");
+    await shows(page, "Transfers are not arranged");
+    assert.deepEqual(lists, [{ kindergartens: [2, 3], seen: { wishes: [] } }, { kindergartens: [], seen: { wishes: [2] } }]);
+    assert.equal(await page.evaluate(() => JSON.parse(localStorage["kezek.children"])[0].code), CODE);
+    assert.deepEqual(page.faults, []);
+  };
+  return visit(`/en${PAGE}`, answers, act, { remembers: { ...FAMILY, ...earlier } });
+});
+
+test("a family sets a start date, changes it, and is not told that a list ends the break", () => {
+  const answers = townWith({}, { application: waiting });
+  const dates = accept(answers, "postpone", ({ until }) => {
+    Object.assign(answers[PATH], { state: "resting", sentence: "resting", position: 0 });
+    return { until };
+  });
+  const act = async (page) => {
+    await press(page, "Not before");
+    await page.fill("#start-day", "31");
+    await page.selectOption("#start-month", { label: "September" });
+    await page.selectOption("#start-year", "2027");
+    await press(page, "Save the date");
+    await page.locator(".summary").getByText("This month has only 30 days").waitFor();
+    await page.fill("#start-day", "1");
+    await press(page, "Save the date");
+    await shows(page, /You return to the queue on\s1\sSeptember\s2027/);
+    await press(page, "Change the date");
+    await page.selectOption("#start-month", { label: "March" });
+    await press(page, "Save the date");
+    await shows(page, /1\sMarch\s2027/);
+    assert.deepEqual(dates, [{ until: "2027-09-01" }, { until: "2027-03-01" }]);
+    await press(page, "Add a kindergarten");
+    await press(page, "Күншуақ");
+    await shows(page, "Sending the list does not end your break");
+  };
+  return visit(`/en${PAGE}`, answers, act, { remembers: FAMILY });
+});
+
+test("at version 4 of the rules, neither a transfer nor a start date is offered", () => {
+  const answers = town({ max_age: 0 });
+  answers.config.rules = 4;
+  const act = async (page) => {
+    for (const application of [enrolled, waiting, resting]) {
+      answers[PATH] = { ...application, family: { ...family, wishes: [] } };
+      await page.show(`/en${PAGE}`);
+      await (application === enrolled ? page.locator("h1[aria-live]") : page.locator("#wishes")).waitFor();
+      assert.doesNotMatch(await page.innerText("main"), /Not before|another|transfer|recorded for/i, application.state);
+    }
+  };
+  return visit(BLANK, answers, act, { remembers: FAMILY });
+});
+
+const HAS_PLACE = { status: 409, body: { type: "duplicate", reason: "has_place", title: "Балада орын бар.", status: 409 } };
+
+async function applyAgain(page) {
+  await page.fill("#iin", IIN);
+  assert.deepEqual(await page.locator("#year label").allInnerTexts(), ["2021", "2022", "2023"]);
+  await page.keyboard.press("Enter");
+  await page.locator("#kind").waitFor();
+  await page.locator(".filled").click();
+  await page.locator(".sending button").click();
+}
+
+test("the form offers only the town's birth years, and an application for an attending child leads to the transfer", () => {
+  const answers = { ...townWith(), applications: HAS_PLACE };
+  const act = async (page) => {
+    await applyAgain(page);
+    await page.getByRole("link", { name: `Open application ${NUMBER}` }).click();
+    await page.locator("#wishes").getByText("Your present place is safe").waitFor();
+  };
+  return visit("/en/apply", answers, act, { remembers: { "kezek.children": [{ application: NUMBER, code: CODE, seen: enrolled }] } });
+});
+
+const ended = (cause, own, more) => () => townWith(own, { causes: ["own_enrolled", "own_wished", "own_transfer_began", cause], ...more });
+const opening = (selector) => async (page) => {
+  await page.locator(selector).last().click();
+  await settle(page);
+};
+
+/** Each has the pattern that its English page must match, before the members of a screen of screens.js. */
+const SCREENS = [
+  [/certain only when all/, "transfer", PAGE, ended("own_transfer_extended", { wishes: [2, 3], transfer: TRANSFER }), null, ".next .where"],
+  [/Your present place is safe/, "list", `${PAGE}#wishes`, townWith, opening("#wishes button.way"), "#wishes .rows .way"],
+  [/Please enter the day/, "start-date", PAGE, () => townWith({}, { application: resting }), async (page) => {
+    await page.locator(".next .button:not(.filled)").first().click();
+    await page.locator(".start .button").first().click();
+  }, ".start .summary"],
+  [/We would like another one/, "attending", PAGE, townWith, null, ".present .where"],
+  [/We are looking/, "looking", PAGE, () => townWith({ wishes: [2, 3] }), null, ".wanted"],
+  [/only need to wait/, "confirmed", PAGE, ended("own_transfer_confirmed", { wishes: [2], transfer: { ...TRANSFER, confirmed: true } }), opening(".next button"), ".next .notice"],
+  [/transfer is complete[^]*agree on the first day/, "completed", PAGE, ended("own_transfer_completed", { attends: 2 }), null, ".present .where"],
+  [/nothing to do with you[^]*We go on looking/, "cancelled", PAGE, ended("own_transfer_cancelled", { wishes: [2] }), null, ".wanted"],
+  [/did not confirm your documents[^]*send a new list/, "lapsed", PAGE, ended("own_transfer_lapsed"), null, ".present .where"],
+  [/did not have the place/, "revoked", PAGE, ended("own_transfer_revoked", { wishes: [2] }), null, ".wanted"],
+  [/new kindergarten was closed[^]*replace them/, "destination-closed", PAGE, ended("own_transfer_closed", { wishes: [2] }, { closed: 2 }), null, ".wanted .error"],
+  [/^(?![^]*is safe)[^]*Your kindergarten is closed/, "own-closed", PAGE, () => townWith({ wishes: [2] }, { closed: 1 }), null, ".wanted"],
+  [/no longer attends[^]*please apply again/, "left", PAGE, ended("own_left", { attends: null }), null, ".next"],
+  [/enrolled with another application/, "elsewhere", PAGE, ended("own_enrolled_elsewhere", { attends: null }), null, ".next"],
+  [/clerk of the education department can record/, "unrecorded", PAGE, () => townWith({ attends: null }), null, ".next"],
+  [/Transfers are paused/, "switched-off", PAGE, () => townWith({ wishes: [2] }, { settings: { transfers: false } }), null, ".wanted"],
+  [/You need the code/, "no-code", "/n/5", () => ({ ...townWith(), "applications/5": { ...enrolled, application: 5 } }), null, ".next"],
+  [/You return to the queue on/, "resting", PAGE, () => townWith({ until: "2027-09-01" }, { application: resting }), null, "#wishes"],
+  [/A transfer has begun[^]*27\sNovember/, "home", "/", () => townWith({ wishes: [2], transfer: TRANSFER }), null, ".child.mine"],
+  [/Never pay anybody[^]*Nobody chooses a partner/, "help", "/help", townWith, null, "#transfers"],
+  [/you can ask for another kindergarten/, "how", "/how", townWith, null, "a[href$='#transfers']"],
+  [/бөбекжайы[^]*Гүлдер[^]*Жұлдыз/, "town", "/town/1", townWith, null, ".about"],
+];
+
+test("each state of a transfer says what happened, is accessible and fits a phone (matrix)", () => {
+  const answers = town();
+  const screens = SCREENS.map(([pattern, name, path, makeAnswers, act, selector]) => {
+    const check = async (page) => {
+      await act?.(page);
+      await page.locator(selector).first().waitFor();
+      await settle(page);
+      if (page.url().includes("/en/")) assert.match(await page.innerText("body"), pattern, name);
+    };
+    return [name, path, makeAnswers, check, selector];
+  });
+  return visit(BLANK, answers, (page) => inspectScreens(page, answers, screens, screens.length), { remembers: FAMILY });
+});
