@@ -34,6 +34,7 @@ void kz_copy_public_field(const struct kz_field *field, const void *from, void *
                                  : kz_enum_name(field->names, *member);
         break;
     case KZ_FIELD_TYPE_TEXT:
+    case KZ_FIELD_TYPE_LONG_TEXT:
     case KZ_FIELD_TYPE_ADDRESS:
         copy_text((const struct kz_text *)(const void *)member, to, size);
         break;
@@ -94,6 +95,8 @@ static const struct content table[] = {
     [KEZEK_ASK_KINDERGARTENS] =
         CONTENT(KZ_ITEM_KINDERGARTEN, kezek_kindergarten, kindergartens, PAGE),
     [KEZEK_ASK_ACTORS] = CONTENT(KZ_ITEM_ACTOR, kezek_actor, actors, PAGE),
+    [KEZEK_ASK_CHILDREN] = CONTENT(KZ_ITEM_CHILD, kezek_child, children, PAGE),
+    [KEZEK_ASK_DETAILS] = CONTENT(KZ_ITEM_DETAILS, kezek_details, details, ONE),
 };
 
 /* The state of decoding one answer. */

@@ -34,10 +34,10 @@ static void fail(struct pending_request *pending, enum kezek_code code, const ch
 
 static enum kezek_code check(const struct kezek_question *question, struct kezek_error *error)
 {
-    if (question->what < KEZEK_ASK_STATUS || question->what > KEZEK_ASK_ACTORS) {
+    if (question->what < KEZEK_ASK_STATUS || question->what > KEZEK_ASK_DETAILS) {
         return kz_fail(error, KEZEK_USAGE, "unknown kind of query: %d", (int)question->what);
     }
-    bool is_list = question->what >= KEZEK_ASK_TERRITORIES;
+    bool is_list = question->what >= KEZEK_ASK_TERRITORIES && question->what <= KEZEK_ASK_CHILDREN;
     bool counted =
         is_list || question->what == KEZEK_ASK_POSITIONS || question->what == KEZEK_ASK_QUEUE;
     uint32_t max = is_list ? KZ_PAGE_MAX : KZ_NUMBERS_MAX;
@@ -68,6 +68,7 @@ enum kezek_code kz_client_query_read(const struct kezek_question *given,
         .local = question.freshness == KEZEK_LOCAL,
         .number = question.number,
         .territory = question.territory,
+        .kindergarten = question.kindergarten,
         .birth_year = question.birth_year,
         .first = question.first,
         .count = question.count,
@@ -76,6 +77,12 @@ enum kezek_code kz_client_query_read(const struct kezek_question *given,
     memcpy(out->query.request, question.request, KZ_ID_SIZE);
     for (uint32_t i = 0; question.what == KEZEK_ASK_POSITIONS && i < question.count; i++)
         kz_put_u64(out->numbers + 8 * (size_t)i, question.numbers[i]);
+    const char *group = question.group == NULL ? "" : question.group;
+    if (question.what == KEZEK_ASK_CHILDREN &&
+        !kz_enum_name_find(&kz_child_group_names, group, strlen(group), &out->query.group)) {
+        return kz_fail(error, KEZEK_USAGE,
+                       "group: must be one of attending, arriving, wishing, not \"%.48s\"", group);
+    }
     const char *kind = question.kind;
     if (question.what == KEZEK_ASK_QUEUE &&
         (kind == NULL ||
@@ -106,6 +113,7 @@ enum kezek_code kezek_client_ask(struct kezek_client *client, const struct kezek
     *question = (struct question){
         .pending = {.message = KZ_MESSAGE_QUERY,
                     .tag = client->next_tag++,
+                    .version = parsed.query.what >= KZ_QUERY_CHILDREN ? 3 : 1,
                     .timeout_ms = parsed.timeout_ms,
                     .bytes = question->frame,
                     .data = data,
@@ -128,6 +136,8 @@ static const char *not_found(uint8_t what)
     switch (what) {
     case KEZEK_ASK_APPLICATION: return "there is no such application";
     case KEZEK_ASK_REQUEST: return "no entry has this request id";
+    case KEZEK_ASK_CHILDREN: return "there is no such kindergarten";
+    case KEZEK_ASK_DETAILS: return "there are no such details";
     default: return "there is no such territory";
     }
 }

@@ -62,9 +62,9 @@ static unsigned ask_everything(struct kezek_client *client)
         asked +=
             kezek_client_submit_record(client, record, size, on_outcome, NULL, NULL) == KEZEK_OK;
     }
-    for (int what = KEZEK_ASK_STATUS; what <= KEZEK_ASK_ACTORS; what++) {
-        struct kezek_question question = {sizeof question, .numbers = numbers, .count = 2,
-                                          .kind = "ordinary", .first = 1};
+    for (int what = KEZEK_ASK_STATUS; what <= KEZEK_ASK_DETAILS; what++) {
+        struct kezek_question question = {sizeof question,    .numbers = numbers,   .count = 2,
+                                          .kind = "ordinary", .group = "attending", .first = 1};
         question.what = what;
         asked += kezek_client_ask(client, &question, on_answer, NULL, NULL) == KEZEK_OK;
     }

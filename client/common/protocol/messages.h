@@ -42,8 +42,10 @@ enum kz_message_type {
  * - A size before each item in an ANSWER (result_fields.h).
  * - More kinds of CHANGE (membership_messages.h).
  * - The ID of the affected node in an UNAVAILABLE response.
- * - In a WATCH, the hash of the entry before the first requested one. */
-#define KZ_PROTOCOL_VERSION 2
+ * - In a WATCH, the hash of the entry before the first requested one.
+ *
+ * Version 3 adds the queries CHILDREN and DETAILS. */
+#define KZ_PROTOCOL_VERSION 3
 
 struct kz_hello {
     uint8_t cluster[KZ_ID_SIZE]; /* The required cluster id, or all zeros for any cluster. */
@@ -255,24 +257,35 @@ enum kz_query_what {
      * TERRITORIES and ACTORS do not filter by territory, and require that parameter to be 0. */
     KZ_QUERY_KINDERGARTENS = 11,
     KZ_QUERY_ACTORS = 12,
+    /* u32 kindergarten, u8 group (enum kz_child_group), u32 first and u32 count. The answer is one
+     * page of the applications in that group. */
+    KZ_QUERY_CHILDREN = 13,
+    KZ_QUERY_DETAILS = 14, /* u32 territory, and u32 kindergarten or 0. */
     KZ_QUERY_END,
 };
+
+/* The groups of a kindergarten's children in a CHILDREN query. */
+enum kz_child_group { KZ_GROUP_ATTENDING, KZ_GROUP_ARRIVING, KZ_GROUP_WISHING, KZ_GROUP_END };
+
+extern const struct kz_enum_names kz_child_group_names;
 
 struct kz_query {
     uint8_t what;
     /* True if the node answers immediately from its own state, which may be stale. */
     bool local;
     uint64_t number; /* The application number, for APPLICATION. */
-    /* The territory, for QUEUE, BULLETINS, TERRITORY, PLACES and KINDERGARTENS. */
+    /* The territory, for QUEUE, BULLETINS, TERRITORY, PLACES, KINDERGARTENS and DETAILS. */
     uint32_t territory;
-    uint16_t birth_year; /* The birth year, for QUEUE. */
-    uint8_t kind;        /* The kind of the queue, for QUEUE. */
-    uint8_t zero;        /* A reserved byte in a QUEUE query. It must be 0. */
-    /* Where the answer starts, counted from 1. For QUEUE, this is a queue position. For
-     * TERRITORIES, KINDERGARTENS and ACTORS, it is a place in the list, in order of creation. */
+    uint32_t kindergarten; /* The kindergarten, for CHILDREN and DETAILS. */
+    uint8_t group;         /* An enum kz_child_group, for CHILDREN. */
+    uint16_t birth_year;   /* The birth year, for QUEUE. */
+    uint8_t kind;          /* The kind of the queue, for QUEUE. */
+    uint8_t zero;          /* A reserved byte in a QUEUE query. It must be 0. */
+    /* Where the answer starts, counted from 1. For QUEUE, this is a queue position. For the
+     * queries that return a page, it is a place in the list. */
     uint32_t first;
-    /* For QUEUE and POSITIONS, the number of applications requested. For TERRITORIES, KINDERGARTENS
-     * and ACTORS, the number of list elements that the page covers. */
+    /* For QUEUE and POSITIONS, the number of applications requested. For the queries that return
+     * a page, the number of list elements that the page covers. */
     uint32_t count;
     uint8_t request[KZ_ID_SIZE]; /* The request id, for REQUEST. */
     /* For POSITIONS, an array of `count` application IDs, each a little-endian u64. */

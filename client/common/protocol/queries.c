@@ -36,7 +36,13 @@ static const struct part {
     [KZ_QUERY_TERRITORIES] = PAGE,
     [KZ_QUERY_KINDERGARTENS] = PAGE,
     [KZ_QUERY_ACTORS] = PAGE,
+    [KZ_QUERY_CHILDREN] = {PART(U32, kindergarten), PART(U8, group), PART(U32, first),
+                           PART(U32, count)},
+    [KZ_QUERY_DETAILS] = {PART(U32, territory), PART(U32, kindergarten)},
 };
+
+static const char *const child_groups[KZ_GROUP_END] = {"attending", "arriving", "wishing"};
+const struct kz_enum_names kz_child_group_names = {child_groups, KZ_GROUP_END};
 
 void kz_query_encode(struct kz_writer *writer, uint64_t tag, const struct kz_query *query)
 {
@@ -63,8 +69,10 @@ static bool is_in_range(const struct kz_query *query)
     case KZ_QUERY_TERRITORIES:
     case KZ_QUERY_KINDERGARTENS:
     case KZ_QUERY_ACTORS:
+    case KZ_QUERY_CHILDREN:
         return (query->what == KZ_QUERY_KINDERGARTENS || query->territory == 0) &&
-               query->first >= 1 && query->count >= 1 && query->count <= KZ_PAGE_MAX;
+               query->group < KZ_GROUP_END && query->first >= 1 && query->count >= 1 &&
+               query->count <= KZ_PAGE_MAX;
     default: return query->what != 0;
     }
 }

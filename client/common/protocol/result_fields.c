@@ -206,6 +206,16 @@ static const struct kz_item_field member_fields[] = {
     MEMBER(U64, trip_ms, round_trip_ms, 2, .optional = true),
 };
 
+static const struct kz_item_field child_fields[] = {
+    ITEM(kz_child_view, kezek_child, U64, application, application, 1),
+};
+
+static const struct kz_item_field details_fields[] = {
+    ITEM(kz_details_view, kezek_details, U64, index, index, 1),
+    ITEM(kz_details_view, kezek_details, LONG_TEXT, content, content, 1,
+         .max = KZ_DETAILS_SIZE_MAX),
+};
+
 #define TABLE(name, node)                                                         \
     {                                                                             \
 #name, name##_fields, sizeof(name##_fields) / sizeof((name##_fields)[0]), \
@@ -225,6 +235,8 @@ const struct kz_item_table kz_items[KZ_ITEM_END] = {
     [KZ_ITEM_ACTOR] = TABLE(actor, kz_actor_fields),
     [KZ_ITEM_MEMBERS] = TABLE(members, kz_members_view),
     [KZ_ITEM_MEMBER] = TABLE(member, kz_member_view),
+    [KZ_ITEM_CHILD] = TABLE(child, kz_child_view),
+    [KZ_ITEM_DETAILS] = TABLE(details, kz_details_view),
 };
 
 /* ---- The codec ---- */
@@ -338,7 +350,7 @@ static size_t size_of(enum kz_item item, uint32_t version, bool is_maximum)
         const struct kz_item_field *row = &table->fields[i];
         if (!is_encoded(row, version) || (row->field.since > 1 && !is_maximum)) continue;
         size += (size_t)kz_field_types[row->field.type].size * count_of(row);
-        if (row->field.type == KZ_FIELD_TYPE_TEXT)
+        if (kz_field_types[row->field.type].text_size_max > 0)
             size += sizeof(uint16_t) + (is_maximum ? (size_t)row->field.max : 0);
         if (row->field.type == KZ_FIELD_TYPE_ADDRESS)
             size += 1 + (is_maximum ? KZ_ADDRESS_SIZE_MAX : 0);

@@ -28,6 +28,8 @@ enum kz_item {
     KZ_ITEM_ACTOR,
     KZ_ITEM_MEMBERS,
     KZ_ITEM_MEMBER,
+    KZ_ITEM_CHILD,
+    KZ_ITEM_DETAILS,
     KZ_ITEM_END,
 };
 
@@ -84,6 +86,15 @@ struct kz_request_view {
     uint8_t result;
 };
 
+struct kz_child_view {
+    uint64_t application;
+};
+
+struct kz_details_view {
+    uint64_t index; /* The index of the latest `details` entry. */
+    struct kz_text content;
+};
+
 struct kz_member_view {
     struct kz_member member;
     /* True if the member and the responding node are connected in both directions, or are the same
@@ -125,6 +136,8 @@ union kz_item_view {
     struct kz_kindergarten_fields kindergarten;
     struct kz_actor_fields actor;
     struct kz_member_view member;
+    struct kz_child_view child;
+    struct kz_details_view details;
 };
 
 /* Encodes VIEW, which is the internal struct of an item of the kind ITEM, in the message version

@@ -6,10 +6,16 @@
 #include "client/common/protocol/result_fields.h"
 #include "statemachine/base/assert.h"
 
+#include <assert.h>
 #include <string.h>
 
 #define PREAMBLE_SIZE (KZ_FRAME_HEADER_SIZE + 24 + 4) /* Frame header, ANSWER header, count. */
 #define PAGE_SIZE     8                               /* A page's header: two u32 fields. */
+
+static_assert((int)KZ_GROUP_ATTENDING == KZ_CHILDREN_ATTENDING &&
+                  (int)KZ_GROUP_ARRIVING == KZ_CHILDREN_ARRIVING &&
+                  (int)KZ_GROUP_WISHING == KZ_CHILDREN_WISHING,
+              "the protocol and the state machine must number the groups alike");
 
 /* ---- Looking up and sizing ---- */
 
@@ -27,6 +33,27 @@ static bool has_territory(const struct kz_machine *machine, uint32_t number)
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;
     return kz_machine_territory(machine, number, &territory, &policy);
+}
+
+static bool has_kindergarten(const struct kz_machine *machine, uint32_t number)
+{
+    struct kz_kindergarten_fields kindergarten;
+    return kz_machine_kindergarten(machine, number, &kindergarten);
+}
+
+/* Looks up the details that QUERY names. Returns false if there are none, or if the kindergarten is
+ * in another territory. */
+static bool find_details(const struct kz_machine *machine, const struct kz_query *query,
+                         struct kz_details_view *out_view)
+{
+    struct kz_kindergarten_fields kindergarten;
+
+    if (kz_machine_kindergarten(machine, query->kindergarten, &kindergarten) &&
+        kindergarten.territory != query->territory)
+        return false;
+    out_view->index =
+        kz_machine_details(machine, query->territory, query->kindergarten, &out_view->content);
+    return out_view->index != 0;
 }
 
 static bool has_request(const struct kz_machine *machine, const struct kz_query *query)
@@ -77,6 +104,8 @@ static enum kz_item item_of(const struct kz_query *query)
         [KZ_QUERY_TERRITORIES] = KZ_ITEM_TERRITORY,
         [KZ_QUERY_ACTORS] = KZ_ITEM_ACTOR,
         [KZ_QUERY_KINDERGARTENS] = KZ_ITEM_KINDERGARTEN,
+        [KZ_QUERY_CHILDREN] = KZ_ITEM_CHILD,
+        [KZ_QUERY_DETAILS] = KZ_ITEM_DETAILS,
     };
     return items[query->what];
 }
@@ -106,6 +135,10 @@ bool kz_query_answers_find(const struct kz_machine *machine, const struct kz_que
     case KZ_QUERY_ACTORS:
         *out_size = PAGE_SIZE + query->count * one;
         return query->what != KZ_QUERY_KINDERGARTENS || has_territory(machine, query->territory);
+    case KZ_QUERY_CHILDREN:
+        *out_size = PAGE_SIZE + query->count * one;
+        return has_kindergarten(machine, query->kindergarten);
+    case KZ_QUERY_DETAILS: return find_details(machine, query, &(struct kz_details_view){0});
     case KZ_QUERY_STATUS:
     case KZ_QUERY_MEMBERS:
     case KZ_QUERY_END: break;
@@ -233,6 +266,33 @@ static void write_page(const struct kz_machine *machine, const struct kz_query *
     kz_put_u32(head + 4, count);
 }
 
+static void write_children(const struct kz_machine *machine, const struct kz_query *query,
+                           struct kz_writer *writer)
+{
+    uint64_t numbers[KZ_PAGE_MAX];
+    uint32_t skipped = query->first - 1;
+
+    KZ_ASSERT(query->first >= 1 && query->count <= KZ_PAGE_MAX);
+    uint32_t total =
+        kz_machine_children(machine, query->kindergarten, (enum kz_children)query->group, skipped,
+                            numbers, query->count);
+    uint32_t left = total > skipped ? total - skipped : 0;
+    uint32_t count = left < query->count ? left : query->count;
+    kz_write_u32(writer, left > count ? query->first + count : 0);
+    kz_write_u32(writer, count);
+    for (uint32_t i = 0; i < count; i++)
+        write_one(query, &(struct kz_child_view){numbers[i]}, writer);
+}
+
+static void write_details(const struct kz_machine *machine, const struct kz_query *query,
+                          struct kz_writer *writer)
+{
+    struct kz_details_view view;
+    bool is_found = find_details(machine, query, &view);
+    KZ_ASSERT(is_found);
+    write_one(query, &view, writer);
+}
+
 void kz_query_answers_write(const struct kz_machine *machine, const struct kz_query *query,
                             struct kz_writer *writer)
 {
@@ -247,6 +307,8 @@ void kz_query_answers_write(const struct kz_machine *machine, const struct kz_qu
     case KZ_QUERY_TERRITORIES:
     case KZ_QUERY_KINDERGARTENS:
     case KZ_QUERY_ACTORS: write_page(machine, query, writer); break;
+    case KZ_QUERY_CHILDREN: write_children(machine, query, writer); break;
+    case KZ_QUERY_DETAILS: write_details(machine, query, writer); break;
     case KZ_QUERY_STATUS:
     case KZ_QUERY_MEMBERS:
     case KZ_QUERY_END: break;

@@ -382,6 +382,14 @@ enum kezek_question_what {
     /* Takes `territory`, `first` and `count`, and sets `kindergartens` in the answer. */
     KEZEK_ASK_KINDERGARTENS = 11,
     KEZEK_ASK_ACTORS = 12, /* Takes `first` and `count`, and sets `actors` in the answer. */
+    /* The following queries were added in version 1.2 of the library. They fail with KEZEK_PROTOCOL
+     * if the node runs a software version that is too old to support them. */
+    /* Takes `kindergarten`, `group`, `first` and `count`, and sets `children` to one page of that
+     * group. The children are ordered by birth year and kind. */
+    KEZEK_ASK_CHILDREN = 13,
+    /* Takes `territory` and `kindergarten`, which is 0 for the territory itself, and sets `details`
+     * in the answer. The code is KEZEK_NOT_FOUND if there are no details. */
+    KEZEK_ASK_DETAILS = 14,
 };
 
 /* A query. Set `what`, and the parameters that enum kezek_question_what lists for it. */
@@ -402,6 +410,13 @@ struct kezek_question {
     uint32_t first;      /* The start of the requested page of a queue or list, counted from 1. */
     uint8_t request[16]; /* The request id of a command. */
     uint8_t never_read_3[4];
+
+    /* The following struct members were added in version 1.2 of the library. */
+    /* A group of a kindergarten's children: "attending" (R42), "arriving" by a transfer (R49), or
+     * "wishing" to move there (R47). */
+    const char *group;
+    uint32_t kindergarten;
+    uint8_t reserved[4];
 };
 
 /* The following structs hold the results of queries. Later versions of the library may add members
@@ -555,6 +570,20 @@ struct kezek_kindergarten {
     uint64_t reserved[4];
 };
 
+/* A child in one of a kindergarten's groups. */
+struct kezek_child {
+    uint64_t application;
+    uint64_t reserved[3];
+};
+
+/* The public facts of a kindergarten or a territory (R54). */
+struct kezek_details {
+    uint64_t index; /* The index of the entry that set them. */
+    /* The NUL-terminated UTF-8 content. It is a JSON object by convention, but the cluster does not
+     * check that. */
+    char content[3080];
+};
+
 /* An actor, which is an identity with a role, a scope and a key (R30). */
 struct kezek_actor {
     uint32_t number;
@@ -621,6 +650,9 @@ struct kezek_answer {
     const struct kezek_territory *territories;
     const struct kezek_kindergarten *kindergartens;
     const struct kezek_actor *actors;
+    /* The following struct members were added in version 1.2 of the library. */
+    const struct kezek_child *children; /* An array of `count` items. */
+    const struct kezek_details *details;
 };
 
 /* Runs the query QUESTION and waits for its answer. Never returns NULL. */

@@ -33,8 +33,9 @@ static const char *trouble_of(const struct kezek_command *command)
 
 static void only_types_that_clients_write_can_be_submitted(void **state)
 {
-    static const char *const wrong[] = {"publish", "morning", "grant", "membership", "barrier",
-                                        "digest",  "version", "",      "Claim",      "claims"};
+    static const char *const wrong[] = {"publish", "morning", "grant",   "membership",
+                                        "barrier", "digest",  "version", "",
+                                        "Claim",   "claims",  "transfer"};
     (void)state;
     for (unsigned i = 0; i < COUNT_OF(wrong); i++) {
         const struct kezek_command command = {sizeof command, .type = wrong[i], .application = 1};
@@ -230,6 +231,45 @@ static void an_entry_is_read_into_the_command_that_it_came_from(void **state)
 /* ---- Request ids ---- */
 
 /* Submits one command and takes the request id that CLIENT sends. */
+static void the_content_of_details_is_read_back_whole(void **state)
+{
+    static char content[KZ_DETAILS_SIZE_MAX + 2];
+    struct kezek_command command = {SIZE, .type = "details", .territory = 3};
+    struct kezek_command read = {.size = SIZE};
+    uint8_t record[KZ_RECORD_SIZE_MAX];
+    uint8_t again[KZ_RECORD_SIZE_MAX];
+    (void)state;
+
+    assert_string_equal(trouble_of(&command), "missing: content");
+    command.content = memset(content, 'x', KZ_DETAILS_SIZE_MAX + 1);
+    assert_non_null(strstr(trouble_of(&command), "content: a text of 0 to 3072 bytes"));
+    for (int size = KZ_DETAILS_SIZE_MAX; size >= 0; size -= KZ_DETAILS_SIZE_MAX) {
+        content[size] = '\0';
+        memset(record, 'y', sizeof record); /* No NUL follows the content in a record. */
+        const struct kezek_entry entry = {.record = record,
+                                          .size = record_of(&command, record, NULL)};
+        assert_int_equal(kezek_entry_read(&entry, &read, NULL), KEZEK_OK);
+        assert_int_equal(read.content_size, size);
+        assert_int_equal(record_of(&read, again, NULL), entry.size);
+        assert_memory_equal(again, record, entry.size);
+    }
+}
+
+static void a_struct_of_an_earlier_header_gets_no_field_beyond_its_size(void **state)
+{
+    const struct kezek_command details = {SIZE, .type = "details", .territory = 3, .content = "{}"};
+    struct kezek_command earlier = {.size = offsetof(struct kezek_command, partner)};
+    uint8_t record[KZ_RECORD_SIZE_MAX];
+    (void)state;
+
+    const struct kezek_entry entry = {.record = record, .size = record_of(&details, record, NULL)};
+    assert_int_equal(kezek_entry_read(&entry, &earlier, NULL), KEZEK_OK);
+    assert_string_equal(earlier.type, "details");
+    assert_int_equal(kezek_command_set(&earlier, "content", "{}", NULL), KEZEK_USAGE);
+    assert_null(earlier.content);
+    assert_string_equal(trouble_of(&earlier), "missing: content");
+}
+
 static void submit_one(struct scripted *script, uint8_t out_request[KZ_ID_SIZE])
 {
     struct kz_command_reader commands;
@@ -336,6 +376,8 @@ int main(void)
         cmocka_unit_test(what_is_false_or_zero_must_be_said),
         cmocka_unit_test(the_record_has_what_was_set),
         cmocka_unit_test(an_entry_is_read_into_the_command_that_it_came_from),
+        cmocka_unit_test(the_content_of_details_is_read_back_whole),
+        cmocka_unit_test(a_struct_of_an_earlier_header_gets_no_field_beyond_its_size),
         cmocka_unit_test(forked_children_draw_different_request_ids),
         cmocka_unit_test(null_is_answered_and_does_not_crash),
     };

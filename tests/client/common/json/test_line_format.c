@@ -123,7 +123,7 @@ static void a_line_is_what_jansson_would_have_written(void **state)
 static void the_longest_lines_fit(void **state)
 {
     (void)state;
-    char escaped[KZ_TEXT_SIZE_MAX];
+    char escaped[KZ_LONG_TEXT_SIZE_MAX];
     char line[KZ_LINE_SIZE_MAX];
     memset(escaped, 1, sizeof escaped);
     struct kz_entry entry = entry_of(KZ_TERRITORY);
@@ -136,6 +136,11 @@ static void the_longest_lines_fit(void **state)
     assert_in_range(
         kz_line_format(UINT64_MAX, UINT64_MAX, &entry, KZ_RESULT_UNKNOWN_KINDERGARTEN, line),
         6 * KZ_TEXT_SIZE_MAX, KZ_LINE_SIZE_MAX - 1);
+
+    struct kz_entry details = entry_of(KZ_DETAILS);
+    details.details.content = (struct kz_text){escaped, KZ_LONG_TEXT_SIZE_MAX};
+    assert_in_range(kz_line_format(UINT64_MAX, UINT64_MAX, &details, KZ_RESULT_INVALID, line),
+                    6 * KZ_LONG_TEXT_SIZE_MAX, KZ_LINE_SIZE_MAX - 1);
 
     memset(escaped, '"', sizeof escaped);
     entry.type = KZ_MEMBERSHIP;
