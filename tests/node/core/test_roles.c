@@ -38,12 +38,19 @@ static const struct {
     unsigned writers;
     bool needs_code; /* of a portal */
 } commands[] = {
-    {KZ_TERRITORY, A, false},      {KZ_POLICY, A, false},       {KZ_CALENDAR, A, false},
-    {KZ_KINDERGARTEN, A, false},   {KZ_ACTOR, A, false},        {KZ_APPLICATION, A | C | P, false},
-    {KZ_RECLASSIFY, A | C, false}, {KZ_CORRECT, A | C, false},  {KZ_WITHDRAW, A | C | P, true},
-    {KZ_REINSTATE, A | C, false},  {KZ_CLAIM, A | C | P, true}, {KZ_DECLINE, A | C | P, true},
-    {KZ_READY, A | C | P, true},   {KZ_REST, A | C | P, true},  {KZ_SECRET, A | C, false},
-    {KZ_VACANCY, A | K, false},    {KZ_RETRACT, A | K, false},  {KZ_ENROL, A | K, false},
+    {KZ_TERRITORY, A, false},       {KZ_POLICY, A, false},
+    {KZ_CALENDAR, A, false},        {KZ_KINDERGARTEN, A, false},
+    {KZ_ACTOR, A, false},           {KZ_APPLICATION, A | C | P, false},
+    {KZ_RECLASSIFY, A | C, false},  {KZ_CORRECT, A | C, false},
+    {KZ_WITHDRAW, A | C | P, true}, {KZ_REINSTATE, A | C, false},
+    {KZ_CLAIM, A | C | P, true},    {KZ_DECLINE, A | C | P, true},
+    {KZ_READY, A | C | P, true},    {KZ_REST, A | C | P, true},
+    {KZ_SECRET, A | C, false},      {KZ_VACANCY, A | K, false},
+    {KZ_RETRACT, A | K, false},     {KZ_ENROL, A | K, false},
+    {KZ_WISH, A | C | P, true},     {KZ_POSTPONE, A | C | P, true},
+    {KZ_ATTEND, A | C, false},      {KZ_LEAVE, A | C | K, false},
+    {KZ_IDENTIFY, A, false},        {KZ_LOCAL_CALENDAR, A, false},
+    {KZ_DETAILS, A | K, false},
 };
 
 static uint64_t requests;
@@ -87,6 +94,10 @@ static struct kz_entry entry_of(enum kz_entry_type type)
         entry.places =
             (struct kz_places_fields){.kindergarten = CITY, .birth_year = 2021, .places = 1};
         break;
+    case KZ_LOCAL_CALENDAR:
+        entry.local_calendar = (struct kz_local_calendar_fields){CITY, 20700, true};
+        break;
+    case KZ_DETAILS: entry.details = (struct kz_details_fields){CITY, CITY, {"{}", 2}}; break;
     default: entry.application_only.application = application; break;
     }
     kz_sim_set_request(&entry, ++requests);
@@ -186,7 +197,11 @@ static void is_judged(enum kz_role role, size_t command, enum way way)
     if (reason != KZ_REASON_NONE) {
         assert_int_equal(answer.code, KZ_ANSWER_REFUSED);
         assert_int_equal(answer.result, KZ_RESULT_NOT_ALLOWED);
-        assert_int_equal(kz_sim_figures(&sim, 1).last_index, last);
+        /* The leader may have appended an entry of its own in the meantime. */
+        assert_true(kz_sim_converge(&sim, 5000));
+        const struct kz_sim_disk *disk = &sim.nodes[1].disk;
+        for (uint64_t index = last + 1; index <= disk->last; index++)
+            assert_true(kz_type_is_cluster(kz_record_type(disk->entries[index - 1].record)));
         return;
     }
     bool may_write = (commands[command].writers & BIT(role)) != 0;

@@ -172,6 +172,54 @@ static void nothing_begins_while_a_member_is_away(void **state)
     assert_int_equal(entry_at(1, next).version.rules, 5);
 }
 
+/* Submits each kind of record that has format 4. Returns how many of them were appended. */
+static unsigned submit_format_4(uint64_t request)
+{
+    static const struct kz_entry entries[] = {
+        {.type = KZ_ATTEND},
+        {.type = KZ_LEAVE},
+        {.type = KZ_POSTPONE},
+        {.type = KZ_IDENTIFY},
+        {.type = KZ_LOCAL_CALENDAR},
+        {.type = KZ_DETAILS},
+        {.type = KZ_POLICY, .policy.transfers = KZ_SETTING_ON},
+        {.type = KZ_POLICY, .policy.transfers = KZ_SETTING_OFF},
+        {.type = KZ_TRANSFER},
+    };
+    unsigned appended = 0;
+
+    for (unsigned i = 0; i < sizeof entries / sizeof entries[0]; i++) {
+        struct kz_entry entry = entries[i];
+        kz_sim_set_request(&entry, request + i);
+        const struct kz_answer answer = kz_sim_ask(&client, &entry);
+        if (answer.code == KZ_ANSWER_APPLIED) appended++;
+        if (entry.type == KZ_TRANSFER)
+            assert_int_equal(answer.reason, KZ_REASON_TYPE);
+        else if (answer.code != KZ_ANSWER_APPLIED)
+            assert_int_equal(answer.reason, KZ_REASON_RULES);
+    }
+    return appended;
+}
+
+static void format_4_is_appended_only_when_all_members_know_version_5(void **state)
+{
+    (void)state;
+    for (uint64_t id = 1; id <= 3; id++)
+        install(id, 4);
+    for (uint64_t id = 1; id <= 2; id++) {
+        install(id, 5);
+        append(1);
+        uint64_t last = sim.nodes[1].disk.last;
+        assert_int_equal(submit_format_4(1000 * id), 0);
+        assert_int_equal(sim.nodes[1].disk.last, last);
+        assert_int_equal(kz_sim_figures(&sim, id).rules, 4);
+    }
+    install(3, 5);
+    append(1);
+    assert_int_equal(kz_sim_figures(&sim, 1).rules, 5);
+    assert_int_equal(submit_format_4(3000), 8);
+}
+
 static void await_refusal(uint64_t id)
 {
     for (unsigned i = 0; i < LIMIT_MS && !sim.nodes[id].halted; i++)
@@ -229,6 +277,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(later_rules_begin_with_the_last_upgrade, begin, end),
         cmocka_unit_test_setup_teardown(what_later_rules_brought_gets_no_entry, begin, end),
         cmocka_unit_test_setup_teardown(nothing_begins_while_a_member_is_away, begin, end),
+        cmocka_unit_test_setup_teardown(format_4_is_appended_only_when_all_members_know_version_5,
+                                        begin, end),
         cmocka_unit_test_setup_teardown(who_does_not_know_the_rules_does_not_start, begin, end),
         cmocka_unit_test_setup_teardown(who_meets_later_rules_stops_before_them, begin, end),
     };
