@@ -425,6 +425,10 @@ int kz_cli_pseudonyms_accept(const struct cli *cli, const struct subcommand *sel
 int kz_cli_cluster_describe(const struct cli *cli, const struct subcommand *self);
 int kz_cli_territory_list(const struct cli *cli, const struct subcommand *self);
 int kz_cli_kindergarten_list(const struct cli *cli, const struct subcommand *self);
+int kz_cli_children(const struct cli *cli, const struct subcommand *self);
+int kz_cli_details_set(const struct cli *cli, const struct subcommand *self);
+int kz_cli_details_show(const struct cli *cli, const struct subcommand *self);
+int kz_cli_details_remove(const struct cli *cli, const struct subcommand *self);
 int kz_cli_actor_add(const struct cli *cli, const struct subcommand *self);
 int kz_cli_actor_revoke(const struct cli *cli, const struct subcommand *self);
 int kz_cli_actor_list(const struct cli *cli, const struct subcommand *self);

@@ -129,17 +129,21 @@ static const char *explain_invalid(const char *type)
     static const struct {
         const char *type, *text;
     } texts[] = {
-        {"policy", "the evening must be later in the day than the morning, and a closed register "
-                   "cannot be reopened"},
+        {"policy", "the evening must be later in the day than the morning, a closed register "
+                   "cannot be reopened, and transfers require by_wishes"},
         {"actor", "the first actor must be an administrator of all territories (0), and a "
                   "kindergarten must be given for the role kindergarten and for no other role"},
         {"application", "the application date (applied_at) is in the future"},
-        {"wish", "list each kindergarten only once, and leave no gap in the list"},
+        {"wish", "list each kindergarten only once, leave no gap in the list, and omit the "
+                 "kindergarten that the child attends"},
         {"twin",
          "twins must be two different children with the same territory, birth year and kind"},
         {"extend", "the last day can be at most 30 days from today"},
         {"redate", "the date must be in the past but not before the child's birth year, and the "
                    "evidence must not be all zeros"},
+        {"attend", "the evidence must not be all zeros"},
+        {"identify", "the evidence must not be all zeros"},
+        {"postpone", "the date must be after today, and at most 1,100 days from today"},
     };
     for (unsigned i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         if (strcmp(texts[i].type, type) == 0) return texts[i].text;
@@ -147,11 +151,24 @@ static const char *explain_invalid(const char *type)
     return kz_result_text(KZ_RESULT_INVALID);
 }
 
+/* Returns a message that says which other application makes an entry of this TYPE a `duplicate`. */
+static const char *explain_duplicate(const char *type)
+{
+    if (strcmp(type, "attend") == 0)
+        return "the child already attends a kindergarten under another application of this kind in "
+               "the territory; run `kezek leave` for that one first";
+    if (strcmp(type, "identify") == 0)
+        return "the child with that pseudonym has another application of this kind in the "
+               "territory, which is live or attends a kindergarten";
+    return kz_result_text(KZ_RESULT_DUPLICATE);
+}
+
 const char *kz_cli_explain(const char *result, const char *type)
 {
     uint8_t number = KZ_RESULT_END;
 
     if (strcmp(result, "invalid") == 0) return explain_invalid(type);
+    if (strcmp(result, "duplicate") == 0) return explain_duplicate(type);
     if (strcmp(result, "no_place") == 0 && strcmp(type, "claim") == 0) {
         return "the kindergarten has no open place for this child";
     }

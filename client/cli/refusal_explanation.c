@@ -4,6 +4,7 @@
  * free place, or that it has one that families cannot claim yet. */
 #include "client/cli/cli.h"
 
+#include "client/cli/attendance_refusals.h"
 #include "statemachine/record/date.h"
 #include "statemachine/record/record.h"
 
@@ -166,17 +167,34 @@ static bool explain_last_administrator(struct kezek_connection *connection, uint
 }
 
 /* Explains that a territory's register, once closed, cannot be reopened for importing applications
- * with earlier dates (rule R11). */
+ * with earlier dates, or that transfers require wishes (rule R11). */
 static bool explain_policy(struct kezek_connection *connection, const struct kezek_command *command,
                            char out[static REFUSAL_TEXT_SIZE])
 {
-    if (strcmp(command->type, "policy") != 0 || command->register_closed) return false;
+    if (strcmp(command->type, "policy") != 0) return false;
     const struct kezek_answer *answer = ask(connection, KEZEK_ASK_TERRITORY, command->territory);
-    if (answer->code != KEZEK_OK || !answer->territory->register_closed) return false;
+    if (answer->code != KEZEK_OK) return false;
+    const struct kezek_territory *territory = answer->territory;
+    if (territory->register_closed && !command->register_closed) {
+        (void)snprintf(out, REFUSAL_TEXT_SIZE,
+                       "the register of %.60s is closed, and cannot be reopened", territory->name);
+        return true;
+    }
+    if (command->by_wishes || !(command->transfers || territory->transfers)) return false;
     (void)snprintf(out, REFUSAL_TEXT_SIZE,
-                   "the register of %.60s is closed, and cannot be reopened",
-                   answer->territory->name);
+                   "transfers require that places are assigned by wishes; add %s",
+                   command->transfers ? "--by-wishes true" : "--transfers false");
     return true;
+}
+
+static bool explain_wish(struct kezek_connection *connection, const struct kezek_command *command,
+                         char out[static REFUSAL_TEXT_SIZE])
+{
+    if (strcmp(command->type, "wish") != 0) return false;
+    const struct kezek_answer *answer =
+        ask(connection, KEZEK_ASK_APPLICATION, command->application);
+    return answer->code == KEZEK_OK &&
+           kz_attendance_explain_wish(command, answer->application, out);
 }
 
 /* Explains that an application cannot be backdated once the territory has closed its register, that
@@ -211,7 +229,9 @@ static void write_state(const struct kezek_command *command, const struct kezek_
                        number, number);
         return;
     }
-    if (strcmp(command->type, "extend") != 0 || !is_referred) {
+    if (strcmp(child->state, "enrolled") == 0 && kz_attendance_explain_state(command, child, out))
+        return;
+    if (strcmp(command->type, "extend") != 0 || !(is_referred || child->destination != 0)) {
         (void)snprintf(out, REFUSAL_TEXT_SIZE, "application %llu is %s", number, child->state);
         return;
     }
@@ -238,7 +258,8 @@ bool kz_cli_explain_refusal(struct kezek_connection *connection,
     if (strcmp(result, "invalid") == 0 && strcmp(command->type, "actor") == 0) {
         return explain_last_administrator(connection, command->number, out);
     }
-    if (strcmp(result, "invalid") == 0) return explain_policy(connection, command, out);
+    if (strcmp(result, "invalid") == 0)
+        return explain_policy(connection, command, out) || explain_wish(connection, command, out);
     if (!has_no_place && strcmp(result, "wrong_state") != 0) return false;
     const struct kezek_answer *answer =
         ask(connection, KEZEK_ASK_APPLICATION, command->application);

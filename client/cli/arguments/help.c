@@ -57,7 +57,7 @@ void kz_cli_print_help(FILE *out)
     for (int i = 0; i < kz_subcommand_count; i++) {
         const char *heading = heading_of(kz_subcommands[i].name);
         if (heading != NULL) (void)fprintf(out, "\n%s:\n", heading);
-        (void)fprintf(out, "  %-17s  %s\n", kz_subcommands[i].name, kz_subcommands[i].help);
+        (void)fprintf(out, "  %-18s  %s\n", kz_subcommands[i].name, kz_subcommands[i].help);
     }
     (void)fputs("\n`kezek help COMMAND` shows a command's options.\n\nglobal options:\n", out);
     for (int i = 0; i < kz_common_option_count; i++) {
@@ -124,7 +124,7 @@ static bool list_group(const char *word)
 
 int kz_cli_unknown_command(const char *const *arguments, int count)
 {
-    const char *names[64];
+    const char *names[96];
     char given[GIVEN_SIZE_MAX];
 
     KZ_ASSERT(kz_subcommand_count <= (int)(sizeof names / sizeof names[0]));

@@ -84,6 +84,8 @@ struct text {
     const char *value;
 };
 
+#define DETAILS_KINDERGARTEN_HELP "Kindergarten number (default: the territory's department)."
+
 /* Help texts that apply to only one command. They override the general texts below. */
 static const struct {
     const char *command;
@@ -128,6 +130,15 @@ static const struct {
      {"applied_at", "Time, such as 2025-09-01T09:30. A date alone means the end of that day.",
       "WHEN"}},
     {"redate", {"evidence", "Salted hash of the documents that prove the date.", NULL}},
+    {"attend", {"evidence", "Salted hash of the document that proves the place.", NULL}},
+    {"identify", {"evidence", "Salted hash of the documents that prove the identity.", NULL}},
+    {"details set",
+     {"file", "JSON object of up to 3,072 bytes without indentation, or - for standard input.",
+      "FILE"}},
+    {"details set", {"kindergarten", DETAILS_KINDERGARTEN_HELP, "NUMBER"}},
+    {"details show", {"kindergarten", DETAILS_KINDERGARTEN_HELP, "NUMBER"}},
+    {"details remove", {"kindergarten", DETAILS_KINDERGARTEN_HELP, "NUMBER"}},
+    {"children", {"kindergarten", "Kindergarten number.", "NUMBER"}},
     {"queue",
      {"count", "Number of applications to list (default: 100 in a table, otherwise all).",
       "NUMBER"}},
@@ -165,6 +176,7 @@ static const struct text texts[] = {
     {"fourth", "Fourth choice.", NULL},
     {"from", "First entry to print, or 1 for all (default: only new entries).", "INDEX"},
     {"general", "Calls for general children in each cycle.", NULL},
+    {"group", "Children to list (default: attending).", "attending|arriving|wishing"},
     {"halted", "Whether the publication of places is suspended.", NULL},
     {"id", "Request id of 32 hex digits.", "HEX"},
     {"key_hash", "Hash of the actor's key (64 hex digits), as printed by `kezek key show`.", "HEX"},
@@ -187,7 +199,10 @@ static const struct text texts[] = {
     {"territory", "Territory number.", "NUMBER"},
     {"third", "Third choice.", NULL},
     {"to", "Last entry to print.", "INDEX"},
+    {"transfers",
+     "Whether attending children may ask for another kindergarten. Requires --by-wishes.", NULL},
     {"twin", "The twin's application number, or 0 to remove the link.", "NUMBER"},
+    {"until", "Date on whose morning calls resume, at most 1,100 days from today.", NULL},
     {"unused_limit", "Unused turns after which an application rests, or 0 for no limit.", NULL},
     {"utc_offset_minutes", "Minutes ahead of UTC. Enter a change on the evening before it applies.",
      NULL},

@@ -11,22 +11,18 @@
 
 #define PAGE_COUNT    4096 /* The maximum number of applications in one query. */
 #define IN_FLIGHT_MAX 512
-#define NAMED_MAX     20 /* The maximum number of applications that one line of the report names. */
-
-struct affected_group {
-    uint64_t count;
-    uint64_t numbers[NAMED_MAX];
-};
 
 struct closure_survey {
     struct kezek_connection *connection;
     uint32_t territory;
     uint32_t kindergarten;
     json_t *open; /* A set whose keys are the numbers of the territory's open kindergartens. */
-    struct affected_group wishing;
-    struct affected_group stranded; /* Those of `wishing` that wish for no open kindergarten. */
-    struct affected_group referred;
-    struct kezek_error error; /* The first failure. Its text is empty if there was none. */
+    struct kz_affected_group wishing;
+    struct kz_affected_group stranded; /* Those of `wishing` that wish for no open kindergarten. */
+    struct kz_affected_group referred;
+    struct kz_affected_group attending;
+    struct kz_affected_group movers; /* They attend another kindergarten, and wish for this one. */
+    struct kezek_error error;        /* The first failure. Its text is empty if there was none. */
 };
 
 static bool succeeded(struct closure_survey *survey, const struct kezek_answer *answer)
@@ -61,9 +57,9 @@ static bool is_open(const struct closure_survey *survey, uint32_t kindergarten)
     return json_object_getn(survey->open, (const char *)&kindergarten, sizeof kindergarten) != NULL;
 }
 
-static void add(struct affected_group *group, uint64_t number)
+static void add(struct kz_affected_group *group, uint64_t number)
 {
-    if (group->count < NAMED_MAX) group->numbers[group->count] = number;
+    if (group->count < KZ_CLOSURE_NAMED_MAX) group->numbers[group->count] = number;
     group->count++;
 }
 
@@ -149,13 +145,50 @@ static void examine_others(struct closure_survey *survey, uint64_t end)
     }
 }
 
-static void print_group(const char *title, const struct affected_group *group)
+/* Adds the kindergarten's children of the group NAME to GROUP. A node that does not support the
+ * query has rules without attendance, so the group is then empty. */
+static void read_children(struct closure_survey *survey, const char *name,
+                          struct kz_affected_group *group)
+{
+    struct kezek_question question = {sizeof question,
+                                      .what = KEZEK_ASK_CHILDREN,
+                                      .kindergarten = survey->kindergarten,
+                                      .group = name,
+                                      .first = 1,
+                                      .count = KZ_CLI_PAGE};
+
+    while (question.first != 0 && survey->error.text[0] == '\0') {
+        const struct kezek_answer *answer = kezek_ask(survey->connection, &question);
+        if (answer->code == KEZEK_PROTOCOL || !succeeded(survey, answer)) return;
+        for (uint32_t i = 0; i < answer->count; i++)
+            add(group, answer->children[i].application);
+        question.first = answer->next;
+    }
+}
+
+static void print_group(const char *title, const struct kz_affected_group *group)
 {
     (void)fprintf(stderr, "  %s: %" PRIu64, title, group->count);
-    for (uint64_t i = 0; i < group->count && i < NAMED_MAX; i++)
+    for (uint64_t i = 0; i < group->count && i < KZ_CLOSURE_NAMED_MAX; i++)
         (void)fprintf(stderr, "%s%" PRIu64, i == 0 ? " (applications " : ", ", group->numbers[i]);
-    if (group->count > 0) (void)fputs(group->count > NAMED_MAX ? " and others)" : ")", stderr);
+    if (group->count > 0)
+        (void)fputs(group->count > KZ_CLOSURE_NAMED_MAX ? " and others)" : ")", stderr);
     (void)fputc('\n', stderr);
+}
+
+/* Prints the groups of enrolled children that are not empty. */
+static void print_enrolled(const struct closure_survey *survey, const struct kz_closure *closure)
+{
+    if (survey->attending.count > 0)
+        print_group("children who attend it and can now move only to a free place",
+                    &survey->attending);
+    if (!closure->has_arriving)
+        (void)fputs("  the transfers to it were cancelled, but could not be counted\n", stderr);
+    else if (closure->arriving.count > 0)
+        print_group("children whose transfer to it was cancelled, also for their partners",
+                    &closure->arriving);
+    if (survey->movers.count > 0)
+        print_group("children of other kindergartens who have it on their list", &survey->movers);
 }
 
 struct kz_closure kz_closure_prepare(struct kezek_connection *connection,
@@ -165,13 +198,17 @@ struct kz_closure kz_closure_prepare(struct kezek_connection *connection,
         .places = {.territory = command->territory, .kindergarten = command->kindergarten}};
 
     if (command->open) return closure;
-    struct closure_survey survey = {
-        .connection = connection, .territory = command->territory, .open = json_object()};
+    struct closure_survey survey = {.connection = connection,
+                                    .territory = command->territory,
+                                    .kindergarten = command->kindergarten,
+                                    .open = json_object()};
     read_open_kindergartens(&survey);
     closure.is_closing = survey.error.text[0] != '\0' || is_open(&survey, command->kindergarten);
     json_decref(survey.open);
     closure.has_places = closure.is_closing && survey.error.text[0] == '\0' &&
                          kz_free_places_count(connection, &closure.places)->code == KEZEK_OK;
+    if (closure.is_closing) read_children(&survey, "arriving", &closure.arriving);
+    closure.has_arriving = survey.error.text[0] == '\0';
     return closure;
 }
 
@@ -195,6 +232,8 @@ void kz_closure_report(struct kezek_connection *connection, const struct kz_clos
         examine_queue(&survey, year, "correctional");
     }
     examine_others(&survey, index);
+    read_children(&survey, "attending", &survey.attending);
+    read_children(&survey, "wishing", &survey.movers);
     json_decref(survey.open);
     if (survey.error.text[0] != '\0') {
         (void)fprintf(stderr, "  the affected families could not be counted: %s\n",
@@ -205,4 +244,5 @@ void kz_closure_report(struct kezek_connection *connection, const struct kz_clos
     print_group("of these, families that need a new list because all of theirs are closed",
                 &survey.stranded);
     print_group("children who are referred to it and can still be enrolled", &survey.referred);
+    print_enrolled(&survey, closure);
 }

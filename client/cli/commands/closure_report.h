@@ -6,11 +6,21 @@
 
 #include "client/cli/commands/free_places.h"
 
+#define KZ_CLOSURE_NAMED_MAX 20 /* The most applications that one line of the report names. */
+
+struct kz_affected_group {
+    uint64_t count;
+    uint64_t numbers[KZ_CLOSURE_NAMED_MAX];
+};
+
 /* The facts that the closure itself erases. */
 struct kz_closure {
     bool is_closing; /* True if the command closes a kindergarten that is open. */
     bool has_places; /* True if `places` could be read. */
     struct kz_free_places places;
+    /* The children whose transfer to the kindergarten the closure cancels (R50). */
+    struct kz_affected_group arriving;
+    bool has_arriving; /* True if `arriving` could be read. */
 };
 
 /* Returns the state before the `kindergarten` COMMAND. */

@@ -86,7 +86,8 @@ bool kz_load_explain_duplicate(const struct load *load, const struct kezek_outco
     void *const *found = tfind(&child, &load->children, compare);
     if (found == NULL) {
         (void)snprintf(out, LOAD_REASON_SIZE,
-                       "the child already has a live application of this kind in the territory. "
+                       "the child already has a live application of this kind in the territory, or "
+                       "attends a kindergarten there. "
                        "The date on this line is %s. To compare the dates, find the child's "
                        "pseudonym in the output of `kezek-audit table`",
                        date_of(load, child.applied_at, now));

@@ -118,17 +118,20 @@ int kz_revocation_prepare(struct kezek_connection *connection, const struct keze
     /* In these cases the node refuses the command, and its result explains why. */
     if (answer->code == KEZEK_NOT_FOUND || answer->code == KEZEK_REFUSED) return EXIT_OK;
     if (answer->code != KEZEK_OK) return kz_cli_fail_answer(answer);
-    if (answer->application->kindergarten == 0) return EXIT_OK;
 
     const struct kezek_application application = *answer->application;
+    bool is_member = application.destination != 0;
+    if (application.kindergarten == 0 && !is_member) return EXIT_OK;
     *out_remaining = (struct kz_free_places){
         .territory = application.territory,
-        .kindergarten = application.kindergarten,
+        .kindergarten = is_member ? application.destination : application.kindergarten,
         .birth_year = application.birth_year,
         .kind = strcmp(application.kind, "ordinary") == 0 ? "ordinary" : "correctional"};
     answer = kz_free_places_count(connection, out_remaining);
     if (answer->code != KEZEK_OK) return kz_cli_fail_answer(answer);
-    if (out_remaining->published_count == 0 || !wishes_its_kindergarten(&application))
+    /* Nothing is retracted for the member of a transfer, because the rules refuse the `revoke` if
+     * that transfer turns out to be an exchange. */
+    if (is_member || out_remaining->published_count == 0 || !wishes_its_kindergarten(&application))
         return EXIT_OK;
 
     question = (struct kezek_question){sizeof question, .what = KEZEK_ASK_TERRITORY,

@@ -11,7 +11,8 @@
 
 #define COLUMNS                                                                             \
     "number:application position state category territory birth_year kind applied_at owed " \
-    "unused bulletin referral by_grant kindergarten last_day wishes twin child -extended …"
+    "unused bulletin referral by_grant kindergarten last_day wishes twin child "            \
+    "-extended attends destination transfer confirmed until …"
 
 static int show(const struct cli *cli, struct kezek_connection *connection, uint64_t number)
 {
@@ -56,8 +57,6 @@ int kz_cli_show(const struct cli *cli, const struct subcommand *self)
     kezek_disconnect(connection);
     return code;
 }
-
-/* ---- twin ---- */
 
 /* ---- position ---- */
 

@@ -34,8 +34,8 @@ static bool warn_of_list(const struct kezek_application *source,
     char list[LIST_TEXT_SIZE] = "";
     size_t size = 0;
 
-    if (source->wishes[0] == 0 || !can_wish(target) || source->birth_year != target->birth_year ||
-        strcmp(source->kind, target->kind) != 0 ||
+    if (source->wishes[0] == 0 || source->attends != 0 || !can_wish(target) ||
+        source->birth_year != target->birth_year || strcmp(source->kind, target->kind) != 0 ||
         memcmp(source->wishes, target->wishes, sizeof source->wishes) == 0)
         return false;
     for (unsigned i = 0; i < KZ_WISHES_MAX && source->wishes[i] != 0; i++)

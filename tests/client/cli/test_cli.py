@@ -125,8 +125,8 @@ class CommandLine(Case):
     def test_help_tells_every_command_and_its_fields(self):
         overview = run("--help").stdout
         self.assertEqual(run("help").stdout, overview)
-        names = re.findall(r"^  ([a-z]+(?: [a-z]+)?)  ", overview, re.M)
-        self.assertEqual(len(names), 54)
+        names = re.findall(r"^  ([a-z][a-z-]*(?: [a-z]+)?)  ", overview, re.M)
+        self.assertEqual(len(names), 63)
         self.assertEqual([line for line in overview.splitlines() if len(line) > 80], [])
         for name in names:
             done = run("help", *name.split())

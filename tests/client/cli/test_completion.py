@@ -42,7 +42,7 @@ class Offers(unittest.TestCase):
                 self.assertEqual(offered(*words), expected)
 
     def test_every_command_is_offered(self):
-        commands = re.findall(r"^  ([a-z]+)(?: ([a-z]+))?  ", run("help").stdout, re.M)
+        commands = re.findall(r"^  ([a-z][a-z-]*)(?: ([a-z]+))?  ", run("help").stdout, re.M)
         self.assertEqual(set(offered("")), {first for first, _ in commands})
         for first, second in commands:
             if second:
@@ -81,8 +81,8 @@ class Manual(unittest.TestCase):
     def test_it_has_every_command_and_option(self):
         page = pathlib.Path(os.environ["KEZEK_MANUAL"]).read_text()
         self.assertTrue(page.startswith(".TH KEZEK 1 "))
-        for command in re.findall(r"^  ([a-z]+(?: [a-z]+)?)  ", run("help").stdout, re.M):
-            self.assertTrue(f"\n.SS {command}\n" in page, command)
+        for command in re.findall(r"^  ([a-z][a-z-]*(?: [a-z]+)?)  ", run("help").stdout, re.M):
+            self.assertTrue("\n.SS " + command.replace("-", "\\-") + "\n" in page, command)
             for option in re.findall(r"^  (--[a-z-]+)", run("help", *command.split()).stdout, re.M):
                 self.assertTrue(".B " + option.replace("-", "\\-") in page, f"{command} {option}")
 

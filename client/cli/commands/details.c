@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The commands `details set`, `details show` and `details remove` (R54). The rules accept any text
+ * as the content, so `details set` is what checks that it is a JSON object. */
+#include "client/cli/cli.h"
+
+#include "client/common/json/encoding_detection.h"
+#include "client/common/json/value_parse.h"
+#include "statemachine/base/assert.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#define TIMEOUT_MS    10000
+#define FILE_SIZE_MAX 65536 /* The limit for the file with its indentation. */
+
+/* ---- details set and details remove ---- */
+
+/* Reads the file PATH, or standard input for "-", into OUT. Reports any error, and returns an exit
+ * code. */
+static int read_file(const char *path, char out[static FILE_SIZE_MAX + 1], size_t *out_size)
+{
+    FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "re");
+    if (file == NULL) return kz_cli_fail(EXIT_USAGE, "cannot open %s: %s", path, strerror(errno));
+
+    size_t size = fread(out, 1, FILE_SIZE_MAX + 1, file);
+    int failure = ferror(file) != 0 ? errno : 0;
+    if (file != stdin) (void)fclose(file);
+    if (failure != 0) return kz_cli_fail(EXIT_USAGE, "cannot read %s: %s", path, strerror(failure));
+    if (size > FILE_SIZE_MAX) {
+        return kz_cli_fail(EXIT_USAGE, "%s has more than %d bytes, but details can have at most %d",
+                           path, FILE_SIZE_MAX, KZ_DETAILS_SIZE_MAX);
+    }
+    *out_size = size;
+    return EXIT_OK;
+}
+
+static int check_object(const char *path, const char *text, size_t size)
+{
+    json_error_t reason;
+    json_t *json = kz_value_load(text, size, &reason);
+    bool is_object = json_is_object(json);
+
+    if (json == NULL)
+        return kz_cli_fail(EXIT_USAGE, "%s, line %d: not JSON: %s", path, reason.line, reason.text);
+    json_decref(json);
+    if (is_object) return EXIT_OK;
+    return kz_cli_fail(EXIT_USAGE, "%s must contain one JSON object, such as {\"phone\": \"…\"}",
+                       path);
+}
+
+/* Removes the byte order mark and the whitespace between the tokens of the valid JSON document
+ * TEXT, terminates it with a NUL, and returns its new size. Encoding the parsed document again
+ * would change numbers such as coordinates. */
+static size_t compact(char *text, size_t size)
+{
+    size_t kept = 0;
+    bool in_string = false;
+    bool is_escaped = false;
+
+    for (size_t i = kz_text_encoding_bom_size(text, size); i < size; i++) {
+        char byte = text[i];
+        if (in_string || strchr(" \t\r\n", byte) == NULL) text[kept++] = byte;
+        if (byte == '"' && !is_escaped) in_string = !in_string;
+        is_escaped = byte == '\\' && !is_escaped;
+    }
+    KZ_ASSERT(!in_string);
+    text[kept] = '\0';
+    return kept;
+}
+
+/* Appends a `details` entry with CONTENT, and with the other fields from the command line. */
+static int submit(const struct cli *cli, const struct subcommand *self, const char *content)
+{
+    struct cli with_content = *cli;
+    struct subcommand writer = *self;
+
+    KZ_ASSERT(cli->parameter_count < PARAMETERS_MAX);
+    with_content.parameters[with_content.parameter_count++] =
+        (struct parameter){"content", content};
+    writer.entry_type = "details";
+    return kz_cli_entry(&with_content, &writer);
+}
+
+int kz_cli_details_set(const struct cli *cli, const struct subcommand *self)
+{
+    static char text[FILE_SIZE_MAX + 1];
+    const char *path = kz_cli_value(cli, "file");
+    size_t size = 0;
+
+    if (path == NULL || kz_cli_value(cli, "territory") == NULL) return kz_cli_fail_usage(self);
+    int code = read_file(path, text, &size);
+    if (code == EXIT_OK) code = check_object(path, text, size);
+    if (code != EXIT_OK) return code;
+    size = compact(text, size);
+    if (size > KZ_DETAILS_SIZE_MAX) {
+        return kz_cli_fail(EXIT_USAGE,
+                           "%s has %zu bytes without its indentation, but details can have at most "
+                           "%d; shorten its texts (a Cyrillic letter takes 2 bytes)",
+                           path, size, KZ_DETAILS_SIZE_MAX);
+    }
+    return submit(cli, self, text);
+}
+
+int kz_cli_details_remove(const struct cli *cli, const struct subcommand *self)
+{
+    return kz_cli_value(cli, "territory") == NULL ? kz_cli_fail_usage(self) : submit(cli, self, "");
+}
+
+/* ---- details show ---- */
+
+/* Prints CONTENT on one line. Any head of a kindergarten can write it, so the control characters
+ * in it must not reach a terminal. JSON has those below U+0020 only as whitespace. */
+static void print_content(const char *content)
+{
+    for (const unsigned char *next = (const unsigned char *)content; *next != '\0'; next++) {
+        bool is_c1 = next[0] == 0xc2 && next[1] <= 0x9f; /* U+0080 to U+009F. */
+        next += is_c1;
+        if (*next == '\t' || *next == '\r' || *next == '\n') {
+            (void)putchar(' ');
+        } else if (is_c1 || *next < ' ' || *next == 0x7f) {
+            (void)printf("\\u%04x", *next);
+        } else {
+            (void)putchar(*next);
+        }
+    }
+    (void)putchar('\n');
+}
+
+int kz_cli_details_show(const struct cli *cli, const struct subcommand *self)
+{
+    uint64_t territory = 0;
+    uint64_t kindergarten = 0;
+
+    if (kz_cli_value(cli, "territory") == NULL) return kz_cli_fail_usage(self);
+    if (!kz_cli_number_value(cli, "territory", 1, UINT32_MAX, &territory) ||
+        !kz_cli_number_value(cli, "kindergarten", 0, UINT32_MAX, &kindergarten))
+        return EXIT_USAGE;
+    const struct kezek_question question = {
+        sizeof question, .what = KEZEK_ASK_DETAILS, .freshness = kz_cli_freshness(cli),
+        .territory = (uint32_t)territory, .kindergarten = (uint32_t)kindergarten};
+    struct kezek_connection *connection = kz_cli_connect(cli, cli->local, TIMEOUT_MS);
+    if (connection == NULL) return EXIT_USAGE;
+
+    int code = EXIT_OK;
+    const struct kezek_answer *answer = kezek_ask(connection, &question);
+    if (answer->code == KEZEK_OK) {
+        print_content(answer->details->content);
+    } else if (answer->code != KEZEK_NOT_FOUND) {
+        code = kz_cli_fail_answer(answer);
+    } else if (kindergarten == 0) {
+        code = kz_cli_fail(EXIT_NOT_FOUND, "the ledger has no details of territory %" PRIu64,
+                           territory);
+    } else {
+        code = kz_cli_fail(EXIT_NOT_FOUND,
+                           "the ledger has no details of kindergarten %" PRIu64
+                           " in territory %" PRIu64,
+                           kindergarten, territory);
+    }
+    kezek_disconnect(connection);
+    return code;
+}
