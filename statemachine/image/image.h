@@ -6,7 +6,7 @@
  *
  *   HEADER: OFFSET SIZE FIELD              BLOCK: OFFSET SIZE FIELD
  *                0    8 "KZIMAGE1"                     0    4 tag, chosen by the caller
- *                8    4 format version (3)             4    4 sequence number, from 0
+ *                8    4 format version (4)             4    4 sequence number, from 0
  *               12    4 reserved, zero                 8    8 size of the contents
  *               16    8 seed of the hash tables       16    8 checksum
  *               24    8 XXH3 of bytes 0 to 23         24    … contents, zero-padded to 8 bytes
@@ -29,7 +29,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define KZ_IMAGE_VERSION 3
+/* A reader cannot tell a block of another size from a damaged one, so this version must change
+ * whenever the size of a fixed block does. */
+#define KZ_IMAGE_VERSION 4
 
 struct kz_image_writer {
     void *context;
