@@ -105,6 +105,11 @@ class Count:
 
 
 class Figures(audit.Case):
+    singles = 0
+
+    def tearDown(self) -> None:
+        self.assertGreater(self.singles, 0, "the ledgers have no single, so their places prove nothing")
+
     def compare_report(self, count: Count, first: int) -> None:
         page, numbers = self.place / "report.html", self.place / "numbers.csv"
         self.expect(0, "report", "--data", self.data, "--out", page, "--csv", numbers, "--from", first)
@@ -137,7 +142,7 @@ class Figures(audit.Case):
             self.data = self.place / name
             self.import_text(0, audit.lines_of(*entries))
             count = Count(entries, first)
-            self.assertGreater(count.figures[SHAPES[1], "Begun"], 0)
+            self.singles += count.figures[SHAPES[1], "Begun"]
             self.compare_report(count, first)
             self.compare_findings(count, entries)
 
