@@ -31,7 +31,7 @@ class TransferNotifications(unittest.TestCase):
         self.languages: dict[int, str] = {}
 
     def attend(self, family: Family, kindergarten: int) -> None:
-        self.town.write("attend", family[0], "--kindergarten", kindergarten, "--evidence", EVIDENCE)
+        self.town.write("attend", family[0], kindergarten, "--evidence", EVIDENCE)
 
     def mover(self, kindergarten: int, wishes: list[int], language: str) -> Family:
         """Returns an attending family that has sent its wishes, and then an address and a contact."""
@@ -39,8 +39,7 @@ class TransferNotifications(unittest.TestCase):
         number, code = family = town.apply()
         self.languages[number] = language
         self.attend(family, kindergarten)
-        status, answer = town.post(f"/api/v1/applications/{number}/addresses/contact", CONTACT, code)
-        self.assertIn((status, answer["code"]), [(409, "wrong_state"), (503, "busy")])
+        town.wait_for(lambda: town.post(f"/api/v1/applications/{number}/addresses/contact", CONTACT, code)[0] == 409)
         town.act(family, "wish", kindergartens=wishes)
         town.subscribe("mail", f"{number}@example.kz", family, language=language)
         town.confirm(self.read(family, "confirm"))
@@ -76,13 +75,18 @@ class TransferNotifications(unittest.TestCase):
         town = self.town
         self.halt(True)
         first, second, third = ring = [self.mover(i + 1, [(i + 1) % 3 + 1], LANGUAGES[i]) for i in range(3)]
+        details = town.directory / "details.json"
+        details.write_text(json.dumps({"address": {"kk": "Абай көшесі, 12", "en": "12 Abai Street"}, "phone": "12-34"}))
+        town.write("details", "set", 1, details, "--kindergarten", 2)
         self.halt(False)
         for i, family in enumerate(ring):
             text = self.read(family, "transfer")
             self.assertIn(f"№ {(i + 1) % 3 + 1} ", text.splitlines()[0])
             self.assertIn(WORDS[LANGUAGES[i]]["referral"]["papers_list"], text)
-            self.assertEqual(text.count("№"), 1)
-        self.assertIn("The last day is 1\u00a0December", self.read(third, "transfer").replace("Tuesday, ", ""))
+            self.assertEqual(text.count("«"), 1, "it names no other kindergarten")
+        self.assertIn("The last day is 1\u00a0December", self.read(third, "transfer"))
+        self.assertIn("Абай көшесі, 12\nТелефоны: 12-34", self.read(first, "transfer").replace("\r\n", "\n"))
+        self.assertNotIn("address:", self.read(third, "transfer"))
         self.assertIn("certain only when all", self.read(third, "transfer"))
 
         head = Device(10)
@@ -90,6 +94,7 @@ class TransferNotifications(unittest.TestCase):
                    "--key-hash", head.key_hash)
         self.assertEqual(town.wait_for(lambda: self.as_head(head, third, "look")[1].get("phone")), CONTACT["phone"])
         self.assertEqual([self.as_head(head, family, "look")[0] for family in (first, second)], [403, 403])
+        town.wait_for(lambda: town.outcome(third) == "told")
         self.assertEqual(self.as_head(head, third, "remind")[0], 200)
         self.read(third, "transfer", 2)
 
@@ -101,6 +106,7 @@ class TransferNotifications(unittest.TestCase):
         town.wait_for(lambda: self.stored() == {first[0], third[0]})
 
         town.act(second, "wish", kindergartens=[3])
+        self.read(first, "transfer", 2)
         self.read(third, "transfer", 3)
         town.write("enrol", third[0])
         town.write("extend", second[0], "--last-day", "2026-12-03")
@@ -120,7 +126,7 @@ class TransferNotifications(unittest.TestCase):
         self.halt(True)
         late, confirmed, leaving = self.mover(1, [2], "en"), self.mover(2, [1], "en"), self.mover(3, [1], "en")
         postponed, attending = town.join(1), town.join(1)
-        town.write("postpone", postponed[0], "--until", "2026-12-02")
+        town.write("postpone", postponed[0], "2026-12-02")
         self.assertIn("a place before", town.read(postponed, "resting"))
         town.wait_for(lambda: town.outcome(postponed) == "told")
         town.stop("messages")

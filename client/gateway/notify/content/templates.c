@@ -27,6 +27,8 @@ struct draft {
     enum kz_notification notification;
     const struct kz_situation *situation;
     const struct kz_catalogue *catalogue;
+    /* The details of the kindergarten, or NULL if the message does not ask for documents. */
+    const json_t *details;
     char title[256];
     char number[24];
     char position[16];
@@ -199,18 +201,30 @@ static void read_values(struct draft *draft)
 
 /* ---- The three channels ---- */
 
-/* Writes the paragraph that lists the documents, if the family has to bring them for a transfer. */
+/* Writes the member KEY of the kindergarten's details as one line, if they have that member. */
+static void write_detail(const struct draft *draft, const char *key, FILE *out)
+{
+    const char *value = json_string_value(json_object_get(draft->details, key));
+    char label[PARAGRAPH_SIZE];
+
+    if (value == NULL) return;
+    format(draft, "mail", key, label);
+    (void)fprintf(out, "%s %s\n", label, value);
+}
+
+/* Writes the paragraph that says which documents the family has to bring, and where. */
 static void write_documents(const struct draft *draft, FILE *out)
 {
-    const struct kz_application_view *application = &draft->situation->application;
     char text[PARAGRAPH_SIZE];
 
-    if (application->destination == 0 || application->confirmed || !needs_advice(draft)) return;
     format(draft, "referral", "papers_list", text);
-    (void)fputs(text, out);
+    (void)fprintf(out, "%s\n", text);
     format(draft, "referral", "papers_special", text);
-    if (application->queue.kind == KZ_CORRECTIONAL) (void)fprintf(out, " %s", text);
-    (void)fputs("\n\n", out);
+    if (draft->situation->application.queue.kind == KZ_CORRECTIONAL)
+        (void)fprintf(out, "%s\n", text);
+    write_detail(draft, "address", out);
+    write_detail(draft, "phone", out);
+    (void)fputc('\n', out);
 }
 
 static void write_mail(const struct draft *draft, const char *portal, const char *token,
@@ -228,7 +242,7 @@ static void write_mail(const struct draft *draft, const char *portal, const char
     if (draft->notification != KZ_NOTIFICATION_CONFIRM) {
         format_advice(draft, text);
         if (text[0] != '\0') (void)fprintf(out, "%s\n\n", text);
-        write_documents(draft, out);
+        if (draft->details != NULL) write_documents(draft, out);
         format(draft, "mail", "page", text);
         (void)fprintf(out, "%s\n", text);
     }
@@ -314,6 +328,7 @@ static void write_sms(struct draft *draft, const char *portal, struct kz_notific
 
 void kz_notification_text_write(const struct kz_subscription *to, enum kz_notification notification,
                                 const struct kz_situation *situation,
+                                struct kz_directory *directory,
                                 const struct kz_catalogue *catalogue, const char *portal,
                                 struct kz_notification_text *out_message)
 {
@@ -324,6 +339,11 @@ void kz_notification_text_write(const struct kz_subscription *to, enum kz_notifi
     char token[2 * KZ_ID_SIZE + 1];
 
     read_values(&draft);
+    if (needs_advice(&draft) && kz_application_owes_documents(&situation->application) &&
+        !is_place_closed(&draft))
+        draft.details =
+            kz_directory_find(directory, situation->machine, situation->application.queue.territory,
+                              situation->kindergarten.kindergarten, languages[to->language]);
     (void)kz_hex_write(to->token, KZ_ID_SIZE, token);
     message->to = to;
     message->summary[0] = message->unsubscribe[0] = '\0';

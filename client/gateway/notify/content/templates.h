@@ -6,6 +6,7 @@
 #define KZ_NOTIFY_CONTENT_TEMPLATES_H
 
 #include "client/common/i18n/catalogue.h"
+#include "client/gateway/details/directory.h"
 #include "client/gateway/notify/content/due_notification.h"
 #include "client/gateway/notify/content/subscription.h"
 
@@ -24,11 +25,12 @@ struct kz_notification_text {
     char long_text[KZ_NOTIFICATION_TEXT_SIZE];
 };
 
-/* Writes the texts of NOTIFICATION about SITUATION for the subscription TO. CATALOGUE is the
- * message catalogue of the subscription's language. PORTAL is the portal's URL, without a trailing
- * slash. */
+/* Writes the texts of NOTIFICATION about SITUATION for the subscription TO. DIRECTORY supplies the
+ * kindergarten's address. CATALOGUE is the message catalogue of the subscription's language. PORTAL
+ * is the portal's URL, without a trailing slash. */
 void kz_notification_text_write(const struct kz_subscription *to, enum kz_notification notification,
                                 const struct kz_situation *situation,
+                                struct kz_directory *directory,
                                 const struct kz_catalogue *catalogue, const char *portal,
                                 struct kz_notification_text *out_message);
 

@@ -29,6 +29,7 @@ static struct town town;
 static struct family families[FAMILIES];
 static struct kz_steps steps;
 static struct kz_catalogue *catalogues[KZ_SUBSCRIPTION_LANGUAGES];
+static struct kz_directory *directory;
 static bool is_row_reached[ROWS_MAX];
 static uint32_t
     written[KZ_NOTIFICATION_END]; /* For each notification, the phases it was seen in. */
@@ -77,7 +78,8 @@ static void check_texts(enum kz_notification notification, struct kz_situation s
         struct kz_subscription to = {.language = language, .channel = KZ_CHANNEL_PROGRAM};
         const struct kz_catalogue *catalogue = catalogues[language];
 
-        kz_notification_text_write(&to, notification, &situation, catalogue, PORTAL, &text);
+        kz_notification_text_write(&to, notification, &situation, directory, catalogue, PORTAL,
+                                   &text);
         size_t count = count_characters(text.short_text);
         assert_in_range(count, 40, count == strlen(text.short_text) ? 160 : 70);
         assert_non_null(strstr(text.short_text, ".kz/n/123456"));
@@ -85,13 +87,15 @@ static void check_texts(enum kz_notification notification, struct kz_situation s
             assert_true(strcspn(text.short_text, "0123") < strcspn(text.short_text, "/"));
 
         to.channel = KZ_CHANNEL_PUSH;
-        kz_notification_text_write(&to, notification, &situation, catalogue, PORTAL, &text);
+        kz_notification_text_write(&to, notification, &situation, directory, catalogue, PORTAL,
+                                   &text);
         assert_null(strstr(text.summary, "Garden"));
         if (has_day) assert_non_null(strstr(text.summary, "202"));
         assert_non_null(strstr(text.summary, ". ")); /* It says what happened, and what to do. */
 
         to.channel = KZ_CHANNEL_MAIL;
-        kz_notification_text_write(&to, notification, &situation, catalogue, PORTAL, &text);
+        kz_notification_text_write(&to, notification, &situation, directory, catalogue, PORTAL,
+                                   &text);
         assert_non_null(strstr(text.summary, "123456"));
         assert_non_null(strstr(text.long_text, "/n/123456\n"));
         assert_int_equal(text.unsubscribe[0] == '\0', kz_notification_is_final(notification));
@@ -417,6 +421,7 @@ static void the_table_has_exactly_the_transitions_of_the_rules(void **state)
     assert_in_range(kz_transition_count, 1, ROWS_MAX);
     for (unsigned i = 0; i < KZ_SUBSCRIPTION_LANGUAGES; i++)
         catalogues[i] = kz_catalogue_open(languages[i]);
+    directory = kz_directory_create();
     for (uint64_t first_seed = 1; first_seed <= 60; first_seed++)
         walk(first_seed, first_seed > 40);
     walk_superseded_member();
@@ -425,6 +430,7 @@ static void the_table_has_exactly_the_transitions_of_the_rules(void **state)
             fail_msg("the rules never reached row %zu, of type %u", i, kz_transitions[i].type);
     for (unsigned i = 0; i < KZ_SUBSCRIPTION_LANGUAGES; i++)
         kz_catalogue_close(catalogues[i]);
+    kz_directory_destroy(directory);
     kz_steps_finish(&steps);
 }
 
