@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { BLANK } from "./browser.js";
+import { BLANK, reload } from "./browser.js";
 import { settle } from "./chromium.js";
 import { refusal } from "./notifier.js";
 import { actor, IIN, office, own, work } from "./office.js";
@@ -79,7 +79,7 @@ test("a confirmation promises no move, and the page follows each transfer until 
     Object.assign(garden, { arriving: [], attending: [attending(501)] });
     faults["applications/502/enrol"] = [{ before: refusal(409, "wrong_state") }];
     await enter(page, "#iin", IIN);
-    assert.match(await page.innerText("#transfers"), /^The transfer is complete.*501\s+The transfer was cancelled.*502$/);
+    assert.match(await page.innerText("#transfers"), /^The transfer is complete.*501\s+The transfer was cancelled.*502/);
     await enter(page, "#find", "501");
     await sees(page, "already attends your kindergarten");
 
@@ -87,6 +87,21 @@ test("a confirmation promises no move, and the page follows each transfer until 
     await refresh(page);
     assert.match(await page.innerText("#transfers"), /^The transfer is complete/);
     assert.deepEqual(written(), [["enrol", 501, true]]);
+  });
+});
+
+test("transfers that ended since the last visit are reported until the head hides them", () => {
+  const leaving = { leaving: { last_day: LAST_DAY } };
+  const { garden, answers } = makeGarden({ arriving: [arriving(501, { confirmed: true }), arriving(502)], attending: [attending(601, leaving), attending(602, leaving)] });
+  return work(PAGE, answers, async (page) => {
+    assert.equal(await page.innerText("#transfers"), "");
+    Object.assign(garden, { arriving: [arriving(502)], attending: [attending(602)] });
+    await reload(page);
+    await reload(page);
+    assert.match(await page.innerText("#transfers"), /^The transfer was cancelled, and the child will not come.*501\s+The child no longer attends.*601\s+.*stays with you.*602/);
+    await press(page, "Hide these messages");
+    await reload(page);
+    assert.equal(await page.innerText("#transfers"), "");
   });
 });
 
@@ -162,10 +177,15 @@ test("each screen of the head's transfers is accessible and fits (matrix)", () =
     await depart(page, 91000, "report");
     await page.locator("#attending form .button").first().click();
   };
+  const ending = async (page) => {
+    answers["kindergartens/3"] = { ...own, attending: [attending(92501)], arriving: [] };
+    await refresh(page);
+  };
   const screens = [
     ["head-confirm", "/staff/kindergarten", full, (page) => rowOf(page, 92501).getByRole("button").click(), ".coming .notice"],
     ["head-departure", "/staff/kindergarten", full, (page) => depart(page, 91000, "report"), "#place"],
     ["head-half", "/staff/kindergarten", failing, halfWay, "#attending .error"],
+    ["head-ended", "/staff/kindergarten", full, ending, "#transfers p"],
   ];
   const answers = office([]);
   return work(BLANK, answers, (page) => inspectScreens(page, answers, screens));

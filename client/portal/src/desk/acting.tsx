@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { button, category as categories } from "words";
+import { moving as words } from "words/desk";
 import { desk } from "words/staff";
 
 import type { Application, Bulletins } from "../data/answers";
@@ -16,7 +17,7 @@ import { Refused } from "../staff/refused";
 import { fullDate } from "../words/dates";
 import { byName } from "../words/names";
 import { t } from "../words/say";
-import { type Act, besidesOf, commandOf, extendedDays, type Filled, type OwnForm } from "./acts";
+import { type Act, besidesOf, commandOf, extendedDays, type Filled, type OwnForm, postponedDays } from "./acts";
 import { Changed } from "./changed";
 import { becameOf, Consequence, moving, paragraphs, Then, useTold } from "./consequence";
 import { readDay } from "./day";
@@ -27,14 +28,19 @@ import { outcomeOf } from "./outcome";
 import { changedOf } from "./ring";
 
 /** Returns: why the family can not have until that day. */
-function whyNotUntil(day: string | undefined, application: Application): string | undefined {
-  const { first, last } = extendedDays(application);
+function whyNotUntil(day: string | undefined, { first, last }: { first: string; last: string }): string | undefined {
   if (!day) return desk.wrong_date;
   return day < first || day > last ? t(desk.day_between, { first: fullDate(first), last: fullDate(last) }) : undefined;
 }
 
 /** What the clerk vouches for, where it is not the child's certificate. */
-const SEEN: Partial<Record<Act, string>> = { extend: desk.seen_extend };
+const SEEN: Partial<Record<Act, string>> = { extend: desk.seen_extend, leave: words.seen_leave };
+
+/** The acts that ask for a day: the field's label, the days that the rules accept, and what follows. */
+const DATED: Partial<Record<Act, { label: string; days: typeof extendedDays; then: string }>> = {
+  extend: { label: desk.new_last_day, days: extendedDays, then: desk.extend_then },
+  postpone: { label: words.until, days: postponedDays, then: words.until_then },
+};
 
 /** Returns: whether ACT leads to another number, or to one. */
 function moves(act: Act, application: Application, { category, birth_year, kind }: Filled): boolean {
@@ -45,7 +51,7 @@ function moves(act: Act, application: Application, { category, birth_year, kind 
 
 /** One act: what it needs, what the clerk has seen, and one button. */
 export function Acting({ act, application, town, settings, hasNotifier, writing, onDone, onClose }: FormProps & { act: Exclude<Act, OwnForm> }) {
-  const [filled, setFilled] = useState<Filled>({ ...application, kindergarten: 0, evidence: NO_EVIDENCE, secret_hash: "", last_day: "" });
+  const [filled, setFilled] = useState<Filled>({ ...application, kindergarten: 0, evidence: NO_EVIDENCE, secret_hash: "", day: "" });
   const [typed, setTyped] = useState("");
   const [paper, setPaper] = useState("");
   const [isSeen, setSeen] = useState(false);
@@ -56,7 +62,8 @@ export function Acting({ act, application, town, settings, hasNotifier, writing,
   const told = useTold(moves(act, application, filled) ? moving(application, filled, filled.category) : undefined);
   const kindergartens = useKindergartens(application.territory);
   const changesQueue = act === "correct" && moves(act, application, filled);
-  const wrongDay = act === "extend" ? whyNotUntil(day, application) : undefined;
+  const dated = DATED[act];
+  const wrongDay = dated && whyNotUntil(day, dated.days(application));
   const { errors, errorOf, isRight } = useErrors([
     ...(needsPaper && !paper.trim() ? [{ id: "paper", text: desk.paper_missing }] : []),
     ...(act === "claim" && !filled.kindergarten ? [{ id: "garden", text: desk.choose_kindergarten }] : []),
@@ -74,7 +81,7 @@ export function Acting({ act, application, town, settings, hasNotifier, writing,
     const mark = needsPaper ? await markOf(textOf(paper, categories[filled.category], application.as_of)) : undefined;
     const code = act === "secret" ? drawCode() : undefined;
     const secret_hash = code ? await hashCode(code) : "";
-    const whole = { ...filled, evidence: mark?.evidence ?? NO_EVIDENCE, secret_hash, last_day: day ?? "" };
+    const whole = { ...filled, evidence: mark?.evidence ?? NO_EVIDENCE, secret_hash, day: day ?? "" };
     const number = application.application;
     const command = commandOf(act, number, whole);
     const answer = await writing.send<{ position?: number }>(`applications/${number}/${act}`, command, besidesOf(act, application));
@@ -95,12 +102,12 @@ export function Acting({ act, application, town, settings, hasNotifier, writing,
       {act === "claim" && (
         <Gardens application={application} kindergartens={kindergartens} value={filled.kindergarten || undefined} onChange={(kindergarten) => fill({ kindergarten })} />
       )}
-      {act === "extend" && (
-        <Field id="date" label={desk.new_last_day} hint={desk.date_form} value={typed} onInput={setTyped} error={errorOf("date")} maxLength={30} />
+      {dated && (
+        <Field id="date" label={dated.label} hint={desk.date_form} value={typed} onInput={setTyped} error={errorOf("date")} maxLength={30} />
       )}
       <Then>
+        {dated && day && !wrongDay && <p class="bold">{t(dated.then, { date: fullDate(day) })}</p>}
         {paragraphs(outcomeOf(act, { application, settings, kindergartens, hasNotifier, changesQueue }))}
-        {act === "extend" && day && !wrongDay && <p class="bold">{t(desk.extend_then, { date: fullDate(day) })}</p>}
         {(told.joining || told.problem) && <Consequence application={application} told={told} />}
       </Then>
       <Seen text={SEEN[act] ?? (needsPaper ? desk.seen_privilege : desk.seen_child)} value={isSeen} onChange={setSeen} error={errorOf("seen")} />

@@ -2,9 +2,10 @@
 import { language } from "calendar";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { category, kind, listed } from "words";
+import { attended } from "words/desk";
 import { desk } from "words/staff";
 
-import type { Application, Changes, Kindergarten, Territory } from "../data/answers";
+import type { Application, Changes, Kindergarten, Settings, Territory } from "../data/answers";
 import { useAsk } from "../data/ask";
 import { useNotifications, useRules } from "../data/config";
 import { useTerritories } from "../data/territories";
@@ -16,15 +17,15 @@ import type { Actor, Role } from "../staff/answers";
 import { Reach } from "../staff/reach";
 import type { Session } from "../staff/session";
 import type { Writing } from "../staff/writing";
-import { dayWeekday } from "../words/dates";
+import { dayWeekday, fullDate } from "../words/dates";
 import { begin, count, t } from "../words/say";
-import { type Act, actsOf, isRedated, LIST_LOCKED, STEPS, whyNoMoreTime } from "./acts";
+import { type Act, actsOf, isRedated, LIST_LOCKED, STEPS, whyNoMoreTime, whyUnavailable } from "./acts";
 import { appliedOn } from "./applied";
 import type { Printed } from "./form";
 import { type Loaded, WithForms } from "./later";
 import { Referral } from "./referral";
-import { isLive } from "./related";
-import { WishList } from "./wishList";
+import { isAttending, isLive, wishesOf } from "./related";
+import { TransferList, WishList } from "./wishList";
 
 const ICONS: Record<Act, IconName> = {
   reclassify: "up",
@@ -43,6 +44,12 @@ const ICONS: Record<Act, IconName> = {
   redate: "calendar",
   wish: "list",
   contact: "call",
+  attend: "check",
+  leave: "leave",
+  postpone: "calendar",
+  identify: "copy",
+  transfer_wish: "list",
+  transfer_decline: "cross",
 };
 
 interface CardProps {
@@ -81,13 +88,14 @@ export function Card({ application, born, session, actor, writing, forms, revisi
       <section class="screen">
         <Known application={application} town={town} onOpen={onOpen} />
       </section>
-      {application.state === "referred" && application.family && <Referral application={application} town={town} />}
+      {((application.state === "referred" && application.family) || application.family?.transfer) && <Referral application={application} town={town} />}
       {application.family?.wishes && isLive(application) && <WishList application={application} settings={town?.settings} session={session} />}
+      {isAttending(application) && wishesOf(application).length > 0 && <TransferList application={application} />}
       {isOurs ? (
         <section class="screen">
           <h2>{desk.acts}</h2>
           {!act ? (
-            <Acts application={application} role={actor.role} hasNotifier={hasNotifier} onChoose={setAct} />
+            <Acts application={application} role={actor.role} settings={town?.settings} hasNotifier={hasNotifier} onChoose={setAct} />
           ) : (
             <WithForms forms={forms}>
               {({ Form }) => (
@@ -97,6 +105,7 @@ export function Card({ application, born, session, actor, writing, forms, revisi
                   application={application}
                   born={born}
                   session={session}
+                  actor={actor}
                   town={town?.name}
                   settings={town?.settings}
                   hasNotifier={hasNotifier}
@@ -132,18 +141,20 @@ export function Card({ application, born, session, actor, writing, forms, revisi
 interface ActsProps {
   application: Application;
   role: Role;
+  settings?: Settings;
   hasNotifier: boolean;
   onChoose: (act: Act) => void;
 }
 
-function Acts({ application, role, hasNotifier, onChoose }: ActsProps) {
+function Acts({ application, role, settings, hasNotifier, onChoose }: ActsProps) {
   const rules = useRules();
   const { state } = application;
-  const acts = actsOf(application, role, rules, hasNotifier);
+  const acts = actsOf(application, role, rules, hasNotifier, settings);
   const notes = [
     ...(STEPS[state] ?? []),
     application.family?.wishes && LIST_LOCKED[state],
     ...(rules >= 4 ? [state === "referred" && whyNoMoreTime(application), isRedated(state) && role !== "administrator" && desk.redate_who] : []),
+    ...(rules >= 5 ? whyUnavailable(application, role, settings) : []),
   ];
   return (
     <>
@@ -168,10 +179,14 @@ interface KnownProps {
 function Known({ application, town, onOpen }: KnownProps) {
   const { territory, family } = application;
   const gardens = useAsk<{ kindergartens: Kindergarten[] }>(
-    family?.kindergarten ? `territories/${territory}/kindergartens` : null,
+    family?.kindergarten || family?.attends ? `territories/${territory}/kindergartens` : null,
   ).value?.kindergartens;
-  const garden = gardens?.find(({ kindergarten }) => kindergarten === family?.kindergarten);
-  const last = family?.last_day ?? application.last_day;
+  const nameOf = (number?: number | null) => {
+    const garden = gardens?.find(({ kindergarten }) => kindergarten === number);
+    return garden && (garden.open ? garden.name : t(desk.closed, { name: garden.name }));
+  };
+  const transfer = family?.transfer;
+  const last = transfer?.last_day ?? family?.last_day ?? application.last_day;
   const facts: Fact[] = [
     [desk.queue, `${town?.name ?? ""} · ${application.birth_year} · ${kind[application.kind]}`],
     [desk.state, begin(listed[application.state])],
@@ -179,7 +194,11 @@ function Known({ application, town, onOpen }: KnownProps) {
     [desk.category, begin(category[application.category])],
     [desk.applied, appliedOn(application.applied_at)],
     [desk.population, family?.population && desk[`population_${family.population}`]],
-    [desk.kindergarten, garden && (garden.open ? garden.name : t(desk.closed, { name: garden.name }))],
+    [desk.kindergarten, !family?.attends && nameOf(family?.kindergarten)],
+    [attended.attends, application.state === "enrolled" && family?.attends === null ? attended.none : nameOf(family?.attends)],
+    [attended.destination, nameOf(transfer?.destination)],
+    [attended.documents, transfer && (transfer.confirmed ? attended.confirmed : attended.unconfirmed)],
+    [attended.until, family?.until && fullDate(family.until)],
     [desk.last_day, last && dayWeekday(last)],
     [desk.unused, family?.unused],
     [desk.twins, family?.twins?.length && family.twins.map((twin) => <Twin key={twin} number={twin} onOpen={onOpen} />)],

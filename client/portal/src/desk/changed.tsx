@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 import { category, kind, listed } from "words";
+import { attended } from "words/desk";
 import { desk } from "words/staff";
 
 import type { Application } from "../data/answers";
+import { useKindergartens } from "../data/kindergartens";
 import { Button } from "../parts/button";
 import { fullDate } from "../words/dates";
 import { begin } from "../words/say";
 import { appliedOn } from "./applied";
 
 type Line = [string, (application: Application) => string];
+
+const dateOrDash = (day?: string | null): string => (day ? fullDate(day) : "–");
 
 const LINES: Line[] = [
   [desk.state, ({ state }) => begin(listed[state])],
@@ -19,13 +23,22 @@ const LINES: Line[] = [
 const MORE: Line[] = [
   [desk.applied, ({ applied_at }) => appliedOn(applied_at)],
   [desk.referral_number, ({ family }) => String(family?.referral ?? "–")],
-  [desk.last_day, ({ family }) => (family?.last_day ? fullDate(family.last_day) : "–")],
+  [desk.last_day, ({ family }) => dateOrDash((family?.transfer ?? family)?.last_day)],
+  [attended.documents, ({ family }) => (!family?.transfer ? "–" : family.transfer.confirmed ? attended.confirmed : attended.unconfirmed)],
+  [attended.until, ({ family }) => dateOrDash(family?.until)],
   [desk.twins, ({ family }) => family?.twins?.join(", ") || "–"],
 ];
 
 /** Both versions side by side: nothing was written, because the clerk looked at an older one. */
 export function Changed({ before, now, onClose }: { before: Application; now: Application; onClose: () => void }) {
-  const lines = [...LINES, ...MORE.filter(([, valueOf]) => valueOf(before) !== valueOf(now))];
+  const { nameOf } = useKindergartens(now.territory);
+  const names = (...numbers: (number | null | undefined)[]): string => numbers.map((number) => (number ? nameOf(number) : "")).join(", ") || "–";
+  const places: Line[] = [
+    [attended.attends, ({ family }) => names(family?.attends)],
+    [attended.destination, ({ family }) => names(family?.transfer?.destination)],
+    [desk.list, ({ family }) => names(...(family?.wishes ?? []))],
+  ];
+  const lines = [...LINES, ...[...places, ...MORE].filter(([, valueOf]) => valueOf(before) !== valueOf(now))];
   return (
     <section class="summary" role="alert">
       <h3>{desk.changed}</h3>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the forms of the acts get, and what they leave behind. */
 import type { Application, Contact, Settings } from "../data/answers";
+import type { Actor } from "../staff/answers";
 import type { Session } from "../staff/session";
 import type { Writing } from "../staff/writing";
 import type { Mark } from "./evidence";
@@ -24,6 +25,8 @@ export interface Printed {
   hasContact?: boolean;
   /** The act wrote the application's list of wishes. */
   hasList?: boolean;
+  /** The identity number by which the application was found is no longer its child's. */
+  isIdentified?: boolean;
   /** What came with a new application and is not written yet. */
   unsentList?: number[];
   unsentContact?: Contact;
@@ -34,6 +37,7 @@ export interface FormProps {
   /** The child's day of birth, or its year. */
   born: string;
   session: Session;
+  actor: Actor;
   town?: string;
   settings?: Settings;
   hasNotifier: boolean;

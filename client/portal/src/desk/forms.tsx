@@ -2,12 +2,15 @@
 /** The forms of the acts. The desk loads them when it shows an application. */
 import { Acting } from "./acting";
 import type { Act } from "./acts";
+import { Attending } from "./attending";
 import { ContactForm } from "./contact";
 import type { FormProps } from "./form";
+import { Identifying } from "./identifying";
 import { Parting } from "./parting";
 import { Redating } from "./redating";
 import { Revoking } from "./revoking";
 import { Together } from "./together";
+import { TransferDeclining, TransferWishing } from "./transferring";
 import { Wishing } from "./wishing";
 
 export { Additions } from "./additions";
@@ -20,5 +23,9 @@ export function Form({ act, ...props }: FormProps & { act: Act }) {
   if (act === "twin") return <Together {...props} />;
   if (act === "part") return <Parting {...props} />;
   if (act === "redate") return <Redating {...props} />;
+  if (act === "attend") return <Attending {...props} />;
+  if (act === "identify") return <Identifying {...props} />;
+  if (act === "transfer_wish") return <TransferWishing {...props} />;
+  if (act === "transfer_decline") return <TransferDeclining {...props} />;
   return <Acting act={act} {...props} />;
 }

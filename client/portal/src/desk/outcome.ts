@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Says what follows from an act under the territory's settings (docs/reference/rules.md, R15 to R18b, R24, R27, R37). */
+/** Says what follows from an act under the territory's settings (docs/reference/rules.md, R15 to R18b, R24, R27, R37, R44 to R51). */
 import { outcome } from "words/desk";
 import { desk, then } from "words/staff";
 
 import type { Application, Settings } from "../data/answers";
 import type { Kindergartens } from "../data/kindergartens";
+import { fullDate } from "../words/dates";
 import { t } from "../words/say";
 import type { Act } from "./acts";
 import { wishesOf } from "./related";
@@ -17,6 +18,8 @@ export interface Circumstances {
   hasNotifier: boolean;
   /** The act moves the application to another queue. */
   changesQueue?: boolean;
+  /** The family declines a transfer and wants no other one. */
+  stops?: boolean;
 }
 
 type Sentences = (string | false | undefined)[];
@@ -39,6 +42,41 @@ function twinsSentence(sentence: string, { family }: Application): string | unde
   return family?.twins?.length ? t(sentence, { twins: family.twins.join(", ") }) : undefined;
 }
 
+/** Fills SENTENCE with the kindergarten that the child attends, if there is one. */
+function presentPlace(sentence: string, { application, kindergartens }: Circumstances): string | undefined {
+  const attends = application.family?.attends;
+  return attends ? t(sentence, { name: kindergartens.nameOf(attends) }) : undefined;
+}
+
+/** Says that a transfer can begin with LIST, if it can (R48). */
+function mayMatch(list: number[], { settings, kindergartens }: Circumstances): string | undefined {
+  return settings?.transfers && !settings.halted && !list.every(kindergartens.isClosed) ? outcome.may_match : undefined;
+}
+
+function untilDropped({ family }: Application): string | undefined {
+  return family?.until ? t(outcome.until_dropped, { date: fullDate(family.until) }) : undefined;
+}
+
+function declineTransfer(circumstances: Circumstances): Sentences {
+  const { application, settings, kindergartens, stops } = circumstances;
+  if (!application.family?.transfer) return [];
+  const { destination, single } = application.family.transfer;
+  const left = wishesOf(application).filter((wish) => wish !== destination);
+  return [
+    presentPlace(outcome.cancelled, circumstances),
+    !single ? outcome.others_stay : settings?.halted ? outcome.place_halted : outcome.place_returns,
+    ...(stops ? [outcome.transfer_list_erased] : [t(outcome.leaves_list, { name: kindergartens.nameOf(destination) }), mayMatch(left, circumstances)]),
+  ];
+}
+
+function leave(circumstances: Circumstances): Sentences {
+  return [presentPlace(outcome.leave, circumstances), outcome.place_not_freed, wishesOf(circumstances.application).length > 0 && outcome.transfer_list_erased];
+}
+
+function postpone({ application }: Circumstances): Sentences {
+  return [outcome.postpone, untilDropped(application), application.state === "called" && outcome.turn_ends, application.owed && outcome.not_first];
+}
+
 function decline(circumstances: Circumstances): Sentences {
   const { application, settings, kindergartens } = circumstances;
   const { by_grant, unused = 0, kindergarten } = application.family ?? {};
@@ -56,6 +94,7 @@ function decline(circumstances: Circumstances): Sentences {
 function revoke(circumstances: Circumstances): Sentences {
   const { application } = circumstances;
   const list = wishesOf(application);
+  if (application.family?.transfer) return [presentPlace(outcome.cancelled, circumstances), outcome.place_gone, outcome.list_stays, mayMatch(list, circumstances)];
   return [application.family?.by_grant ? desk.revoke_first : desk.revoke_again, list.length > 0 && outcome.list_stays, ...prospects(list, circumstances)];
 }
 
@@ -85,6 +124,7 @@ function reinstate(circumstances: Circumstances): Sentences {
   const { application, hasNotifier } = circumstances;
   return [
     then.ready,
+    presentPlace(outcome.stops_attending, circumstances),
     application.state === "enrolled" && outcome.place_not_freed,
     application.family?.wishes && outcome.list_gone,
     ...prospects([], circumstances),
@@ -95,10 +135,14 @@ function reinstate(circumstances: Circumstances): Sentences {
 
 const OUTCOMES: Partial<Record<Act, (circumstances: Circumstances) => Sentences>> = {
   claim: () => [then.claim],
-  ready: (circumstances) => [then.ready, ...prospects(wishesOf(circumstances.application), circumstances)],
+  ready: (circumstances) => [then.ready, untilDropped(circumstances.application), ...prospects(wishesOf(circumstances.application), circumstances)],
   secret: ({ hasNotifier }) => [then.secret, hasNotifier && outcome.addresses_erased, hasNotifier && outcome.add_again],
+  extend: ({ application: { family } }) => [family?.transfer?.single === false && outcome.extend_all],
+  transfer_decline: declineTransfer,
   correct,
   decline,
+  leave,
+  postpone,
   reinstate,
   rest,
   revoke,
@@ -106,7 +150,7 @@ const OUTCOMES: Partial<Record<Act, (circumstances: Circumstances) => Sentences>
 };
 
 /** A family may expect these acts to apply to its twins too. */
-const FOR_ONE_CHILD: Act[] = ["claim", "decline", "ready", "rest", "revoke", "withdraw", "extend", "reclassify"];
+const FOR_ONE_CHILD: Act[] = ["claim", "decline", "ready", "rest", "revoke", "withdraw", "extend", "reclassify", "postpone", "attend"];
 
 export function outcomeOf(act: Act, circumstances: Circumstances): string[] {
   const sentences = [...(OUTCOMES[act]?.(circumstances) ?? []), FOR_ONE_CHILD.includes(act) && twinsSentence(outcome.only_this_child, circumstances.application)];

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { position, referral } from "words";
+import { attended } from "words/desk";
 import { desk } from "words/staff";
 
 import type { Application, Kindergarten, Territory } from "../data/answers";
@@ -7,17 +8,20 @@ import { useAsk } from "../data/ask";
 import { Button } from "../parts/button";
 import { fullDate } from "../words/dates";
 import { address, t } from "../words/say";
+import { destinationOf } from "./related";
 
-/** A referral to hold, for a family without a phone: where to, with which documents, until when. */
+/** A referral or a transfer to hold, for a family without a phone: where to, with which documents, until when. */
 export function Referral({ application, town }: { application: Application; town?: Territory }) {
   const { territory, kind, birth_year, family } = application;
   const gardens = useAsk<{ kindergartens: Kindergarten[] }>(`territories/${territory}/kindergartens`).value?.kindergartens;
-  const garden = gardens?.find(({ kindergarten }) => kindergarten === family?.kindergarten);
-  if (!garden || !family?.last_day) return null;
+  const garden = gardens?.find(({ kindergarten }) => kindergarten === destinationOf(application));
+  const transfer = family?.transfer;
+  const lastDay = transfer?.last_day ?? family?.last_day;
+  if (!garden || !lastDay) return null;
   return (
     <section class="slips">
       <div class="card slip edged">
-        <p>{desk.referral}</p>
+        <p>{transfer ? attended.slip : desk.referral}</p>
         <p class="quiet">
           {desk.number}: {application.application}
         </p>
@@ -28,19 +32,22 @@ export function Referral({ application, town }: { application: Application; town
         <p>{garden.phone}</p>
         <hr />
         <p>{desk.last_day}</p>
-        <h2>{fullDate(family.last_day)}</h2>
+        <h2>{fullDate(lastDay)}</h2>
         <p>
-          <small>
-            {desk.late} {town?.settings.by_wishes && desk.late_rest}
-          </small>
+          <small>{transfer ? (transfer.confirmed ? attended.slip_confirmed : attended.slip_late) : `${desk.late} ${town?.settings.by_wishes ? desk.late_rest : ""}`}</small>
         </p>
-        <h3>{referral.papers}</h3>
-        <p>
-          {referral.papers_list} {kind === "correctional" && referral.papers_special}
-        </p>
+        {transfer && <p class="note">{attended.slip_certain}</p>}
+        {!transfer?.confirmed && (
+          <>
+            <h3>{referral.papers}</h3>
+            <p>
+              {referral.papers_list} {kind === "correctional" && referral.papers_special}
+            </p>
+          </>
+        )}
       </div>
       <Button icon="print" onClick={() => print()}>
-        {desk.print_referral}
+        {transfer ? attended.print : desk.print_referral}
       </Button>
     </section>
   );

@@ -11,6 +11,12 @@ export const isLive = ({ state }: Application) => state !== "enrolled" && state 
 /** R31 accepts a list of wishes only in these states. */
 export const takesWishes = ({ state }: Application) => state === "waiting" || state === "resting";
 
+/** Whether the child attends a kindergarten (R42). */
+export const isAttending = ({ family }: Application): boolean => Boolean(family?.attends);
+
+/** Returns the kindergarten to which the family has to bring its documents, by a referral or by a transfer. */
+export const destinationOf = ({ family }: Application): number | null | undefined => family?.transfer?.destination ?? family?.kindergarten;
+
 export const wishesOf = ({ family }: Application): number[] => family?.wishes ?? [];
 
 /** `value` is undefined until all twins have been read. */

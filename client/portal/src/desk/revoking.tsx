@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The form that revokes a referral to a place that does not exist (R37). The kindergarten's free places of the same queue
+/** The form that revokes a referral (R37) or a single (R50) whose place does not exist. The free places of the same queue
  * cannot exist either, and the child could be referred to one of them at once (R25b). An administrator's device therefore
  * retracts them first. A clerk may not (R30), and is told who can. */
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
@@ -13,7 +13,7 @@ import { useKindergartens } from "../data/kindergartens";
 import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
 import { Errors, useErrors } from "../parts/field";
-import type { OwnKindergarten } from "../staff/answers";
+import type { Arriving, OwnKindergarten } from "../staff/answers";
 import { Refused } from "../staff/refused";
 import { useWriting } from "../staff/writing";
 import { t } from "../words/say";
@@ -23,7 +23,7 @@ import { paragraphs, Then } from "./consequence";
 import { Seen } from "./fields";
 import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
-import { wishesOf } from "./related";
+import { destinationOf, wishesOf } from "./related";
 import { changedOf } from "./ring";
 import { type Step, useSteps } from "./steps";
 import { Unfinished } from "./unfinished";
@@ -53,9 +53,10 @@ function retractions(own: OwnKindergarten, application: Application): Step[] {
 function warningsOf(own: OwnKindergarten, application: Application, mayRetract: boolean, byWishes?: boolean): string[] {
   const n = freeIn(own, application);
   const others = inQueue(own.referred, application).flatMap((row) => (row.application === application.application ? [] : row.application));
-  const sentences = n > 0 ? [t(phantom.free, { name: own.name, n })] : [];
+  const isTransfer = Boolean(application.family?.transfer);
+  const sentences = n > 0 ? [t(isTransfer ? phantom.free_transfer : phantom.free, { name: own.name, n })] : [];
   if (n > 0 && mayRetract) {
-    sentences.push(phantom.retracted);
+    sentences.push(isTransfer ? phantom.retracted_transfer : phantom.retracted);
     if (inQueue(own.places, application).some(({ state }) => state === "priority")) sentences.push(phantom.calls_end);
   } else if (n > 0) {
     sentences.push(phantom.must_retract, byWishes && wishesOf(application).includes(own.kindergarten) ? phantom.same_again : phantom.offered_again);
@@ -68,7 +69,7 @@ export function Revoking({ application, session, town, settings, hasNotifier, on
   const administrator = session.actors.find(({ role, territory }) => role === "administrator" && [0, application.territory].includes(territory));
   const asAdministrator = useWriting(session, administrator ?? session.actors[0]);
   const writing = administrator ? asAdministrator : props.writing;
-  const path = `kindergartens/${application.family?.kindergarten}`;
+  const path = `kindergartens/${destinationOf(application)}`;
   const asked = useAsk<OwnKindergarten>(path, { authorize });
   const kindergartens = useKindergartens(application.territory);
   const [problem, setProblem] = useState<Problem>();
@@ -95,8 +96,10 @@ export function Revoking({ application, session, town, settings, hasNotifier, on
     asked.take(now);
     const freeNow = freeIn(now, application);
     if (freeNow > 0 && freeNow !== free) return setProblem(new Problem("places_changed", phantom.changed));
-    const isReferred = now.referred.some(({ referral }) => referral === application.family?.referral);
-    const last: Step = { name: step.revoke, path: `applications/${number}/revoke`, command: { type: "revoke", application: number }, besides: seenOf(application) };
+    const transfer = application.family?.transfer;
+    const isSameTransfer = (row: Arriving) => row.application === number && row.last_day === transfer?.last_day && row.confirmed === transfer.confirmed;
+    const isReferred = transfer ? now.arriving?.some(isSameTransfer) : now.referred.some(({ referral }) => referral === application.family?.referral);
+    const last: Step = { name: transfer ? step.revoke_transfer : step.revoke, path: `applications/${number}/revoke`, command: { type: "revoke", application: number }, besides: seenOf(application) };
     await write({ steps: administrator && isReferred ? [...retractions(now, application), last] : [last], printed: { application: number } });
   }
   function submit(event: Event) {

@@ -3,6 +3,7 @@ import { language } from "calendar";
 import type { Bitmap2D } from "lean-qr";
 import { useEffect, useState } from "preact/hooks";
 import { position } from "words";
+import { attended } from "words/desk";
 import { desk } from "words/staff";
 
 import type { Application, Territory } from "../data/answers";
@@ -16,7 +17,7 @@ import { count, t } from "../words/say";
 import type { Mark } from "./evidence";
 import type { Printed } from "./form";
 import { marksOf } from "./printed";
-import { wishesOf } from "./related";
+import { isAttending, wishesOf } from "./related";
 import { Names } from "./wishList";
 
 interface SlipsProps {
@@ -49,7 +50,8 @@ function FamilySlip({ application: number, code, isReplaced, hasContact, known, 
   const hasNotifier = useNotifications();
   const kindergartens = useKindergartens(known?.territory);
   const list = known ? wishesOf(known) : [];
-  const byWishes = town?.settings.by_wishes;
+  const attends = known && isAttending(known);
+  const byWishes = town?.settings.by_wishes && !attends;
   useEffect(() => {
     if (!code) return;
     const link = `${location.origin}/${language}/n/${number}#c=${code}`;
@@ -62,10 +64,11 @@ function FamilySlip({ application: number, code, isReplaced, hasContact, known, 
       <p class="application">{number}</p>
       <p>{queue}</p>
       {known && known.position > 0 && <p>{t(desk.on_day, { n: count(known.position), date: fullDate(known.as_of) })}</p>}
-      {list.length > 0 && <h2>{desk.list}</h2>}
+      {list.length > 0 && <h2>{attends ? attended.list : desk.list}</h2>}
       {list.length > 0 && <Names list={list} kindergartens={kindergartens} />}
       <h2>{desk.next}</h2>
-      <Note text={t(byWishes ? desk.next_by_wishes : desk.next_how, { site: location.host })} />
+      <Note text={t(attends ? attended.next : byWishes ? desk.next_by_wishes : desk.next_how, { site: location.host })} />
+      {attends && list.length > 0 && <Note text={attended.next_list} />}
       {byWishes && <Note text={desk.list_first} />}
       {isReplaced && hasNotifier && <Note text={t(desk.addresses_erased, { site: location.host })} />}
       {hasContact && <Note text={desk.contact_who} />}

@@ -87,7 +87,7 @@ export function WishFields({ sharing = [], list, kindergartens, onChange, error 
         list.length < WISHES_MAX &&
         (isAdding ? (
           <Adding
-            all={kindergartens.all.filter(({ kindergarten }) => !list.includes(kindergarten))}
+            all={kindergartens.all.filter(({ kindergarten }) => !list.includes(kindergarten) && kindergarten !== sharing[0]?.family?.attends)}
             hadPlaces={sharing.flatMap(({ family }) => family?.passed_over?.kindergartens ?? [])}
             onAdd={(added) => onChange([...list, added])}
           />
@@ -114,7 +114,7 @@ export function wishOutcome(children: Application[], list: number[], kindergarte
     if (place && children.some(takesWishes) && !list.includes(place)) {
       sentences.push(t(words.twin_is_there, { application, name: markedName(kindergartens, place) }));
     }
-    if (child.state === "resting" && recipients.includes(child) && list.length > 0) sentences.push(t(words.rest_ends, { application }));
+    if (child.state === "resting" && !child.family?.until && recipients.includes(child) && list.length > 0) sentences.push(t(words.rest_ends, { application }));
   }
   if (list.length === 0) return settings?.by_wishes ? [...sentences, desk.list_first] : sentences;
   if (list.every(kindergartens.isClosed)) return [...sentences, desk.all_closed];

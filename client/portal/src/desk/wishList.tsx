@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Shows an application's list of wishes on the clerk's card, with what the family should know about it. */
+import { attended } from "words/desk";
 import { desk } from "words/staff";
 
 import type { Application, Settings } from "../data/answers";
@@ -30,6 +31,19 @@ function twinWarning(application: Application, twins: Application[]): string | u
   if (live.some(({ family }) => family?.twins?.length === 0)) return desk.twins_one_way;
   const differs = (twin: Application) => takesWishes(twin) && wishesOf(twin).join() !== wishesOf(application).join();
   return takesWishes(application) && live.some(differs) ? desk.twins_differ : undefined;
+}
+
+/** The kindergartens to which an attending child would like to move. */
+export function TransferList({ application }: { application: Application }) {
+  const kindergartens = useKindergartens(application.territory);
+  const list = wishesOf(application);
+  return (
+    <section class="screen" id="list">
+      <h2>{attended.list}</h2>
+      <Names list={list} kindergartens={kindergartens} />
+      {list.every(kindergartens.isClosed) && <p class="notice note">{attended.all_closed}</p>}
+    </section>
+  );
 }
 
 interface WishListProps {

@@ -24,6 +24,7 @@ const LABELS: Partial<Record<Name, string>> = {
 
 const CHOICES: Partial<Record<Name, [value: string, label: string][]>> = {
   by_wishes: [["false", setting.by_hand], ["true", setting.by_wishes]],
+  transfers: [["false", setting.transfers_off], ["true", setting.transfers_on]],
   access_unit: [["working", setting.only_working], ["calendar", setting.all_days]],
   halted: [["false", setting.daily], ["true", setting.halted]],
   register_closed: [["false", setting.open], ["true", setting.closed]],
@@ -45,7 +46,7 @@ export function Edit({ of, now, typed, wrong, onType }: EditProps) {
         const common = { id: name, value, onChange: (text: string) => onType(name, text) };
         if (choices) {
           const options = choices.map(([value, label]) => ({ value, label }));
-          return <Choice key={name} label={name === "access_unit" ? setting.unit : of.title} options={options} rows {...common} />;
+          return <Choice key={name} label={name === "access_unit" ? setting.unit : of.title} options={options} error={wrong[name]} rows {...common} />;
         }
         if (name === "evening" || name === "morning") {
           return (

@@ -18,6 +18,7 @@ const usual: Settings = {
   register_closed: false,
   by_wishes: false,
   halted: false,
+  transfers: false,
 };
 
 test("every setting is shown, and each once", () => {
@@ -43,4 +44,6 @@ test("what the rules refuse is told at its field", () => {
   for (const text of ["", "0", "256", "-1", "3.5", "many"]) assert.deepEqual(wrong({ access_days: text }), ["access_days"], text);
   assert.deepEqual(wrong({ unused_limit: "0", stop_list_days: "255" }), []);
   assert.deepEqual(wrong({ morning: "18:00" }), ["evening", "morning"]);
+  assert.deepEqual(wrong({ transfers: "true" }), ["by_wishes", "transfers"]);
+  assert.deepEqual(wrong({ transfers: "true", by_wishes: "true" }), []);
 });

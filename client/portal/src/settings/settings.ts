@@ -30,6 +30,12 @@ export const SETTINGS: Setting[] = [
     value: ({ by_wishes }) => (by_wishes ? setting.by_wishes : setting.by_hand),
     means: ({ by_wishes }) => (by_wishes ? setting.by_wishes_how : setting.by_hand_how),
   },
+  {
+    names: ["transfers"],
+    title: setting.transfers,
+    value: ({ transfers }) => (transfers ? setting.transfers_on : setting.transfers_off),
+    means: ({ transfers }) => (transfers ? setting.transfers_on_how : setting.transfers_off_how),
+  },
   { names: ["access_days", "access_unit"], title: setting.access, value: daysOf, means: () => setting.access_how },
   {
     names: ["referral_days"],
@@ -115,5 +121,6 @@ export function wrongIn(settings: Settings): Typed {
     if (!(value >= least && value <= MOST)) wrong[name] = t(words.number, { a: least, b: MOST });
   }
   if (settings.evening <= settings.morning) wrong.evening = wrong.morning = words.order;
+  if (settings.transfers && !settings.by_wishes) wrong.transfers = wrong.by_wishes = words.needs_wishes;
   return wrong;
 }

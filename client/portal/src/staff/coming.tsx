@@ -10,20 +10,24 @@ import { Button, Way } from "../parts/button";
 import { Icon } from "../parts/icons";
 import { daysBetween, dayWeekday, fullDate, hour } from "../words/dates";
 import { t } from "../words/say";
-import type { OwnKindergarten } from "./answers";
-import { type Confirmation, type Expected, expectedOf, isArriving, TransferNews } from "./arrivals";
+import type { Arriving, OwnKindergarten, Referred } from "./answers";
 import { EndedRows } from "./ended";
 import { Enrolment } from "./enrolment";
 import { Reach } from "./reach";
 import { queueName } from "./report";
 import { type Matches, Search } from "./search";
 import type { Session } from "./session";
+import { TransferNews } from "./transferNews";
 import type { Writing } from "./writing";
 
 /** A longer list would hide the rest of the page. Paper always has all rows. */
 const FIRST_ROWS = 20;
 
 type Part = "enrolment" | "reach";
+
+type Expected = Referred | Arriving;
+
+const isArriving = (child: Expected): child is Arriving => "confirmed" in child;
 
 interface ComingProps {
   session: Session;
@@ -39,18 +43,21 @@ export function Coming({ session, own, town, writing, onChange }: ComingProps) {
   const [matches, setMatches] = useState<Matches>();
   const [isWhole, setWhole] = useState(false);
   const [done, setDone] = useState("");
-  const [confirmed, setConfirmed] = useState<Confirmation>();
+  /** The head's latest confirmation of a transfer, with its ledger index. */
+  const [confirmed, setConfirmed] = useState<{ application: number; index: number }>();
   /** A new key empties the search field. */
   const [searchKey, setSearchKey] = useState(0);
   const canReach = useNotifications();
 
-  const referred = expectedOf(own);
+  const referred = [...own.referred, ...(own.arriving ?? [])].sort((a, b) => a.last_day.localeCompare(b.last_day) || a.application - b.application);
   const title = t(referred.some(isArriving) ? arrival.coming : kindergarten.coming, { n: referred.length });
   const isMatch = ({ application }: { application: number }) => !!matches?.applications.includes(application);
   const shown = matches ? referred.filter(isMatch) : isWhole ? referred : referred.slice(0, FIRST_ROWS);
   const endedMatches = matches && shown.length === 0 && !own.attending?.some(isMatch) ? own.ended.filter(isMatch) : [];
   const notExpected = own.attending?.some(isMatch) ? arrival.attends : endedMatches.length > 0 ? kindergarten.found_ended : kindergarten.not_found;
   const outcome = shown.some(isArriving) ? arrival.found : shown.length > 0 ? kindergarten.found : notExpected;
+  /** A list that is older than the confirmation does not show it yet. */
+  const pending = own.arriving?.find((child) => child.application === confirmed?.application && (child.confirmed || own.index < confirmed.index));
   /** The identity number of a search leads straight to the enrolment of that child. */
   const opened = open ?? (matches?.iin && shown[0] ? { application: shown[0].application, part: "enrolment" } : undefined);
 
@@ -107,9 +114,9 @@ export function Coming({ session, own, town, writing, onChange }: ComingProps) {
       <h2>{title}</h2>
       {referred.length + own.ended.length > 0 && <Search key={searchKey} id="find" name={title} session={session} number={own.kindergarten} onResult={showMatches} />}
       <p class={matches ? "screen" : "forward screen"} role="status">
-        {matches ? outcome : done}
+        {matches ? outcome : done || (pending && t(arrival.confirmed, { application: String(pending.application) }))}
       </p>
-      <TransferNews own={own} confirmed={confirmed} />
+      <TransferNews own={own} />
       {referred.length === 0 && !matches && <p class="quiet">{kindergarten.nobody}</p>}
       <div class="screen">
         <Days referred={shown} now={own.now} row={row} />

@@ -78,7 +78,8 @@ function Desk({ session, actor }: { session: Session; actor: Actor }) {
     setPrinted((last) => carryOver(last, what));
     setNew(false);
     scrollTo(0, 0);
-    find(result?.iin ?? String(what.application), what.application);
+    if (what.isIdentified) setTyped(String(what.application));
+    find((!what.isIdentified && result?.iin) || String(what.application), what.application);
   }
   function added(application: number, change: Partial<Printed>) {
     setPrinted((last) => (last?.application === application ? { ...last, ...change } : last));

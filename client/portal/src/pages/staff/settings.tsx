@@ -13,6 +13,7 @@ import { Failed } from "../../parts/failed";
 import { Frame } from "../../parts/frame";
 import { Select } from "../../parts/select";
 import { Edit } from "../../settings/edit";
+import { LocalDays } from "../../settings/localDays";
 import { changesOf, fromTo, type Name, read, SETTINGS, type Setting, type Typed, wrongIn } from "../../settings/settings";
 import { Trial } from "../../settings/trial";
 import { WithoutWishes } from "../../settings/withoutWishes";
@@ -36,6 +37,7 @@ export function Page() {
 function Towns({ session, actor }: { session: Session; actor: Actor }) {
   const asked = useAsk<Territories>("territories", { authorize: session.authorize }); // Signed: never a second old.
   const towns = asked.value?.territories.filter(({ territory }) => actor.territory === 0 || actor.territory === territory) ?? [];
+  const rules = useRules();
   const [chosen, choose] = useState<number>();
   const town = towns.find(({ territory }) => territory === chosen) ?? (towns.length === 1 ? towns[0] : undefined);
 
@@ -71,10 +73,12 @@ function Towns({ session, actor }: { session: Session; actor: Actor }) {
           session={session}
           actor={actor}
           town={town}
+          rules={rules}
           onWritten={(settings) => keep(town.territory, settings)}
           onChanged={asked.again}
         />
       )}
+      {town && rules >= 5 && <LocalDays key={`days ${town.territory}`} session={session} actor={actor} territory={town.territory} />}
     </Frame>
   );
 }
@@ -83,12 +87,14 @@ interface RulesProps {
   session: Session;
   actor: Actor;
   town: Territory;
+  /** The version that holds. */
+  rules: number;
   onWritten: (settings: Settings) => void;
   /** Somebody else was faster. */
   onChanged: () => void;
 }
 
-function Rules({ session, actor, town, onWritten, onChanged }: RulesProps) {
+function Rules({ session, actor, town, rules, onWritten, onChanged }: RulesProps) {
   const { territory, settings: now } = town;
   const [typed, setTyped] = useState<Typed>({});
   const [last, setLast] = useState<Setting>();
@@ -96,11 +102,13 @@ function Rules({ session, actor, town, onWritten, onChanged }: RulesProps) {
   const [isWritten, setWritten] = useState(false);
   const shown = useRef(now);
   const writing = useWriting(session, actor);
-  const rules = useRules();
   const wanted = read(now, typed);
   const wrong = wrongIn(wanted);
   const changes = Object.keys(wrong).length === 0 ? changesOf(now, wanted) : [];
   const place = last && changes.includes(last) ? last : changes[0];
+  const offered = SETTINGS.filter(({ names }) => rules >= 5 || !names.includes("transfers"));
+  /** The simulation replays the queue, and nobody knows which families would have asked for a transfer. */
+  const changesQueue = changes.some(({ names }) => !names.includes("transfers"));
 
   useEffect(() => {
     if (changesOf(shown.current, now).length > 0) setBefore(shown.current);
@@ -138,7 +146,7 @@ function Rules({ session, actor, town, onWritten, onChanged }: RulesProps) {
         {isWritten && words.written}
       </p>
       <ul class="rows">
-        {SETTINGS.map((one) => (
+        {offered.map((one) => (
           <li key={one.title}>
             <Row key={one.value(now)} of={one} rules={rules} now={now} typed={typed} wrong={wrong} onType={(more) => type(one, more)} />
             {one === place && (
@@ -147,8 +155,8 @@ function Rules({ session, actor, town, onWritten, onChanged }: RulesProps) {
                   <h2>{words.changes}</h2>
                   <Changes old={now} now={wanted} />
                   {wanted.by_wishes && !now.by_wishes && <WithoutWishes session={session} territory={territory} />}
-                  <p class="quiet">{words.kept}</p>
-                  <Trial key={JSON.stringify(wanted)} session={session} territory={territory} now={now} wanted={wanted} />
+                  {changesQueue && <p class="quiet">{words.kept}</p>}
+                  {changesQueue && <Trial key={JSON.stringify(wanted)} session={session} territory={territory} now={now} wanted={wanted} />}
                   <Refused problem={writing.problem} />
                   <Button filled disabled={writing.isBusy} onClick={write}>
                     {words.write}

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The frame of a form that writes one command: its errors, what follows, what the clerk has seen, and the buttons. */
+import type { ComponentChildren } from "preact";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { button } from "words";
+import { desk } from "words/staff";
+
+import type { Problem } from "../data/ask";
+import { Button } from "../parts/button";
+import { Errors, useErrors } from "../parts/field";
+import { Refused } from "../staff/refused";
+import { Changed } from "./changed";
+import { paragraphs, Then } from "./consequence";
+import { Seen } from "./fields";
+import type { FormProps } from "./form";
+import { changedOf } from "./ring";
+
+type Sentence = string | false | undefined;
+
+interface ActFormProps {
+  form: FormProps;
+  title: string;
+  /** What is wrong at present, by the id of the field. It is shown when the clerk tries to write. */
+  wrong: Record<string, Sentence>;
+  then: Sentence[];
+  /** What the clerk vouches for. */
+  seen: string;
+  /** A failure that came before the command was sent. */
+  problem?: Problem;
+  /** Sentences that replace the gateway's, by the type of the refusal. */
+  better?: Record<string, string>;
+  onWrite: () => Promise<void>;
+  children: (errorOf: (id: string) => string | undefined) => ComponentChildren;
+}
+
+export function ActForm({ form: { application, town, writing, onClose }, title, wrong, then, seen, problem, better, onWrite, children }: ActFormProps) {
+  const [isSeen, setSeen] = useState(false);
+  const heading = useRef<HTMLHeadingElement>(null);
+  const mistakes = Object.entries({ ...wrong, seen: !isSeen && desk.seen_missing });
+  const { errors, errorOf, isRight } = useErrors(mistakes.flatMap(([id, text]) => (text ? { id, text } : [])));
+
+  useLayoutEffect(() => heading.current?.focus(), []);
+
+  function submit(event: Event): void {
+    event.preventDefault();
+    if (isRight()) writing.once(onWrite);
+  }
+
+  const changed = changedOf([application], writing);
+  if (changed) return <Changed {...changed} onClose={() => onClose(true)} />;
+  return (
+    <form class="card edged" onSubmit={submit} noValidate>
+      <h3 tabIndex={-1} ref={heading}>
+        {title}
+      </h3>
+      <Errors errors={errors} />
+      {children(errorOf)}
+      <Then>{paragraphs(then.filter((sentence): sentence is string => Boolean(sentence)))}</Then>
+      <Seen text={seen} value={isSeen} onChange={setSeen} error={errorOf("seen")} />
+      <Refused problem={problem ?? writing.problem} town={town} better={better} />
+      <Button filled disabled={writing.isBusy}>
+        {desk.write}
+      </Button>
+      <Button disabled={writing.isBusy} onClick={() => onClose()}>
+        {button.cancel}
+      </Button>
+    </form>
+  );
+}

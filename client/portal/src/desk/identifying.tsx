@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The form in which an administrator corrects the identity number of an application's child (R52). */
+import { useState } from "preact/hooks";
+import { identity as words } from "words/desk";
+import { desk } from "words/staff";
+
+import { ask, Problem } from "../data/ask";
+import { birthOf, isAdult, readIin } from "../data/iin";
+import { Field } from "../parts/field";
+import type { Found } from "../staff/answers";
+import { t } from "../words/say";
+import { ActForm } from "./actForm";
+import { seenOf } from "./acts";
+import { markOf } from "./evidence";
+import { Paper, textOf } from "./fields";
+import type { FormProps } from "./form";
+
+export function Identifying(form: FormProps) {
+  const { application, session, writing, onDone } = form;
+  const [typed, setTyped] = useState("");
+  const [paper, setPaper] = useState("");
+  const [problem, setProblem] = useState<Problem>();
+  const iin = readIin(typed);
+  const birth = iin && !isAdult(iin) ? birthOf(iin) : undefined;
+  const isOtherYear = birth?.date !== undefined && birth.year !== application.birth_year;
+
+  /** Only the gateway can turn an identity number into a pseudonym, so the form searches for the number first. */
+  async function write(): Promise<void> {
+    const number = application.application;
+    let found: Found;
+    setProblem(undefined);
+    try {
+      found = await ask<Found>("applications/search", { body: { iin }, authorize: session.authorize });
+    } catch (error) {
+      if (!(error instanceof Problem)) throw error;
+      return setProblem(error);
+    }
+    if (found.applications.some((one) => one.application === number)) return setProblem(new Problem("same_child", words.same));
+    const mark = await markOf(textOf(paper, desk.identify, application.as_of));
+    const command = { type: "identify", application: number, child: found.child, evidence: mark.evidence } as const;
+    if (await writing.send(`applications/${number}/identify`, command, seenOf(application))) onDone({ application: number, mark, isIdentified: true });
+  }
+  function change(text: string): void {
+    setTyped(text);
+    setProblem(undefined);
+    writing.forget();
+  }
+  return (
+    <ActForm
+      form={form}
+      title={desk.identify}
+      wrong={{ iin: iin ? isAdult(iin) && words.adult : desk.wrong_number, paper: !paper.trim() && desk.paper_missing }}
+      then={[words.kept, words.public, isOtherYear && t(words.other_year, { born: String(birth.year), year: String(application.birth_year) })]}
+      seen={words.seen}
+      problem={problem}
+      better={{ duplicate: words.taken, same_child: words.same }}
+      onWrite={write}
+    >
+      {(errorOf) => (
+        <>
+          <Field id="iin" label={words.iin} value={typed} onInput={change} error={errorOf("iin")} digits />
+          <Paper label={words.paper} value={paper} onInput={setPaper} error={errorOf("paper")} />
+        </>
+      )}
+    </ActForm>
+  );
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The forms in which a clerk enters an attending child's wishes (R47), and declines its transfer (R50). Twins do not
+ * count for transfers, so both forms write for one child only. */
+import { useState } from "preact/hooks";
+import { attended, list as lists, moving as words } from "words/desk";
+import { desk } from "words/staff";
+
+import { newKey } from "../data/ask";
+import { useKindergartens } from "../data/kindergartens";
+import { Choice } from "../parts/field";
+import { signCommand } from "../staff/key";
+import { ActForm } from "./actForm";
+import { seenOf } from "./acts";
+import type { FormProps } from "./form";
+import { outcomeOf } from "./outcome";
+import { wishesOf } from "./related";
+import { wishCommand, WishFields } from "./wishFields";
+
+export function TransferWishing(form: FormProps) {
+  const { application, settings, writing, onDone } = form;
+  const kindergartens = useKindergartens(application.territory);
+  const known = wishesOf(application);
+  const canOnlyErase = !settings?.transfers;
+  const [list, setList] = useState(canOnlyErase ? [] : known);
+  const prospects = list.every(kindergartens.isClosed) ? attended.all_closed : words.any;
+
+  async function write(): Promise<void> {
+    const number = application.application;
+    const seen = { ...seenOf(application).seen, wishes: known };
+    if (await writing.send(`applications/${number}/wish`, wishCommand(number, list), { seen })) onDone({ application: number, isForFamily: true, hasList: true });
+  }
+  return (
+    <ActForm
+      form={form}
+      title={desk.transfer_wish}
+      wrong={{ wishes: list.join() === known.join() && lists.unchanged }}
+      then={list.length === 0 && known.length > 0 ? [words.no_list] : [words.safe, list.length > 0 && prospects, known.length > 0 && words.to_end, settings?.halted && words.halted]}
+      seen={desk.seen_child}
+      onWrite={write}
+    >
+      {() => (canOnlyErase ? <p class="note">{words.only_erase}</p> : <WishFields sharing={[application]} list={list} kindergartens={kindergartens} onChange={setList} />)}
+    </ActForm>
+  );
+}
+
+export function TransferDeclining(form: FormProps) {
+  const { application, session, actor, settings, hasNotifier, writing, onDone } = form;
+  const kindergartens = useKindergartens(application.territory);
+  const hasOtherWishes = wishesOf(application).some((wish) => wish !== application.family?.transfer?.destination);
+  const [after, setAfter] = useState<"go_on" | "stop">();
+  const stops = !hasOtherWishes || after === "stop";
+
+  /** The empty list travels in the same request, or the clock could begin another transfer between the two entries. */
+  async function write(): Promise<void> {
+    const number = application.application;
+    const author = { actor: actor.number, cluster: session.cluster, request: newKey(), now: Date.now() + session.ahead };
+    const stop = after === "stop" ? await signCommand(session.key, wishCommand(number, []), author) : undefined;
+    if (await writing.send(`applications/${number}/decline`, { type: "decline", application: number }, { ...seenOf(application), stop })) onDone({ application: number });
+  }
+  return (
+    <ActForm
+      form={form}
+      title={desk.transfer_decline}
+      wrong={{ after: hasOtherWishes && !after && words.choose_after }}
+      then={outcomeOf("transfer_decline", { application, settings, kindergartens, hasNotifier, stops })}
+      seen={desk.seen_child}
+      onWrite={write}
+    >
+      {(errorOf) =>
+        hasOtherWishes && (
+          <Choice
+            id="after"
+            label={words.after}
+            value={after}
+            options={(["go_on", "stop"] as const).map((value) => ({ value, label: words[value] }))}
+            onChange={setAfter}
+            error={errorOf("after")}
+            rows
+          />
+        )
+      }
+    </ActForm>
+  );
+}
