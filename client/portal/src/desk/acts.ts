@@ -8,7 +8,7 @@ import type { Command } from "../record/record";
 import type { Role } from "../staff/answers";
 import { addDays, fullDate } from "../words/dates";
 import { t } from "../words/say";
-import { isAttending, isLive, takesWishes, wishesOf } from "./related";
+import { isAttending, isLive, isReachable, takesWishes, wishesOf } from "./related";
 
 export type Act =
   | "reclassify"
@@ -111,7 +111,7 @@ export function actsOf(application: Application, role: Role, rules: number, hasN
     extend: !whyNoMoreTime(application),
     redate: role === "administrator",
     wish: takesWishes(application) && Boolean(family?.wishes),
-    contact: hasNotifier && isLive(application),
+    contact: hasNotifier && isReachable(application),
     revoke: !family?.transfer || Boolean(family.transfer.single),
     reinstate: !family?.transfer,
     identify: role === "administrator",
@@ -119,7 +119,7 @@ export function actsOf(application: Application, role: Role, rules: number, hasN
   };
   const older = [...ACTS[state], ...((rules >= 4 && ADDED[state]) || [])];
   const newer = rules >= 5 ? addedInVersion5(application) : [];
-  const acts: Act[] = state === "enrolled" ? [...newer, ...older] : ["wish", ...older, ...newer, "contact"];
+  const acts: Act[] = state === "enrolled" ? [...newer, ...older, "contact"] : ["wish", ...older, ...newer, "contact"];
   return acts.filter((act) => isOffered[act] ?? true);
 }
 

@@ -39,7 +39,6 @@ export function Attending(form: FormProps) {
       then={[
         name && t(words.attends, { name }),
         isLive(application) && words.leaves_queue,
-        isLive(application) && hasNotifier && words.contact_erased,
         settings?.transfers && words.may_wish,
         ...outcomeOf("attend", { application, settings, kindergartens, hasNotifier }),
         words.audited,

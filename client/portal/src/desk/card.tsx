@@ -24,7 +24,7 @@ import { appliedOn } from "./applied";
 import type { Printed } from "./form";
 import { type Loaded, WithForms } from "./later";
 import { Referral } from "./referral";
-import { isAttending, isLive, wishesOf } from "./related";
+import { isAttending, isLive, isReachable, wishesOf } from "./related";
 import { TransferList, WishList } from "./wishList";
 
 const ICONS: Record<Act, IconName> = {
@@ -123,9 +123,9 @@ export function Card({ application, born, session, actor, writing, forms, revisi
           <p>{[town?.contacts.department, town?.contacts.phone].filter(Boolean).join(", ")}</p>
         </section>
       )}
-      {isOurs && hasNotifier && isLive(application) && (
+      {isOurs && hasNotifier && isReachable(application) && (
         <section class="screen">
-          <Reach key={revision} session={session} application={application.application} now={application.as_of} isReferred={application.state === "referred"} />
+          <Reach key={revision} session={session} application={application.application} now={application.as_of} isReferred={application.state === "referred" || application.family?.transfer?.confirmed === false} />
         </section>
       )}
       <History key={application.index} application={application} session={session} />

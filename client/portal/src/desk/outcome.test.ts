@@ -44,6 +44,16 @@ test("a correction parts twins only if it changes the queue, and other acts name
   assert.deepEqual(say("rest", "called", { twins: [7] }), [outcome.rest_by_wishes, outcome.turn_ends, t(outcome.only_this_child, { twins: "7" })]);
 });
 
+test("a mover's addresses are erased with its last wish, and another transfer is foretold only where one can begin", () => {
+  const family = { attends: 1, wishes: [2, 3], transfer: { destination: 2, last_day: "2026-12-01", confirmed: false, extended: false, single: false } };
+  const cancelled = [t(outcome.cancelled, { name: "1" }), outcome.others_stay];
+  const leaves = t(outcome.leaves_list, { name: "2" });
+  assert.deepEqual(say("transfer_decline", "enrolled", family, { transfers: true }), [...cancelled, leaves, outcome.may_match]);
+  assert.deepEqual(say("transfer_decline", "enrolled", family, { transfers: true, halted: true }), [...cancelled, leaves]);
+  assert.deepEqual(say("transfer_decline", "enrolled", family, {}, { stops: true }), [...cancelled, outcome.transfer_list_erased, outcome.addresses_erased]);
+  assert.deepEqual(say("secret", "enrolled", { attends: 1 }), [then.secret]);
+});
+
 test("a child that waits again is promised no place from a list of closed kindergartens", () => {
   assert.deepEqual(say("ready", "resting", { wishes: [CLOSED] }), [then.ready, desk.all_closed]);
   assert.deepEqual(say("revoke", "referred", { wishes: [1], by_grant: true }), [desk.revoke_first, outcome.list_stays, outcome.from_list]);

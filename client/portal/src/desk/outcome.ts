@@ -8,7 +8,7 @@ import type { Kindergartens } from "../data/kindergartens";
 import { fullDate } from "../words/dates";
 import { t } from "../words/say";
 import type { Act } from "./acts";
-import { wishesOf } from "./related";
+import { isReachable, wishesOf } from "./related";
 
 export interface Circumstances {
   application: Application;
@@ -57,6 +57,9 @@ function untilDropped({ family }: Application): string | undefined {
   return family?.until ? t(outcome.until_dropped, { date: fullDate(family.until) }) : undefined;
 }
 
+/** What follows when an attending child loses its last wish. */
+const listErased = ({ hasNotifier }: Circumstances): Sentences => [outcome.transfer_list_erased, hasNotifier && outcome.addresses_erased];
+
 function declineTransfer(circumstances: Circumstances): Sentences {
   const { application, settings, kindergartens, stops } = circumstances;
   if (!application.family?.transfer) return [];
@@ -65,12 +68,12 @@ function declineTransfer(circumstances: Circumstances): Sentences {
   return [
     presentPlace(outcome.cancelled, circumstances),
     !single ? outcome.others_stay : settings?.halted ? outcome.place_halted : outcome.place_returns,
-    ...(stops ? [outcome.transfer_list_erased] : [t(outcome.leaves_list, { name: kindergartens.nameOf(destination) }), mayMatch(left, circumstances)]),
+    ...(stops ? listErased(circumstances) : [t(outcome.leaves_list, { name: kindergartens.nameOf(destination) }), mayMatch(left, circumstances)]),
   ];
 }
 
 function leave(circumstances: Circumstances): Sentences {
-  return [presentPlace(outcome.leave, circumstances), outcome.place_not_freed, wishesOf(circumstances.application).length > 0 && outcome.transfer_list_erased];
+  return [presentPlace(outcome.leave, circumstances), outcome.place_not_freed, ...(wishesOf(circumstances.application).length > 0 ? listErased(circumstances) : [])];
 }
 
 function postpone({ application }: Circumstances): Sentences {
@@ -128,16 +131,16 @@ function reinstate(circumstances: Circumstances): Sentences {
     application.state === "enrolled" && outcome.place_not_freed,
     application.family?.wishes && outcome.list_gone,
     ...prospects([], circumstances),
-    hasNotifier && outcome.addresses_gone,
-    hasNotifier && outcome.add_again,
+    ...(hasNotifier && wishesOf(application).length === 0 ? [outcome.addresses_gone, outcome.add_again] : []),
   ];
 }
 
 const OUTCOMES: Partial<Record<Act, (circumstances: Circumstances) => Sentences>> = {
   claim: () => [then.claim],
   ready: (circumstances) => [then.ready, untilDropped(circumstances.application), ...prospects(wishesOf(circumstances.application), circumstances)],
-  secret: ({ hasNotifier }) => [then.secret, hasNotifier && outcome.addresses_erased, hasNotifier && outcome.add_again],
+  secret: ({ application, hasNotifier }) => [then.secret, ...(hasNotifier && isReachable(application) ? [outcome.addresses_erased, outcome.add_again] : [])],
   extend: ({ application: { family } }) => [family?.transfer?.single === false && outcome.extend_all],
+  attend: ({ application, hasNotifier }) => [hasNotifier && isReachable(application) && outcome.addresses_erased],
   transfer_decline: declineTransfer,
   correct,
   decline,

@@ -14,6 +14,9 @@ export const takesWishes = ({ state }: Application) => state === "waiting" || st
 /** Whether the child attends a kindergarten (R42). */
 export const isAttending = ({ family }: Application): boolean => Boolean(family?.attends);
 
+/** Whether the notifier keeps the family's addresses and contact: in the queue, or with wishes for a transfer. */
+export const isReachable = (application: Application): boolean => isLive(application) || wishesOf(application).length > 0;
+
 /** Returns the kindergarten to which the family has to bring its documents, by a referral or by a transfer. */
 export const destinationOf = ({ family }: Application): number | null | undefined => family?.transfer?.destination ?? family?.kindergarten;
 

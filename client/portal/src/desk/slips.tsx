@@ -17,7 +17,7 @@ import { count, t } from "../words/say";
 import type { Mark } from "./evidence";
 import type { Printed } from "./form";
 import { marksOf } from "./printed";
-import { isAttending, wishesOf } from "./related";
+import { isAttending, isReachable, wishesOf } from "./related";
 import { Names } from "./wishList";
 
 interface SlipsProps {
@@ -70,7 +70,7 @@ function FamilySlip({ application: number, code, isReplaced, hasContact, known, 
       <Note text={t(attends ? attended.next : byWishes ? desk.next_by_wishes : desk.next_how, { site: location.host })} />
       {attends && list.length > 0 && <Note text={attended.next_list} />}
       {byWishes && <Note text={desk.list_first} />}
-      {isReplaced && hasNotifier && <Note text={t(desk.addresses_erased, { site: location.host })} />}
+      {isReplaced && hasNotifier && (!known || isReachable(known)) && <Note text={t(desk.addresses_erased, { site: location.host })} />}
       {hasContact && <Note text={desk.contact_who} />}
       {code && (
         <>

@@ -2,7 +2,7 @@
 /** The forms in which a clerk enters an attending child's wishes (R47), and declines its transfer (R50). Twins do not
  * count for transfers, so both forms write for one child only. */
 import { useState } from "preact/hooks";
-import { attended, list as lists, moving as words } from "words/desk";
+import { attended, list as lists, moving as words, outcome } from "words/desk";
 import { desk } from "words/staff";
 
 import { newKey } from "../data/ask";
@@ -17,7 +17,7 @@ import { wishesOf } from "./related";
 import { wishCommand, WishFields } from "./wishFields";
 
 export function TransferWishing(form: FormProps) {
-  const { application, settings, writing, onDone } = form;
+  const { application, settings, hasNotifier, writing, onDone } = form;
   const kindergartens = useKindergartens(application.territory);
   const known = wishesOf(application);
   const canOnlyErase = !settings?.transfers;
@@ -34,7 +34,7 @@ export function TransferWishing(form: FormProps) {
       form={form}
       title={desk.transfer_wish}
       wrong={{ wishes: list.join() === known.join() && lists.unchanged }}
-      then={list.length === 0 && known.length > 0 ? [words.no_list] : [words.safe, list.length > 0 && prospects, known.length > 0 && words.to_end, settings?.halted && words.halted]}
+      then={list.length === 0 && known.length > 0 ? [words.no_list, hasNotifier && outcome.addresses_erased] : [words.safe, list.length > 0 && prospects, known.length > 0 && words.to_end, settings?.halted && words.halted]}
       seen={desk.seen_child}
       onWrite={write}
     >

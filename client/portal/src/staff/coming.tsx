@@ -98,11 +98,11 @@ export function Coming({ session, own, town, writing, onChange }: ComingProps) {
     return (
       <li key={application}>
         <div class="entry">
-          <Name child={child} isOpen={part === "reach"} onToggle={canReach && !isTransfer ? () => toggle(application, "reach") : undefined} />
+          <Name child={child} isOpen={part === "reach"} onToggle={canReach ? () => toggle(application, "reach") : undefined} />
           {!isConfirmed && <Button onClick={() => toggle(application, "enrolment")}>{part === "enrolment" ? button.cancel : act}</Button>}
         </div>
         {isTransfer && <p class="quiet remark">{isConfirmed ? arrival.waits : arrival.transfer}</p>}
-        {part === "reach" && <Reach session={session} application={application} now={own.now} isReferred />}
+        {part === "reach" && <Reach session={session} application={application} now={own.now} isReferred={!isConfirmed} />}
         {part === "enrolment" && (!isConfirmed || writing.isBusy) && (
           <Enrolment year={birth_year} iin={matches?.iin} isTransfer={isTransfer} town={town} writing={writing} onEnrol={(iin) => writing.once(() => enrol(child, iin))} />
         )}
