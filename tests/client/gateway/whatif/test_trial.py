@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import collections
 import datetime
+import itertools
 import json
 import os
 import pathlib
@@ -72,8 +73,8 @@ class Count:
             while len(dates) < places.get(place, 0):
                 dates.append(today)
             while len(dates) > places.get(place, 0):
-                since = dates.pop(0 if entry["type"] in ("claim", "grant") else -1)
-                if entry["type"] in ("claim", "grant"):
+                since = dates.pop(0 if entry["type"] in ("claim", "grant", "transfer") else -1)
+                if entry["type"] in ("claim", "grant", "transfer"):
                     self.days.append((today - since).days)
         self.today = today
 
@@ -149,13 +150,46 @@ class Trials(audit.Case):
         self.import_text(0, audit.lines_of(*entries[:350]), self.data)
         self.tried(2, SHORT)
 
+    def test_singles_take_and_free_places_and_a_family_that_stops_is_not_matched_again(self):
+        def on(day, hour, *commands):
+            time = datetime.datetime(2026, 9, 1, hour, tzinfo=datetime.timezone.utc) + datetime.timedelta(day)
+            entries.extend({"index": len(entries) + 1, "time": int(time.timestamp()) * 1000} | one for one in commands)
+
+        def of(kind, **fields):
+            zeros = {"wish": ("first", "second", "third", "fourth", "fifth"), "transfer": ("partner", "second_partner")}
+            return {"type": kind, "application": 9} | dict.fromkeys(zeros.get(kind, ()), 0) | fields
+
+        entries = []
+        queue = {"birth_year": 2022, "kind": "ordinary"}
+        settings = {"by_wishes": True, "transfers": True}
+        on(0, 1, {"type": "membership"}, {"type": "version", "rules": 5},
+           {"type": "territory", "territory": 1, "name": "T", "utc_offset_minutes": 0},
+           {"type": "policy", "territory": 1} | USUAL | settings,
+           *({"type": "kindergarten", "kindergarten": k, "territory": 1, "name": "K", "open": True} for k in (1, 2, 3, 4)),
+           {"type": "application", "territory": 1, "category": "general", "child": "01" * 16, "evidence": "00" * 16,
+            "secret_hash": "00" * 32} | queue,
+           of("attend", kindergarten=1, evidence="01" * 16))
+        events = {0: [{"type": "vacancy", "kindergarten": k, "places": 1} | queue for k in (2, 3, 4)],
+                  6: [of("wish", first=2, second=3), of("transfer")], 8: [of("decline"), of("wish")],
+                  20: [of("wish", first=4), of("transfer")], 22: [of("enrol")]}
+        for day in range(31):
+            clock = {"territory": 1, "date": str(datetime.date(2026, 9, 1) + datetime.timedelta(day))}
+            on(day, 7, {"type": "morning"} | clock)
+            on(day, 12, *events.get(day, ()))
+            on(day, 18, {"type": "publish"} | clock)
+        self.import_text(0, audit.lines_of(*entries), self.data)
+        tried = self.tried(1, **settings)
+        # Two places were taken after 6 and 20 days. The three that are left have been free for 8, 22 and 30 days.
+        expected = {"by_turn": 0, "by_speed": 0, "returned": 0, "half_days": 20, "most_days": 30, "left": 3}
+        self.assertEqual((tried["was"], tried["with"]), (expected, expected))
+
     def test_any_history_can_be_tried(self):
-        for seed in seeds(5):
-            with self.subTest(seed=seed):
-                entries = list(generate(seed, 2000, actors=seed % 2 == 1))
+        for seed, transfers in itertools.product(seeds(5), (False, True)):
+            with self.subTest(seed=seed, transfers=transfers):
+                entries = list(generate(seed, 2000, actors=seed % 2 == 1, transfers=transfers))
                 mornings = (entry["territory"] for entry in entries if entry["type"] == "morning" and entry["result"] == "ok")
                 town = collections.Counter(mornings).most_common(1)[0][0]
-                self.data = self.place / f"history-{seed}"
+                self.data = self.place / f"history-{seed}-{transfers}"
                 self.import_text(0, audit.lines_of(*entries), self.data)
                 expected = Count(entries, town).figures()
                 for by_wishes in False, True:
