@@ -34,13 +34,13 @@ static const char *const requirements[] = {
     [GROUPS] = "must be an array of at most 40 objects, each with a name",
 };
 
-struct key {
+struct details_key {
     const char *name; /* NULL ends a table. */
     enum type type;
     bool is_original; /* True if the contacts file had this key before there were entries. */
 };
 
-static const struct key territory_keys[] = {
+static const struct details_key territory_keys[] = {
     {"name", TEXT, true},        {"department", TEXT, true},
     {"phone", TEXT, true},       {"address", TEXT, true},
     {"hours", TEXT, true},       {"url", URL, true},
@@ -49,14 +49,14 @@ static const struct key territory_keys[] = {
     {NULL, TEXT, false},
 };
 
-static const struct key kindergarten_keys[] = {
+static const struct details_key kindergarten_keys[] = {
     {"address", TEXT, true},     {"phone", TEXT, true},
     {"district", TEXT, true},    {"languages", LANGUAGES, true},
     {"legal_name", TEXT, false}, {"groups", GROUPS, false},
     {NULL, TEXT, false},
 };
 
-static const struct key group_keys[] = {
+static const struct details_key group_keys[] = {
     {"name", TEXT, false},         {"birth_year", BIRTH_YEAR, false}, {"kind", KIND, false},
     {"language", LANGUAGE, false}, {"capacity", CAPACITY, false},     {NULL, TEXT, false},
 };
@@ -66,7 +66,7 @@ enum kz_details_subject kz_details_subject_of(uint32_t kindergarten)
     return kindergarten == 0 ? KZ_DETAILS_OF_TERRITORY : KZ_DETAILS_OF_KINDERGARTEN;
 }
 
-static const struct key *keys_of(enum kz_details_subject subject)
+static const struct details_key *keys_of(enum kz_details_subject subject)
 {
     return subject == KZ_DETAILS_OF_TERRITORY ? territory_keys : kindergarten_keys;
 }
@@ -220,7 +220,7 @@ static bool has_type(const json_t *value, enum type type)
 static bool check_groups(const json_t *groups, char out_problem[static KZ_DETAILS_PROBLEM_SIZE])
 {
     for (size_t i = 0; i < json_array_size(groups); i++) {
-        for (const struct key *key = group_keys; key->name != NULL; key++) {
+        for (const struct details_key *key = group_keys; key->name != NULL; key++) {
             const json_t *value = json_object_get(json_array_get(groups, i), key->name);
             if (value == NULL || has_type(value, key->type)) continue;
             (void)snprintf(out_problem, KZ_DETAILS_PROBLEM_SIZE, "groups[%zu].%s: %s", i, key->name,
@@ -231,7 +231,7 @@ static bool check_groups(const json_t *groups, char out_problem[static KZ_DETAIL
     return true;
 }
 
-static bool check_value(const json_t *value, const struct key *key,
+static bool check_value(const json_t *value, const struct details_key *key,
                         char out_problem[static KZ_DETAILS_PROBLEM_SIZE])
 {
     if (has_type(value, key->type)) return key->type != GROUPS || check_groups(value, out_problem);
@@ -244,7 +244,7 @@ bool kz_details_check(const json_t *content, enum kz_details_subject subject,
                       char out_problem[static KZ_DETAILS_PROBLEM_SIZE])
 {
     KZ_ASSERT(json_is_object(content));
-    for (const struct key *key = keys_of(subject); key->name != NULL; key++) {
+    for (const struct details_key *key = keys_of(subject); key->name != NULL; key++) {
         const json_t *value = json_object_get(content, key->name);
         if (value != NULL && !check_value(value, key, out_problem)) return false;
     }
@@ -274,7 +274,7 @@ static json_t *localize_groups(const json_t *groups, const char *language)
 
     for (size_t i = 0; i < json_array_size(groups); i++) {
         json_t *group = json_object();
-        for (const struct key *key = group_keys; key->name != NULL; key++) {
+        for (const struct details_key *key = group_keys; key->name != NULL; key++) {
             json_t *value = json_object_get(json_array_get(groups, i), key->name);
             if (value == NULL) continue;
             (void)json_object_set_new(group, key->name, localize_value(value, key->type, language));
@@ -290,7 +290,7 @@ json_t *kz_details_localize(const json_t *content, enum kz_details_subject subje
     char problem[KZ_DETAILS_PROBLEM_SIZE];
     json_t *localized = json_object();
 
-    for (const struct key *key = keys_of(subject); key->name != NULL; key++) {
+    for (const struct details_key *key = keys_of(subject); key->name != NULL; key++) {
         json_t *value = json_object_get(content, key->name);
         json_t *served = NULL;
         if (is_from_file && key->is_original) {

@@ -10,23 +10,23 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-struct kz_directory {
+struct kz_details_directory {
     json_t *file; /* The contacts file, or NULL if there is none. */
     /* Maps "TERRITORY/KINDERGARTEN/LANGUAGE" to an array of the entry's index, which is 0 for the
      * file, and the localized details. */
     json_t *cache;
 };
 
-struct kz_directory *kz_directory_create(void)
+struct kz_details_directory *kz_directory_create(void)
 {
-    struct kz_directory *directory = kz_allocator_system.allocate(NULL, sizeof *directory);
+    struct kz_details_directory *directory = kz_allocator_system.allocate(NULL, sizeof *directory);
 
     directory->cache = json_object();
     KZ_ASSERT(directory->cache != NULL);
     return directory;
 }
 
-void kz_directory_destroy(struct kz_directory *directory)
+void kz_directory_destroy(struct kz_details_directory *directory)
 {
     if (directory == NULL) return;
     json_decref(directory->file);
@@ -34,7 +34,7 @@ void kz_directory_destroy(struct kz_directory *directory)
     free(directory);
 }
 
-void kz_directory_set_file(struct kz_directory *directory, json_t *file)
+void kz_directory_set_file(struct kz_details_directory *directory, json_t *file)
 {
     KZ_ASSERT(json_is_object(file));
     json_decref(directory->file);
@@ -44,7 +44,7 @@ void kz_directory_set_file(struct kz_directory *directory, json_t *file)
 
 /* Returns a new reference to the contacts file's object for KINDERGARTEN or, if that is 0, for
  * TERRITORY. Returns NULL if the file has none. */
-static json_t *find_in_file(const struct kz_directory *directory, uint32_t territory,
+static json_t *find_in_file(const struct kz_details_directory *directory, uint32_t territory,
                             uint32_t kindergarten)
 {
     const char *group = kindergarten == 0 ? "territories" : "kindergartens";
@@ -55,7 +55,7 @@ static json_t *find_in_file(const struct kz_directory *directory, uint32_t terri
     return json_is_object(content) ? json_incref(content) : NULL;
 }
 
-json_t *kz_directory_find(struct kz_directory *directory, const struct kz_machine *machine,
+json_t *kz_directory_find(struct kz_details_directory *directory, const struct kz_machine *machine,
                           uint32_t territory, uint32_t kindergarten, const char *language)
 {
     char problem[KZ_DETAILS_PROBLEM_SIZE];
@@ -79,7 +79,7 @@ json_t *kz_directory_find(struct kz_directory *directory, const struct kz_machin
     return details;
 }
 
-json_t *kz_directory_read_stored(const struct kz_directory *directory,
+json_t *kz_directory_read_stored(const struct kz_details_directory *directory,
                                  const struct kz_machine *machine, uint32_t territory,
                                  uint32_t kindergarten)
 {

@@ -13,25 +13,25 @@
 
 #include <jansson.h>
 
-struct kz_directory;
+struct kz_details_directory;
 
 /* Creates a directory without a contacts file. */
-struct kz_directory *kz_directory_create(void);
-void kz_directory_destroy(struct kz_directory *directory); /* DIRECTORY may be NULL. */
+struct kz_details_directory *kz_directory_create(void);
+void kz_directory_destroy(struct kz_details_directory *directory); /* DIRECTORY may be NULL. */
 
 /* Replaces the contacts file with the JSON object FILE, and takes ownership of it. */
-void kz_directory_set_file(struct kz_directory *directory, json_t *file);
+void kz_directory_set_file(struct kz_details_directory *directory, json_t *file);
 
 /* Returns the details of KINDERGARTEN or, if that is 0, of TERRITORY. The result is an object with
  * the valid keys of docs/reference/details.md, whose texts are strings in LANGUAGE ("kk", "ru" or
  * "en"). It is empty if there are no details. It belongs to the directory, must not be changed, and
  * is valid until the next call. */
-json_t *kz_directory_find(struct kz_directory *directory, const struct kz_machine *machine,
+json_t *kz_directory_find(struct kz_details_directory *directory, const struct kz_machine *machine,
                           uint32_t territory, uint32_t kindergarten, const char *language);
 
 /* Returns the details as they are stored, for editing. The result is a new object in the schema
  * StoredDetails of openapi.json. */
-json_t *kz_directory_read_stored(const struct kz_directory *directory,
+json_t *kz_directory_read_stored(const struct kz_details_directory *directory,
                                  const struct kz_machine *machine, uint32_t territory,
                                  uint32_t kindergarten);
 

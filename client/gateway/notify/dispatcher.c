@@ -60,7 +60,7 @@ struct channel {
 struct kz_dispatcher {
     struct kz_dispatcher_options options;
     struct kz_catalogue *catalogues[KZ_SUBSCRIPTION_LANGUAGES];
-    struct kz_directory *directory;
+    struct kz_details_directory *directory;
     uv_idle_t wake; /* Active while there may be something to send. */
     uv_timer_t tick;
     struct job_queue checks;

@@ -15,7 +15,7 @@
 
 struct kz_catalogue;
 struct kz_change_index;
-struct kz_directory;
+struct kz_details_directory;
 struct kz_wishless_counts;
 
 /* The inputs from which a response body is built. */
@@ -23,7 +23,7 @@ struct kz_view {
     const struct kz_machine *machine;
     int64_t now; /* The cluster's current time, in milliseconds since 1970 UTC. */
     const char *language;
-    struct kz_directory *directory; /* Only the views of public details use it. */
+    struct kz_details_directory *directory; /* Only the views of public details use it. */
 };
 
 #define KZ_INSTANT_SIZE 40

@@ -19,10 +19,13 @@ FILE = {"territories": {"1": {"phone": "from the file", "hours": {"kk": "дс–
 GROUP = {"name": {"ru": "Солнышко"}, "birth_year": 2022, "kind": "ordinary", "language": "ru", "capacity": 25}
 # Each content is invalid for the kindergarten (or 0, the territory) because of the key that comes last.
 INVALID: list[tuple[int, object, str]] = [
-    (0, {"url": "javascript:alert(1)"}, "url"), (0, {"url": {"en": "https:///x"}}, "url"), (0, {"name": {"de": "x"}}, "name"),
-    (0, {"department": "<script>"}, "department"), (0, {"hours": "a\u0007b"}, "hours"), (0, {"region": "ә" * 301}, "region"),
+    (0, {"url": "javascript:alert(1)"}, "url"), (0, {"url": {"en": "https:///x"}}, "url"),
+    (0, {"name": {"de": "x"}}, "name"),
+    (0, {"department": "<script>"}, "department"), (0, {"hours": "a\u0007b"}, "hours"),
+    (0, {"region": "ә" * 301}, "region"),
     (0, {"birth_years": {"from": 2025, "to": 2021}}, "birth_years"), (0, {"birth_years": [2021]}, "birth_years"),
-    (2, {"address": 5}, "address"), (2, {"address": " "}, "address"), (2, {"district": {"kk": "a", "ru": "\u202eb"}}, "district"),
+    (2, {"address": 5}, "address"), (2, {"address": " "}, "address"),
+    (2, {"district": {"kk": "a", "ru": "\u202eb"}}, "district"),
     (2, {"languages": ["kk", "kk"]}, "languages"), (2, {"groups": [{}]}, "groups"),
     (2, {"groups": [GROUP, GROUP | {"capacity": 0}]}, "groups[1].capacity"),
 ]
@@ -46,14 +49,17 @@ class Details(unittest.TestCase):
     def setUp(self) -> None:
         self.addCleanup(self.write, 0, "")
 
-    def write(self, kindergarten: int, content: object, who: office.Member | None = None, **more: object) -> office.Response:
+    def write(self, kindergarten: int, content: object, who: office.Member | None = None,
+              **more: object) -> office.Response:
         text = content if isinstance(content, str) else json.dumps(content, ensure_ascii=False)
-        return (who or self.administrator).write("/api/v1/details", "details", more, territory=1, kindergarten=kindergarten,
+        return (who or self.administrator).write("/api/v1/details", "details", more, territory=1,
+                                                 kindergarten=kindergarten,
                                                  content=text)
 
     def write_directly(self, kindergarten: int, text: str) -> None:
         """Appends an entry that the gateway has not validated."""
-        command = {"type": "details", "request": secrets.token_hex(16), "territory": 1, "kindergarten": kindergarten, "content": text}
+        command = {"type": "details", "request": secrets.token_hex(16), "territory": 1, "kindergarten": kindergarten,
+                   "content": text}
         path = self.town.directory / "command.jsonl"
         path.write_text(json.dumps(command) + "\n")
         self.town.kezek("load", path)
@@ -62,13 +68,15 @@ class Details(unittest.TestCase):
         """Returns the public details. A signed request is never answered from the response cache."""
         if kindergarten == 0:
             return dict(self.head.read(f"/api/v1/territories?lang={language}")[1]["territories"][0]["contacts"])
-        row = self.head.read(f"/api/v1/territories/1/kindergartens?lang={language}")[1]["kindergartens"][kindergarten - 1]
+        rows = self.head.read(f"/api/v1/territories/1/kindergartens?lang={language}")[1]["kindergartens"]
+        row = rows[kindergarten - 1]
         return {name: value for name, value in row.items() if name not in ("kindergarten", "name", "open")}
 
     def test_an_entry_replaces_the_file_for_its_own_object_until_it_is_removed(self) -> None:
         path, public = "/api/v1/kindergartens/1/details", "/api/v1/territories/1/kindergartens"
         stored = self.head.read(path)[1]
-        self.assertEqual((stored["source"], stored["entry"], stored["content"]), ("file", 0, FILE["kindergartens"]["1"]))
+        self.assertEqual((stored["source"], stored["entry"], stored["content"]),
+                         ("file", 0, FILE["kindergartens"]["1"]))
         tag = self.town.ask("GET", public)[1]["ETag"]
         content = {"legal_name": {"kk": "МКҚК", "en": "Ltd"}, "groups": [GROUP | {"later": 1}], "later": {"a": "<b>"}}
         entry = self.write(1, content, self.head, seen={"entry": 0})[1]["index"]
@@ -110,7 +118,8 @@ class Details(unittest.TestCase):
 
     def test_birth_years_limit_families_but_not_staff_or_retries(self) -> None:
         def apply(child: int, birth_year: int, key: str | None = None) -> office.Response:
-            body = {"territory": 1, "birth_year": birth_year, "kind": "ordinary", "iin": portal.iin(child), "secret_hash": "11" * 32}
+            body = {"territory": 1, "birth_year": birth_year, "kind": "ordinary", "iin": portal.iin(child),
+                    "secret_hash": "11" * 32}
             return self.town.post("/api/v1/applications", body, key=key)
 
         key = secrets.token_hex(16)
@@ -127,9 +136,11 @@ class Details(unittest.TestCase):
 
     def test_a_local_day_off_holds_in_one_territory(self) -> None:
         wednesday = {"territory": 1, "date": 20782, "working": False}
-        self.assertEqual(self.administrator.write("/api/v1/territories/2/calendar", "local_calendar", **wednesday)[0], 400)
+        self.assertEqual(self.administrator.write("/api/v1/territories/2/calendar", "local_calendar", **wednesday)[0],
+                         400)
         self.assertEqual(self.head.write("/api/v1/territories/1/calendar", "local_calendar", **wednesday)[0], 403)
-        self.assertEqual(self.administrator.write("/api/v1/territories/1/calendar", "local_calendar", **wednesday)[0], 200)
+        self.assertEqual(self.administrator.write("/api/v1/territories/1/calendar", "local_calendar", **wednesday)[0],
+                         200)
         self.assertEqual([self.town.get(f"/api/v1/territories/{t}/calendar")[1]["days_off"][0] for t in (1, 2)],
                          ["2026-11-25", "2026-11-28"])
 

@@ -88,9 +88,11 @@ class Transfers(unittest.TestCase):
 
     def readable(self, family: Family, headers: typing.Callable[[str], dict[str, str]]) -> dict[str, str]:
         """Returns the body of every GET operation, for this family's number and with these headers."""
-        values = {"n": family.number, "year": family.body["birth_year"], "kind": "ordinary", "key": "00" * 16, "lang": "en"}
+        values = {"n": family.number, "year": family.body["birth_year"], "kind": "ordinary", "key": "00" * 16,
+                  "lang": "en"}
         paths = [re.sub(r"\{(\w+)\}", lambda name: str(values.get(name[1], 1)), template)
-                 for template, methods in contract.DESCRIBED["paths"].items() if "get" in methods and "events" not in template]
+                 for template, methods in contract.DESCRIBED["paths"].items()
+                 if "get" in methods and "events" not in template]
         paths += [f"{family.path}/changes?from=all&causes=2", "/api/v1/bulletins?territory=1"]
         return {path: self.town.ask("GET", path, None, headers(path))[2].decode() for path in paths}
 
@@ -99,13 +101,14 @@ class Transfers(unittest.TestCase):
         family = ring[0]
         receipt = {"Authorization": f"Receipt {family.code.digits}"}
         hidden = shared | {other.number for other in ring[1:]}
-        self.town.kezek("kindergarten", "set", 9, "--territory", 1, "--name", "9", "--open", "true")  # A new last index.
+        self.town.kezek("kindergarten", "set", 9, "--territory", 1, "--name", "9", "--open",
+                        "true")  # A new last index.
         readers: list[typing.Callable[[str], dict[str, str]]] = [
             lambda _: {}, lambda path: receipt if path.startswith(family.path) else {},
             lambda path: partner.introduce("GET", path) if path.startswith(family.path) else {}]
         for headers in readers:
             for path, body in self.readable(family, headers).items():
-                # A checkpoint and a cached response may end at any entry, and each member's history has its own entries.
+                # A checkpoint and a cached response may end at any entry.
                 body = re.sub(r'"(index|at)":\d+', "", body)
                 numbers = {int(number) for number in re.findall(r'(?<=[:,\[])\d+(?=[,\]}])', body)}
                 self.assertEqual(numbers & hidden, set(), path)
@@ -142,7 +145,8 @@ class Transfers(unittest.TestCase):
         [transfer] = [event["index"] for event in self.entries(first) if event["type"] == "transfer"]
         self.check_unlinked(ring, {transfer, extended}, partner)
         confirmed = {self.by(self.heads[k], "enrol", family)[1]["index"] for k, family in ((3, ring[1]), (1, ring[2]))}
-        self.assertEqual([(one.private()["attends"], one.private()["transfer"]) for one in ring], [(2, None), (3, None), (1, None)])
+        self.assertEqual([(one.private()["attends"], one.private()["transfer"]) for one in ring],
+                         [(2, None), (3, None), (1, None)])
         self.check_unlinked(ring, {transfer, extended, *confirmed}, partner)
 
         # The watcher's next event is the reinstatement, so the transfer caused none.
@@ -153,14 +157,15 @@ class Transfers(unittest.TestCase):
         self.assertEqual([event for event in events if "application" in event or "birth_year" in event], [])
         town.stop("gateway")
         town.start_gateway()  # The events now come from the disk.
-        self.assertEqual([event for event in self.entries(first) if "application" in event and event["result"] == "ok"
-                          and event["type"] != "reinstate"], [])
+        self.assertEqual([event for event in self.entries(first)
+                          if "application" in event and event["type"] != "reinstate"], [])
         self.check_salt(transfer)
 
     def check_heads(self, ring: list[Family]) -> None:
         head = self.heads[2]
         own = head.read("/api/v1/kindergartens/2")[1]
-        rows = {name: [row for row in own[name] if row["birth_year"] == 2022] for name in ("attending", "arriving", "wishing")}
+        rows = {name: [row for row in own[name] if row["birth_year"] == 2022]
+                for name in ("attending", "arriving", "wishing")}
         queue = {"birth_year": 2022, "kind": "ordinary"}
         self.assertEqual(rows, {
             "attending": [{"application": ring[1].number, **queue, "leaving": {"last_day": "2026-12-01"}}],
@@ -210,7 +215,8 @@ class Transfers(unittest.TestCase):
         key, first = secrets.token_hex(16), self.last_index() + 1
         response = one.send("decline", key, stop=True)
         self.assertEqual(response[0], 200)
-        self.assertEqual((one.private()["transfer"], one.private()["wishes"], partner.private()["wishes"]), (None, [], [5]))
+        self.assertEqual((one.private()["transfer"], one.private()["wishes"], partner.private()["wishes"]),
+                         (None, [], [5]))
         self.assertEqual([event["type"] for event in self.entries(first) if "territory" in event], ["decline", "wish"])
 
         one.send("wish", kindergartens=[8])
@@ -223,21 +229,25 @@ class Transfers(unittest.TestCase):
         waiting.send("wish", kindergartens=[8])
         self.assertEqual(refusal(waiting.send("decline", stop=True)), (409, "wrong_state"))
         self.assertEqual(waiting.private()["wishes"], [8])
-        self.assertIn(waiting.number, [event.get("application") for event in self.entries(first) if event["type"] == "wish"])
+        self.assertIn(waiting.number,
+                      [event.get("application") for event in self.entries(first) if event["type"] == "wish"])
 
     def test_a_clerk_declines_and_stops_for_a_family(self) -> None:
         one, _ = self.pair_with_a_second_match(2019)
         for wishes, status in ({"first": 8}, 400), ({}, 200):
             stop = self.clerk.device.command("wish", application=one.number, **wishes)[0]
-            self.assertEqual(self.clerk.write(f"{one.path}/decline", "decline", {"stop": stop}, application=one.number)[0], status)
+            self.assertEqual(self.clerk.write(f"{one.path}/decline", "decline", {"stop": stop},
+                                              application=one.number)[0], status)
         self.assertEqual((one.private()["transfer"], one.private()["wishes"]), (None, []))
 
     def test_an_attending_child_is_sent_to_a_transfer_until_it_leaves(self) -> None:
         family = self.attending(2023, 4)
         self.assertEqual(refusal(self.town.post("/api/v1/applications", family.body)), (409, "has_place"))
         self.assertEqual(refusal(family.send("wish", kindergartens=[1, 4])), (400, "same_kindergarten"))
-        self.assertEqual(refusal(self.by(self.clerk, "attend", family, kindergarten=1, evidence=EVIDENCE)), (409, "attends_already"))
-        self.assertEqual(self.town.post("/api/v1/applications/find", {"secret_hash": family.code.hash})[1]["application"],
+        self.assertEqual(refusal(self.by(self.clerk, "attend", family, kindergarten=1, evidence=EVIDENCE)),
+                         (409, "attends_already"))
+        self.assertEqual(self.town.post("/api/v1/applications/find",
+                                        {"secret_hash": family.code.hash})[1]["application"],
                          family.number)
         self.assertEqual(refusal(self.by(self.heads[1], "enrol", family)), (409, "not_arriving"))
         self.assertEqual(self.by(self.heads[1], "leave", family)[0], 403)
@@ -256,7 +266,8 @@ class Transfers(unittest.TestCase):
         child = search(right)[0]
         self.assertEqual(self.by(self.clerk, "identify", family, child=child, evidence=EVIDENCE)[0], 403)
         self.assertEqual(refusal(self.by(self.administrator, "identify", family, child=child)), (400, "no_evidence"))
-        self.assertEqual(refusal(self.by(self.administrator, "identify", family, child=search(other.iin)[0], evidence=EVIDENCE)),
+        self.assertEqual(refusal(self.by(self.administrator, "identify", family, child=search(other.iin)[0],
+                                         evidence=EVIDENCE)),
                          (409, "child_known"))
         self.assertEqual(self.by(self.administrator, "identify", family, child=child, evidence=EVIDENCE)[0], 200)
         self.assertEqual((search(right)[1], search(family.iin)[1]), ([family.number], []))

@@ -104,14 +104,24 @@ static bool send_event(struct listener *listener, const char *name, const char *
 
 /* ---- Entries ---- */
 
+/* Returns true if the application of SUMMARY was enrolled before that entry, or was not in the
+ * queue of HISTORY then. The cost is linear in HISTORY, so this is only for entries that have no
+ * step, such as refused ones. */
+static bool was_enrolled(struct kz_queue_history history, const struct kz_entry_summary *summary)
+{
+    for (uint32_t i = history.count; i > 0; i--) {
+        const struct kz_step *step = kz_queue_history_at(history, i - 1);
+        if (step->application == summary->application && step->index < summary->index)
+            return step->state_after == KZ_ENROLLED || step->state_after == KZ_NOT_HERE;
+    }
+    return true;
+}
+
 /* Returns true if the public must not learn which application the entry SUMMARY concerns. These are
  * a `transfer`, and every command with which an enrolled application can begin, confirm, extend or
  * end one. Close together, such entries would show who exchanges with whom. */
 static bool is_private(const struct kz_mirror *mirror, const struct kz_entry_summary *summary)
 {
-    const struct kz_machine *machine = kz_mirror_machine(mirror);
-    struct kz_application_view now;
-
     switch (summary->type) {
     case KZ_TRANSFER:
     case KZ_LEAVE: return true;
@@ -122,12 +132,12 @@ static bool is_private(const struct kz_mirror *mirror, const struct kz_entry_sum
     case KZ_REVOKE: break;
     default: return false;
     }
-    /* A refused entry has no step, so the application's present state must decide. */
-    if (summary->result != KZ_RESULT_OK)
-        return kz_machine_application(machine, summary->application, &now) && now.attends != 0;
+    if (summary->application == 0) return false;
+    const struct kz_change_index *changes = kz_mirror_changes(mirror);
     const struct kz_step *step =
-        kz_change_index_step(kz_mirror_changes(mirror), summary->index, summary->application);
-    return step == NULL || step->state_before == KZ_ENROLLED;
+        kz_change_index_step(changes, summary->index, summary->application);
+    if (step != NULL) return step->state_before == KZ_ENROLLED;
+    return was_enrolled(kz_change_index_history(changes, summary->queue), summary);
 }
 
 /* Formats the event for an entry into OUT, and returns its length. */
@@ -169,7 +179,7 @@ static size_t write_entry(const struct kz_machine *machine, const struct kz_entr
 static bool send_entries(struct listener *listener)
 {
     struct kz_mirror *mirror = listener->events->gateway->mirror;
-    const struct kz_machine *machine = kz_mirror_machine(mirror);
+    const struct kz_view view = {.machine = kz_mirror_machine(mirror)};
     struct kz_entry_summary summary[BATCH_MAX];
     char text[BATCH_MAX * 400];
     size_t size = 0;
@@ -180,11 +190,11 @@ static bool send_entries(struct listener *listener)
         bool is_wanted =
             listener->territory == 0 || summary[i].queue.territory == listener->territory;
         if (!is_wanted) continue;
-        if (is_private(mirror, &summary[i])) {
+        if (kz_view_has_attendance(&view) && is_private(mirror, &summary[i])) {
             summary[i].application = 0;
             summary[i].queue.birth_year = 0;
         }
-        size += write_entry(machine, &summary[i], text + size, sizeof text - size);
+        size += write_entry(view.machine, &summary[i], text + size, sizeof text - size);
     }
     listener->next_index += count;
     if (size == 0) return true;

@@ -328,7 +328,7 @@ static void write_sms(struct draft *draft, const char *portal, struct kz_notific
 
 void kz_notification_text_write(const struct kz_subscription *to, enum kz_notification notification,
                                 const struct kz_situation *situation,
-                                struct kz_directory *directory,
+                                struct kz_details_directory *directory,
                                 const struct kz_catalogue *catalogue, const char *portal,
                                 struct kz_notification_text *out_message)
 {

@@ -30,7 +30,7 @@ struct kz_notification_text {
  * is the portal's URL, without a trailing slash. */
 void kz_notification_text_write(const struct kz_subscription *to, enum kz_notification notification,
                                 const struct kz_situation *situation,
-                                struct kz_directory *directory,
+                                struct kz_details_directory *directory,
                                 const struct kz_catalogue *catalogue, const char *portal,
                                 struct kz_notification_text *out_message);
 

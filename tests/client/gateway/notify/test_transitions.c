@@ -29,7 +29,7 @@ static struct town town;
 static struct family families[FAMILIES];
 static struct kz_steps steps;
 static struct kz_catalogue *catalogues[KZ_SUBSCRIPTION_LANGUAGES];
-static struct kz_directory *directory;
+static struct kz_details_directory *directory;
 static bool is_row_reached[ROWS_MAX];
 static uint32_t
     written[KZ_NOTIFICATION_END]; /* For each notification, the phases it was seen in. */
