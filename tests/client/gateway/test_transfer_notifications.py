@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Tests what a real notifier sends about transfers and start dates, and how long it keeps those families' data."""
 import json
+import os
 import pathlib
 import sqlite3
 import sys
@@ -121,6 +122,7 @@ class TransferNotifications(unittest.TestCase):
         self.assertNotIn("last_day", dict(self.inbox(third)))
         town.wait_for(lambda: not self.stored())
 
+    @unittest.skipIf("KZ_SHORT" in os.environ, "the attacks run it")
     def test_after_downtime_each_family_learns_why_it_no_longer_waits(self) -> None:
         town = self.town
         self.halt(True)
