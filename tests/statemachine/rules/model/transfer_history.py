@@ -7,12 +7,16 @@ from .entries import Entry
 from .history import History
 from .matching import due_transfer
 from .setting import FIRST_POLICY, opening, random_hex
-from .transfer_proposals import WEIGHTS, TransferProposer
+from .transfer_proposals import CIRCLE_SIZE, WEIGHTS, TransferProposer
 from .transfers import member_fields
 
 
 class TransferHistory(History):
-    """Begins with version 4, and mixes the entries of version 5 with those of an ordinary history."""
+    """Begins with version 4, and mixes the entries of version 5 with those of an ordinary history.
+
+    Every fifth seed has one town whose kindergartens form a circle, in which movers wish only those a little further
+    on. No pair is possible there, so many rings compete with each other.
+    """
 
     def __init__(self, seed: int, actors: bool) -> None:
         super().__init__(seed, actors)
@@ -24,14 +28,24 @@ class TransferHistory(History):
         setting.kindergartens = {number: numbers[number % len(numbers)] for number in range(1, count + 1)}
         setting.years = setting.years[: self.random.choice((1, 1, 2))]
         setting.correctional = min(setting.correctional, 0.1)
+        is_circle = seed % 5 == 3
+        if is_circle:
+            setting.territories = {numbers[0]: setting.territories[numbers[0]]}
+            setting.kindergartens = dict.fromkeys(range(1, CIRCLE_SIZE + 1), numbers[0])
+            setting.years = setting.years[:1]
+            setting.weights |= {"vacancy": 0, "policy": 0, "territory": 0}
         self.to_do = opening(setting)
         self.version, self.version_from, self.long_jumps_left = 4, 0, 0
-        self.switch_index = self.random.choice((0, 0, 80, 160))
+        self.switch_index = 0 if is_circle else self.random.choice((0, 0, 80, 160))
         """Version 5 begins after this index."""
-        self.promptness = self.random.choice((0.1, 0.4, 0.9))
+        self.promptness = 0.03 if is_circle else self.random.choice((0.1, 0.4, 0.9))
         """The probability that a grant or a transfer that is due comes next. Movers accumulate if it is low."""
         self.weights = [weight * self.random.choice((0.5, 1, 1, 2)) for weight in WEIGHTS.values()]
-        self.transfer_proposer = TransferProposer(self.proposer)
+        if is_circle:
+            self.weights[list(WEIGHTS).index(TransferProposer.policy)] = 0
+        self.mover_share = 0.45 if is_circle else 0.15
+        """The probability that a step of version 5 creates a new mover."""
+        self.transfer_proposer = TransferProposer(self.proposer, is_circle)
 
     def next_entry(self) -> Entry:
         if self.model.state.rules == 4 and self.model.index >= self.switch_index and not self.to_do:
@@ -53,7 +67,7 @@ class TransferHistory(History):
             return
         if self.random.random() > (0.7 if self.model.state.rules >= 5 else 0.2):
             super().plan()
-        elif self.model.state.rules >= 5 and self.random.random() < 0.15:
+        elif self.model.state.rules >= 5 and self.random.random() < self.mover_share:
             self.to_do += self.transfer_proposer.mover(self.model.index + 1)
         else:
             self.plan_proposal()

@@ -17,6 +17,7 @@ from .setting import Proposal, random_hex
 from .state import LIVE, Application
 from .transfers import member_fields
 
+CIRCLE_SIZE = 7
 CONTENTS = ("", '{"phone": "+7 7292 00 00 00"}', "not JSON", "я" * (CONTENT_BYTES_MAX // 2))
 BAD_VALUES: dict[str, tuple[Any, ...]] = {
     "application": (0, 1, 4_000_000_000),
@@ -34,7 +35,8 @@ BAD_VALUES: dict[str, tuple[Any, ...]] = {
 class TransferProposer:
     """Proposes entries. Each method returns one entry, or None if the state has nothing to which it could apply."""
 
-    def __init__(self, proposer: Proposer) -> None:
+    def __init__(self, proposer: Proposer, is_circle: bool) -> None:
+        self.is_circle = is_circle
         self.proposer = proposer
         self.random = proposer.random
         self.state = proposer.state
@@ -91,6 +93,9 @@ class TransferProposer:
 
     def wishes(self, attends: int, numbers: list[int]) -> list[int]:
         """Chooses wishes among `numbers`. A wish for only the next one of the first three leads to rings."""
+        if self.is_circle:
+            steps = self.random.sample(range(1, CIRCLE_SIZE // 2 + 1), self.random.choice((1, 2, 3)))
+            return [(attends - 1 + step) % CIRCLE_SIZE + 1 for step in steps]
         if attends in numbers[:3] and self.random.random() < 0.6:
             return [numbers[(numbers.index(attends) + 1) % len(numbers[:3])]]
         numbers = [number for number in numbers if number != attends or self.random.random() < 0.1]
