@@ -15,10 +15,13 @@ function(kz_released_tests prefix commit label)
     endforeach()
 endfunction()
 
-set(both change_index directory health mixed restore stored_data watching)
+kz_program(kezek-year year.c LINKS kz_statemachine kz_json)
+
+set(both change_index directory health mixed new_rules restore stored_data watching)
 if(NOT KZ_SANITIZE) # A program without a sanitizer can not load a library with one.
     list(APPEND both library)
 endif()
 kz_released_tests(released 623385f "" ${both} actors members subscriptions)
 # The first release runs in the attacks, so that ops/test builds only one old commit.
 kz_released_tests(released_9111fb5 9111fb5 release ${both} addresses leaders)
+set_property(TEST released_new_rules APPEND PROPERTY LABELS release)

@@ -165,11 +165,24 @@ class StoredData(unittest.TestCase):
         message = town.wait_for(lambda: [one for one in messenger.told() if "#confirm=" not in one["text"]])[0]
         self.assertEqual((message["to"], message["language"]), (PHONE, "ru"))
 
-    @unittest.skipIf(IS_FIRST_RELEASE, "its gateway does not know today's rules")
-    def test_the_released_gateway_serves_todays_node(self) -> None:
+    def test_the_released_gateway_serves_todays_node_under_the_old_rules(self) -> None:
+        self.town = self.enterContext(portal.Town(INSTANT, 2, 1))
+        self.town.nodes[1].program = str(BUILDS["now"] / "bin/kezekd")
+        self.town.nodes[1].restart().wait_ready()
+        hash_ = self.town.kezek("key", "show", who="operator").strip()
+        self.town.kezek("actor", "set", 3, "--role", "operator", "--territory", 0, "--key-hash", hash_)
+        self.town.kezek("leader", "move", 1, who="operator")
+        self.town.wait_for(lambda: self.town.state() == b"ready\n")
+        number = self.apply(2, portal.Code(), 201)["application"]
+        self.assertEqual(self.town.get(f"/api/v1/applications/{number}")[1]["position"], 1)
+
+    def test_the_released_gateway_stops_at_new_rules_and_todays_continues_its_mirror(self) -> None:
         self.node.program = str(BUILDS["now"] / "bin/kezekd")
         self.node.restart().wait_ready()
-        self.town.wait_for(lambda: self.town.state() == b"ready\n")
+        self.town.wait_for(lambda: b"begins rules 5" in self.town.state())
+        self.assertEqual(self.read_as_family(self.path)["position"], 1)
+        self.assertIn("use a later version", self.apply(2, portal.Code(), 503)["detail"])
+        self.upgrade()
         second = self.apply(2, portal.Code(), 201)["application"]
         self.assertEqual(self.town.get(f"/api/v1/applications/{second}")[1]["position"], 2)
 

@@ -1,0 +1,224 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""A released cluster with a year of data is upgraded under load and moves to version 5, while released clients watch.
+
+    new_rules.py --towns 10
+
+The released programs import the year, so they confirm each of its results. Nothing of record format 4 may be appended
+before the last node is upgraded. Afterwards the test writes every entry type of that format.
+"""
+from __future__ import annotations
+
+import argparse
+import contextlib
+import datetime
+import filecmp
+import json
+import os
+import pathlib
+import random
+import re
+import subprocess
+import sys
+from typing import Any
+
+from released import BUILDS, IS_FIRST_RELEASE, THEN, cluster
+
+import agreement
+import attack
+from attack import demand
+
+RATE = 500
+OLD_RULES = 3 if IS_FIRST_RELEASE else 4
+NEW_TYPES = {"attend", "leave", "transfer", "postpone", "identify", "local_calendar", "details"}
+EVIDENCE = ("--evidence", "ee" * 16)
+TOWN, HERE, THERE = 2, 200, 201
+"""A town of kezek-year, and two of its kindergartens."""
+PATIENCE_S = 10 * cluster.PATIENCE_S
+
+
+def run(build: str, name: str, *words: object, code: int = 0, text: str = "") -> subprocess.CompletedProcess[str]:
+    done = subprocess.run([BUILDS[build] / "bin" / name, *map(str, words)], input=text, capture_output=True, text=True,
+                          timeout=PATIENCE_S)
+    demand(done.returncode == code, f"{name} ({build}) {words} exited with {done.returncode}: {done.stderr}")
+    return done
+
+
+def is_format_4(entry: dict[str, Any]) -> bool:
+    return entry["type"] in NEW_TYPES or "transfers" in entry
+
+
+def is_format_3(entry: dict[str, Any]) -> bool:
+    return entry["type"] == "wish" or "by_wishes" in entry
+
+
+class Background:
+    """A process whose output goes to two files, and which is killed at the end of the test."""
+
+    def __init__(self, stack: contextlib.ExitStack, path: pathlib.Path, *words: object) -> None:
+        self.output, self.errors = path.with_suffix(".out"), path.with_suffix(".err")
+        environment = os.environ | {"LD_LIBRARY_PATH": str(THEN / "client/lib")}
+        with self.output.open("w") as output, self.errors.open("w") as errors:
+            self.process = subprocess.Popen(list(map(str, words)), stdout=output, stderr=errors, env=environment)
+        stack.callback(self.process.wait)
+        stack.callback(self.process.kill)
+
+    def last_words(self) -> str:
+        """Waits until the process has failed, and returns the last line of its standard error."""
+        demand(self.process.wait(PATIENCE_S) > 0, f"{self.output.stem} crashed or succeeded")
+        return self.errors.read_text().splitlines()[-1]
+
+
+class Upgrade:
+    def __init__(self, nodes: cluster.Cluster, figures: dict[str, Any]) -> None:
+        self.nodes = nodes
+        self.figures = figures
+        self.year = nodes.directory / "year"
+        self.mirror = nodes.directory / "mirror"
+        self.children = 0
+
+    def kezek(self, *words: object, build: str = "now", text: str = "") -> Any:
+        options = ("-o", "json", "--timeout", 60, "--endpoints", self.nodes.endpoints)
+        return json.loads(run(build, "kezek", *words, *options, text=text).stdout)
+
+    def start_released_cluster(self, towns: int, seed: int) -> None:
+        lines = self.year.with_suffix(".jsonl")
+        lines.write_text(run("now", "kezek-year", OLD_RULES, towns, seed).stdout)
+        run("then", "kezek-audit", "import", "--from", lines, "--data", self.year)
+        for node in self.nodes:
+            run("then", "kezek", "snapshot", "restore", self.year, "--data", node.directory, "--cluster", node.roster,
+                "--cluster-id", node.cluster_id)
+            node.program = str(THEN / "bin/kezekd")
+        self.nodes.start().wait_ready(PATIENCE_S)
+        self.figures["entries_of_the_year"] = lines.read_text().count("\n")
+
+    def start_released_clients(self, stack: contextlib.ExitStack) -> None:
+        source, program = THEN.parent / "source/client", self.nodes.directory / "example"
+        at = ("--endpoints", self.nodes.endpoints)
+        subprocess.run(["cc", "-I", source / "include", source / "examples/watch.c", "-o", program,
+                        "-L", THEN / "client/lib", "-lkezek"], check=True)
+        self.example = Background(stack, program, "stdbuf", "-oL", program, self.nodes.endpoints)
+        self.watch = Background(stack, program.with_name("watch"), THEN / "bin/kezek", "watch", "--from", 1, *at)
+        self.follow = Background(stack, self.mirror, THEN / "bin/kezek-audit", "follow", "--data", self.mirror, *at)
+        self.wait_for_example(attack.last_applied(self.nodes))
+
+    def wait_for_example(self, index: int) -> None:
+        cluster.wait_for(lambda: self.example.process.poll() is not None or
+                         self.example.output.read_bytes().count(b"\n") >= index, PATIENCE_S, "the released library")
+        demand(self.example.process.poll() is None, f"the released library gave up: {self.example.errors.read_text()}")
+
+    def check_old_rules(self) -> None:
+        versions = [node.metrics()["kezek_rules_version"] for node in self.nodes]
+        demand(versions == [OLD_RULES] * 3, f"the rules changed before the last upgrade: {versions}")
+        self.kezek("policy", "set", TOWN, "--stop-list-days", 1)
+        for words in ("leave", 1), ("policy", "set", TOWN, "--transfers", "false"):
+            done = subprocess.run([BUILDS["now"] / "bin/kezek", *map(str, words), "--timeout", "3", "--endpoints",
+                                   self.nodes.endpoints], capture_output=True, text=True, timeout=PATIENCE_S)
+            demand(done.returncode != 0 and not done.stdout, f"{words} got a result: {done.stdout}")
+
+    def upgrade(self, node: cluster.Node) -> None:
+        """Restarts the node with today's program, which finds the state image that the released one has saved."""
+        if IS_FIRST_RELEASE:  # It saves images while it runs, and not when it stops.
+            cluster.wait_for(lambda: list(node.directory.glob("state/image-*")), what="a state image")
+        demand(node.stop() == 0 and list(node.directory.glob("state/image-*")), "the released node saved no image")
+        before = len(node.log())
+        node.program = cluster.PROGRAM
+        node.start().wait_ready(PATIENCE_S)
+        attack.wait_progress(self.nodes)
+        said = [line for line in node.log()[before:].splitlines() if re.search(r"\bimage_(opened|refused)", line)]
+        demand(said and not re.search("damage|corrupt|another ledger", " ".join(said)), f"a false alarm: {said}")
+        self.figures["image"] = said[0][said[0].index("image_"):]
+
+    def attend(self, kindergarten: int) -> int:
+        number = self.apply()
+        self.kezek("attend", number, kindergarten, *EVIDENCE)
+        return number
+
+    def apply(self) -> int:
+        """Adds a child to a queue that has neither free places nor other children."""
+        self.children += 1
+        return int(self.kezek("apply", "--territory", TOWN, "--birth-year", 2021, "--kind", "correctional",
+                              "--category", "general", "--child", f"ff{self.children:030x}")["index"])
+
+    def write_new_entries(self) -> None:
+        """Writes every new entry type. The released `kezek` reads a child in a transfer, and changes the policy."""
+        self.kezek("policy", "set", TOWN, "--by-wishes", "true", "--transfers", "true")
+        self.kezek("policy", "set", TOWN, "--stop-list-days", 2, build="then")
+        demand(self.kezek("territory", "show", TOWN)["transfers"], "a released policy turned transfers off")
+        first, second, waiting = self.attend(HERE), self.attend(THERE), self.apply()
+        self.kezek("wish", first, THERE)
+        self.kezek("wish", second, HERE)
+        cluster.wait_for(lambda: self.kezek("show", first)["transfer"], what="the transfer")
+        self.kezek("enrol", first, build="then")
+        now = datetime.date.today()
+        self.kezek("postpone", waiting, now + datetime.timedelta(days=100))
+        for number in first, waiting:
+            old, new = self.kezek("show", number, build="then"), self.kezek("show", number)
+            demand(all(new[name] == old[name] for name in old.keys() - {"as_of"}), f"{old} is not a part of {new}")
+        self.kezek("enrol", second, build="then")
+        demand(self.kezek("show", first)["attends"] == THERE, "the transfer was not completed")
+        self.kezek("leave", first)
+        self.kezek("identify", waiting, "--child", "ab" * 16, *EVIDENCE)
+        self.kezek("local-calendar", "set", TOWN, now + datetime.timedelta(days=3), "--working", "false")
+        self.kezek("details", "set", TOWN, "-", text='{"note":"' + "x" * (3072 - 11) + '"}')
+
+    def check_released_clients(self, entries: list[dict[str, Any]], version_index: int) -> None:
+        new = [entry for entry in entries if is_format_4(entry)]
+        demand({entry["type"] for entry in new} == NEW_TYPES | {"policy"}, "an entry type was not written")
+        demand(new[0]["index"] > version_index, f"{new[0]} was appended before version 5")
+        expected = [[str(entry["index"]), "?" if is_format_4(entry) or IS_FIRST_RELEASE and is_format_3(entry)
+                     else entry["type"], entry.get("result", "ok")] for entry in entries]
+        printed = [line.split()[:3] for line in self.example.output.read_text().splitlines()[:len(entries)]]
+        demand(printed == expected, "the released library did not deliver every entry once")
+        self.figures |= {"entries_watched": len(printed), "of_format_4": len(new)}
+
+        # These two were written to stop at an entry that they cannot read.
+        self.figures["released_kezek_watch"] = said = self.watch.last_words()
+        demand("later format" in said and self.watch.output.read_text().count("\n") == new[0]["index"] - 1, said)
+        self.figures["released_mirror"] = said = self.follow.last_words()
+        demand("rules" in said and "damage" not in said, said)
+
+    def check_earlier_entries(self, index: int) -> None:
+        """Compares today's results and digests up to INDEX with those that the released programs compute."""
+        directory = self.nodes[1].directory
+        for build in BUILDS:
+            with (self.nodes.directory / f"{build}.jsonl").open("w") as file:
+                subprocess.run([BUILDS[build] / "bin/kezek-audit", "export", "--data", directory, "--to", str(index)],
+                               stdout=file, check=True, timeout=PATIENCE_S)
+        demand(filecmp.cmp(*(self.nodes.directory / f"{build}.jsonl" for build in BUILDS), shallow=False),
+               "the exports of the earlier entries differ")
+        for at in index // 2, index:
+            digests = {run(build, "kezek-audit", "digest", "--data", directory, "--at", at).stdout for build in BUILDS}
+            demand(len(digests) == 1, f"the digests at entry {at} differ: {digests}")
+
+
+def upgrade(options: argparse.Namespace, draw: random.Random, figures: dict[str, Any]) -> None:
+    with cluster.Cluster(3, "--image-every", "2000") as nodes, contextlib.ExitStack() as stack:
+        test = Upgrade(nodes, figures)
+        test.start_released_cluster(options.towns, options.seed)
+        test.start_released_clients(stack)
+        with attack.Load(nodes, RATE, options.seed) as load:
+            for node in draw.sample(nodes.nodes, 3):
+                test.check_old_rules()
+                test.upgrade(node)
+            cluster.wait_for(lambda: all(node.metrics()["kezek_rules_version"] == 5 for node in nodes))
+            test.write_new_entries()
+            load.stop()
+        figures |= {"acknowledged": load.acknowledged, "unknown": load.unknown}
+        demand(load.unknown == 0, f"the outcome of {load.unknown} commands stayed unknown")
+        last = agreement.wait_equal(nodes)
+        test.wait_for_example(last)
+        test.follow.last_words()
+        run("now", "kezek-audit", "follow", "--data", test.mirror, "--to", last, "--endpoints", nodes.endpoints)
+
+        export = agreement.check(nodes, load.answers, families_change_their_mind=True)[0]
+        entries = [json.loads(line) for line in export.read_text().splitlines()[:last]]
+        version_index = next(entry["index"] for entry in entries if entry.get("rules") == 5)
+        test.check_released_clients(entries, version_index)
+        test.check_earlier_entries(version_index - 1)
+        run("now", "kezek-audit", "verify", "--data", nodes[1].directory)
+        figures["version_5_at"] = version_index
+
+
+if __name__ == "__main__":
+    sys.exit(attack.main("new_rules", upgrade, __doc__, rounds=1, towns=10))
