@@ -285,5 +285,30 @@ class Transfers(unittest.TestCase):
         self.assertEqual(family.private()["until"], "2027-10-01")
 
 
+class Singles(unittest.TestCase):
+    def test_a_single_is_revoked_and_the_next_one_lapses(self) -> None:
+        town = self.enterContext(portal.Town("2026-11-24T10:00:00+05:00"))
+        clerk, family = office.Member(town, 10, "clerk"), Family(town, 2022)
+        clerk.write(f"{family.path}/attend", "attend", application=family.number, kindergarten=1, evidence=EVIDENCE)
+        self.assertEqual(refusal(family.send("wish", kindergartens=[2])), (409, "transfers_off"))
+        town.kezek("policy", "set", 1, "--by-wishes", "true", "--transfers", "true")
+        town.kezek("vacancy", "--kindergarten", 2, "--birth-year", 2022, "--kind", "ordinary", "--places", 2)
+        family.send("wish", kindergartens=[2])
+        town.set_clock("2026-11-24T18:00:10+05:00")
+        town.wait_for(lambda: town.get("/api/v1/bulletins?territory=1")[1]["lists"])
+        town.set_clock("2026-11-25T07:00:10+05:00")
+        self.assertEqual(family.await_transfer()["last_day"], "2026-12-02")
+        self.assertIs(clerk.read(family.path)[1]["family"]["transfer"]["single"], True)
+        self.assertEqual(clerk.write(f"{family.path}/revoke", "revoke", application=family.number)[0], 200)
+
+        family.await_transfer()  # The second place is open too.
+        town.kezek("calendar", "set", "2026-11-26", "--working", "false")
+        self.assertEqual(family.private()["transfer"]["last_day"], "2026-12-03")
+        town.set_clock("2026-12-04T07:00:10+05:00")
+        town.wait_for(lambda: family.private()["transfer"] is None)
+        self.assertEqual((family.private()["attends"], family.private()["wishes"]), (1, []))
+        self.assertEqual(refusal(family.send("decline")), (409, "transfer_ended"))
+
+
 if __name__ == "__main__":
     unittest.main()
