@@ -7,7 +7,7 @@ import { test } from "node:test";
 
 import { makeRegister, toCsv, withTitles } from "../client/portal/registers.js";
 import { CODE } from "../client/portal/town.js";
-import { ask, fill, goTo, onPhone, pause, QUEUE, town, WORDS } from "./story.js";
+import { appoint, ask, fill, goTo, onPhone, pause, QUEUE, town, WORDS } from "./story.js";
 
 const { allow, contact, kindergarten, looks, message, reach, telling } = WORDS.en;
 const IIN = "229999500015";
@@ -17,20 +17,6 @@ const press = (page, name) => page.getByRole("button", { name }).last().click();
 async function enter(page, selector, text) {
   await page.fill(selector, text);
   await page.keyboard.press("Enter");
-}
-
-/** Gives the browser a key as staff/key.ts stores it, and makes that key the actor NUMBER. */
-async function appoint(page, number, ...options) {
-  await page.goto(`${town.url}/icon.svg`);
-  const key = await page.evaluate(async () => {
-    const pair = await crypto.subtle.generateKey({ name: "ECDSA", namedCurve: "P-256" }, false, ["sign", "verify"]);
-    const opening = indexedDB.open("kezek-staff", 1);
-    opening.onupgradeneeded = () => opening.result.createObjectStore("keys").put(pair, "device");
-    await new Promise((resolve) => (opening.onsuccess = resolve));
-    return [...new Uint8Array(await crypto.subtle.exportKey("spki", pair.publicKey))];
-  });
-  const hash = createHash("sha256").update(Buffer.from(key)).digest("hex");
-  await town.kezek("actor", "set", number, "--territory", 1, "--key-hash", hash, ...options);
 }
 
 async function apply() {

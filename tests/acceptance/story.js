@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /* One town for all tests, and phones that visit it. */
 import assert from "node:assert/strict";
-import { randomBytes } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { after, before } from "node:test";
 
@@ -92,6 +92,20 @@ export async function tabTo(page, selector) {
     if (await page.evaluate((wanted) => document.activeElement.matches(wanted), selector)) return;
   }
   throw new Error(`no way to ${selector} by keyboard`);
+}
+
+/** Gives the browser a key as staff/key.ts stores it, and makes that key the actor NUMBER. */
+export async function appoint(page, number, ...options) {
+  await page.goto(`${town.url}/icon.svg`);
+  const key = await page.evaluate(async () => {
+    const pair = await crypto.subtle.generateKey({ name: "ECDSA", namedCurve: "P-256" }, false, ["sign", "verify"]);
+    const opening = indexedDB.open("kezek-staff", 1);
+    opening.onupgradeneeded = () => opening.result.createObjectStore("keys").put(pair, "device");
+    await new Promise((resolve) => (opening.onsuccess = resolve));
+    return [...new Uint8Array(await crypto.subtle.exportKey("spki", pair.publicKey))];
+  });
+  const hash = createHash("sha256").update(Buffer.from(key)).digest("hex");
+  await town.kezek("actor", "set", number, "--territory", 1, "--key-hash", hash, ...options);
 }
 
 export const childrenOf = (page) => page.evaluate(() => JSON.parse(localStorage.getItem("kezek.children") ?? "[]"));

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /* What the tests of pages share: Debian's Chromium, the built pages, a phone of 360 pixels. */
-import { readFileSync } from "node:fs";
 import { after, before } from "node:test";
 
-import { launchBrowser, openPhone, require, settle } from "./chromium.js";
+import { launchBrowser, openPhone, settle } from "./chromium.js";
 import { serve } from "./server.js";
 import { CODE, NUMBER, waiting } from "./town.js";
 
-const AXE = readFileSync(require.resolve("axe-core/axe.min.js"), "utf8");
+export { findBarriers } from "./chromium.js";
 
 export const PAGES = process.env.KEZEK_PAGES ?? new URL("../../../client/portal/dist", import.meta.url).pathname;
 /** A document of the portal's origin that loads nothing, for a test that prepares the phone before its first page. */
@@ -96,13 +95,4 @@ export async function follow(link) {
   const page = link.page();
   await Promise.all([page.waitForEvent("load"), link.click()]);
   await settle(page);
-}
-
-/** What axe finds, a line each. It describes only what is wrong: to describe all that is right takes longer than to look. */
-export async function findBarriers(page) {
-  await page.evaluate(AXE);
-  return page.evaluate(async () => {
-    const { violations } = await axe.run({ resultTypes: ["violations"] });
-    return violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`);
-  });
 }

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /* Starts Chromium and opens emulated phones in it, for tests/client/portal and tests/acceptance. */
+import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 
 export const require = createRequire(new URL("../../../client/portal/package.json", import.meta.url));
 const { chromium } = require("playwright-core");
+const AXE = readFileSync(require.resolve("axe-core/axe.min.js"), "utf8");
 
 /** Ends a wait that hangs, with a message that names the locator. It measures nothing. */
 export const TIMEOUT_MS = 120_000;
@@ -89,4 +91,13 @@ export async function openPhone(browser, options) {
   page.on("console", (message) => /Content Security|Uncaught/.test(message.text()) && page.faults.push(message.text()));
   page.on("request", (request) => page.requests.push(request));
   return page;
+}
+
+/** What axe finds, a line each. It describes only what is wrong: to describe all that is right takes longer than to look. */
+export async function findBarriers(page) {
+  await page.evaluate(AXE);
+  return page.evaluate(async () => {
+    const { violations } = await axe.run({ resultTypes: ["violations"] });
+    return violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`);
+  });
 }

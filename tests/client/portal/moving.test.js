@@ -102,7 +102,8 @@ test("a family asks for another kindergarten, declines one, stops, and removes i
     assert.equal(await page.getByRole("button", { name: "Add a kindergarten" }).count(), 0);
     await press(page, "Remove the list");
     await press(page, "Remove the list");
-    await shows(page, "Transfers are not arranged");
+    await page.locator("#wishes").waitFor({ state: "detached" });
+    assert.equal(await page.getByText("We would like another one").count(), 0);
     assert.deepEqual(lists, [{ kindergartens: [2, 3], seen: { wishes: [] } }, { kindergartens: [], seen: { wishes: [2] } }]);
     assert.equal(await page.evaluate(() => JSON.parse(localStorage["kezek.children"])[0].code), CODE);
     assert.deepEqual(page.faults, []);
@@ -196,10 +197,11 @@ const SCREENS = [
   [/did not have the place/, "revoked", PAGE, ended("own_transfer_revoked", { wishes: [2] }), null, ".wanted"],
   [/new kindergarten was closed[^]*replace them/, "destination-closed", PAGE, ended("own_transfer_closed", { wishes: [2] }, { closed: 2 }), null, ".wanted .error"],
   [/^(?![^]*is safe)[^]*Your kindergarten is closed/, "own-closed", PAGE, () => townWith({ wishes: [2] }, { closed: 1 }), null, ".wanted"],
-  [/no longer attends[^]*please apply again/, "left", PAGE, ended("own_left", { attends: null }), null, ".next"],
+  [/has left[^]*please apply again/, "left", PAGE, ended("own_left", { attends: null }), null, ".next"],
   [/enrolled with another application/, "elsewhere", PAGE, ended("own_enrolled_elsewhere", { attends: null }), null, ".next"],
   [/clerk of the education department can record/, "unrecorded", PAGE, () => townWith({ attends: null }), null, ".next"],
   [/Transfers are paused/, "switched-off", PAGE, () => townWith({ wishes: [2] }, { settings: { transfers: false } }), null, ".wanted"],
+  [/^(?![^]*another one)/, "not-offered", PAGE, () => townWith({}, { settings: { transfers: false } }), null, ".present .where"],
   [/You need the code/, "no-code", "/n/5", () => ({ ...townWith(), "applications/5": { ...enrolled, application: 5 } }), null, ".next"],
   [/You return to the queue on/, "resting", PAGE, () => townWith({ until: "2027-09-01" }, { application: resting }), null, "#wishes"],
   [/A transfer has begun[^]*27\sNovember/, "home", "/", () => townWith({ wishes: [2], transfer: TRANSFER }), null, ".child.mine"],

@@ -44,19 +44,20 @@ export function Summary({ rows, onChange }: { rows: Row[]; onChange: (step: numb
 /** Why there is no application, and where help is. It takes the focus. */
 export function Refused({ problem, contacts, answers }: { problem: Problem; contacts?: Contacts; answers: Answers }) {
   const needsDesk = problem.type === "not_confirmed" || problem.type === "too_many";
+  const hasPlace = problem.more.reason === "has_place";
   const box = useRef<HTMLElement>(null);
   useLayoutEffect(() => box.current?.focus(), [problem]);
   return (
     <section class="card summary" role="alert" tabIndex={-1} ref={box}>
-      <h2>{problem.title}</h2>
+      <h2>{hasPlace ? apply.attends : problem.title}</h2>
       {needsDesk && (contacts?.address || contacts?.phone) && (
         <div>
           <p>{apply.at_desk}</p>
           <Department contacts={contacts} />
         </div>
       )}
-      {problem.more.reason === "has_place" ? (
-        <ToTransfer answers={answers} />
+      {hasPlace ? (
+        <ToTransfer why={problem.title} answers={answers} />
       ) : (
         <p>
           <a href={`/${language}/help`}>{apply.duplicate_help}</a>
@@ -68,13 +69,13 @@ export function Refused({ problem, contacts, answers }: { problem: Problem; cont
 
 /** The child attends a kindergarten (R46). The refusal does not name its application, so this offers each enrolled child
  * of that queue that the phone has, and the way to enter a code. */
-function ToTransfer({ answers: { territory, year, kind } }: { answers: Answers }) {
+function ToTransfer({ why, answers: { territory, year, kind } }: { why: string; answers: Answers }) {
   const enrolled = children().filter(
     ({ seen }) => seen?.state === "enrolled" && seen.territory === territory && seen.birth_year === year && seen.kind === kind,
   );
   return (
     <div>
-      <p>{apply.attends_how}</p>
+      <p>{why}</p>
       {enrolled.map(({ application, name }) => (
         <Button key={application} href={`/${language}/n/${application}#wishes`}>
           {t(apply.attends_open, { n: String(application) })} {name && `(${name})`}

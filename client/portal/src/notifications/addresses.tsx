@@ -100,7 +100,7 @@ export function AddressList({ application, child, answer, onAnswer }: PartProps)
   return (
     <>
       {addresses.some(({ news }) => news === "year") && application.position > 0 && <p>{telling.year}</p>}
-      {addresses.length === 0 && <p>{telling.how}</p>}
+      {addresses.length === 0 && <p>{application.state === "enrolled" ? telling.how_transfer : telling.how}</p>}
       <p class="quiet">{telling.hours}</p>
       <ul class="rows" aria-live="polite">
         {addresses.map((address) => (

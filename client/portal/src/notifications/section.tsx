@@ -24,14 +24,14 @@ export interface SectionProps {
 }
 
 /** Calls AGAIN when the application changes, and once more when the notification about that has had time to go out. */
-function useNews({ state, sentence, position }: Application, again: () => void) {
+function useNews({ state, sentence, position, family }: Application, again: () => void) {
   const isFirst = useRef(true);
   useEffect(() => {
     if (isFirst.current) return void (isFirst.current = false);
     again();
     const timer = setTimeout(again, REFRESH_MS);
     return () => clearTimeout(timer);
-  }, [state, sentence, position]);
+  }, [state, sentence, position, family?.transfer?.destination]);
 }
 
 export function Section({ application, child, onAddresses }: SectionProps) {

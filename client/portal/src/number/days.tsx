@@ -5,13 +5,14 @@ import { addDays, dayOf, daysBetween, shortWeekday } from "../words/dates";
 
 const MOST = 6;
 
-/** The days that are left, a box for each: today dark, the last one named. Nothing when they are too many. */
-export function LastDays({ today, last, everyDay }: { today: string; last: string; everyDay: boolean }) {
+/** The days that are left, a box for each: today dark, the last one named. Nothing when they are too many. Up to FEW
+ * boxes have room for "today" and "tomorrow". */
+export function LastDays({ today, last, everyDay, few = 4 }: { today: string; last: string; everyDay: boolean; few?: number }) {
   const days = Array.from({ length: Math.max(daysBetween(today, last), 0) + 1 }, (_, i) => addDays(today, i)).filter(
     (day) => everyDay || dayOf(day).weekday < 5 || day === last.slice(0, 10),
   );
   if (days.length > MOST) return null;
-  const areFew = days.length <= 4;
+  const areFew = days.length <= few;
   return (
     <ol class={areFew ? "days" : "days many"}>
       {days.map((day) => {

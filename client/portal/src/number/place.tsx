@@ -15,7 +15,7 @@ import { LastDays } from "./days";
 export const Deadline = ({ today, last }: { today: string; last: string }): VNode => (
   <>
     <p>{rich(standing.last_day, { date: <b>{dayWeekday(last)}</b> })}</p>
-    <LastDays today={today} last={last} everyDay={false} />
+    <LastDays today={today} last={last} everyDay={false} few={2} />
   </>
 );
 

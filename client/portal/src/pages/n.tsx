@@ -169,7 +169,8 @@ function Known({ application, town, child, isWrongCode, problem, changes, most, 
   /** When an address is confirmed, all are asked for anew. */
   const [confirmed, setConfirmed] = useState("");
   const isAttending = !!child && !!application.family?.attends;
-  const hasTelling = !hasEnded || isAttending;
+  /** The notifier keeps addresses only while a family waits for something. */
+  const hasTelling = !hasEnded || (isAttending && application.family!.wishes!.length > 0);
   const forms = useForms(family.hasList || (!!child && (state === "enrolled" || state === "referred")));
   useEffect(() => {
     if (location.hash === "#wishes") document.getElementById("wishes")?.scrollIntoView();

@@ -24,7 +24,7 @@ export function Attendance({ application, family: { kindergartens }, changes }: 
       </h1>
       {!!attends && (
         <div class="present">
-          <p>{moving.present}</p>
+          <p>{transfer ? moving.for_now : moving.present}</p>
           {transfer ? <p class="bold">{kindergartens.nameOf(attends)}</p> : <Where application={application} kindergarten={attends} kindergartens={kindergartens} />}
         </div>
       )}

@@ -56,6 +56,8 @@ export function TransferStep({ application, territory, child, family, changes, s
   if (attends === undefined) return null;
 
   const news = findNews(changes);
+  const hasPlace = attends !== null && !family.kindergartens.isClosed(attends);
+  if (hasPlace && !news && wishes.length === 0 && !territory?.settings.transfers) return null;
   return (
     <section class="card next">
       {attends === null ? (
@@ -120,16 +122,18 @@ function Staying({ application, territory, family, news }: StayingProps): VNode 
   const isOffered = territory?.settings.transfers;
   const isPaused = territory && (!isOffered || territory.settings.halted);
   const hasList = wishes.length > 0;
+  const isChanged = isOffered && !family.wished.isSent;
   const hasLostPlace = isClosed(attends!);
   const ending = news?.ending;
 
   let heading: string | undefined;
   let text: string | undefined;
-  if (hasList && isPaused) [heading, text] = [moving.paused, moving.paused_how];
+  if (isChanged) [heading, text] = [task.unsent, task.unsent_how];
+  else if (hasList && isPaused) [heading, text] = [moving.paused, moving.paused_how];
   else if (hasList && wishes.every(isClosed)) [heading, text] = [task.closed, moving.all_closed];
   else if (hasList) [heading, text] = [moving.looking, ending ? moving.goes_on : moving.looking_how];
+  else if (isOffered && hasLostPlace) [heading, text] = [moving.offer, moving.closed_list];
   else if (isOffered) [heading, text] = [moving.offer, ending && ending !== "completed" ? moving.ask_again : moving.offer_how];
-  else if (territory) [heading, text] = [moving.offer, moving.not_offered];
 
   return (
     <>
@@ -145,11 +149,10 @@ function Staying({ application, territory, family, news }: StayingProps): VNode 
       )}
       {heading && <h2>{heading}</h2>}
       {hasList && !hasLostPlace && !news && <p class="bold">{moving.safe}</p>}
-      {text && (hasList || !hasLostPlace) && <p>{text}</p>}
-      {hasList && <Button href="#wishes">{task.to_list}</Button>}
-      {!hasList && isOffered && (
-        <Button filled={!news && family.wished.isSent} href="#wishes">
-          {moving.another}
+      {text && <p>{text}</p>}
+      {heading && (
+        <Button filled={!hasList && !isChanged && !news} href="#wishes">
+          {hasList || isChanged ? task.to_list : moving.another}
         </Button>
       )}
     </>

@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+/* Three families exchange places in a ring, each in its own language, with a real node, gateway and notifier. The heads
+ * confirm on their own page. A second ring is cancelled by a family that declines.
+ *
+ * With KEZEK_PICTURES, screenshots are saved in that folder. */
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+
+import { findBarriers } from "../client/portal/chromium.js";
+import { appoint, ask, childrenOf, goTo, onPhone, openPhone, pause, QUEUE, settle, town, WORDS } from "./story.js";
+
+const EVIDENCE = "5b".repeat(16);
+const NAMES = { 1: "Айгөлек", 2: "Қарлығаш", 3: "Ертөстік" };
+
+/** Each gets its `page`, `application`, `code` and `responses` when it joins. */
+const families = [
+  { language: "kk", iin: "229999500015", attends: 1 },
+  { language: "ru", iin: "229999500602", attends: 2 },
+  { language: "en", iin: "229999500114", attends: 3 },
+];
+const [kazakh, russian, english] = families;
+const nextOf = (kindergarten) => (kindergarten % 3) + 1;
+
+after(() => families.forEach(({ page }) => assert.deepEqual(page.faults, [])));
+
+let hasFailed = false;
+/** A test that builds on the earlier ones. After a failure it is skipped, because it would only wait for its timeout. */
+const step = (name, act) =>
+  test(name, async (context) => {
+    if (hasFailed) return context.skip();
+    hasFailed = true;
+    await act();
+    hasFailed = false;
+  });
+
+const press = (page, name) => page.getByRole("button", { name }).last().click();
+
+/** Brings a page to the front, which makes it ask the gateway again, until it shows TEXT. */
+async function lookFor(page, text) {
+  const target = page.locator("main").getByText(text).first();
+  const found = target.waitFor().then(() => true);
+  do {
+    await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+    await settle(page);
+  } while (!(await Promise.race([found, pause()])));
+}
+
+/** Waits for a sentence of the group `moving`, and checks the page as it is then. */
+async function expectState({ page, language }, sentence, picture = sentence) {
+  await lookFor(page, WORDS[language].moving[sentence]);
+  assert.deepEqual(await findBarriers(page), [], `${sentence} in ${language}`);
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 360);
+  const { KEZEK_PICTURES } = process.env;
+  if (KEZEK_PICTURES) await page.screenshot({ path: `${KEZEK_PICTURES}/ring-${picture}-${language}.png`, fullPage: true });
+}
+
+async function apply(page, language, iin) {
+  await goTo(page, `/${language}/apply`);
+  await page.fill("#iin", iin);
+  await page.keyboard.press("Enter");
+  await page.locator("#kind").waitFor();
+  await page.locator(".filled").click();
+  await page.locator(".sending button").click();
+}
+
+async function sendList(family, kindergartens) {
+  const { page, language } = family;
+  const { moving, wishes } = WORDS[language];
+  await page.getByRole("link", { name: moving.another }).click();
+  await press(page, wishes.add);
+  assert.ok(!(await page.innerText("#wishes")).includes(NAMES[family.attends]));
+  for (const kindergarten of kindergartens) await press(page, NAMES[kindergarten]);
+  await expectState(family, "twins", "list");
+  await press(page, wishes.send);
+}
+
+/** Each family wishes for the next kindergarten, so that only a ring of three is possible. */
+async function beginRing() {
+  for (const family of families) {
+    await sendList(family, [nextOf(family.attends)]);
+    if (family !== english) await expectState(family, "looking");
+  }
+  for (const family of families) {
+    await expectState(family, "unconfirmed");
+    assert.ok((await family.page.innerText(".next .where")).includes(NAMES[nextOf(family.attends)]));
+    assert.ok((await family.page.innerText(".present")).includes(NAMES[family.attends]));
+  }
+}
+
+const heads = {};
+
+/** The head of the family's destination finds the child by its identity number, and confirms it. */
+async function confirm({ language, iin, attends, application }) {
+  const destination = nextOf(attends);
+  if (!heads[destination]) {
+    heads[destination] = await openPhone();
+    await appoint(heads[destination], 10 + destination, "--role", "kindergarten", "--kindergarten", destination);
+  }
+  const head = heads[destination];
+  const { arrival } = WORDS[language];
+  await goTo(head, `/${language}/staff/kindergarten`);
+  await head.fill("#find", iin);
+  await head.keyboard.press("Enter");
+  await head.getByText(arrival.found).waitFor();
+  await head.getByRole("button", { name: arrival.confirm, exact: true }).last().click();
+  const outcomes = [arrival.confirmed, arrival.completed].map((text) => head.getByText(text.replace("{application}", application)));
+  await outcomes[0].or(outcomes[1]).first().waitFor();
+  assert.deepEqual(await findBarriers(head), []);
+  assert.deepEqual(head.faults, []);
+}
+
+async function attendance() {
+  const answers = await Promise.all(families.map(({ application, code }) => ask(`applications/${application}`, { code })));
+  return answers.map(({ body: { family } }) => [family.attends, family.wishes, family.transfer]);
+}
+
+step("a family sets a start date, and a clerk then records the places that three children already have", async () => {
+  await town.write("policy", "set", QUEUE.territory, "--by-wishes", "true", "--transfers", "true");
+  for (const family of families) {
+    const page = (family.page = await openPhone());
+    await apply(page, family.language, family.iin);
+    await page.locator(".digits").waitFor();
+    const [{ application, code }] = await childrenOf(page);
+    Object.assign(family, { application, code, responses: [] });
+    await goTo(page, `/${family.language}/n/${application}`);
+    page.on("response", (response) => {
+      if (response.url().includes("/api/v1/applications/")) response.text().then((text) => family.responses.push(text), () => {});
+    });
+  }
+  const { page, application, code } = russian;
+  const { not_before } = WORDS.ru;
+  await press(page, not_before.open);
+  await page.fill("#start-day", "1");
+  await page.selectOption("#start-month", "8");
+  await page.selectOption("#start-year", "2027");
+  await press(page, not_before.save);
+  await page.getByText(not_before.until_how).waitFor();
+  assert.equal((await ask(`applications/${application}`, { code })).body.family.until, "2027-09-01");
+
+  for (const family of families) {
+    await town.write("attend", family.application, family.attends, "--evidence", EVIDENCE);
+    await expectState(family, "another");
+  }
+});
+
+step("a second application on a phone without the code leads to the transfer", () =>
+  onPhone(async (page) => {
+    const { apply: words, moving } = WORDS.en;
+    await apply(page, "en", english.iin);
+    await page.getByRole("link", { name: words.attends_code }).click();
+    await page.locator("#code").waitFor();
+    await settle(page);
+    await page.fill("#code", english.code);
+    await page.keyboard.press("Enter");
+    await page.getByRole("link", { name: moving.another }).waitFor();
+  }));
+
+step("a ring of three is complete only with the last confirmation", async () => {
+  await beginRing();
+  for (const family of [kazakh, russian]) {
+    await confirm(family);
+    await expectState(family, "confirmed");
+  }
+  await expectState(english, "unconfirmed");
+  assert.deepEqual((await attendance()).map(([attends]) => attends), [1, 2, 3]);
+
+  await confirm(english);
+  for (const family of families) {
+    await expectState(family, "completed_how", "completed");
+    family.attends = nextOf(family.attends);
+    assert.ok((await family.page.innerText(".present")).includes(NAMES[family.attends]));
+  }
+  assert.deepEqual(await attendance(), [[2, [], null], [3, [], null], [1, [], null]]);
+});
+
+step("a family that declines cancels the ring, and the others keep their places and their lists", async () => {
+  await beginRing();
+  const { telling, message } = WORDS.en;
+  await press(english.page, telling.program);
+  await english.page.fill("#address", "8 701 000 00 67");
+  await english.page.keyboard.press("Enter");
+  const [{ text }] = await town.texts(1);
+  await english.page.evaluate((fragment) => (location.hash = fragment), text.match(/#confirm=\w+/)[0]);
+  await english.page.getByText(telling.confirmed).waitFor();
+
+  await confirm(kazakh);
+  await press(russian.page, WORDS.ru.moving.decline);
+  await press(russian.page, WORDS.ru.moving.decline_act);
+  await expectState(russian, "declined_how", "declined");
+  for (const family of [kazakh, english]) {
+    await expectState(family, "cancelled_how", "cancelled");
+    await family.page.getByText(WORDS[family.language].moving.goes_on).waitFor();
+  }
+  assert.deepEqual(await attendance(), [[2, [3], null], [3, [], null], [1, [2], null]]);
+  await lookFor(english.page, message.transfer_cancelled_title);
+});
+
+step("a family that stops altogether is not matched again, although its other wish would make a ring", async () => {
+  // The Russian family can exchange with the Kazakh one at once, or else in a ring.
+  await sendList(russian, [kazakh.attends, english.attends]);
+  await expectState(russian, "unconfirmed", "pair");
+  await press(russian.page, WORDS.ru.moving.stop);
+  await press(russian.page, WORDS.ru.moving.stop_act);
+  await expectState(russian, "ask_again", "stopped");
+
+  await expectState(kazakh, "goes_on", "cancelled");
+  await press(kazakh.page, WORDS.kk.moving.remove);
+  await press(kazakh.page, WORDS.kk.moving.remove);
+  await expectState(kazakh, "another", "removed");
+  assert.deepEqual(await attendance(), [[2, [], null], [3, [], null], [1, [2], null]]);
+});
+
+step("no response to a family named another application, or an entry that could lead to one", async () => {
+  const indexes = (await town.entries(1)).filter(({ type }) => ["transfer", "enrol", "decline"].includes(type)).map(({ index }) => index);
+  assert.ok(indexes.length >= 9, `${indexes}`);
+  for (const { application, responses } of families) {
+    const numbersOf = (names) => [...responses.join().matchAll(new RegExp(`"(?:${names})": ?(\\d+)`, "g"))].map(([, number]) => Number(number));
+    assert.deepEqual([...new Set(numbersOf("application|partner|second_partner"))], [application]);
+    assert.deepEqual(numbersOf("first_index|last_index|referral").filter((index) => indexes.includes(index)), []);
+    assert.doesNotMatch(responses.join(), /"single"/);
+  }
+});
