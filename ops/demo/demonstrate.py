@@ -156,11 +156,12 @@ class Demonstration:
         self.step(f"node {leader.number} is started again and has caught up")
 
     def new_entries(self) -> list[dict]:
-        """Returns the entries after the index `watched`, and advances that index."""
-        first, self.watched = self.watched + 1, self.settle()
-        if first > self.watched:
-            return []
-        return [json.loads(line) for line in self.kezek("watch", "--from", str(first), "--to", str(self.watched)).splitlines()]
+        """Returns the entries after the index `watched` until no more arrive, and advances that index."""
+        entries: list[dict] = []
+        while (last := self.settle()) > self.watched:
+            entries += map(json.loads, self.kezek("watch", "--from", str(self.watched + 1), "--to", str(last)).splitlines())
+            self.watched = last
+        return entries
 
     def submit(self, what: str, commands: list[dict]) -> None:
         """Loads COMMANDS, and appends the results to the answers that the summary checks."""
@@ -174,9 +175,10 @@ class Demonstration:
             answers.write(done.stdout)
 
     def begin_transfers(self) -> None:
-        commands = self.movers.begin(self.new_entries())
-        self.submit("moves", commands)
-        self.step(f"the city allows transfers, and {len(commands) - 1:,} enrolled families wish for another kindergarten")
+        """The city is halted while the wishes are loaded, so that the matches do not depend on the speed of loading."""
+        wishes = self.movers.wishes(self.new_entries())
+        self.submit("moves", [self.movers.policy(halted=True), *wishes, self.movers.policy(halted=False)])
+        self.step(f"the city allows transfers, and {len(wishes):,} enrolled families wish for another kindergarten")
 
     def answer_transfers(self) -> None:
         """Answers the new transfers, and then those that begin because a family has declined."""
@@ -184,7 +186,8 @@ class Demonstration:
         while commands := self.movers.answer(self.new_entries()):
             self.submit("confirmations", commands)
             types.update(command["type"] for command in commands)
-        self.step(f"transfers: heads confirm {types['enrol']:,} children, and {types['decline']:,} families decline")
+        if types:
+            self.step(f"transfers: {types['enrol']:,} confirmed by heads, {types['decline']:,} declined by families")
 
     def distribute(self) -> None:
         self.set_clock(9, 18)
@@ -204,7 +207,7 @@ class Demonstration:
         self.set_clock(14, 7)
         self.finish_families(self.start_families(2))
 
-        self.watched = self.settle()  # Earlier transfers that are still open lapse in the next morning.
+        self.answer_transfers()  # Those that the leader began only after the last answers of 10 June.
         self.set_clock(15, 7)
         self.wait_for_bulletins(lambda all_: not all_, "the places that are left to open")
         self.step("the places that are left and that nobody wishes are open to all, and families race for them")

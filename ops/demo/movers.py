@@ -42,10 +42,15 @@ class Movers:
     def command(self, entry_type: str, **fields: object) -> Entry:
         return {"request": self.random.randbytes(16).hex(), "type": entry_type, **fields}
 
-    def begin(self, entries: list[Entry]) -> list[Entry]:
-        """Returns the policy that allows transfers, and the wishes of families that claimed and enrolled in ENTRIES."""
+    def policy(self, halted: bool) -> Entry:
+        """Returns the policy that allows transfers. None begins while the city is halted."""
+        changes = {"referral_days": DOCUMENT_DAYS, "transfers": True, "halted": halted}
+        return self.command("policy", **city.POLICY | changes)
+
+    def wishes(self, entries: list[Entry]) -> list[Entry]:
+        """Returns the wishes of the families that claimed and enrolled in ENTRIES."""
         claimed = {entry["application"]: entry["kindergarten"] for entry in accepted(entries, "claim")}
-        commands = [self.command("policy", **city.POLICY | {"referral_days": DOCUMENT_DAYS, "transfers": True})]
+        commands = []
         for application in sorted(entry["application"] for entry in accepted(entries, "enrol")):
             if self.random.random() >= MOVING_SHARE:
                 self.attending = application

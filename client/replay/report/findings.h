@@ -48,8 +48,8 @@ enum kz_finding_kind {
     KZ_FINDING_NOT_ALLOWED,
     KZ_FINDING_REFUSED,
     /* An entry that the leader writes on a schedule (kz_type_is_clock()) was refused
-     * by the rules. This indicates a faulty leader, because a correct leader writes only scheduled
-     * entries that the rules accept. */
+     * by the rules. This indicates a faulty leader, unless a command that was still in flight
+     * changed what was due. */
     KZ_FINDING_CLOCK_REFUSED,
     /* A territory's UTC offset was changed in the daytime, between the `morning` and `evening`
      * hours of its policy. */
