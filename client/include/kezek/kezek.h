@@ -487,6 +487,7 @@ struct kezek_application {
     /* In the state "resting", the date on which the rest ends (R51), in days since 1970-01-01. It
      * is 0 if the rest has no end date. */
     int32_t until;
+    uint8_t reserved_2[4];
 };
 
 /* The position of one application (R8). */
