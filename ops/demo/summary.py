@@ -13,9 +13,12 @@ import argparse
 import collections
 import datetime
 import json
+import pathlib
 import sys
 
-import transfer_tally
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))  # The cluster tests run this with `python3 -I`.
+
+import transfer_tally  # noqa: E402
 
 BY_WISHES, BY_CALL, BY_SPEED = "by wishes", "by a call", "open to all"
 

@@ -42,7 +42,7 @@ def summary(*entries: dict) -> tuple[int, str]:
         for index, entry in enumerate(entries, 1):
             export.write(json.dumps({"index": index, "term": 1, "time": 0, "result": "ok", **entry}) + "\n")
         export.flush()
-        ran = subprocess.run([sys.executable, str(SUMMARY), "--story", "--export", f"node 1={export.name}"],
+        ran = subprocess.run([sys.executable, "-I", "-S", str(SUMMARY), "--story", "--export", f"node 1={export.name}"],
                              stdout=subprocess.PIPE, text=True)
     return ran.returncode, ran.stdout
 
