@@ -64,6 +64,8 @@ test("a family asks for another kindergarten, declines one, stops, and removes i
   // What the phone kept while the child was in the queue names the kindergarten that it attends now.
   const earlier = { "kezek.stars.1.2022.ordinary": [1, 2], [`kezek.wishes.${NUMBER}`]: { list: [1, 3], from: [] } };
   const act = async (page) => {
+    await page.clock.install();
+    await page.show(`/en${PAGE}`);
     await page.locator(".present").getByText("Балапан").waitFor();
     await page.getByRole("link", { name: "We would like another one" }).click();
     await page.locator("#wishes h2:focus").waitFor();
@@ -75,13 +77,16 @@ test("a family asks for another kindergarten, declines one, stops, and removes i
     await press(page, "Send the list");
     await shows(page, "We are looking for another place");
     await shows(page, "yours goes to the end");
+    await settle(page);
 
     answers[PATH].family.transfer = TRANSFER; // No event reports it, so the page must ask.
+    await page.clock.fastForward(30_000);
     await shows(page, "The new kindergarten has not confirmed yet.");
     const card = await page.innerText(".next");
     assert.match(card, /Бәйтерек көшесі,\s2[^]*<b>бөбекжайы<\/b>[^]*Гүлдер[^]*Friday\s27\sNovember[^]*certain only when all[^]*birth certificate/);
     assert.doesNotMatch(card, /Жұлдыз/);
     assert.equal(await page.locator("#wishes").count(), 0);
+    assert.deepEqual(await page.evaluate(() => [scrollY, location.hash]), [0, ""]);
     await press(page, "We do not want this kindergarten");
     await press(page, "Decline the kindergarten");
     await shows(page, "You declined the kindergarten");
@@ -108,7 +113,7 @@ test("a family asks for another kindergarten, declines one, stops, and removes i
     assert.equal(await page.evaluate(() => JSON.parse(localStorage["kezek.children"])[0].code), CODE);
     assert.deepEqual(page.faults, []);
   };
-  return visit(`/en${PAGE}`, answers, act, { remembers: { ...FAMILY, ...earlier } });
+  return visit(BLANK, answers, act, { remembers: { ...FAMILY, ...earlier } });
 });
 
 test("a family sets a start date, changes it, and is not told that a list ends the break", () => {
@@ -167,6 +172,9 @@ async function applyAgain(page) {
 test("the form offers only the town's birth years, and an application for an attending child leads to the transfer", () => {
   const answers = { ...townWith(), applications: HAS_PLACE };
   const act = async (page) => {
+    await page.fill("#iin", "249999510006");
+    await shows(page, "only for children born in 2021–2023");
+    assert.equal(await page.locator("#year :checked").count(), 0);
     await applyAgain(page);
     await page.getByRole("link", { name: `Open application ${NUMBER}` }).click();
     await page.locator("#wishes").getByText("Your present place is safe").waitFor();

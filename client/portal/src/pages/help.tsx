@@ -71,8 +71,8 @@ export function Page() {
       </ul>
       <section id="transfers">
         <h2>{help.transfers}</h2>
-        <p class="bold">{help.free}</p>
-        <ul class="rows open points">
+        <p>{help.free}</p>
+        <ul class="rows points">
           {transfers.map(([heading, text]) => (
             <li key={heading}>
               <h3>{heading}</h3>

@@ -33,6 +33,13 @@ export function TransferList({ application, town, family }: ListProps): VNode | 
     heading.current?.focus();
     heading.current?.scrollIntoView();
   }, [isOpened]);
+  // A transfer takes the list's place, and its card is at the top. Afterwards the list is not open until it is asked for.
+  useLayoutEffect(() => {
+    if (!transfer || !isOpened) return;
+    setOpened(false);
+    if (location.hash === "#wishes") history.replaceState(null, "", location.pathname + location.search);
+    scrollTo(0, 0);
+  }, [!transfer, isOpened]);
 
   const isOffered = town?.settings.transfers;
   if (transfer || !town || !(sent.length > 0 || (isOffered && (isOpened || !wished.isSent)))) return null;
