@@ -97,7 +97,7 @@ export async function openPhone(browser, options) {
 export async function findBarriers(page) {
   await page.evaluate(AXE);
   return page.evaluate(async () => {
-    const { violations } = await axe.run({ resultTypes: ["violations"] });
+    const { violations } = await window.axe.run({ resultTypes: ["violations"] });
     return violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`);
   });
 }
