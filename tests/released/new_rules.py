@@ -107,6 +107,14 @@ class Upgrade:
                          self.example.output.read_bytes().count(b"\n") >= index, PATIENCE_S, "the released library")
         demand(self.example.process.poll() is None, f"the released library gave up: {self.example.errors.read_text()}")
 
+    def check_new_queries_on_released_nodes(self) -> None:
+        at = ("--endpoints", self.nodes.endpoints)
+        for words in ("children", HERE), ("details", "show", TOWN):
+            said = run("now", "kezek", *words, *at, code=3).stderr
+            demand("runs an older version" in said, said)
+        said = run("now", "kezek", "kindergarten", "set", THERE + 1, "--open", "false", *at).stderr
+        demand("is now closed" in said and "could not" not in said, said)
+
     def check_old_rules(self) -> None:
         versions = [node.metrics()["kezek_rules_version"] for node in self.nodes]
         demand(versions == [OLD_RULES] * 3, f"the rules changed before the last upgrade: {versions}")
@@ -197,6 +205,7 @@ def upgrade(options: argparse.Namespace, draw: random.Random, figures: dict[str,
         test = Upgrade(nodes, figures)
         test.start_released_cluster(options.towns, options.seed)
         test.start_released_clients(stack)
+        test.check_new_queries_on_released_nodes()
         with attack.Load(nodes, RATE, options.seed) as load:
             for node in draw.sample(nodes.nodes, 3):
                 test.check_old_rules()
