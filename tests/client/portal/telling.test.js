@@ -168,7 +168,7 @@ test("a family leaves and erases its name and number in a town that has no way t
   open({ ways: [] }, async (page, state) => {
     await press(page, "Leave a name and a number");
     const text = await page.innerText("#telling");
-    assert.match(text, /clerks can see them.*only while your child is referred there[^]*erased when/);
+    assert.match(text, /clerks can see them.*only while your child is referred or being transferred there[^]*erased when/);
     assert.doesNotMatch(text, /need not look|07:00/);
     await press(page, "Save");
     await page.getByText("Please enter your name").waitFor();
