@@ -44,7 +44,7 @@ uint32_t kz_scheduled_entries_due(struct kz_core *core, int64_t time)
     for (uint32_t i = 0; i < due; i++)
         if (schedule->entries[i].type == KZ_TRANSFER) salt(core, &schedule->entries[i]);
     schedule->may_be_due = due > 0;
-    schedule->accepted = false;
+    schedule->may_continue = kz_driver_last_index(core->driver) > core->applied;
     schedule->next_due = kz_machine_next_due(core->machine, time);
     return due;
 }
@@ -64,7 +64,7 @@ void kz_scheduled_entries_applied(struct kz_core *core, uint64_t index, enum kz_
                             kz_machine_is_calling(core->machine);
     if (!kz_type_is_clock(type)) return;
 
-    schedule->accepted |= result == KZ_RESULT_OK;
-    if (index == schedule->last_index && !schedule->accepted)
+    schedule->may_continue |= result == KZ_RESULT_OK;
+    if (index == schedule->last_index && !schedule->may_continue)
         schedule->not_before_ms = core->now_ms + REFUSED_WAIT_MS;
 }

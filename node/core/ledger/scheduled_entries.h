@@ -16,15 +16,18 @@ struct kz_scheduled_entries {
     /* The wall-clock time at which the next `publish` or `morning` entry may become due. */
     int64_t next_due;
     /* The earliest time at which scheduled entries are proposed again, after the rules refused
-     * every entry of the previous batch. */
+     * every entry of the previous batch although nothing had changed. */
     uint64_t not_before_ms;
-    /* True if the rules accepted at least one entry of the batch in flight. */
-    bool accepted;
+    /* True if the rules accepted an entry of the batch in flight, or if entries that were still in
+     * flight before the batch can explain its refusal. Otherwise the same batch would be due again.
+     */
+    bool may_continue;
 };
 
 /* Writes the scheduled entries that are due at TIME to `core->scheduled.entries`, and returns their
  * number. It returns 0 without checking while the previous batch of scheduled entries is not yet
- * applied, and for one second after the rules refused that whole batch. */
+ * applied, and for one second after the rules refused that whole batch in the very state for which
+ * it was computed. */
 uint32_t kz_scheduled_entries_due(struct kz_core *core, int64_t time);
 /* Returns true if the scheduler has no work left: every entry that it appended has been applied,
  * and nothing since its last check may have made another entry due. */
