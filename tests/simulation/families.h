@@ -68,9 +68,9 @@ struct kz_families {
     bool with_actors;
     bool with_transfers;
     struct kz_policy_fields policy; /* the one that switches transfers on */
-    bool probing;   /* all that could harm has ended: no client crashes any more */
-    bool closing;   /* nothing new; all is settled */
-    uint64_t heard; /* the highest index that anybody was told */
+    bool probing;                   /* all that could harm has ended: no client crashes any more */
+    bool closing;                   /* nothing new; all is settled */
+    uint64_t heard;                 /* the highest index that anybody was told */
     uint64_t answers;
 };
 
