@@ -252,6 +252,7 @@ class Transfers(unittest.TestCase):
         self.assertEqual(refusal(self.by(self.heads[1], "enrol", family)), (409, "not_arriving"))
         self.assertEqual(self.by(self.heads[1], "leave", family)[0], 403)
         self.assertEqual(self.by(self.heads[4], "leave", family)[0], 200)
+        self.assertEqual(refusal(self.by(self.heads[1], "enrol", family)), (409, "not_arriving"))
         self.assertEqual(refusal(family.send("wish", kindergartens=[1])), (409, "not_attending"))
         self.assertEqual(self.town.post("/api/v1/applications", family.body)[0], 201)
         self.assertEqual(refusal(self.town.post("/api/v1/applications", family.body)), (409, "duplicate"))

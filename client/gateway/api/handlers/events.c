@@ -104,22 +104,10 @@ static bool send_event(struct listener *listener, const char *name, const char *
 
 /* ---- Entries ---- */
 
-/* Returns true if the application of SUMMARY was enrolled before that entry, or was not in the
- * queue of HISTORY then. The cost is linear in HISTORY, so this is only for entries that have no
- * step, such as refused ones. */
-static bool was_enrolled(struct kz_queue_history history, const struct kz_entry_summary *summary)
-{
-    for (uint32_t i = history.count; i > 0; i--) {
-        const struct kz_step *step = kz_queue_history_at(history, i - 1);
-        if (step->application == summary->application && step->index < summary->index)
-            return step->state_after == KZ_ENROLLED || step->state_after == KZ_NOT_HERE;
-    }
-    return true;
-}
-
 /* Returns true if the public must not learn which application the entry SUMMARY concerns. These are
  * a `transfer`, and every command with which an enrolled application can begin, confirm, extend or
- * end one. Close together, such entries would show who exchanges with whom. */
+ * end one. Close together, such entries would show who exchanges with whom. A refused command has
+ * no step that says in which state the application was, so it is always private. */
 static bool is_private(const struct kz_mirror *mirror, const struct kz_entry_summary *summary)
 {
     switch (summary->type) {
@@ -136,8 +124,7 @@ static bool is_private(const struct kz_mirror *mirror, const struct kz_entry_sum
     const struct kz_change_index *changes = kz_mirror_changes(mirror);
     const struct kz_step *step =
         kz_change_index_step(changes, summary->index, summary->application);
-    if (step != NULL) return step->state_before == KZ_ENROLLED;
-    return was_enrolled(kz_change_index_history(changes, summary->queue), summary);
+    return step == NULL || step->state_before == KZ_ENROLLED;
 }
 
 /* Formats the event for an entry into OUT, and returns its length. */

@@ -445,9 +445,9 @@ void kz_post_enrol(struct kz_call *call)
                      kz_auth_has_role(call, KZ_ADMINISTRATOR, view.queue.territory, 0);
     if (!may_enrol && view.state == KZ_REFERRED) {
         kz_reply_error(call, "not_allowed", "the child is referred to another kindergarten");
-    } else if (!may_enrol && view.attends != 0 &&
+    } else if (!may_enrol && view.state == KZ_ENROLLED &&
                !kz_write_is_in_ledger(call, command.entry.request, NULL, NULL)) {
-        /* The rules would tell a stranger whether the child is in a transfer. */
+        /* The rules would tell a stranger whether the child attends, or is in a transfer. */
         kz_reply_problem(call,
                          &(struct kz_problem){.code = "wrong_state", .reason = "not_arriving"});
     } else if (may_look_up_child(call, call->principal.key_hash, KZ_HASH_SIZE)) {
