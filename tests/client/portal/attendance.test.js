@@ -79,13 +79,13 @@ test("a confirmation promises no move, and the page follows each transfer until 
     Object.assign(garden, { arriving: [], attending: [attending(501)] });
     faults["applications/502/enrol"] = [{ before: refusal(409, "wrong_state") }];
     await enter(page, "#iin", IIN);
-    assert.match(await page.innerText("#transfers"), /^The transfer is complete.*501\s+The transfer was cancelled.*502/);
+    assert.match(await page.innerText("#transfers"), /501\. The transfer is complete[^]*502\. The transfer was cancelled/);
     await enter(page, "#find", "501");
     await sees(page, "already attends your kindergarten");
 
     garden.attending = [];
     await refresh(page);
-    assert.match(await page.innerText("#transfers"), /^The transfer is complete/);
+    assert.match(await page.innerText("#transfers"), /501\. The transfer is complete/);
     assert.deepEqual(written(), [["enrol", 501, true]]);
   });
 });
@@ -98,7 +98,7 @@ test("transfers that ended since the last visit are reported until the head hide
     Object.assign(garden, { arriving: [arriving(502)], attending: [attending(602)] });
     await reload(page);
     await reload(page);
-    assert.match(await page.innerText("#transfers"), /^The transfer was cancelled, and the child will not come.*501\s+The child no longer attends.*601\s+.*stays with you.*602/);
+    assert.match(await page.innerText("#transfers"), /501\..*will not come.*\s+.*601\..*no longer attends.*\s+.*602\..*stays with you[^\d]*$/);
     await press(page, "Hide these messages");
     await reload(page);
     assert.equal(await page.innerText("#transfers"), "");

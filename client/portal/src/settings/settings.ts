@@ -13,6 +13,8 @@ export interface Setting {
   title: string;
   value: (settings: Settings) => string;
   means: (settings: Settings) => string;
+  /** What else an administrator should know before changing it. */
+  follows?: (settings: Settings) => string[];
 }
 
 const daysOf = ({ access_unit, access_days: n }: Settings) => t(access_unit === "working" ? setting.working : setting.calendar, { n });
@@ -35,6 +37,8 @@ export const SETTINGS: Setting[] = [
     title: setting.transfers,
     value: ({ transfers }) => (transfers ? setting.transfers_on : setting.transfers_off),
     means: ({ transfers }) => (transfers ? setting.transfers_on_how : setting.transfers_off_how),
+    follows: ({ transfers }) =>
+      transfers ? [setting.transfers_safe, setting.transfers_one_place, setting.transfers_by_wishes] : [setting.transfers_go_on, setting.transfers_apply_again],
   },
   { names: ["access_days", "access_unit"], title: setting.access, value: daysOf, means: () => setting.access_how },
   {

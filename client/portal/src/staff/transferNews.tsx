@@ -54,6 +54,7 @@ export function TransferNews({ own }: { own: OwnKindergarten }) {
     <div class="screen" id="transfers" role="status">
       {ended.length > 0 && (
         <div class="notice note">
+          <p class="bold">{arrival.ended}</p>
           {ended.map(([application, ending]) => (
             <p key={application}>{t(ENDINGS[ending], { application })}</p>
           ))}

@@ -179,6 +179,11 @@ const Changes = ({ old, now }: { old: Settings; now: Settings }) => (
         {one.title}
         <p class="bold">{fromTo(one, old, now)}</p>
         <p>{one.means(now)}</p>
+        {one.follows?.(now).map((sentence) => (
+          <p key={sentence} class="note">
+            {sentence}
+          </p>
+        ))}
       </li>
     ))}
   </ul>
