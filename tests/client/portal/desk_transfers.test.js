@@ -13,7 +13,7 @@ import { NUMBER, town } from "./town.js";
 
 const read = (folder, language) => JSON.parse(readFileSync(new URL(`../../../client/common/i18n/${folder}/${language}.json`, import.meta.url)));
 const wordsOf = (language) => ({ ...read("staff", language), ...read("desk", language) });
-const { desk, attended, identity, moving, outcome, unavailable } = wordsOf("en");
+const { desk, attended, attending: forms, identity, outcome, unavailable } = wordsOf("en");
 const PATH = "/en/staff/desk";
 const PSEUDONYM = "ab".repeat(16);
 const [territory] = town().territories.territories;
@@ -117,10 +117,10 @@ test("a start date and a place are recorded, and a child with a place elsewhere 
     for (const text of [desk.choose_kindergarten, desk.paper_missing]) await sees(page.locator(".summary"), text);
     await page.selectOption("#garden", "2");
     await page.fill("#paper", "Contract 7");
-    await sees(page, moving.leaves_queue);
+    await sees(page, forms.leaves_queue);
     state.refused = refusal(409, "duplicate");
     await submit(page);
-    await sees(page, moving.attends_twice);
+    await sees(page, forms.attends_twice);
     await submit(page);
     await sees(page.locator(".slip"), "Contract 7 · Attends: Күншуақ");
     await sees(page.locator(".slip"), state.written[1].record.subarray(44).toString("hex"));
@@ -136,7 +136,7 @@ test("a list for a transfer omits the child's own kindergarten and its twin, and
     await button(page, wordsOf("en").list.add).click();
     assert.doesNotMatch(await page.innerText("form.card"), /Балапан/);
     await page.locator("form.card .way", { hasText: "Айгөлек" }).click();
-    await sees(page, moving.any);
+    await sees(page, forms.any);
     await submit(page);
     await open(page, desk.secret);
     await submit(page);
@@ -171,7 +171,7 @@ test("a transfer is extended, declined with or without its other wishes, and rev
 
     await open(page, desk.transfer_decline);
     await submit(page);
-    await sees(page.locator(".summary"), moving.choose_after);
+    await sees(page.locator(".summary"), forms.choose_after);
     await page.check("#after [value=go_on]");
     await sees(page, outcome.may_match);
     await submit(page);

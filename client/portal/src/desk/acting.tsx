@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { button, category as categories } from "words";
-import { moving as words } from "words/desk";
+import { attending as words } from "words/desk";
 import { desk } from "words/staff";
 
 import type { Application, Bulletins } from "../data/answers";

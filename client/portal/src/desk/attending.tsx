@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The form that records a place that a child got before Kezek or outside the queue (R43). */
 import { useState } from "preact/hooks";
-import { attended, moving as words } from "words/desk";
+import { attended, attending as words } from "words/desk";
 import { desk } from "words/staff";
 
 import { useKindergartens } from "../data/kindergartens";
