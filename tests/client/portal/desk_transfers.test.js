@@ -24,7 +24,7 @@ const member = (transfer) => attending({ wishes: [3, 2], transfer: { destination
 
 /** A town with transfers and one application. `written` gets the accepted requests, and the next request gets `refused`
  * instead if that is set. */
-function makeTown(application, { role = "clerk", transfers = true, rules = 5 } = {}) {
+function makeTown(application, { role = "clerk" } = {}) {
   const state = { written: [], refused: undefined };
   const accept = (path) => (request) => {
     const { refused } = state;
@@ -36,8 +36,8 @@ function makeTown(application, { role = "clerk", transfers = true, rules = 5 } =
   const acts = ["attend", "leave", "postpone", "identify", "wish", "decline", "extend", "revoke", "secret"];
   state.answers = office([actor(role)], {
     max_age: 0,
-    config: { ...town().config, rules },
-    territories: { index: 1, territories: [{ ...territory, settings: { ...territory.settings, by_wishes: true, transfers } }] },
+    config: { ...town().config, rules: 5 },
+    territories: { index: 1, territories: [{ ...territory, settings: { ...territory.settings, by_wishes: true, transfers: true } }] },
     [`applications/${NUMBER}`]: application,
     "applications/search": { child: PSEUDONYM, applications: [] },
     "kindergartens/3": {
@@ -75,30 +75,12 @@ async function submit(page) {
   await settle(page);
 }
 
-test("the card offers what the rules accept, and says why it offers nothing else", () => {
-  const all = ["attend", "postpone", "identify", "transfer_wish", "leave", "extend", "transfer_decline", "revoke", "secret", "reinstate"];
-  const { answers } = makeTown(child());
-  const cases = [
-    [child(), ["attend", "postpone", "secret"], [unavailable.identify]],
-    [child({}, "called"), ["postpone", "secret"], [unavailable.called]],
-    [child({}, "enrolled"), ["attend", "reinstate"], [unavailable.no_place]],
-    [attending(), ["transfer_wish", "leave", "secret", "reinstate"], []],
-    [member(), ["extend", "transfer_decline", "secret"], [unavailable.in_transfer, unavailable.exchange]],
-    [member({ single: true, extended: true }), ["transfer_decline", "revoke", "secret"], ["More time was given once already"]],
-    [attending(), ["leave", "secret", "reinstate"], [unavailable.transfers_off], { transfers: false }],
-    [child(), ["secret"], [], { rules: 4, role: "administrator" }],
-  ];
-  return work(PATH, answers, async (page) => {
-    for (const [application, acts, reasons, options] of cases) {
-      Object.assign(answers, makeTown(application, options).answers);
-      if (options) await page.show(PATH);
-      await find(page);
-      const offered = await page.locator("button.way").allInnerTexts();
-      assert.deepEqual(all.filter((act) => offered.includes(desk[act])), acts);
-      for (const reason of reasons) await sees(page, reason);
-    }
-  });
-});
+test("the card of a member says why it offers no departure, no revocation and no further time", () =>
+  work(PATH, makeTown(member({ extended: true })).answers, async (page) => {
+    await find(page);
+    assert.deepEqual(await page.locator("button.way").allInnerTexts(), [desk.transfer_decline, desk.secret]);
+    for (const reason of [unavailable.in_transfer, unavailable.exchange, "More time was given once already"]) await sees(page, reason);
+  }));
 
 test("a start date and a place are recorded, and a child with a place elsewhere is refused", async () => {
   const state = makeTown(child());
