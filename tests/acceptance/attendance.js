@@ -91,13 +91,15 @@ test("an administrator switches transfers on, and a clerk records a start date, 
   await confirm(clerk);
 });
 
-test("an administrator corrects an identity, and cannot give it to a second child", async () => {
+test("an administrator corrects an identity, and neither a second child nor a new application can have it", async () => {
   for (const [application, outcome] of [[first, desk.written], [second, identity.taken]]) {
     await openForm(administrator, application, desk.identify);
     await administrator.fill("#iin", IIN);
     await administrator.fill("#paper", "Certificate 9");
     await confirm(administrator, outcome);
   }
+  await openForm(clerk, IIN, desk.new);
+  await confirm(clerk, staff.has_place);
 });
 
 test("pages that were opened before an exchange began write nothing, and a local day off moves its last day", async () => {

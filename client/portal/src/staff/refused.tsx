@@ -16,10 +16,10 @@ const OWN: Record<string, string> = {
 
 /** Why something was not done, and in which town: many look after several, or look for a child in the wrong one. BETTER has
  * what a kindergarten's page knows better: that has one town. */
-export function refusalOf({ type, title }: Problem, town?: string, better: Record<string, string> = {}): string {
+export function refusalOf({ type, title, more }: Problem, town?: string, better: Record<string, string> = {}): string {
   if (better[type]) return better[type];
   if (type === "unsure") return title;
-  const sentence = OWN[type] ?? title;
+  const sentence = more.reason === "has_place" ? staff.has_place : (OWN[type] ?? title);
   return town ? `${town}. ${sentence}` : sentence;
 }
 
