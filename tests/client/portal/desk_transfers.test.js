@@ -178,7 +178,10 @@ test("a transfer is extended, declined with or without its other wishes, and rev
 test("an identity is corrected with a document, and the card stays open although the old number no longer finds it", async () => {
   const NEW_IIN = "229999500411";
   const state = makeTown(child(), { role: "administrator" });
-  state.answers["applications/search"] = ({ body }) => {
+  let release;
+  const released = new Promise((resolve) => (release = resolve));
+  state.answers["applications/search"] = async ({ body }) => {
+    if (state.written.length > 0) await released; // The search by the old number is answered last.
     const isOld = JSON.parse(body).iin === IIN;
     return { child: isOld ? "cd".repeat(16) : PSEUDONYM, applications: isOld && state.written.length === 0 ? [child()] : [] };
   };
@@ -187,12 +190,17 @@ test("an identity is corrected with a document, and the card stays open although
     await sees(page, identity.public);
     await page.fill("#paper", "Certificate 9");
     state.refused = refusal(409, "duplicate");
-    for (const [iin, text] of [["229999500016", desk.wrong_number], [IIN, identity.same], [NEW_IIN, identity.taken], [NEW_IIN, desk.written]]) {
+    for (const [iin, text] of [["229999500016", desk.wrong_number], [IIN, identity.same], [NEW_IIN, identity.taken]]) {
       await page.fill("#iin", iin);
       await submit(page);
       await sees(page, text);
     }
-    await sees(page.locator(".found"), String(NUMBER));
+    const reread = page.waitForResponse((response) => response.url().endsWith(`/applications/${NUMBER}`));
+    await page.click("form.card .filled");
+    await (await reread).finished();
+    release();
+    await settle(page);
+    assert.deepEqual(await page.locator(".found").filter({ hasText: String(NUMBER) }).count(), 1);
     assert.doesNotMatch(await page.innerText(".slip"), new RegExp(NEW_IIN));
   });
   assert.deepEqual(state.written.map(({ record }) => record.subarray(40, 56).toString("hex")), [PSEUDONYM]);

@@ -48,21 +48,26 @@ function Desk({ session, actor }: { session: Session; actor: Actor }) {
   const forms = useForms(result !== undefined || printed !== undefined);
   const current = useRef<number | undefined>(undefined);
   current.current = printed?.application;
+  /** Counts the searches, so that a slow response cannot replace that of a later search. */
+  const searches = useRef(0);
   const writing = useWriting(session, actor);
   const all = useTerritories().value?.territories ?? [];
   const towns = all.filter(({ territory }) => actor.territory === 0 || actor.territory === territory);
   const place = actor.territory === 0 ? begin(allow.everywhere) : (towns[0]?.name ?? "");
 
   async function find(text: string, keepChosen?: number) {
+    const turn = ++searches.current;
     setError("");
     try {
       const found = await search(text, session);
+      if (turn !== searches.current) return;
       setResult(found);
       setRevision((last) => last + 1);
       if (!found) setError(desk.wrong_number);
       choose(keepChosen ?? (found?.applications.length === 1 ? found.applications[0].application : undefined));
     } catch (reason) {
       if (!(reason instanceof Problem)) throw reason;
+      if (turn !== searches.current) return;
       setResult(undefined);
       const isLong = text.replace(/\D/g, "").length > DIGITS_MAX;
       setError(reason.status !== 404 ? reason.title : isLong ? desk.wrong_number : desk.unknown);
