@@ -38,20 +38,22 @@ static bool explain_member(const struct kezek_command *command,
     kz_date_format(child->last_day, last_day);
     if (is(command, "enrol")) {
         return write_about(child, out,
-                           "is already confirmed; it moves to kindergarten %u when all members of "
-                           "its transfer are",
+                           "is already confirmed; it moves to kindergarten %u once the other "
+                           "members of its transfer have been confirmed too",
                            child->destination);
     }
     if (is(command, "revoke")) {
         return write_about(child, out,
-                           "is in an exchange, which takes no free place; to cancel it, run: kezek "
-                           "decline %llu",
+                           "is in an exchange, which takes no free place; to cancel it for all its "
+                           "members, run: kezek decline %llu",
                            number);
     }
-    if (!is(command, "wish") && !is(command, "leave") && !is(command, "reinstate")) return false;
+    if (!is(command, "wish") && !is(command, "leave") && !is(command, "reinstate") &&
+        !is(command, "withdraw") && !is(command, "correct"))
+        return false;
     return write_about(child, out,
-                       "is in a transfer to kindergarten %u until %s; cancel that first: kezek "
-                       "decline %llu",
+                       "is in a transfer to kindergarten %u until %s; first cancel it for all "
+                       "its members: kezek decline %llu",
                        child->destination, last_day, number);
 }
 
@@ -59,11 +61,25 @@ static bool explain_attending(const struct kezek_command *command,
                               const struct kezek_application *child,
                               char out[static REFUSAL_TEXT_SIZE])
 {
+    unsigned long long number = (unsigned long long)child->number;
+
     if (is(command, "wish")) {
         return write_about(child, out,
-                           "attends kindergarten %u, and its territory has no transfers; see "
+                           "attends kindergarten %u, and transfers are off in territory %u; see "
                            "--transfers in: kezek help policy set",
-                           child->attends);
+                           child->attends, child->territory);
+    }
+    if (is(command, "withdraw")) {
+        return write_about(child, out,
+                           "attends kindergarten %u; if the child has left it, run: kezek leave "
+                           "%llu",
+                           child->attends, number);
+    }
+    if (is(command, "correct")) {
+        return write_about(child, out,
+                           "attends kindergarten %u; run kezek reinstate %llu, correct it, and "
+                           "record its place again with kezek attend",
+                           child->attends, number);
     }
     if (!is(command, "enrol") && !is(command, "decline") && !is(command, "extend") &&
         !is(command, "revoke"))
@@ -86,9 +102,12 @@ bool kz_attendance_explain_state(const struct kezek_command *command,
     }
     if (child->destination != 0) return explain_member(command, child, out);
     if (child->attends != 0) return explain_attending(command, child, out);
-    if (!is(command, "wish") && !is(command, "leave") && !is(command, "identify") &&
-        !is(command, "secret"))
-        return false;
+    if (is(command, "leave")) {
+        return write_about(child, out,
+                           "attends no kindergarten; the child may already have left, or its place "
+                           "was never recorded (see: kezek help attend)");
+    }
+    if (!is(command, "wish") && !is(command, "identify") && !is(command, "secret")) return false;
     return write_about(child, out,
                        "is enrolled, but the ledger has no kindergarten that it attends; to record "
                        "one, see: kezek help attend");

@@ -192,8 +192,8 @@ enum kezek_code kezek_command_set(struct kezek_command *command, const char *nam
         char hint[HINT_SIZE];
         kz_field_describe(field, allowed);
         describe_non_ascii(field, value, hint);
-        return kz_fail(error, KEZEK_USAGE, "%s: must be %s, not \"%.48s\"%s", name, allowed, value,
-                       hint);
+        return kz_fail(error, KEZEK_USAGE, "%s: must be %s, not \"%.48s%s\"%s", name, allowed,
+                       value, strlen(value) > 48 ? "..." : "", hint);
     }
     copy_to_command(field, &entry, command);
     command->given |= 1u << i;

@@ -168,9 +168,11 @@ static void read_children(struct closure_survey *survey, const char *name,
 
 static void print_group(const char *title, const struct kz_affected_group *group)
 {
+    const char *opening = group->count == 1 ? " (application " : " (applications ";
+
     (void)fprintf(stderr, "  %s: %" PRIu64, title, group->count);
     for (uint64_t i = 0; i < group->count && i < KZ_CLOSURE_NAMED_MAX; i++)
-        (void)fprintf(stderr, "%s%" PRIu64, i == 0 ? " (applications " : ", ", group->numbers[i]);
+        (void)fprintf(stderr, "%s%" PRIu64, i == 0 ? opening : ", ", group->numbers[i]);
     if (group->count > 0)
         (void)fputs(group->count > KZ_CLOSURE_NAMED_MAX ? " and others)" : ")", stderr);
     (void)fputc('\n', stderr);

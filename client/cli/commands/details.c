@@ -128,6 +128,16 @@ static void print_content(const char *content)
     (void)putchar('\n');
 }
 
+/* Returns true if the cluster answers that the territory of the query DETAILS does not exist. */
+static bool is_territory_unknown(struct kezek_connection *connection,
+                                 const struct kezek_question *details)
+{
+    const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_TERRITORY,
+                                            .freshness = details->freshness,
+                                            .territory = details->territory};
+    return kezek_ask(connection, &question)->code == KEZEK_NOT_FOUND;
+}
+
 int kz_cli_details_show(const struct cli *cli, const struct subcommand *self)
 {
     uint64_t territory = 0;
@@ -149,6 +159,11 @@ int kz_cli_details_show(const struct cli *cli, const struct subcommand *self)
         print_content(answer->details->content);
     } else if (answer->code != KEZEK_NOT_FOUND) {
         code = kz_cli_fail_answer(answer);
+    } else if (is_territory_unknown(connection, &question)) {
+        code = kz_cli_fail(EXIT_NOT_FOUND,
+                           "there is no territory %" PRIu64
+                           "; for a kindergarten, give its territory and --kindergarten",
+                           territory);
     } else if (kindergarten == 0) {
         code = kz_cli_fail(EXIT_NOT_FOUND, "the ledger has no details of territory %" PRIu64,
                            territory);

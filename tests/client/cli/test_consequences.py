@@ -74,7 +74,7 @@ class Consequences(unittest.TestCase):
         self.assertRegex(done.stdout, r"\Aok \d+\n\Z")
         self.assertEqual([line.split(": ")[1] for line in done.stderr.splitlines()], [
             "kindergarten 1 is now closed", "2", f"3 (applications {stranded}, {other}, {resting})",
-            f"2 (applications {stranded}, {resting})", f"1 (applications {referred})"])
+            f"2 (applications {stranded}, {resting})", f"1 (application {referred})"])
         self.assertEqual(self.kezek("kindergarten", "set", 1, "--name", "Балапан").stderr, "")
 
     def test_a_revoked_place_is_not_given_again(self) -> None:

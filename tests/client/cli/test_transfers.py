@@ -73,9 +73,11 @@ class Transfers(unittest.TestCase):
         entry = json.loads(self.kezek("watch", "--from", index, "--to", index).stdout)
         self.assertEqual([entry[name] for name in ("type", "application", "partner", "second_partner")],
                          ["transfer", first, second, 0])
-        self.refused("is already confirmed", "enrol", first)
-        self.refused("is in an exchange", "revoke", first)
-        self.refused(f"until 2026-11-30; cancel that first: kezek decline {first}\n", "leave", first)
+        self.refused("members of its transfer have been confirmed too\n", "enrol", first)
+        self.refused(f"for all its members, run: kezek decline {first}\n", "revoke", first)
+        for command in "leave", "withdraw":
+            self.refused(f"2026-11-30; first cancel it for all its members: kezek decline {first}\n",
+                         command, first)
         self.refused("already has time until 2026-11-30", "extend", first, "2026-11-27")
         self.kezek("extend", second, "2026-12-02")
         self.refused("already been extended once", "extend", first, "2026-12-03")
@@ -88,8 +90,8 @@ class Transfers(unittest.TestCase):
         first, second = self.begin_pair()
         report = self.kezek("kindergarten", "set", 1, "--open", "false").stderr.splitlines()
         self.assertEqual([(line.split()[2], line.split(": ")[1]) for line in report[-3:]], [
-            ("attend", f"1 (applications {first})"), ("transfer", f"1 (applications {second})"),
-            ("other", f"1 (applications {second})")])
+            ("attend", f"1 (application {first})"), ("transfer", f"1 (application {second})"),
+            ("other", f"1 (application {second})")])
         self.assertIsNone(self.query("show", first)["destination"])
 
     def test_a_policy_has_transfers_only_if_they_are_given(self) -> None:
@@ -101,18 +103,29 @@ class Transfers(unittest.TestCase):
 
     def test_refusals_about_attendance_say_what_to_do(self) -> None:
         child, other = self.attend(1), self.apply()
-        self.refused("its territory has no transfers", "wish", child, 2)
+        self.refused("transfers are off in territory 1", "wish", child, 2)
+        self.refused(f"kezek leave {child}\n", "withdraw", child)
+        self.refused(f'not "{"e" * 48}..."', "attend", other, 2, "--evidence", "e" * 64, code=2)
         self.refused("attends kindergarten 1, so take it off the list", "wish", child, 2, 1)
         self.refused(f"kezek leave {child}\n", "attend", child, 2, *EVIDENCE)
         self.refused("must not be all zeros", "attend", other, 2, "--evidence", "00" * 16)
         self.refused("with that pseudonym", "identify", other, "--child", f"{1:032x}", *EVIDENCE, code=5)
         self.kezek("leave", child)
-        self.refused("kezek help attend", "leave", child)
+        self.refused("already have left, or its place was never recorded (see: kezek help attend)\n", "leave", child)
         self.kezek("identify", other, "--child", f"{1:032x}", *EVIDENCE)
         self.kezek("attend", other, 2, *EVIDENCE)
         self.refused("under another application", "attend", child, 3, *EVIDENCE, code=5)
         self.refused("there is no kindergarten 9", "children", 9, code=4)
         self.refused("must be one of attending, arriving, wishing", "children", 1, "leaving", code=2)
+
+    def test_the_birth_year_of_an_attending_child_is_corrected_as_the_refusal_says(self) -> None:
+        child = self.attend(1)
+        correct = ("correct", child, "--birth-year", 2022, "--kind", "ordinary")
+        self.refused(f"kezek reinstate {child}, correct it, and record its place again with kezek attend\n", *correct)
+        self.kezek("reinstate", child)
+        self.kezek(*correct)
+        self.kezek("attend", child, 1, *EVIDENCE)
+        self.assertEqual([self.query("show", child)[name] for name in ("birth_year", "attends")], [2022, 1])
 
     def test_a_rest_can_have_an_end_date(self) -> None:
         child = self.apply()
@@ -141,7 +154,8 @@ class Transfers(unittest.TestCase):
         self.kezek("details", "set", 1, "-", *own, text=text)
         self.assertEqual(self.kezek("details", "show", 1, *own).stdout, '{"a b":"ә \\" \\\\","at":[51.1,"\\u009b"]}\n')
         self.refused("no details of territory 1", "details", "show", 1, code=4)
-        self.refused("no details of kindergarten 2 in territory 7", "details", "show", 7, *own, code=4)
+        self.refused("no details of kindergarten 3 in territory 1", "details", "show", 1, "--kindergarten", 3, code=4)
+        self.refused("there is no territory 7", "details", "show", 7, code=4)
         self.kezek("details", "remove", 1, *own)
         self.kezek("details", "show", 1, *own, code=4)
 
