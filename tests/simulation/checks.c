@@ -44,6 +44,7 @@ static void note_request(struct kz_checks *checks, uint64_t index, const struct 
 {
     uint64_t number = kz_get_u64(entry->request);
     if (number == 0 || outcome->result == KZ_RESULT_REPEATED) return;
+    if (entry->type == KZ_TRANSFER) return; /* Its request id is only a salt. */
     if (number > KZ_ERRANDS_MAX) kz_broken("entry %" PRIu64 " has a request id of nobody", index);
     if (outcome->result == KZ_RESULT_CONFLICT)
         kz_broken("entry %" PRIu64 " conflicts with its own repeat", index);

@@ -178,6 +178,8 @@ static void news_is_sent_once_in_the_subject_and_the_first_line(void **state)
         "Your child has a place: Garden.\n\n"
         "Please bring the documents to the kindergarten of your referral. The last day is "
         "1\u00a0December\u00a02026.\n\n"
+        "Please bring the child’s birth certificate, a parent’s identity card and the child’s "
+        "health record.\n\n"
         "Your application's page:\nhttps://kezek.example.kz/en/n/4\n\n"
         "Kindergarten queue: Town. Application 4.\n"
         "You subscribed to these e-mails on your application's page. To unsubscribe, open this "
