@@ -78,8 +78,8 @@ const char *kz_result_text(uint8_t result)
         [KZ_RESULT_UNKNOWN_APPLICATION] = "there is no such application",
         [KZ_RESULT_INVALID] = "a value is not allowed, or does not fit the others",
         [KZ_RESULT_WRONG_STATE] = "the application's state does not allow it",
-        [KZ_RESULT_DUPLICATE] = "the child has a live application of this kind in the territory, "
-                                "or attends a kindergarten there and can ask for a transfer",
+        [KZ_RESULT_DUPLICATE] = ("the child has a live application of this kind in the territory, "
+                                 "or attends a kindergarten there and can ask for a transfer"),
         [KZ_RESULT_WRONG_TERRITORY] = "the kindergarten belongs to another territory",
         [KZ_RESULT_CLOSED] = "the kindergarten is closed",
         [KZ_RESULT_NO_ACCESS] = "the places are reserved for applications that are called first",
