@@ -141,6 +141,7 @@ void kz_machine_destroy(struct kz_machine *machine)
     release(machine, machine->touched.items, machine->touched.size);
     release(machine, machine->unsettled.items, machine->unsettled.size);
     release(machine, machine->ended.items, machine->ended.size);
+    release(machine, machine->entering.items, machine->entering.size);
     release(machine, machine->scratch->offers.items, machine->scratch->offers.size);
     for (int set = 0; set < KZ_WAITING_SETS; set++)
         release(machine, machine->scratch->firsts[set].items, machine->scratch->firsts[set].size);

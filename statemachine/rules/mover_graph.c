@@ -7,9 +7,9 @@
  * can exchange is the first mover of the first edge in the queue's set `exchanges`.
  *
  * The counts change only when an edge appears or disappears, or a kindergarten closes or reopens.
- * The rings through X → Y are found by merging two sorted sets, the edges that leave Y and those
- * that enter X. The cost of a change is therefore linear in the number of kindergartens, and only
- * logarithmic in the number of movers.
+ * To find the cycles through X → Y, the edges that enter X are first indexed by their origin. Each
+ * edge Y → L then needs one array lookup for L → X. The cost of a change is therefore linear in the
+ * number of kindergartens, and only logarithmic in the number of movers.
  *
  * Invariants:
  * 1. An edge exists if and only if it has a mover. No edge leads from a place to itself.
@@ -36,40 +36,23 @@ static uint32_t find_edge(const struct kz_machine *machine, uint32_t from, uint3
 
 /* ---- Counting cycles ---- */
 
-/* An iterator over the paths of two edges that close an edge X → Y to a ring: Y → L and L → X, for
- * each open kindergarten L. */
-struct rings {
-    struct kz_ranked_cursor leaving;
-    struct kz_ranked_cursor entering;
-    uint32_t second; /* The slot of the edge Y → L. */
-    uint32_t third;  /* The slot of the edge L → X. */
-};
-
-static void rings_begin(struct rings *rings, const struct kz_machine *machine,
-                        const struct kz_edge *edge)
+/* Stores the edges that enter PLACE in the machine's array `entering`, or removes them from it if
+ * STORE is false. The array is valid while no edge that enters PLACE appears or disappears, so it
+ * serves all the wishes of one mover. */
+static void index_entering(struct kz_machine *machine, uint32_t place, bool store)
 {
-    kz_ranked_begin(&rings->leaving, &kz_place_at(machine, edge->to)->edges_out, 0);
-    kz_ranked_begin(&rings->entering, &kz_place_at(machine, edge->from)->edges_in, 0);
-}
-
-static bool rings_next(struct rings *rings, const struct kz_machine *machine)
-{
-    struct kz_rank_key out;
-    struct kz_rank_key in;
-    bool has_more = kz_ranked_next(machine->ranks, &rings->leaving, &out) &&
-                    kz_ranked_next(machine->ranks, &rings->entering, &in);
-
-    while (has_more) {
-        if (out.applied_at == in.applied_at && is_open(machine, (uint32_t)out.applied_at)) {
-            rings->second = out.slot;
-            rings->third = in.slot;
-            return true;
-        }
-        has_more = out.applied_at <= in.applied_at
-                       ? kz_ranked_next(machine->ranks, &rings->leaving, &out)
-                       : kz_ranked_next(machine->ranks, &rings->entering, &in);
+    while (machine->entering.count < machine->places.used) {
+        uint32_t *added = kz_vector_push(&machine->allocator, &machine->entering, sizeof *added);
+        *added = KZ_NO_SLOT;
     }
-    return false;
+    uint32_t *entering = machine->entering.items;
+    struct kz_ranked_cursor cursor;
+    struct kz_rank_key key;
+    kz_ranked_begin(&cursor, &kz_place_at(machine, place)->edges_in, 0);
+    while (kz_ranked_next(machine->ranks, &cursor, &key)) {
+        KZ_ASSERT(entering[key.applied_at] == (store ? KZ_NO_SLOT : key.slot));
+        entering[key.applied_at] = store ? key.slot : KZ_NO_SLOT;
+    }
 }
 
 /* Lists the edge at SLOT in its queue's `exchanges`, or removes it, as invariant 3 requires. */
@@ -96,30 +79,41 @@ static inline void change_cycles(struct kz_machine *machine, uint32_t slot, uint
 }
 
 /* Adds every cycle that contains the edge at SLOT to the counts of all its edges. If ADD is false,
- * the cycles are subtracted instead. */
+ * the cycles are subtracted instead. The edges that enter its origin must be indexed. */
 static void count_cycles_through(struct kz_machine *machine, uint32_t slot, bool add)
 {
     const struct kz_edge *edge = kz_edge_at(machine, slot);
     if (!is_open(machine, edge->from) || !is_open(machine, edge->to)) return;
 
-    uint32_t back = find_edge(machine, edge->to, edge->from);
+    const uint32_t *entering = machine->entering.items;
+    uint32_t back = entering[edge->to];
     uint32_t count = back != KZ_NO_SLOT;
     if (back != KZ_NO_SLOT) change_cycles(machine, back, 1, add);
-    struct rings rings;
-    for (rings_begin(&rings, machine, edge); rings_next(&rings, machine); count++) {
-        change_cycles(machine, rings.second, 1, add);
-        change_cycles(machine, rings.third, 1, add);
+
+    struct kz_ranked_cursor cursor;
+    struct kz_rank_key second;
+    kz_ranked_begin(&cursor, &kz_place_at(machine, edge->to)->edges_out, 0);
+    while (kz_ranked_next(machine->ranks, &cursor, &second)) {
+        uint32_t third = entering[second.applied_at];
+        if (third == KZ_NO_SLOT || !is_open(machine, (uint32_t)second.applied_at)) continue;
+        change_cycles(machine, second.slot, 1, add);
+        change_cycles(machine, third, 1, add);
+        count++;
     }
     change_cycles(machine, slot, count, add);
 }
 
-/* A cycle through a place contains exactly one edge that enters it. */
+/* A cycle through a place contains exactly one edge that leaves it. */
 void kz_movers_count_cycles(struct kz_machine *machine, uint32_t place, bool add)
 {
     KZ_ASSERT(is_open(machine, place));
-    const struct kz_ranked *edges = &kz_place_at(machine, place)->edges_in;
+    const struct kz_ranked *edges = &kz_place_at(machine, place)->edges_out;
+    if (edges->count == 0) return;
+
+    index_entering(machine, place, true);
     for (uint32_t rank = 0; rank < edges->count; rank++)
         count_cycles_through(machine, kz_slot_at(machine, edges, rank), add);
+    index_entering(machine, place, false);
 }
 
 /* ---- Adding and removing movers ---- */
@@ -177,7 +171,9 @@ void kz_movers_update_sets(struct kz_machine *machine, uint32_t slot, bool inser
     struct kz_rank_key key = {application->since, application->number, slot};
     KZ_ASSERT(kz_attends(application) && !kz_is_in_transfer(application));
     KZ_ASSERT((application->since != 0) == (preferences->count > 0));
+    if (preferences->count == 0) return;
 
+    index_entering(machine, application->held, true);
     for (uint32_t i = 0; i < preferences->count; i++) {
         uint32_t wish = preferences->places[i];
         kz_set_change(machine, &kz_place_at(machine, wish)->children[KZ_CHILDREN_WISHING], key,
@@ -188,6 +184,7 @@ void kz_movers_update_sets(struct kz_machine *machine, uint32_t slot, bool inser
         else
             remove_wish(machine, key, application->held, wish);
     }
+    index_entering(machine, application->held, false);
 }
 
 /* ---- Finding the transfer that is due (R48) ---- */
@@ -225,11 +222,15 @@ static void complete_ring(const struct kz_machine *machine, const struct kz_edge
                           struct kz_transfer *transfer)
 {
     struct kz_rank_key partner = kz_no_key;
-    struct rings rings;
-    for (rings_begin(&rings, machine, first); rings_next(&rings, machine);) {
-        struct kz_rank_key key =
-            kz_ranked_at(machine->ranks, &kz_edge_at(machine, rings.second)->movers, 0);
-        if (key.applied_at < partner.applied_at) partner = key;
+    struct kz_ranked_cursor cursor;
+    struct kz_rank_key leaving;
+    kz_ranked_begin(&cursor, &kz_place_at(machine, first->to)->edges_out, 0);
+    while (kz_ranked_next(machine->ranks, &cursor, &leaving)) {
+        const struct kz_edge *second = kz_edge_at(machine, leaving.slot);
+        struct kz_rank_key key = kz_ranked_at(machine->ranks, &second->movers, 0);
+        if (key.applied_at < partner.applied_at && is_open(machine, second->to) &&
+            find_edge(machine, second->to, first->from) != KZ_NO_SLOT)
+            partner = key;
     }
     KZ_ASSERT(partner.slot != KZ_NO_SLOT);
 

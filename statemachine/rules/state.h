@@ -370,6 +370,9 @@ struct kz_machine {
     struct kz_vector unsettled;
     struct kz_vector ended; /* The u32 slots of the bulletins that ended during this entry. */
     struct kz_calling_scratch *scratch;
+    /* Scratch space for mover_graph.c: for each place record, the u32 slot of the edge from it to
+     * the place that is being changed. Between changes, every element is KZ_NO_SLOT. */
+    struct kz_vector entering;
 
     /* The fields from here on are saved byte for byte in a state image. */
     /* The identifier of the record layout. An image with a different one is not loaded
