@@ -3,8 +3,6 @@
  * `leave` (R21, R42 to R44). */
 #include "statemachine/rules/internal.h"
 
-#define RULES_WITH_ATTENDANCE 5
-
 /* Returns the slot of another application of the same child, territory and kind that attends a
  * kindergarten, or KZ_NO_SLOT if there is none. */
 static uint32_t find_other_attending(const struct kz_machine *machine, uint32_t application)
@@ -32,7 +30,7 @@ void kz_execute_enrol(struct kz_machine *machine, const struct kz_rule_context *
 
     uint32_t place = application->held;
     kz_application_end(machine, context->application, KZ_ENROLLED);
-    if (machine->rules < RULES_WITH_ATTENDANCE) return;
+    if (machine->rules < KZ_RULES_WITH_ATTENDANCE) return;
 
     uint32_t other = find_other_attending(machine, context->application);
     if (other != KZ_NO_SLOT && kz_is_in_transfer(kz_application_at(machine, other)))

@@ -61,6 +61,10 @@ void kz_machine_prefetch(const struct kz_machine *machine, const struct kz_entry
 uint64_t kz_machine_applied(const struct kz_machine *machine);
 int64_t kz_machine_time(const struct kz_machine *machine);
 
+/* The versions of the rules that introduced `wish` entries, and attendance with transfers. */
+#define KZ_RULES_WITH_WISHES     4
+#define KZ_RULES_WITH_ATTENDANCE 5
+
 /* Returns the version of the rules that applies to the next entry. It is 1 until a `version` entry
  * raises it. */
 uint32_t kz_machine_rules(const struct kz_machine *machine);

@@ -8,9 +8,6 @@
 
 #include <string.h>
 
-#define RULES_WITH_WISHES     4
-#define RULES_WITH_ATTENDANCE 5
-
 /* The maximum number of siblings that are placed in the same kindergarten together with one child
  * (rule R35). */
 #define TWINS_MAX 2
@@ -164,12 +161,12 @@ static char *put_proven(char *out, const struct kz_local *local,
 
 bool kz_view_has_wishes(const struct kz_view *view)
 {
-    return kz_machine_rules(view->machine) >= RULES_WITH_WISHES;
+    return kz_machine_rules(view->machine) >= KZ_RULES_WITH_WISHES;
 }
 
 bool kz_view_has_attendance(const struct kz_view *view)
 {
-    return kz_machine_rules(view->machine) >= RULES_WITH_ATTENDANCE;
+    return kz_machine_rules(view->machine) >= KZ_RULES_WITH_ATTENDANCE;
 }
 
 static char *put_wishes(char *out, const struct kz_application_view *application)
