@@ -65,6 +65,11 @@ def encode(command: dict) -> bytes:
     number, fields = RECORDS[command["type"]]
     flags = int(command["type"] == "application" and "applied_at" in command)
     version = 4 if number >= RECORDS["attend"][0] else 3 if number >= RECORDS["wish"][0] else 1
+    settings = b""  # Those that later formats added to a policy: 0 is omitted, 1 is off and 2 is on.
+    if command["type"] == "policy" and command.keys() & {"by_wishes", "halted", "transfers"}:
+        version = 4 if "transfers" in command else 3
+        names = ("by_wishes", "halted", "transfers")[:version - 1]
+        settings = bytes(1 + command[name] if name in command else 0 for name in names)
     out = struct.pack("<BBHq16sI", version, number, flags, 0, bytes.fromhex(command["request"]), command.get("actor", 0))
     for name, form in fields:
         if form == "text":
@@ -79,7 +84,7 @@ def encode(command: dict) -> bytes:
             out += bytes.fromhex(command.get(name, "00" * int(form[3:])))
         else:
             out += struct.pack("<" + form, command.get(name, 0))
-    return out
+    return out + settings
 
 
 def town(kindergartens: int) -> list[dict]:

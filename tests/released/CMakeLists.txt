@@ -21,7 +21,7 @@ set(both change_index directory health mixed new_rules restore stored_data watch
 if(NOT KZ_SANITIZE) # A program without a sanitizer can not load a library with one.
     list(APPEND both library)
 endif()
-kz_released_tests(released 623385f "" ${both} actors members subscriptions)
+kz_released_tests(released 623385f "" ${both} actors members older_rules subscriptions)
 # The first release runs in the attacks, so that ops/test builds only one old commit.
 kz_released_tests(released_9111fb5 9111fb5 release ${both} addresses leaders)
 set_property(TEST released_new_rules APPEND PROPERTY LABELS release)

@@ -257,6 +257,54 @@ class Transfers(unittest.TestCase):
         self.assertEqual(self.town.post("/api/v1/applications", family.body)[0], 201)
         self.assertEqual(refusal(self.town.post("/api/v1/applications", family.body)), (409, "duplicate"))
 
+    def test_refused_commands_name_no_application_in_events(self) -> None:
+        attending, withdrawn = self.attending(2017, 9), Family(self.town, 2017)
+        withdrawn.send("withdraw")
+        first, kinds = self.last_index() + 1, ["wish", "enrol", "decline", "extend", "revoke"]
+        fields: dict[str, dict[str, object]] = {"wish": {"first": 9}, "extend": {"last_day": day("2026-12-04")}}
+        for family, kind in itertools.product((attending, withdrawn), kinds):
+            self.by(self.administrator, kind, family, **fields.get(kind, {}))
+        self.by(self.clerk, "reinstate", attending)  # A later state must not uncover earlier entries.
+        refused = [event for event in self.entries(first) if event["result"] != "ok"]
+        self.assertEqual([event["type"] for event in refused], 2 * kinds)
+        self.assertEqual([event for event in refused if event.keys() & {"application", "birth_year", "kind"}], [])
+
+    def test_another_kindergarten_gets_one_answer_to_enrol_whatever_the_child_does(self) -> None:
+        family, partner = self.attending(2016, 5), self.attending(2016, 6)
+        head = self.heads[4]
+        used = head.device.command("vacancy", kindergarten=4, birth_year=2015, kind="ordinary", places=1)
+        self.assertEqual(self.town.post("/api/v1/vacancies", used[0], key=used[1])[0], 200)
+        first = self.last_index() + 1
+
+        def enrol() -> list[office.Response]:
+            """Sends a new request id, and one that is in the ledger, with the right and a wrong identity number."""
+            responses = []
+            for key, iin in itertools.product((secrets.token_hex(16), used[1]), (family.iin, partner.iin)):
+                body = head.device.command("enrol", application=family.number, request=key)[0]
+                responses.append(self.town.post(f"{family.path}/enrol", body | {"iin": iin}, key=key))
+            return responses
+
+        expected = enrol()
+        self.assertEqual([refusal(response) for response in expected[:2]], 2 * [(409, "not_arriving")])
+        family.send("wish", kindergartens=[6])
+        partner.send("wish", kindergartens=[5])
+        family.await_transfer()
+        self.assertEqual(enrol(), expected, "in a transfer")
+        for kind, actor in ("enrol", self.administrator), ("decline", self.clerk), ("leave", self.clerk):
+            self.assertEqual(self.by(actor, kind, family)[0], 200)
+            self.assertEqual(enrol(), expected, f"after {kind}")
+        self.assertEqual([event["result"] for event in self.entries(first) if event["type"] == "enrol"
+                          and event["result"] != "conflict"], ["ok"])
+
+    def test_transfers_need_wishes(self) -> None:
+        settings = self.administrator.read("/api/v1/territories")[1]["territories"][0]["settings"]
+        others = {name: value for name, value in settings.items() if name not in ("by_wishes", "transfers")}
+        for changes, reason in (({"by_wishes": False}, "needs_wishes"),
+                                ({"by_wishes": False, "transfers": True}, "needs_wishes"),
+                                ({"referral_days": 0}, "invalid")):
+            response = self.administrator.write("/api/v1/policies", "policy", territory=1, **others | changes)
+            self.assertEqual(refusal(response), (400, reason), changes)
+
     def test_searches_follow_a_corrected_identity(self) -> None:
         family, other, right = self.attending(2024, 8), Family(self.town, 2024), portal.iin(next(CHILDREN))
 
