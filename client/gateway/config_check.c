@@ -221,6 +221,7 @@ static bool check_messages(struct config_check *check)
     }
     return switch_user(check) && check_mail(check) &&
            check_path(check, "mail-login", login, KZ_PATH_INPUT, read_mail_login) &&
+           check_path(check, "contacts", options->contacts, KZ_PATH_INPUT, read_contacts) &&
            check_path(check, "program", options->program, KZ_PATH_PROGRAM, NULL) &&
            check_addresses(check) && check_mirror(check) &&
            check_path(check, "messages", options->messages, KZ_PATH_SOCKET, NULL);

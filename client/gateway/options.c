@@ -78,6 +78,9 @@ static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command
         {"--contacts", TEXT(contacts), .commands = SERVE, .value_name = "FILE",
          .help = "JSON file with the addresses and telephone numbers of departments and "
                  "kindergartens. SIGHUP reloads it"},
+        {"--contacts", TEXT(contacts), .commands = MESSAGES, .value_name = "FILE",
+         .help = "The gateway's contacts file, for kindergartens' addresses in e-mails. It is read "
+                 "at the start"},
         {"--pseudonyms", TEXT(pseudonyms), .commands = SERVE, .value_name = "PATH",
          .help = "Unix socket of `kezek-gateway keys`"},
         {"--pseudonyms", TEXT(pseudonyms), .commands = KEYS, .value_name = "PATH",

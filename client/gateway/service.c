@@ -2,7 +2,6 @@
 /* Starts the gateway's components, reloads its files on SIGHUP, and shuts it down gracefully. */
 #include "client/gateway/service.h"
 
-#include "client/common/json/value_parse.h"
 #include "client/common/process/logger.h"
 #include "client/gateway/api/actor_last_activity.h"
 #include "client/gateway/api/cluster_clock.h"
@@ -50,7 +49,6 @@ static bool read_files(struct service *service)
     const struct kz_gateway_options *options = service->options;
     struct kz_error error = {.text = ""};
     struct kz_files *pages = NULL;
-    json_error_t json_error;
     bool is_loaded = true;
 
     if (options->pages[0] != '\0') {
@@ -62,20 +60,7 @@ static bool read_files(struct service *service)
             is_loaded = false;
         }
     }
-    if (options->contacts[0] != '\0') {
-        json_t *contacts = kz_value_load_file(options->contacts, &json_error);
-        if (json_is_object(contacts)) {
-            kz_directory_set_file(gateway->directory, contacts);
-        } else {
-            kz_logger_write(KZ_LEVEL_ERROR, "contacts_failed file=%s line=%d reason=%s",
-                            options->contacts, json_error.line,
-                            contacts == NULL ? json_error.text
-                                             : "the file does not contain a JSON object");
-            json_decref(contacts);
-            is_loaded = false;
-        }
-    }
-    return is_loaded;
+    return kz_directory_load_file(gateway->directory, options->contacts) && is_loaded;
 }
 
 /* ---- Shutdown ---- */

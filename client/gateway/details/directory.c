@@ -2,6 +2,8 @@
 /* Looks up public details in the ledger and in the contacts file, and caches the results. */
 #include "client/gateway/details/directory.h"
 
+#include "client/common/json/value_parse.h"
+#include "client/common/process/logger.h"
 #include "client/gateway/details/content.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
@@ -34,12 +36,23 @@ void kz_directory_destroy(struct kz_details_directory *directory)
     free(directory);
 }
 
-void kz_directory_set_file(struct kz_details_directory *directory, json_t *file)
+bool kz_directory_load_file(struct kz_details_directory *directory, const char *path)
 {
-    KZ_ASSERT(json_is_object(file));
+    json_error_t error;
+
+    if (path[0] == '\0') return true;
+    json_t *file = kz_value_load_file(path, &error);
+    if (!json_is_object(file)) {
+        kz_logger_write(KZ_LEVEL_ERROR, "contacts_failed file=%s line=%d reason=%s", path,
+                        error.line,
+                        file == NULL ? error.text : "the file does not contain a JSON object");
+        json_decref(file);
+        return false;
+    }
     json_decref(directory->file);
     directory->file = file;
     (void)json_object_clear(directory->cache);
+    return true;
 }
 
 /* Returns a new reference to the contacts file's object for KINDERGARTEN or, if that is 0, for

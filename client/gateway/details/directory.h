@@ -19,8 +19,9 @@ struct kz_details_directory;
 struct kz_details_directory *kz_directory_create(void);
 void kz_directory_destroy(struct kz_details_directory *directory); /* DIRECTORY may be NULL. */
 
-/* Replaces the contacts file with the JSON object FILE, and takes ownership of it. */
-void kz_directory_set_file(struct kz_details_directory *directory, json_t *file);
+/* Reads the contacts file at PATH, which is empty if the operator has named none. If the file is
+ * unreadable or invalid, logs `contacts_failed`, keeps the previous content and returns false. */
+bool kz_directory_load_file(struct kz_details_directory *directory, const char *path);
 
 /* Returns the details of KINDERGARTEN or, if that is 0, of TERRITORY. The result is an object with
  * the valid keys of docs/reference/details.md, whose texts are strings in LANGUAGE ("kk", "ru" or

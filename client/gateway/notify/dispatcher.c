@@ -60,7 +60,6 @@ struct channel {
 struct kz_dispatcher {
     struct kz_dispatcher_options options;
     struct kz_catalogue *catalogues[KZ_SUBSCRIPTION_LANGUAGES];
-    struct kz_details_directory *directory;
     uv_idle_t wake; /* Active while there may be something to send. */
     uv_timer_t tick;
     struct job_queue checks;
@@ -388,7 +387,7 @@ static void send_message(struct notification_job *job, struct kz_subscription *s
         return;
     }
     kz_notification_text_write(
-        subscription, job->report.notification, situation, dispatcher->directory,
+        subscription, job->report.notification, situation, dispatcher->options.directory,
         dispatcher->catalogues[subscription->language], dispatcher->options.portal, &message);
     sender->send(sender->context, &message, on_sent, job);
 }
@@ -500,7 +499,6 @@ struct kz_dispatcher *kz_dispatcher_create(const struct kz_dispatcher_options *o
     struct kz_dispatcher *dispatcher = kz_allocator_system.allocate(NULL, sizeof *dispatcher);
 
     dispatcher->options = *options;
-    dispatcher->directory = kz_directory_create();
     for (unsigned i = 0; i < KZ_SUBSCRIPTION_LANGUAGES; i++)
         dispatcher->catalogues[i] = kz_catalogue_open(languages[i]);
     (void)uv_idle_init(options->loop, &dispatcher->wake);
@@ -527,7 +525,6 @@ static void on_closed(uv_handle_t *handle)
         free_jobs(&dispatcher->channels[number].due);
     for (unsigned i = 0; i < KZ_SUBSCRIPTION_LANGUAGES; i++)
         kz_catalogue_close(dispatcher->catalogues[i]);
-    kz_directory_destroy(dispatcher->directory);
     free(dispatcher);
 }
 

@@ -15,6 +15,7 @@
 #ifndef KZ_NOTIFY_DISPATCHER_H
 #define KZ_NOTIFY_DISPATCHER_H
 
+#include "client/gateway/details/directory.h"
 #include "client/gateway/notify/channels/sender.h"
 #include "client/gateway/notify/store/subscription_store.h"
 
@@ -23,6 +24,7 @@
 struct kz_dispatcher_options {
     uv_loop_t *loop;
     struct kz_subscription_store *store;
+    struct kz_details_directory *directory; /* The kindergartens' addresses. */
     struct kz_sender senders[KZ_CHANNEL_END];
     const char *portal; /* The portal's public URL, without a trailing slash. */
     /* Writes the cluster's current time to OUT_NOW. Returns the mirror's state machine, or NULL

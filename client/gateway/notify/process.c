@@ -39,6 +39,7 @@ struct process {
     struct kz_cluster_clock *clock;
     struct kz_mirror *mirror;
     struct kz_subscription_store *store;
+    struct kz_details_directory *directory;
     struct kz_dispatcher *dispatcher;
     struct kz_change_feed *feed;
     struct kz_transfers *transfers;
@@ -205,6 +206,7 @@ static enum kz_status open_dispatcher(struct process *process, struct kz_error *
     struct kz_dispatcher_options dispatcher_options = {
         .loop = &process->loop,
         .store = process->store,
+        .directory = process->directory,
         .portal = process->options->portal,
         .current_state = current_state,
         .context = process,
@@ -255,6 +257,8 @@ int kz_notifier_run(const struct kz_gateway_options *options)
     struct kz_error error = {.text = ""};
 
     process.options = options;
+    process.directory = kz_directory_create();
+    if (!kz_directory_load_file(process.directory, options->contacts)) return 1;
     bool is_open =
         kz_event_loop_init(&process.loop, &error) == KZ_OK &&
         kz_subscription_store_open(options->addresses, &process.store, &error) == KZ_OK &&
@@ -273,6 +277,7 @@ int kz_notifier_run(const struct kz_gateway_options *options)
     kz_program_destroy(process.program);
     kz_push_destroy(process.push);
     kz_rate_limit_destroy(process.requests.limits);
+    kz_directory_destroy(process.directory);
     kz_subscription_store_close(process.store);
     (void)uv_loop_close(&process.loop);
     return 0;

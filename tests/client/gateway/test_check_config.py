@@ -34,7 +34,7 @@ class Files(unittest.TestCase):
             "gateway": mirror | {"pages": "pages", "contacts": "contacts.json"},
             "keys": {"pseudonyms": "keys.socket", "pseudonym-keys": "pseudonym-keys"},
             "messages": mirror | MAIL | {"mail-login": "login", "addresses": "store", "messages": "messages.socket",
-                                         "push-services": "push.example, other.example"},
+                                         "push-services": "push.example, other.example", "contacts": "contacts.json"},
         }
         for name, text in ("pages/kk/index.html", "a"), ("contacts.json", "{}"), ("login", "name:password"):
             self.write(name, text.encode())
@@ -92,6 +92,7 @@ class Files(unittest.TestCase):
                 ("gateway", "key", b"text", "key has no Ed25519 key"),
                 ("gateway", "mirror/identity", b"text", "mirror/identity"),
                 ("keys", "pseudonym-keys", b"22 text\n", "pseudonym-keys:1: "),
+                ("messages", "contacts.json", b"[]", "contacts.json:1: the file must be a JSON object"),
                 ("messages", "key", b"text", "key has no Ed25519 key"),
                 ("messages", "login", b"password\n", "login:1: the first line must be NAME:PASSWORD"),
                 ("messages", "login", "a:b".encode("utf-16"), "save it again as UTF-8"),

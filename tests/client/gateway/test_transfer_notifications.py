@@ -74,6 +74,11 @@ class TransferNotifications(unittest.TestCase):
 
     def test_a_ring_is_notified_from_its_beginning_to_each_of_its_ends(self) -> None:
         town = self.town
+        contacts = town.directory / "contacts.json"
+        contacts.write_text(json.dumps({"kindergartens": {
+            "1": {"address": "x" * 9000}, "2": {"address": "File Street"},
+            "3": {"address": {"ru": "улица Мира,\r\n.\r\n3"}, "phone": 3}}}))
+        town.start_mailing("--contacts", contacts)
         self.halt(True)
         first, second, third = ring = [self.mover(i + 1, [(i + 1) % 3 + 1], LANGUAGES[i]) for i in range(3)]
         details = town.directory / "details.json"
@@ -87,7 +92,9 @@ class TransferNotifications(unittest.TestCase):
             self.assertEqual(text.count("«"), 1, "it names no other kindergarten")
         self.assertIn("The last day is 1\u00a0December", self.read(third, "transfer"))
         self.assertIn("Абай көшесі, 12\nТелефоны: 12-34", self.read(first, "transfer").replace("\r\n", "\n"))
+        self.assertIn("улица Мира,\n.\n3\n\n", self.read(second, "transfer").replace("\r", ""))
         self.assertNotIn("address:", self.read(third, "transfer"))
+        self.assertIn("#stop=", self.read(third, "transfer"))
         self.assertIn("certain only when all", self.read(third, "transfer"))
 
         head = Device(10)

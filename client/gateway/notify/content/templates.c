@@ -16,7 +16,10 @@
 
 #define PARAGRAPH_SIZE 1024
 #define NAME_SIZE      128 /* A name in the ledger has at most 120 bytes. */
-#define SCHEME         "https://"
+/* The longest address that an e-mail includes. The contacts file has no limit of its own, and a
+ * longer one could displace the links at the end of the text. */
+#define DETAIL_SIZE_MAX 1200
+#define SCHEME          "https://"
 /* The characters in one part of a text message that is not plain ASCII. */
 #define SMS_UNICODE_MAX 70
 
@@ -207,7 +210,7 @@ static void write_detail(const struct draft *draft, const char *key, FILE *out)
     const char *value = json_string_value(json_object_get(draft->details, key));
     char label[PARAGRAPH_SIZE];
 
-    if (value == NULL) return;
+    if (value == NULL || strlen(value) > DETAIL_SIZE_MAX) return;
     format(draft, "mail", key, label);
     (void)fprintf(out, "%s %s\n", label, value);
 }

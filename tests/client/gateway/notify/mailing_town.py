@@ -28,8 +28,8 @@ class MailingTown(NotifyingTown):
         self.mail.repair()
         super().__exit__(*failure)
 
-    def start_mailing(self) -> None:
-        self.start_notifier("--mail-server", self.mail.url, "--mail-from", "kezek@example.kz")
+    def start_mailing(self, *options: object) -> None:
+        self.start_notifier("--mail-server", self.mail.url, "--mail-from", "kezek@example.kz", *options)
 
     def kill_notifier(self) -> None:
         process = self.processes.pop("messages")

@@ -13,6 +13,7 @@ static char directory[64];
 static uv_loop_t loop;
 static struct town town;
 static struct kz_subscription_store *store;
+static struct kz_details_directory *details;
 static struct kz_dispatcher *dispatcher;
 static struct kz_subscription *address;
 static uint64_t family;
@@ -127,6 +128,7 @@ static int set_up(void **state)
         kz_subscription_store_open(directory, &store, &error) != KZ_OK)
         return -1;
     options.store = store;
+    options.directory = details = kz_directory_create();
     town = town_create();
     family = town_application(&town, KZ_GENERAL);
     (void)uv_loop_init(&loop);
@@ -155,6 +157,7 @@ static int tear_down(void **state)
     (void)state;
     kz_dispatcher_close(dispatcher);
     (void)uv_run(&loop, UV_RUN_DEFAULT);
+    kz_directory_destroy(details);
     kz_subscription_store_close(store);
     town_destroy(&town);
     (void)snprintf(path, sizeof path, "%s/lock", directory);
