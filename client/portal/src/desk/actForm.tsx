@@ -1,39 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The frame of a form that writes one command: its errors, what follows, what the clerk has seen, and the buttons. */
+/** The frame of a form that writes one act: its errors, what follows, what the clerk has seen, and the buttons. */
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { button } from "words";
 import { desk } from "words/staff";
 
+import type { Application } from "../data/answers";
 import type { Problem } from "../data/ask";
 import { Button } from "../parts/button";
 import { Errors, useErrors } from "../parts/field";
 import { Refused } from "../staff/refused";
 import { Changed } from "./changed";
-import { paragraphs, Then } from "./consequence";
+import { Then } from "./consequence";
 import { Seen } from "./fields";
 import type { FormProps } from "./form";
 import { changedOf } from "./ring";
 
-type Sentence = string | false | undefined;
-
 interface ActFormProps {
   form: FormProps;
+  /** The applications that the act changes, if there are more than one. */
+  sharing?: Application[];
   title: string;
   /** What is wrong at present, by the id of the field. It is shown when the clerk tries to write. */
-  wrong: Record<string, Sentence>;
-  then: Sentence[];
+  wrong?: Record<string, string | false | undefined>;
+  then: ComponentChildren;
   /** What the clerk vouches for. */
   seen: string;
   /** A failure that came before the command was sent. */
   problem?: Problem;
   /** Sentences that replace the gateway's, by the type of the refusal. */
   better?: Record<string, string>;
+  /** Something that the act needs has not been read yet, so it cannot be written. */
+  isWaiting?: boolean;
+  /** Replaces the usual label of the button that writes. */
+  label?: string;
   onWrite: () => Promise<void>;
   children: (errorOf: (id: string) => string | undefined) => ComponentChildren;
 }
 
-export function ActForm({ form: { application, town, writing, onClose }, title, wrong, then, seen, problem, better, onWrite, children }: ActFormProps) {
+export function ActForm({ form, sharing, title, wrong, then, seen, problem, better, isWaiting, label = desk.write, onWrite, children }: ActFormProps) {
+  const { application, town, writing, onClose } = form;
   const [isSeen, setSeen] = useState(false);
   const heading = useRef<HTMLHeadingElement>(null);
   const mistakes = Object.entries({ ...wrong, seen: !isSeen && desk.seen_missing });
@@ -43,10 +49,10 @@ export function ActForm({ form: { application, town, writing, onClose }, title, 
 
   function submit(event: Event): void {
     event.preventDefault();
-    if (isRight()) writing.once(onWrite);
+    if (!isWaiting && isRight()) writing.once(onWrite);
   }
 
-  const changed = changedOf([application], writing);
+  const changed = changedOf(sharing ?? [application], writing);
   if (changed) return <Changed {...changed} onClose={() => onClose(true)} />;
   return (
     <form class="card edged" onSubmit={submit} noValidate>
@@ -55,11 +61,11 @@ export function ActForm({ form: { application, town, writing, onClose }, title, 
       </h3>
       <Errors errors={errors} />
       {children(errorOf)}
-      <Then>{paragraphs(then.filter((sentence): sentence is string => Boolean(sentence)))}</Then>
+      <Then>{then}</Then>
       <Seen text={seen} value={isSeen} onChange={setSeen} error={errorOf("seen")} />
       <Refused problem={problem ?? writing.problem} town={town} better={better} />
-      <Button filled disabled={writing.isBusy}>
-        {desk.write}
+      <Button filled disabled={writing.isBusy || isWaiting}>
+        {label}
       </Button>
       <Button disabled={writing.isBusy} onClick={() => onClose()}>
         {button.cancel}

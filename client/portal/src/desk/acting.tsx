@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { button, category as categories } from "words";
+import { useState } from "preact/hooks";
+import { category as categories } from "words";
 import { attending as words } from "words/desk";
 import { desk } from "words/staff";
 
@@ -9,23 +9,20 @@ import { useAsk } from "../data/ask";
 import { drawCode, hashCode } from "../data/code";
 import { type Kindergartens, useKindergartens } from "../data/kindergartens";
 import { mayTake } from "../data/lists";
-import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
-import { Errors, Field, useErrors } from "../parts/field";
+import { Field } from "../parts/field";
 import { Select } from "../parts/select";
-import { Refused } from "../staff/refused";
 import { fullDate } from "../words/dates";
 import { byName } from "../words/names";
 import { t } from "../words/say";
+import { ActForm } from "./actForm";
 import { type Act, besidesOf, commandOf, extendedDays, type Filled, type OwnForm, postponedDays } from "./acts";
-import { Changed } from "./changed";
-import { becameOf, Consequence, moving, paragraphs, Then, useTold } from "./consequence";
+import { becameOf, Consequence, moving, paragraphs, useTold } from "./consequence";
 import { readDay } from "./day";
 import { markOf, NO_EVIDENCE } from "./evidence";
-import { CategoryChoice, Paper, QueueChoice, Seen, textOf } from "./fields";
+import { CategoryChoice, Paper, QueueChoice, textOf } from "./fields";
 import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
-import { changedOf } from "./ring";
 
 /** Returns: why the family can not have until that day. */
 function whyNotUntil(day: string | undefined, { first, last }: { first: string; last: string }): string | undefined {
@@ -50,12 +47,11 @@ function moves(act: Act, application: Application, { category, birth_year, kind 
 }
 
 /** One act: what it needs, what the clerk has seen, and one button. */
-export function Acting({ act, application, town, settings, hasNotifier, writing, onDone, onClose }: FormProps & { act: Exclude<Act, OwnForm> }) {
+export function Acting({ act, ...form }: FormProps & { act: Exclude<Act, OwnForm> }) {
+  const { application, settings, hasNotifier, writing, onDone } = form;
   const [filled, setFilled] = useState<Filled>({ ...application, kindergarten: 0, evidence: NO_EVIDENCE, secret_hash: "", day: "" });
   const [typed, setTyped] = useState("");
   const [paper, setPaper] = useState("");
-  const [isSeen, setSeen] = useState(false);
-  const heading = useRef<HTMLHeadingElement>(null);
   const fill = (part: Partial<Filled>) => setFilled({ ...filled, ...part });
   const needsPaper = act === "reclassify" && filled.category !== "general";
   const day = readDay(typed);
@@ -64,19 +60,7 @@ export function Acting({ act, application, town, settings, hasNotifier, writing,
   const changesQueue = act === "correct" && moves(act, application, filled);
   const dated = DATED[act];
   const wrongDay = dated && whyNotUntil(day, dated.days(application));
-  const { errors, errorOf, isRight } = useErrors([
-    ...(needsPaper && !paper.trim() ? [{ id: "paper", text: desk.paper_missing }] : []),
-    ...(act === "claim" && !filled.kindergarten ? [{ id: "garden", text: desk.choose_kindergarten }] : []),
-    ...(wrongDay ? [{ id: "date", text: wrongDay }] : []),
-    ...(isSeen ? [] : [{ id: "seen", text: desk.seen_missing }]),
-  ]);
 
-  useLayoutEffect(() => heading.current?.focus(), []);
-
-  function submit(event: Event) {
-    event.preventDefault();
-    if (isRight()) writing.once(write);
-  }
   async function write() {
     const mark = needsPaper ? await markOf(textOf(paper, categories[filled.category], application.as_of)) : undefined;
     const code = act === "secret" ? drawCode() : undefined;
@@ -88,37 +72,31 @@ export function Acting({ act, application, town, settings, hasNotifier, writing,
     if (answer) onDone({ application: number, code, isReplaced: act === "secret", mark, became: told.joining && becameOf(application, answer.position) });
   }
 
-  const changed = changedOf([application], writing);
-  if (changed) return <Changed {...changed} onClose={() => onClose(true)} />;
   return (
-    <form class="card edged" onSubmit={submit} noValidate>
-      <h3 tabIndex={-1} ref={heading}>
-        {desk[act]}
-      </h3>
-      <Errors errors={errors} />
-      {act === "reclassify" && <CategoryChoice value={filled.category} onChange={(category) => fill({ category })} />}
-      {needsPaper && <Paper value={paper} onInput={setPaper} error={errorOf("paper")} />}
-      {act === "correct" && <QueueChoice value={filled} now={application.as_of} onChange={fill} />}
-      {act === "claim" && (
-        <Gardens application={application} kindergartens={kindergartens} value={filled.kindergarten || undefined} onChange={(kindergarten) => fill({ kindergarten })} />
+    <ActForm
+      form={form}
+      title={desk[act]}
+      wrong={{ paper: needsPaper && !paper.trim() && desk.paper_missing, garden: act === "claim" && !filled.kindergarten && desk.choose_kindergarten, date: wrongDay }}
+      then={[
+        dated && day && !wrongDay && <p class="bold">{t(dated.then, { date: fullDate(day) })}</p>,
+        paragraphs(outcomeOf(act, { application, settings, kindergartens, hasNotifier, changesQueue })),
+        (told.joining || told.problem) && <Consequence application={application} told={told} />,
+      ]}
+      seen={SEEN[act] ?? (needsPaper ? desk.seen_privilege : desk.seen_child)}
+      onWrite={write}
+    >
+      {(errorOf) => (
+        <>
+          {act === "reclassify" && <CategoryChoice value={filled.category} onChange={(category) => fill({ category })} />}
+          {needsPaper && <Paper value={paper} onInput={setPaper} error={errorOf("paper")} />}
+          {act === "correct" && <QueueChoice value={filled} now={application.as_of} onChange={fill} />}
+          {act === "claim" && (
+            <Gardens application={application} kindergartens={kindergartens} value={filled.kindergarten || undefined} onChange={(kindergarten) => fill({ kindergarten })} />
+          )}
+          {dated && <Field id="date" label={dated.label} hint={desk.date_form} value={typed} onInput={setTyped} error={errorOf("date")} maxLength={30} />}
+        </>
       )}
-      {dated && (
-        <Field id="date" label={dated.label} hint={desk.date_form} value={typed} onInput={setTyped} error={errorOf("date")} maxLength={30} />
-      )}
-      <Then>
-        {dated && day && !wrongDay && <p class="bold">{t(dated.then, { date: fullDate(day) })}</p>}
-        {paragraphs(outcomeOf(act, { application, settings, kindergartens, hasNotifier, changesQueue }))}
-        {(told.joining || told.problem) && <Consequence application={application} told={told} />}
-      </Then>
-      <Seen text={SEEN[act] ?? (needsPaper ? desk.seen_privilege : desk.seen_child)} value={isSeen} onChange={setSeen} error={errorOf("seen")} />
-      <Refused problem={writing.problem} town={town} />
-      <Button filled disabled={writing.isBusy}>
-        {desk.write}
-      </Button>
-      <Button disabled={writing.isBusy} onClick={() => onClose()}>
-        {button.cancel}
-      </Button>
-    </form>
+    </ActForm>
   );
 }
 

@@ -11,6 +11,7 @@ import { byName } from "../words/names";
 import { t } from "../words/say";
 import { ActForm } from "./actForm";
 import { seenOf } from "./acts";
+import { paragraphs } from "./consequence";
 import { markOf } from "./evidence";
 import { Paper, textOf } from "./fields";
 import type { FormProps } from "./form";
@@ -36,13 +37,13 @@ export function Attending(form: FormProps) {
       form={form}
       title={desk.attend}
       wrong={{ garden: !kindergarten && desk.choose_kindergarten, paper: !paper.trim() && desk.paper_missing }}
-      then={[
+      then={paragraphs([
         name && t(words.attends, { name }),
         isLive(application) && words.leaves_queue,
         settings?.transfers && words.may_wish,
         ...outcomeOf("attend", { application, settings, kindergartens, hasNotifier }),
         words.audited,
-      ]}
+      ])}
       seen={words.seen_place}
       better={{ duplicate: words.attends_twice }}
       onWrite={write}
@@ -56,8 +57,8 @@ export function Attending(form: FormProps) {
             value={kindergarten}
             options={open.map((one) => ({ value: one.kindergarten, label: [one.name, one.address].filter(Boolean).join(" · ") }))}
             onChange={setKindergarten}
+            error={errorOf("garden")}
           />
-          {errorOf("garden") && <p class="error">{errorOf("garden")}</p>}
           <Paper label={words.place_paper} value={paper} onInput={setPaper} error={errorOf("paper")} />
         </>
       )}

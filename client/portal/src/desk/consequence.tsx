@@ -71,7 +71,7 @@ export const Then = ({ children }: { children: ComponentChildren }) => (
   </div>
 );
 
-export const paragraphs = (sentences: string[]) => sentences.map((sentence) => <p key={sentence}>{sentence}</p>);
+export const paragraphs = (sentences: (string | false | undefined)[]) => sentences.filter(Boolean).map((sentence) => <p key={sentence}>{sentence}</p>);
 
 /** What the ledger says to a question: see moving(). */
 export function Consequence({ application, told: { joining, problem } }: { application: Application; told: Told }) {

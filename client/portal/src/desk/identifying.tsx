@@ -11,6 +11,7 @@ import type { Found } from "../staff/answers";
 import { t } from "../words/say";
 import { ActForm } from "./actForm";
 import { seenOf } from "./acts";
+import { paragraphs } from "./consequence";
 import { markOf } from "./evidence";
 import { Paper, textOf } from "./fields";
 import type { FormProps } from "./form";
@@ -50,7 +51,7 @@ export function Identifying(form: FormProps) {
       form={form}
       title={desk.identify}
       wrong={{ iin: iin ? isAdult(iin) && words.adult : desk.wrong_number, paper: !paper.trim() && desk.paper_missing }}
-      then={[words.kept, words.public, isOtherYear && t(words.other_year, { born: String(birth.year), year: String(application.birth_year) })]}
+      then={paragraphs([words.kept, words.public, isOtherYear && t(words.other_year, { born: String(birth.year), year: String(application.birth_year) })])}
       seen={words.seen}
       problem={problem}
       better={{ duplicate: words.taken, same_child: words.same }}

@@ -1,22 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { button } from "words";
+import { useState } from "preact/hooks";
 import { desk, then } from "words/staff";
 
-import { Button } from "../parts/button";
-import { Errors, Field, useErrors } from "../parts/field";
-import { Refused } from "../staff/refused";
+import { Field } from "../parts/field";
 import { fullDate } from "../words/dates";
 import { t } from "../words/say";
+import { ActForm } from "./actForm";
 import { seenOf } from "./acts";
 import { provenAt, whyNot } from "./applied";
-import { Changed } from "./changed";
-import { becameOf, Consequence, moving, Then, useTold } from "./consequence";
+import { becameOf, Consequence, moving, useTold } from "./consequence";
 import { readDay, readHour } from "./day";
 import { markOf } from "./evidence";
-import { Paper, Seen, textOf } from "./fields";
+import { Paper, textOf } from "./fields";
 import type { FormProps } from "./form";
-import { changedOf } from "./ring";
 
 /** Returns: why HOUR, as somebody typed it, is none of DAY's that has been; nothing when it is, or need not be known. */
 function whyNotHour(hour: string, day: string | undefined, now: string): string | undefined {
@@ -29,68 +25,52 @@ function whyNotHour(hour: string, day: string | undefined, now: string): string 
 
 /** A family proves with a paper that it applied at another time (R38): an administrator's act. BORN is the child's day of birth,
  * or its year. */
-export function Redating({ application, born, town, writing, onDone, onClose }: FormProps) {
+export function Redating(form: FormProps) {
+  const { application, born, writing, onDone } = form;
   const { as_of: now, category } = application;
   const [date, setDate] = useState("");
   const [hour, setHour] = useState("");
   const [paper, setPaper] = useState("");
-  const [isSeen, setSeen] = useState(false);
-  const heading = useRef<HTMLHeadingElement>(null);
   const day = readDay(date);
   const wrongDay = whyNot(day, born, now);
   const wrongHour = whyNotHour(hour, day, now);
   const at = readHour(hour) ?? "";
   const applied_at = day && !wrongDay && !wrongHour ? provenAt(day, at, now) : undefined;
   const told = useTold(applied_at === undefined ? undefined : moving(application, application, category, applied_at));
-  const { errors, errorOf, isRight } = useErrors([
-    ...(wrongDay ? [{ id: "date", text: wrongDay }] : []),
-    ...(wrongHour ? [{ id: "hour", text: wrongHour }] : []),
-    ...(paper.trim() ? [] : [{ id: "paper", text: desk.paper_missing }]),
-    ...(isSeen ? [] : [{ id: "seen", text: desk.seen_missing }]),
-  ]);
   const asRead = day ? [fullDate(day), at].filter(Boolean).join(", ") : "";
 
-  useLayoutEffect(() => heading.current?.focus(), []);
+  async function write(): Promise<void> {
+    const number = application.application;
+    const mark = await markOf(textOf(paper, t(desk.date, { date: asRead }), now));
+    const command = { type: "redate", application: number, applied_at: applied_at!, evidence: mark.evidence } as const;
+    const answer = await writing.send<{ position?: number }>(`applications/${number}/redate`, command, seenOf(application));
+    if (answer) onDone({ application: number, mark, became: becameOf(application, answer.position) });
+  }
 
-  const submit = (event: Event) => {
-    event.preventDefault();
-    if (!isRight() || applied_at === undefined) return;
-    writing.once(async () => {
-      const number = application.application;
-      const mark = await markOf(textOf(paper, t(desk.date, { date: asRead }), now));
-      const command = { type: "redate", application: number, applied_at, evidence: mark.evidence } as const;
-      const answer = await writing.send<{ position?: number }>(`applications/${number}/redate`, command, seenOf(application));
-      if (answer) onDone({ application: number, mark, became: becameOf(application, answer.position) });
-    });
-  };
-
-  const changed = changedOf([application], writing);
-  if (changed) return <Changed {...changed} onClose={() => onClose(true)} />;
   return (
-    <form class="card edged" onSubmit={submit} noValidate>
-      <h3 tabIndex={-1} ref={heading}>
-        {desk.redate}
-      </h3>
-      <Errors errors={errors} />
-      <Field id="date" label={then.date} hint={desk.date_form} value={date} onInput={setDate} error={errorOf("date")} maxLength={30} />
-      <Field id="hour" label={then.hour} hint={then.hour_form} value={hour} onInput={setHour} error={errorOf("hour")} maxLength={8} />
-      <Paper label={then.proof} value={paper} onInput={setPaper} error={errorOf("paper")} />
-      <Then>
-        {applied_at !== undefined && (
+    <ActForm
+      form={form}
+      title={desk.redate}
+      wrong={{ date: wrongDay, hour: wrongHour, paper: !paper.trim() && desk.paper_missing }}
+      then={
+        applied_at !== undefined && (
           <>
             <p>{t(desk.date, { date: asRead })}</p>
             <Consequence application={application} told={told} />
           </>
-        )}
-      </Then>
-      <Seen text={then.seen_proof} value={isSeen} onChange={setSeen} error={errorOf("seen")} />
-      <Refused problem={writing.problem} town={town} />
-      <Button filled disabled={writing.isBusy || (applied_at !== undefined && !told.joining)}>
-        {desk.write}
-      </Button>
-      <Button disabled={writing.isBusy} onClick={() => onClose()}>
-        {button.cancel}
-      </Button>
-    </form>
+        )
+      }
+      seen={then.seen_proof}
+      isWaiting={applied_at !== undefined && !told.joining}
+      onWrite={write}
+    >
+      {(errorOf) => (
+        <>
+          <Field id="date" label={then.date} hint={desk.date_form} value={date} onInput={setDate} error={errorOf("date")} maxLength={30} />
+          <Field id="hour" label={then.hour} hint={then.hour_form} value={hour} onInput={setHour} error={errorOf("hour")} maxLength={8} />
+          <Paper label={then.proof} value={paper} onInput={setPaper} error={errorOf("paper")} />
+        </>
+      )}
+    </ActForm>
   );
 }

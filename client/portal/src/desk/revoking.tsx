@@ -2,29 +2,23 @@
 /** The form that revokes a referral (R37) or a single (R50) whose place does not exist. The free places of the same queue
  * cannot exist either, and the child could be referred to one of them at once (R25b). An administrator's device therefore
  * retracts them first. A clerk may not (R30), and is told who can. */
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { button } from "words";
+import { useState } from "preact/hooks";
 import { phantom, step } from "words/desk";
 import { desk } from "words/staff";
 
 import type { Application } from "../data/answers";
 import { ask, Problem, useAsk } from "../data/ask";
 import { useKindergartens } from "../data/kindergartens";
-import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
-import { Errors, useErrors } from "../parts/field";
 import type { Arriving, OwnKindergarten } from "../staff/answers";
-import { Refused } from "../staff/refused";
 import { useWriting } from "../staff/writing";
 import { t } from "../words/say";
+import { ActForm } from "./actForm";
 import { seenOf } from "./acts";
-import { Changed } from "./changed";
-import { paragraphs, Then } from "./consequence";
-import { Seen } from "./fields";
+import { paragraphs } from "./consequence";
 import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
 import { destinationOf, wishesOf } from "./related";
-import { changedOf } from "./ring";
 import { type Step, useSteps } from "./steps";
 import { Unfinished } from "./unfinished";
 
@@ -64,23 +58,19 @@ function warningsOf(own: OwnKindergarten, application: Application, mayRetract: 
   return others.length > 0 ? [...sentences, t(phantom.others, { applications: others.join(", ") })] : sentences;
 }
 
-export function Revoking({ application, session, town, settings, hasNotifier, onDone, onClose, ...props }: FormProps) {
+export function Revoking(form: FormProps) {
+  const { application, session, settings, hasNotifier, onDone, onClose } = form;
   const { authorize } = session;
   const administrator = session.actors.find(({ role, territory }) => role === "administrator" && [0, application.territory].includes(territory));
   const asAdministrator = useWriting(session, administrator ?? session.actors[0]);
-  const writing = administrator ? asAdministrator : props.writing;
+  const writing = administrator ? asAdministrator : form.writing;
   const path = `kindergartens/${destinationOf(application)}`;
   const asked = useAsk<OwnKindergarten>(path, { authorize });
   const kindergartens = useKindergartens(application.territory);
   const [problem, setProblem] = useState<Problem>();
-  const [isSeen, setSeen] = useState(false);
-  const heading = useRef<HTMLHeadingElement>(null);
   const { unfinished, write } = useSteps(writing, onDone);
-  const { errors, errorOf, isRight } = useErrors(isSeen ? [] : [{ id: "seen", text: desk.seen_missing }]);
   const own = asked.value;
   const free = own ? freeIn(own, application) : 0;
-
-  useLayoutEffect(() => heading.current?.focus(), []);
 
   /** Reads the places and the referral again, so that nothing is written that the form did not announce. */
   async function revoke() {
@@ -102,33 +92,21 @@ export function Revoking({ application, session, town, settings, hasNotifier, on
     const last: Step = { name: transfer ? step.revoke_transfer : step.revoke, path: `applications/${number}/revoke`, command: { type: "revoke", application: number }, besides: seenOf(application) };
     await write({ steps: administrator && isReferred ? [...retractions(now, application), last] : [last], printed: { application: number } });
   }
-  function submit(event: Event) {
-    event.preventDefault();
-    if (own && isRight()) writing.once(revoke);
-  }
 
   if (unfinished) return <Unfinished progress={unfinished} writing={writing} onFinish={write} onDone={onDone} />;
-  const changed = changedOf([application], writing);
-  if (changed) return <Changed {...changed} onClose={() => onClose(true)} />;
   return (
-    <form class="card edged" onSubmit={submit} noValidate>
-      <h3 tabIndex={-1} ref={heading}>
-        {desk.revoke}
-      </h3>
-      <Errors errors={errors} />
-      {!own && <Failed {...asked} />}
-      <Then>
-        {own && paragraphs(warningsOf(own, application, Boolean(administrator), settings?.by_wishes))}
-        {own && paragraphs(outcomeOf("revoke", { application, settings, kindergartens, hasNotifier }))}
-      </Then>
-      <Seen text={free > 0 ? phantom.seen : desk.seen_revoke} value={isSeen} onChange={setSeen} error={errorOf("seen")} />
-      <Refused problem={problem ?? writing.problem} town={town} better={{ no_place: phantom.changed }} />
-      <Button filled disabled={writing.isBusy || !own}>
-        {free > 0 && !administrator ? phantom.write_anyway : desk.write}
-      </Button>
-      <Button disabled={writing.isBusy} onClick={() => onClose(Boolean(writing.problem))}>
-        {button.cancel}
-      </Button>
-    </form>
+    <ActForm
+      form={{ ...form, writing, onClose: () => onClose(Boolean(writing.problem)) }}
+      title={desk.revoke}
+      then={own && paragraphs([...warningsOf(own, application, Boolean(administrator), settings?.by_wishes), ...outcomeOf("revoke", { application, settings, kindergartens, hasNotifier })])}
+      seen={free > 0 ? phantom.seen : desk.seen_revoke}
+      problem={problem}
+      better={{ no_place: phantom.changed }}
+      isWaiting={!own}
+      label={free > 0 && !administrator ? phantom.write_anyway : undefined}
+      onWrite={revoke}
+    >
+      {() => !own && <Failed {...asked} />}
+    </ActForm>
   );
 }

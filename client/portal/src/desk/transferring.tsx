@@ -11,6 +11,7 @@ import { Choice } from "../parts/field";
 import { signCommand } from "../staff/key";
 import { ActForm } from "./actForm";
 import { seenOf } from "./acts";
+import { paragraphs } from "./consequence";
 import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
 import { wishesOf } from "./related";
@@ -34,7 +35,11 @@ export function TransferWishing(form: FormProps) {
       form={form}
       title={desk.transfer_wish}
       wrong={{ wishes: list.join() === known.join() && lists.unchanged }}
-      then={list.length === 0 && known.length > 0 ? [words.no_list, hasNotifier && outcome.addresses_erased] : [words.safe, list.length > 0 && prospects, known.length > 0 && words.to_end, settings?.halted && words.halted]}
+      then={paragraphs(
+        list.length === 0 && known.length > 0
+          ? [words.no_list, hasNotifier && outcome.addresses_erased]
+          : [words.safe, list.length > 0 && prospects, known.length > 0 && words.to_end, settings?.halted && words.halted],
+      )}
       seen={desk.seen_child}
       onWrite={write}
     >
@@ -62,7 +67,7 @@ export function TransferDeclining(form: FormProps) {
       form={form}
       title={desk.transfer_decline}
       wrong={{ after: hasOtherWishes && !after && words.choose_after }}
-      then={outcomeOf("transfer_decline", { application, settings, kindergartens, hasNotifier, stops })}
+      then={paragraphs(outcomeOf("transfer_decline", { application, settings, kindergartens, hasNotifier, stops }))}
       seen={desk.seen_child}
       onWrite={write}
     >
