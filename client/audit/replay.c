@@ -139,6 +139,17 @@ enum kz_status kz_replay_run(const struct kz_replay *replay, struct kz_machine *
     return KZ_OK;
 }
 
+bool kz_replay_check_territory(const struct kz_machine *machine, uint32_t territory)
+{
+    struct kz_territory_fields fields;
+    struct kz_policy_fields policy;
+    if (territory == 0 || kz_machine_territory(machine, territory, &fields, &policy)) return true;
+    kz_report("there is no territory %" PRIu32 " as of entry %" PRIu64
+              "; to list the territories, run: kezek-audit territory list --data DIR",
+              territory, kz_machine_applied(machine));
+    return false;
+}
+
 int kz_replay_to(const char *data, const struct kz_when *when, uint32_t territory,
                  kz_replay_visit on_step, void *context, struct kz_machine **out_machine)
 {

@@ -56,6 +56,11 @@ typedef enum kz_status (*kz_replay_visit)(void *context, const struct kz_replay_
 int kz_replay_to(const char *data, const struct kz_when *when, uint32_t territory,
                  kz_replay_visit on_step, void *context, struct kz_machine **out_machine);
 
+/* Returns true if TERRITORY, the value of --territory, is 0 or exists in MACHINE. Otherwise says so
+ * on standard error. Commands that released versions had still succeed in that case, because
+ * programs depend on their exit codes. */
+bool kz_replay_check_territory(const struct kz_machine *machine, uint32_t territory);
+
 /* Returns a new state machine with a random seed for its hash tables. */
 struct kz_machine *kz_replay_machine(void);
 

@@ -176,6 +176,7 @@ int kz_audit_table(const struct kz_audit_command *self, int count, char **argume
     exit_code = kz_replay_to(data, &at, (uint32_t)territory, record_origin, &origins, &machine);
     if (exit_code == KZ_EXIT_OK) {
         struct kz_csv csv;
+        (void)kz_replay_check_territory(machine, (uint32_t)territory);
         kz_csv_begin(&csv, stdout, catalogue);
         write_table(&csv, machine, &origins, territory);
         kz_machine_destroy(machine);

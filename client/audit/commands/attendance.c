@@ -50,7 +50,8 @@ int kz_audit_attendance(const struct kz_audit_command *self, int count, char **a
     struct kz_machine *machine = NULL;
     exit_code = kz_replay_to(data, &at, (uint32_t)territory, NULL, NULL, &machine);
     if (exit_code != KZ_EXIT_OK) return exit_code;
-    print(machine, territory);
+    bool is_known = kz_replay_check_territory(machine, (uint32_t)territory);
+    if (is_known) print(machine, territory);
     kz_machine_destroy(machine);
-    return KZ_EXIT_OK;
+    return is_known ? KZ_EXIT_OK : KZ_EXIT_NOT_FOUND;
 }

@@ -64,6 +64,7 @@ static int write(const struct kz_ledger_access *source, const struct listing_req
                                      .on_step = write_step,
                                      .context = entry_listing};
     if (kz_replay_run(&replay, &machine, &error) != KZ_OK) return kz_report_error(&error);
+    (void)kz_replay_check_territory(machine, territory);
     kz_machine_destroy(machine);
     if (entry_listing->rows >= SPREADSHEET_ROWS_MAX)
         kz_report("the listing has %" PRIu64 " rows, but a spreadsheet can open only %d: select "

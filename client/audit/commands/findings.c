@@ -78,6 +78,7 @@ static int find(const struct kz_ledger_access *source, const struct kz_catalogue
     const struct kz_replay replay = {
         .log = source->log, .to = last, .verb = "read", .on_step = take_step, .context = collector};
     if (kz_replay_run(&replay, &machine, &error) != KZ_OK) return kz_report_error(&error);
+    (void)kz_replay_check_territory(machine, territory);
 
     const char *end = collector->findings.count == 0 ? "nothing" : "note";
     for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++)

@@ -125,6 +125,7 @@ int kz_audit_positions(const struct kz_audit_command *self, int count, char **ar
     struct kz_machine *machine = NULL;
     exit_code = kz_replay_to(data, &at, (uint32_t)filter.territory, NULL, NULL, &machine);
     if (exit_code != KZ_EXIT_OK) return exit_code;
+    (void)kz_replay_check_territory(machine, (uint32_t)filter.territory);
     exit_code = print(machine, &filter);
     kz_machine_destroy(machine);
     return exit_code;

@@ -118,20 +118,38 @@ static const char *name_of(const struct kz_action *action)
     if (action->was_in_transfer && action->type == KZ_ENROL) return "transfer_enrol";
     if (action->was_in_transfer && action->type == KZ_DECLINE) return "transfer_decline";
     if (action->was_in_transfer && action->type == KZ_REVOKE) return "transfer_revoke";
+    if (action->was_in_transfer && action->type == KZ_EXTEND) return "transfer_extend";
+    /* A `morning` names an application only in a finding about that application's transfer. */
+    if (action->type == KZ_MORNING && action->application != 0) return "transfer_lapse";
+    if (action->type == KZ_LOCAL_CALENDAR)
+        return action->day.working ? "local_working_day" : "local_day_off";
     return kz_enum_name(&kz_entry_type_names, action->type);
+}
+
+/* Writes the name of ACTION. The name of a `local_calendar` entry includes its date, because the
+ * CSV file has no column for that and its columns cannot change. */
+static void translate_name(const struct kz_catalogue *catalogue, const struct kz_action *action,
+                           char out[static PHRASE_SIZE])
+{
+    char date[KZ_DATE_TEXT_SIZE] = "";
+    const struct kz_placeholder filling = {"date", date};
+    if (action->type == KZ_LOCAL_CALENDAR) kz_date_format(action->day.date, date);
+    kz_catalogue_format(catalogue, "entry", name_of(action), &filling, 1, out, PHRASE_SIZE);
 }
 
 void kz_action_text_row(struct kz_csv *csv, const struct kz_machine *machine,
                         const struct kz_action *action, uint32_t kinds)
 {
     char author[PHRASE_SIZE];
+    char name[PHRASE_SIZE];
     int32_t minutes = 0;
     translate_author(csv->catalogue, action->author, author);
+    translate_name(csv->catalogue, action, name);
     kz_csv_number(csv, action->index);
     kz_csv_time(csv, action->time, action->utc_offset_minutes);
     kz_csv_text(csv, author, strlen(author));
     write_number(csv, action->actor);
-    kz_csv_message(csv, "entry", name_of(action));
+    kz_csv_text(csv, name, strlen(name));
     write_number(csv, action->application);
     write_location(csv, machine, action);
     write_number(csv, action->places > 0 ? (uint64_t)action->places : 0);
@@ -142,7 +160,7 @@ void kz_action_text_row(struct kz_csv *csv, const struct kz_machine *machine,
     else
         kz_csv_empty_cell(csv);
     kz_action_text_evidence(csv, action);
-    kz_csv_message(csv, "result", kz_enum_name(&kz_result_names, action->result));
+    kz_csv_message(csv, "result", action->result_key);
     write_findings(csv, kinds);
     kz_csv_end_row(csv);
 }
@@ -218,6 +236,19 @@ static void add_dates(struct line *line, const struct kz_catalogue *catalogue,
     if (action->until != 0) add_message(line, catalogue, "until_in_line", "date", date);
 }
 
+/* Appends whether ACTION has a supporting document. If an `attend` or `identify` entry has none,
+ * its result says so. The other entry types keep the wording of released versions. */
+static void add_evidence(struct line *line, const struct kz_catalogue *catalogue,
+                         const struct kz_action *action)
+{
+    bool is_shown = action->evidence == KZ_EVIDENCE_SHOWN;
+    if (action->type == KZ_ATTEND || action->type == KZ_IDENTIFY) {
+        if (is_shown) add_message(line, catalogue, "document_in_line", "", "");
+    } else if (action->evidence != KZ_EVIDENCE_NOT_NEEDED) {
+        add_message(line, catalogue, is_shown ? "shown_in_line" : "missing_in_line", "", "");
+    }
+}
+
 static void add_applications(struct line *line, const struct kz_action *action)
 {
     const uint64_t numbers[] = {action->application, action->twin, action->transfer.partner,
@@ -249,7 +280,7 @@ static void write_action(const struct kz_catalogue *catalogue, const struct kz_m
     struct line line = {text, 0};
     char phrase[PHRASE_SIZE];
     struct kz_kindergarten_fields kindergarten;
-    translate(catalogue, "entry", name_of(action), phrase);
+    translate_name(catalogue, action, phrase);
     add(&line, "%s", phrase);
     add_applications(&line, action);
     if (action->kindergarten != 0 &&
@@ -261,13 +292,10 @@ static void write_action(const struct kz_catalogue *catalogue, const struct kz_m
     }
     add_categories(&line, catalogue, action);
     add_dates(&line, catalogue, action);
-    if (action->evidence != KZ_EVIDENCE_NOT_NEEDED)
-        add_message(&line, catalogue,
-                    action->evidence == KZ_EVIDENCE_SHOWN ? "shown_in_line" : "missing_in_line", "",
-                    "");
+    add_evidence(&line, catalogue, action);
     add_same_child(&line, catalogue, machine, action);
     if (action->result == KZ_RESULT_OK) return;
-    translate(catalogue, "result", kz_enum_name(&kz_result_names, action->result), phrase);
+    translate(catalogue, "result", action->result_key, phrase);
     add(&line, "%s", phrase);
 }
 

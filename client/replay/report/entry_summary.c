@@ -7,6 +7,8 @@
 
 #include <string.h>
 
+#define RULES_WITH_ATTENDANCE 5
+
 uint8_t kz_author_of(const struct kz_entry *entry, const struct kz_actor_fields *writer,
                      bool has_actors)
 {
@@ -78,7 +80,11 @@ static void read_fields(struct kz_action *action, const struct kz_entry *entry)
     case KZ_TRANSFER: action->transfer = entry->transfer; break;
     case KZ_POSTPONE: action->until = entry->postpone.until; break;
     case KZ_IDENTIFY: action->evidence = evidence_status(entry->identify.evidence); break;
-    case KZ_LOCAL_CALENDAR: action->territory = entry->local_calendar.territory; break;
+    case KZ_LOCAL_CALENDAR:
+        action->territory = entry->local_calendar.territory;
+        action->day.date = entry->local_calendar.date;
+        action->day.working = entry->local_calendar.working;
+        break;
     case KZ_DETAILS:
         action->territory = entry->details.territory;
         action->kindergarten = entry->details.kindergarten;
@@ -141,6 +147,42 @@ static void add_territory(const struct kz_machine *machine, struct kz_action *ac
     action->utc_offset_minutes = territory.utc_offset_minutes;
 }
 
+/* Returns true if R46 makes ENTRY a duplicate. ENTRY is an `application`, a `reinstate` or a
+ * `correct` entry of ACTION's territory that was refused as one. */
+static bool has_place(const struct kz_machine *machine, const struct kz_entry *entry,
+                      const struct kz_action *action)
+{
+    struct kz_territory_fields territory;
+    struct kz_policy_fields policy;
+    struct kz_application_view view;
+    if (!kz_machine_territory(machine, action->territory, &territory, &policy) ||
+        policy.transfers != KZ_SETTING_ON)
+        return false;
+    if (entry->type == KZ_APPLICATION)
+        return kz_machine_has_place(machine, action->territory, entry->application.kind,
+                                    entry->application.child);
+    if (!kz_machine_application(machine, action->application, &view)) return false;
+    uint8_t kind = entry->type == KZ_CORRECT ? entry->correct.kind : view.queue.kind;
+    return kz_machine_has_place(machine, action->territory, kind, view.child);
+}
+
+static const char *result_key_of(const struct kz_machine *machine, const struct kz_entry *entry,
+                                 const struct kz_action *action)
+{
+    enum kz_entry_type type = entry->type;
+    if (action->result == KZ_RESULT_DUPLICATE) {
+        if (type == KZ_IDENTIFY) return "duplicate_identity";
+        if (type == KZ_ATTEND || has_place(machine, entry, action)) return "duplicate_attends";
+    }
+    if (action->result == KZ_RESULT_INVALID && kz_machine_rules(machine) >= RULES_WITH_ATTENDANCE) {
+        if (type == KZ_POSTPONE && action->application != 0) return "invalid_until";
+        if ((type == KZ_ATTEND || type == KZ_IDENTIFY) && action->evidence == KZ_EVIDENCE_MISSING)
+            return "invalid_evidence";
+    }
+    if (action->result == KZ_RESULT_NOT_NEXT && type == KZ_TRANSFER) return "not_next_transfer";
+    return kz_enum_name(&kz_result_names, action->result);
+}
+
 bool kz_actions_read(struct kz_actions *actions, const struct kz_machine *machine,
                      const struct kz_entry *entry, enum kz_result result,
                      const struct kz_actor_fields *writer, struct kz_action *out_action)
@@ -163,6 +205,7 @@ bool kz_actions_read(struct kz_actions *actions, const struct kz_machine *machin
     read_fields(&action, entry);
     if (!add_application(actions, machine, &action)) return false;
     add_territory(machine, &action);
+    action.result_key = result_key_of(machine, entry, &action);
     *out_action = action;
     return true;
 }

@@ -40,6 +40,9 @@ struct kz_action {
     int32_t utc_offset_minutes;
     uint8_t type;
     uint8_t result;
+    /* The key of the result's text in the message catalogue's group "result". It is the name of
+     * the result, unless that text would misstate a refusal under version 5 of the rules. */
+    const char *result_key;
     uint8_t author; /* A value of enum kz_role or enum kz_author_kind. */
     /* The application's category before the entry. If the entry does not change a category, this is
      * KZ_CATEGORY_END, which means "none". */
@@ -64,6 +67,7 @@ struct kz_action {
     int32_t last_day;
     int32_t until;                      /* In a `postpone` entry, the end date of the rest. */
     struct kz_transfer_fields transfer; /* In a `transfer` entry, its members. */
+    struct kz_calendar_fields day;      /* In a `local_calendar` entry, its date and value. */
     /* In a finding about two applications of one child, the other application and its territory,
      * and whether the finding no longer applies. kz_actions_read() does not set these. */
     uint64_t same_child;

@@ -4,6 +4,7 @@
 
 #include <assert.h>
 #include <stdlib.h>
+#include <string.h>
 
 static_assert(KZ_FINDING_END <= 32, "`kinds` has one bit for each kind of finding");
 
@@ -17,7 +18,7 @@ static struct kz_finding *find(struct kz_findings *findings, enum kz_finding_kin
         const struct kz_action *first = &finding->actions[0];
         if (finding->kind == kind && first->author == action->author &&
             first->actor == action->actor && first->type == action->type &&
-            first->result == action->result)
+            strcmp(first->result_key, action->result_key) == 0)
             return finding;
     }
     struct kz_finding *list = realloc(findings->list, (findings->count + 1) * sizeof *list);

@@ -41,7 +41,7 @@ static void write_finding(const struct kz_html *html, const struct kz_finding *f
     write_message(html, "small", "entry", kz_enum_name(&kz_entry_type_names, first->type), NULL);
     if (first->result != KZ_RESULT_OK) {
         (void)fputs("<br>", html->out);
-        write_message(html, "small", "result", kz_enum_name(&kz_result_names, first->result), NULL);
+        write_message(html, "small", "result", first->result_key, NULL);
     }
     (void)fputs("<br>", html->out);
     write_entries(html, finding);

@@ -24,6 +24,7 @@ PAPER = "ab" * 16
 POLICY = {"evening": "18:00", "morning": "07:00", "first_priority": 1, "general": 3, "access_days": 3,
           "access_unit": "working", "referral_days": 5, "stop_list_days": 0, "unused_limit": 3,
           "register_closed": False, "by_wishes": True, "transfers": True}
+REFUSED = "Another refused entry"
 LEFT = "A departure soon after an exchange"
 CANCELLED = "A family that cancelled three transfers or more"
 WAITS = "A child that attends a kindergarten and also waits"
@@ -92,7 +93,7 @@ class Towns(audit.Case):
         attended = self.attend(child, 7)
         identified = self.add("identify", application=child, child="cd" * 16, evidence=PAPER)
         self.assertEqual(self.found("A place recorded outside the queue"), {
-            attended: f"Record of a place that the child already has, № {child}, =Сад 7, paper shown"})
+            attended: f"Record of a place that the child already has, № {child}, =Сад 7, with a supporting document"})
         self.assertEqual(list(self.found("A corrected identity of a child")), [identified])
         self.assertIn("Исправленный ИИН ребёнка: 1\n", self.output("findings", "--lang", "ru"))
         self.assertIn("Баланың түзетілген ЖСН-і: 1\n", self.output("findings", "--lang", "kk"))
@@ -124,7 +125,7 @@ class Towns(audit.Case):
         found = self.found(CANCELLED)
         self.assertEqual(list(found), ended[2:])
         self.assertEqual(found[ended[2]], f"Transfer declined, № {fickle}, =Сад 8")
-        self.assertEqual(found[ended[-1]], f"Beginning of a morning, № {fickle}")
+        self.assertEqual(found[ended[-1]], f"Transfer lapsed, № {fickle}")
         self.assertEqual(self.found("A family that gave back three referrals or more"), {})
 
     def test_a_child_is_followed_across_territories_and_corrections(self) -> None:
@@ -152,6 +153,56 @@ class Towns(audit.Case):
         here, _ = (self.add("reclassify", application=it, category="out_of_turn", evidence=PAPER) for it in children)
         self.assertEqual(list(self.found("A privilege outside working hours")), [here])
 
+    def test_a_local_calendar_entry_is_listed_with_its_date_and_value(self) -> None:
+        first = self.add("local_calendar", territory=1, date="2026-10-27", working=False)
+        self.add("local_calendar", territory=1, date="2026-10-31", working=True)
+        self.add("calendar", date="2026-10-28", working=False)
+        refused = self.add("local_calendar", territory=9, date="2026-10-29", working=False, result="unknown_territory")
+        journal = list(csv.reader(self.output("journal", "--from", first).splitlines()))[1:4]
+        self.assertEqual([row[4] for row in journal], [
+            "Day off in one town: 2026-10-27", "Working day in one town: 2026-10-31", "Mark of a working day"])
+        self.assertEqual(self.found(REFUSED), {refused: "Day off in one town: 2026-10-29, refused: no such town"})
+        for language in "kk", "ru":
+            self.assertIn(": 2026-10-27", self.output("journal", "--from", first, "--lang", language))
+
+    def test_refusals_of_version_5_give_their_own_reasons(self) -> None:
+        attends, waits, earlier = self.apply(1), self.apply(2), self.apply(3)
+        self.add("withdraw", application=earlier)
+        self.attend(self.apply(3), 7)
+        special = self.apply(1, kind="correctional")
+        away = self.apply(4, territory=2)
+        self.attend(away, 20)
+        again = self.apply(4, territory=2)
+        self.attend(attends, 7)
+        has_place = "refused: the child already attends a kindergarten"
+        expected = {
+            self.apply(1, result="duplicate"): has_place,
+            self.apply(2, result="duplicate"): "refused: the child is in the queue already",
+            self.apply(4, territory=2, result="duplicate"): "refused: the child is in the queue already",
+            self.add("reinstate", application=earlier, result="duplicate"): has_place,
+            self.add("correct", application=special, birth_year=2021, kind="ordinary", result="duplicate"): has_place,
+            self.add("attend", application=again, kindergarten=20, evidence=PAPER, result="duplicate"): has_place,
+            self.add("identify", application=waits, child=f"{1:032x}", evidence=PAPER, result="duplicate"):
+                "refused: the child with that identity already waits or attends a kindergarten",
+            self.add("attend", application=waits, kindergarten=7, evidence="00" * 16, result="invalid"):
+                "=Сад 7, refused: a supporting document is required",
+            self.add("postpone", application=waits, until="2026-10-26", result="invalid"):
+                "end date: 2026-10-26, refused: the end date must be 1 to 1,100 days after the day of the entry"}
+        found = self.found(REFUSED)
+        self.assertEqual({index: found[index][-len(end):] for index, end in expected.items()}, expected)
+        self.assertIn(f'"{has_place}"', self.output("journal"))
+
+    def test_an_unknown_territory_is_reported(self) -> None:
+        self.output("attendance")
+        message = f"kezek-audit: there is no territory 9 as of entry {len(self.lines)}; "
+        for command in "positions", "table", "journal", "findings", "attendance":
+            with self.subTest(command=command):
+                words = command, "--data", self.data, "--territory"
+                unknown = self.expect(4 if command == "attendance" else 0, *words, 9)
+                self.assertIn(message, unknown.error)
+                self.assertEqual(len(unknown.out.splitlines()), 0 if command == "attendance" else 1)
+                self.assertEqual(self.expect(0, *words, 2).error, "")
+
     def test_the_listings_describe_a_transfer_in_their_old_columns(self) -> None:
         pair = self.attending(7, 8)
         begun = self.exchange(pair, 8, 7)
@@ -165,6 +216,16 @@ class Towns(audit.Case):
         table = list(csv.reader(self.output("table").splitlines()))[1:]
         self.assertEqual([row[6:10] for row in table], [["enrolled", "", f"'=Сад {n}", "2026-11-02"] for n in (7, 8)])
         self.assertEqual([len(self.output("attendance", "--territory", n).splitlines()) for n in (1, 2)], [3, 1])
+
+    def test_the_findings_do_not_describe_a_transfer_as_a_referral(self) -> None:
+        first, second = self.attending(7, 8)
+        for member, destination in (first, 8), (second, 7):
+            self.add("wish", application=member, first=destination, second=0, third=0, fourth=0, fifth=0)
+        refused = self.add("transfer", application=second, partner=first, second_partner=0, result="not_next")
+        self.add("transfer", application=first, partner=second, second_partner=0)
+        extended = self.add("extend", application=first, last_day="2026-11-03")
+        self.assertIn("refused: another transfer is due", self.found("A refused entry of the clock")[refused])
+        self.assertIn("More time for a transfer, ", self.found("More time for the papers")[extended])
 
     def test_details_survive_an_export_and_reach_no_page_or_spreadsheet(self) -> None:
         content = '=HYPERLINK("x")<script>\n' + '"' * 3000
