@@ -30,7 +30,8 @@ struct kz_explainer {
      * position is saved at the removal, so that both steps can be reported as one position
      * change. */
     uint32_t position_before;
-    uint32_t twin; /* The application that the explained one names as its twin, or 0. */
+    uint32_t twin;     /* The application that the explained one names as its twin, or 0. */
+    bool is_confirmed; /* True if the application was confirmed in its latest transfer. */
     /* The position changes that the current entry has caused so far. */
     struct kz_move moves[KZ_MOVES_MAX];
     uint32_t move_count;
@@ -260,7 +261,15 @@ static void add_note(struct kz_explainer *explainer, const struct kz_step *step)
         explainer->twin = step->detail;
     }
     enum kz_cause cause = cause_of_note(step);
-    add(explainer, cause, (struct kz_move){.cause = cause, .before = position, .after = position});
+    struct kz_move move = {
+        .cause = KZ_CAUSE_OWN_TRANSFER_CONFIRMED, .before = position, .after = position};
+    /* The entry that confirms the last member also completes the transfer, in the same step. */
+    if (cause == KZ_CAUSE_OWN_TRANSFER_COMPLETED && !explainer->is_confirmed)
+        add(explainer, move.cause, move);
+    if (cause == KZ_CAUSE_OWN_TRANSFER_BEGAN) explainer->is_confirmed = false;
+    if (cause == KZ_CAUSE_OWN_TRANSFER_CONFIRMED) explainer->is_confirmed = true;
+    move.cause = cause;
+    add(explainer, cause, move);
 }
 
 bool kz_explainer_take(struct kz_explainer *explainer, const struct kz_step *step)

@@ -232,7 +232,8 @@ def notes_of(entry: Entry, before: Moment, after: Moment, number: int) -> list[M
     else:
         return []
     position = before.positions.get(number, 0)
-    return [Move(entry["index"], entry["time"], f"own_{cause}", position, position, {"n": 0})]
+    causes = ["transfer_confirmed", cause] if cause == "transfer_completed" and is_named else [cause]
+    return [Move(entry["index"], entry["time"], f"own_{it}", position, position, {"n": 0}) for it in causes]
 
 
 def explain(entries: list[Entry]) -> dict[int, list[Move]]:
