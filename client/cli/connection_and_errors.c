@@ -143,7 +143,7 @@ static const char *explain_invalid(const char *type)
                    "evidence must not be all zeros"},
         {"attend", "the evidence must not be all zeros"},
         {"identify", "the evidence must not be all zeros"},
-        {"postpone", "the date must be after today, and at most 1,100 days from today"},
+        {"postpone", "the end date must be after today, and at most 1,100 days from today"},
     };
     for (unsigned i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         if (strcmp(texts[i].type, type) == 0) return texts[i].text;

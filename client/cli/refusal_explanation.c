@@ -11,6 +11,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#define END_DATE_DAYS_MAX 1100 /* R51 */
+
 /* The state of a kindergarten's free places that match a child's birth year and kind of queue
  * (ordinary or special needs). */
 struct offer {
@@ -197,6 +199,69 @@ static bool explain_wish(struct kezek_connection *connection, const struct kezek
            kz_attendance_explain_wish(command, answer->application, out);
 }
 
+/* Names the first kindergarten of a `wish` that the application's territory does not have. */
+static bool explain_unknown_wish(struct kezek_connection *connection,
+                                 const struct kezek_command *command,
+                                 char out[static REFUSAL_TEXT_SIZE])
+{
+    const uint32_t wishes[KZ_WISHES_MAX] = {command->first, command->second, command->third,
+                                            command->fourth, command->fifth};
+    struct kezek_kindergarten kindergarten;
+    struct kezek_error error;
+
+    if (strcmp(command->type, "wish") != 0) return false;
+    const struct kezek_answer *answer =
+        ask(connection, KEZEK_ASK_APPLICATION, command->application);
+    if (answer->code != KEZEK_OK) return false;
+    uint32_t territory = answer->application->territory;
+    for (unsigned i = 0; i < KZ_WISHES_MAX && wishes[i] != 0; i++) {
+        enum kezek_code code =
+            kz_cli_fetch_kindergarten_in(connection, territory, wishes[i], &kindergarten, &error);
+        if (code == KEZEK_OK) continue;
+        if (code != KEZEK_NOT_FOUND) return false;
+        (void)snprintf(out, REFUSAL_TEXT_SIZE,
+                       "territory %u has no kindergarten %u; see: kezek kindergarten list %u",
+                       territory, wishes[i], territory);
+        return true;
+    }
+    return false;
+}
+
+/* Returns the time on the leader's clock, or 0 if it is unknown. */
+static int64_t leader_time(struct kezek_connection *connection)
+{
+    const struct kezek_answer *answer = ask(connection, KEZEK_ASK_MEMBERS, 0);
+
+    for (uint32_t i = 0; answer->code == KEZEK_OK && i < answer->members->count; i++) {
+        const struct kezek_member *member = &answer->members->members[i];
+        if (member->id == answer->members->leader) return member->clock_ms;
+    }
+    return 0;
+}
+
+/* Names the end dates that `postpone` accepts today in the application's territory (R51). */
+static bool explain_end_date(struct kezek_connection *connection,
+                             const struct kezek_command *command,
+                             char out[static REFUSAL_TEXT_SIZE])
+{
+    char first[KZ_DATE_TEXT_SIZE];
+    char last[KZ_DATE_TEXT_SIZE];
+    int32_t minutes = 0;
+
+    if (strcmp(command->type, "postpone") != 0) return false;
+    int64_t now = leader_time(connection);
+    const struct kezek_answer *answer =
+        ask(connection, KEZEK_ASK_APPLICATION, command->application);
+    if (now <= 0 || answer->code != KEZEK_OK) return false;
+    answer = ask(connection, KEZEK_ASK_TERRITORY, answer->application->territory);
+    if (answer->code != KEZEK_OK) return false;
+    int32_t today = kz_date_at(now, answer->territory->utc_offset_minutes, &minutes);
+    kz_date_format(today + 1, first);
+    kz_date_format(today + END_DATE_DAYS_MAX, last);
+    (void)snprintf(out, REFUSAL_TEXT_SIZE, "the end date must be between %s and %s", first, last);
+    return true;
+}
+
 /* Explains that an application cannot be backdated once the territory has closed its register, that
  * is, finished importing its old waiting list (rule R14). */
 static bool explain_closed_register(struct kezek_connection *connection,
@@ -259,7 +324,10 @@ bool kz_cli_explain_refusal(struct kezek_connection *connection,
         return explain_last_administrator(connection, command->number, out);
     }
     if (strcmp(result, "invalid") == 0)
-        return explain_policy(connection, command, out) || explain_wish(connection, command, out);
+        return explain_policy(connection, command, out) || explain_wish(connection, command, out) ||
+               explain_end_date(connection, command, out);
+    if (strcmp(result, "unknown_kindergarten") == 0 || strcmp(result, "wrong_territory") == 0)
+        return explain_unknown_wish(connection, command, out);
     if (!has_no_place && strcmp(result, "wrong_state") != 0) return false;
     const struct kezek_answer *answer =
         ask(connection, KEZEK_ASK_APPLICATION, command->application);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Fuzzes the content of `details` entries. Whatever the ledger holds, the served details must pass
  * the strict check and have no markup, and a problem must be fit for a JSON response. */
-#include "client/gateway/details/content.h"
+#include "client/common/json/details_content.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/utf8.h"
 

@@ -202,7 +202,7 @@ static const struct text texts[] = {
     {"transfers",
      "Whether attending children may ask for another kindergarten. Requires --by-wishes.", NULL},
     {"twin", "The twin's application number, or 0 to remove the link.", "NUMBER"},
-    {"until", "Date on whose morning calls resume, at most 1,100 days from today.", NULL},
+    {"until", "End date of the rest, from tomorrow to 1,100 days from today.", NULL},
     {"unused_limit", "Unused turns after which an application rests, or 0 for no limit.", NULL},
     {"utc_offset_minutes", "Minutes ahead of UTC. Enter a change on the evening before it applies.",
      NULL},

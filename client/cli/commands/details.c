@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The commands `details set`, `details show` and `details remove` (R54). The rules accept any text
- * as the content, so `details set` is what checks that it is a JSON object. */
+ * as the content, so `details set` is what checks it. */
 #include "client/cli/cli.h"
 
+#include "client/common/json/details_content.h"
 #include "client/common/json/encoding_detection.h"
 #include "client/common/json/value_parse.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/utf8.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -36,18 +38,61 @@ static int read_file(const char *path, char out[static FILE_SIZE_MAX + 1], size_
     return EXIT_OK;
 }
 
+/* Reports that the valid JSON document TEXT is not an object, at the start of its value. */
+static int fail_not_object(const char *path, const char *text, size_t size)
+{
+    int line = 1;
+    int column = 1;
+
+    for (size_t i = kz_text_encoding_bom_size(text, size);
+         i < size && strchr(" \t\r\n", text[i]) != NULL; i++) {
+        line += text[i] == '\n';
+        column = text[i] == '\n' ? 1 : column + 1;
+    }
+    return kz_cli_fail(
+        EXIT_USAGE,
+        "%s, line %d, column %d: the content must be one JSON object, such as {\"phone\": \"…\"}",
+        path, line, column);
+}
+
 static int check_object(const char *path, const char *text, size_t size)
 {
     json_error_t reason;
     json_t *json = kz_value_load(text, size, &reason);
     bool is_object = json_is_object(json);
 
-    if (json == NULL)
-        return kz_cli_fail(EXIT_USAGE, "%s, line %d: not JSON: %s", path, reason.line, reason.text);
+    if (json == NULL) {
+        return kz_cli_fail(EXIT_USAGE, "%s, line %d, column %d: not JSON: %s", path, reason.line,
+                           reason.column > 0 ? reason.column : 1, reason.text);
+    }
     json_decref(json);
-    if (is_object) return EXIT_OK;
-    return kz_cli_fail(EXIT_USAGE, "%s must contain one JSON object, such as {\"phone\": \"…\"}",
-                       path);
+    return is_object ? EXIT_OK : fail_not_object(path, text, size);
+}
+
+static void warn_of_unknown_keys(const char *path, json_t *content, enum kz_details_subject subject)
+{
+    for (void *at = json_object_iter(content); at != NULL;
+         at = json_object_iter_next(content, at)) {
+        const char *key = json_object_iter_key(at);
+        if (kz_details_is_known_key(key, subject)) continue;
+        (void)kz_cli_fail(EXIT_OK,
+                          "warning: %s: the gateway ignores the unknown key \"%s\" of a %s; see "
+                          "docs/reference/details.md",
+                          path, kz_utf8_is_printable(key, strlen(key)) ? key : "…",
+                          subject == KZ_DETAILS_OF_TERRITORY ? "territory" : "kindergarten");
+    }
+}
+
+/* Refuses the values in TEXT that the gateway would omit, and warns about unknown keys. */
+static int check_keys(const char *path, struct kz_text text, enum kz_details_subject subject)
+{
+    char problem[KZ_DETAILS_PROBLEM_SIZE];
+    json_t *content = kz_details_parse(text, problem);
+    bool is_valid = content != NULL && kz_details_check(content, subject, problem);
+
+    if (is_valid) warn_of_unknown_keys(path, content, subject);
+    json_decref(content);
+    return is_valid ? EXIT_OK : kz_cli_fail(EXIT_USAGE, "%s: %s", path, problem);
 }
 
 /* Removes the byte order mark and the whitespace between the tokens of the valid JSON document
@@ -88,8 +133,10 @@ int kz_cli_details_set(const struct cli *cli, const struct subcommand *self)
     static char text[FILE_SIZE_MAX + 1];
     const char *path = kz_cli_value(cli, "file");
     size_t size = 0;
+    uint64_t kindergarten = 0;
 
     if (path == NULL || kz_cli_value(cli, "territory") == NULL) return kz_cli_fail_usage(self);
+    if (!kz_cli_number_value(cli, "kindergarten", 0, UINT32_MAX, &kindergarten)) return EXIT_USAGE;
     int code = read_file(path, text, &size);
     if (code == EXIT_OK) code = check_object(path, text, size);
     if (code != EXIT_OK) return code;
@@ -100,7 +147,9 @@ int kz_cli_details_set(const struct cli *cli, const struct subcommand *self)
                            "%d; shorten its texts (a Cyrillic letter takes 2 bytes)",
                            path, size, KZ_DETAILS_SIZE_MAX);
     }
-    return submit(cli, self, text);
+    code = check_keys(path, (struct kz_text){text, (uint16_t)size},
+                      kz_details_subject_of((uint32_t)kindergarten));
+    return code == EXIT_OK ? submit(cli, self, text) : code;
 }
 
 int kz_cli_details_remove(const struct cli *cli, const struct subcommand *self)

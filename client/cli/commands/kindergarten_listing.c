@@ -14,9 +14,10 @@ static enum kezek_code fail_as(const struct kezek_answer *answer, struct kezek_e
     return answer->code;
 }
 
-static enum kezek_code find_in(struct kezek_connection *connection, uint32_t territory,
-                               uint32_t number, struct kezek_kindergarten *out_kindergarten,
-                               struct kezek_error *error)
+enum kezek_code kz_cli_fetch_kindergarten_in(struct kezek_connection *connection,
+                                             uint32_t territory, uint32_t number,
+                                             struct kezek_kindergarten *out_kindergarten,
+                                             struct kezek_error *error)
 {
     struct kezek_question question = {sizeof question, .what = KEZEK_ASK_KINDERGARTENS,
                                       .territory = territory, .first = 1, .count = KZ_CLI_PAGE};
@@ -50,8 +51,8 @@ enum kezek_code kz_cli_fetch_kindergarten(struct kezek_connection *connection, u
         for (uint32_t i = 0; i < count; i++)
             territories[i] = answer->territories[i].territory;
         for (uint32_t i = 0; i < count; i++) {
-            enum kezek_code code =
-                find_in(connection, territories[i], number, out_kindergarten, error);
+            enum kezek_code code = kz_cli_fetch_kindergarten_in(connection, territories[i], number,
+                                                                out_kindergarten, error);
             if (code != KEZEK_NOT_FOUND) return code;
         }
     }

@@ -2,9 +2,9 @@
 /* Looks up public details in the ledger and in the contacts file, and caches the results. */
 #include "client/gateway/details/directory.h"
 
+#include "client/common/json/details_content.h"
 #include "client/common/json/value_parse.h"
 #include "client/common/process/logger.h"
-#include "client/gateway/details/content.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
 

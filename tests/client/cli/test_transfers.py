@@ -105,6 +105,7 @@ class Transfers(unittest.TestCase):
         child, other = self.attend(1), self.apply()
         self.refused("transfers are off in territory 1", "wish", child, 2)
         self.refused(f"kezek leave {child}\n", "withdraw", child)
+        self.refused("territory 1 has no kindergarten 9; see: kezek kindergarten list 1", "wish", other, 2, 9, code=4)
         self.refused(f'not "{"e" * 48}..."', "attend", other, 2, "--evidence", "e" * 64, code=2)
         self.refused("attends kindergarten 1, so take it off the list", "wish", child, 2, 1)
         self.refused(f"kezek leave {child}\n", "attend", child, 2, *EVIDENCE)
@@ -129,7 +130,9 @@ class Transfers(unittest.TestCase):
 
     def test_a_rest_can_have_an_end_date(self) -> None:
         child = self.apply()
-        self.refused("must be after today", "postpone", child, "2026-11-23")
+        for date in "2026-11-23", "2029-11-28":
+            self.refused("the end date must be between 2026-11-24 and 2029-11-27", "postpone", child, date)
+        self.kezek("postpone", child, "2029-11-27")
         self.kezek("postpone", child, "01.09.2027")
         self.assertIn("\nuntil\t2027-09-01\n", self.kezek("show", child).stdout)
 
@@ -151,7 +154,9 @@ class Transfers(unittest.TestCase):
     def test_details_are_stored_as_written_without_their_indentation(self) -> None:
         own = ("--kindergarten", 2)
         text = '\ufeff{\n  "a b": "ә \\" \\\\",\r\n  "at": [51.1, "\x9b"]\n}\n'
-        self.kezek("details", "set", 1, "-", *own, text=text)
+        known = self.kezek("details", "set", 1, "-", *own, text='{"groups": [{"name": "A"}], "phone": "1"}')
+        self.assertEqual(known.stderr, "")
+        self.assertIn('ignores the unknown key "a b"', self.kezek("details", "set", 1, "-", *own, text=text).stderr)
         self.assertEqual(self.kezek("details", "show", 1, *own).stdout, '{"a b":"ә \\" \\\\","at":[51.1,"\\u009b"]}\n')
         self.refused("no details of territory 1", "details", "show", 1, code=4)
         self.refused("no details of kindergarten 3 in territory 1", "details", "show", 1, "--kindergarten", 3, code=4)
@@ -162,8 +167,10 @@ class Transfers(unittest.TestCase):
     def test_details_must_be_an_object_within_the_size(self) -> None:
         largest = '{"note":"' + "x" * (3072 - 11) + '"}'
         self.kezek("details", "set", 1, "-", text=largest)
-        for text, because in ((largest.replace("x", "ә", 1), "has 3073 bytes"), ("[]", "one JSON object"),
-                              ("", "not JSON"), ('{\n"a": 1,\n}', "line 3"), (" " * 70000, "more than 65536 bytes")):
+        for text, because in ((largest.replace("x", "ә", 1), "has 3073 bytes"), ("", "not JSON"),
+                              ("\n  []", "line 2, column 3: the content must be one JSON object"),
+                              ('{\n"a": 1,\n}', "line 3, column 1: "), (" " * 70000, "more than 65536 bytes"),
+                              ('{"phone": 5}', "phone: must be a text"), ('{"a":' * 17 + "1" + "}" * 17, "16 levels")):
             self.refused(because, "details", "set", 1, "-", code=2, text=text)
         self.refused("cannot open", "details", "set", 1, self.nodes.directory / "missing", code=2)
         self.refused("cannot read", "details", "set", 1, self.nodes.directory, code=2)

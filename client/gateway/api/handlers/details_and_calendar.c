@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Handlers for the public details of territories and kindergartens (R54), and for a territory's own
  * calendar (R53). */
+#include "client/common/json/details_content.h"
 #include "client/gateway/api/authentication.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/signed_commands.h"
-#include "client/gateway/details/content.h"
 #include "client/gateway/details/directory.h"
 
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Parses, validates and localizes the content of `details` entries. */
-#include "client/gateway/details/content.h"
+#include "client/common/json/details_content.h"
 
 #include "statemachine/base/assert.h"
 #include "statemachine/base/utf8.h"
@@ -69,6 +69,13 @@ enum kz_details_subject kz_details_subject_of(uint32_t kindergarten)
 static const struct details_key *keys_of(enum kz_details_subject subject)
 {
     return subject == KZ_DETAILS_OF_TERRITORY ? territory_keys : kindergarten_keys;
+}
+
+bool kz_details_is_known_key(const char *name, enum kz_details_subject subject)
+{
+    for (const struct details_key *key = keys_of(subject); key->name != NULL; key++)
+        if (strcmp(key->name, name) == 0) return true;
+    return false;
 }
 
 /* ---- Parsing ---- */

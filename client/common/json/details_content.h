@@ -24,6 +24,9 @@ enum kz_details_subject kz_details_subject_of(uint32_t kindergarten);
  * is nested too deeply, returns NULL and describes the reason in OUT_PROBLEM. */
 json_t *kz_details_parse(struct kz_text text, char out_problem[static KZ_DETAILS_PROBLEM_SIZE]);
 
+/* Returns true if NAME is a top-level key that is specified for SUBJECT. */
+bool kz_details_is_known_key(const char *name, enum kz_details_subject subject);
+
 /* Returns true if every known key of CONTENT has a valid value. Otherwise describes the first
  * invalid one in OUT_PROBLEM, beginning with its key. */
 bool kz_details_check(const json_t *content, enum kz_details_subject subject,
