@@ -7,8 +7,6 @@
 
 #include <string.h>
 
-#define RULES_WITH_ATTENDANCE 5
-
 uint8_t kz_author_of(const struct kz_entry *entry, const struct kz_actor_fields *writer,
                      bool has_actors)
 {
@@ -174,7 +172,8 @@ static const char *result_key_of(const struct kz_machine *machine, const struct 
         if (type == KZ_IDENTIFY) return "duplicate_identity";
         if (type == KZ_ATTEND || has_place(machine, entry, action)) return "duplicate_attends";
     }
-    if (action->result == KZ_RESULT_INVALID && kz_machine_rules(machine) >= RULES_WITH_ATTENDANCE) {
+    if (action->result == KZ_RESULT_INVALID &&
+        kz_machine_rules(machine) >= KZ_RULES_WITH_ATTENDANCE) {
         if (type == KZ_POSTPONE && action->application != 0) return "invalid_until";
         if ((type == KZ_ATTEND || type == KZ_IDENTIFY) && action->evidence == KZ_EVIDENCE_MISSING)
             return "invalid_evidence";
