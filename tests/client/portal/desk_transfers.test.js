@@ -139,6 +139,19 @@ test("a list for a transfer omits the child's own kindergarten and its twin, and
   assert.deepEqual([state.written[2].seen.attends, state.written[2].seen.transfer], [1, null]);
 });
 
+test("settings that could not be read do not turn a change of the list into its erasure", async () => {
+  const { answers, written } = makeTown(attending({ wishes: [3] }));
+  answers.territories = refusal(503, "busy");
+  await work(PATH, answers, async (page) => {
+    await open(page, desk.transfer_wish);
+    assert.doesNotMatch(await page.innerText("form.card"), /switched off/);
+    await button(page, wordsOf("en").list.add).click();
+    await page.locator("form.card .way", { hasText: "Күншуақ" }).click();
+    await submit(page);
+  });
+  assert.deepEqual(listOf(written[0].record), [3, 2]);
+});
+
 test("a transfer is extended, declined with or without its other wishes, and revoked after the free places", async () => {
   const application = member({ single: true });
   const { answers, written } = makeTown(application, { role: "administrator" });

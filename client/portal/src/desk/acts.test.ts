@@ -36,6 +36,10 @@ test("without transfers, an attending child's list is offered only so that it ca
   expect(child("enrolled", { attends: 1, wishes: [3] }), ["identify", "transfer_wish", "leave", "secret", "reinstate", "contact"], [unavailable.transfers_off], OFF);
 });
 
+test("a list for a transfer is offered while the settings are not known", () => {
+  assert.ok(actsOf(child("enrolled", { attends: 1 }), "clerk", 5, true).includes("transfer_wish"));
+});
+
 test("a member can neither leave nor change its list, only a single is revoked, and more time is given once", () => {
   const member = (more: object): Application => child("enrolled", { attends: 1, wishes: [3], transfer: { ...transfer, ...more } });
   expect(member({}), ["identify", "extend", "transfer_decline", "secret", "contact"], [unavailable.in_transfer, unavailable.exchange]);

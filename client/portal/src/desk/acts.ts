@@ -72,7 +72,7 @@ export function whyUnavailable(application: Application, role: Role, settings?: 
     family?.transfer && unavailable.in_transfer,
     family?.transfer && !family.transfer.single && unavailable.exchange,
     family?.transfer && whyNoMoreTime(application),
-    attends && !family?.transfer && settings && !settings.transfers && unavailable.transfers_off,
+    attends && !family?.transfer && settings?.transfers === false && unavailable.transfers_off,
     state === "enrolled" && !attends && unavailable.no_place,
     (state === "called" || state === "referred" || state === "paused") && unavailable[state],
     role !== "administrator" && addedInVersion5(application).includes("identify") && unavailable.identify,
@@ -115,7 +115,7 @@ export function actsOf(application: Application, role: Role, rules: number, hasN
     revoke: !family?.transfer || Boolean(family.transfer.single),
     reinstate: !family?.transfer,
     identify: role === "administrator",
-    transfer_wish: Boolean(settings?.transfers) || wishesOf(application).length > 0,
+    transfer_wish: settings?.transfers !== false || wishesOf(application).length > 0,
   };
   const older = [...ACTS[state], ...((rules >= 4 && ADDED[state]) || [])];
   const newer = rules >= 5 ? addedInVersion5(application) : [];

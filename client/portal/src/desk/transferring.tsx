@@ -21,8 +21,10 @@ export function TransferWishing(form: FormProps) {
   const { application, settings, hasNotifier, writing, onDone } = form;
   const kindergartens = useKindergartens(application.territory);
   const known = wishesOf(application);
-  const canOnlyErase = !settings?.transfers;
-  const [list, setList] = useState(canOnlyErase ? [] : known);
+  /** While the settings are not known, the list can be edited, and the rules decide. */
+  const canOnlyErase = settings?.transfers === false;
+  const [edited, setList] = useState(known);
+  const list = canOnlyErase ? [] : edited;
   const prospects = list.every(kindergartens.isClosed) ? attended.all_closed : words.any;
 
   async function write(): Promise<void> {
