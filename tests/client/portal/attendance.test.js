@@ -85,20 +85,20 @@ test("a confirmation promises no move, and the page follows each transfer until 
 
     garden.attending = [];
     await refresh(page);
-    assert.match(await page.innerText("#transfers"), /501\. The transfer is complete/);
+    assert.match(await page.innerText("#transfers"), /501\. The child no longer attends/);
     assert.deepEqual(written(), [["enrol", 501, true]]);
   });
 });
 
-test("transfers that ended since the last visit are reported until the head hides them", () => {
+test("transfers that ended since the last visit, seen or not, are reported until the head hides them", () => {
   const leaving = { leaving: { last_day: LAST_DAY } };
-  const { garden, answers } = makeGarden({ arriving: [arriving(501, { confirmed: true }), arriving(502)], attending: [attending(601, leaving), attending(602, leaving)] });
+  const { garden, answers } = makeGarden({ arriving: [arriving(501, { confirmed: true }), arriving(502)], attending: [attending(600), attending(601, leaving), attending(602, leaving)] });
   return work(PAGE, answers, async (page) => {
     assert.equal(await page.innerText("#transfers"), "");
     Object.assign(garden, { arriving: [arriving(502)], attending: [attending(602)] });
     await reload(page);
     await reload(page);
-    assert.match(await page.innerText("#transfers"), /501\..*will not come.*\s+.*601\..*no longer attends.*\s+.*602\..*stays with you[^\d]*$/);
+    assert.match(await page.innerText("#transfers"), /501\..*will not come.*\s+.*600\..*do not report its place.*\s+.*601\..*no longer attends.*\s+.*602\..*stays with you[^\d]*$/);
     await press(page, "Hide these messages");
     await reload(page);
     assert.equal(await page.innerText("#transfers"), "");
@@ -132,6 +132,7 @@ test("a departure and its place are each written once, after a double click and 
     await press(page, "Report the place");
     await sees(page, /one place is reported.*603/);
     assert.deepEqual(written().slice(3), [["leave", 4, 33, 603], ["vacancy", 2022, 0, 1]]);
+    assert.equal(await page.innerText("#transfers"), "");
   });
 });
 

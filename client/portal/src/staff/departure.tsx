@@ -14,6 +14,7 @@ import { t } from "../words/say";
 import type { Attending, OwnKindergarten } from "./answers";
 import { Refused } from "./refused";
 import { queueName } from "./report";
+import { expectDeparture } from "./transferNews";
 import type { Writing } from "./writing";
 
 /** What the list says after the form has closed. */
@@ -47,6 +48,7 @@ export function Departure({ child, own, town, writing, onClose }: DepartureProps
   }, [refusal]);
 
   async function write(): Promise<void> {
+    expectDeparture(application);
     if (!hasLeft && !(await writing.send(`applications/${application}/leave`, { type: "leave", application }, {}, requests.leave))) return;
     if (answer === "keep") return onClose({ text: say(words.done) });
     setLeft(true);

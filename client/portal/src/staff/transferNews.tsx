@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tells a head how the transfers to and from the kindergarten have ended (R50).
+/** Tells a head how the transfers to and from the kindergarten have ended (R50), and which children have gone.
  *
- * The gateway lists only the transfers that are under way. The device therefore remembers their application numbers, and
- * reports each one that has left the list, also on a later visit, until the head hides the message. */
+ * The gateway lists only the attending children and the transfers that are under way. The device therefore remembers their
+ * application numbers, and reports each one that has left its list, also on a later visit, until the head hides the message.
+ * A single needs nothing from the kindergarten that it leaves, so its head may never see it under way. */
 import { useRef, useState } from "preact/hooks";
 import { arrival, attendance } from "words/staff";
 
@@ -14,10 +15,15 @@ import type { OwnKindergarten } from "./answers";
 const ENDINGS = { completed: arrival.completed, cancelled: arrival.cancelled, moved: attendance.moved, stays: attendance.stays };
 
 type Ending = keyof typeof ENDINGS;
-/** The last known state of each transfer, by application number. */
-type Followed = Record<string, Ending | "arriving" | "leaving">;
+/** The last known state of each child, by application number. */
+type Followed = Record<string, Ending | "arriving" | "leaving" | "attending">;
 
 const isEnding = (state: string): state is Ending => state in ENDINGS;
+
+/** The applications whose departure the head has sent from this page. They are no news. */
+const departures = new Set<string>();
+
+export const expectDeparture = (application: number): void => void departures.add(String(application));
 
 /** Returns LAST, brought up to date with the lists of OWN. */
 function follow(last: Followed, { attending = [], arriving = [] }: OwnKindergarten): Followed {
@@ -25,10 +31,13 @@ function follow(last: Followed, { attending = [], arriving = [] }: OwnKindergart
   const now = { ...last };
   for (const [application, state] of Object.entries(last)) {
     if (state === "arriving") now[application] = attends.has(application) ? "completed" : "cancelled";
-    if (state === "leaving") now[application] = attends.has(application) ? "stays" : "moved";
+    else if (state === "leaving") now[application] = attends.has(application) ? "stays" : "moved";
+    else if (state === "cancelled" || state === "moved") now[application] = attends.has(application) ? "attending" : state;
+    else if (!attends.has(application) && departures.has(application)) delete now[application];
+    else if (!attends.has(application)) now[application] = "moved";
   }
   for (const { application } of arriving) now[application] = "arriving";
-  for (const { application, leaving } of attending) if (leaving) now[application] = "leaving";
+  for (const { application, leaving } of attending) now[application] = leaving ? "leaving" : (now[application] ?? "attending");
   return now;
 }
 
