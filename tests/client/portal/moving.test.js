@@ -54,6 +54,17 @@ function accept(answers, command, effect) {
 const press = (page, name) => page.getByRole("button", { name }).last().click();
 const shows = (page, text) => page.getByText(text).first().waitFor();
 
+/** Lets the test move the page's clock. The gateway's heartbeat follows that clock, because after a silence the page
+ * would read everything again, whether it polls or not. */
+async function installClock(page) {
+  await page.clock.install();
+  await page.addInitScript(() => {
+    window.EventSource = class extends EventSource {
+      heartbeat = setInterval(() => this.dispatchEvent(new Event("alive")), 15_000);
+    };
+  });
+}
+
 test("a family asks for another kindergarten, declines one, stops, and removes its list after transfers are switched off", () => {
   const answers = townWith();
   const lists = accept(answers, "wish", ({ kindergartens }) => ({ wishes: kindergartens }));
@@ -64,7 +75,7 @@ test("a family asks for another kindergarten, declines one, stops, and removes i
   // What the phone kept while the child was in the queue names the kindergarten that it attends now.
   const earlier = { "kezek.stars.1.2022.ordinary": [1, 2], [`kezek.wishes.${NUMBER}`]: { list: [1, 3], from: [] } };
   const act = async (page) => {
-    await page.clock.install();
+    await installClock(page);
     await page.show(`/en${PAGE}`);
     await page.locator(".present").getByText("Балапан").waitFor();
     await page.getByRole("link", { name: "We would like another one" }).click();
@@ -80,7 +91,7 @@ test("a family asks for another kindergarten, declines one, stops, and removes i
     await settle(page);
 
     answers[PATH].family.transfer = TRANSFER; // No event reports it, so the page must ask.
-    await page.clock.fastForward(30_000);
+    await page.clock.runFor(30_000);
     await shows(page, "The new kindergarten has not confirmed yet.");
     const card = await page.innerText(".next");
     assert.match(card, /Бәйтерек көшесі,\s2[^]*<b>бөбекжайы<\/b>[^]*Гүлдер[^]*Friday\s27\sNovember[^]*certain only when all[^]*birth certificate/);
@@ -116,14 +127,56 @@ test("a family asks for another kindergarten, declines one, stops, and removes i
   return visit(BLANK, answers, act, { remembers: { ...FAMILY, ...earlier } });
 });
 
+test("a refusal is shown only while it is true, and the end of a transfer is explained after a failed read", () => {
+  const answers = townWith({ wishes: [2, 3] }, { causes: ["own_wished"] });
+  const refuse = (command, status, type, reason, own) => {
+    answers[`${PATH}/${command}`] = () => {
+      Object.assign(answers[PATH].family, own);
+      return { status, body: { type, reason, title: `Refused: ${reason ?? type}`, status } };
+    };
+  };
+  const act = async (page) => {
+    const poll = async (own, changes) => {
+      Object.assign(answers[PATH].family, own);
+      answers[`${PATH}/changes`] = changes;
+      await page.clock.runFor(30_000);
+      await settle(page);
+      return page.innerText("main");
+    };
+    await installClock(page);
+    await page.show(`/en${PAGE}`);
+    refuse("wish", 409, "wrong_state", "in_transfer", { transfer: TRANSFER });
+    await press(page, "Remove the list");
+    await press(page, "Remove the list");
+    await shows(page, "this transfer had already begun");
+
+    // Another phone declines first.
+    refuse("decline", 412, "changed", undefined, { transfer: null, wishes: [3] });
+    await press(page, "We do not want this kindergarten");
+    await press(page, "Decline the kindergarten");
+    await page.locator("#wishes .notice").waitFor();
+    await settle(page);
+    await shows(page, "Refused: changed");
+    assert.doesNotMatch(await page.innerText("#wishes"), /Refused/, "the list's refusal outlasts the transfer");
+    assert.match(await page.innerText("#wishes .notice"), /you chose to remove the whole list/);
+
+    const next = await poll({ transfer: { ...TRANSFER, destination: 3 } }, historyOf(["own_transfer_began"]));
+    assert.doesNotMatch(next, /Refused|had already begun/, "the next transfer shows an earlier refusal");
+    await poll({ transfer: null, wishes: [] }, { status: 503, body: { type: "busy", title: "?" } });
+    assert.match(await poll({}, historyOf(["own_transfer_lapsed"])), /did not confirm your documents/);
+  };
+  return visit(BLANK, answers, act, { remembers: FAMILY });
+});
+
 test("a family sets a start date, changes it, and is not told that a list ends the break", () => {
-  const answers = townWith({}, { application: waiting });
+  const answers = townWith({ twins: [NUMBER + 1] }, { application: waiting });
   const dates = accept(answers, "postpone", ({ until }) => {
     Object.assign(answers[PATH], { state: "resting", sentence: "resting", position: 0 });
     return { until };
   });
   const act = async (page) => {
     await press(page, "Not before");
+    assert.match(await page.innerText(".start"), /only to this child/);
     await page.fill("#start-day", "31");
     await page.selectOption("#start-month", { label: "September" });
     await page.selectOption("#start-year", "2027");

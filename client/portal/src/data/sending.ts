@@ -151,6 +151,8 @@ export interface Sending {
   /** Why it was refused. */
   problem?: Problem;
   send: (path: string, body: unknown, code?: string) => void;
+  /** Forgets a refusal that is no longer true. */
+  forget: () => void;
 }
 
 /** Refusals by which the page shows what is no longer so. */
@@ -173,5 +175,5 @@ export function useSending<T>(name: string, onDone: (answer: T) => void, onOld?:
     },
     [name],
   );
-  return { state: deliveries.get(name)?.state ?? "idle", problem: last?.name === name ? last.problem : undefined, send };
+  return { state: deliveries.get(name)?.state ?? "idle", problem: last?.name === name ? last.problem : undefined, send, forget: () => setLast(undefined) };
 }

@@ -84,7 +84,7 @@ function DateForm({ application: { as_of: today, state, family }, onDate, onCanc
         {words.question}
       </h2>
       <p>
-        {words.how} {state === "called" && words.called}
+        {words.how} {state === "called" && words.called} {!!family?.twins?.length && words.twins}
       </p>
       <Errors errors={errors} />
       <Field id="start-day" label={words.day} error={errorOf("start-day")} value={typed.day} onInput={(day) => setTyped({ ...typed, day })} maxLength={2} digits />

@@ -31,7 +31,7 @@ export function Move(props: MoveProps): VNode {
   return (
     <>
       <h2 aria-live="polite">{confirmed ? moving.confirmed : moving.papers}</h2>
-      {family.wished.problem && (
+      {family.wished.isTooLate && (
         <p class="error" role="alert">
           {moving.too_late}
         </p>

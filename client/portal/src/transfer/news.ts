@@ -27,8 +27,13 @@ export interface News {
   date: string;
 }
 
+const findLatest = (changes?: Changes) => linesOf(changes?.days ?? []).find(({ move }) => ENDINGS[move.cause] !== undefined);
+
+/** Returns true if the history has a transfer that has begun and not ended. */
+export const isUnderWay = (changes?: Changes): boolean => findLatest(changes)?.move.cause === "own_transfer_began";
+
 export function findNews(changes?: Changes): News | undefined {
-  const line = linesOf(changes?.days ?? []).find(({ move }) => ENDINGS[move.cause] !== undefined);
+  const line = findLatest(changes);
   const ending = line && ENDINGS[line.move.cause];
   return ending ? { ending, date: line.date } : undefined;
 }

@@ -7,7 +7,7 @@ import { useEffect } from "preact/hooks";
 import { button, turn } from "words";
 import { form, moving, next, task } from "words/families";
 
-import type { Application, Changes, Territory } from "../data/answers";
+import type { Application, Changes, Territory, Transfer } from "../data/answers";
 import type { Child } from "../data/children";
 import { useRules } from "../data/config";
 import type { Sending } from "../data/sending";
@@ -18,7 +18,7 @@ import { Button } from "../parts/button";
 import { Department } from "../parts/frame";
 import { dayMonth } from "../words/dates";
 import { Move } from "./move";
-import { findNews, type News } from "./news";
+import { findNews, isUnderWay, type News } from "./news";
 
 /** The clock may match a new list a moment after it was sent. */
 const SOON_MS = 2_000;
@@ -35,10 +35,11 @@ interface StepProps {
   again: () => void;
 }
 
-/** Events are public, so they do not report transfers. The page of a child that has a list therefore polls. */
-function usePolling(wishes: string, again: () => void): void {
+/** Events are public, so they do not report transfers. The page of a child that has a list therefore polls. A transfer
+ * can end with an empty list, so the page also polls while its history IS_UNFINISHED, as after a failed read. */
+function usePolling(wishes: string, isUnfinished: boolean, again: () => void): void {
   useEffect(() => {
-    if (!wishes) return;
+    if (!wishes && !isUnfinished) return;
     const poll = () => document.hidden || again();
     const soon = setTimeout(poll, SOON_MS);
     const later = setInterval(poll, REFRESH_MS);
@@ -46,12 +47,21 @@ function usePolling(wishes: string, again: () => void): void {
       clearTimeout(soon);
       clearInterval(later);
     };
-  }, [wishes]);
+  }, [wishes, isUnfinished]);
+}
+
+/** Forgets the refusal of a list when its transfer has ended, and the refusal of a decline when the next transfer begins. */
+function useForgetting(transfer: Transfer | null | undefined, { wished }: Family, sending: Sending): void {
+  useEffect(() => {
+    if (transfer === undefined) return;
+    return transfer ? wished.forgetProblem : sending.forget;
+  }, [transfer && transfer.destination]);
 }
 
 export function TransferStep({ application, territory, child, family, changes, sending, again }: StepProps): VNode | null {
   const { attends, transfer, wishes = [] } = (child && application.family) ?? {};
-  usePolling(wishes.join(), again);
+  usePolling(wishes.join(), !!child && isUnderWay(changes), again);
+  useForgetting(transfer, family, sending);
   if (!child) return <NeedsCode number={application.application} />;
   if (attends === undefined) return null;
 

@@ -60,6 +60,9 @@ export interface Wished {
   isOnWay: boolean;
   isUnsent: boolean;
   problem?: string;
+  /** The list was refused because a transfer had begun. */
+  isTooLate: boolean;
+  forgetProblem: () => void;
 }
 
 /** The list of a queue, or of this phone's child in it. It is empty until QUEUE is known. AGAIN asks for the
@@ -98,6 +101,8 @@ export function useWished(queue: Queue | undefined, child?: Child, application?:
     isOnWay: isOnWay || !!offer,
     isUnsent: sending.state === "unsent",
     problem: sending.problem?.type === "changed" ? undefined : sending.problem?.title,
+    isTooLate: sending.problem?.more.reason === "in_transfer",
+    forgetProblem: sending.forget,
   };
 }
 

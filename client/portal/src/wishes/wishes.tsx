@@ -91,8 +91,8 @@ export function ListForm({ application, wished, kindergartens, twins }: Omit<Wis
       {offer && (
         <div class="notice" role="alert">
           <h3>{wishes.changed}</h3>
-          <p>{t(wishes.changed_how, { names: offer.map(nameOf).join(", ") })}</p>
-          <Button onClick={() => change(offer)}>{wishes.add_mine}</Button>
+          <p>{offer.length > 0 ? t(wishes.changed_how, { names: offer.map(nameOf).join(", ") }) : wishes.changed_removed}</p>
+          <Button onClick={() => change(offer)}>{offer.length > 0 ? wishes.add_mine : wishes.remove_all}</Button>
           <Button onClick={() => change(list)}>{wishes.leave}</Button>
         </div>
       )}
