@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /* Three families exchange places in a ring, each in its own language, with a real node, gateway and notifier. The heads
- * confirm on their own page. A second ring is cancelled by a family that declines.
+ * confirm on their own page. A second ring is cancelled by a family that declines. The families then see every other
+ * way in which a transfer or an attendance ends.
  *
  * With KEZEK_PICTURES, screenshots are saved in that folder. */
 import assert from "node:assert/strict";
@@ -10,7 +11,7 @@ import { findBarriers } from "../client/portal/chromium.js";
 import { appoint, ask, childrenOf, goTo, onPhone, openPhone, pause, QUEUE, settle, town, WORDS } from "./story.js";
 
 const EVIDENCE = "5b".repeat(16);
-const NAMES = { 1: "Айгөлек", 2: "Қарлығаш", 3: "Ертөстік" };
+const NAMES = { 1: "Айгөлек", 2: "Қарлығаш", 3: "Ертөстік", 4: "Балдырған" };
 
 /** Each gets its `page`, `application`, `code` and `responses` when it joins. */
 const families = [
@@ -210,8 +211,64 @@ step("a family that stops altogether is not matched again, although its other wi
   assert.deepEqual(await attendance(), [[2, [], null], [3, [], null], [1, [2], null]]);
 });
 
+step("a ring that nobody confirms lapses, and the families keep their places but not their lists", async () => {
+  await town.write("kindergarten", "set", 4, "--territory", QUEUE.territory, "--name", NAMES[4], "--open", "true");
+  for (const family of [kazakh, russian]) await sendList(family, [nextOf(family.attends)]);
+  for (const family of families) await expectState(family, "unconfirmed");
+  await town.set_clock("2026-12-01T07:00:01+05:00");
+  for (const family of families) {
+    await expectState(family, "lapsed_how", "lapsed");
+    await family.page.getByText(WORDS[family.language].moving.ask_again).waitFor();
+    assert.ok((await family.page.innerText(".present")).includes(NAMES[family.attends]));
+  }
+  assert.deepEqual(await attendance(), [[2, [], null], [3, [], null], [1, [], null]]);
+});
+
+/** Reports a place for each family in kindergarten 4 on that day of December, and waits for their transfers. */
+async function beginSingles(day) {
+  await town.write("vacancy", "--kindergarten", 4, "--birth-year", QUEUE.birth_year, "--kind", QUEUE.kind, "--places", families.length);
+  await town.pass_night(`2026-12-0${day}T18:00:01+05:00`, `2026-12-0${day + 1}T07:00:01+05:00`);
+  for (const family of families) await expectState(family, "unconfirmed", "single");
+}
+
+step("after a revocation the families keep their lists", async () => {
+  for (const family of families) {
+    await sendList(family, [4]);
+    await expectState(family, "looking");
+  }
+  await beginSingles(1);
+  for (const family of families) {
+    await town.write("revoke", family.application);
+    await expectState(family, "revoked_how", "revoked");
+    await family.page.getByText(WORDS[family.language].moving.goes_on).waitFor();
+  }
+  assert.deepEqual(await attendance(), [[2, [4], null], [3, [4], null], [1, [4], null]]);
+});
+
+step("when the destination closes, the families are asked to replace it in their lists", async () => {
+  await beginSingles(2);
+  await town.write("kindergarten", "set", 4, "--open", "false");
+  for (const family of families) {
+    // A page that stays in front must notice the closure by its own polling.
+    await family.page.locator(".next").getByText(WORDS[family.language].moving.all_closed).waitFor();
+    await expectState(family, "destination_closed_how", "destination-closed");
+  }
+});
+
+step("a child that has left has no kindergarten and no list, and its family may apply again", async () => {
+  for (const family of families) {
+    const { page, language, application } = family;
+    await town.write("leave", application);
+    await expectState(family, "left_how", "left");
+    assert.equal(await page.innerText("h1"), WORDS[language].moving.left);
+    assert.equal(await page.locator(".present, #wishes").count(), 0);
+    await page.locator(`.next a[href="/${language}/apply"]`).waitFor();
+  }
+  assert.deepEqual(await attendance(), families.map(() => [null, [], null]));
+});
+
 step("no response to a family named another application, or an entry that could lead to one", async () => {
-  const indexes = (await town.entries(1)).filter(({ type }) => ["transfer", "enrol", "decline"].includes(type)).map(({ index }) => index);
+  const indexes = (await town.entries(1)).filter(({ type }) => ["transfer", "enrol", "decline", "revoke"].includes(type)).map(({ index }) => index);
   assert.ok(indexes.length >= 9, `${indexes}`);
   for (const { application, responses } of families) {
     const numbersOf = (names) => [...responses.join().matchAll(new RegExp(`"(?:${names})": ?(\\d+)`, "g"))].map(([, number]) => Number(number));

@@ -135,6 +135,8 @@ function Staying({ application, territory, family, news }: StayingProps): VNode 
   const isChanged = isOffered && !family.wished.isSent;
   const hasLostPlace = isClosed(attends!);
   const ending = news?.ending;
+  const isOutdated = ending === "destination_closed" && !wishes.some(isClosed); // Polling omits the kindergartens.
+  useEffect(() => void (isOutdated && family.kindergartens.again()), [isOutdated, application]);
 
   let heading: string | undefined;
   let text: string | undefined;
