@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads a register in the browser; nobody else gets the file. Loaded once a file is chosen, with its libraries. */
+import { plainSheet, type Sheet } from "./grid";
 import { readText } from "./text";
-import { readWorkbook, type Sheet } from "./xlsx";
+import { readWorkbook } from "./xlsx";
 
 export type { Sheet };
 
@@ -14,7 +15,7 @@ const begins = (bytes: Uint8Array, ...first: number[]) => first.every((byte, i) 
 export function readFile(bytes: Uint8Array): Sheet[] | Unreadable {
   if (begins(bytes, 0xd0, 0xcf, 0x11, 0xe0)) return "old";
   try {
-    const sheets = begins(bytes, 0x50, 0x4b) ? readWorkbook(bytes) : [{ name: "", rows: readText(bytes) }];
+    const sheets = begins(bytes, 0x50, 0x4b) ? readWorkbook(bytes) : [plainSheet("", readText(bytes))];
     const filled = sheets.filter(({ rows }) => rows.some((row) => row.some(Boolean)));
     return filled.length > 0 ? filled : "empty";
   } catch {

@@ -5,12 +5,7 @@ import { unzipSync } from "fflate";
 import { decode, Parser } from "saxen";
 
 import { dayOfSerial } from "./days";
-
-export interface Sheet {
-  name: string;
-  /** Row 5 of Excel is [4]. A row that Excel left out is []. */
-  rows: string[][];
-}
+import { plainSheet, type Sheet } from "./grid";
 
 type Files = Record<string, Uint8Array>;
 type Attributes = () => Record<string, string>;
@@ -175,5 +170,5 @@ export function readWorkbook(bytes: Uint8Array): Sheet[] {
   });
   if (found.length === 0) throw new Error("no sheets");
   const common = { shared: readShared(files), areDays: readStyles(files), shift };
-  return found.map(({ name, path }) => ({ name, rows: readRows(files, path, common) }));
+  return found.map(({ name, path }) => plainSheet(name, readRows(files, path, common)));
 }
