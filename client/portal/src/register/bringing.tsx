@@ -10,6 +10,7 @@ import { Confirm } from "../parts/confirm";
 import type { Actor } from "../staff/answers";
 import { Refused } from "../staff/refused";
 import type { Session } from "../staff/session";
+import { useWork, Working } from "../staff/working";
 import { t } from "../words/say";
 import type { Checked, Fault } from "./check";
 import type { Table } from "./columns";
@@ -17,7 +18,6 @@ import { Contacts } from "./contacts";
 import { Done } from "./done";
 import { Faults, rowName } from "./faults";
 import { bring, compare, type Compared, renew } from "./queue";
-import { useWork, Working } from "./working";
 
 /** What the queue says against a child; nothing for those that are in it as the file has them, or can be. */
 function faultOf({ row, place, application, day: filed, applied_day: day }: Compared): Fault | undefined {

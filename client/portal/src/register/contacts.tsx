@@ -8,12 +8,13 @@ import { ask } from "../data/ask";
 import { save } from "../data/files";
 import { isShortened, phonesIn } from "../desk/phones";
 import { Button } from "../parts/button";
+import { forAll, partsOf } from "../staff/bulk";
 import { Refused } from "../staff/refused";
+import { useWork, Working } from "../staff/working";
 import { begin, t } from "../words/say";
 import { rowName } from "./faults";
-import { type Compared, forAll, type Job, partsOf } from "./queue";
+import type { Compared, Job } from "./queue";
 import { sheetOf } from "./sheet";
-import { useWork, Working } from "./working";
 
 /** The most contacts that one request can have. */
 const BATCH_MAX = 20;

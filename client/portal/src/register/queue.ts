@@ -1,24 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Compares a register with the queue, and brings in who is missing. The queue itself says what is done: whoever compares again,
  * after whatever went wrong, goes on from there. */
-import { fromText, sha256, toHex } from "../bytes";
 import type { Kind, State } from "../data/answers";
-import { ask, Problem } from "../data/ask";
+import { ask, type Problem } from "../data/ask";
 import { drawCode, hashCode } from "../data/code";
 import { NO_EVIDENCE } from "../desk/evidence";
-import type { Command } from "../record/record";
 import type { Actor } from "../staff/answers";
-import { mayHaveArrived, prepareWrite, type Session } from "../staff/session";
+import { forAll, isRefusal, partsOf, READS, type Tell, writeOnce, WRITES } from "../staff/bulk";
+import type { Session } from "../staff/session";
 import type { Child } from "./check";
 import { keepAll, recallAll } from "./kept";
 
 const PSEUDONYMS_MAX = 100;
 const CHILDREN_MAX = 1000;
-/** Questions on their way at once. */
-const QUESTIONS = 4;
-/** Entries on their way at once: a node writes them to its disk together. */
-const TOGETHER = 24;
-const PAUSE_S = 3;
 
 export interface Town {
   territory: number;
@@ -52,15 +46,6 @@ export interface Compared extends Child {
   applied_day: string;
 }
 
-export interface Progress {
-  done: number;
-  all: number;
-  /** Why it waits now. */
-  problem?: Problem;
-}
-
-export type Tell = (progress: Progress) => void;
-
 /** Whoever brings in a register, where, and who wants to know how far it is. */
 export interface Job {
   session: Session;
@@ -71,42 +56,11 @@ export interface Job {
   tell: Tell;
 }
 
-const later = (seconds: number) => new Promise((resolve) => setTimeout(resolve, 1000 * seconds));
-
-/** Acts on all ITEMS, some at a time, and repeats what may still succeed. Throws: what can not. */
-export async function forAll<T>(items: T[], { tell }: Job, together: number, act: (item: T) => Promise<void>) {
-  let next = 0;
-  let done = 0;
-  let isOver = false;
-  const worker = async () => {
-    while (next < items.length && !isOver) {
-      const item = items[next++];
-      for (let isDone = false; !isDone && !isOver; ) {
-        try {
-          await act(item);
-          isDone = true;
-          tell({ done: ++done, all: items.length });
-        } catch (problem) {
-          isOver = isOver || !mayHaveArrived(problem);
-          if (isOver) throw problem;
-          tell({ done, all: items.length, problem: problem as Problem });
-          await later((problem as Problem).wait || PAUSE_S);
-        }
-      }
-    }
-  };
-  tell({ done, all: items.length });
-  await Promise.all(Array.from({ length: together }, worker));
-}
-
-export const partsOf = <T>(items: T[], size: number): T[][] =>
-  Array.from({ length: Math.ceil(items.length / size) }, (_, i) => items.slice(i * size, (i + 1) * size));
-
 /** Returns: each number's pseudonym, "" for none. What this browser knows is not asked again. */
 async function findPseudonyms(children: Child[], job: Job): Promise<Map<string, string>> {
   const known = await recallAll("pseudonyms");
   const unknown = [...new Set(children.map(({ iin }) => iin))].filter((iin) => !known.has(iin));
-  await forAll(partsOf(unknown, PSEUDONYMS_MAX), job, QUESTIONS, async (iin) => {
+  await forAll(partsOf(unknown, PSEUDONYMS_MAX), job, READS, async (iin) => {
     const { child } = await ask<{ child: (string | null)[] }>("pseudonyms", { body: { iin }, authorize: job.session.authorize });
     const told = iin.map((number, i): [string, string] => [number, child[i] ?? ""]);
     await keepAll("pseudonyms", told);
@@ -122,7 +76,7 @@ const codeKey = ({ town }: Job, { child, kind }: Compared) => `${town.territory}
 async function findKnown(children: string[], job: Job): Promise<Map<string, Known>> {
   const found = new Map<string, Known>();
   const hasEnded = ({ state }: Known) => state === "withdrawn" || state === "enrolled";
-  await forAll(partsOf(children, CHILDREN_MAX), job, QUESTIONS, async (child) => {
+  await forAll(partsOf(children, CHILDREN_MAX), job, READS, async (child) => {
     const path = `territories/${job.town.territory}/known`;
     const { applications } = await ask<{ applications: Known[] }>(path, { body: { child }, authorize: job.session.authorize });
     for (const known of applications) {
@@ -166,12 +120,6 @@ export async function compare(children: Child[], job: Job): Promise<Compared[]> 
   return compared;
 }
 
-/** Signs COMMAND just before it is sent. Its request id is made of what it says, so the same entry is in the ledger once. */
-async function enter(path: string, command: Command, { session, actor }: Job) {
-  const request = toHex((await sha256(fromText(JSON.stringify(command)))).slice(0, 16));
-  await prepareWrite(session, actor, path, command, request)();
-}
-
 /** Gives each child a code that this browser keeps; if it can not, no entry leaves. What another tab has given meanwhile stays.
  * IS_ANEW: the code that was compared does not count any more. */
 async function giveCodes(children: Compared[], job: Job, isAnew = false) {
@@ -183,20 +131,17 @@ async function giveCodes(children: Compared[], job: Job, isAnew = false) {
   await keepAll("codes", children.map((child) => [codeKey(job, child), child.code]));
 }
 
-/** The rules' answers to one entry; all else concerns every entry. */
-const isRefusal = (problem: unknown): problem is Problem => problem instanceof Problem && (problem.status === 409 || problem.status === 400);
-
 /** Enters the children that are `new`. Returns: what the rules refused. Throws: a Problem. */
 export async function bring(children: Compared[], job: Job): Promise<Map<number, Problem>> {
   const refused = new Map<number, Problem>();
   await giveCodes(children, job);
-  await forAll(children, job, TOGETHER, async ({ row, birth_year, kind, category, child, code, applied_ms }) => {
+  await forAll(children, job, WRITES, async ({ row, birth_year, kind, category, child, code, applied_ms }) => {
     const evidence = category === "general" ? NO_EVIDENCE : job.mark;
     const secret_hash = await hashCode(code);
     const { territory } = job.town;
     const command = { type: "application", territory, birth_year, kind, category, evidence, child, secret_hash, applied_at: applied_ms } as const;
     try {
-      await enter("applications", command, job);
+      await writeOnce("applications", command, job, "");
     } catch (problem) {
       if (!isRefusal(problem)) throw problem;
       refused.set(row, problem);
@@ -208,16 +153,7 @@ export async function bring(children: Compared[], job: Job): Promise<Map<number,
 /** Gives new codes to the children that are `elsewhere`. Throws: a Problem. */
 export async function renew(children: Compared[], job: Job): Promise<void> {
   await giveCodes(children, job, true);
-  await forAll(children, job, TOGETHER, async ({ application, code }) => {
-    await enter(`applications/${application}/secret`, { type: "secret", application, secret_hash: await hashCode(code) }, job);
+  await forAll(children, job, WRITES, async ({ application, code }) => {
+    await writeOnce(`applications/${application}/secret`, { type: "secret", application, secret_hash: await hashCode(code) }, job, "");
   });
-}
-
-/** Only one tab at a time compares and brings in. WAITS is called when another one does. */
-export async function alone<T>(act: () => Promise<T>, waits: () => void): Promise<T> {
-  const name = "kezek-register";
-  if (!navigator.locks) return act();
-  const { held } = await navigator.locks.query();
-  if (held?.some((lock) => lock.name === name)) waits();
-  return navigator.locks.request(name, act);
 }

@@ -11,6 +11,7 @@ import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
 import { Frame } from "../parts/frame";
 import type { Actor, Role } from "./answers";
+import { hasRole } from "./scope";
 import { openSession, type Session } from "./session";
 
 interface Opened {
@@ -38,9 +39,6 @@ interface GateProps {
   title: string;
   children: (session: Session, actor: Actor) => ComponentChildren;
 }
-
-/** Whether it may do what ROLE does: an administrator is a clerk too (R30a). */
-export const hasRole = (actor: Actor, role: Role) => actor.role === role || (role === "clerk" && actor.role === "administrator");
 
 export const isGlobalAdministrator = ({ role, territory }: Actor) => role === "administrator" && territory === 0;
 

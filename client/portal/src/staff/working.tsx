@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useEffect, useRef, useState } from "preact/hooks";
 import { register } from "words/register";
+import { progress as words } from "words/staff";
 
 import { Problem } from "../data/ask";
 import { count, t } from "../words/say";
-import { alone, type Progress } from "./queue";
+import { alone, type Progress } from "./bulk";
 
 const DRAWN_MS = 500;
 const MINUTE_MS = 60_000;
@@ -61,7 +62,7 @@ export function Working({ sentence, isWaiting, heed }: Work) {
 
   useEffect(() => setProgress(undefined), [sentence]);
 
-  if (isWaiting) return <p role="status">{register.other_tab}</p>;
+  if (isWaiting) return <p role="status">{words.other_tab}</p>;
   if (!sentence || !progress) return null;
   const { done, all, problem } = progress;
   const left_ms = ((began.current.drawn - began.current.at) / done) * (all - done);
@@ -70,9 +71,9 @@ export function Working({ sentence, isWaiting, heed }: Work) {
     <div class="card edged">
       <progress max={all} value={done} aria-label={t(sentence, { done: "", all: "" })} />
       <p class="bold">{t(sentence, { done: count(done), all: count(all) })}</p>
-      {problem && <p role="alert">{t(register.waiting, { why: problem.title })}</p>}
-      {!problem && done > 0 && <p>{minutes > 1 ? t(register.minutes, { n: minutes }) : register.seconds}</p>}
-      <p class="quiet">{register.may_close}</p>
+      {problem && <p role="alert">{t(words.waiting, { why: problem.title })}</p>}
+      {!problem && done > 0 && <p>{minutes > 1 ? t(words.minutes, { n: minutes }) : words.seconds}</p>}
+      <p class="quiet">{words.may_close}</p>
     </div>
   );
 }

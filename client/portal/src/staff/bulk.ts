@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Sends many requests or ledger entries for one action of a staff member, and retries those that may still succeed. */
+import { fromText, sha256, toHex } from "../bytes";
+import { Problem } from "../data/ask";
+import type { Command } from "../record/record";
+import type { Actor } from "./answers";
+import { mayHaveArrived, prepareWrite, type Session } from "./session";
+
+/** The number of concurrent reads. */
+export const READS = 4;
+/** The number of concurrent entries. A node writes them to its disk together. */
+export const WRITES = 24;
+const PAUSE_S = 3;
+
+export interface Progress {
+  done: number;
+  all: number;
+  /** The reason why the work is waiting. */
+  problem?: Problem;
+}
+
+export type Tell = (progress: Progress) => void;
+
+const later = (seconds: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, 1000 * seconds));
+
+/** Calls ACT for all ITEMS, TOGETHER at a time, and repeats a call while the gateway is unreachable or busy.
+ * Throws: the first other error, once the calls that were running have ended. */
+export async function forAll<T>(items: T[], { tell }: { tell: Tell }, together: number, act: (item: T) => Promise<void>): Promise<void> {
+  let next = 0;
+  let done = 0;
+  const errors: unknown[] = [];
+
+  async function complete(item: T): Promise<void> {
+    while (errors.length === 0) {
+      try {
+        await act(item);
+        return tell({ done: ++done, all: items.length });
+      } catch (problem) {
+        if (!mayHaveArrived(problem)) return void errors.push(problem);
+        tell({ done, all: items.length, problem: problem as Problem });
+        await later((problem as Problem).wait || PAUSE_S);
+      }
+    }
+  }
+  async function work(): Promise<void> {
+    while (next < items.length && errors.length === 0) await complete(items[next++]);
+  }
+  tell({ done, all: items.length });
+  await Promise.all(Array.from({ length: together }, work));
+  if (errors.length > 0) throw errors[0];
+}
+
+export const partsOf = <T>(items: T[], size: number): T[][] =>
+  Array.from({ length: Math.ceil(items.length / size) }, (_, i) => items.slice(i * size, (i + 1) * size));
+
+/** Signs COMMAND and posts it to PATH. The request id is a hash of OCCASION and the command, so a retry is written once.
+ *
+ * The ledger also answers a later, deliberate repetition with the first result. A command that can be undone and then
+ * be needed again must therefore have a new OCCASION for each run, such as newKey(). Throws: a Problem. */
+export async function writeOnce<T>(
+  path: string,
+  command: Command,
+  { session, actor }: { session: Session; actor: Actor },
+  occasion: string,
+  besides: object = {},
+): Promise<T> {
+  const request = toHex((await sha256(fromText(occasion + JSON.stringify(command)))).slice(0, 16));
+  return prepareWrite<T>(session, actor, path, command, request, besides)();
+}
+
+/** Whether the problem concerns only one entry. Any other problem would recur for every entry. */
+export const isRefusal = (problem: unknown): problem is Problem => problem instanceof Problem && (problem.status === 409 || problem.status === 400);
+
+/** Runs ACT when no other tab of this browser runs a bulk action. WAITS is called if one does. */
+export async function alone<T>(act: () => Promise<T>, waits: () => void): Promise<T> {
+  const name = "kezek-register"; // A tab of an earlier release holds the lock under this name.
+  if (!navigator.locks) return act();
+  const { held } = await navigator.locks.query();
+  if (held?.some((lock) => lock.name === name)) waits();
+  return navigator.locks.request(name, act);
+}
