@@ -7,6 +7,7 @@ kz_library(kz_base
 set_source_files_properties(base/xxh3_hash.c PROPERTIES COMPILE_OPTIONS -O2)
 kz_library(kz_record
     record/actor_request.c record/date.c record/enums.c record/field_type.c record/key_fingerprint.c
+    record/kindergarten_request.c
     record/record.c record/schema.c
     LINKS kz_base)
 foreach(part image containers rules positions)

@@ -16,7 +16,7 @@ kz_library(kz_gateway
     api/rate_limit.c api/read_your_writes.c api/recent_entries.c api/reply.c api/response_cache.c api/router.c
     api/notifier_probe.c api/pseudonym_readiness.c api/signed_commands.c api/submit.c
     api/population_register.c api/refusal_reasons.c api/handlers/new_application.c
-    api/handlers/decline_and_stop.c api/handlers/details_and_calendar.c
+    api/handlers/decline_and_stop.c api/handlers/details_and_calendar.c api/handlers/kindergartens.c
     api/handlers/demo.c api/handlers/events.c api/handlers/family_commands.c api/handlers/health_and_metrics.c
     api/handlers/pages.c api/handlers/place_claims.c api/handlers/preview.c api/handlers/proofs.c
     api/handlers/pseudonyms.c api/handlers/queries.c api/handlers/staff.c api/handlers/subscriptions.c
@@ -40,6 +40,7 @@ kz_library(kz_gateway
     pseudonyms/client.c pseudonyms/iin.c pseudonyms/key_file.c pseudonyms/recorded_fingerprint.c pseudonyms/server.c
     views/application.c views/calendar_reminder.c views/date_text.c views/forecast.c views/local_time.c views/places.c
     views/position_changes.c views/preview.c views/queue.c views/referrals.c views/territory_and_kindergarten.c
+    views/kindergarten_management.c
     views/children.c views/wishless_counts.c
     whatif/family_model.c whatif/launcher.c whatif/place_statistics.c whatif/process.c whatif/recorded_timelines.c
     whatif/renumbering.c whatif/rerun.c whatif/simulation.c

@@ -195,7 +195,7 @@ struct kz_write *kz_signed_begin(struct kz_call *call, enum kz_entry_type type,
         kz_reply_error(call, "unauthorized", "signature: does not match this record and key");
         return NULL;
     }
-    struct kz_write *write = type == KZ_ACTOR ? kz_write_begin_actor(call) : kz_write_begin(call);
+    struct kz_write *write = kz_write_begin_typed(call, type);
     return write == NULL || refuse_entry(write, &out_command->entry) ? NULL : write;
 }
 

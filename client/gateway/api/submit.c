@@ -8,6 +8,7 @@
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/actor_request.h"
+#include "statemachine/record/kindergarten_request.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -26,13 +27,14 @@ bool kz_write_read_id(const char *text, uint8_t out[static KZ_ID_SIZE])
     return kz_hex_read(text, out, KZ_ID_SIZE);
 }
 
-static struct kz_write *begin(struct kz_call *call, bool is_actor)
+struct kz_write *kz_write_begin_typed(struct kz_call *call, enum kz_entry_type type)
 {
     const char *key = kz_http_request_header(call->request, "Idempotency-Key");
     uint8_t request[KZ_ID_SIZE];
 
     if (key == NULL || !kz_write_read_id(key, request) || !kz_has_request(request) ||
-        (!is_actor && kz_actor_request_matches(request))) {
+        (type != KZ_ACTOR && kz_actor_request_matches(request)) ||
+        (type != KZ_KINDERGARTEN && kz_kindergarten_request_matches(request))) {
         kz_reply_error(call, "invalid",
                        "Idempotency-Key: must be 32 random hexadecimal digits or a random UUID");
         return NULL;
@@ -46,12 +48,7 @@ static struct kz_write *begin(struct kz_call *call, bool is_actor)
 
 struct kz_write *kz_write_begin(struct kz_call *call)
 {
-    return begin(call, false);
-}
-
-struct kz_write *kz_write_begin_actor(struct kz_call *call)
-{
-    return begin(call, true);
+    return kz_write_begin_typed(call, KZ_APPLICATION); /* This type has no ids of its own. */
 }
 
 struct kz_write *kz_write_begin_random(struct kz_call *call, struct kezek_client *client)

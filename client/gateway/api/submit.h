@@ -38,9 +38,10 @@ bool kz_write_read_id(const char *text, uint8_t out[static KZ_ID_SIZE]);
  * sends an error response and returns NULL. */
 struct kz_write *kz_write_begin(struct kz_call *call);
 
-/* Like kz_write_begin(), for an `actor` entry. Only this accepts the request ids that create
- * actors. They are predictable, so any visitor could otherwise use them up. */
-struct kz_write *kz_write_begin_actor(struct kz_call *call);
+/* Like kz_write_begin(), for an entry of TYPE. The request ids that create actors or kindergartens
+ * are accepted only for that type. They are predictable, so any visitor could otherwise use them
+ * up. */
+struct kz_write *kz_write_begin_typed(struct kz_call *call, enum kz_entry_type type);
 
 /* Begins a write without an Idempotency-Key. The write gets a random request id, and is submitted
  * through the libkezek client CLIENT. */

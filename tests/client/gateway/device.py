@@ -84,7 +84,7 @@ class Device:
 
     def command(self, kind: str, /, **fields: object) -> tuple[dict, str]:
         """The body of a staff member's write, and its key."""
-        request = secrets.token_hex(16)
+        request = str(fields.get("request") or secrets.token_hex(16))
         record = client.encode({"type": kind, "request": request, "actor": self.number, **fields})
         signed_at = int(time.time() * 1000)
         record = struct.pack("<BBHq", max(2, record[0]), record[1], record[2] | SIGNED, signed_at) + record[12:]

@@ -1,11 +1,12 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Tests the public details from the ledger and from the contacts file, and a territory's own calendar."""
+"""Tests kindergartens, the public details from the ledger and from the contacts file, and a territory's calendar."""
 from __future__ import annotations
 
 import json
 import pathlib
 import secrets
+import struct
 import tempfile
 import typing
 import unittest
@@ -133,6 +134,46 @@ class Details(unittest.TestCase):
         self.assertIn("2021–2025", problem["title"])
         self.assertEqual(self.administrator.write("/api/v1/applications", "application", territory=1, birth_year=2020,
                                                   kind="ordinary", category="general", child="22" * 16)[0], 201)
+
+    def add(self, number: int, name: str, who: office.Member | None = None, territory: int = 1) -> office.Response:
+        request = (b"kezek/kgrtn/" + struct.pack("<I", number)).hex()
+        return (who or self.administrator).write("/api/v1/kindergartens", "kindergarten", request=request,
+                                                 kindergarten=number, territory=territory, open=True, name=name)
+
+    def test_a_new_kindergarten_never_replaces_another(self) -> None:
+        path = "/api/v1/territories/1/kindergartens/details"
+        before = self.administrator.read(path)[1]
+        number = before["next_number"]
+        self.assertEqual(before["kindergartens"][0]["content"], FILE["kindergartens"]["1"])
+        first = self.add(number, "Арман")
+        self.assertEqual((first[0], self.add(number, "Арман")), (200, first))
+        self.assertEqual([refusal(self.add(taken, "Other")) for taken in (number, 1)], [(422, "conflict")] * 2)
+        self.assertEqual(self.add(number + 1, "ә" * 61)[1]["detail"][:5], "name:")
+        self.assertEqual((self.add(number + 1, "A", self.head)[0], self.add(number + 2, "A", territory=2)[0]),
+                         (403, 403))
+        after = self.administrator.read(path)[1]
+        self.assertEqual([row["name"] for row in after["kindergartens"]],
+                         [*(row["name"] for row in before["kindergartens"]), "Арман"])
+        self.assertEqual(self.add(after["next_number"], "Нұр")[0], 200)
+        self.assertEqual((self.head.read(path)[0], self.town.get(path)[0]), (403, 401))
+
+    def test_only_a_kindergarten_uses_the_request_id_that_creates_it(self) -> None:
+        key = (b"kezek/kgrtn/" + struct.pack("<I", 900)).hex()
+        body = {"territory": 1, "birth_year": 2022, "kind": "ordinary", "iin": portal.iin(9), "secret_hash": "11" * 32}
+        self.assertEqual(self.town.post("/api/v1/applications", body, key=key)[0], 400)
+        self.assertEqual(self.administrator.write("/api/v1/kindergartens", "kindergarten", request=key, kindergarten=2,
+                                                  territory=1, open=True, name="A")[0], 400)
+
+    def test_a_kindergarten_is_changed_only_as_it_was_seen(self) -> None:
+        def change(number: int, seen: str) -> office.Response:
+            return self.administrator.write("/api/v1/kindergartens", "kindergarten",
+                                            {"seen": {"name": seen, "open": True}}, kindergarten=number, territory=1,
+                                            open=True, name="Renamed")
+
+        name = self.administrator.read("/api/v1/kindergartens/2")[1]["name"]
+        self.assertEqual(change(2, name)[0], 200)
+        self.assertEqual([refusal(change(number, name)) for number in (2, 999)],
+                         [(412, "changed_details"), (404, "unknown_kindergarten")])
 
     def test_a_local_day_off_holds_in_one_territory(self) -> None:
         wednesday = {"territory": 1, "date": 20782, "working": False}

@@ -77,6 +77,11 @@ void kz_post_details(struct kz_call *call);
 void kz_get_calendar(struct kz_call *call);
 void kz_post_calendar(struct kz_call *call);
 
+/* A department's kindergartens (kindergartens.c). */
+void kz_get_stored_kindergartens(struct kz_call *call);
+void kz_get_closure(struct kz_call *call);
+void kz_post_kindergarten(struct kz_call *call);
+
 /* Families' notification addresses, names and telephone numbers (subscriptions.c). */
 void kz_get_addresses_offered(struct kz_call *call);
 void kz_get_addresses(struct kz_call *call);

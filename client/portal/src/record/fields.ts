@@ -18,6 +18,12 @@ export const types = {
     halted: "setting",
     transfers: "setting",
   } },
+  kindergarten: { number: 4, fields: {
+    kindergarten: "u32",
+    territory: "u32",
+    open: "bool",
+    name: "text",
+  } },
   actor: { number: 5, fields: {
     number: "u32",
     role: ["none", "administrator", "clerk", "kindergarten", "portal", "auditor", "operator"],
@@ -129,5 +135,10 @@ export const types = {
     territory: "u32",
     date: "date",
     working: "bool",
+  } },
+  details: { number: 38, fields: {
+    territory: "u32",
+    kindergarten: "u32",
+    content: "long text",
   } },
 } as const;

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 
 const written = (
   "policy actor application reclassify correct withdraw reinstate claim decline ready vacancy retract enrol " + "secret rest wish twin extend revoke redate " +
-  "attend leave postpone identify local_calendar"
+  "attend leave postpone identify local_calendar kindergarten details"
 ).split(" ");
 
 /** The module's text, made from the text of docs/reference/ledger-format.md. */
@@ -18,7 +18,7 @@ export function makeFields(page) {
   for (const [, number, name, table] of page.matchAll(/\n(\d+) `(\w+)`\n\n```\nOFFSET SIZE FIELD\n(.*?)```/gs)) {
     if (!written.includes(name)) continue;
     text += `  ${name}: { number: ${number}, fields: {\n`;
-    for (const [, field, form, words] of table.matchAll(/^ +[\d…]+ +[\d…]+ (\w+) +(\w+)(?:: (.*)|, since .*)?$/gm)) {
+    for (const [, field, form, words] of table.matchAll(/^ +[\d…]+ +[\d…]+ (\w+) +((?:long )?\w+)(?:: (.*)|, since .*)?$/gm)) {
       const spellings = words?.split(", ").map((word) => word.split(" ")[1]);
       text += `    ${field}: ${JSON.stringify(form === "word" ? spellings : form).replace(/,/g, ", ")},\n`;
     }

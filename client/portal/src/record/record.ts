@@ -6,7 +6,7 @@ import { types } from "./fields";
 
 type Value<Form> = Form extends readonly string[]
   ? Form[number]
-  : Form extends "id" | "hash" | "hour" | "date"
+  : Form extends "id" | "hash" | "hour" | "date" | "text" | "long text"
     ? string
     : Form extends "bool" | "setting"
       ? boolean
@@ -38,7 +38,7 @@ const DAY_MS = 86_400_000;
 /** The record version that added a type. Signed records of the other types have version 2. */
 const TYPE_SINCE: Partial<Record<Command["type"], number>> = {
   ...{ wish: 3, twin: 3, extend: 3, revoke: 3, redate: 3 },
-  ...{ attend: 4, leave: 4, postpone: 4, identify: 4, local_calendar: 4 },
+  ...{ attend: 4, leave: 4, postpone: 4, identify: 4, local_calendar: 4, details: 4 },
 };
 /** The record version that added a setting to `policy`. */
 const SETTING_SINCE: Record<string, number> = { by_wishes: 3, halted: 3, transfers: 4 };
@@ -61,6 +61,8 @@ const ranges: Record<string, [number, number]> = {
   time: [Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER],
 };
 
+const TEXT_SIZES_MAX: Record<string, number> = { text: 1024, "long text": 3584 };
+
 function encodeNumber(form: string, value: number): Bytes {
   const bytes = new Uint8Array(sizes[form]!);
   const [least, most] = ranges[form]!;
@@ -79,6 +81,11 @@ function encodeField(form: string | readonly string[], value: string | number | 
     const number = form.indexOf(String(value));
     if (number < 0) throw new RangeError(`no such word: ${value}`);
     return Uint8Array.of(number);
+  }
+  if (form in TEXT_SIZES_MAX) {
+    const text = fromText(String(value));
+    if (text.length > TEXT_SIZES_MAX[form] || text.includes(0)) throw new RangeError(`a ${form} of ${text.length} bytes is too long or contains U+0000`);
+    return join(encodeNumber("u16", text.length), text);
   }
   if (form === "hour") return encodeNumber("i32", minutesOf(String(value)));
   if (form === "date") return encodeNumber("i32", Date.parse(String(value)) / DAY_MS);

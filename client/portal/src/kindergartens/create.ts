@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Creates kindergartens under unused numbers. Numbers are shared by all territories, and other devices take them too. */
+import { network } from "words";
+
+import { ask, Problem } from "../data/ask";
+import { kindergartenRequest } from "../record/kindergartenRequest";
+import type { Actor } from "../staff/answers";
+import { prepareWrite, type Session } from "../staff/session";
+import { type StoredKindergarten, type StoredKindergartens, storedPath } from "./stored";
+
+export interface Author {
+  session: Session;
+  actor: Actor;
+}
+
+/** Throws: a Problem. */
+export const readKindergartens = (session: Session, territory: number): Promise<StoredKindergartens> =>
+  ask<StoredKindergartens>(storedPath(territory), { authorize: session.authorize });
+
+/** Returns a function that creates an open kindergarten in the territory of SEEN, and returns its number. Call it for
+ * one name at a time. It throws a Problem; if mayHaveArrived(), call it again with the same name.
+ *
+ * SEEN is the list from which the caller concluded that the kindergarten is missing. If one of that name has appeared
+ * since, its number is returned instead. No number is skipped unseen, so two devices never both add the same name. */
+export function kindergartenCreator({ session, actor }: Author, seen: StoredKindergartens): (name: string) => Promise<number> {
+  const { territory } = seen;
+  const known = new Set(seen.kindergartens.map((one) => one.kindergarten));
+  let appeared: StoredKindergarten[] = [];
+  let next = seen.next_number;
+
+  async function tryNext(name: string): Promise<number | undefined> {
+    const kindergarten = next;
+    const command = { type: "kindergarten", kindergarten, territory, open: true, name } as const;
+    try {
+      await prepareWrite(session, actor, "kindergartens", command, kindergartenRequest(kindergarten))();
+      next = (kindergarten + 1) >>> 0 || 1;
+      return kindergarten;
+    } catch (problem) {
+      if (!(problem instanceof Problem) || problem.type !== "conflict") throw problem;
+    }
+    const now = await readKindergartens(session, territory);
+    if (now.next_number === kindergarten) throw new Problem("busy", network.busy, 503); // The gateway is behind.
+    appeared = now.kindergartens;
+    next = now.next_number;
+    return undefined;
+  }
+
+  return async (name) => {
+    for (;;) {
+      const number = appeared.find((one) => one.name === name && !known.has(one.kindergarten))?.kindergarten ?? (await tryNext(name));
+      if (number === undefined) continue;
+      known.add(number);
+      return number;
+    }
+  };
+}
