@@ -9,9 +9,11 @@ import { desk } from "words/staff";
 import type { Application, Territory } from "../data/answers";
 import { useNotifications } from "../data/config";
 import { useKindergartens } from "../data/kindergartens";
+import type { Site } from "../data/site";
 import { Button } from "../parts/button";
 import { CodeDigits } from "../parts/code";
 import { Qr } from "../parts/qr";
+import { PublicAddress, useSite } from "../staff/publicAddress";
 import { fullDate } from "../words/dates";
 import { count, t } from "../words/say";
 import type { Mark } from "./evidence";
@@ -30,12 +32,15 @@ interface SlipsProps {
 /** What is on paper only: the family's code, and the line behind a document's mark with its key. */
 export function Slips({ printed, application, towns }: SlipsProps) {
   const { application: number } = printed;
+  const [site, setSite] = useSite();
+  const isForFamily = printed.code || printed.isForFamily;
   return (
     <section class="slips">
-      {(printed.code || printed.isForFamily) && <FamilySlip {...printed} known={application} towns={towns} />}
+      {isForFamily && <FamilySlip {...printed} known={application} towns={towns} site={site} />}
       {marksOf(printed).map((mark) => (
         <FileSlip key={mark.evidence} number={number} mark={mark} />
       ))}
+      {isForFamily && <PublicAddress site={site} onChange={setSite} />}
       <Button filled icon="print" onClick={() => print()}>
         {desk.print}
       </Button>
@@ -44,7 +49,7 @@ export function Slips({ printed, application, towns }: SlipsProps) {
 }
 
 /** For a family that may have no phone: what the number is, what it is for, and where to ask. */
-function FamilySlip({ application: number, code, isReplaced, hasContact, known, towns }: Printed & { known?: Application; towns: Territory[] }) {
+function FamilySlip({ application: number, code, isReplaced, hasContact, known, towns, site }: Printed & { known?: Application; towns: Territory[]; site: Site }) {
   const town = towns.find(({ territory }) => territory === known?.territory);
   const [qr, setQr] = useState<Bitmap2D>();
   const hasNotifier = useNotifications();
@@ -54,9 +59,9 @@ function FamilySlip({ application: number, code, isReplaced, hasContact, known, 
   const byWishes = town?.settings.by_wishes && !attends;
   useEffect(() => {
     if (!code) return;
-    const link = `${location.origin}/${language}/n/${number}#c=${code}`;
+    const link = `${site.origin}/${language}/n/${number}#c=${code}`;
     import("lean-qr").then(({ generate }) => setQr(generate(link)), () => {}); // Without it the digits do.
-  }, [number, code]);
+  }, [number, code, site.origin]);
   const queue = known && t(position[known.kind], { town: town?.name ?? "", year: String(known.birth_year) });
   return (
     <div class="card slip edged long">
@@ -67,10 +72,10 @@ function FamilySlip({ application: number, code, isReplaced, hasContact, known, 
       {list.length > 0 && <h2>{attends ? attended.list : desk.list}</h2>}
       {list.length > 0 && <Names list={list} kindergartens={kindergartens} />}
       <h2>{desk.next}</h2>
-      <Note text={t(attends ? attended.next : byWishes ? desk.next_by_wishes : desk.next_how, { site: location.host })} />
+      <Note text={t(attends ? attended.next : byWishes ? desk.next_by_wishes : desk.next_how, { site: site.name })} />
       {attends && list.length > 0 && <Note text={attended.next_list} />}
       {byWishes && <Note text={desk.list_first} />}
-      {isReplaced && hasNotifier && (!known || isReachable(known)) && <Note text={t(desk.addresses_erased, { site: location.host })} />}
+      {isReplaced && hasNotifier && (!known || isReachable(known)) && <Note text={t(desk.addresses_erased, { site: site.name })} />}
       {hasContact && <Note text={desk.contact_who} />}
       {code && (
         <>

@@ -13,6 +13,7 @@ import { Confirm } from "../parts/confirm";
 import { Select } from "../parts/select";
 import type { Actor } from "../staff/answers";
 import { policyOf } from "../staff/policy";
+import { PublicAddress, useSite } from "../staff/publicAddress";
 import { Refused } from "../staff/refused";
 import type { Session } from "../staff/session";
 import { useWriting } from "../staff/writing";
@@ -68,11 +69,12 @@ function List({ children }: { children: Compared[] }) {
 
 function Letters({ children, reachable, town }: Pick<DoneProps, "children" | "reachable" | "town">) {
   const [first, setFirst] = useState(0);
+  const [site, setSite] = useSite();
   const chosen = children.slice(first, first + LETTERS_MAX);
   const damaged = children.find(({ name }) => name.includes("?"));
   const starts = children.flatMap((_, i) => (i % LETTERS_MAX === 0 ? [i] : []));
   const label = (from: number) => `${count(from + 1)}\u2009–\u2009${count(Math.min(from + LETTERS_MAX, children.length))}`;
-  const print = async () => (await import("./letters")).printLetters(chosen, town, reachable);
+  const print = async () => (await import("./letters")).printLetters(chosen, town, site, reachable);
   return (
     <section>
       <h2>{register.letters}</h2>
@@ -92,6 +94,7 @@ function Letters({ children, reachable, town }: Pick<DoneProps, "children" | "re
           <p>{t(register.damaged_how, { name: damaged.name })}</p>
         </div>
       )}
+      <PublicAddress site={site} onChange={setSite} />
       <Button icon="print" onClick={print}>
         {t(damaged ? register.print_anyway : register.print, { n: chosen.length })}
       </Button>

@@ -6,6 +6,7 @@ import { render } from "preact";
 import { letter as kazakh } from "../../../common/i18n/register/kk.json";
 import { letter as russian } from "../../../common/i18n/register/ru.json";
 import type { Territory } from "../data/answers";
+import type { Site } from "../data/site";
 import { CodeDigits } from "../parts/code";
 import { Qr } from "../parts/qr";
 import { t } from "../words/say";
@@ -14,12 +15,12 @@ import type { Compared } from "./queue";
 /** "05.03.2021", as both languages write it. */
 const dayOf = (day: string) => day.split("-").reverse().join(".");
 
-const Letter = ({ child, town: { contacts, settings }, hasContact }: { child: Compared; town: Territory; hasContact: boolean }) => {
+const Letter = ({ child, town: { contacts, settings }, site, hasContact }: { child: Compared; town: Territory; site: Site; hasContact: boolean }) => {
   const { name, number, application, code, applied_day } = child;
   const told = (letter: typeof kazakh, lang: string) => (
     <div lang={lang}>
       <h2>{letter.title}</h2>
-      <p>{t(letter.moved, { site: location.host, date: dayOf(applied_day) })}</p>
+      <p>{t(letter.moved, { site: site.name, date: dayOf(applied_day) })}</p>
       <p>{letter.look}</p>
       <p>{settings.by_wishes ? letter.wishes : letter.choose}</p>
       {hasContact && <p>{letter.contact}</p>}
@@ -32,7 +33,7 @@ const Letter = ({ child, town: { contacts, settings }, hasContact }: { child: Co
       </p>
       {told(kazakh, "kk")}
       <div class="keys">
-        <Qr code={generate(`${location.origin}/kk/n/${application}#c=${code}`)} label="QR" />
+        <Qr code={generate(`${site.origin}/kk/n/${application}#c=${code}`)} label="QR" />
         <div>
           <p>
             {kazakh.number} · <span lang="ru">{russian.number}</span>
@@ -51,14 +52,14 @@ const Letter = ({ child, town: { contacts, settings }, hasContact }: { child: Co
 };
 
 /** Prints a page for each child, and nothing of the page itself. */
-export function printLetters(children: Compared[], town: Territory, reachable: Set<number>) {
+export function printLetters(children: Compared[], town: Territory, site: Site, reachable: Set<number>) {
   const paper = document.createElement("div");
   paper.className = "letters";
   document.getElementById("page")!.before(paper);
   render(
     <>
       {children.map((child) => (
-        <Letter key={child.row} child={child} town={town} hasContact={reachable.has(child.application)} />
+        <Letter key={child.row} child={child} town={town} site={site} hasContact={reachable.has(child.application)} />
       ))}
     </>,
     paper,
