@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Lets the user choose a spreadsheet file, and reads it in the browser. It names the file, states the size limit, and explains
+ * why a file is refused. */
+import type { JSX } from "preact";
+import { useRef, useState } from "preact/hooks";
+import { chooser } from "words/layout";
+import { register } from "words/register";
+
+import { sha256, toHex } from "../bytes";
+import { t } from "../words/say";
+import type { Unreadable } from "./file";
+import { FILE_MEGABYTES_MAX, FILE_SIZE_MAX, ROW_COUNT_MAX, type Sheet } from "./grid";
+
+export interface Opened {
+  name: string;
+  sheets: Sheet[];
+  /** The first half of the file's SHA-256, in hexadecimal. */
+  mark: string;
+}
+
+const LIMITS = { megabytes: FILE_MEGABYTES_MAX, rows: ROW_COUNT_MAX };
+
+const explain = (reason: Unreadable): string => register[reason];
+
+/** Returns the file's contents, or the sentence that says why it is refused. The readers are loaded with the first file. */
+async function openFile(file: File): Promise<Opened | string> {
+  if (file.size > FILE_SIZE_MAX) return t(chooser.too_large, LIMITS);
+  const [reader, buffer] = await Promise.all([import("./file").catch(() => undefined), file.arrayBuffer().catch(() => undefined)]);
+  if (!reader) return chooser.not_loaded;
+  if (!buffer) return chooser.not_opened;
+  const bytes = new Uint8Array(buffer);
+  const sheets = reader.readFile(bytes);
+  if (typeof sheets === "string") return explain(sheets);
+  return { name: file.name, sheets, mark: toHex((await sha256(bytes)).slice(0, 16)) };
+}
+
+/** Calls `onOpened` without a file as soon as one is chosen, and again with the file if it can be read. */
+export function FileChooser({ onOpened }: { onOpened: (opened?: Opened) => void }): JSX.Element {
+  const [status, setStatus] = useState("");
+  const [refusal, setRefusal] = useState("");
+  const latest = useRef<File>();
+
+  async function choose(input: HTMLInputElement): Promise<void> {
+    const file = input.files?.[0];
+    if (!file) return;
+    latest.current = file;
+    onOpened(undefined);
+    setRefusal("");
+    setStatus(register.reading);
+    const opened = await openFile(file);
+    if (latest.current !== file) return;
+    input.value = ""; // The same file can then be chosen again after it was corrected.
+    setStatus(t(chooser.chosen, { name: file.name }));
+    if (typeof opened === "string") setRefusal(opened);
+    else onOpened(opened);
+  }
+  return (
+    <section>
+      <div class="field">
+        <label for="file">{register.file}</label>
+        <span class="quiet" id="file-hint">
+          {t(chooser.limit, LIMITS)}
+        </span>
+        <input id="file" type="file" accept=".xlsx,.csv,.txt" aria-describedby="file-hint" onChange={({ currentTarget }) => choose(currentTarget)} />
+      </div>
+      <p class="bold note" role="status">
+        {status}
+      </p>
+      {refusal && (
+        <p class="error" role="alert">
+          {refusal}
+        </p>
+      )}
+    </section>
+  );
+}
