@@ -4,6 +4,7 @@
 import type { JSX } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { chooser } from "words/layout";
+import { reading } from "words/reading";
 import { register } from "words/register";
 
 import { sha256, toHex } from "../bytes";
@@ -20,7 +21,7 @@ export interface Opened {
 
 const LIMITS = { megabytes: FILE_MEGABYTES_MAX, rows: ROW_COUNT_MAX };
 
-const explain = (reason: Unreadable): string => register[reason];
+const explain = (reason: Unreadable): string => t(reason === "large" ? chooser.too_large : reading[reason], LIMITS);
 
 /** Returns the file's contents, or the sentence that says why it is refused. The readers are loaded with the first file. */
 async function openFile(file: File): Promise<Opened | string> {

@@ -44,13 +44,14 @@ export interface Sheet {
   isHidden: boolean;
   /** The trimmed text of each cell, including the hidden ones. Rows differ in length, and an empty row may be [].
    * A date is "2021-03-05", or "2021-03-05 17:40:00" if it has a time of day; a time alone is "17:40:00". A number has all its
-   * digits and a decimal point. A range that is merged over several rows repeats its text and look in its first column. */
+   * digits and a decimal point. A range that is merged over several rows repeats its text and look in its first column, in each
+   * row that has other text. */
   rows: string[][];
-  /** Rows that a filter, a collapsed outline, the user or a height of zero hides. */
+  /** Rows with text that a filter, a collapsed outline, the user or a height of zero hides. */
   hiddenRows: Set<number>;
   hiddenColumns: Set<number>;
   /** By row, then by column; use `lookAt`. Only rows with text and with a cell that is not plain are present, and rows that look
-   * the same share one array. An empty cell can have a look, because its fill is visible. */
+   * the same share one array. An empty cell can have a look, but only its fill counts. */
   looks: Map<number, readonly (Look | undefined)[]>;
   merged: Range[];
   notes: Note[];

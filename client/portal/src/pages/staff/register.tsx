@@ -90,7 +90,7 @@ function Register({ session, actor }: { session: Session; actor: Actor }) {
           <p role="status">{opened === "reading" && register.reading}</p>
           {typeof opened === "string" && opened !== "reading" && (
             <p class="error" role="alert">
-              {register[opened]}
+              {register[opened === "old" || opened === "empty" ? opened : "other"]}
             </p>
           )}
         </>

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The part of saxen that is used. */
 declare module "saxen" {
-  /** Resolves what XML writes as "&amp;". */
-  export function decode(text: string): string;
-
   export class Parser {
     on(event: "openTag", heed: (name: string, attributes: () => Record<string, string>) => void): this;
     on(event: "closeTag", heed: (name: string) => void): this;
