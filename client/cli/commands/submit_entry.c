@@ -386,6 +386,13 @@ static void warn(const struct command_builder *builder, const struct kezek_outco
     kz_revocation_warn(&builder->remaining);
     if (!outcome->repeated)
         kz_closure_report(builder->connection, &builder->closure, outcome->index);
+    if (builder->has_territory && !builder->territory.halted && command->halted) {
+        (void)kz_cli_fail(EXIT_OK,
+                          "no places are published now, but referrals and grants still lapse; to "
+                          "suspend their deadlines, run for each working day: kezek local-calendar "
+                          "set %" PRIu32 " DATE --working false",
+                          command->territory);
+    }
     /* Catch a user who enters hours instead of minutes. Every real UTC offset is a multiple of 15
      * minutes. */
     if (strcmp(command->type, "territory") == 0 && command->utc_offset_minutes % 15 != 0) {

@@ -106,7 +106,8 @@ class Consequences(unittest.TestCase):
         number = self.family()
         self.kezek("vacancy", 1, 2021, "ordinary", 1)
         self.assertIn("will be published at 18:00", self.kezek("claim", number, 1, code=1).stderr)
-        self.kezek("policy", "set", 1, "--halted", "true")
+        self.assertIn("kezek local-calendar set 1 DATE", self.kezek("policy", "set", 1, "--halted", "true").stderr)
+        self.assertEqual(self.kezek("policy", "set", 1, "--access-days", 5).stderr, "")
         self.assertIn("nothing is published while", self.kezek("claim", number, 1, code=1).stderr)
 
     def test_twins_with_different_lists_are_pointed_out(self) -> None:
