@@ -10,7 +10,8 @@ import { fill, goTo, openPhone, pause, settle, town, WORDS } from "./story.js";
 const { staff, desk, arrival, attendance } = WORDS.en;
 const read = (folder) => JSON.parse(readFileSync(new URL(`../../client/common/i18n/${folder}/en.json`, import.meta.url)));
 const { attended, attending, identity, list } = read("desk");
-const { days, setting, settings } = read("settings");
+const { setting, settings } = read("settings");
+const { days } = read("calendar");
 const IIN = "229999500411";
 
 let administrator;
@@ -115,11 +116,11 @@ test("pages that were opened before an exchange began write nothing, and a local
   await sees(head, attendance.leaving_how);
   assert.ok(!(await typesSince(before)).includes("vacancy"));
 
-  await goTo(administrator, "/en/staff/settings");
-  await administrator.fill("#day", "25.11.2026");
+  await goTo(administrator, "/en/staff/calendar");
+  await administrator.fill("#first", "25.11.2026");
   await administrator.keyboard.press("Enter");
-  await press(administrator, days.make_off);
-  await administrator.locator("#days dl", { hasText: /25\sNovember/ }).waitFor();
+  await press(administrator, days.write);
+  await administrator.locator("#year td.local").waitFor();
   await openForm(clerk, first, desk.extend);
   await clerk.locator(".facts", { hasText: /1\sDecember/ }).waitFor();
   await clerk.fill("#date", "4.12.2026");

@@ -55,6 +55,7 @@ RECORDS: dict[str, tuple[int, list[tuple[str, object]]]] = {
     "leave": (33, [("application", "Q")]),
     "postpone": (35, [("application", "Q"), ("until", "i")]),
     "identify": (36, [("application", "Q"), ("child", "hex16"), ("evidence", "hex16")]),
+    "calendar": (3, [("date", "i"), ("working", "?")]),
     "local_calendar": (37, [("territory", "I"), ("date", "i"), ("working", "?")]),
     "details": (38, [("territory", "I"), ("kindergarten", "I"), ("content", "text")]),
 }

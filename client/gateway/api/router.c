@@ -99,6 +99,7 @@ static const struct route routes[] = {
     {KZ_HTTP_POST, "/api/v1/territories/#/known", kz_post_known, false},
     {KZ_HTTP_POST, "/api/v1/territories/#/trial", kz_post_trial, false},
     {KZ_HTTP_POST, "/api/v1/policies", kz_post_policy, false},
+    {KZ_HTTP_POST, "/api/v1/calendar", kz_post_general_calendar, false},
     {KZ_HTTP_GET, "/api/v1/territories/#/calendar", kz_get_calendar, true},
     {KZ_HTTP_POST, "/api/v1/territories/#/calendar", kz_post_calendar, false},
     {KZ_HTTP_GET, "/api/v1/territories/#/details", kz_get_territory_details, false},

@@ -66,16 +66,25 @@ json_t *kz_json_date(int32_t date)
     return json_string(text);
 }
 
+/* Lists the days off of the year from TODAY. TERRITORY 0 has only those of all territories. */
+static json_t *list_days_off(const struct kz_machine *machine, uint32_t territory, int32_t today)
+{
+    json_t *days_off = json_array();
+
+    for (int32_t date = today; date <= today + CALENDAR_DAYS; date++)
+        if (!kz_machine_is_working_day(machine, territory, date))
+            (void)json_array_append_new(days_off, kz_json_date(date));
+    return days_off;
+}
+
 json_t *kz_view_calendar(const struct kz_view *view, uint32_t territory)
 {
     struct kz_local local;
 
     if (!kz_local_read(view, territory, &local)) return NULL;
-    json_t *days_off = json_array();
-    for (int32_t date = local.date; date <= local.date + CALENDAR_DAYS; date++)
-        if (!kz_machine_is_working_day(view->machine, territory, date))
-            (void)json_array_append_new(days_off, kz_json_date(date));
-    return json_pack("{sI sI so so so}", "index", (json_int_t)kz_machine_applied(view->machine),
+    return json_pack("{sI sI so so so so}", "index", (json_int_t)kz_machine_applied(view->machine),
                      "territory", (json_int_t)territory, "from", kz_json_date(local.date), "to",
-                     kz_json_date(local.date + CALENDAR_DAYS), "days_off", days_off);
+                     kz_json_date(local.date + CALENDAR_DAYS), "days_off",
+                     list_days_off(view->machine, territory, local.date), "general_days_off",
+                     list_days_off(view->machine, 0, local.date));
 }

@@ -175,7 +175,7 @@ class Details(unittest.TestCase):
         self.assertEqual([refusal(change(number, name)) for number in (2, 999)],
                          [(412, "changed_details"), (404, "unknown_kindergarten")])
 
-    def test_a_local_day_off_holds_in_one_territory(self) -> None:
+    def test_a_local_day_off_holds_in_one_territory_and_a_holiday_in_all(self) -> None:
         wednesday = {"territory": 1, "date": 20782, "working": False}
         self.assertEqual(self.administrator.write("/api/v1/territories/2/calendar", "local_calendar", **wednesday)[0],
                          400)
@@ -184,6 +184,14 @@ class Details(unittest.TestCase):
                          200)
         self.assertEqual([self.town.get(f"/api/v1/territories/{t}/calendar")[1]["days_off"][0] for t in (1, 2)],
                          ["2026-11-25", "2026-11-28"])
+
+        holiday = {"date": 20783, "working": False}
+        national = office.Member(self.town, 77, "administrator", 0)
+        self.assertEqual(self.administrator.write("/api/v1/calendar", "calendar", **holiday)[0], 403)
+        self.assertEqual(national.write("/api/v1/calendar", "calendar", **holiday)[0], 200)
+        calendar = self.administrator.read("/api/v1/territories/1/calendar")[1]
+        self.assertEqual(calendar["days_off"][:2], ["2026-11-25", "2026-11-26"])
+        self.assertEqual(calendar["general_days_off"][:2], ["2026-11-26", "2026-11-28"])
 
 
 if __name__ == "__main__":

@@ -5,7 +5,6 @@ import { test } from "node:test";
 
 import { BLANK, findBarriers } from "./browser.js";
 import { languagesOf } from "./matrix.js";
-import { refusal } from "./notifier.js";
 import { actor, goTo, office, work } from "./office.js";
 import { inspectScreens } from "./screens.js";
 import { town } from "./town.js";
@@ -113,19 +112,16 @@ test("a change can be taken back, and a wrong one is not offered", async () => {
   });
 });
 
-/** A town at version 5 of the rules. `sent` gets the records of its policies and its calendar. */
+/** A town at version 5 of the rules. `sent` gets the records of its policies. */
 function makeVersion5(settings) {
   const sent = [];
-  const weekends = Array.from({ length: 38 }, (_, i) => new Date(Date.UTC(2026, 10, 24 + i))).filter((day) => day.getUTCDay() % 6 === 0);
-  const calendar = { from: "2026-11-24", to: "2026-12-31", days_off: [...weekends.map((day) => day.toISOString().slice(0, 10)), "2026-12-16"] };
   const accept = (body) => sent.push(Buffer.from(JSON.parse(body).record, "base64")) && { index: 211960 };
   const answers = {
     config: { ...town().config, rules: 5 },
     territories: towns({ ...now, transfers: false, ...settings }),
     policies: ({ body }) => accept(body),
-    "territories/1/calendar": ({ body }) => (body ? accept(body) : calendar),
   };
-  return { sent, calendar, answers };
+  return { sent, answers };
 }
 
 const TRANSFERS = "Балабақшалар арасында ауысу";
@@ -161,52 +157,27 @@ test("transfers need places by wishes, and a policy carries the setting only whe
   assert.deepEqual(sent.map((record) => [record[0], ...record.subarray(70)]), [[4, 2, 0, 2], [2], [4, 0, 0, 1]]);
 });
 
-test("a cluster at version 4 is offered neither transfers nor local days", () =>
+test("a cluster at version 4 is not offered transfers", () =>
   open(async (page) => {
     await row(page, "Таңдау мерзімі").waitFor();
-    assert.equal(await page.getByText(TRANSFERS).or(page.locator("#days")).count(), 0);
+    assert.equal(await page.getByText(TRANSFERS).count(), 0);
   }, { territories: towns({ ...now, transfers: false }) }));
 
-async function enterDay(page, text) {
-  await page.fill("#day", text);
-  await page.keyboard.press("Enter");
-}
+test("pausing the lists says that deadlines continue, and how to suspend them", () =>
+  work("/en/staff/settings", office([actor("administrator")], makeVersion5().answers), async (page) => {
+    await page.locator(".entry .plain").nth(-2).click();
+    await page.check("#halted [value=true]");
+    await page.locator(".notice", { hasText: /Deadlines continue[^]*calendar/ }).waitFor();
+  }));
 
-test("a local day is changed after its consequence was shown, and a refusal changes nothing", async () => {
-  const { sent, calendar, answers } = makeVersion5();
-  const path = "territories/1/calendar";
-  const served = office([actor("administrator")], answers);
-  await work("/en/staff/settings", served, async (page) => {
-    assert.match(await page.innerText("#days dl"), /^16\sDecember\s2026, Wed\s+Day off$/);
-    for (const text of ["23.11.2026", "31.11.2026", "1.1.2027"]) {
-      await enterDay(page, text);
-      await page.getByText("Enter a day in this period").waitFor();
-    }
-    await enterDay(page, "25.11.2026");
-    await page.getByText("move to the next working day").waitFor();
-    served[path] = ({ body }) => (body ? refusal(403, "not_allowed") : calendar);
-    await page.getByRole("button", { name: "Make it a day off" }).click();
-    await page.getByText("This device may not do that.").waitFor();
-    served[path] = answers[path];
-    await page.getByRole("button", { name: "Make it a day off" }).evaluate((button) => [button.click(), button.click()]);
-    await page.getByText(/Written.*25\sNovember.*day off/).waitFor();
-    await enterDay(page, "28.11.2026");
-    await page.getByRole("button", { name: "Make it a working day" }).click();
-    await page.getByText(/Written.*28\sNovember.*working day/).waitFor();
-  });
-  const dateOf = (record) => new Date(record.readInt32LE(36) * 86_400_000).toISOString().slice(0, 10);
-  assert.deepEqual(sent.map((record) => [record[1], record.readUInt32LE(32), dateOf(record), record[40]]), [[37, 1, "2026-11-25", 0], [37, 1, "2026-11-28", 1]]);
-});
-
-test("transfers and local days are accessible and fit (matrix)", () => {
+test("transfers are accessible and fit (matrix)", () => {
   const byWishes = () => makeVersion5({ by_wishes: true }).answers;
   const switchOn = async (page) => {
     await page.locator(".entry .plain").nth(1).click();
     await page.check("#transfers [value=true]");
-    await enterDay(page, "25.11.2026");
   };
   const screens = [
-    ["settings-transfers", "/staff/settings", byWishes, switchOn, "#days .notice"],
+    ["settings-transfers", "/staff/settings", byWishes, switchOn, ".notice"],
     ["settings-needs-wishes", "/staff/settings", () => makeVersion5().answers, switchOn, "#transfers .error"],
   ];
   const answers = office([actor("administrator")]);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Handlers for the public details of territories and kindergartens (R54), and for a territory's own
- * calendar (R53). */
+/* Handlers for the public details of territories and kindergartens (R54), and for the calendar
+ * (R12, R53). */
 #include "client/common/json/details_content.h"
 #include "client/gateway/api/authentication.h"
 #include "client/gateway/api/handlers/handlers.h"
@@ -113,6 +113,11 @@ void kz_get_calendar(struct kz_call *call)
 
     kz_reply_public(call,
                     territory == call->numbers[0] ? kz_view_calendar(&view, territory) : NULL);
+}
+
+void kz_post_general_calendar(struct kz_call *call)
+{
+    kz_signed_submit(call, KZ_CALENDAR, on_written);
 }
 
 void kz_post_calendar(struct kz_call *call)

@@ -70,11 +70,12 @@ void kz_post_attend(struct kz_call *call);
 void kz_post_leave(struct kz_call *call);
 void kz_post_identify(struct kz_call *call);
 
-/* Public details and a territory's calendar (details_and_calendar.c). */
+/* Public details and the calendar (details_and_calendar.c). */
 void kz_get_territory_details(struct kz_call *call);
 void kz_get_kindergarten_details(struct kz_call *call);
 void kz_post_details(struct kz_call *call);
 void kz_get_calendar(struct kz_call *call);
+void kz_post_general_calendar(struct kz_call *call);
 void kz_post_calendar(struct kz_call *call);
 
 /* A department's kindergartens (kindergartens.c). */

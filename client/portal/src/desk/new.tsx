@@ -31,7 +31,10 @@ interface NewProps {
   /** The child's pseudonym, for the record. */
   child: string;
   towns: Territory[];
+  /** The chosen one of `towns`. `writing` signs with the device's actor for it. */
+  town: Territory;
   writing: Writing;
+  onTown: (territory: number) => void;
   onDone: (printed: Printed) => void;
   onClose: () => void;
 }
@@ -58,9 +61,7 @@ function Wishes({ territory, ...props }: { territory: number; list: number[]; on
 }
 
 /** An application that a clerk enters for a family: with its category, and the date of a paper one. */
-export function NewApplication({ iin, child, towns, writing, onDone, onClose }: NewProps) {
-  const [chosen, setTown] = useState(towns[0].territory);
-  const town = towns.find(({ territory }) => territory === chosen) ?? towns[0];
+export function NewApplication({ iin, child, towns, town, writing, onTown, onDone, onClose }: NewProps) {
   const [queue, setQueue] = useState<Queue>({ birth_year: birthYears(town.now).find((year) => year === birthOf(iin).year), kind: "ordinary" });
   const [category, setCategory] = useState<Category>("general");
   const [paper, setPaper] = useState("");
@@ -108,7 +109,7 @@ export function NewApplication({ iin, child, towns, writing, onDone, onClose }: 
     onDone({ application: entered.application, code, mark, unsentList: list.length > 0 ? list : undefined, unsentContact: hasContact ? contact : undefined });
   }
   function changeTown(territory: number) {
-    setTown(territory);
+    onTown(territory);
     setList([]);
   }
 

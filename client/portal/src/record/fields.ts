@@ -18,6 +18,10 @@ export const types = {
     halted: "setting",
     transfers: "setting",
   } },
+  calendar: { number: 3, fields: {
+    date: "date",
+    working: "bool",
+  } },
   kindergarten: { number: 4, fields: {
     kindergarten: "u32",
     territory: "u32",

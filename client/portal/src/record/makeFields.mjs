@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 
 const written = (
   "policy actor application reclassify correct withdraw reinstate claim decline ready vacancy retract enrol " + "secret rest wish twin extend revoke redate " +
-  "attend leave postpone identify local_calendar kindergarten details"
+  "attend leave postpone identify calendar local_calendar kindergarten details"
 ).split(" ");
 
 /** The module's text, made from the text of docs/reference/ledger-format.md. */

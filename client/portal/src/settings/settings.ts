@@ -72,6 +72,7 @@ export const SETTINGS: Setting[] = [
     title: setting.lists,
     value: ({ halted }) => (halted ? setting.halted : setting.daily),
     means: ({ halted }) => (halted ? setting.halted_how : setting.daily_how),
+    follows: ({ halted, access_unit }) => (halted ? [setting.halted_deadlines, ...(access_unit === "calendar" ? [setting.halted_calendar_days] : [])] : []),
   },
   {
     names: ["register_closed"],

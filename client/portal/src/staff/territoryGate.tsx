@@ -26,7 +26,7 @@ export interface Scope {
   territory: Territory;
   /** All territories, including those that the device does not serve. */
   territories: Territory[];
-  /** Reads the territories again. CHANGED is shown until they arrive. */
+  /** Shows CHANGED, which the page has just written, or else reads the territories again. */
   refresh: (changed?: Territory) => void;
 }
 
@@ -49,17 +49,16 @@ export function TerritoryGate(props: TerritoryGateProps): JSX.Element {
   );
 }
 
-/** The address names a territory, or an actor of one (#41). Otherwise the device's last choice applies. */
-function firstChoice({ actors }: Session): number | undefined {
+/** Returns the territory that the address names, or else the device's last choice. */
+function firstChoice(): number | undefined {
   const named = new URLSearchParams(location.search).get("territory");
-  if (named !== null) return Number(named);
-  return actors.find(({ number }) => location.hash === `#${number}`)?.territory || recall<number>(REMEMBERED);
+  return named === null ? recall<number>(REMEMBERED) : Number(named);
 }
 
 function Choice({ role, title, intro, children, session }: TerritoryGateProps & { session: Session }): JSX.Element {
   // A signed request is never answered from a cache.
   const asked = useAsk<Territories>("territories", { authorize: session.authorize });
-  const [chosen, setChosen] = useState(() => firstChoice(session));
+  const [chosen, setChosen] = useState(firstChoice);
   const territories = asked.value?.territories ?? [];
   const served = territories.filter(({ territory }) => actorIn(session.actors, role, territory));
   const territory = served.length === 1 ? served[0] : served.find((one) => one.territory === chosen);
@@ -72,7 +71,7 @@ function Choice({ role, title, intro, children, session }: TerritoryGateProps & 
   }
   function refresh(changed?: Territory): void {
     if (changed) asked.take({ ...asked.value!, territories: territories.map((one) => (one.territory === changed.territory ? changed : one)) });
-    asked.again();
+    else asked.again();
   }
   return (
     <Frame

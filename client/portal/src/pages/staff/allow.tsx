@@ -49,7 +49,10 @@ function Devices({ session, actor }: { session: Session; actor: Actor }) {
   const known = asked.value?.actors.filter(({ role }) => SHOWN.includes(role)) ?? [];
   const removed = asked.value?.actors.filter(({ role }) => role === "none") ?? [];
   const hasLooks = useNotifications();
-  const isKnown = known.some(({ key_hash, role }) => key_hash === wanted?.key_hash && role === wanted.role);
+  const isKnown = known.some(
+    ({ key_hash, role, territory, kindergarten }) =>
+      key_hash === wanted?.key_hash && role === wanted.role && [0, wanted.territory].includes(territory) && kindergarten === wanted.kindergarten,
+  );
 
   useFragment(() => {
     setWanted(readLink(location.hash));

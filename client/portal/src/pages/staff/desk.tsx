@@ -20,6 +20,7 @@ import { Field } from "../../parts/field";
 import { Frame } from "../../parts/frame";
 import type { Actor } from "../../staff/answers";
 import { Gate } from "../../staff/gate";
+import { actorIn } from "../../staff/scope";
 import type { Session } from "../../staff/session";
 import { useWriting } from "../../staff/writing";
 import { begin, t } from "../../words/say";
@@ -29,7 +30,7 @@ export const title = desk.title;
 export function Page() {
   return (
     <Gate role="clerk" title={title}>
-      {(session, actor) => <Desk session={session} actor={actor} />}
+      {(session, actor) => <Desk session={session} first={actor} />}
     </Gate>
   );
 }
@@ -37,7 +38,8 @@ export function Page() {
 /** Longer numbers are identity numbers that lack a digit. */
 const DIGITS_MAX = 9;
 
-function Desk({ session, actor }: { session: Session; actor: Actor }) {
+/** FIRST is the actor that the link named. A device that serves several territories uses another one where FIRST has no rights. */
+function Desk({ session, first }: { session: Session; first: Actor }) {
   const [typed, setTyped] = useState("");
   const [result, setResult] = useState<Result>();
   const [chosen, choose] = useState<number>();
@@ -50,10 +52,15 @@ function Desk({ session, actor }: { session: Session; actor: Actor }) {
   current.current = printed?.application;
   /** Counts the searches, so that a slow response cannot replace that of a later search. */
   const searches = useRef(0);
-  const writing = useWriting(session, actor);
   const all = useTerritories().value?.territories ?? [];
-  const towns = all.filter(({ territory }) => actor.territory === 0 || actor.territory === territory);
-  const place = actor.territory === 0 ? begin(allow.everywhere) : (towns[0]?.name ?? "");
+  const towns = all.filter(({ territory }) => actorIn(session.actors, "clerk", territory));
+  const place = first.territory === 0 ? begin(allow.everywhere) : towns.map(({ name }) => name).join(", ");
+  const [newTerritory, setNewTerritory] = useState(first.territory);
+  const newTown = towns.find(({ territory }) => territory === newTerritory) ?? towns[0];
+  const shown = result?.applications.find(({ application }) => application === chosen);
+  const territory = (isNew ? undefined : shown?.territory) ?? newTown?.territory ?? 0;
+  const actor = actorIn([first], "clerk", territory) ?? actorIn(session.actors, "clerk", territory) ?? first;
+  const writing = useWriting(session, actor);
 
   async function find(text: string, keepChosen?: number) {
     const turn = ++searches.current;
@@ -98,7 +105,6 @@ function Desk({ session, actor }: { session: Session; actor: Actor }) {
     find(String(application));
   }
 
-  const shown = result?.applications.find(({ application }) => application === chosen);
   return (
     <Frame
       band={
@@ -154,7 +160,16 @@ function Desk({ session, actor }: { session: Session; actor: Actor }) {
           ) : isNew ? (
             <WithForms forms={forms}>
               {({ NewApplication }) => (
-                <NewApplication iin={result.iin!} child={result.child!} towns={towns} writing={writing} onDone={finish} onClose={() => setNew(false)} />
+                <NewApplication
+                  iin={result.iin!}
+                  child={result.child!}
+                  towns={towns}
+                  town={newTown}
+                  writing={writing}
+                  onTown={setNewTerritory}
+                  onDone={finish}
+                  onClose={() => setNew(false)}
+                />
               )}
             </WithForms>
           ) : (

@@ -3,13 +3,17 @@
 import { language } from "calendar";
 import { useState } from "preact/hooks";
 import { network } from "words";
+import { calendar, warning } from "words/calendar";
 import { way } from "words/register";
 import { settings } from "words/settings";
 import { invitation, staff } from "words/staff";
 
+import type { Calendar } from "../../calendar/days";
+import { HolidayWarning } from "../../calendar/warning";
 import type { Kindergarten } from "../../data/answers";
 import { ask, Problem, useAsk } from "../../data/ask";
 import { useConfig } from "../../data/config";
+import { keep } from "../../data/store";
 import { useTerritories } from "../../data/territories";
 import { toBase64 } from "../../bytes";
 import { Button, Way } from "../../parts/button";
@@ -22,6 +26,9 @@ import { Digits, Introduction, NoKindergartens } from "../../staff/introduction"
 import { Invitation } from "../../staff/invitation";
 import { useInvitationLink } from "../../staff/invitationLink";
 import { ensureKey } from "../../staff/key";
+import { actorIn } from "../../staff/scope";
+import type { Session } from "../../staff/session";
+import { staffPage } from "../../staff/territoryGate";
 
 export const title = staff.title;
 
@@ -48,9 +55,12 @@ export function Page() {
           )}
           {isKnown && (
             <div class="card rows open ways">
-              {actors.flatMap((actor) =>
-                WAYS.filter(({ role }) => role === actor.role).map((way) => <ToWork key={`${actor.number}${way.page}`} actor={actor} {...way} />),
-              )}
+              {WAYS.flatMap((way) => {
+                const fitting = actors.filter(({ role }) => role === way.role);
+                // A head has a link for each kindergarten. The other pages offer the choice of territory themselves.
+                const linked = way.role === "kindergarten" ? fitting : fitting.slice(0, 1);
+                return linked.map((actor) => <ToWork key={`${actor.number}${way.page}`} actor={actor} {...way} />);
+              })}
             </div>
           )}
         </>
@@ -58,6 +68,7 @@ export function Page() {
     >
       {(!link || isKnown) && <Failed problem={problem} again={again} />}
       {isAdministrator && <EmptyTown />}
+      {session && <Holidays session={session} />}
       <Demonstration onKnown={again} />
       {isKnown && session && (
         <section>
@@ -65,6 +76,7 @@ export function Page() {
           <Digits hash={session.key.hash} />
         </section>
       )}
+      {isKnown && !isAdministrator && <MoreAccess key={actors.length} onChecked={again} />}
     </Frame>
   );
 }
@@ -82,6 +94,7 @@ const WAYS: Work[] = [
   { role: "clerk", page: "desk", icon: "search", name: staff.desk, detail: staff.to_desk },
   { role: "administrator", page: "desk", icon: "search", name: staff.desk, detail: staff.to_dates },
   { role: "administrator", page: "allow", icon: "phone", name: staff.devices, detail: staff.to_devices },
+  { role: "administrator", page: "calendar", icon: "calendar", name: calendar.title, detail: calendar.to_calendar },
   { role: "administrator", page: "settings", icon: "clock", name: settings.title, detail: settings.to_settings },
   { role: "administrator", page: "register", icon: "list", name: way.register, detail: way.to_register },
 ];
@@ -103,6 +116,39 @@ function EmptyTown() {
   const towns = useTerritories().value?.territories ?? [];
   const gardens = useAsk<{ kindergartens: Kindergarten[] }>(towns.length === 1 ? `territories/${towns[0].territory}/kindergartens` : null);
   return gardens.value?.kindergartens.length === 0 ? <NoKindergartens /> : null;
+}
+
+/** Warns an administrator of missing holidays. Holidays are national, so one of the device's territories is checked. */
+function Holidays({ session }: { session: Session }) {
+  const all = useTerritories().value?.territories ?? [];
+  const territory = all.find((one) => actorIn(session.actors, "administrator", one.territory))?.territory;
+  const days = useAsk<Calendar>(territory ? `territories/${territory}/calendar` : null, { authorize: session.authorize }).value;
+  if (!days || !territory) return null;
+  return (
+    <HolidayWarning calendar={days}>
+      <Button href={staffPage("calendar", territory)}>{warning.open}</Button>
+    </HolidayWarning>
+  );
+}
+
+/** Lets a device that has a role ask for another one, such as that of a clerk in a second village. */
+function MoreAccess({ onChecked }: { onChecked: () => void }) {
+  const [isOpen, setOpen] = useState(false);
+  function open() {
+    keep("wanted"); // The earlier request has been granted.
+    setOpen(true);
+  }
+  return (
+    <section>
+      {isOpen ? (
+        <Introduction onChecked={onChecked} />
+      ) : (
+        <Way icon="plus" onClick={open}>
+          {staff.more_access}
+        </Way>
+      )}
+    </section>
+  );
 }
 
 /** Where the gateway is a demonstration: every role at once, without an administrator. */

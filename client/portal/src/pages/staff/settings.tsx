@@ -1,85 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
 /** For administrators: a town's settings, what each means for families, and what another one would change. */
 import { useEffect, useRef, useState } from "preact/hooks";
-import { button, network, problem as problems } from "words";
+import { button, problem as problems } from "words";
 import { settings as words } from "words/settings";
-import { staff } from "words/staff";
 
-import type { Settings, Territories, Territory } from "../../data/answers";
-import { useAsk } from "../../data/ask";
+import type { Settings, Territory } from "../../data/answers";
 import { useRules } from "../../data/config";
 import { Button } from "../../parts/button";
-import { Failed } from "../../parts/failed";
-import { Frame } from "../../parts/frame";
-import { Select } from "../../parts/select";
 import { Edit } from "../../settings/edit";
-import { LocalDays } from "../../settings/localDays";
 import { changesOf, fromTo, type Name, read, SETTINGS, type Setting, type Typed, wrongIn } from "../../settings/settings";
 import { Trial } from "../../settings/trial";
 import { WithoutWishes } from "../../settings/withoutWishes";
 import type { Actor } from "../../staff/answers";
-import { Gate } from "../../staff/gate";
 import { policyOf } from "../../staff/policy";
 import { Refused } from "../../staff/refused";
 import type { Session } from "../../staff/session";
+import { TerritoryGate } from "../../staff/territoryGate";
 import { useWriting } from "../../staff/writing";
 
 export const title = words.title;
 
 export function Page() {
-  return (
-    <Gate role="administrator" title={title}>
-      {(session, actor) => <Towns session={session} actor={actor} />}
-    </Gate>
-  );
-}
-
-function Towns({ session, actor }: { session: Session; actor: Actor }) {
-  const asked = useAsk<Territories>("territories", { authorize: session.authorize }); // Signed: never a second old.
-  const towns = asked.value?.territories.filter(({ territory }) => actor.territory === 0 || actor.territory === territory) ?? [];
   const rules = useRules();
-  const [chosen, choose] = useState<number>();
-  const town = towns.find(({ territory }) => territory === chosen) ?? (towns.length === 1 ? towns[0] : undefined);
-
-  function keep(territory: number, settings: Settings) {
-    const territories = asked.value!.territories.map((one) => (one.territory === territory ? { ...one, settings } : one));
-    asked.take({ ...asked.value!, territories });
-  }
   return (
-    <Frame
-      territory={town}
-      band={
-        <>
-          <p class="quiet">{town?.name}</p>
-          <h1>{title}</h1>
-          <p>{words.intro}</p>
-          {towns.length > 1 && (
-            <Select
-              id="town"
-              label={staff.town}
-              value={town?.territory}
-              options={towns.map(({ territory, name }) => ({ value: territory, label: name }))}
-              onChange={choose}
-            />
-          )}
-          {!asked.value && !asked.problem && <p role="status">{network.loading}</p>}
-        </>
-      }
-    >
-      {!asked.value && <Failed {...asked} />}
-      {town && (
+    <TerritoryGate role="administrator" title={title} intro={words.intro}>
+      {({ session, actor, territory, refresh }) => (
         <Rules
-          key={town.territory}
           session={session}
           actor={actor}
-          town={town}
+          town={territory}
           rules={rules}
-          onWritten={(settings) => keep(town.territory, settings)}
-          onChanged={asked.again}
+          onWritten={(settings) => refresh({ ...territory, settings })}
+          onChanged={() => refresh()}
         />
       )}
-      {town && rules >= 5 && <LocalDays key={`days ${town.territory}`} session={session} actor={actor} territory={town.territory} />}
-    </Frame>
+    </TerritoryGate>
   );
 }
 

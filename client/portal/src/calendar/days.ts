@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A territory's calendar for the coming year, and the entries that change it (R3, R12, R53). */
+import { addDays, dayOf, daysBetween, fullDate, shortWeekday } from "../words/dates";
+
+export interface Calendar {
+  /** Today. */
+  from: string;
+  to: string;
+  /** The territory's days off. Both lists include the weekends. */
+  days_off: string[];
+  /** The days off according to the entries for all territories alone. */
+  general_days_off: string[];
+}
+
+export interface Change {
+  date: string;
+  working: boolean;
+}
+
+/** Entries that an administrator is about to confirm. */
+export interface Plan {
+  changes: Change[];
+  /** True if they apply to all territories. */
+  isGeneral: boolean;
+}
+
+const SATURDAY = 5;
+
+export const isWeekend = (date: string): boolean => dayOf(date).weekday >= SATURDAY;
+
+export const nameOf = (date: string): string => `${fullDate(date)}, ${shortWeekday(date)}`;
+
+export const datesFrom = (first: string, last: string): string[] => Array.from({ length: daysBetween(first, last) + 1 }, (_, i) => addDays(first, i));
+
+/** Returns the plan for WANTED, without the changes that the calendar has already. */
+export function planOf(calendar: Calendar, wanted: Change[], isGeneral: boolean): Plan {
+  const daysOff = isGeneral ? calendar.general_days_off : calendar.days_off;
+  return { changes: wanted.filter(({ date, working }) => working === daysOff.includes(date)), isGeneral };
+}
+
+/** Returns the plan that makes a period days off in one territory, or else returns it to the general calendar. */
+export function planOfPeriod(calendar: Calendar, first: string, last: string, isOff: boolean): Plan {
+  const wanted = datesFrom(first, last).map((date) => ({ date, working: !isOff && !calendar.general_days_off.includes(date) }));
+  return planOf(calendar, wanted, false);
+}
