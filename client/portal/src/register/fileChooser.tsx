@@ -39,7 +39,7 @@ async function openFile(file: File): Promise<Opened | string> {
 export function FileChooser({ onOpened }: { onOpened: (opened?: Opened) => void }): JSX.Element {
   const [status, setStatus] = useState("");
   const [refusal, setRefusal] = useState("");
-  const latest = useRef<File>();
+  const latest = useRef<File>(null);
 
   async function choose(input: HTMLInputElement): Promise<void> {
     const file = input.files?.[0];
