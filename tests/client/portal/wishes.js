@@ -136,3 +136,37 @@ test("a list that another phone sent takes the place of what was not sent here, 
     assert.deepEqual(await namesOn(page), ["Айгөлек"]);
   }, { remembers: FAMILY });
 });
+
+test("kindergartens with a group for the child come first, with their demand, and one without a group can be chosen", async () => {
+  const { answers, told } = wishingTown();
+  const kindergartens = [
+    { kindergarten: 1, group: "unknown", families: { from: 0, to: 9 } },
+    { kindergarten: 2, group: "yes", families: { from: 50, to: null } },
+    { kindergarten: 3, group: "no", families: { from: 10, to: 24 } },
+  ];
+  const path = "territories/1/demand?birth_year=2022&kind=ordinary";
+  answers[path] = { territory: 1, birth_year: 2022, kind: "ordinary", as_of: "2026-11-23", kindergartens };
+  await visit(`/en/n/${NUMBER}`, answers, async (page) => {
+    const offered = async () => {
+      await page.getByRole("button", { name: "Add a kindergarten" }).click();
+      await settle(page);
+      const rows = await page.locator("#wishes .rows .way").allInnerTexts();
+      return rows.map((row) => row.replace(/\n.*көшесі.*/, "").replace(/\s+/g, " ").trim());
+    };
+    assert.deepEqual(await offered(), [
+      "Күншуақ It has a group for the child. Demand is high: about 50 families or more.",
+      "Балапан Demand is low: up to about 10 families.",
+      "Айгөлек It has no group for the child at present. Demand is moderate: about 10 to 25 families.",
+    ]);
+    await page.getByRole("button", { name: "Айгөлек" }).click();
+    await page.locator(".wanted").getByText("You can keep it on the list.").waitFor();
+    await page.getByRole("button", { name: "Send the list" }).click();
+    await page.getByText("We have your list.").waitFor();
+    assert.deepEqual(told[0].kindergartens, [3]);
+
+    answers[path] = { status: 503, body: { type: "busy", title: "?", status: 503 } };
+    await reload(page);
+    assert.deepEqual(await offered(), ["Балапан", "Күншуақ"]);
+    await page.getByText("could not be loaded. You can still choose.").waitFor();
+  }, { remembers: FAMILY });
+});

@@ -56,8 +56,8 @@ function WillBe({ day, queue, category, town }: { day: string; queue: Queue; cat
   );
 }
 
-function Wishes({ territory, ...props }: { territory: number; list: number[]; onChange: (list: number[]) => void }) {
-  return <WishFields kindergartens={useKindergartens(territory)} {...props} />;
+function Wishes({ territory, birth_year, kind, ...props }: Queue & { territory: number; list: number[]; onChange: (list: number[]) => void }) {
+  return <WishFields kindergartens={useKindergartens(territory)} queue={birth_year ? { territory, birth_year, kind } : undefined} {...props} />;
 }
 
 /** An application that a clerk enters for a family: with its category, and the date of a paper one. */
@@ -132,7 +132,7 @@ export function NewApplication({ iin, child, towns, town, writing, onTown, onDon
       {!town.settings.register_closed && (
         <Field id="date" label={desk.earlier} hint={desk.date_form} value={date} onInput={setDate} error={errorOf("date")} maxLength={30} />
       )}
-      {takesList && <Wishes key={town.territory} territory={town.territory} list={list} onChange={setList} />}
+      {takesList && <Wishes key={town.territory} territory={town.territory} {...queue} list={list} onChange={setList} />}
       {hasNotifier && (
         <>
           <h3 class="note">{contactWords.optional}</h3>

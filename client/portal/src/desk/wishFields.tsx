@@ -12,6 +12,7 @@ import { Failed } from "../parts/failed";
 import { Choice } from "../parts/field";
 import type { Command } from "../record/record";
 import { Adding } from "../wishes/adding";
+import { type ChildQueue, useDemand } from "../wishes/demand";
 import { Order } from "../wishes/order";
 import { WISHES_MAX } from "../wishes/wished";
 import { t } from "../words/say";
@@ -53,15 +54,18 @@ export function commonList(children: Application[]): number[] | undefined {
 interface WishFieldsProps {
   /** The applications that will share the list. A new application has none yet. */
   sharing?: Application[];
+  /** The queue of a new application, once its birth year is known. */
+  queue?: ChildQueue;
   list?: number[];
   kindergartens: Kindergartens;
   onChange: (list: number[]) => void;
   error?: string;
 }
 
-export function WishFields({ sharing = [], list, kindergartens, onChange, error }: WishFieldsProps) {
+export function WishFields({ sharing = [], queue = sharing[0], list, kindergartens, onChange, error }: WishFieldsProps) {
   const [chosen, setChosen] = useState<number>();
   const [isAdding, setAdding] = useState(false);
+  const demand = useDemand(queue);
   const owners = ownersOf(sharing);
   const nameOf = (number: number) => markedName(kindergartens, number);
   const labelOf = (owner: Application) => t(words.of, { application: String(owner.application), names: wishesOf(owner).map(nameOf).join(", ") });
@@ -79,7 +83,7 @@ export function WishFields({ sharing = [], list, kindergartens, onChange, error 
         <fieldset class="chips" id="wishes">
           <legend>{desk.list}</legend>
           <p class="quiet">{list.length < WISHES_MAX ? words.how : words.full}</p>
-          <Order list={list} kindergartens={kindergartens} onChange={onChange} />
+          <Order list={list} kindergartens={kindergartens} demand={demand} onChange={onChange} />
         </fieldset>
       )}
       <Failed {...kindergartens} />
@@ -89,6 +93,7 @@ export function WishFields({ sharing = [], list, kindergartens, onChange, error 
           <Adding
             all={kindergartens.all.filter(({ kindergarten }) => !list.includes(kindergarten) && kindergarten !== sharing[0]?.family?.attends)}
             hadPlaces={sharing.flatMap(({ family }) => family?.passed_over?.kindergartens ?? [])}
+            demand={demand}
             onAdd={(added) => onChange([...list, added])}
           />
         ) : (

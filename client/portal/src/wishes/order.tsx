@@ -1,22 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useRef, useState } from "preact/hooks";
-import { wishes } from "words/families";
+import { demand as words, wishes } from "words/families";
 
 import type { Kindergartens } from "../data/kindergartens";
 import { Icon } from "../parts/icons";
 import { t } from "../words/say";
 import { ListedChoice } from "./choice";
+import type { Demand } from "./demand";
 
 interface OrderProps {
   list: number[];
   kindergartens: Kindergartens;
+  demand?: Demand;
   /** There unless the list is on its way. */
   onChange?: (list: number[]) => void;
 }
 
 /** The list in its order, which the family changes by dragging a row, or by buttons. Rows have no keys: their elements stay,
  * with the finger and the focus on them, and what they say moves. */
-export function Order({ list, kindergartens, onChange }: OrderProps) {
+export function Order({ list, kindergartens, demand, onChange }: OrderProps) {
   const { nameOf } = kindergartens;
   const rows = useRef<HTMLOListElement>(null);
   const [held, hold] = useState<number>();
@@ -55,7 +57,10 @@ export function Order({ list, kindergartens, onChange }: OrderProps) {
           <span class="grip" {...(onChange && grip(i))}>
             {onChange && list.length > 1 && <Icon name="grip" />}
           </span>
-          <ListedChoice rank={i} kindergarten={kindergarten} kindergartens={kindergartens} />
+          <ListedChoice rank={i} kindergarten={kindergarten} kindergartens={kindergartens}>
+            {demand?.describe(kindergarten) && <small class="quiet">{demand.describe(kindergarten)}</small>}
+            {demand?.groupIn(kindergarten) === "no" && <small class="back">{words.listed_without_group}</small>}
+          </ListedChoice>
           {onChange && (
             <>
               <button type="button" aria-disabled={i === 0} onClick={() => up(i)}>

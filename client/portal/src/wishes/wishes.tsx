@@ -9,6 +9,7 @@ import { Button, Way } from "../parts/button";
 import { Failed } from "../parts/failed";
 import { t } from "../words/say";
 import { Adding } from "./adding";
+import { useDemand } from "./demand";
 import { Order } from "./order";
 import { TwinList } from "./twin";
 import type { Twins } from "./twins";
@@ -57,6 +58,7 @@ export function ListForm({ application, wished, kindergartens, twins }: Omit<Wis
   const { all, nameOf } = kindergartens;
   const known = application.family?.wishes ?? [];
   const [isAdding, add] = useState(false);
+  const demand = useDemand(application);
   useLeaveWarning(wished);
 
   const twinWrites = new Map<number, () => void>();
@@ -69,7 +71,7 @@ export function ListForm({ application, wished, kindergartens, twins }: Omit<Wis
   return (
     <>
       {all.length === 0 && <Failed {...kindergartens} />}
-      <Order list={list} kindergartens={kindergartens} onChange={isOnWay ? undefined : change} />
+      <Order list={list} kindergartens={kindergartens} demand={demand} onChange={isOnWay ? undefined : change} />
       <div class={isSent ? undefined : "unsent"}>
         <p role="status">{isUnsent ? network.unsent : !isSent ? !isOnWay && wishes.here : list.length > 0 && !offer && wishes.sent}</p>
         {problem && (
@@ -106,6 +108,7 @@ export function ListForm({ application, wished, kindergartens, twins }: Omit<Wis
           <Adding
             all={all.filter((one) => !list.includes(one.kindergarten) && one.kindergarten !== application.family?.attends)}
             hadPlaces={application.family?.passed_over?.kindergartens ?? []}
+            demand={demand}
             onAdd={(added) => change(toggle(list, added))}
           />
         ) : (
