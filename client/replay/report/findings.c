@@ -13,6 +13,8 @@
 #define OPENS        (8 * 60)
 #define CLOSES       (20 * 60)
 #define DECLINES_MIN 3
+#define DAY_MINUTES  1440
+#define IDLE_DAYS    180
 /* A UTC offset in minutes is stored in a count map with this value added. That makes every stored
  * offset positive, which is necessary because the map uses 0 to mean "absent". */
 #define OFFSET_SHIFT 1000
@@ -40,6 +42,7 @@ const char *kz_finding_name(enum kz_finding_kind kind)
         [KZ_FINDING_ATTENDS_AND_WAITS] = "attends_and_waits",
         [KZ_FINDING_WAITS_ELSEWHERE] = "waits_elsewhere",
         [KZ_FINDING_ATTENDS_TWICE] = "attends_twice",
+        [KZ_FINDING_IDLE_KEY] = "idle_key",
         [KZ_FINDING_NOT_ALLOWED] = "not_allowed",
         [KZ_FINDING_REFUSED] = "refused",
         [KZ_FINDING_CLOCK_REFUSED] = "clock_refused",
@@ -134,6 +137,26 @@ static void check_decline(struct kz_finding_check *check)
     if (count >= DECLINES_MIN) kz_check_mark(check, KZ_FINDING_DECLINED);
 }
 
+/* Records the entries that an actor writes on its first day after a long silence. A forgotten key
+ * is the one that is most likely to be in other hands. */
+static void check_idleness(struct kz_finding_check *check)
+{
+    struct kz_findings *findings = check->findings;
+    const struct kz_action *action = check->action;
+    uint32_t now = (uint32_t)(action->time / 60000);
+
+    if (action->actor != 0) {
+        uint32_t before = kz_check_replace(check, &findings->last_active, action->actor, now);
+        if (before != 0 && now >= before + IDLE_DAYS * DAY_MINUTES)
+            (void)kz_check_replace(check, &findings->woken, action->actor, now);
+        uint32_t woken = kz_check_read(check, &findings->woken, action->actor);
+        if (woken != 0 && now < woken + DAY_MINUTES) kz_check_mark(check, KZ_FINDING_IDLE_KEY);
+    }
+    if (action->type == KZ_ACTOR && action->result == KZ_RESULT_OK)
+        (void)kz_check_replace(check, &findings->last_active, check->entry->actor_entry.number,
+                               now);
+}
+
 static void check_accepted(struct kz_finding_check *check)
 {
     kz_attendance_findings_check(check);
@@ -157,6 +180,7 @@ static void check_action(struct kz_finding_check *check)
 {
     const struct kz_action *action = check->action;
     if (action->is_fingerprint) return;
+    check_idleness(check);
     if (action->result == KZ_RESULT_OK)
         check_accepted(check);
     else if (action->author == KZ_AUTHOR_CLOCK)
@@ -208,5 +232,7 @@ void kz_findings_finish(struct kz_findings *findings)
     kz_count_map_finish(&findings->declined);
     kz_count_map_finish(&findings->cancelled);
     kz_count_map_finish(&findings->exchanged);
+    kz_count_map_finish(&findings->last_active);
+    kz_count_map_finish(&findings->woken);
     kz_child_index_finish(&findings->children);
 }

@@ -45,6 +45,8 @@ enum kz_finding_kind {
     /* A child attends a kindergarten, and has a live application in another territory. */
     KZ_FINDING_WAITS_ELSEWHERE,
     KZ_FINDING_ATTENDS_TWICE, /* A child attends kindergartens in two territories. */
+    /* An entry within a day after its actor, idle for half a year, began to write again. */
+    KZ_FINDING_IDLE_KEY,
     KZ_FINDING_NOT_ALLOWED,
     KZ_FINDING_REFUSED,
     /* An entry that the leader writes on a schedule (kz_type_is_clock()) was refused
@@ -97,6 +99,10 @@ struct kz_findings {
     struct kz_count_map cancelled;
     /* Maps an application to the time, in minutes, at which its latest exchange was completed. */
     struct kz_count_map exchanged;
+    /* Maps an actor to the time, in minutes, of its latest entry or of its latest definition. */
+    struct kz_count_map last_active;
+    /* Maps an actor to the time, in minutes, at which it last wrote after being idle. */
+    struct kz_count_map woken;
     struct kz_child_index children;
     uint32_t kindergarten_count;
 };

@@ -85,6 +85,16 @@ class Findings(audit.Case):
         self.assertEqual(list(self.found(ledger, "--from", holiday)), ["A privilege outside working hours"])
         self.assertEqual(self.found(ledger, "--territory", 2), {})
 
+    def test_a_key_that_was_idle_for_half_a_year(self):
+        ledger = Ledger()
+        first, second = ledger.child(1), ledger.child(2)
+        ledger.child(3, after=179 * DAY)
+        woken = [ledger.add("rest", actor=2, application=first, after=2 * DAY),
+                 ledger.add("withdraw", actor=2, application=first, after=DAY - MINUTE)]
+        ledger.add("withdraw", actor=2, application=second)  # The clerk has been back for a day.
+        ledger.child(4)
+        self.assertEqual(self.found(ledger), {"An entry by a key that was unused for half a year": woken})
+
     def test_places_and_referrals(self):
         ledger = Ledger()
         places = {"kindergarten": 7, "birth_year": 2021, "kind": "ordinary"}
