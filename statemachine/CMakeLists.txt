@@ -6,6 +6,7 @@ kz_library(kz_base
 # time of a debug build's tests.
 set_source_files_properties(base/xxh3_hash.c PROPERTIES COMPILE_OPTIONS -O2)
 kz_library(kz_record
+    record/import_request.c
     record/actor_request.c record/date.c record/enums.c record/field_type.c record/key_fingerprint.c
     record/kindergarten_request.c
     record/record.c record/schema.c

@@ -20,7 +20,7 @@ kz_library(kz_gateway
     api/handlers/demo.c api/handlers/events.c api/handlers/family_commands.c api/handlers/health_and_metrics.c
     api/handlers/pages.c api/handlers/place_claims.c api/handlers/preview.c api/handlers/proofs.c
     api/handlers/pseudonyms.c api/handlers/queries.c api/handlers/staff.c api/handlers/subscriptions.c
-    api/handlers/whatif.c
+    api/handlers/known_children.c api/handlers/resting_application.c api/handlers/whatif.c
     details/directory.c
     http/connections_per_address.c http/cors.c http/ip_address.c http/request.c http/response.c http/server.c
     ipc/client.c ipc/program_runner.c ipc/server.c

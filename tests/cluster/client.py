@@ -37,6 +37,7 @@ RECORDS: dict[str, tuple[int, list[tuple[str, object]]]] = {
     "application": (6, [("territory", "I"), ("birth_year", "H"), ("kind", KINDS), ("category", CATEGORIES),
                         ("evidence", "hex16"), ("child", "hex16"), ("secret_hash", "hex32"), ("applied_at", "q")]),
     "reclassify": (7, [("application", "Q"), ("category", CATEGORIES), ("evidence", "hex16")]),
+    "correct": (8, [("application", "Q"), ("birth_year", "H"), ("kind", KINDS)]),
     "withdraw": (9, [("application", "Q")]),
     "reinstate": (10, [("application", "Q")]),
     "claim": (11, [("application", "Q"), ("kindergarten", "I")]),

@@ -4,6 +4,7 @@
 
 #include "client/gateway/api/population_register.h"
 #include "statemachine/base/allocator.h"
+#include "statemachine/record/import_request.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -66,6 +67,8 @@ static struct kz_entry_summary summarize(const struct kz_machine *machine, uint6
         .has_population_marker =
             entry->type == KZ_APPLICATION &&
             memcmp(entry->application.evidence, KZ_POPULATION_MARKER, KZ_ID_SIZE) == 0,
+        .has_applied_at = entry->type == KZ_APPLICATION && entry->application.has_applied_at,
+        .is_by_import = entry->signature.key_size > 0 && kz_import_request_matches(entry->request),
         .actor = entry->actor,
     };
 
@@ -85,8 +88,8 @@ void kz_recent_add(struct kz_recent *recent, const struct kz_machine *machine,
         summarize(machine, entry->index, entry->entry, (uint8_t)entry->result);
 }
 
-/* Reads summaries from the ledger on disk. This is rare, because only a client that was
- * disconnected needs entries that are no longer in memory. */
+/* Reads summaries from the ledger on disk. Only a client that was disconnected and some requests
+ * of staff need entries that are no longer in memory. */
 static uint32_t read_stored(struct kz_mirror *mirror, uint64_t first, struct kz_entry_summary *out,
                             uint32_t capacity)
 {

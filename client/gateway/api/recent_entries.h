@@ -20,6 +20,8 @@ struct kz_entry_summary {
     /* The remaining members are not public. */
     bool is_signed;
     bool has_population_marker;
+    bool has_applied_at; /* True for an `application` entry that gives its own date. */
+    bool is_by_import;
     uint32_t actor;
 };
 

@@ -20,6 +20,8 @@ struct kz_write {
     /* An optional callback that takes over if the request id belongs to a different command. It
      * runs at most once, and must submit again or respond. */
     void (*on_conflict)(struct kz_write *write);
+    /* For resting_application.h, the callback that responds once the application rests. */
+    void (*after_rest)(struct kz_write *write);
     bool is_confirmed;         /* True if the new application carries KZ_POPULATION_MARKER. */
     uint8_t child[KZ_ID_SIZE]; /* The child's pseudonym, if the command creates an application. */
     /* Some commands register an actor, which is a public key with a role. For such a command, this

@@ -5,6 +5,7 @@
 
 #include "client/replay/report/transfer_counts.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/record/import_request.h"
 
 #include <string.h>
 
@@ -136,12 +137,25 @@ static void check_lapses(struct kz_finding_check *check)
             count_cancellation(check, change.application);
 }
 
+/* Returns true if an import wrote the entry while the territory's register was still coming in. A
+ * request id proves nothing, so this ends when old dates and privileges begin to be reported, or
+ * when the register is closed. */
+static bool is_imported(struct kz_finding_check *check)
+{
+    struct kz_territory_fields territory;
+    struct kz_policy_fields policy;
+    uint32_t id = check->action->territory;
+    return kz_import_request_matches(check->entry->request) &&
+           kz_check_read(check, &check->findings->import_ended, id) == 0 &&
+           kz_machine_territory(check->machine, id, &territory, &policy) && !policy.register_closed;
+}
+
 void kz_attendance_findings_check(struct kz_finding_check *check)
 {
     const struct kz_action *action = check->action;
     switch (action->type) {
     case KZ_ATTEND:
-        kz_check_mark(check, KZ_FINDING_ATTEND);
+        if (!is_imported(check)) kz_check_mark(check, KZ_FINDING_ATTEND);
         check_child(check, false);
         break;
     case KZ_IDENTIFY:

@@ -88,6 +88,24 @@ class Towns(audit.Case):
         lines = re.findall(r"(?m)^ +(\d+)  .{16}  [^:]+: (.*)$", block[1]) if block else []
         return {int(index): text for index, text in lines}
 
+    def test_an_import_s_places_are_findings_only_after_the_import_has_ended(self) -> None:
+        def attend(child: int, territory: int, prefix: bytes = b"kzr/") -> int:
+            application = self.apply(child, territory=territory, applied_at=MONDAY)
+            return self.add("attend", application=application, kindergarten=7 if territory == 1 else 20,
+                            evidence=PAPER, request=f"{prefix.hex()}{child:024x}")
+
+        attend(1, 1)
+        attend(2, 2)
+        by_a_clerk = attend(3, 1, b"desk")
+        waiting = self.apply(6, applied_at=MONDAY)
+        self.add("policy", territory=1, **POLICY | {"register_closed": True})
+        after_closing = self.add("attend", application=waiting, kindergarten=8, evidence=PAPER,
+                                 request=b"kzr/".hex() + "ff" * 12)
+        self.apply(4, territory=2)
+        after_a_family = attend(5, 2)
+        self.assertEqual(list(self.found("A place recorded outside the queue")),
+                         [by_a_clerk, after_closing, after_a_family])
+
     def test_every_attend_and_identify_is_a_finding_in_each_language(self) -> None:
         child = self.apply(1)
         attended = self.attend(child, 7)

@@ -29,6 +29,8 @@ void kz_get_cluster(struct kz_call *call);
 
 /* Children's pseudonyms, for importing an existing queue and for partners (pseudonyms.c). */
 void kz_post_pseudonyms(struct kz_call *call);
+
+/* The applications that an import compares with a register (known_children.c). */
 void kz_post_known(struct kz_call *call);
 
 /* The preview of a new or changed application (preview.c). */

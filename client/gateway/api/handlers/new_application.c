@@ -4,6 +4,7 @@
  * Staff send a signed record instead. */
 #include "client/gateway/api/application_details.h"
 #include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/api/handlers/resting_application.h"
 #include "client/gateway/api/population_register.h"
 #include "client/gateway/api/rate_limit.h"
 #include "client/gateway/api/signed_commands.h"
@@ -361,6 +362,10 @@ void kz_post_application(struct kz_call *call)
     struct kz_gateway *gateway = call->gateway;
     const char *iin = json_string_value(json_object_get(call->body, "iin"));
 
+    if (json_object_get(call->body, "rest_with_code") != NULL) {
+        kz_resting_application_submit(call, on_created);
+        return;
+    }
     if (json_object_get(call->body, "record") != NULL) {
         kz_signed_submit(call, KZ_APPLICATION, on_created);
         return;

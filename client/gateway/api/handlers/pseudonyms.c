@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Two handlers that work with pseudonyms, which are keyed hashes of children's identity numbers.
- * The first converts identity numbers to pseudonyms. The second finds the existing applications for
- * a list of pseudonyms. Both are used by partners' programs and by the import of an existing
- * waiting list. */
+/* The handler that converts children's identity numbers to pseudonyms, which are keyed hashes. It
+ * is used by partners' programs and by the import of a register. */
 #include "client/gateway/api/authentication.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/rate_limit.h"
@@ -14,8 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define NUMBERS_MAX  100
-#define CHILDREN_MAX 1000
+#define NUMBERS_MAX 100
 
 /* The identity numbers of one request. All are sent to the pseudonym server at once, and the
  * response is sent when the last result arrives. */
@@ -140,78 +137,4 @@ void kz_post_pseudonyms(struct kz_call *call)
     } else if (charge_rate_limit(call, subject, json_array_size(numbers))) {
         request_pseudonyms(call, numbers, subject);
     }
-}
-
-/* ---- Existing applications ---- */
-
-static int compare(const void *a, const void *b)
-{
-    return memcmp(a, b, KZ_ID_SIZE);
-}
-
-/* Parses the pseudonyms in the request body. Returns them as a sorted array that the caller frees,
- * or NULL if the list is invalid. */
-static uint8_t *read_children(const struct kz_call *call, size_t *out_count)
-{
-    const json_t *list = json_object_get(call->body, "child");
-    size_t count = json_array_size(list);
-
-    if (count == 0 || count > CHILDREN_MAX) return NULL;
-    uint8_t *children = kz_allocator_system.allocate(NULL, count * KZ_ID_SIZE);
-    for (size_t i = 0; i < count; i++) {
-        const char *text = json_string_value(json_array_get(list, i));
-        if (text == NULL || !kz_hex_read(text, children + i * KZ_ID_SIZE, KZ_ID_SIZE)) {
-            free(children);
-            return NULL;
-        }
-    }
-    qsort(children, count, KZ_ID_SIZE, compare);
-    *out_count = count;
-    return children;
-}
-
-static json_t *describe(const struct kz_machine *machine,
-                        const struct kz_application_view *application)
-{
-    char child[2 * KZ_ID_SIZE + 1];
-    char code[2 * KZ_ID_SIZE + 1];
-    uint8_t secret[KZ_ID_SIZE] = {0};
-
-    (void)kz_machine_secret(machine, application->number, secret);
-    json_t *attends = application->attends == 0 ? NULL : json_integer(application->attends);
-    return json_pack("{sI ss ss ss sI ss so*}", "application", (json_int_t)application->number,
-                     "child", kz_hex_write(application->child, KZ_ID_SIZE, child), "kind",
-                     kz_enum_name(&kz_kind_names, application->queue.kind), "state",
-                     kz_enum_name(&kz_application_state_names, application->state), "applied_ms",
-                     (json_int_t)application->applied_at, "secret",
-                     kz_hex_write(secret, sizeof secret, code), "attends", attends);
-}
-
-void kz_post_known(struct kz_call *call)
-{
-    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
-    struct kz_application_view application;
-    size_t count = 0;
-    uint64_t number = 0;
-
-    if (!kz_auth_has_role(call, KZ_ADMINISTRATOR, (uint32_t)call->numbers[0], 0)) {
-        kz_reply_error(call, call->principal.is_staff ? "not_allowed" : "unauthorized",
-                       "only administrators of this territory may use this endpoint");
-        return;
-    }
-    uint8_t *children = read_children(call, &count);
-    if (children == NULL) {
-        kz_reply_error(call, "invalid",
-                       "child: must be an array of 1 to 1000 pseudonyms of 32 hexadecimal digits");
-        return;
-    }
-    json_t *found = json_array();
-    while ((number = kz_machine_next_application(machine, number)) != 0) {
-        if (kz_machine_application(machine, number, &application) &&
-            application.queue.territory == call->numbers[0] &&
-            bsearch(application.child, children, count, KZ_ID_SIZE, compare) != NULL)
-            (void)json_array_append_new(found, describe(machine, &application));
-    }
-    free(children);
-    kz_reply(call, 200, json_pack("{so}", "applications", found));
 }
