@@ -6,8 +6,8 @@ kz_program(kezek-audit
     commands/application_table.c commands/attendance.c commands/bootstrap_cluster.c commands/check_proof.c
     commands/compare.c commands/digest.c commands/entry_listing.c commands/explain.c commands/export.c
     commands/findings.c commands/follow.c commands/import.c commands/merkle_root.c commands/positions.c commands/proof.c
-    commands/query.c commands/report.c commands/verify.c
+    commands/overview.c commands/query.c commands/report.c commands/verify.c
     LINKS kz_cli kz_statemachine kz_proof kz_backup kz_json kz_crypto kz_history kz_catalogue kz_report kz_mirror
-          Threads::Threads)
+          kz_overview Threads::Threads)
 install(TARGETS kezek-audit RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 kz_manual(kezek-audit 1)

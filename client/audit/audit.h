@@ -37,6 +37,7 @@ int kz_audit_root(const struct kz_audit_command *self, int count, char **argumen
 int kz_audit_compare(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_explain(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_report(const struct kz_audit_command *self, int count, char **arguments);
+int kz_audit_overview(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_entry_listing(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_findings(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_table(const struct kz_audit_command *self, int count, char **arguments);

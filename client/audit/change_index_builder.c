@@ -6,6 +6,7 @@
 
 #include "client/audit/replay.h"
 #include "client/replay/history/state_at_entry.h"
+#include "client/replay/history/wish_and_place_rows.h"
 
 struct builder {
     struct kz_change_index *changes;
@@ -13,14 +14,22 @@ struct builder {
     uint64_t done;         /* The index of the last valid entry. */
 };
 
+static enum kz_status add(void *context, const struct kz_machine *machine,
+                          const struct kz_entry *entry, struct kz_error *error)
+{
+    struct builder *builder = context;
+    uint32_t step_count = 0;
+    if (!kz_index_rows_read(&builder->steps, machine, entry, &step_count))
+        return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for an entry's queue changes");
+    return kz_change_index_add(builder->changes, builder->steps.items, builder->steps.count, error);
+}
+
 static enum kz_status on_step(void *context, const struct kz_replay_step *step,
                               struct kz_error *error)
 {
-    struct builder *builder = context;
+    const struct builder *builder = context;
     if (step->index <= builder->changes->end) return KZ_OK;
-    if (!kz_steps_read(&builder->steps, step->machine, step->entry))
-        return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for an entry's queue changes");
-    return kz_change_index_add(builder->changes, builder->steps.items, builder->steps.count, error);
+    return add(context, step->machine, step->entry, error);
 }
 
 static enum kz_status seal(struct kz_change_index *changes, struct kz_log *log, uint64_t index,
@@ -32,15 +41,6 @@ static enum kz_status seal(struct kz_change_index *changes, struct kz_log *log, 
     status = kz_change_index_seal(changes, batch, error);
     kz_batch_release(batch);
     return status;
-}
-
-static enum kz_status add(void *context, const struct kz_machine *machine,
-                          const struct kz_entry *entry, struct kz_error *error)
-{
-    struct builder *builder = context;
-    if (!kz_steps_read(&builder->steps, machine, entry))
-        return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for an entry's queue changes");
-    return kz_change_index_add(builder->changes, builder->steps.items, builder->steps.count, error);
 }
 
 /* Extends the queue change index CHANGES to the end of LOG, starting from the saved state STATE.

@@ -3,6 +3,7 @@
 #include "client/audit/audit.h"
 #include "client/audit/time_to_index.h"
 #include "client/common/i18n/catalogue.h"
+#include "client/replay/report/overview/overview_csv.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -17,6 +18,10 @@ static const char import_help[] =
     "field of an entry type is required, including `evidence` and `secret_hash`; see\n"
     "docs/reference/ledger-format.md. To add an existing register to a running cluster, see\n"
     "`kezek help load`, which needs fewer fields.\n";
+
+static const char overview_help[] =
+    "\nROWS is " KZ_OVERVIEW_TABLES ".\nThe default is queue. --contacts names the gateway's "
+    "contacts file, which is needed if it has\ndistricts or groups.\n";
 
 static const char when_help[] =
     "\nWHEN is the index of an entry or a time: 2024-05-14, 2024-05-14T07:00, or, with a UTC "
@@ -38,6 +43,7 @@ static void print_help(const struct kz_audit_command *command)
 {
     (void)printf("usage: kezek-audit %s %s\n\n%s\n", command->name, command->usage, command->help);
     if (strstr(command->usage, "WHEN") != NULL) (void)fputs(when_help, stdout);
+    if (strcmp(command->name, "overview") == 0) (void)fputs(overview_help, stdout);
     if (strcmp(command->name, "import") == 0) (void)fputs(import_help, stdout);
 }
 

@@ -7,6 +7,7 @@
 #include "client/gateway/api/cluster_clock.h"
 #include "client/gateway/api/family_code_index.h"
 #include "client/gateway/api/handlers/events.h"
+#include "client/gateway/api/handlers/overview.h"
 #include "client/gateway/api/handlers/place_claims.h"
 #include "client/gateway/api/notifier_probe.h"
 #include "client/gateway/api/past_position_cache.h"
@@ -20,6 +21,7 @@
 #include "client/gateway/ipc/client.h"
 #include "client/gateway/pseudonyms/client.h"
 #include "client/gateway/static_files.h"
+#include "client/gateway/views/demand.h"
 #include "client/gateway/views/wishless_counts.h"
 #include "client/gateway/whatif/launcher.h"
 #include "client/replay/mirror/libuv_loop_setup.h"
@@ -84,6 +86,7 @@ static void close_all(struct service *service)
         kz_ipc_client_close(gateway->notifier);
     }
     kz_claims_close(gateway->claims);
+    kz_overviews_close(gateway->overviews);
     kz_events_close(gateway->events);
     kz_cluster_clock_close(gateway->clock);
     kz_mirror_close(gateway->mirror, on_closed, NULL);
@@ -292,6 +295,8 @@ int kz_serve(const struct kz_gateway_options *options)
     gateway->claims = kz_claims_create(gateway);
     gateway->devices = kz_actor_activity_create();
     gateway->wishless = kz_wishless_counts_create(kz_mirror_changes(gateway->mirror));
+    gateway->demand = kz_demand_cache_create(kz_mirror_changes(gateway->mirror));
+    gateway->overviews = kz_overviews_open(&service.loop);
     if (!listen_for_browsers(&service)) return 1;
     (void)uv_run(&service.loop, UV_RUN_DEFAULT);
 
@@ -299,6 +304,7 @@ int kz_serve(const struct kz_gateway_options *options)
     kz_cache_destroy(gateway->cache);
     kz_past_positions_destroy(gateway->past_positions);
     kz_wishless_counts_destroy(gateway->wishless);
+    kz_demand_cache_destroy(gateway->demand);
     kz_population_destroy(gateway->population);
     kz_rate_limit_destroy(gateway->limits);
     kz_claims_destroy(gateway->claims);

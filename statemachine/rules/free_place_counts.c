@@ -17,6 +17,12 @@ uint64_t kz_place_free(const struct kz_machine *machine, const struct kz_place *
     return count;
 }
 
+uint64_t kz_place_count_free(const struct kz_machine *machine, const struct kz_place *place)
+{
+    return place->reported + place->open + kz_place_free(machine, place, KZ_PUBLISHED) +
+           kz_place_free(machine, place, KZ_PRIORITY);
+}
+
 bool kz_place_is_wanted(const struct kz_place *place)
 {
     uint32_t count = 0;

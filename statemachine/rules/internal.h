@@ -272,6 +272,11 @@ void kz_place_add_open(struct kz_machine *machine, uint32_t slot, int64_t change
 uint64_t kz_place_free(const struct kz_machine *machine, const struct kz_place *place,
                        enum kz_stage stage);
 
+/* Returns the total number of free places in the record PLACE, which is the most that its
+ * kindergarten can take back (R20). The total includes unpublished places, places in published
+ * batches, and places that anybody may claim. */
+uint64_t kz_place_count_free(const struct kz_machine *machine, const struct kz_place *place);
+
 /* ---- mover_graph.c: the movers, and the transfer that is due (R47, R48) ---- */
 
 /* Inserts an application that attends and is in no transfer into the graph of movers, or removes it

@@ -5,15 +5,6 @@
 
 #include <string.h>
 
-/* Returns the total number of free places in the record PLACE, which is the most that its
- * kindergarten can take back (R20). The total includes unpublished places, places in published
- * batches, and places that anybody may claim. */
-static uint64_t count_free(const struct kz_machine *machine, const struct kz_place *place)
-{
-    return place->reported + place->open + kz_place_free(machine, place, KZ_PUBLISHED) +
-           kz_place_free(machine, place, KZ_PRIORITY);
-}
-
 /* Removes up to COUNT of a kindergarten's free places from bulletins (published batches of places),
  * newest bulletin first. Only bulletins at the given STAGE of their life cycle are affected.
  * Returns COUNT minus the number of places removed. */
@@ -79,7 +70,7 @@ static void close_place(struct kz_machine *machine, uint32_t slot)
 
     while (arriving->count > 0)
         kz_transfer_cancel(machine, kz_slot_at(machine, arriving, 0), KZ_CANCEL_OBSOLETE);
-    take_back(machine, slot, count_free(machine, place));
+    take_back(machine, slot, kz_place_count_free(machine, place));
 }
 
 /* A `kindergarten` entry creates, renames, closes or reopens a kindergarten (R13). */
@@ -148,7 +139,8 @@ enum kz_result kz_validate_retract(const struct kz_machine *machine,
 
     context->place = kz_place_find(machine, context->kindergarten, kz_queue_find(machine, id));
     if (context->place == KZ_NO_SLOT) return KZ_RESULT_NO_PLACE;
-    if (count_free(machine, kz_place_at(machine, context->place)) < (uint64_t)fields->places)
+    if (kz_place_count_free(machine, kz_place_at(machine, context->place)) <
+        (uint64_t)fields->places)
         return KZ_RESULT_NO_PLACE;
     return KZ_RESULT_OK;
 }

@@ -217,6 +217,20 @@ bool kz_machine_next_bulletin(const struct kz_machine *machine, uint32_t territo
 bool kz_machine_next_places(const struct kz_machine *machine, uint32_t territory, uint64_t *cursor,
                             struct kz_places_view *out_view);
 
+/* The totals of one kindergarten for one queue. */
+struct kz_place_totals {
+    uint32_t kindergarten;
+    struct kz_queue_id queue;
+    uint32_t free; /* The number of free places, in all stages. */
+    uint32_t open; /* Of those, the number that anybody may claim. */
+    uint32_t attending;
+};
+
+/* Stores the next totals of TERRITORY in OUT_TOTALS, or returns false at the end. CURSOR must start
+ * at 0. Totals that are all zero may be omitted. */
+bool kz_machine_next_totals(const struct kz_machine *machine, uint32_t territory, uint32_t *cursor,
+                            struct kz_place_totals *out_totals);
+
 /* The groups of applications that kz_machine_children() lists for a kindergarten. */
 enum kz_children {
     KZ_CHILDREN_ATTENDING, /* They attend it (R42), and may be in a transfer to another one. */
@@ -318,6 +332,12 @@ struct kz_machine_change {
  * objects. */
 bool kz_machine_next_change(const struct kz_machine *machine, uint32_t *cursor,
                             struct kz_machine_change *out_change);
+
+/* Stores in OUT_TOTALS the next totals whose number of free places the last applied entry may have
+ * changed, or returns false at the end. CURSOR must start at 0. No change is missed, but totals may
+ * be returned twice or although they are unchanged. A refused entry has none. */
+bool kz_machine_next_changed_totals(const struct kz_machine *machine, uint32_t *cursor,
+                                    struct kz_place_totals *out_totals);
 
 /* ---- Counters for metrics and memory limits ---- */
 

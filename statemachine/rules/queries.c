@@ -301,6 +301,28 @@ bool kz_machine_next_places(const struct kz_machine *machine, uint32_t territory
     return false;
 }
 
+static struct kz_place_totals totals_of(const struct kz_machine *machine, uint32_t slot)
+{
+    const struct kz_place *place = kz_place_at(machine, slot);
+    return (struct kz_place_totals){
+        .kindergarten = kz_kindergarten_at(machine, place->kindergarten)->number,
+        .queue = kz_queue_at(machine, place->queue)->id,
+        .free = clamp(kz_place_count_free(machine, place)),
+        .open = clamp(place->open),
+        .attending = place->children[KZ_CHILDREN_ATTENDING].count,
+    };
+}
+
+bool kz_machine_next_totals(const struct kz_machine *machine, uint32_t territory, uint32_t *cursor,
+                            struct kz_place_totals *out_totals)
+{
+    const struct kz_ranked *places = &territory_or_empty(machine, territory)->places;
+
+    if (*cursor >= places->count) return false;
+    *out_totals = totals_of(machine, kz_slot_at(machine, places, (*cursor)++));
+    return true;
+}
+
 /* ---- The changes made by the last entry ---- */
 
 bool kz_machine_next_change(const struct kz_machine *machine, uint32_t *cursor,
@@ -321,6 +343,29 @@ bool kz_machine_next_change(const struct kz_machine *machine, uint32_t *cursor,
         .after = kz_standing_of(machine, touched->slot),
     };
     return true;
+}
+
+/* A referral that takes its place from a bulletin is the only change of the total that does not
+ * touch the place record, so it is found through the application. */
+bool kz_machine_next_changed_totals(const struct kz_machine *machine, uint32_t *cursor,
+                                    struct kz_place_totals *out_totals)
+{
+    const struct kz_touched *all = machine->touched.items;
+
+    while (*cursor < machine->touched.count) {
+        const struct kz_touched *touched = &all[(*cursor)++];
+        if (touched->object == KZ_OBJECT_PLACE) {
+            *out_totals = totals_of(machine, touched->slot);
+            return true;
+        }
+        if (touched->object != KZ_OBJECT_APPLICATION) continue;
+        const struct kz_application *application = kz_application_at(machine, touched->slot);
+        if (application->state == KZ_REFERRED && touched->standing.state != KZ_REFERRED) {
+            *out_totals = totals_of(machine, application->held);
+            return true;
+        }
+    }
+    return false;
 }
 
 /* ---- Metrics ---- */

@@ -5,6 +5,7 @@
 #include "statemachine/base/assert.h"
 #include "statemachine/base/utf8.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -116,6 +117,16 @@ json_t *kz_details_parse(struct kz_text text, char out_problem[static KZ_DETAILS
                    content == NULL ? error.position : 1);
     json_decref(content);
     return NULL;
+}
+
+json_t *kz_details_find_in_file(const json_t *file, uint32_t territory, uint32_t kindergarten)
+{
+    const char *group = kindergarten == 0 ? "territories" : "kindergartens";
+    char key[16];
+
+    (void)snprintf(key, sizeof key, "%" PRIu32, kindergarten == 0 ? territory : kindergarten);
+    json_t *content = json_object_get(json_object_get(file, group), key);
+    return json_is_object(content) ? json_incref(content) : NULL;
 }
 
 /* ---- Validation ---- */
@@ -309,4 +320,19 @@ json_t *kz_details_localize(const json_t *content, enum kz_details_subject subje
         if (served != NULL) (void)json_object_set_new(localized, key->name, served);
     }
     return localized;
+}
+
+bool kz_details_group_at(const json_t *details, size_t index, struct kz_details_group *out_group)
+{
+    const json_t *group = json_array_get(json_object_get(details, "groups"), index);
+    const char *kind = json_string_value(json_object_get(group, "kind"));
+
+    if (group == NULL) return false;
+    *out_group = (struct kz_details_group){
+        .birth_year = (uint16_t)json_integer_value(json_object_get(group, "birth_year")),
+        .kind = KZ_ORDINARY,
+        .capacity = (uint32_t)json_integer_value(json_object_get(group, "capacity")),
+    };
+    if (kind != NULL) (void)kz_enum_name_find(&kz_kind_names, kind, strlen(kind), &out_group->kind);
+    return true;
 }

@@ -24,6 +24,10 @@ enum kz_details_subject kz_details_subject_of(uint32_t kindergarten);
  * is nested too deeply, returns NULL and describes the reason in OUT_PROBLEM. */
 json_t *kz_details_parse(struct kz_text text, char out_problem[static KZ_DETAILS_PROBLEM_SIZE]);
 
+/* Returns a new reference to the object that the contacts FILE has for KINDERGARTEN or, if that is
+ * 0, for TERRITORY. Returns NULL if there is none, or if FILE is NULL. */
+json_t *kz_details_find_in_file(const json_t *file, uint32_t territory, uint32_t kindergarten);
+
 /* Returns true if NAME is a top-level key that is specified for SUBJECT. */
 bool kz_details_is_known_key(const char *name, enum kz_details_subject subject);
 
@@ -39,5 +43,16 @@ bool kz_details_check(const json_t *content, enum kz_details_subject subject,
  * are omitted if they lack LANGUAGE, so that existing files keep their meaning. */
 json_t *kz_details_localize(const json_t *content, enum kz_details_subject subject,
                             const char *language, bool is_from_file);
+
+/* The facts about one element of a kindergarten's `groups`. */
+struct kz_details_group {
+    uint16_t birth_year; /* 0 if it is not stated. */
+    uint8_t kind;        /* KZ_ORDINARY if it is not stated. */
+    uint32_t capacity;   /* 0 if it is not stated. */
+};
+
+/* Reads the group at INDEX, counted from 0, from a result of kz_details_localize(). Returns false
+ * if there is no such group. */
+bool kz_details_group_at(const json_t *details, size_t index, struct kz_details_group *out_group);
 
 #endif

@@ -24,6 +24,8 @@ struct kz_rate_limit;
 struct kz_cluster_clock;
 struct kz_past_positions;
 struct kz_wishless_counts;
+struct kz_demand_cache;
+struct kz_overviews;
 struct kz_files;
 struct kz_notifier_probe;
 struct kz_population;
@@ -62,6 +64,8 @@ struct kz_gateway {
     struct kz_code_index *codes;
     struct kz_past_positions *past_positions;
     struct kz_wishless_counts *wishless;
+    struct kz_demand_cache *demand;
+    struct kz_overviews *overviews;
     struct kz_recent *recent;
     struct kz_events *events;
     struct kz_whatif_launcher *whatif;

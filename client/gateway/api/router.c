@@ -6,6 +6,7 @@
 #include "client/gateway/api/authentication.h"
 #include "client/gateway/api/handlers/events.h"
 #include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/api/handlers/overview.h"
 #include "client/gateway/api/handlers/pages.h"
 #include "client/gateway/api/handlers/place_claims.h"
 #include "client/gateway/api/read_your_writes.h"
@@ -50,6 +51,8 @@ static const struct route routes[] = {
     {KZ_HTTP_GET, "/api/v1/territories/#/kindergartens", kz_get_kindergartens, true},
     {KZ_HTTP_GET, "/api/v1/territories/#/queues", kz_get_queues, true},
     {KZ_HTTP_GET, "/api/v1/territories/#/joining", kz_get_joining, true},
+    {KZ_HTTP_GET, "/api/v1/territories/#/demand", kz_get_demand, true},
+    {KZ_HTTP_GET, "/api/v1/territories/#/overview", kz_get_overview, false},
     {KZ_HTTP_GET, "/api/v1/queues/#/#/*", kz_get_order, true},
     {KZ_HTTP_GET, "/api/v1/bulletins", kz_get_bulletins, true},
     {KZ_HTTP_GET, "/api/v1/applications/#", kz_get_application, false},

@@ -55,19 +55,6 @@ bool kz_directory_load_file(struct kz_details_directory *directory, const char *
     return true;
 }
 
-/* Returns a new reference to the contacts file's object for KINDERGARTEN or, if that is 0, for
- * TERRITORY. Returns NULL if the file has none. */
-static json_t *find_in_file(const struct kz_details_directory *directory, uint32_t territory,
-                            uint32_t kindergarten)
-{
-    const char *group = kindergarten == 0 ? "territories" : "kindergartens";
-    char key[16];
-
-    (void)snprintf(key, sizeof key, "%" PRIu32, kindergarten == 0 ? territory : kindergarten);
-    json_t *content = json_object_get(json_object_get(directory->file, group), key);
-    return json_is_object(content) ? json_incref(content) : NULL;
-}
-
 json_t *kz_directory_find(struct kz_details_directory *directory, const struct kz_machine *machine,
                           uint32_t territory, uint32_t kindergarten, const char *language)
 {
@@ -82,7 +69,7 @@ json_t *kz_directory_find(struct kz_details_directory *directory, const struct k
     if (cached != NULL && json_integer_value(json_array_get(cached, 0)) == entry)
         return json_array_get(cached, 1);
 
-    json_t *content = entry == 0 ? find_in_file(directory, territory, kindergarten)
+    json_t *content = entry == 0 ? kz_details_find_in_file(directory->file, territory, kindergarten)
                                  : kz_details_parse(text, problem);
     json_t *details =
         kz_details_localize(content, kz_details_subject_of(kindergarten), language, entry == 0);
@@ -99,7 +86,7 @@ json_t *kz_directory_read_stored(const struct kz_details_directory *directory,
     char problem[KZ_DETAILS_PROBLEM_SIZE] = "";
     struct kz_text text;
     uint64_t entry = kz_machine_details(machine, territory, kindergarten, &text);
-    json_t *content = entry == 0 ? find_in_file(directory, territory, kindergarten)
+    json_t *content = entry == 0 ? kz_details_find_in_file(directory->file, territory, kindergarten)
                                  : kz_details_parse(text, problem);
     const char *source = entry != 0 ? "ledger" : content != NULL ? "file" : "none";
 

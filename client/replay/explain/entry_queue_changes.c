@@ -8,18 +8,25 @@
 #include <stdlib.h>
 #include <string.h>
 
+struct kz_step *kz_steps_push(struct kz_steps *steps)
+{
+    if (steps->count == steps->capacity) {
+        uint32_t capacity = steps->capacity == 0 ? 64 : 2 * steps->capacity;
+        struct kz_step *items = realloc(steps->items, capacity * sizeof *items);
+        if (items == NULL) return NULL;
+        steps->items = items;
+        steps->capacity = capacity;
+    }
+    return &steps->items[steps->count++];
+}
+
 /* Completes STEP and appends it to STEPS. MACHINE supplies the missing fields: the entry's index
  * and time, the order in which the queue's categories take turns, and the territory's UTC offset.
  * Returns false if memory runs out. */
 static bool add(struct kz_steps *steps, const struct kz_machine *machine, struct kz_step step)
 {
-    if (steps->count == steps->capacity) {
-        uint32_t capacity = steps->capacity == 0 ? 64 : 2 * steps->capacity;
-        struct kz_step *items = realloc(steps->items, capacity * sizeof *items);
-        if (items == NULL) return false;
-        steps->items = items;
-        steps->capacity = capacity;
-    }
+    struct kz_step *added = kz_steps_push(steps);
+    if (added == NULL) return false;
     struct kz_calling calling;
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;
@@ -33,7 +40,7 @@ static bool add(struct kz_steps *steps, const struct kz_machine *machine, struct
     step.first_priority = (uint8_t)calling.first_priority;
     step.general = (uint8_t)calling.general;
     step.utc_offset_minutes = (int16_t)territory.utc_offset_minutes;
-    steps->items[steps->count++] = step;
+    *added = step;
     return true;
 }
 

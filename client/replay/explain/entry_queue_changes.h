@@ -121,6 +121,9 @@ struct kz_steps {
  * applied. Returns false if memory runs out. */
 bool kz_steps_read(struct kz_steps *steps, const struct kz_machine *machine,
                    const struct kz_entry *entry);
+
+/* Appends an uninitialized item to STEPS and returns it, or returns NULL if memory runs out. */
+struct kz_step *kz_steps_push(struct kz_steps *steps);
 void kz_steps_finish(struct kz_steps *steps);
 
 #endif

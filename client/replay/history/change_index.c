@@ -19,7 +19,7 @@
 
 /* The format's name in the file header. Change it whenever the layout or the meaning of the rows
  * changes, so that existing files are rebuilt. */
-#define NAME     "trail 3"
+#define NAME     "trail 4"
 #define ROW_SIZE sizeof(struct kz_step)
 #define ROWS_MIN 16384U
 #define ROWS_MAX (UINT32_MAX - 1)

@@ -3,6 +3,7 @@
  * index. */
 #include "client/replay/mirror/replica.h"
 
+#include "client/replay/history/wish_and_place_rows.h"
 #include "statemachine/base/assert.h"
 
 #include <inttypes.h>
@@ -143,13 +144,12 @@ static enum kz_status record_steps(struct kz_replica *replica,
     struct kz_mirror_entry reported = *applied;
     bool is_new = applied->index > replica->changes->end;
     if (!is_new && replica->on_entry == NULL) return KZ_OK;
-    if (!kz_steps_read(&replica->steps, replica->state.machine, applied->entry))
+    struct kz_steps *rows = &replica->steps;
+    if (!kz_index_rows_read(rows, replica->state.machine, applied->entry, &reported.step_count))
         return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for a morning's changes");
-    reported.steps = replica->steps.items;
-    reported.step_count = replica->steps.count;
+    reported.steps = rows->items;
     enum kz_status status = KZ_OK;
-    if (is_new)
-        status = kz_change_index_add(replica->changes, reported.steps, reported.step_count, error);
+    if (is_new) status = kz_change_index_add(replica->changes, rows->items, rows->count, error);
     if (status == KZ_OK && replica->on_entry != NULL) replica->on_entry(replica->data, &reported);
     return status;
 }

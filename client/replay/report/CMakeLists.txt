@@ -12,3 +12,7 @@ kz_library(kz_report
     statistics_csv.c transfer_counts.c transfers_section.c
     LINKS kz_statemachine kz_catalogue)
 target_include_directories(kz_report PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/include)
+
+kz_library(kz_overview
+    overview/history_counts.c overview/overview_csv.c overview/overview_json.c overview/present_state.c
+    LINKS kz_report kz_history kz_json)

@@ -14,10 +14,11 @@ kz_shorten(test_audit_signatures)
 add_test(NAME test_audit_format
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_format.py $<TARGET_FILE:kezek-audit>)
 
-foreach(name checkpoints compare findings points table transfers)
+foreach(name checkpoints compare findings overview points table transfers)
     add_test(NAME test_audit_${name}
         COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py $<TARGET_FILE:kezek-audit>)
 endforeach()
+kz_shorten(test_audit_overview)
 
 if(TARGET kezekd)
     add_test(NAME test_audit_restores COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_restores.py)

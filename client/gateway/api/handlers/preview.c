@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Handles GET /api/v1/territories/N/joining. It previews the position that an application would get
- * with a given date, category and queue, without writing anything. */
+/* Handlers that help a family or a clerk to decide before anything is written: the position that an
+ * application would get with a given date, category and queue, and the demand in a queue. */
 #include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/views/demand.h"
 #include "statemachine/record/date.h"
 
 #include <stdlib.h>
@@ -77,5 +78,26 @@ void kz_get_joining(struct kz_call *call)
     } else {
         joining.queue.birth_year = (uint16_t)birth_year;
         kz_reply_public(call, kz_view_joining(&view, &joining));
+    }
+}
+
+void kz_get_demand(struct kz_call *call)
+{
+    const struct kz_view view = kz_call_view(call);
+    struct kz_queue_id queue = {.territory = (uint32_t)call->numbers[0], .kind = KZ_ORDINARY};
+    int64_t birth_year = 0;
+    char kind[KZ_HTTP_HEAD_SIZE_MAX];
+
+    if (call->numbers[0] > UINT32_MAX) {
+        kz_reply_public(call, NULL);
+    } else if (!read_number(call, "birth_year", &birth_year) || birth_year < KZ_BIRTH_YEAR_MIN ||
+               birth_year > KZ_BIRTH_YEAR_MAX) {
+        kz_reply_error(call, "invalid", "birth_year: must be between 2000 and 2199");
+    } else if (kz_http_request_field(call->request, "kind", kind, sizeof kind) &&
+               !kz_enum_name_find(&kz_kind_names, kind, strlen(kind), &queue.kind)) {
+        kz_reply_error(call, "invalid", "kind: must be ordinary or correctional");
+    } else {
+        queue.birth_year = (uint16_t)birth_year;
+        kz_reply_public(call, kz_view_demand(&view, call->gateway->demand, queue));
     }
 }

@@ -1,0 +1,131 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Builds and reads the rows about wishes and places in the queue change index. */
+#include "client/replay/history/wish_and_place_rows.h"
+
+#include "statemachine/base/assert.h"
+#include "statemachine/base/xxh3_hash.h"
+#include "statemachine/record/date.h"
+
+#include <stddef.h>
+#include <string.h>
+
+/* The constants that are added to a row's `kind`. */
+#define WISH_ROWS  0x40
+#define PLACE_ROWS 0x80
+
+#define IS_LIKE_STEP(row)                                               \
+    (sizeof(row) == sizeof(struct kz_step) &&                           \
+     offsetof(row, index) == offsetof(struct kz_step, index) &&         \
+     offsetof(row, territory) == offsetof(struct kz_step, territory) && \
+     offsetof(row, kind) == offsetof(struct kz_step, kind))
+
+_Static_assert(IS_LIKE_STEP(struct kz_wish_row), "the index reads a wish row as a step");
+_Static_assert(IS_LIKE_STEP(struct kz_place_row), "the index reads a place row as a step");
+
+static bool push(struct kz_steps *rows, const void *row)
+{
+    struct kz_step *added = kz_steps_push(rows);
+    if (added != NULL) memcpy(added, row, sizeof *added);
+    return added != NULL;
+}
+
+/* A `wish` and a `decline` change the wishes, and a `correct` takes them to another queue. */
+static bool add_wishes(struct kz_steps *rows, const struct kz_machine *machine,
+                       const struct kz_entry *entry)
+{
+    struct kz_application_view application;
+
+    if (entry->type != KZ_WISH && entry->type != KZ_DECLINE && entry->type != KZ_CORRECT)
+        return true;
+    if (rows->count == 0 || rows->items[0].state_after == KZ_ENROLLED) return true;
+    bool exists = kz_machine_application(machine, rows->items[0].application, &application);
+    KZ_ASSERT(exists);
+
+    struct kz_wish_row row = {
+        .salt = kz_hash64(entry->request, KZ_ID_SIZE,
+                          kz_hash64(application.child, KZ_ID_SIZE, (uint64_t)entry->time)),
+        .index = (uint32_t)kz_machine_applied(machine),
+        .application = (uint32_t)application.number,
+        .territory = application.queue.territory,
+        .birth_year = application.queue.birth_year,
+        .kind = application.queue.kind + WISH_ROWS,
+    };
+    memcpy(row.first_wishes, application.wishes, sizeof row.first_wishes);
+    memcpy(row.later_wishes, application.wishes + 2, sizeof row.later_wishes);
+    return push(rows, &row);
+}
+
+/* Returns the number of places that ENTRY reports for TOTALS, or takes back if it is negative. */
+static int32_t reported_by(const struct kz_entry *entry, const struct kz_place_totals *totals)
+{
+    if (entry->type != KZ_VACANCY && entry->type != KZ_RETRACT) return 0;
+    if (entry->places.kindergarten != totals->kindergarten) return 0;
+    return entry->type == KZ_VACANCY ? entry->places.places : -entry->places.places;
+}
+
+static bool add_places(struct kz_steps *rows, const struct kz_machine *machine,
+                       const struct kz_entry *entry)
+{
+    struct kz_place_totals totals;
+    struct kz_territory_fields territory;
+    struct kz_policy_fields policy;
+    int32_t minutes = 0;
+    uint32_t cursor = 0;
+    /* Most entries that touch places need no row, because they add none and leave some. */
+    bool only_takes = entry->type == KZ_GRANT || entry->type == KZ_CLAIM;
+
+    if (entry->type == KZ_PUBLISH) return true;
+    while (kz_machine_next_changed_totals(machine, &cursor, &totals)) {
+        if (only_takes && totals.free > 0) continue;
+        bool exists = kz_machine_territory(machine, totals.queue.territory, &territory, &policy);
+        KZ_ASSERT(exists);
+        const struct kz_place_row row = {
+            .date = kz_date_at(entry->time, territory.utc_offset_minutes, &minutes),
+            .kindergarten = totals.kindergarten,
+            .index = (uint32_t)kz_machine_applied(machine),
+            .territory = totals.queue.territory,
+            .birth_year = totals.queue.birth_year,
+            .kind = totals.queue.kind + PLACE_ROWS,
+            .free = totals.free,
+            .reported = reported_by(entry, &totals),
+        };
+        if (!push(rows, &row)) return false;
+    }
+    return true;
+}
+
+bool kz_index_rows_read(struct kz_steps *rows, const struct kz_machine *machine,
+                        const struct kz_entry *entry, uint32_t *out_step_count)
+{
+    if (!kz_steps_read(rows, machine, entry)) return false;
+    uint32_t step_count = rows->count;
+    if (!add_wishes(rows, machine, entry) || !add_places(rows, machine, entry)) return false;
+    *out_step_count = step_count;
+    return true;
+}
+
+static bool read_row(const struct kz_change_index *changes, struct kz_queue_id list,
+                     uint32_t position, uint64_t to, void *out_row)
+{
+    struct kz_queue_history history = kz_change_index_history(changes, list);
+
+    if (position >= history.count) return false;
+    const struct kz_step *row = kz_queue_history_at(history, position);
+    if (row->index > to) return false;
+    memcpy(out_row, row, sizeof *row);
+    return true;
+}
+
+bool kz_index_rows_wish_at(const struct kz_change_index *changes, struct kz_queue_id queue,
+                           uint32_t position, uint64_t to, struct kz_wish_row *out_row)
+{
+    queue.kind += WISH_ROWS;
+    return read_row(changes, queue, position, to, out_row);
+}
+
+bool kz_index_rows_place_at(const struct kz_change_index *changes, struct kz_queue_id queue,
+                            uint32_t position, uint64_t to, struct kz_place_row *out_row)
+{
+    queue.kind += PLACE_ROWS;
+    return read_row(changes, queue, position, to, out_row);
+}

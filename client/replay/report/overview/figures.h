@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The data structures of an overview. This header is private to its folder. */
+#ifndef KZ_OVERVIEW_FIGURES_H
+#define KZ_OVERVIEW_FIGURES_H
+
+#include "client/replay/history/queue_walk.h"
+#include "client/replay/report/overview/overview.h"
+
+#define KZ_OVERVIEW_MONTHS 12
+/* Arrays by month have an element 0 for all earlier time, and then the months, oldest first. */
+#define KZ_OVERVIEW_SLOTS (KZ_OVERVIEW_MONTHS + 1)
+#define KZ_OVERVIEW_WAITS 6
+/* The queues of a territory are numbered by birth year and kind. */
+#define KZ_OVERVIEW_QUEUES ((KZ_BIRTH_YEAR_MAX - KZ_BIRTH_YEAR_MIN + 1) * KZ_KIND_END)
+#define KZ_OVERVIEW_DAYS   32768 /* For the median, longer waits count as one day less than this. */
+
+/* The least number of whole months in each bucket of waiting times. */
+extern const uint8_t kz_overview_wait_months[KZ_OVERVIEW_WAITS];
+
+/* A group of waiting children. */
+struct kz_waiting_figures {
+    uint32_t count;
+    uint32_t categories[KZ_CATEGORY_END];
+    uint32_t without_wishes;
+    uint32_t waits[KZ_OVERVIEW_WAITS];
+    uint32_t median_days;
+    uint32_t ranked; /* The number of children that the search for the median has passed. */
+    int32_t changes[KZ_OVERVIEW_SLOTS]; /* The growth of `count` in each month. */
+};
+
+struct kz_supply_figures {
+    uint32_t first;
+    uint32_t any;
+    int64_t free;
+    int64_t open;
+    int64_t reported; /* It is negative if more places were taken back than reported. */
+    int64_t capacity; /* 0 if it is unknown. */
+    int64_t attending;
+};
+
+enum kz_referral_event {
+    KZ_REFERRAL_MADE,
+    KZ_REFERRAL_ENROLLED,
+    KZ_REFERRAL_DECLINED,
+    KZ_REFERRAL_LAPSED,
+    KZ_REFERRAL_REVOKED,
+    KZ_REFERRAL_WITHDRAWN,
+    KZ_REFERRAL_EVENT_END,
+};
+
+struct kz_overview_month {
+    int32_t first_date;
+    uint32_t applied;
+    uint32_t imported;
+    uint32_t reinstated;
+    uint32_t placed_outside;
+    uint32_t withdrawn;
+    int64_t reported;
+    uint32_t referrals[KZ_REFERRAL_EVENT_END];
+};
+
+struct kz_overview_kindergarten {
+    uint32_t number;
+    bool is_open;
+    json_t *name;
+    json_t *district_name;   /* NULL if it has none. */
+    uint32_t district;       /* The place of its district in `districts`. */
+    uint32_t mixed_capacity; /* The capacity of its groups without a birth year. */
+    int32_t last_report;     /* A date, or 0 for never. */
+    uint32_t referrals[KZ_REFERRAL_EVENT_END];
+};
+
+struct kz_overview_district {
+    json_t *name; /* It is borrowed from a kindergarten, and NULL for the unknown district. */
+    struct kz_waiting_figures waiting;
+};
+
+/* One kindergarten in one queue. */
+struct kz_overview_cell {
+    struct kz_supply_figures supply;
+    int32_t free_since; /* A date, or 0 if there is no free place. */
+};
+
+/* The demand of one queue in one district. */
+struct kz_district_demand {
+    uint32_t waiting;
+    uint32_t first;
+    uint32_t any;
+};
+
+struct kz_overview_queue {
+    struct kz_queue_id id;
+    struct kz_waiting_figures waiting;
+    struct kz_overview_cell *cells;       /* One for each kindergarten. */
+    struct kz_district_demand *districts; /* One for each district, or NULL before its walk. */
+};
+
+/* A waiting child, in the list of those that have waited for the same number of days. */
+struct kz_overview_child {
+    uint32_t next; /* The place of the next one in `children`, from 1, or 0 at the end. */
+    uint32_t district;
+    uint16_t queue;
+    uint8_t category;
+};
+
+struct kz_overview {
+    uint64_t index;
+    uint32_t territory;
+    int32_t date;
+    int32_t utc_offset_minutes;
+    bool has_attendance;
+    uint32_t from_contacts_file;
+    /* The last application date with which a child has waited long enough for each bucket. */
+    int32_t wait_dates[KZ_OVERVIEW_WAITS];
+
+    uint32_t states[KZ_APPLICATION_STATE_END];
+    struct kz_waiting_figures waiting;
+    struct kz_waiting_figures categories[KZ_CATEGORY_END];
+    struct kz_overview_month months[KZ_OVERVIEW_SLOTS];
+    struct kz_overview_kindergarten *kindergartens; /* Sorted by number. */
+    uint32_t kindergarten_count;
+    struct kz_overview_district *districts; /* Sorted by name, with the unknown district last. */
+    uint32_t district_count;
+    struct kz_overview_queue *queues[KZ_OVERVIEW_QUEUES]; /* NULL for a queue without figures. */
+
+    /* The progress of the computation. It is complete when `queue` is KZ_OVERVIEW_QUEUES. */
+    uint32_t queue;
+    struct kz_queue_walk walk;
+    uint32_t place_row_count;
+    uint32_t member_count;
+    struct kz_overview_child *children;
+    uint32_t child_count;
+    uint32_t child_capacity;
+    uint32_t first_child[KZ_OVERVIEW_DAYS]; /* The head of the list for each number of days. */
+};
+
+/* Returns the place of the kindergarten NUMBER, which must be in the territory, in
+ * `kindergartens`. */
+uint32_t kz_overview_find_kindergarten(const struct kz_overview *overview, uint32_t number);
+
+#endif

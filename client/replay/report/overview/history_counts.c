@@ -1,0 +1,229 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Computes an overview's figures from the queue change index, one queue after another. For each
+ * queue it counts the steps, then the place rows, and then the applications that remain. */
+#include "client/replay/history/wish_and_place_rows.h"
+#include "client/replay/report/overview/figures.h"
+#include "statemachine/base/infallible_allocation.h"
+#include "statemachine/record/date.h"
+
+#define GROUPS 4 /* Each child is in one territory, category, queue and district. */
+
+static uint32_t slot_of(const struct kz_overview *overview, int32_t date)
+{
+    uint32_t slot = KZ_OVERVIEW_MONTHS;
+    while (date < overview->months[slot].first_date)
+        slot--;
+    return slot;
+}
+
+static struct kz_overview_child describe(const struct kz_overview *overview,
+                                         const struct kz_queue_member *member)
+{
+    struct kz_overview_child child = {.district = overview->district_count - 1,
+                                      .queue = (uint16_t)overview->queue,
+                                      .category = member->category};
+    if (member->wishes[0] != 0) {
+        uint32_t place = kz_overview_find_kindergarten(overview, member->wishes[0]);
+        child.district = overview->kindergartens[place].district;
+    }
+    return child;
+}
+
+static void find_groups(struct kz_overview *overview, struct kz_overview_child child,
+                        struct kz_waiting_figures *out_groups[static GROUPS])
+{
+    out_groups[0] = &overview->waiting;
+    out_groups[1] = &overview->categories[child.category];
+    out_groups[2] = &overview->queues[child.queue]->waiting;
+    out_groups[3] = &overview->districts[child.district].waiting;
+}
+
+/* ---- The steps ---- */
+
+static void count_change(struct kz_overview *overview, const struct kz_queue_member *member,
+                         uint32_t slot, int32_t change)
+{
+    struct kz_waiting_figures *groups[GROUPS];
+
+    if (member->state != KZ_WAITING) return;
+    find_groups(overview, describe(overview, member), groups);
+    for (int i = 0; i < GROUPS; i++)
+        groups[i]->changes[slot] += change;
+}
+
+static enum kz_referral_event referral_event_of(const struct kz_step *step)
+{
+    if (step->state_after == KZ_REFERRED) return KZ_REFERRAL_MADE;
+    switch (step->type) {
+    case KZ_ENROL: return KZ_REFERRAL_ENROLLED;
+    case KZ_DECLINE: return KZ_REFERRAL_DECLINED;
+    case KZ_MORNING: return KZ_REFERRAL_LAPSED;
+    case KZ_REVOKE: return KZ_REFERRAL_REVOKED;
+    default: KZ_ASSERT(step->type == KZ_WITHDRAW); return KZ_REFERRAL_WITHDRAWN;
+    }
+}
+
+static void count_step(struct kz_overview *overview, const struct kz_walked_step *walked)
+{
+    const struct kz_step *step = walked->step;
+    uint32_t slot = slot_of(overview, walked->date);
+    struct kz_overview_month *month = &overview->months[slot];
+
+    count_change(overview, &walked->before, slot, -1);
+    count_change(overview, walked->after, slot, 1);
+    if (slot == 0 || step->state_before == step->state_after) return;
+
+    month->applied += step->type == KZ_APPLICATION && step->applied_at == step->time;
+    month->imported += step->type == KZ_APPLICATION && step->applied_at != step->time;
+    month->reinstated += step->type == KZ_REINSTATE;
+    month->placed_outside += step->type == KZ_ATTEND;
+    month->withdrawn += step->type == KZ_WITHDRAW;
+    if (step->state_before != KZ_REFERRED && step->state_after != KZ_REFERRED) return;
+
+    enum kz_referral_event event = referral_event_of(step);
+    uint32_t place = kz_overview_find_kindergarten(overview, walked->after->referred_to);
+    month->referrals[event]++;
+    overview->kindergartens[place].referrals[event]++;
+}
+
+/* ---- The places ---- */
+
+static void count_place_row(struct kz_overview *overview, const struct kz_place_row *row)
+{
+    uint32_t place = kz_overview_find_kindergarten(overview, row->kindergarten);
+    struct kz_overview_kindergarten *kindergarten = &overview->kindergartens[place];
+    struct kz_overview_cell *cell = &overview->queues[overview->queue]->cells[place];
+    uint32_t slot = slot_of(overview, row->date);
+
+    if (row->free == 0) cell->free_since = 0;
+    if (row->free > 0 && cell->free_since == 0) cell->free_since = row->date;
+    if (row->reported != 0 && row->date > kindergarten->last_report)
+        kindergarten->last_report = row->date;
+    if (slot == 0) return;
+    cell->supply.reported += row->reported;
+    overview->months[slot].reported += row->reported;
+}
+
+/* ---- The applications that remain ---- */
+
+static void count_wishes(struct kz_overview *overview, const struct kz_queue_member *member)
+{
+    struct kz_overview_queue *queue = overview->queues[overview->queue];
+    uint32_t districts[KZ_WISHES_MAX];
+
+    for (int i = 0; i < KZ_WISHES_MAX && member->wishes[i] != 0; i++) {
+        uint32_t place = kz_overview_find_kindergarten(overview, member->wishes[i]);
+        bool is_new_district = true;
+        districts[i] = overview->kindergartens[place].district;
+        for (int earlier = 0; earlier < i; earlier++)
+            is_new_district = is_new_district && districts[earlier] != districts[i];
+        queue->cells[place].supply.first += i == 0;
+        queue->cells[place].supply.any++;
+        queue->districts[districts[i]].first += i == 0;
+        queue->districts[districts[i]].any += is_new_district;
+    }
+}
+
+static void remember_wait(struct kz_overview *overview, struct kz_overview_child child,
+                          int32_t days)
+{
+    if (days < 0) days = 0; /* The UTC offset may have changed. */
+    if (days >= KZ_OVERVIEW_DAYS) days = KZ_OVERVIEW_DAYS - 1;
+    overview->children = kz_alloc_reserve(overview->children, overview->child_count,
+                                          &overview->child_capacity, sizeof child);
+    child.next = overview->first_child[days];
+    overview->children[overview->child_count++] = child;
+    overview->first_child[days] = overview->child_count;
+}
+
+static void count_member(struct kz_overview *overview, const struct kz_queue_member *member)
+{
+    struct kz_waiting_figures *groups[GROUPS];
+    int32_t minutes = 0;
+
+    if (member->state == KZ_NOT_HERE) return;
+    overview->states[member->state]++;
+    if (member->state != KZ_WAITING) return;
+
+    struct kz_overview_child child = describe(overview, member);
+    int32_t date = kz_date_at(member->applied_at, overview->utc_offset_minutes, &minutes);
+    int bucket = KZ_OVERVIEW_WAITS - 1;
+    while (bucket > 0 && date > overview->wait_dates[bucket])
+        bucket--;
+    find_groups(overview, child, groups);
+    for (int i = 0; i < GROUPS; i++) {
+        groups[i]->count++;
+        groups[i]->categories[child.category]++;
+        groups[i]->without_wishes += member->wishes[0] == 0;
+        groups[i]->waits[bucket]++;
+    }
+    overview->queues[child.queue]->districts[child.district].waiting++;
+    count_wishes(overview, member);
+    remember_wait(overview, child, overview->date - date);
+}
+
+/* Visits the children in the order of their waiting times, and so finds the middle of each
+ * group. */
+static void find_medians(struct kz_overview *overview)
+{
+    struct kz_waiting_figures *groups[GROUPS];
+
+    for (uint32_t days = 0; days < KZ_OVERVIEW_DAYS; days++) {
+        for (uint32_t next = overview->first_child[days]; next != 0;) {
+            struct kz_overview_child child = overview->children[next - 1];
+            find_groups(overview, child, groups);
+            for (int i = 0; i < GROUPS; i++)
+                if (++groups[i]->ranked == (groups[i]->count + 1) / 2)
+                    groups[i]->median_days = days;
+            next = child.next;
+        }
+    }
+    KZ_ASSERT(overview->waiting.ranked == overview->waiting.count);
+}
+
+/* ---- The progress ---- */
+
+/* Counts up to *BUDGET rows and applications of the current queue, and subtracts their number.
+ * Returns true when the queue is complete. */
+static bool advance_queue(struct kz_overview *overview, const struct kz_change_index *changes,
+                          uint32_t *budget)
+{
+    struct kz_overview_queue *queue = overview->queues[overview->queue];
+    struct kz_queue_walk *walk = &overview->walk;
+    struct kz_walked_step walked;
+    struct kz_place_row row;
+
+    if (queue->districts == NULL) {
+        queue->districts = kz_alloc_zeroed(overview->district_count * sizeof *queue->districts);
+        *walk = (struct kz_queue_walk){.queue = queue->id, .to = overview->index};
+        overview->place_row_count = 0;
+        overview->member_count = 0;
+    }
+    for (; *budget > 0 && kz_queue_walk_next(walk, changes, &walked); --*budget)
+        count_step(overview, &walked);
+    for (; *budget > 0 &&
+           kz_index_rows_place_at(changes, queue->id, overview->place_row_count, walk->to, &row);
+         --*budget, overview->place_row_count++)
+        count_place_row(overview, &row);
+    for (; *budget > 0 && overview->member_count < walk->member_count; --*budget)
+        count_member(overview, &walk->members[overview->member_count++]);
+    if (*budget == 0) return false;
+
+    /* The index and the state machine agree about which kindergartens have a free place. */
+    for (uint32_t i = 0; i < overview->kindergarten_count; i++)
+        KZ_ASSERT(queue->cells[i].supply.free > 0 || queue->cells[i].free_since == 0);
+    kz_queue_walk_finish(walk);
+    return true;
+}
+
+bool kz_overview_advance(struct kz_overview *overview, const struct kz_change_index *changes,
+                         uint32_t row_count_max)
+{
+    KZ_ASSERT(row_count_max > 0 && overview->queue < KZ_OVERVIEW_QUEUES);
+    for (; overview->queue < KZ_OVERVIEW_QUEUES; overview->queue++)
+        if (overview->queues[overview->queue] != NULL &&
+            !advance_queue(overview, changes, &row_count_max))
+            return false;
+    find_medians(overview);
+    return true;
+}

@@ -1,0 +1,221 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Creates an overview with all that it needs from the state machine: the dates, the kindergartens
+ * with their districts and groups, and the places. */
+#include "client/common/json/details_content.h"
+#include "client/replay/report/overview/figures.h"
+#include "statemachine/base/infallible_allocation.h"
+#include "statemachine/record/date.h"
+
+const uint8_t kz_overview_wait_months[KZ_OVERVIEW_WAITS] = {0, 3, 6, 12, 24, 36};
+
+/* ---- Dates ---- */
+
+/* Returns the first day of MONTH, which is counted from January of the year 0. */
+static int32_t first_date_of(int month)
+{
+    return kz_date_from_civil(month / 12, month % 12 + 1, 1);
+}
+
+static void set_dates(struct kz_overview *overview, int64_t time)
+{
+    int32_t minutes = 0;
+    int year = 0;
+    int month = 0;
+    int day = 0;
+
+    overview->date = kz_date_at(time, overview->utc_offset_minutes, &minutes);
+    kz_date_to_civil(overview->date, &year, &month, &day);
+    int now = year * 12 + month - 1;
+    overview->months[0].first_date = INT32_MIN;
+    for (int slot = 1; slot < KZ_OVERVIEW_SLOTS; slot++)
+        overview->months[slot].first_date = first_date_of(now - KZ_OVERVIEW_MONTHS + slot);
+    for (int i = 0; i < KZ_OVERVIEW_WAITS; i++) {
+        int32_t same_day = first_date_of(now - kz_overview_wait_months[i]) + day - 1;
+        int32_t last_day = first_date_of(now - kz_overview_wait_months[i] + 1) - 1;
+        overview->wait_dates[i] = same_day < last_day ? same_day : last_day;
+    }
+}
+
+/* ---- Kindergartens and queues ---- */
+
+static int compare_kindergartens(const void *a, const void *b)
+{
+    const struct kz_overview_kindergarten *one = a;
+    const struct kz_overview_kindergarten *other = b;
+    return (one->number > other->number) - (one->number < other->number);
+}
+
+static void list_kindergartens(struct kz_overview *overview, const struct kz_machine *machine)
+{
+    struct kz_kindergarten_fields fields;
+    uint32_t capacity = 0;
+
+    for (uint32_t ordinal = 1; kz_machine_kindergarten_at(machine, ordinal, &fields); ordinal++) {
+        if (fields.territory != overview->territory) continue;
+        overview->kindergartens =
+            kz_alloc_reserve(overview->kindergartens, overview->kindergarten_count, &capacity,
+                             sizeof *overview->kindergartens);
+        overview->kindergartens[overview->kindergarten_count++] = (struct kz_overview_kindergarten){
+            .number = fields.kindergarten,
+            .is_open = fields.open,
+            .name = json_stringn(fields.name.bytes, fields.name.size),
+        };
+    }
+    if (overview->kindergarten_count > 0)
+        qsort(overview->kindergartens, overview->kindergarten_count,
+              sizeof *overview->kindergartens, compare_kindergartens);
+}
+
+uint32_t kz_overview_find_kindergarten(const struct kz_overview *overview, uint32_t number)
+{
+    uint32_t low = 0;
+
+    KZ_ASSERT(overview->kindergarten_count > 0);
+    for (uint32_t count = overview->kindergarten_count; count > 1; count -= count / 2)
+        low += overview->kindergartens[low + count / 2].number <= number ? count / 2 : 0;
+    KZ_ASSERT(overview->kindergartens[low].number == number);
+    return low;
+}
+
+static struct kz_overview_queue *find_or_add_queue(struct kz_overview *overview,
+                                                   uint16_t birth_year, uint8_t kind)
+{
+    KZ_ASSERT(birth_year >= KZ_BIRTH_YEAR_MIN && birth_year <= KZ_BIRTH_YEAR_MAX);
+    struct kz_overview_queue **queue =
+        &overview->queues[(birth_year - KZ_BIRTH_YEAR_MIN) * KZ_KIND_END + kind];
+
+    if (*queue != NULL) return *queue;
+    *queue = kz_alloc_zeroed(sizeof **queue);
+    (*queue)->id = (struct kz_queue_id){overview->territory, birth_year, kind};
+    (*queue)->cells =
+        kz_alloc_zeroed((overview->kindergarten_count + 1) * sizeof(struct kz_overview_cell));
+    return *queue;
+}
+
+/* Reads the district and the groups of the kindergarten at PLACE. Returns true if it has either. */
+static bool read_details(struct kz_overview *overview, uint32_t place, const json_t *details)
+{
+    struct kz_overview_kindergarten *kindergarten = &overview->kindergartens[place];
+    json_t *district = json_object_get(details, "district");
+    struct kz_details_group group;
+    size_t count = 0;
+
+    /* The contacts file is not validated, so its district can be any value. */
+    if (json_string_length(district) > 0) kindergarten->district_name = json_incref(district);
+    for (; kindergarten->is_open && kz_details_group_at(details, count, &group); count++) {
+        if (group.birth_year == 0) {
+            kindergarten->mixed_capacity += group.capacity;
+        } else {
+            struct kz_overview_queue *queue =
+                find_or_add_queue(overview, group.birth_year, group.kind);
+            queue->cells[place].supply.capacity += group.capacity;
+        }
+    }
+    return kindergarten->district_name != NULL || count > 0;
+}
+
+static void read_queues(struct kz_overview *overview, const struct kz_machine *machine)
+{
+    struct kz_place_totals totals;
+    struct kz_calling calling;
+    uint32_t cursor = 0;
+
+    for (uint16_t year = KZ_BIRTH_YEAR_MIN; year <= KZ_BIRTH_YEAR_MAX; year++) {
+        for (unsigned kind = 0; kind < KZ_KIND_END; kind++) {
+            struct kz_queue_id id = {overview->territory, year, (uint8_t)kind};
+            if (kz_machine_calling(machine, id, &calling))
+                (void)find_or_add_queue(overview, id.birth_year, id.kind);
+        }
+    }
+    while (kz_machine_next_totals(machine, overview->territory, &cursor, &totals)) {
+        struct kz_overview_queue *queue =
+            find_or_add_queue(overview, totals.queue.birth_year, totals.queue.kind);
+        struct kz_supply_figures *supply =
+            &queue->cells[kz_overview_find_kindergarten(overview, totals.kindergarten)].supply;
+        supply->free = totals.free;
+        supply->open = totals.open;
+        supply->attending = totals.attending;
+    }
+}
+
+/* ---- Districts ---- */
+
+static int compare_districts(const void *a, const void *b)
+{
+    const json_t *one = ((const struct kz_overview_district *)a)->name;
+    const json_t *other = ((const struct kz_overview_district *)b)->name;
+
+    if (one == NULL || other == NULL) return (one == NULL) - (other == NULL);
+    return strcmp(json_string_value(one), json_string_value(other));
+}
+
+static void list_districts(struct kz_overview *overview)
+{
+    uint32_t count = overview->kindergarten_count + 1; /* The last one has no name. */
+    struct kz_overview_district *districts = kz_alloc_zeroed(count * sizeof *districts);
+
+    for (uint32_t i = 0; i < overview->kindergarten_count; i++)
+        districts[i].name = overview->kindergartens[i].district_name;
+    qsort(districts, count, sizeof *districts, compare_districts);
+    overview->districts = districts;
+    overview->district_count = 1;
+    for (uint32_t i = 1; i < count; i++)
+        if (compare_districts(&districts[i], &districts[overview->district_count - 1]) != 0)
+            districts[overview->district_count++] = districts[i];
+
+    for (uint32_t i = 0; i < overview->kindergarten_count; i++) {
+        const struct kz_overview_district key = {.name = overview->kindergartens[i].district_name};
+        const struct kz_overview_district *found =
+            bsearch(&key, districts, overview->district_count, sizeof key, compare_districts);
+        KZ_ASSERT(found != NULL);
+        overview->kindergartens[i].district = (uint32_t)(found - districts);
+    }
+}
+
+/* ---- Public functions ---- */
+
+struct kz_overview *kz_overview_create(const struct kz_machine *machine, uint32_t territory,
+                                       kz_overview_details_fn *details, void *context)
+{
+    struct kz_territory_fields fields;
+    struct kz_policy_fields policy;
+    struct kz_text content;
+
+    if (!kz_machine_territory(machine, territory, &fields, &policy)) return NULL;
+    struct kz_overview *overview = kz_alloc_zeroed(sizeof *overview);
+    overview->index = kz_machine_applied(machine);
+    overview->territory = territory;
+    overview->utc_offset_minutes = fields.utc_offset_minutes;
+    overview->has_attendance = kz_machine_rules(machine) >= KZ_RULES_WITH_ATTENDANCE;
+    set_dates(overview, kz_machine_time(machine));
+    list_kindergartens(overview, machine);
+    for (uint32_t i = 0; i < overview->kindergarten_count; i++) {
+        uint32_t number = overview->kindergartens[i].number;
+        bool has_details = read_details(overview, i, details(context, number));
+        if (has_details && kz_machine_details(machine, territory, number, &content) == 0)
+            overview->from_contacts_file++;
+    }
+    list_districts(overview);
+    read_queues(overview, machine);
+    return overview;
+}
+
+void kz_overview_destroy(struct kz_overview *overview)
+{
+    if (overview == NULL) return;
+    for (uint32_t i = 0; i < overview->kindergarten_count; i++) {
+        json_decref(overview->kindergartens[i].name);
+        json_decref(overview->kindergartens[i].district_name);
+    }
+    for (uint32_t i = 0; i < KZ_OVERVIEW_QUEUES; i++) {
+        if (overview->queues[i] == NULL) continue;
+        free(overview->queues[i]->cells);
+        free(overview->queues[i]->districts);
+        free(overview->queues[i]);
+    }
+    kz_queue_walk_finish(&overview->walk);
+    free(overview->children);
+    free(overview->districts);
+    free(overview->kindergartens);
+    free(overview);
+}

@@ -1,0 +1,82 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""Tests `kezek-audit overview` against a naive count on random ledgers, and its tables and errors."""
+import csv
+import json
+import os
+import sys
+import unittest
+from typing import Any
+
+import audit
+import overview_model
+
+SEEDS = int(os.environ.get("KZ_SEEDS", 2 if os.environ.get("KZ_SHORT") else 30))
+ENTRIES = 500
+
+
+class Overview(audit.Case):
+    def overview(self, *words: object, territory: int = 1) -> Any:
+        outcome = self.expect(0, "overview", "--data", self.data, "--territory", territory, "-o", "json", *words)
+        return json.loads(outcome.out)
+
+    def test_every_figure_equals_a_naive_count(self) -> None:
+        contacts = {number: overview_model.details_of(number + 1) for number in range(1, 40)}
+        file = self.place / "contacts.json"
+        file.write_text(json.dumps({"kindergartens": contacts}))
+        for seed in range(1, SEEDS + 1):
+            ledger = overview_model.Ledger(seed, ENTRIES, has_attendance=seed % 2 == 0)
+            self.data = self.place / str(seed)
+            self.import_text(0, audit.lines_of(*ledger.entries))
+            for territory in ledger.state.territories:
+                found = self.overview("--lang", "ru", "--contacts", file, territory=territory)
+                expected = overview_model.Overview(ledger, territory, contacts).to_json()
+                self.assertEqual(found.keys(), expected.keys())
+                for key in expected:
+                    self.assertEqual(found[key], expected[key], f"seed {seed}, territory {territory}, {key}")
+
+    def write_village(self) -> None:
+        time = audit.TERRITORY["time"]
+        entries = [{"type": "version", "rules": 5},
+                   {"type": "kindergarten", "kindergarten": 7, "territory": 1, "name": "=1+1", "open": True},
+                   {"type": "vacancy", "kindergarten": 7, "birth_year": 2021, "kind": "ordinary", "places": 2}]
+        self.import_text(0, audit.lines_of(
+            audit.MEMBERSHIP, audit.TERRITORY,
+            *({"index": 3 + i, "time": time} | entry for i, entry in enumerate(entries)),
+            audit.application(6, 1), audit.application(7, 2)))
+
+    def test_an_earlier_point_ignores_the_later_rows_of_the_index(self) -> None:
+        self.write_village()
+        found = [self.overview("--at", at) for at in (7, 6, 4)]
+        self.assertEqual([(one["waiting"]["count"], one["supply"]["reported"]) for one in found],
+                         [(2, 2), (1, 2), (0, 0)])
+
+    def test_each_table_has_its_rows_and_keeps_a_name_as_text(self) -> None:
+        self.write_village()
+        tables = {}
+        for rows in "queue", "category", "district", "district-queue", "kindergarten", "kindergarten-queue", "month":
+            text = self.expect(0, "overview", "--data", self.data, "--territory", 1, "--by", rows, "--lang", "ru").out
+            tables[rows] = list(csv.DictReader(text.lstrip("\ufeff").splitlines(), delimiter=";"))
+        self.assertEqual([len(table) for table in tables.values()], [1, 3, 1, 1, 1, 1, 12])
+        for rows, cells in (
+                ("queue", {"birth_year": "2021", "waiting": "2", "months_0_to_2": "2", "free": "2", "capacity": ""}),
+                ("district-queue", {"district": "", "birth_year": "2021", "waiting": "2"}),
+                ("kindergarten-queue", {"name": "'=1+1", "is_open": "true", "open": "0", "free_since": "2026-10-24"}),
+                ("month", {"month": "2026-10", "applied": "2", "reported": "2", "referrals_lapsed": "0"})):
+            self.assertEqual({title: tables[rows][-1][title] for title in cells}, cells)
+
+    def test_bad_arguments_are_refused_with_a_reason(self) -> None:
+        self.write_village()
+        for code, words, reason in ((4, ["--territory", 9], "territory 9"), (2, [], "--territory"),
+                                    (2, ["--territory", 1, "--by", "year"], "--by must be queue,"),
+                                    (2, ["--territory", 1, "--by", "month", "-o", "json"], "cannot be used"),
+                                    (2, ["--territory", 1, "-o", "xml"], "csv or json"),
+                                    (2, ["--territory", 1, "--contacts", self.place / "none"], "cannot read")):
+            outcome = self.expect(code, "overview", "--data", self.data, *words)
+            self.assertIn(reason, outcome.error)
+            self.assertEqual(outcome.out, "")
+
+
+if __name__ == "__main__":
+    audit.PROGRAM = sys.argv.pop(1)
+    unittest.main()
