@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { readTable } from "../register/columns";
+import { topicOf } from "../register/layout/vocabulary";
 import { phonesIn } from "./phones";
 
 const NUMBER = "+77011234567";
@@ -39,6 +39,6 @@ test("the columns of the parent's name and telephone number are guessed", () => 
     ["Parent's name", "Parent's phone"],
   ];
   for (const pair of headings) {
-    assert.deepEqual(readTable([["ИИН родителя", ...pair, "ФИО ребенка"]]).columns, { parent: 1, phone: 2, name: 3 }, pair.join());
+    assert.deepEqual([...pair, "ФИО ребенка"].map(topicOf), ["parent", "phone", "name"], pair.join());
   }
 });

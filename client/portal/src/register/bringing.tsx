@@ -13,22 +13,21 @@ import type { Session } from "../staff/session";
 import { useWork, Working } from "../staff/working";
 import { t } from "../words/say";
 import type { Checked, Fault } from "./check";
-import type { Table } from "./columns";
 import { Contacts } from "./contacts";
 import { Done } from "./done";
-import { Faults, rowName } from "./faults";
+import { Faults } from "./faults";
 import { bring, compare, type Compared, renew } from "./queue";
 
 /** What the queue says against a child; nothing for those that are in it as the file has them, or can be. */
-function faultOf({ row, place, application, day: filed, applied_day: day }: Compared): Fault | undefined {
-  if (place === "nobody") return { row, wrong: "nobody" };
-  if (place === "queued") return { row, wrong: "in_queue", application, day };
-  if (place === "ended") return { row, wrong: "ended", application, day };
-  return day === filed ? undefined : { row, wrong: "other_day", application, day };
+function faultOf({ sheet, row, place, application, day: filed, applied_day: day }: Compared): Fault | undefined {
+  if (place === "nobody") return { sheet, row, wrong: "nobody" };
+  if (place === "queued") return { sheet, row, wrong: "in_queue", application, day };
+  if (place === "ended") return { sheet, row, wrong: "ended", application, day };
+  return day === filed ? undefined : { sheet, row, wrong: "other_day", application, day };
 }
 
 /** Whether the queue lacks the child of such a row. */
-const isLeftOut = ({ wrong }: Fault) => !["twice", "in_queue", "other_day", "ended"].includes(wrong);
+const isLeftOut = ({ wrong }: Fault) => !["twice", "overruled", "left", "skipped", "stray_iin", "in_queue", "other_day", "ended"].includes(wrong);
 
 /** New codes end those that families may have on paper, so this asks. The question stands below, where a double click does not
  * reach its answer. */
@@ -54,14 +53,13 @@ interface BringingProps {
   session: Session;
   actor: Actor;
   town: Territory;
-  table: Table;
   checked: Checked;
   /** The mark of the file. */
   mark: string;
 }
 
 /** Compares the checked children with the queue, and brings them in. What is done shows in the next comparison. */
-export function Bringing({ session, actor, town, table, checked, mark }: BringingProps) {
+export function Bringing({ session, actor, town, checked, mark }: BringingProps) {
   const work = useWork();
   const [compared, setCompared] = useState<Compared[]>();
   const [refused, setRefused] = useState(new Map<number, Problem>());
@@ -69,7 +67,6 @@ export function Bringing({ session, actor, town, table, checked, mark }: Bringin
   const hasNotifier = useNotifications();
   const imported = useMemo(() => compared?.filter(({ place }) => place === "ours" || place === "elsewhere") ?? [], [compared]);
   const job = { session, actor, town, mark, tell: work.tell };
-  const isAsked = checked.questions.some(({ answer }) => answer === undefined);
 
   useEffect(() => setCompared(undefined), [checked]);
 
@@ -88,23 +85,16 @@ export function Bringing({ session, actor, town, table, checked, mark }: Bringin
   const bringIn = () => lookAfter(register.bringing, async () => setRefused(await bring(missing, job)));
 
   const faults = [
-    ...checked.faults,
     ...(compared ?? []).flatMap((child) => faultOf(child) ?? []),
-    ...[...refused].map(([row, { title }]): Fault => ({ row, wrong: "refused", why: title })),
+    ...[...refused].map(([row, { title }]): Fault => ({ sheet: "", row, wrong: "refused", why: title })),
   ].sort((a, b) => a.row - b.row);
   const isBusy = work.sentence !== undefined;
-  const { unnumbered } = checked;
-  const counts = { present: ours.length + elsewhere.length + at("queued").length, missing: missing.length, left: faults.filter(isLeftOut).length };
+  const counts = { present: ours.length + elsewhere.length + at("queued").length, missing: missing.length, left: [...checked.faults, ...faults].filter(isLeftOut).length };
   return (
     <>
+      <Faults faults={faults} title={t(register.wrong, { n: faults.length })} />
       <section>
-        <h2>{t(register.right, { n: checked.children.length })}</h2>
-        {unnumbered.length > 0 && <p>{t(register.unnumbered, { n: unnumbered.length, row: rowName(unnumbered[0]) })}</p>}
-      </section>
-      <Faults faults={faults} table={table} />
-      <section>
-        {isAsked && <p class="error">{register.answer_all}</p>}
-        {!compared && !isBusy && !isAsked && checked.children.length > 0 && (
+        {!compared && !isBusy && checked.children.length > 0 && (
           <>
             <p>{register.compare_how}</p>
             <Button filled onClick={() => lookAfter()}>

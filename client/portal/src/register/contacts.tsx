@@ -136,7 +136,7 @@ function SkippedRows({ rows }: { rows: Skipped[] }) {
         {rows.slice(0, ROWS_SHOWN).map(({ child, why }) => (
           <li key={child.row} class="entry">
             <div>
-              <p>{`${begin(rowName(child.row))}: ${child.phone}`}</p>
+              <p>{`${begin(rowName(child))}: ${child.phone}`}</p>
               <p class="quiet">{why}</p>
             </div>
           </li>

@@ -1,59 +1,109 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The rows that are not brought in, and why. */
+/** Names rows and columns as Excel does, and lists the rows that are not imported with their reasons. */
+import type { JSX } from "preact";
+import { useMemo } from "preact/hooks";
+import { reconciled } from "words/layout";
 import { register, wrong as sentences } from "words/register";
 
 import { save } from "../data/files";
 import { Button } from "../parts/button";
 import { fullDate } from "../words/dates";
 import { begin, t } from "../words/say";
-import type { Fault } from "./check";
-import { readCells, ROLES, type Table } from "./columns";
+import { groupBy } from "./layout/marks";
+import type { Column, Fault, Position } from "./model";
 import { sheetOf } from "./sheet";
 
-/** A row as Excel counts it. */
-export const rowName = (row: number) => t(register.row, { n: String(row + 1) });
+const RANGES_SHOWN = 8;
+const TEXT_LENGTH_MAX = 120;
+
+export const shorten = (text: string): string => (text.length > TEXT_LENGTH_MAX ? `${text.slice(0, TEXT_LENGTH_MAX)}…` : text);
+
+const onSheet = (sheet: string, rows: string): string => (sheet ? t(reconciled.on_sheet, { sheet, rows }) : rows);
+
+export const rowName = ({ sheet, row }: Position): string => onSheet(sheet, t(register.row, { n: String(row + 1) }));
+
+/** Names the first ranges of ROWS, which are in the order of the file: "rows 5–20, 31". */
+export function rowsName(rows: Position[]): string {
+  if (rows.length === 1) return rowName(rows[0]);
+  const ranges: (Position & { last: number })[] = [];
+  let named = 0;
+  for (const { sheet, row } of rows) {
+    const range = ranges[ranges.length - 1];
+    if (range?.sheet === sheet && row <= range.last + 1) range.last = row;
+    else if (ranges.length < RANGES_SHOWN) ranges.push({ sheet, row, last: row });
+    else break;
+    named++;
+  }
+  const names = [...groupBy(ranges, ({ sheet }) => sheet)].map(([sheet, own]) => {
+    const list = own.map(({ row, last }) => (row === last ? row + 1 : `${row + 1}–${last + 1}`)).join(", ");
+    return onSheet(sheet, t(reconciled.rows, { list }));
+  });
+  return named < rows.length ? t(reconciled.and_more, { rows: names.join("; "), n: rows.length - named }) : names.join("; ");
+}
+
+/** Returns "C" for 2. */
+export function letterOf(index: number): string {
+  const last = String.fromCharCode(65 + (index % 26));
+  return index < 26 ? last : letterOf(Math.floor(index / 26) - 1) + last;
+}
+
+export function columnName({ index, heading, isHidden }: Column): string {
+  const name = heading ? t(reconciled.headed, { letter: letterOf(index), heading: shorten(heading) }) : letterOf(index);
+  return isHidden ? t(reconciled.hidden, { name }) : name;
+}
 
 function say({ wrong, day, other, application, why = "" }: Fault): string {
   const date = day && day.length > 4 && wrong !== "school" ? fullDate(day) : (day ?? "").slice(0, 4);
-  return t(sentences[wrong], { day: date, row: rowName(other ?? 0), application: String(application), why });
+  return t(sentences[wrong], { day: date, row: other ? rowName(other) : "", application: String(application), why });
 }
 
-/** The rows behind their causes, as CSV that can be corrected and chosen as a file itself. Each row says what it said in the
- * register: it is whole, has its origin, and stands below headings that the page knows. The later row of a child must not come
- * in without the earlier one. So it is a line of one cell, which is no child's row. */
-export function listOf(faults: Fault[], table: Table): string {
-  const all = readCells(table);
-  const listed = new Set(faults.map(({ row }) => row));
-  const lines = faults.map((fault) => {
-    const cells = all.get(fault.row)!;
-    if (fault.wrong === "twice" && !listed.has(fault.other!)) return [`${begin(rowName(fault.row))}: ${say(fault)}`];
-    return [begin(say(fault)), cells.origin, ...ROLES.map((role) => cells[role])];
-  });
-  return sheetOf([[register.what, register.origin, ...ROLES.map((role) => register[role])], ...lines]);
+/** Returns the list as CSV for Excel. */
+export function listOf(faults: Fault[]): string {
+  const lines = faults.map((fault) => [fault.sheet, fault.row + 1, fault.iin ?? "", fault.name ?? "", begin(say(fault))]);
+  return sheetOf([[register.sheet, register.origin, register.iin, register.name, register.what], ...lines]);
 }
 
-export function Faults({ faults, table }: { faults: Fault[]; table: Table }) {
+/** Shows one line for each reason, with the details of its first row. */
+export function Reasons({ faults }: { faults: Fault[] }): JSX.Element {
+  const reasons = useMemo(() => [...groupBy(faults, ({ wrong }) => wrong).values()], [faults]);
+  return (
+    <ul class="rows">
+      {reasons.map((alike) => (
+        <Counted key={alike[0].wrong} count={alike.length} detail={begin(rowsName(alike))}>
+          {begin(say(alike[0]))}
+        </Counted>
+      ))}
+    </ul>
+  );
+}
+
+export function Counted({ count, detail, children }: { count: number; detail?: string; children: string }): JSX.Element {
+  return (
+    <li class="entry">
+      <b class="figure">{t("{count}", { count })}</b>
+      <div>
+        <p>{children}</p>
+        {detail && <p class="quiet">{detail}</p>}
+      </div>
+    </li>
+  );
+}
+
+export function SaveFaults({ faults }: { faults: Fault[] }): JSX.Element {
+  return (
+    <Button icon="save" onClick={() => save(new Blob([listOf(faults)], { type: "text/csv" }), "kezek-rows.csv")}>
+      {register.save_wrong}
+    </Button>
+  );
+}
+
+export function Faults({ faults, title }: { faults: Fault[]; title: string }): JSX.Element | null {
   if (faults.length === 0) return null;
-  const kinds = new Map<string, Fault[]>();
-  for (const fault of faults) kinds.set(fault.wrong, [...(kinds.get(fault.wrong) ?? []), fault]);
   return (
     <section>
-      <h2>{t(register.wrong, { n: faults.length })}</h2>
-      <ul class="rows">
-        {[...kinds.values()].map((alike) => (
-          <li key={alike[0].wrong} class="entry">
-            <b class="figure">{alike.length}</b>
-            <div>
-              <p>{begin(say(alike[0]))}</p>
-              <p class="quiet">{begin(rowName(alike[0].row))}</p>
-            </div>
-          </li>
-        ))}
-      </ul>
-      <p class="quiet">{register.wrong_how}</p>
-      <Button icon="save" onClick={() => save(new Blob([listOf(faults, table)], { type: "text/csv" }), "kezek-rows.csv")}>
-        {register.save_wrong}
-      </Button>
+      <h2>{title}</h2>
+      <Reasons faults={faults} />
+      <SaveFaults faults={faults} />
     </section>
   );
 }

@@ -121,9 +121,10 @@ export interface Question {
   /** The rows that the answer affects, in the order of the file. */
   rows: Position[];
   options: readonly string[];
-  /** The columns that the question is about. For `role` they are the candidates. */
+  /** The columns that the question is about. For `role` they are all columns, of which the first `candidates` fit it. */
   columns?: Column[];
-  /** For `section`: the titles further up. For `role`: the first row of the table. */
+  candidates?: number;
+  /** For `section`: the label of the section above. For `role`: a name of the table. */
   context?: string;
   /** For `value`: the cell is struck out. For `sheet`: the sheet is hidden. */
   isMasked?: boolean;
@@ -172,6 +173,6 @@ export interface Checked {
   adults: number;
   /** Children that have neither a № of their own nor a time of day. */
   unnumbered: Position[];
-  /** Children whose № is higher than that of a child with a later date in the same queue and category. */
+  /** Children that applied earlier than the child with the preceding № in their queue and category. */
   misnumbered: Position[];
 }

@@ -5,19 +5,15 @@ import { test } from "node:test";
 import { zipSync } from "fflate";
 
 import { makeIin, makeRegister, to1251, toCsv, toXlsx, withTitles } from "../../../../tests/client/portal/registers.js";
-import english from "../../../common/i18n/register/en.json";
-import kazakh from "../../../common/i18n/register/kk.json";
-import russian from "../../../common/i18n/register/ru.json";
-import { type Answers, check, type Checked } from "./check";
-import { letterOf, readTable, ROLES } from "./columns";
-import { listOf } from "./faults";
+import { type Answers, check, type Checked, survey } from "./check";
+import { letterOf } from "./faults";
 import { readFile, type Sheet } from "./file";
 
 const TODAY = "2026-11-24T10:00:00+05:00";
 const mark = "\ufeff";
 const bytes = (text: string) => new TextEncoder().encode(text);
 const rowsOf = (file: Uint8Array) => (readFile(file) as Sheet[])[0].rows;
-const checkFile = (file: Uint8Array, answers: Answers = {}): Checked => check(readTable(rowsOf(file)), answers, TODAY);
+const checkFile = (file: Uint8Array, answers: Answers = {}): Checked => check(survey(readFile(file) as Sheet[], TODAY), answers, TODAY);
 
 const HEADINGS = "№;ФИО;ИИН;Дата рождения;Дата подачи;Льгота;Группа";
 const iins: string[] = [1, 2, 3, 4, 5, 6].map((serial) => makeIin(2022, serial) ?? "");
@@ -27,13 +23,6 @@ const wrongsOf = ({ faults }: Checked) => faults.map(({ row, wrong }) => `${row}
 const queueOf = ({ children }: Checked) => children.map(({ name, day, kind, category }) => `${name} ${day} ${kind} ${category}`);
 /** Answers the first question about that. */
 const answerTo = ({ questions }: Checked, about: string, answer: string) => ({ [questions.find((one) => one.about === about)!.key]: answer });
-
-/** Checks a register; then saves its list, corrects each 31st of February to the first, and checks the list. */
-function checkWithList(...lines: string[]): [Checked, Checked] {
-  const table = readTable(rowsOf(bytes(lines.join("\n"))));
-  const checked = check(table, {}, TODAY);
-  return [checked, checkFile(bytes(listOf(checked.faults, table).replace(/31\.02\./g, "01.02.")))];
-}
 
 const ROW_COUNT = process.env.KZ_SHORT ? 3_000 : 30_000;
 
@@ -48,25 +37,31 @@ test(`${ROW_COUNT} rows are the same queue from each kind of file`, () => {
   const lossy = checkFile(to1251(text));
   assert.equal(lossy.children[0].name, "Сыды??ызы ?лпан");
   lossy.children.forEach((child, i) => (child.name = first.children[i].name));
-  assert.deepEqual(lossy, first);
-  assert.deepEqual(checkFile(toXlsx(rows, zipSync)), first);
+  const resultOf = ({ children, faults, questions }: Checked) => [
+    children.map((child) => ({ ...child, sheet: "" })),
+    faults.map(({ row, wrong }) => [row, wrong]),
+    questions.filter(({ guess }) => !guess).length,
+  ];
+  assert.equal(resultOf(first)[2], 0);
+  assert.deepEqual(resultOf(lossy), resultOf(first));
+  assert.deepEqual(resultOf(checkFile(toXlsx(rows, zipSync))), resultOf(first));
 });
 
 test("headings are found below titles, in three languages and in two rows", () => {
-  const columnsOf = (...rows: string[]) => readTable(rows.map((row) => row.split(";"))).columns;
-  const all = { number: 0, name: 1, iin: 2, born: 3, applied: 4, privilege: 5, group: 6, phone: 7 };
+  const columnsOf = (...rows: string[]) => {
+    const below = rows[rows.length - 1].includes("9999") ? [] : [`1;А Б;${iins[0]};1.1.2022;1.1.2023;сирота;коррекционная;87010000000`];
+    const { questions, children } = checkFile(bytes([...rows, ...below].join("\n")));
+    const roles = questions.filter(({ about, guess }) => about === "role" && Number(guess) >= 0).map(({ text, guess }) => [text, Number(guess)]);
+    return { ...Object.fromEntries(roles), ...(below.length > 0 && { queue: `${children[0].kind} ${children[0].category}` }) };
+  };
+  const all = { number: 0, name: 1, iin: 2, born: 3, applied: 4, phone: 7, queue: "correctional first_priority" };
   assert.deepEqual(columnsOf("Тізім;;", "№;Баланың аты-жөні;ЖСН;Туған күні;Өтініш берген күні;Жеңілдігі;Тобы;Телефоны"), all);
   assert.deepEqual(columnsOf("№;Балаңы? аты-ж?ні;ЖСН;Ту?ан к?ні;?тініш к?ні;Же?ілдігі;Тобы;Телефоны"), all);
   assert.deepEqual(columnsOf("No.;Child's name;IIN;Date of birth;Date of application;Privilege;Group;Phone"), all);
-  assert.deepEqual(columnsOf("№ п/п;ФИО;ИИН;Дата;;Льготы;Группа;Тел.", ";;;рождения;подачи;;;", "1;А Б;209999500011;1.1.2020;1.1.2021"), all);
-  assert.deepEqual(columnsOf("№;ФИО родителя;ИИН родителя;Дата рождения ребенка;ИИН ребенка;Дата постановки на учет"), { number: 0, parent: 1, born: 3, iin: 4, applied: 5 });
+  assert.deepEqual(columnsOf("№ п/п;ФИО;ИИН;Дата;;Льготы;Группа;Тел.", ";;;рождения;подачи;;;"), all);
+  assert.deepEqual(columnsOf("№;ФИО родителя;ИИН родителя;Дата рождения ребенка;ИИН ребенка;Дата постановки на учет", `1;А Б;909999400012;1.1.2022;${iins[0]};1.1.2023`), { number: 0, parent: 1, born: 3, iin: 4, applied: 5 });
   assert.deepEqual(columnsOf("а;б", "Айша;229999500015"), { iin: 1 });
   assert.deepEqual([0, 25, 26, 700].map(letterOf), ["A", "Z", "AA", "ZY"]);
-});
-
-test("a name in three columns is one name", () => {
-  const { rows, columns } = readTable([["Фамилия", "Имя", "Отчество", "ИИН"], ["Тестов", "Қасым", "", "1"]]);
-  assert.deepEqual([columns.name, rows[1][0]], [0, "Тестов Қасым"]);
 });
 
 test("each set of letters that Excel has is read, and old or foreign files are named", () => {
@@ -138,11 +133,11 @@ test("what is unclear is asked once for all its rows", () => {
     `4;А;${iins[3]};03/05/2022;04/06/2023;не инвалид;обычная`,
   ];
   const asked = checkRows(rows).questions.filter(({ guess }) => !guess);
-  assert.deepEqual(asked.map(({ about, text, rows: count }) => `${about} ${text} ${count}`), [
-    "privilege по спискам 2",
-    "privilege не инвалид 1",
-    "order 03/05/2022 8",
-    "group логопедическая 2",
+  assert.deepEqual(asked.map(({ about, text, rows: count }) => `${about} ${text} ${count.length}`), [
+    "value по спискам 2",
+    "value не инвалид 1",
+    "value логопедическая 2",
+    "order 03/05/2022 4",
   ]);
   const { children } = checkRows(rows, { ...answerTo(checkRows(rows), "order", "month"), "group.логопедическая": "correctional", "privilege.по спискам": "out_of_turn" });
   assert.deepEqual(children.map(({ day, kind, category }) => `${day} ${kind} ${category}`), [
@@ -157,17 +152,9 @@ test("what is unclear is asked once for all its rows", () => {
 
 test("a birth year that the identity number has otherwise is asked about", () => {
   const rows = ["1;А;220715500124;15.07.2021;05.03.2023;;"];
-  assert.equal(checkRows(rows).questions[0].about, "born");
+  assert.equal(checkRows(rows).questions.find(({ answer }) => !answer)!.about, "born");
   assert.equal(checkRows(rows, answerTo(checkRows(rows), "born", "column")).children[0].birth_year, 2021);
   assert.equal(checkRows(rows, answerTo(checkRows(rows), "born", "iin")).children[0].birth_year, 2022);
-});
-
-test("an answer about one file's dates is not taken for another file", () => {
-  const [one, other] = ["05/03/2023", "06/03/2023"].map((day) => [`1;А;220715500124;01/02/2021;${day};по списку;`]);
-  const answers = { ...answerTo(checkRows(one), "order", "month"), ...answerTo(checkRows(one), "born", "iin"), "privilege.по списку": "general" };
-  const open = (rows: string[]) => checkRows(rows, answers).questions.flatMap(({ about, answer }) => (answer ? [] : [about]));
-  assert.deepEqual(open(one), []);
-  assert.deepEqual(open(other), ["order", "born"]);
 });
 
 test("children without a № of their own stand behind the others of their day, in the order of the rows", () => {
@@ -176,7 +163,7 @@ test("children without a № of their own stand behind the others of their day, 
   assert.deepEqual(orders("7", "3.", "12"), [7, 3, 12]);
   assert.deepEqual(orders("7", "", "12", "12а"), [7, 10_000_003, 12, 10_000_005]);
   assert.deepEqual(orders("7", "7", "9999999", "10000000"), [7, 10_000_003, 9_999_999, 10_000_005]);
-  assert.deepEqual(checkNumbers("7", "", "7").unnumbered, [2, 3]);
+  assert.deepEqual(checkNumbers("7", "", "7").unnumbered.map(({ row }) => row), [2, 3]);
 });
 
 test("the merged rows of a child share its privilege and its group", () => {
@@ -204,47 +191,21 @@ test("a workbook's cell that is merged over several rows counts in each, also in
 test("which privilege counts is asked when the rows of a child differ", () => {
   const rows = [`1;А;${iins[0]};1.1.2022;1.4.2025;многодетная;`, `2;А;${iins[0]};1.1.2022;1.4.2022;;`];
   const asked = checkRows(rows).questions.filter(({ answer }) => !answer);
-  assert.deepEqual(asked.map(({ about, text, rows: count }) => `${about} ${text} ${count}`), ["twice general first_priority 2"]);
+  assert.deepEqual(asked.map(({ about, text, rows: count }) => `${about} ${text} ${count.length}`), ["twice general first_priority 2"]);
   for (const category of ["general", "first_priority"]) {
     assert.deepEqual(queueOf(checkRows(rows, answerTo(checkRows(rows), "twice", category))), [`А 2022-04-01 ordinary ${category}`]);
   }
 });
 
-test("the list gives no child another child's date, and brings in no later row of a child", () => {
-  const faulty = `1;А;${iins[0]};1.1.2022;31.02.2025;;`;
-  for (const later of [";;;;1.5.2022;;", `3;Б;${iins[1]};1.1.2022;1.5.2022;;`]) {
-    const [, list] = checkWithList(HEADINGS, faulty, `2;Б;${iins[1]};1.1.2022;1.4.2022;;`, later);
-    assert.deepEqual([queueOf(list), list.faults], [["А 2025-02-01 ordinary general"], []]);
-  }
+test("a child with a row that is not right is held back, and comes in with its earliest date once that is corrected", () => {
+  const checkWith = (day: string) => checkRows([`1;А;${iins[0]};1.1.2022;1.4.2025;сирота;`, `;;;;${day};;`]);
+  assert.deepEqual([checkWith("31.02.2023").children, wrongsOf(checkWith("31.02.2023"))], [[], ["1 other_row", "2 wrong_applied"]]);
+  assert.deepEqual(queueOf(checkWith("01.02.2023")), ["А 2023-02-01 ordinary first_priority"]);
 });
 
-test("a child with a row that is not right waits, and comes in by the list with its earliest date", () => {
-  const [register, list] = checkWithList(HEADINGS, `1;А;${iins[0]};1.1.2022;1.4.2025;сирота;`, ";;;;31.02.2023;;");
-  assert.deepEqual([register.children, wrongsOf(register)], [[], ["1 other_row", "2 wrong_applied"]]);
-  assert.deepEqual(queueOf(list), ["А 2023-02-01 ordinary first_priority"]);
-});
-
-test("a corrected row takes its own place within its day", () => {
+test("correcting a row does not change the order of the other children", () => {
   for (const numbers of [["10", "20", "30", ""], ["01", "02", "03", "04"], ["", "", "", ""]]) {
-    for (const faulty of ["ВГ", "Б"]) {
-      const rows = [..."АБВГ"].map((name, i) => `${numbers[i]};${name};${iins[i]};1.1.2022;${faulty.includes(name) ? 31 : "01"}.02.2023;;`);
-      const all = checkWithList(HEADINGS, ...rows).flatMap(({ children }) => children);
-      assert.equal(all.sort((a, b) => a.order - b.order).map(({ name }) => name).join(""), "АБВГ");
-      assert.equal(new Set(all.map(({ order }) => order)).size, 4);
-    }
-  }
-});
-
-test("the list keeps a name of three columns, and the columns below headings of two rows", () => {
-  const [, names] = checkWithList("№;Фамилия;Имя;Отчество;ИИН;Дата рождения;Дата подачи", `1;Тестов;Нурлан;Асанович;${iins[0]};1.1.2022;31.02.2025`);
-  assert.equal(names.children[0].name, "Тестов Нурлан Асанович");
-  const [, twoRows] = checkWithList("№;ФИО;ИИН;Дата;;Льгота;Группа", ";;;рождения;подачи;;", `1;А;${iins[0]};1.1.2022;31.02.2025;сирота;коррекционная`);
-  assert.deepEqual(queueOf(twoRows), ["А 2025-02-01 correctional first_priority"]);
-});
-
-test("the list's headings are known in each language", () => {
-  for (const { register } of [kazakh, russian, english]) {
-    const { columns } = readTable([[register.what, register.origin, ...ROLES.map((role) => register[role])]]);
-    assert.deepEqual(columns, { origin: 1, ...Object.fromEntries(ROLES.map((role, i) => [role, i + 2])) });
+    const checkWith = (faulty: string) => checkRows([..."АБВГ"].map((name, i) => `${numbers[i]};${name};${iins[i]};1.1.2022;${faulty === name ? 31 : "01"}.02.2023;;`));
+    assert.deepEqual(checkWith("Б").children, checkWith("").children.filter(({ name }) => name !== "Б"));
   }
 });

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Dates and times of day as registers write them. */
+import { readDay } from "../../desk/day";
+
+export const DAY_MS = 86_400_000;
+/** 1970-01-01 in Excel's count of days. */
+const EPOCH = 25569;
+/** In a column of dates, a number of five digits is a date from 2000 to 2099 that Excel did not format. */
+const SERIAL = /^((?:3[6-9]|[4-6]\d|7[0-2])\d{3})([.,]\d+)?$/;
+/** "05/03/2021" is the only spelling in which the first number can be the month. */
+const SLASHES = /^(\d{1,2})\/(\d{1,2})\/\d{2,4}\b/;
+const TIME = /^(\d{1,2})[:.](\d\d)(?::(\d\d))?(?:[.,]\d+)?\s*(?:([ap])m|z|[+-]\d\d:?\d\d)?$/i;
+/** A time after a date, and any text after that time. */
+const AFTER_DATE = /[ T,]+(\d{1,2}:\d\d[\d:.+-]*(?:\s*[ap]m|z)?)(.*)$/i;
+
+/** Whether the first number of "05/03/2021" is the day or the month. */
+export type Order = "day" | "month";
+
+/** Ignores a time after the date. Returns "2021-03-05", or undefined if TEXT is not a day of the calendar. */
+export function readDate(text: string, order: Order): string | undefined {
+  const day = text.replace(AFTER_DATE, "");
+  const serial = SERIAL.exec(day);
+  if (serial) return new Date((Number(serial[1]) - EPOCH) * DAY_MS).toISOString().slice(0, 10);
+  return readDay(order === "month" ? day.replace(SLASHES, (whole, month, date) => whole.replace(`${month}/${date}`, `${date}/${month}`)) : day);
+}
+
+/** Whether TEXT is meant as a date, even if it is an impossible one. */
+export const isDateLike = (text: string): boolean =>
+  /^\d{1,2}([./-])\d{1,2}\1\d{2,4}\b|^\d{4}([./-])\d\d?\2\d/.test(text) || (text.length < 40 && /\d{4}/.test(text) && readDate(text, "day") !== undefined);
+
+/** Returns the milliseconds since midnight of a time, alone or after a date. Returns undefined if TEXT has no valid time. */
+export function readTime(text: string): number | undefined {
+  const fraction = SERIAL.exec(text)?.[2] ?? /^0([.,]\d{3,})$/.exec(text)?.[1];
+  if (fraction) return 1000 * Math.min(Math.round(Number(fraction.replace(",", ".")) * 86_400), 86_399);
+  const [, hours, minutes, seconds = "0", half] = TIME.exec(AFTER_DATE.exec(text)?.[1] ?? text) ?? [];
+  if (!hours || Number(hours) > 23 || Number(minutes) > 59 || Number(seconds) > 59) return undefined;
+  const hour = half ? (Number(hours) % 12) + (half.toLowerCase() === "p" ? 12 : 0) : Number(hours);
+  return 1000 * (3600 * hour + 60 * Number(minutes) + Number(seconds));
+}
+
+/** Returns the text after a date and its time, which `readDate` ignores. */
+export const textAfterTime = (text: string): string => AFTER_DATE.exec(text)?.[2].trim() ?? "";
+
+/** Returns the order that the dates themselves show, or undefined if they are all ambiguous or contradict each other. */
+export function orderOf(texts: string[]): Order | undefined {
+  const orders = new Set<Order>();
+  let isOpen = false;
+  for (const text of texts) {
+    const [, first, second] = SLASHES.exec(text) ?? [];
+    if (!first) continue;
+    isOpen = true;
+    if (Number(first) > 12) orders.add("day");
+    if (Number(second) > 12) orders.add("month");
+  }
+  if (!isOpen) return "day";
+  return orders.size === 1 ? [...orders][0] : undefined;
+}

@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { makeIin } from "../../../../../tests/client/portal/registers.js";
+import { readIin } from "../../data/iin";
+import { keep } from "../../data/store";
+import { check, survey } from "../check";
+import { listOf } from "../faults";
+import { type Look, plainSheet, type Sheet } from "../grid";
+import type { Answers, Checked, Question } from "../model";
+import { keepAnswers, recallAnswers } from "../remembered";
+import { totalsOf } from "../totals";
+
+const TODAY = "2026-11-24T10:00:00+05:00";
+const HEADINGS = "№;ФИО;ИИН;Дата рождения;Дата подачи";
+const PLAIN: Look = { isStruck: false, isBold: false, isItalic: false, fill: "", colour: "" };
+const IINS: string[] = Array.from({ length: 200 }, (_, i) => makeIin(2022, i + 1) ?? "").filter(Boolean);
+
+const withCheckDigit = (digits: string): string | undefined => [..."0123456789"].map((last) => readIin(digits + last)).find(Boolean);
+const ADULT = withCheckDigit("90010140001")!;
+
+/** The row of child N, whose name is the Nth letter, and who applied on the Nth of March. */
+const child = (n: number, ...more: string[]): string => [n, "_АБВГДЕЖЗ"[n], IINS[n], "01.01.2022", `0${n}.03.2023`, ...more].join(";");
+const sheetOf = (name: string, ...rows: string[]): Sheet => plainSheet(name, rows.map((row) => (row ? row.split(";") : [])));
+const checkSheets = (sheets: Sheet[], answers: Answers = {}, earlier?: Answers): Checked => check(survey(sheets, TODAY), answers, TODAY, earlier);
+const checkRows = (...rows: string[]): Checked => checkSheets([sheetOf("", ...rows)]);
+
+const nameOf = ({ about, text, rows }: Question): string => `${about} ${text}: ${rows.map(({ row }) => row).join(" ")}`;
+const openOf = ({ questions }: Checked): string[] => questions.filter(({ answer }) => answer === undefined).map(nameOf);
+const wrongsOf = ({ faults }: Checked): string[] => faults.map(({ row, wrong }) => `${row} ${wrong}`);
+const standingsOf = ({ children }: Checked): string[] => children.map(({ name, category, attends }) => `${name} ${attends === undefined ? category : `attends ${attends}`}`.trim());
+const sequenceOf = ({ children }: Checked): string =>
+  [...children].sort((a, b) => a.day.localeCompare(b.day) || a.order - b.order).map(({ name }) => name).join("");
+
+/** Answers each open question with what SAID has for its text or its kind, or else with the suggestion. */
+function answerAll(sheets: Sheet[], said: Record<string, string> = {}): Checked {
+  const answers: Answers = {};
+  for (;;) {
+    const checked = checkSheets(sheets, answers);
+    const open = checked.questions.filter(({ answer }) => answer === undefined);
+    if (open.length === 0) return checked;
+    for (const question of open) {
+      answers[question.key] = said[question.text] ?? said[question.about] ?? question.suggestion;
+      assert.ok(question.options.includes(answers[question.key]), nameOf(question));
+    }
+  }
+}
+const answerRows = (rows: string[], said?: Record<string, string>): Checked => answerAll([sheetOf("", ...rows)], said);
+
+test("a plain register needs no answer, and its unused content is shown", () => {
+  const checked = checkRows(
+    "Отдел образования. Очередь на 01.09.2026",
+    "№ п/п;Фамилия;Имя;Отчество;ИИН;Дата рождения;Дата подачи;Место жительства;ИИН родителя;Телефон;Льгота родителей",
+    `1;Тестов;Қасым;;${IINS[1]};01.01.2022;01.03.2023;ул. Абая 1;${ADULT};87010000000;`,
+    `2;Тестова;Айша;Асқар қызы;${IINS[2]};01.01.2022;02.03.2023;ул. Абая 2;${ADULT};87010000001;многодетная семья`,
+    "Итого: 2",
+  );
+  assert.deepEqual(openOf(checked), []);
+  assert.deepEqual(standingsOf(checked), ["Тестов Қасым general", "Тестова Айша Асқар қызы first_priority"]);
+  assert.deepEqual([checked.found, checked.adults, checked.children[0].phone], [4, 2, "87010000000"]);
+  assert.deepEqual(checked.unused.map(({ text }) => text), ["Место жительства", "ИИН родителя", "Итого: 2"]);
+});
+
+test("each table has its own columns, with known, unknown or no headings", () => {
+  const rows = [
+    ...[HEADINGS, child(1), child(2), "", "Льготная очередь", `${HEADINGS};Льгота`, child(3, "военнослужащий")],
+    ...["", "Kod;Kim;Qashan", `${IINS[4]};Г;04.03.2023`, "", `;;;${IINS[5]};Тестов Дамир;01.01.2022;05.03.2023`],
+  ];
+  assert.deepEqual(openOf(checkRows(...rows)).filter((name) => name.startsWith("role")), ["role applied: 9", "role applied: 11"]);
+  const checked = answerRows(rows, { section: "general", column: "ignore" });
+  assert.deepEqual(standingsOf(checked), ["А general", "Б general", "В out_of_turn", "Тестов Дамир general"]);
+  assert.deepEqual([wrongsOf(checked), checked.found], [["9 wrong_born"], 5]);
+});
+
+test("an identity number is listed wherever it is and however it is damaged", () => {
+  const shortened = Array.from({ length: 28 }, (_, day) => `2207${10 + day}000000`).find(readIin)!;
+  const withZero = withCheckDigit("09010150001")!;
+  const numbers = [IINS[2].replace(/\d{6}/, "$& "), shortened, "2,20702E+11", IINS[3].slice(1), withZero.slice(1), `${IINS[4]}, ${IINS[5]}`, ""];
+  const sheet = sheetOf("Лист", `${HEADINGS};Примечание`, child(1, `брат ${IINS[6]}`), ...numbers.map((iin) => `;Б;${iin};01.01.2022;01.03.2023`), `Ещё ${IINS[7]}`);
+  sheet.notes.push({ kind: "comment", row: 30, column: 0, text: `см. ${IINS[8]}` });
+  const checked = checkSheets([sheet]);
+  assert.deepEqual(checked.children.map(({ iin }) => iin), [IINS[1], IINS[2]]);
+  assert.deepEqual(wrongsOf(checked), [
+    ...["1 stray_iin", "3 short_iin", "4 short_iin", "5 wrong_iin", "6 wrong_iin"],
+    ...["7 stray_iin", "7 stray_iin", "7 no_iin", "8 no_iin", "9 stray_iin", "30 stray_iin"],
+  ]);
+  assert.equal(checked.found, 11);
+  assert.match(listOf(checked.faults), new RegExp(`"Лист";31;"'${IINS[8]}"`));
+});
+
+test("section rows are questions whatever their words are, and equal ones stay apart below different sections", () => {
+  const rows = [HEADINGS, "Список А", "2021 год", child(1), "2022 год", child(2), "2023 год", child(3), "Список Б", child(4), "2022 год", child(5)];
+  assert.deepEqual(openOf(checkRows(...rows)), ["section Список А · 2021 год: 3", "section 2022 год: 5 7", "section Список Б: 9", "section 2022 год: 11"]);
+  const known = answerRows([`${HEADINGS};Льгота`, "Внеочередники", child(1, "сирота"), "Общая очередь", child(2, "сирота"), child(3)]);
+  assert.deepEqual(standingsOf(known), ["А out_of_turn", "Б first_priority", "В general"]);
+  assert.deepEqual(openOf(checkRows("Список выбывших;;;на 1 сентября", HEADINGS, child(1))), ["section Список выбывших на 1 сентября: 2"]);
+});
+
+test("several columns of privileges combine to the highest", () => {
+  const checked = checkRows(`${HEADINGS};Первоочередное право;Внеочередное право`, child(1, "да", "+"), child(2, "да"), child(3, "", "военнослужащий"), child(4, "нет"));
+  assert.deepEqual([openOf(checked), standingsOf(checked)], [[], ["А out_of_turn", "Б first_priority", "В out_of_turn", "Г general"]]);
+});
+
+test("an unknown column blocks the import until it is dismissed or its values are explained", () => {
+  const rows = [`${HEADINGS};Белгі`, child(1, "қ1"), child(2, "қ2"), child(3), child(4), child(5)];
+  assert.deepEqual(openOf(checkRows(...rows)), ["column Белгі: 1 2"]);
+  assert.equal(answerRows(rows, { column: "ignore" }).unused[0].text, "Белгі");
+  const checked = answerRows(rows, { column: "values", қ1: "out_of_turn", қ2: "left" });
+  assert.deepEqual([standingsOf(checked)[0], checked.gone.map(({ iin }) => iin), wrongsOf(checked)], ["А out_of_turn", [IINS[2]], ["2 left"]]);
+});
+
+test("a known word beside an unknown one is not taken for granted", () => {
+  assert.deepEqual(openOf(checkRows(`${HEADINGS};Льгота`, child(1, "многодетная (истекла)"), child(2, "Многодетная семья"))), ["value многодетная (истекла): 1"]);
+  assert.deepEqual(openOf(checkRows(`${HEADINGS};Прежняя льгота`, child(1, "многодетная"))), ["column Прежняя льгота: 1"]);
+  assert.deepEqual(openOf(checkRows(HEADINGS.replace("подачи", "обновления заявления"), child(1))), ["role applied: 1"]);
+  const remarked = checkRows(HEADINGS, child(1).replace("А", "Тестов Али*"), child(2).replace("Б", "Тестова Айша умерла"), `${child(3)} 10:00 дубль`);
+  assert.deepEqual(openOf(remarked), ["remark *: 1", "remark умерла: 2", "remark дубль: 3"]);
+});
+
+test("values that differ only in numbers make one question, unless the numbers are codes", () => {
+  const rowsWith = (value: (n: number) => string): string[] => IINS.slice(0, 40).map((iin, n) => `${n};А;${iin};01.01.2022;01.03.2023;${value(n)}`);
+  assert.equal(openOf(checkRows(`${HEADINGS};Льгота`, ...rowsWith((n) => `приказ № ${n} от 0${1 + (n % 9)}.02.2023`))).length, 1);
+  assert.equal(openOf(checkRows(`${HEADINGS};Льгота`, ...rowsWith((n) => `код ${101 + (n % 3)}`))).length, 3);
+});
+
+test("one answer settles the values of a column that have no suggestion", () => {
+  const sheets = [sheetOf("", `${HEADINGS};Статус`, child(1, "а"), child(2, "б"), child(3, "выбыл"))];
+  const { group } = checkSheets(sheets).questions.find(({ text }) => text === "а")!;
+  assert.deepEqual(openOf(checkSheets(sheets, { [`rest.${group}`]: "general" })), ["value выбыл: 3"]);
+});
+
+test("children who have a place keep the text that names their kindergarten", () => {
+  const rows = [`${HEADINGS};Статус;Детский сад`, child(1, "зачислен", "Балапан"), child(2, "выдано направление"), child(3, "зачислен в д/с № 5"), child(4, "в очереди", "Балапан")];
+  assert.deepEqual(openOf(checkRows(...rows)).length, 4);
+  assert.deepEqual(standingsOf(answerRows(rows, { column: "kindergarten" })), ["А attends Балапан", "Б attends", "В attends зачислен в д/с № 5", "Г general"]);
+});
+
+test("every sheet is read and asked about, and so is a child that two sheets disagree about", () => {
+  const enrolled = sheetOf("Второй", "ФИО;ИИН;Дата рождения", `Б;${IINS[2]};01.01.2022`, `В;${IINS[3]};01.01.2022`);
+  const sheets = [sheetOf("Первый", HEADINGS, child(1), child(2)), enrolled, { ...sheetOf("Копия", HEADINGS, child(1)), isHidden: true }, sheetOf("Справка", "Текст")];
+  assert.deepEqual(openOf(checkSheets(sheets)), ["role applied: 1 2", "sheet Первый: 1 2", "sheet Второй: 1 2", "sheet Копия: 1"]);
+  const checked = answerAll(sheets, { applied: "-1", Первый: "general", Второй: "attends", Копия: "skip", state: "attends" });
+  assert.deepEqual(standingsOf(checked), ["А general", "Б attends Второй", "В attends Второй"]);
+  assert.deepEqual([wrongsOf(checked), checked.children[2].isUndated, checked.unused[0].sheet], [["2 overruled", "1 skipped"], true, "Справка"]);
+});
+
+test("hidden, struck-out, coloured and annotated rows are questions, but a column's decoration is not", () => {
+  const sheet = sheetOf("", `${HEADINGS};Льгота`, ...[1, 2, 3, 4].map((n) => child(n)), child(5, "сирота"), child(6), `Уточнить: ${IINS[6]}`);
+  const [bold, struck] = [{ ...PLAIN, isBold: true }, { ...PLAIN, isStruck: true }];
+  for (let row = 1; row <= 6; row++) sheet.looks.set(row, [bold]);
+  sheet.hiddenRows.add(1);
+  sheet.looks.set(2, [bold, struck, struck, struck, struck]);
+  sheet.looks.set(3, [bold, { ...PLAIN, fill: "#ffff00" }]);
+  sheet.notes.push({ kind: "comment", row: 4, column: 1, text: "звонили" });
+  sheet.looks.set(5, [bold, undefined, undefined, undefined, undefined, struck]);
+  assert.deepEqual(openOf(checkSheets([sheet])), ["value сирота: 5", "hidden : 1", "struck : 2", "fill #ffff00: 3", "note звонили: 4", "note Уточнить: " + IINS[6] + ": 6"]);
+  const checked = answerAll([sheet], { hidden: "attends", fill: "first_priority", note: "general" });
+  assert.deepEqual(standingsOf(checked), ["А attends", "В first_priority", "Г general", "Д general", "Е general"]);
+});
+
+test("a hidden column is never used without a question", () => {
+  const sheet = sheetOf("", `${HEADINGS};Льгота`, child(1, "сирота"));
+  sheet.hiddenColumns.add(4).add(5);
+  assert.deepEqual(openOf(checkSheets([sheet])), ["role applied: 1", "column Льгота: 1"]);
+});
+
+test("a table beside another gives no privilege to its neighbour without a question", () => {
+  const checked = checkRows(`${HEADINGS};Льгота;${HEADINGS};Льгота`, `${child(1)};;${child(2)};сирота`);
+  assert.deepEqual([standingsOf(checked), wrongsOf(checked)], [["А general"], ["1 stray_iin"]]);
+  assert.ok(openOf(checked).includes("role iin: 1"));
+});
+
+/** Children who applied on one day. Each of MORE is appended to the date. */
+const sameDay = (...more: string[]): string[] => more.map((text, i) => `${i + 1};${"АБВГ"[i]};${IINS[i]};01.01.2022;01.03.2023${text}`);
+
+test("the time of day orders the children of one day, and the № breaks ties", () => {
+  const serial = HEADINGS.replace("№", "№ п/п");
+  const timed = checkRows(serial, ...sameDay("", " 17:40", " 7:01:00", " 07:01"));
+  assert.deepEqual([openOf(timed), sequenceOf(timed)], [[], "ВГБА"]);
+  assert.deepEqual(timed.children.slice(1).map(({ order }) => order), [63_600_000, 25_260_000, 25_260_001]);
+  assert.equal(sequenceOf(checkRows(`${serial};Время`, ...sameDay(";5:40 PM", ";09:00"))), "БА");
+  assert.equal(sequenceOf(checkRows(HEADINGS, ...sameDay(" 09:00", "", " 10:00"))), "АБВ");
+  assert.deepEqual(wrongsOf(checkRows(HEADINGS, child(1).replace(/01.03.2023/, "24.11.2026 11:00"), `${child(2)} 25:00`)), ["1 future", "2 wrong_applied"]);
+
+  const disputed = [HEADINGS, ...sameDay(" 17:40", " 07:01")];
+  assert.deepEqual(openOf(checkRows(...disputed)), ["within : 1 2"]);
+  assert.deepEqual(["time", "number"].map((within) => sequenceOf(answerRows(disputed, { within }))), ["БА", "АБ"]);
+});
+
+test("a column that would give another order is a question", () => {
+  for (const heading of ["Номер в очереди", "Орны"]) {
+    const rows = [`${HEADINGS};${heading}`, ...sameDay(";30", ";20", ";10")];
+    assert.ok(openOf(checkRows(...rows)).includes("role number: 1 2 3"));
+    assert.equal(sequenceOf(answerRows(rows, { number: "5", column: "ignore" })), "ВБА");
+  }
+  assert.deepEqual(openOf(checkRows(`${HEADINGS};Номер в очереди`, ...sameDay(";10", ";20"))), []);
+  assert.deepEqual(openOf(checkRows(`${HEADINGS};Дата звонка`, child(1, "02.02.2024"), child(2, "01.02.2024"))), ["role applied: 1 2"]);
+  const updated = ["ФИО;ИИН;Дата рождения;Дата обновления заявления;Дата подачи", `А;${IINS[1]};01.01.2022;09.09.2025;01.03.2023`];
+  assert.deepEqual([openOf(checkRows(...updated)), answerRows(updated).children[0].day], [["role applied: 1"], "2023-03-01"]);
+  assert.deepEqual(checkRows(HEADINGS, child(2), child(1).replace("1;", "3;")).misnumbered.map(({ row }) => row), [2]);
+});
+
+test("the first children of a queue follow the calling order of the rules", () => {
+  const privileges = ["", "", "сирота", "", "", "военнослужащий", "сирота", ""];
+  const { children } = checkRows(`${HEADINGS};Льгота`, ...privileges.map((privilege, i) => child(i + 1, privilege)));
+  const [{ waiting, first }] = totalsOf(children, { first_priority: 1, general: 2 });
+  assert.deepEqual([waiting, first.map(({ name }) => name).join("")], [{ out_of_turn: 1, first_priority: 2, general: 5 }, "ЕВАБЖ"]);
+});
+
+test("an answer about one file is only suggested for another, and a privilege's name keeps its meaning", () => {
+  const sheets = [{ ...sheetOf("", `${HEADINGS};Льгота`, child(1, "по списку"), child(2)), hiddenRows: new Set([2]) }];
+  keepAnswers({ mark: "one", answers: { hidden: "left", "privilege.по списку": "first_priority" }, earlier: {} });
+  const checkAs = (mark: string): Checked => checkSheets(sheets, recallAnswers(mark).answers, recallAnswers(mark).earlier);
+  assert.deepEqual(openOf(checkAs("one")), []);
+  assert.deepEqual(checkAs("other").questions.filter(({ answer }) => !answer).map(({ about, suggestion }) => [about, suggestion]), [["hidden", "left"]]);
+});
+
+test("the columns and words that an earlier version stored still apply", () => {
+  keep("register", { columns: { "№|ФИО|ИИН|Дата рождения|Дата подачи|Группа": { name: 1, iin: 2, born: 3, applied: 4, group: 5 } }, answers: { "group.младшая": "ordinary" } });
+  const checked = checkSheets([sheetOf("", `${HEADINGS};Группа`, child(1, "младшая"))], recallAnswers("any").answers);
+  assert.deepEqual([openOf(checked), checked.children[0].order], [[], 10_000_002]);
+});

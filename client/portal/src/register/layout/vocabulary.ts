@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The words of registers in Kazakh, Russian and English. A dot stands for a letter that only Kazakh has, because old files have
+ * lost those letters.
+ *
+ * These lists only propose answers. The page acts without asking only on a text of which it knows every word, so a word that is
+ * missing here causes a question, never a wrong import. */
+import type { Meaning, Role } from "../model";
+
+/** What a heading announces. `harmless` columns, such as an address, do not affect the queue. */
+export type Topic = Role | "privilege" | "group" | "status" | "kindergarten" | "harmless";
+
+export const plainOf = (text: string): string => text.toLowerCase().replace(/ё/g, "е").replace(/\s+/g, " ").trim();
+
+const anyOf = (...patterns: RegExp[]): string => patterns.map(({ source }) => source).join("|");
+
+/** Returns a function that removes the punctuation of a text, and all words that begin with one of STEMS or are one of WORDS. */
+function remover(stems: string, words: string): (text: string) => string {
+  const known = new RegExp(` (?:(?:${stems})\\S*|(?:${words})(?= |$))`, "g");
+  return (text) => ` ${plainOf(text).replace(/[^\p{L}\d?]+/gu, " ")}`.replace(known, "").trim();
+}
+
+const ADULT = /родител|законн|матер|мать|мам[аы]|отц|отец|пап[аы]|заявител|представител|опекун|ата-?\s?ана|анасы|.кесі|parent|mother|father|guardian/;
+const NAME = /ф\.? *и\.? *о|т\.? *а\.? *.\.?$|фамили|(^| )(имя|аты|тегі)|name/;
+const PHONE = /телефон|(^|[^а-я])тел([^а-я]|$)|phone|моб|сотов|байланыс|.ялы/;
+const PRIVILEGE = /льгот|же.ілді[кг]|привилег|приоритет|privilege|benefit|priority|категор|санат|categor/;
+const KINDERGARTEN = /детск\S* сад|(^|[^а-я])(сад|д\/с|ддо|доу|ясли)([^а-я]|$)|детсад|балаба.ша|б.бекжай|дошкольн|kindergarten|nursery/;
+const OUT_OF_TURN = /военносл|специальн.. гос|сотрудник.* сго|фельдъегер|.скери|арнаулы мемл|military|вне ?очеред|кезектен тыс|out of turn/;
+const FIRST_PRIORITY =
+  /многодет|инвалид|сирот|без попечения|особы\S* (\S+ )?потреб|к.п ?балал|м.гедек|жетім|.ам.орлы.ынсыз|ерекше .аже|large famil|disab|orphan|special needs|первоочеред|бірінші кезек|first priority/;
+const CORRECTIONAL = /коррекц|специальн|особы\S* (\S+ )?потреб|арнайы|т.зету|correctional|special/;
+const ATTENDS = /зачисл|направлен|посеща|путевк|устроен|.абылдан|жолдама|барады|enrol|attend|referr/;
+const LEFT = /выбы[лвт]|снят|отказ|уеха|перееха|исключ|отчисл|архив|аннулир|шы.арыл|шы..ан|шы.ты|кетті|кеткен|бас тарт|к.шіп|withdr|(^| )left|moved|removed|archive/;
+const NOTHING = /^([-–—]*|нет|нету|не имеет|жо.|no|none|general|обычн..|общ..|общая очередь|без льгот.?|же.ілдігі жо.|жалпы)$/;
+const ORDINARY = /обычн|общеразв|общ..( |$)|жалпы|ordinary|general/;
+const WAITS = /^(в очереди|состоит в очереди|ожида\S*|очередь|очередники|активн\S*|кезек|кезекте( т.р)?|к.туде|waiting|waits|queue)$/;
+const YES = /^(да|есть|и.|бар|yes|[+vxх1✓✔])$/;
+/** "нет инвалидности" names a privilege without granting it. */
+const DENIED = /(^|[ ,;(])(не|нет|жо.|емес|no|not|без документ\S*)([ ,;)]|$)/;
+
+export const NAME_PARTS = [/(^| )(фамилия|тегі|surname|last name|family name)/, /^(\S+ )?(имя|аты|first name|given name)|^name/, /(^| )(отчество|.кесіні. аты|patronymic|middle name)/];
+
+/** The first that fits is taken, so the specific patterns come first. */
+const TOPICS: [Topic | undefined, RegExp][] = [
+  ["name", /^.кесіні. аты$|^отчество/],
+  ["phone", PHONE],
+  ["parent", new RegExp(`^(?=.*(${ADULT.source}))(?=.*(${NAME.source}))|^(родител[ьи]|заявитель|ата-?\\s?анасы|parents?)$`)],
+  ["privilege", new RegExp(`^(?!.*(дат|к.ні|date)).*(${anyOf(PRIVILEGE, OUT_OF_TURN, FIRST_PRIORITY)})`)],
+  ["harmless", /^пол( |$)|жынысы|gender|^sex|адрес|мекен|address|жительств|прожива|возраст|^жасы|^age|место рожд|свидетельств|mail|эл.* почта/],
+  [undefined, ADULT],
+  ["iin", /иин|жсн|\biin\b|identity|индивидуальн.* номер|жеке с.йкест/],
+  ["born", /рожд|ту.ан|birth|born/],
+  ["number", /^(№|#|n|no)\.?$|^(№|номер|n|no\.?) *(п\/?п|по порядку|в очереди|очеред|in the queue)|^п\/п|^р\/[сн]|реттік|кезек.* (н.мірі|№)|^(queue )?number$|^очередь$/],
+  ["applied", /(дат|день|к.н|date).*(подач|заявлен|постанов|регистр|учет|.тініш|тірке|кезек|appl|regist|filed)|(подач|постанов|.тініш|тірке|applied|applic).*(дат|к.н|date|on$)|^(подач|постанов|applied)/],
+  ["time", /^(время|уа.ыт|time)|(уа.ыты|time)$/],
+  ["group", /групп|^топ|тобы|group|вид очереди|kind$/],
+  ["status", /статус|состояние|м.ртебе|к.йі|status|state/],
+  ["kindergarten", KINDERGARTEN],
+  ["name", new RegExp(`${NAME.source}|^(ребенок|бала(сы)?|child)$`)],
+];
+
+export function topicOf(heading: string): Topic | undefined {
+  const plain = plainOf(heading);
+  return TOPICS.find(([, pattern]) => pattern.test(plain))?.[0];
+}
+
+const OWNERS = `${ADULT.source.replace("-?\\s?", " ?")}|ребен|дет[ие]|семь|бала|отбасы|child|famil`;
+const PARTICLES = "и|в|на|о|по|с|из|от|мен|ж.не|of|the|and|on|in|s";
+const withoutApplied = remover("дат|день|врем|подач|заявлен|постанов|регистрац|учет|очеред|к.н|уа.ыт|.тініш|бер[гі]|тірке|кезек|.ой|т.р.ан|date|time|appl|regist|filed", PARTICLES);
+const withoutPrivilege = remover(`${anyOf(PRIVILEGE, OUT_OF_TURN, FIRST_PRIORITY)}|${OWNERS}|прав|вид|наличи|...ы.ы|т.рі|right`, PARTICLES);
+const withoutGroup = remover("групп|топ|тобы|т.рі|group|вид|тип|очеред|kind|type", PARTICLES);
+const withoutHarmless = remover(
+  `${OWNERS}|адрес|домашн|фактич|мест|жительств|прожива|прописк|возраст|рожд|свидетельств|номер|почт|электрон|мекен|жай|т.р.ылы.ты|жынысы|жасы|ту.ан|жсн|иин|дата|gender|address|home|birth|date|e?mail`,
+  `${PARTICLES}|пол|эл|e|sex|age|iin|фио`,
+);
+
+/** Whether the page knows every word of HEADING, given its topic. "Дата обновления заявления" is not such a heading. */
+export function isPlainHeading(heading: string, topic: "applied" | "privilege" | "group" | "harmless"): boolean {
+  const without = { applied: withoutApplied, privilege: withoutPrivilege, group: withoutGroup, harmless: withoutHarmless }[topic];
+  return heading !== "" && without(heading) === "";
+}
+
+/** Whether HEADING announces a mere count of the rows. */
+export const isSerialHeading = (heading: string): boolean => /п\/?п|по порядку|^р\/[сн]|реттік/.test(plainOf(heading));
+
+const SIGNS: [Meaning, RegExp][] = [
+  ["left", LEFT],
+  ["attends", ATTENDS],
+  ["out_of_turn", OUT_OF_TURN],
+  ["first_priority", FIRST_PRIORITY],
+  ["correctional", CORRECTIONAL],
+  ["first_priority", /льгот[нау]|же.ілді[кг]|privileged/],
+];
+const ANY_SIGN = new RegExp(anyOf(...SIGNS.map(([, pattern]) => pattern)), "i");
+
+/** Whether TEXT has a word that could affect the queue. */
+export const hasSign = (text: string): boolean => ANY_SIGN.test(text);
+
+export const isNothing = (text: string): boolean => NOTHING.test(plainOf(text));
+
+/** Returns the likely meaning of a title, a note or any other TEXT. */
+export function suggestMeaning(text: string): Meaning | undefined {
+  const plain = plainOf(text);
+  if (NOTHING.test(plain) || WAITS.test(plain)) return "general";
+  if (DENIED.test(plain)) return undefined;
+  return SIGNS.find(([, pattern]) => pattern.test(plain))?.[0] ?? (/общая очередь|жалпы кезек/.test(plain) ? "general" : undefined);
+}
+
+export interface Proposal {
+  guess?: Meaning;
+  suggestion?: Meaning;
+}
+
+const DOCUMENT = "справк|удостовер|аны.тама|ку.лік|certif|\\d";
+const withoutCategory = remover(`${anyOf(OUT_OF_TURN, FIRST_PRIORITY)}|${OWNERS}|${DOCUMENT}|.ызметші|орган|групп|прав|no$`, `${PARTICLES}|г|ж|no`);
+const withoutKind = remover(`${anyOf(CORRECTIONAL)}|обычн|общ|жалпы|ordinary|general|групп|тип|вид|очеред|топ|group|needs`, PARTICLES);
+
+function proposeForPrivilege(plain: string, heading: string): Proposal {
+  const announced = suggestMeaning(heading);
+  const named = OUT_OF_TURN.test(plainOf(heading)) || FIRST_PRIORITY.test(plainOf(heading)) ? announced : undefined;
+  const own = suggestMeaning(plain);
+  if (own === "general") return { guess: own };
+  if (YES.test(plain)) return named ? { guess: named } : { suggestion: "first_priority" };
+  const isKnown = own !== undefined && withoutCategory(plain) === "";
+  if (isKnown && (named ?? own) === own) return { guess: own };
+  return { suggestion: plain === "0" ? "general" : isKnown ? named : (own ?? named) };
+}
+
+/** Proposes the meaning of a VALUE below HEADING. That a child no longer waits is never a guess. */
+export function proposeForValue(value: string, heading: string): Proposal {
+  const plain = plainOf(value);
+  const topic = topicOf(heading);
+  if (topic === "privilege" && isPlainHeading(heading, topic)) return proposeForPrivilege(plain, heading);
+  if (topic === "group" && isPlainHeading(heading, topic)) {
+    const kind = CORRECTIONAL.test(plain) ? "correctional" : ORDINARY.test(plain) || NOTHING.test(plain) ? "general" : undefined;
+    if (kind) return withoutKind(plain) === "" ? { guess: kind } : { suggestion: kind };
+  }
+  if (WAITS.test(plain)) return { guess: "general" };
+  return { suggestion: suggestMeaning(plain) ?? (hasSign(heading) && !DENIED.test(plain) ? suggestMeaning(heading) : undefined) };
+}
+
+/** Returns TEXT, which says that a child has a place, unless it evidently names no kindergarten. */
+export function kindergartenIn(text: string): string {
+  const plain = plainOf(text);
+  const isNamed = /№ *\d|["«“]/.test(plain) || (KINDERGARTEN.test(plain) && !ATTENDS.test(plain.split(" ").pop()!));
+  return isNamed || (!ATTENDS.test(plain) && !YES.test(plain) && /\p{L}/u.test(plain)) ? text : "";
+}

@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Shows the questions about a register: first those that block the import, then what the page took for granted. */
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { category } from "words";
+import { asking, meaning, usage } from "words/layout";
+import { register } from "words/register";
+
+import { Button } from "../parts/button";
+import { Select } from "../parts/select";
+import { begin, t } from "../words/say";
+import { columnName, rowsName, shorten } from "./faults";
+import { restKeyOf } from "./layout/asking";
+import { groupBy } from "./layout/marks";
+import type { Answers, Column, Question, Role } from "./model";
+
+/** A group shows this many questions at first, and as many more on request. */
+const PAGE_SIZE = 20;
+/** With this many questions, a group offers one answer for all. */
+const MANY = 3;
+
+const OPTIONS: Partial<Record<Question["about"], Record<string, string>>> = {
+  column: usage,
+  order: { day: register.order_day, month: register.order_month },
+  born: { column: register.differs_column, iin: register.differs_iin },
+  twice: category,
+  state: { waits: asking.waits, attends: meaning.attends, left: meaning.left },
+  within: { time: asking.by_time, number: asking.by_number },
+};
+
+const columnOf = ({ columns = [] }: Question, option?: string): Column | undefined => columns.find(({ index }) => String(index) === option);
+
+function optionName(question: Question, option: string): string {
+  if (question.about !== "role") return begin((OPTIONS[question.about] ?? (meaning as Record<string, string>))[option.replace(" ", "_")]);
+  const column = columnOf(question, option);
+  return column ? `${columnName(column)}${column.heading ? "" : `: ${shorten(column.examples[0])}`}` : register.none;
+}
+
+function labelOf(question: Question): string {
+  const { about, columns = [], isMasked, options, rows } = question;
+  const text = shorten(question.text);
+  const column = columns.map(columnName).join(", ");
+  switch (about) {
+    case "role":
+      return question.guess ? register[text as Role] : t(asking.role, { role: register[text as Role] });
+    case "value":
+      return t(!text ? asking.empty : isMasked ? asking.struck_value : asking.value, { text, column });
+    case "sheet":
+      return t(isMasked ? asking.hidden_sheet : asking.sheet, { text });
+    case "section":
+      return text ? t(asking.section, { text }) : asking.untitled;
+    case "struck":
+    case "fill":
+    case "colour":
+    case "bold":
+    case "italic":
+      return column ? t(asking.in_columns, { look: asking[about], column }) : asking[about];
+    case "order":
+      return t(register.order, { text });
+    case "born":
+      return t(register.differs, { text, n: rows.length });
+    case "twice":
+      return t(asking.twice, { first: optionName(question, options[0]) });
+    default:
+      return t(asking[about], { text, column });
+  }
+}
+
+/** Returns the lines that help to answer. */
+function hintsOf(question: Question): string[] {
+  const { about, columns = [], candidates = 0, context, rows, answer, guess, suggestion } = question;
+  const examplesOf = (column?: Column): string => column?.examples.map(shorten).join(" · ") ?? "";
+  if (about === "role" && guess) return [examplesOf(columnOf(question, answer))];
+  return [
+    about === "role" && candidates > 1 ? asking.rivals : "",
+    ...(about === "role" ? columns.slice(0, candidates).map((column) => `${columnName(column)}: ${examplesOf(column)}`) : []),
+    about === "column" ? examplesOf(columns[0]) : "",
+    about === "section" && context ? t(asking.after, { text: shorten(context) }) : "",
+    begin(rowsName(rows)),
+    suggestion && answer === undefined ? t(asking.suggested, { answer: optionName(question, suggestion) }) : "",
+  ];
+}
+
+interface AnswerProps {
+  answers: Answers;
+  /** Receives the new answers only. */
+  onAnswer: (answers: Answers) => void;
+}
+
+const optionsOf = (question: Question): { value: string; label: string }[] => question.options.map((value) => ({ value, label: optionName(question, value) }));
+
+function Asked({ question, onAnswer }: { question: Question } & Pick<AnswerProps, "onAnswer">): JSX.Element {
+  const { about, key, text, answer } = question;
+  const look = about === "fill" || about === "colour";
+  return (
+    <div>
+      <Select id={key} label={labelOf(question)} value={answer} options={optionsOf(question)} onChange={(value) => onAnswer({ [key]: value })} />
+      {look && (
+        <svg width="96" height="20" role="img" aria-label={text}>
+          <rect width="96" height="20" fill={text} stroke="currentColor" />
+        </svg>
+      )}
+      {hintsOf(question)
+        .filter(Boolean)
+        .map((hint, i) => (
+          <p key={i} class="quiet">
+            {hint}
+          </p>
+        ))}
+    </div>
+  );
+}
+
+function Group({ questions, answers, onAnswer }: { questions: Question[] } & AnswerProps): JSX.Element {
+  const [shown, setShown] = useState(PAGE_SIZE);
+  // Among the thousands of values of a column of notes, those with a suggestion matter most.
+  const ordered = questions.length > PAGE_SIZE ? [...questions.filter((one) => one.suggestion), ...questions.filter((one) => !one.suggestion)] : questions;
+  const rest = questions.filter(({ key, group, guess, suggestion }) => group && !guess && !suggestion && !(key in answers));
+  const restKey = restKeyOf(questions[0].group ?? "");
+  return (
+    <>
+      {ordered.slice(0, shown).map((question) => (
+        <Asked key={question.key} question={question} onAnswer={onAnswer} />
+      ))}
+      {questions.length > shown && (
+        <div>
+          <Button onClick={() => setShown(shown + PAGE_SIZE)}>{t(asking.more, { n: questions.length - shown })}</Button>
+        </div>
+      )}
+      {rest.length >= (restKey in answers ? 1 : MANY) && (
+        <Select id={restKey} label={t(asking.rest, { n: rest.length })} value={answers[restKey]} options={optionsOf(rest[0])} onChange={(value) => onAnswer({ [restKey]: value })} />
+      )}
+    </>
+  );
+}
+
+function Groups({ questions, ...answering }: { questions: Question[] } & AnswerProps): JSX.Element {
+  return (
+    <>
+      {[...groupBy(questions, ({ group, about }) => group ?? about)].map(([name, alike]) => (
+        <Group key={name} questions={alike} {...answering} />
+      ))}
+    </>
+  );
+}
+
+export function Questions({ questions, ...answering }: { questions: Question[] } & AnswerProps): JSX.Element {
+  const blocking = questions.filter(({ guess }) => !guess);
+  const suggested = blocking.filter(({ answer, suggestion }) => answer === undefined && suggestion);
+  const meanings = questions.filter(({ guess, about }) => guess && about !== "role");
+  const tables = [...groupBy(questions.filter(({ guess, about }) => guess && about === "role"), ({ context }) => context)];
+  const accept = (): void => answering.onAnswer(Object.fromEntries(suggested.map(({ key, suggestion }) => [key, suggestion!])));
+  return (
+    <>
+      {blocking.length > 0 && (
+        <section id="questions">
+          <h2>{register.unclear}</h2>
+          <p class="quiet">{asking.how}</p>
+          <div class="pairs single">
+            <Groups questions={blocking} {...answering} />
+          </div>
+          {suggested.length > 0 && <Button onClick={accept}>{t(asking.accept, { n: suggested.length })}</Button>}
+        </section>
+      )}
+      {meanings.length + tables.length > 0 && (
+        <section>
+          <h2>{asking.understood}</h2>
+          <p class="quiet">{asking.understood_how}</p>
+          <div class="pairs">
+            <Groups questions={meanings} {...answering} />
+          </div>
+          {tables.map(([name, roles]) => (
+            <details key={name} class="note">
+              <summary class="plain">{tables.length > 1 ? `${register.columns} ${begin(rowsName(roles[0].rows))}` : register.columns}</summary>
+              <p class="quiet">{register.columns_how}</p>
+              <div class="pairs">
+                <Groups questions={roles} {...answering} />
+              </div>
+            </details>
+          ))}
+        </section>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Shows what an import will do, in figures that a clerk can compare with the file before anything is written. */
+import type { JSX } from "preact";
+import { useMemo } from "preact/hooks";
+import { category, table } from "words";
+import { reconciled } from "words/layout";
+import { kindergarten } from "words/staff";
+
+import type { Settings } from "../data/answers";
+import { save } from "../data/files";
+import { Button } from "../parts/button";
+import { fullDate } from "../words/dates";
+import { begin, count, t } from "../words/say";
+import { columnName, Counted, Reasons, rowName, rowsName, SaveFaults, shorten } from "./faults";
+import type { Checked, Unused } from "./model";
+import { sheetOf } from "./sheet";
+import { type QueueTotals, totalsOf } from "./totals";
+
+const UNUSED_SHOWN = 30;
+const CATEGORIES = ["out_of_turn", "first_priority", "general"] as const;
+
+const queueName = ({ birth_year, kind }: QueueTotals): string => (kind === "ordinary" ? String(birth_year) : `${birth_year}, ${kindergarten[kind].toLowerCase()}`);
+
+function Numbers({ checked }: { checked: Checked }): JSX.Element {
+  const { children, faults, found, adults } = checked;
+  const [numbered, numberless] = useMemo(() => [faults.filter(({ iin }) => iin !== undefined), faults.filter(({ iin }) => iin === undefined)], [faults]);
+  const attending = children.filter(({ attends }) => attends !== undefined).length;
+  return (
+    <section id="reconciliation">
+      <h2>{t(reconciled.found, { n: found })}</h2>
+      <p class="quiet">{reconciled.how}</p>
+      <ul class="rows note">
+        <Counted count={children.length - attending}>{reconciled.waiting}</Counted>
+        {attending > 0 && <Counted count={attending}>{reconciled.attending}</Counted>}
+        {adults > 0 && <Counted count={adults}>{reconciled.adults}</Counted>}
+      </ul>
+      {numbered.length > 0 && <h3 class="note">{t(reconciled.left_out, { n: numbered.length })}</h3>}
+      {numbered.length > 0 && <Reasons faults={numbered} />}
+      {numberless.length > 0 && <h3 class="note">{t(reconciled.numberless, { n: numberless.length })}</h3>}
+      {numberless.length > 0 && <Reasons faults={numberless} />}
+      {faults.length > 0 && <p class="quiet">{reconciled.correct}</p>}
+      {faults.length > 0 && <SaveFaults faults={faults} />}
+    </section>
+  );
+}
+
+function Totals({ queues }: { queues: QueueTotals[] }): JSX.Element {
+  const hasAttending = queues.some(({ attending }) => attending > 0);
+  const figuresOf = ({ waiting, attending }: QueueTotals): number[] => [...CATEGORIES.map((name) => waiting[name]), ...(hasAttending ? [attending] : [])];
+  const sums = queues.map(figuresOf).reduce((sum, figures) => sum.map((figure, i) => figure + figures[i]));
+  const lines: [string, number[]][] = [...queues.map((queue): [string, number[]] => [queueName(queue), figuresOf(queue)]), [reconciled.total, sums]];
+  const headings = [table.birth_year, ...CATEGORIES.map((name) => begin(category[name])), ...(hasAttending ? [reconciled.placed] : [])];
+  return (
+    <section id="totals">
+      <h2>{reconciled.totals}</h2>
+      <table class="order">
+        <thead>
+          <tr>
+            {headings.map((heading) => (
+              <th key={heading} scope="col">
+                {heading}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {lines.map(([name, figures], i) => (
+            <tr key={name} class={i === queues.length ? "bold" : undefined}>
+              <th scope="row">{name}</th>
+              {figures.map((figure, column) => (
+                <td key={column}>{count(figure)}</td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </section>
+  );
+}
+
+function First({ queues, checked, settings }: { queues: QueueTotals[]; checked: Checked; settings: Settings }): JSX.Element | null {
+  const { unnumbered, misnumbered } = checked;
+  const waiting = queues.filter(({ first }) => first.length > 0);
+  if (waiting.length === 0) return null;
+  return (
+    <section id="first">
+      <h2>{reconciled.first}</h2>
+      <p class="quiet">{t(reconciled.first_how, { a: settings.first_priority, b: settings.general })}</p>
+      {misnumbered.length > 0 && <p class="notice">{t(reconciled.misnumbered, { n: misnumbered.length, rows: rowsName(misnumbered) })}</p>}
+      {unnumbered.length > 0 && <p class="notice">{t(reconciled.unnumbered, { n: unnumbered.length, rows: rowsName(unnumbered) })}</p>}
+      <div class="pairs">
+        {waiting.map((queue) => (
+          <div key={queueName(queue)} class="note">
+            <h3>{queueName(queue)}</h3>
+            <ol class="small">
+              {queue.first.map((child, i) => (
+                <li key={i} class="note">
+                  {i + 1}. {shorten(child.name) || child.iin}
+                  <p class="quiet">{[fullDate(child.day), child.category !== "general" && category[child.category], rowName(child)].filter(Boolean).join(" · ")}</p>
+                </li>
+              ))}
+            </ol>
+          </div>
+        ))}
+      </div>
+    </section>
+  );
+}
+
+function describe({ what, text, count: n, column, sheet }: Unused): string {
+  const examples = column?.examples.map(shorten).join(" · ") ?? "";
+  return t(reconciled[`unused_${what}`], { text: shorten(text), n, sheet, column: column ? columnName(column) : "", examples });
+}
+
+function UnusedContent({ unused }: { unused: Unused[] }): JSX.Element {
+  const saveAll = (): void => {
+    const lines = unused.map((one) => [begin(rowName(one)), describe(one)]);
+    save(new Blob([sheetOf(lines)], { type: "text/csv" }), "kezek-unused.csv");
+  };
+  return (
+    <section id="unused">
+      <h2>{reconciled.unused}</h2>
+      <p class="quiet">{unused.length > 0 ? reconciled.unused_how : reconciled.all_used}</p>
+      {unused.length > 0 && (
+        <ul class="pairs single">
+          {unused.slice(0, UNUSED_SHOWN).map((one, i) => (
+            <li key={i} class="note">
+              {describe(one)}
+              <p class="quiet">{begin(rowName(one))}</p>
+            </li>
+          ))}
+        </ul>
+      )}
+      {unused.length > UNUSED_SHOWN && (
+        <Button icon="save" onClick={saveAll}>
+          {t(reconciled.save_unused, { n: unused.length })}
+        </Button>
+      )}
+    </section>
+  );
+}
+
+export function Reconciliation({ checked, settings }: { checked: Checked; settings: Settings }): JSX.Element {
+  const queues = useMemo(() => totalsOf(checked.children, settings), [checked, settings.first_priority, settings.general]);
+  return (
+    <>
+      <Numbers checked={checked} />
+      {queues.length > 0 && <Totals queues={queues} />}
+      <First queues={queues} checked={checked} settings={settings} />
+      <UnusedContent unused={checked.unused} />
+    </>
+  );
+}
