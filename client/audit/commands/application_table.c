@@ -5,7 +5,6 @@
 #include "client/audit/replay.h"
 #include "client/audit/time_to_index.h"
 #include "client/replay/report/action_text.h"
-#include "statemachine/base/hex.h"
 #include "statemachine/record/date.h"
 
 #include <stdio.h>
@@ -90,13 +89,11 @@ static void write_origin(struct kz_csv *csv, const struct kz_action *origin,
                          const struct kz_application_view *view)
 {
     char author[AUTHOR_SIZE];
-    char child[2 * KZ_ID_SIZE + 1];
     kz_action_text_author(csv->catalogue, origin, author, sizeof author);
     kz_csv_time(csv, origin->time, origin->utc_offset_minutes);
     kz_csv_text(csv, author, strlen(author));
     kz_action_text_evidence(csv, origin);
-    kz_hex_write(view->child, KZ_ID_SIZE, child);
-    kz_csv_text(csv, child, strlen(child));
+    kz_csv_hex(csv, view->child, KZ_ID_SIZE);
 }
 
 /* Writes the name of the kindergarten NUMBER, or an empty cell if NUMBER is 0. */

@@ -7,9 +7,9 @@ file(CONFIGURE OUTPUT include/client/replay/report/style.h
     CONTENT "static const unsigned char style[] = {${bytes}};\n" @ONLY)
 
 kz_library(kz_report
-    action_text.c attendance_findings.c charts.c child_index.c count_map.c csv.c entry_summary.c finding_check.c
-    findings.c findings_section.c html_report.c html_writer.c place_flow.c place_flow_section.c sections.c statistics.c
-    statistics_csv.c transfer_counts.c transfers_section.c
+    action_text.c attendance_findings.c charts.c child_index.c count_map.c csv.c csv_guard.c entry_summary.c
+    finding_check.c findings.c findings_section.c html_report.c html_writer.c place_flow.c place_flow_section.c
+    sections.c statistics.c statistics_csv.c transfer_counts.c transfers_section.c
     LINKS kz_statemachine kz_catalogue)
 target_include_directories(kz_report PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/include)
 

@@ -2,6 +2,7 @@
 /* The CSV writer. It quotes all text cells and ends rows with CR LF. */
 #include "client/replay/report/csv.h"
 
+#include "client/replay/report/csv_guard.h"
 #include "statemachine/record/date.h"
 
 #include <inttypes.h>
@@ -28,11 +29,20 @@ void kz_csv_text(struct kz_csv *csv, const char *text, size_t size)
 {
     kz_csv_empty_cell(csv);
     (void)fputc('"', csv->out);
-    if (size > 0 && strchr("=+-@\t\r", text[0]) != NULL) (void)fputc('\'', csv->out);
+    if (kz_csv_guard_is_needed(text, size)) (void)fputc('\'', csv->out);
     for (size_t i = 0; i < size; i++) {
         if (text[i] == '"') (void)fputc('"', csv->out);
         (void)fputc(text[i], csv->out);
     }
+    (void)fputc('"', csv->out);
+}
+
+void kz_csv_hex(struct kz_csv *csv, const uint8_t *bytes, size_t size)
+{
+    kz_csv_empty_cell(csv);
+    (void)fputc('"', csv->out);
+    for (size_t i = 0; i < size; i++)
+        (void)fprintf(csv->out, "%02x", bytes[i]);
     (void)fputc('"', csv->out);
 }
 

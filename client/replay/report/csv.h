@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A writer of CSV files that a spreadsheet opens without an import dialog. The file starts with a
  * UTF-8 byte order mark and uses the separator that is customary in its language. A text cell that
- * a spreadsheet would treat as a formula is prefixed with an apostrophe, to prevent formula
- * injection. */
+ * a spreadsheet would treat as a formula, a number or a date is prefixed with an apostrophe, so
+ * that no formula runs and a name such as "007" keeps its spelling. */
 #ifndef KZ_REPORT_CSV_H
 #define KZ_REPORT_CSV_H
 
@@ -31,6 +31,10 @@ void kz_csv_number(struct kz_csv *csv, uint64_t number);
 void kz_csv_date(struct kz_csv *csv, int32_t date);
 void kz_csv_time(struct kz_csv *csv, int64_t time, int32_t utc_offset_minutes);
 void kz_csv_empty_cell(struct kz_csv *csv);
+
+/* Writes SIZE bytes in hexadecimal as the next cell. Programs compare such cells, so they never get
+ * an apostrophe. */
+void kz_csv_hex(struct kz_csv *csv, const uint8_t *bytes, size_t size);
 
 void kz_csv_end_row(struct kz_csv *csv);
 

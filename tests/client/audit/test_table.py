@@ -49,6 +49,16 @@ class Tables(audit.Case):
             self.assertEqual([len(row) for row in rows], [14, 14, 14])
             self.assertEqual(rows[1][8], name)
 
+    def test_a_name_that_a_spreadsheet_would_convert_stays_text(self):
+        guarded = ["007", "1E5", "1-2", "1/2", "1,5", "12:30", "5%", "(5)", "1\u00a0000", "5 ₸", "8 МАРТА", "1 Сәуір",
+                   "ҚАЗАН 25", "May 1", "True", "123456789012"]
+        plain = ["7", "0", "12345678901", "№ 7", "Марат 2", "Май", "12а", "Ақбота-2"]
+        entries = [{**KINDERGARTEN, "index": 3 + i, "kindergarten": 1 + i, "name": name}
+                   for i, name in enumerate(guarded + plain)]
+        self.import_text(0, audit.lines_of(audit.MEMBERSHIP, audit.TERRITORY, *entries))
+        rows = list(csv.reader(self.expect(0, "journal", "--data", self.data, "--lang", "en").out.splitlines()))
+        self.assertEqual([row[7] for row in rows[-len(entries):]], ["'" + name for name in guarded] + plain)
+
     def test_the_paper_is_that_of_the_present_category(self):
         changes = [("reclassify", "out_of_turn", "ab"), ("reclassify", "first_priority", "00")]
         entries = [{"index": 11 + i, "time": EVENING + 14 * 3600000, "type": kind, "application": 5, "category": category,
