@@ -181,7 +181,7 @@ test("text outside the grid is kept with its place", () => {
       <sp><txBody><a:p><a:r><a:t>a</a:t></a:r></a:p><a:p><a:r><a:t>b</a:t></a:r></a:p></txBody></sp></twoCellAnchor></wsDr>`,
   };
   const rows = `<row>${inline("top")}${inline("under")}</row><row>${inline("x", 'r="C2"')}</row>`;
-  const after = '<mergeCells><mergeCell ref="A1:B3"/></mergeCells><headerFooter><oddHeader>&amp;C&amp;"Arial,Bold"&amp;12Льготники</oddHeader><oddFooter>&amp;P</oddFooter></headerFooter>';
+  const after = '<mergeCells><mergeCell ref="A1:B3"/></mergeCells><headerFooter><oddHeader>&amp;C&amp;"Arial,Bold"&amp;12Льготники</oddHeader><oddFooter>&amp;CСтраница &amp;P из &amp;N</oddFooter></headerFooter>';
   const sheet = sheetIn(workbookOf(`${rows}<row/><row>${inline("y")}</row>`, more, after));
   assert.deepEqual(sheet.notes.map((note) => Object.values(note).join(" ")), ["margin 0 0 Льготники", "covered 0 1 under", "comment 0 0 сирота", "comment 2 1 выбыл", "box 7 2 a\nb"]);
   assert.deepEqual([sheet.rows, sheet.merged], [[["top", ""], ["top", "", "x"], [], ["y"]], [{ top: 0, left: 0, bottom: 2, right: 1 }]]);

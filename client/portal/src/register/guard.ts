@@ -28,10 +28,12 @@ export function needsGuard(text: string): boolean {
 
 /** Characters that take no space: the soft hyphen, and the marks of width, direction and byte order. */
 const INVISIBLE = /[\u00ad\u200b\u200e\u200f\u202a-\u202e\u2060\ufeff]/g;
+/** Anything but ASCII and precomposed Cyrillic letters. Most cells have none, and need no further work. */
+const UNUSUAL = /[^ -~Ѐ-ѿҐ-ӿ]/;
 
 /** Returns the text of a cell that was read, without surrounding spaces, invisible characters and a guarding apostrophe. The
  * apostrophe stays in the cell when a spreadsheet saves one of our lists again, in any format. */
 export function cleanCell(cell: string): string {
-  const text = cell.replace(INVISIBLE, "").trim().normalize();
+  const text = (UNUSUAL.test(cell) ? cell.replace(INVISIBLE, "").normalize() : cell).trim();
   return text[0] === "'" && (/^'\d/.test(text) || needsGuard(text.slice(1))) ? text.slice(1) : text;
 }

@@ -74,7 +74,11 @@ function readCell(text: string, start: number, dialect: Dialect): [string, numbe
 }
 
 /** Some programs protect digits with a formula, `="007"`, and some write whole numbers with a point, "209999500011.0". */
-const valueOf = (cell: string): string => cell && cleanCell(cell).replace(/^="([^"]*)"$/, "$1").replace(/^(\d+)[.,]0$/, "$1");
+function valueOf(cell: string): string {
+  const text = cleanCell(cell);
+  if (text[0] === "=") return text.replace(/^="([^"]*)"$/, "$1");
+  return text.endsWith(".0") || text.endsWith(",0") ? text.replace(/^(\d+)[.,]0$/, "$1") : text;
+}
 
 /** Returns the rows. Throws a Refusal if BYTES are another format or exceed the limits. */
 export function readText(bytes: Uint8Array): string[][] {

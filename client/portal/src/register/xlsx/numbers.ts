@@ -30,15 +30,21 @@ export function formatOf(id: number, code: string | undefined): NumberFormat {
 /** Shortens "2021-03-05T17:40:00.000Z" to the spelling of `Sheet.rows`. */
 export const textOfIso = (iso: string): string => iso.replace(/(\.\d+)?Z?$/, "").replace(/T00:00(:00)?$/, "").replace("T", " ").trim();
 
+// These take a fraction of the time of `toISOString`.
+const pad = (number: number): string => (number < 10 ? `0${number}` : String(number));
+const dayOf = (moment: Date): string => [moment.getUTCFullYear(), pad(moment.getUTCMonth() + 1), pad(moment.getUTCDate())].join("-");
+const timeOf = (moment: Date): string => [pad(moment.getUTCHours()), pad(moment.getUTCMinutes()), pad(moment.getUTCSeconds())].join(":");
+
 /** A date keeps its time of day even if the format hides it, because it decides the order within the day. A number that cannot be
  * a date stays a number: Excel shows only "####" for an identity number in a column of dates. */
 export function textOfNumber(value: number, format: NumberFormat, countsFrom1904: boolean): string {
   if (typeof format === "string" && value >= 0 && value < SERIAL_MAX - SERIAL_1904) {
     const serial = value + (countsFrom1904 ? SERIAL_1904 : value < SERIAL_MARCH_1900 ? 1 : 0);
-    const iso = new Date(Math.round((serial - SERIAL_1970) * DAY_SECONDS) * 1000).toISOString();
-    return format === "time" || value < 1 ? iso.slice(11, 19) : textOfIso(iso);
+    const moment = new Date(Math.round((serial - SERIAL_1970) * DAY_SECONDS) * 1000);
+    if (format === "time" || value < 1) return timeOf(moment);
+    return moment.getTime() % (DAY_SECONDS * 1000) === 0 ? dayOf(moment) : `${dayOf(moment)} ${timeOf(moment)}`;
   }
   // Excel keeps 15 significant digits, so the result of a formula such as 2.9999999999999996 is 3.
   const text = String(Number.isInteger(value) ? value : Number(value.toPrecision(15)));
-  return typeof format === "number" && /^\d+$/.test(text) ? text.padStart(Math.min(format, 30), "0") : text;
+  return typeof format === "number" && format > 1 && /^\d+$/.test(text) ? text.padStart(Math.min(format, 30), "0") : text;
 }

@@ -32,8 +32,8 @@ const COLUMN_WIDTH_MIN = 0.5;
 /** A fill is often applied to thousands of empty cells to the right of a table. Those beyond this column are ignored. */
 const EMPTY_LOOK_COLUMN_MAX = 100;
 const MARGIN = /^(odd|even|first)(Header|Footer)$/;
-/** The codes in a header or footer: a font, a colour, a size, or a field such as the page number. */
-const MARGIN_CODE = /&("[^"]*"|K[\da-fA-F+-]{6}|\d{1,2}|[A-Z])/g;
+/** The codes in a header or footer: a font, a colour, a size, or a field such as the page number with the word before it. */
+const MARGIN_CODE = /(Page|Страница|Стр\.|Бет) &P( (of|из) &N)?|&("[^"]*"|K[\da-fA-F+-]{6}|\d{1,2}|[A-Z])/g;
 
 export class WorksheetReader implements Visitor {
   private readonly sheet: Sheet;
