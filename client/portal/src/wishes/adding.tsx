@@ -41,9 +41,9 @@ export function Adding({ all, hadPlaces, demand, onAdd }: AddingProps) {
                 {name}
                 <small>
                   {[district, address, hadPlaces.includes(kindergarten) && wishes.had_places].filter(Boolean).join(" · ")}
-                  {demand.groupIn(kindergarten) === "yes" && <span class="advice forward">{words.group}</span>}
-                  {demand.groupIn(kindergarten) === "no" && <span class="advice back">{words.no_group}</span>}
-                  <span class="advice">{demand.describe(kindergarten)}</span>
+                  {demand.groupIn(kindergarten) === "yes" && <span class="own-line forward">{words.group}</span>}
+                  {demand.groupIn(kindergarten) === "no" && <span class="own-line back">{words.no_group}</span>}
+                  <span class="own-line">{demand.describe(kindergarten)}</span>
                 </small>
               </Way>
             ) : (
