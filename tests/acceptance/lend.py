@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Lends a town (tests/client/gateway/portal.py) to the program that started this one.
 
-    lend.py INSTANT|STORY|empty OPTION…
+    lend.py INSTANT|STORY|districts:CHILDREN:KINDERGARTENS|empty OPTION…
 
 STORY is one of tests/statemachine/rules/model/stories.py, and the town begins a minute after its end. An `empty`
 town has one territory and nothing else, as after its setup.
@@ -23,7 +23,7 @@ TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(TESTS / "client/gateway"), str(TESTS / "statemachine/rules")]
 
 import portal  # noqa: E402
-from model import stories  # noqa: E402
+from model import districts, stories  # noqa: E402
 
 OWN_TYPES = "barrier", "checkpoint"
 
@@ -76,6 +76,13 @@ class Town(portal.Town):
         """Saves a snapshot under this name."""
         self.kezek("snapshot", "save", self.directory / name, who="gateway")
 
+    def audit(self, *words: object) -> str:
+        """Runs kezek-audit on a new snapshot of the ledger, and returns its output."""
+        name = f"audited-{secrets.token_hex(4)}"
+        self.back_up(name)
+        command = [portal.AUDIT, *map(str, words), "--data", self.directory / name]
+        return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
+
     def restore(self, backup: str = "") -> None:
         """Restores that snapshot, or else the node's ledger, as a new cluster. Reconnects the clients as the manual says."""
         node = self.nodes[1]
@@ -106,9 +113,12 @@ def tell(**answer: object) -> None:
 def open_town(begin: str, *options: str) -> Town:
     if begin == "empty":
         return Town("2026-11-23T10:00:00+05:00", 1, 0, *options)
-    if not hasattr(stories, begin):
+    if begin.startswith("districts:"):
+        entries = districts.Districts(*map(int, begin.split(":")[1:])).entries
+    elif hasattr(stories, begin):
+        entries = getattr(stories, begin)().entries
+    else:
         return Town(begin, 1, 3, *options)
-    entries = getattr(stories, begin)().entries
     end = datetime.datetime.fromtimestamp(entries[-1]["time"] / 1000 + 60, datetime.timezone.utc)
     return Town(end.isoformat(), 1, 3, *options, entries=entries)
 

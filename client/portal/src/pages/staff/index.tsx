@@ -4,6 +4,7 @@ import { language } from "calendar";
 import { useState } from "preact/hooks";
 import { network } from "words";
 import { calendar, warning } from "words/calendar";
+import { overview } from "words/overview";
 import { way } from "words/register";
 import { settings } from "words/settings";
 import { invitation, staff } from "words/staff";
@@ -93,6 +94,8 @@ const WAYS: Work[] = [
   { role: "kindergarten", page: "kindergarten", icon: "plus", name: staff.kindergarten, detail: staff.to_kindergarten },
   { role: "clerk", page: "desk", icon: "search", name: staff.desk, detail: staff.to_desk },
   { role: "administrator", page: "desk", icon: "search", name: staff.desk, detail: staff.to_dates },
+  { role: "clerk", page: "overview", icon: "info", name: overview.title, detail: overview.to_overview },
+  { role: "administrator", page: "overview", icon: "info", name: overview.title, detail: overview.to_overview },
   { role: "administrator", page: "allow", icon: "phone", name: staff.devices, detail: staff.to_devices },
   { role: "administrator", page: "calendar", icon: "calendar", name: calendar.title, detail: calendar.to_calendar },
   { role: "administrator", page: "settings", icon: "clock", name: settings.title, detail: settings.to_settings },

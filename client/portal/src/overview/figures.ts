@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The schema `Overview` of client/gateway/openapi.json, as far as the page reads it. */
+import type { Category, Kind } from "../data/answers";
+
+export interface QueueName {
+  birth_year: number;
+  kind: Kind;
+}
+
+export interface Waiting extends Record<Category, number> {
+  count: number;
+  without_wishes: number;
+  median_days: number | null;
+  /** The number of children in each range of `wait_months`. */
+  waits: number[];
+}
+
+export interface Supply {
+  first: number;
+  any: number;
+  free: number;
+  open: number;
+  reported: number;
+  capacity: number | null;
+  attending: number | null;
+}
+
+export interface Referrals {
+  made: number;
+  enrolled: number;
+  declined: number;
+  lapsed: number;
+  revoked: number;
+  withdrawn: number;
+}
+
+export interface Month extends Record<Category, number> {
+  /** "2026-01" */
+  month: string;
+  waiting: number;
+  applied: number;
+  imported: number;
+  reinstated: number;
+  enrolled: number;
+  placed_outside: number;
+  withdrawn: number;
+  reported: number;
+  referrals: Referrals;
+}
+
+export interface QueueSupply extends QueueName {
+  supply: Supply;
+}
+
+export interface District {
+  /** It is null in the last row, which has the children and kindergartens without a district. */
+  district: string | null;
+  kindergartens: number;
+  waiting: Waiting;
+  supply: Supply;
+  months: number[];
+  queues: (QueueSupply & { waiting: number })[];
+}
+
+export interface Kindergarten {
+  kindergarten: number;
+  name: string;
+  open: boolean;
+  district: string | null;
+  last_report: string | null;
+  supply: Supply;
+  referrals: Referrals;
+  queues: (QueueSupply & { free_since: string | null })[];
+}
+
+export interface Figures {
+  date: string;
+  /** The lower bounds of the ranges of waiting time. */
+  wait_months: number[];
+  states: Record<"waiting" | "called" | "referred" | "resting" | "paused", number>;
+  waiting: Waiting;
+  supply: Supply;
+  referrals: Referrals;
+  waiting_before: number;
+  months: Month[];
+  categories: { category: Category; waiting: Waiting }[];
+  queues: (QueueSupply & { waiting: Waiting; months: number[] })[];
+  districts: District[];
+  kindergartens: Kindergarten[];
+}

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { overview as words, queue_figures as queueWords, unused } from "words/overview";
+
+import { t } from "../words/say";
+import { type Answer, type Cell, rowsToSave, withDistinctNames } from "./answer";
+import type { Figures, Kindergarten, QueueName, Supply, Waiting } from "./figures";
+import { SHORTAGE_QUESTIONS } from "./shortage";
+import { UNUSED_QUESTIONS } from "./unused";
+import { WAITING_QUESTIONS } from "./waiting";
+
+const QUESTIONS = [...WAITING_QUESTIONS, ...SHORTAGE_QUESTIONS, ...UNUSED_QUESTIONS];
+const OLDER: QueueName = { birth_year: 2021, kind: "ordinary" };
+const YOUNGER: QueueName = { birth_year: 2024, kind: "ordinary" };
+const referrals = { made: 0, enrolled: 0, declined: 0, lapsed: 0, revoked: 0, withdrawn: 0 };
+const noMonths = Array<number>(12).fill(0);
+
+const supplyOf = (more: Partial<Supply> = {}): Supply => ({ first: 0, any: 0, free: 0, open: 0, reported: 0, capacity: null, attending: null, ...more });
+
+function waitingOf(count: number, withoutWishes = 0): Waiting {
+  return { count, out_of_turn: 0, first_priority: 0, general: count, without_wishes: withoutWishes, median_days: count ? 5 : null, waits: [count, 0, 0, 0, 0, 0] };
+}
+
+function kindergartenOf(name: string, more: Partial<Kindergarten> = {}): Kindergarten {
+  return { kindergarten: 1, name, open: true, district: null, last_report: null, supply: supplyOf(), referrals, queues: [], ...more };
+}
+
+/** Returns a town that began this month, in which WAITING children of 2024 wait. */
+function townOf(waiting: Waiting, more: Partial<Figures> = {}): Figures {
+  const months = [...noMonths.slice(1), waiting.count];
+  const still = { out_of_turn: 0, first_priority: 0, imported: 0, reinstated: 0, enrolled: 0, placed_outside: 0, withdrawn: 0, reported: 0, referrals };
+  return {
+    date: "2026-12-29",
+    wait_months: [0, 3, 6, 12, 24, 36],
+    states: { waiting: waiting.count, called: 0, referred: 0, resting: 0, paused: 0 },
+    waiting,
+    supply: supplyOf(),
+    referrals,
+    waiting_before: 0,
+    months: months.map((n, i) => ({ month: `2026-${String(i + 1).padStart(2, "0")}`, waiting: n, general: n, applied: n, ...still })),
+    categories: [{ category: "general", waiting }],
+    queues: waiting.count ? [{ ...YOUNGER, waiting, supply: supplyOf(), months }] : [],
+    districts: [{ district: null, kindergartens: 0, waiting, supply: supplyOf(), months, queues: [] }],
+    kindergartens: [],
+    ...more,
+  };
+}
+
+const ask = (id: string, figures: Figures, queue?: QueueName): Answer => QUESTIONS.find((question) => question.id === id)!.answer(figures, queue);
+const columnOf = ({ table }: Answer, index: number): Cell[] => table!.rows.map((row) => row[index]);
+
+test("a town without children or places answers each question with a sentence and no table", () => {
+  for (const { id } of QUESTIONS) {
+    for (const queue of [undefined, YOUNGER]) {
+      const { lead, chart, table } = ask(id, townOf(waitingOf(0)), queue);
+      assert.ok(lead.endsWith("."), id);
+      assert.deepEqual([chart, table], [undefined, undefined], id);
+    }
+  }
+});
+
+test("a town without districts or wishes says which of them is missing, and still counts its missing places", () => {
+  const town = townOf(waitingOf(7, 7));
+  for (const id of ["districts", "missing-districts"]) assert.equal(ask(id, town).lead, words.no_districts);
+  town.districts.unshift({ ...town.districts[0], district: "Есіл", waiting: waitingOf(0) });
+  for (const id of ["districts", "missing-districts", "missing-kindergartens"]) assert.equal(ask(id, town).lead, words.no_wishes);
+  assert.deepEqual(columnOf(ask("missing", town), 1), [7]);
+});
+
+test("a free place of another birth year does not reduce the shortage", () => {
+  const queues = [
+    { ...OLDER, supply: supplyOf({ free: 30 }), free_since: null },
+    { ...YOUNGER, supply: supplyOf({ first: 9, free: 2 }), free_since: null },
+  ];
+  const few = supplyOf({ first: 1 });
+  const kindergartens = [
+    kindergartenOf("A", { supply: few, queues: [{ ...YOUNGER, supply: few, free_since: null }] }),
+    kindergartenOf("B", { supply: supplyOf({ first: 9, free: 32 }), queues }),
+  ];
+  const answer = ask("missing-kindergartens", townOf(waitingOf(10), { kindergartens }));
+  assert.deepEqual([columnOf(answer, 0), columnOf(answer, 1)], [["B", "A"], [7, 1]]);
+});
+
+test("a kindergarten is silent from the 28th day, and a closed one never is", () => {
+  const kindergartens = [
+    kindergartenOf("27 days", { last_report: "2026-12-02" }),
+    kindergartenOf("28 days", { last_report: "2026-12-01" }),
+    kindergartenOf("closed", { open: false }),
+    kindergartenOf("never"),
+  ];
+  const answer = ask("silent", townOf(waitingOf(0), { kindergartens }));
+  assert.equal(answer.lead, t(unused.silent, { n: 2, all: 3 }));
+  assert.deepEqual(columnOf(answer, 0), ["never", "28 days", "27 days"]);
+});
+
+test("kindergartens that share a name are told apart by their numbers", () => {
+  const kindergartens = ["Балапан", "Айгөлек", "Балапан"].map((name, i) => kindergartenOf(name, { kindergarten: i + 1 }));
+  const answer = ask("silent", withDistinctNames(townOf(waitingOf(0), { kindergartens })));
+  assert.deepEqual(columnOf(answer, 0), ["Балапан (#1)", "Айгөлек", "Балапан (#3)"]);
+});
+
+test("the months before a town began are not shown as a rise from zero", () => {
+  const answer = ask("year", townOf(waitingOf(300)));
+  assert.equal(answer.lead, queueWords.first_month);
+  assert.deepEqual([answer.chart, columnOf(answer, 1)], [undefined, [300]]);
+});
+
+test("a saved table names its territory and date, and leaves an unknown figure empty instead of zero", () => {
+  const rows = rowsToSave({ title: "?", territory: "Ақтау", date: "2026-12-29" }, ask("missing", townOf(waitingOf(1200))).table!);
+  assert.deepEqual([rows[1][1], rows[2][1]], ["Ақтау", "2026-12-29"]);
+  assert.deepEqual(rows[5], [2024, 1200, 1200, 0, 0, "", ""]);
+});

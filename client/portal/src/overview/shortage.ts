@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The questions about demand and supply. A place serves only the children of its own queue, so missing places are
+ * counted for each queue and then added: a free place for 2021 does not help a child born in 2024. */
+import { table as tableWords } from "words";
+import { column, overview as words, shortage as say } from "words/overview";
+
+import { t } from "../words/say";
+import { type Answer, type Cell, districtName, inQueue, kindergartenName, type Question, queueCell, queueName, ranked, sum } from "./answer";
+import type { Figures, QueueName, QueueSupply, Supply } from "./figures";
+import { whyNoDistricts } from "./waiting";
+
+/** Demand against supply in one queue, district or kindergarten. */
+interface Balance {
+  name: string;
+  cell?: Cell;
+  wanted: number;
+  missing: number;
+  supply: Supply;
+}
+
+const PLACE_COLUMNS = [column.free, column.reported, column.capacity, column.attending];
+
+const placeCells = ({ free, reported, capacity, attending }: Supply): Cell[] => [free, reported, capacity, attending];
+const lack = (wanted: number, { free }: Supply): number => Math.max(wanted - free, 0);
+const matters = ({ wanted, supply }: Balance): boolean => wanted + supply.any + supply.free + supply.reported + (supply.capacity ?? 0) + (supply.attending ?? 0) > 0;
+
+/** Returns the balance of a district or a kindergarten in QUEUE or in all queues, or nothing if it has no figures there. */
+function balanceOf(name: string, whole: { supply: Supply; queues: QueueSupply[] }, queue?: QueueName): Balance[] {
+  const queues = inQueue(whole.queues, queue);
+  const supply = queue ? queues[0]?.supply : whole.supply;
+  return supply ? [{ name, supply, wanted: supply.first, missing: sum(queues.map((one) => lack(one.supply.first, one.supply))) }] : [];
+}
+
+const chartOf = (wanted: string, rows: Balance[]): Answer["chart"] => ({
+  type: "grouped",
+  series: [wanted, column.free, column.reported],
+  bars: rows.map((row) => ({ label: row.name, values: [row.wanted, row.supply.free, row.supply.reported] })),
+});
+
+function byQueue({ queues, waiting, supply }: Figures): Answer {
+  const rows = queues
+    .map((one) => ({ name: queueName(one), cell: queueCell(one), wanted: one.waiting.count, missing: lack(one.waiting.count, one.supply), supply: one.supply }))
+    .filter(matters);
+  if (rows.length === 0) return { lead: say.nothing };
+  const missing = sum(rows.map((row) => row.missing));
+  const [worst] = ranked(rows, (row) => row.missing);
+  return {
+    lead: missing > 0 ? t(say.missing, { n: missing }) : say.enough,
+    more: [missing > 0 && t(say.worst_queue, { name: worst.name, n: worst.missing })],
+    note: say.queue_note,
+    chart: chartOf(column.waiting, rows),
+    table: {
+      columns: [tableWords.birth_year, column.missing, column.waiting, ...PLACE_COLUMNS],
+      rows: rows.map((row) => [row.cell, row.missing, row.wanted, ...placeCells(row.supply)]),
+      total: [words.total, missing, waiting.count, ...placeCells(supply)],
+    },
+  };
+}
+
+/** Answers for districts or kindergartens, where the demand is the families' first wishes. */
+function byWishes(figures: Figures, queue: QueueName | undefined, balances: Balance[], texts: { column: string; note: string }): Answer {
+  const waiting = queue ? inQueue(figures.queues, queue)[0]?.waiting : figures.waiting;
+  if (!waiting?.count) return { lead: say.no_demand };
+  if (waiting.without_wishes === waiting.count) return { lead: words.no_wishes };
+  const rows = ranked(balances.filter(matters), (row) => row.missing);
+  const [worst] = rows;
+  return {
+    lead: worst.missing > 0 ? t(say.worst, { name: worst.name, n: worst.missing }) : say.enough_for_wishes,
+    more: [waiting.without_wishes > 0 && t(say.without_wishes, { n: waiting.without_wishes })],
+    note: texts.note,
+    chart: chartOf(column.first, rows),
+    table: {
+      columns: [texts.column, column.missing, column.first, column.any, ...PLACE_COLUMNS],
+      rows: rows.map((row) => [row.name, row.missing, row.wanted, row.supply.any, ...placeCells(row.supply)]),
+    },
+    isRanked: true,
+  };
+}
+
+function byDistrict(figures: Figures, queue?: QueueName): Answer {
+  const reason = whyNoDistricts(figures);
+  if (reason) return { lead: reason };
+  const balances = figures.districts.flatMap((one) => balanceOf(districtName(one), one, queue));
+  return byWishes(figures, queue, balances, { column: column.district, note: `${words.district_note} ${say.wishes_note}` });
+}
+
+function byKindergarten(figures: Figures, queue?: QueueName): Answer {
+  const balances = figures.kindergartens.flatMap((one) => balanceOf(kindergartenName(one), one, queue));
+  return byWishes(figures, queue, balances, { column: tableWords.kindergarten, note: say.wishes_note });
+}
+
+export const SHORTAGE_QUESTIONS: Question[] = [
+  { id: "missing", title: say.by_queue, answer: byQueue },
+  { id: "missing-districts", title: say.by_district, hasFilter: true, answer: byDistrict },
+  { id: "missing-kindergartens", title: say.by_kindergarten, hasFilter: true, answer: byKindergarten },
+];

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The questions about places that are not used: empty places, kindergartens that do not report, and lapsed referrals. */
+import { table as tableWords } from "words";
+import { column, overview as words, unused as say } from "words/overview";
+
+import { daysBetween } from "../words/dates";
+import { t } from "../words/say";
+import { type Answer, type Cell, dateCell, idleMonths, inQueue, kindergartenName, monthCell, type Question, queueCell, queueName, ranked, sum } from "./answer";
+import type { Figures, Kindergarten, QueueName, Referrals } from "./figures";
+
+/** A kindergarten counts as silent after this many weeks without a report. */
+const SILENT_WEEKS = 4;
+/** The lower bounds of the chart's ranges. */
+const WEEK_BOUNDS = [0, 2, SILENT_WEEKS, 8, 13];
+const OUTCOMES = ["enrolled", "lapsed", "declined", "revoked", "withdrawn"] as const;
+const OUTCOME_NAMES = [column.enrolled, column.lapsed, column.declined, column.revoked, column.withdrawn];
+const REFERRAL_COLUMNS = [column.made, ...OUTCOME_NAMES, column.lapsed_share];
+
+function emptyPlaces({ kindergartens }: Figures, queue?: QueueName): Answer {
+  const all = kindergartens.flatMap((kindergarten) => inQueue(kindergarten.queues, queue).map((one) => ({ kindergarten, ...one })));
+  const rows = ranked(all.filter(({ supply }) => supply.open > 0), ({ supply }) => supply.open);
+  const open = sum(rows.map(({ supply }) => supply.open));
+  const offered = sum(all.map(({ supply }) => supply.free)) - open;
+  const stillOffered = offered > 0 && t(say.offered, { n: offered });
+  if (open === 0) return { lead: say.none_empty, more: [stillOffered], note: say.empty_note };
+  return {
+    lead: t(say.empty, { n: open }),
+    more: [t(say.empty_in, { n: new Set(rows.map(({ kindergarten }) => kindergarten)).size }), stillOffered],
+    note: say.empty_note,
+    chart: { type: "stacked", series: [column.empty], bars: rows.map((row) => ({ label: `${kindergartenName(row.kindergarten)} · ${queueName(row)}`, values: [row.supply.open] })) },
+    table: {
+      columns: [tableWords.kindergarten, column.district, tableWords.birth_year, column.empty, column.free_since],
+      rows: rows.map((row) => [kindergartenName(row.kindergarten), row.kindergarten.district, queueCell(row), row.supply.open, row.free_since && dateCell(row.free_since)]),
+      total: [words.total, "", "", open, ""],
+    },
+    isRanked: true,
+  };
+}
+
+/** Returns the open kindergartens, the longest silent first. `weeks` is Infinity for one that has never reported. */
+function silences({ kindergartens, date }: Figures): (Kindergarten & { weeks: number })[] {
+  const weeksOf = ({ last_report: last }: Kindergarten) => (last === null ? Infinity : Math.floor(daysBetween(last, date) / 7));
+  const rows = kindergartens.filter(({ open }) => open).map((one) => ({ ...one, weeks: weeksOf(one) }));
+  return ranked(rows, ({ last_report: last }) => (last === null ? 0 : -Date.parse(last)));
+}
+
+export const countSilent = (figures: Figures): number => silences(figures).filter(({ weeks }) => weeks >= SILENT_WEEKS).length;
+
+function silentKindergartens(figures: Figures): Answer {
+  const rows = silences(figures);
+  if (rows.length === 0) return { lead: say.no_kindergartens };
+  const silent = countSilent(figures);
+  const never = rows.filter(({ weeks }) => weeks === Infinity).length;
+  const bars = WEEK_BOUNDS.map((from, i) => {
+    const next = WEEK_BOUNDS[i + 1] ?? Infinity;
+    const label = next === Infinity ? t(say.last_weeks, { from }) : t(say.weeks, { from, to: next - 1 });
+    return { label, values: [rows.filter(({ weeks }) => weeks >= from && weeks < next).length] };
+  });
+  return {
+    lead: silent > 0 ? t(say.silent, { n: silent, all: rows.length }) : say.none_silent,
+    more: [never > 0 && t(say.never_reported, { n: never })],
+    note: say.silent_note,
+    chart: { type: "stacked", series: [column.by_last_report], bars: [...bars, { label: say.never, values: [never] }] },
+    table: {
+      columns: [tableWords.kindergarten, column.district, column.last_report, column.weeks],
+      rows: rows.map(({ name, district, last_report: last, weeks }) => [name, district, ...(last === null ? [say.never, null] : [dateCell(last), weeks])]),
+    },
+    isRanked: true,
+  };
+}
+
+const endedOf = (referrals: Referrals): number => sum(OUTCOMES.map((outcome) => referrals[outcome]));
+
+/** Returns the whole percentage of lapsed referrals among those that have ended. Running ones can still go either way. */
+const lapsedShare = (referrals: Referrals): number | null => (endedOf(referrals) > 0 ? Math.round((100 * referrals.lapsed) / endedOf(referrals)) : null);
+
+const referralCells = (referrals: Referrals): Cell[] => [referrals.made, ...OUTCOMES.map((outcome) => referrals[outcome]), lapsedShare(referrals)];
+
+function lapsedReferrals(figures: Figures): Answer {
+  const { referrals } = figures;
+  const ended = endedOf(referrals);
+  if (referrals.made + ended === 0) return { lead: say.no_referrals };
+  return {
+    lead: referrals.lapsed > 0 ? t(say.lapsed, { n: referrals.lapsed }) : say.none_lapsed,
+    more: [referrals.lapsed > 0 && t(say.share, { share: lapsedShare(referrals)!, ended }), t(say.made, { n: referrals.made })],
+    note: say.lapsed_note,
+    chart: { type: "stacked", series: [column.by_outcome], bars: OUTCOMES.map((outcome, i) => ({ label: OUTCOME_NAMES[i], values: [referrals[outcome]] })) },
+    table: {
+      columns: [column.month, ...REFERRAL_COLUMNS],
+      rows: figures.months.slice(idleMonths(figures)).map((one) => [monthCell(one.month), ...referralCells(one.referrals)]),
+      total: [words.total, ...referralCells(referrals)],
+    },
+  };
+}
+
+function lapsedByKindergarten({ kindergartens, referrals: all }: Figures): Answer {
+  if (all.lapsed === 0) return { lead: all.made + endedOf(all) === 0 ? say.no_referrals : say.none_lapsed };
+  const rows = ranked(kindergartens.filter(({ referrals }) => referrals.made + endedOf(referrals) > 0), ({ referrals }) => referrals.lapsed);
+  const lapsing = rows.filter(({ referrals }) => referrals.lapsed > 0);
+  return {
+    lead: t(say.most_lapsed, { name: kindergartenName(rows[0]), n: rows[0].referrals.lapsed }),
+    chart: { type: "stacked", series: [column.lapsed], bars: lapsing.map((row) => ({ label: kindergartenName(row), values: [row.referrals.lapsed] })) },
+    table: { columns: [tableWords.kindergarten, ...REFERRAL_COLUMNS], rows: rows.map((row) => [kindergartenName(row), ...referralCells(row.referrals)]) },
+    isRanked: true,
+  };
+}
+
+export const UNUSED_QUESTIONS: Question[] = [
+  { id: "empty", title: say.which_empty, hasFilter: true, answer: emptyPlaces },
+  { id: "silent", title: say.which_silent, answer: silentKindergartens },
+  { id: "lapsed", title: say.how_many_lapse, answer: lapsedReferrals },
+  { id: "lapsed-kindergartens", title: say.where_lapse, answer: lapsedByKindergarten },
+];

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+/* The department's overview shows and saves the figures that kezek-audit computes from the same ledger. */
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+
+import { findBarriers } from "../client/portal/chromium.js";
+import { appoint, goTo, inTown, onPhone, reloadUntil, settle, town } from "./story.js";
+
+const { overview: words } = JSON.parse(readFileSync(new URL("../../client/common/i18n/overview/en.json", import.meta.url)));
+const PAGE = "/en/staff/overview";
+const YEAR = 2024;
+
+const sum = (values) => values.reduce((total, value) => total + value, 0);
+const waitingOf = (one) => [one.count, one.out_of_turn, one.first_priority, one.general, one.without_wishes];
+const placesOf = (one) => [one.free, one.reported, one.capacity, one.attending];
+const districtOf = ({ district }) => district ?? words.no_district;
+
+function referralsOf({ made, enrolled, lapsed, declined, revoked, withdrawn }) {
+  const ended = enrolled + lapsed + declined + revoked + withdrawn;
+  return [made, enrolled, lapsed, declined, revoked, withdrawn, ended ? Math.round((100 * lapsed) / ended) : null];
+}
+
+function demandOf(name, supply, queues) {
+  const missing = sum(queues.map((queue) => Math.max(queue.supply.first - queue.supply.free, 0)));
+  return [name, missing, supply.first, supply.any, ...placesOf(supply)];
+}
+
+/** Returns the rows that each question's table must have, in any order and without its total. */
+function tablesOf({ date, waiting, categories, queues, districts, kindergartens, months }) {
+  const waited = (name, one) => [name, one.count, one.median_days, ...one.waits];
+  const names = ["Out of turn", "First priority", "No priority"];
+  const [busyQueues, busyDistricts] = [queues, districts].map((rows) => rows.filter((row) => row.waiting.count > 0));
+  const weeksSince = (day) => day && Math.floor((Date.parse(date) - Date.parse(day)) / (7 * 86_400_000));
+  return {
+    waiting: busyQueues.map((row) => [row.birth_year, ...waitingOf(row.waiting)]),
+    districts: busyDistricts.map((row) => [districtOf(row), ...waitingOf(row.waiting)]),
+    wait: [
+      waited("All children", waiting),
+      ...categories.map((row, i) => waited(names[i], row.waiting)),
+      ...busyQueues.map((row) => waited(row.birth_year, row.waiting)),
+      ...busyDistricts.map((row) => waited(districtOf(row), row.waiting)),
+    ],
+    year: months.map((row) => [`${row.month}-01`, row.waiting, row.applied, row.imported, row.enrolled, row.withdrawn]),
+    missing: queues.map((row) => [row.birth_year, Math.max(row.waiting.count - row.supply.free, 0), row.waiting.count, ...placesOf(row.supply)]),
+    "missing-districts": districts.map((row) => demandOf(districtOf(row), row.supply, row.queues)),
+    "missing-kindergartens": kindergartens.map((row) => demandOf(row.name, row.supply, row.queues)),
+    empty: kindergartens.flatMap((row) =>
+      row.queues.filter(({ supply }) => supply.open > 0).map((queue) => [row.name, row.district, queue.birth_year, queue.supply.open, queue.free_since])),
+    silent: kindergartens.map((row) => [row.name, row.district, row.last_report ?? "Never", weeksSince(row.last_report)]),
+    lapsed: months.map((row) => [`${row.month}-01`, ...referralsOf(row.referrals)]),
+    "lapsed-kindergartens": kindergartens.filter((row) => row.referrals.made > 0).map((row) => [row.name, ...referralsOf(row.referrals)]),
+  };
+}
+
+/** Saves a question's table, and returns its rows. Only unquoted cells become numbers, and empty ones are null. */
+async function saveTable(section) {
+  const [download] = await Promise.all([section.page().waitForEvent("download"), section.getByRole("button", { name: words.save }).click()]);
+  const lines = readFileSync(await download.path(), "utf8").slice(1).split("\r\n");
+  const [heading, table] = [lines.slice(0, lines.indexOf("")), lines.slice(lines.indexOf("") + 2)];
+  const cellsOf = (line) => JSON.parse(`[${line}]`).map((cell) => (cell === "" ? null : cell));
+  return { heading: heading.map(cellsOf), rows: table.slice(0, table.indexOf("")).map(cellsOf).filter(([name]) => name !== words.total) };
+}
+
+/** Returns the text in which the English page shows CELL. Months are the dates in the first column. */
+function textOf(cell, column) {
+  if (!/^\d{4}-\d\d-\d\d$/.test(cell)) return String(cell ?? "—");
+  return new Date(cell).toLocaleDateString("en-GB", { ...(column > 0 && { day: "numeric" }), month: "long", year: "numeric", timeZone: "UTC" });
+}
+
+async function compare(section, expected) {
+  const { heading, rows } = await saveTable(section);
+  assert.ok(expected.length > 0, heading[0]);
+  assert.deepEqual([...rows].sort(), [...expected].sort(), heading[0]);
+  const shown = await section.locator("tbody tr").evaluateAll((all) => all.map((row) => [...row.cells].map((cell) => cell.textContent.replace(/\s/g, " "))));
+  assert.deepEqual(shown, rows.slice(0, shown.length).map((row) => row.map(textOf)), heading[0]);
+  return { heading, rows, shown };
+}
+
+test("every table is shown and saved with the figures of kezek-audit", () =>
+  inTown("districts:600:14", () =>
+    onPhone(async (page) => {
+      await appoint(page, 3, "--role", "clerk");
+      const audited = JSON.parse(await town.audit("overview", "--territory", 1, "-o", "json"));
+      await goTo(page, PAGE);
+      await reloadUntil(page.locator("#waiting"));
+
+      const silent = tablesOf(audited).silent.filter(([, , , weeks]) => weeks === null || weeks >= 4).length;
+      const keys = [audited.waiting.count, audited.waiting.median_days, audited.supply.open, silent, audited.referrals.lapsed];
+      assert.deepEqual(await page.locator(".tiles b").allInnerTexts(), keys.map(String));
+      assert.deepEqual(await page.locator("#waiting li text").allTextContents(), tablesOf(audited).waiting.map((row) => String(row[1])));
+      assert.deepEqual(await page.locator(".question").evaluateAll((all) => all.map(({ id }) => id)), Object.keys(tablesOf(audited)));
+      for (const [id, expected] of Object.entries(tablesOf(audited))) {
+        const section = page.locator(`#${id}`);
+        const { heading } = await compare(section, expected);
+        assert.deepEqual(heading, [[await section.locator("h2").innerText()], ["Town or village", "Ақтау"], [words.date, audited.date]]);
+      }
+
+      const section = page.locator("#missing-kindergartens");
+      assert.equal(await section.locator("tbody tr").count(), 10);
+      await section.getByRole("button", { name: words.show_all }).click();
+      await section.getByLabel("Year of birth").selectOption(String(YEAR));
+      const ofYear = audited.kindergartens.flatMap((row) => row.queues.filter((queue) => queue.birth_year === YEAR).map((queue) => demandOf(row.name, queue.supply, [queue])));
+      const { heading, rows, shown } = await compare(section, ofYear);
+      assert.deepEqual(heading[3], ["Year of birth", YEAR]);
+      assert.equal(shown.length, 14);
+      assert.deepEqual(rows.map((row) => row[1]), ofYear.map((row) => row[1]).sort((a, b) => b - a));
+
+      for (const language of ["kk", "ru", "en"]) {
+        await goTo(page, `/${language}/staff/overview`);
+        await reloadUntil(page.locator("#waiting"));
+        for (const width of [1366, 320]) {
+          await page.setViewportSize({ width, height: 800 });
+          assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width, language);
+          if (process.env.KEZEK_PICTURES) await page.screenshot({ path: `${process.env.KEZEK_PICTURES}/overview-${language}-${width}.png`, fullPage: true });
+        }
+        assert.doesNotMatch(await page.innerText("body"), /[{}|]|undefined|NaN|Infinity/, language);
+      }
+      assert.deepEqual(await findBarriers(page), []);
+    })));
+
+test("an empty town says so, and a failed read is not shown as an empty town", () =>
+  inTown("empty", () =>
+    onPhone(async (page) => {
+      await appoint(page, 3, "--role", "clerk");
+      await page.route("**/overview?lang=*", (route) => route.abort());
+      await goTo(page, PAGE);
+      await page.getByText(words.failed).waitFor();
+      assert.equal(await page.getByText(words.empty).count(), 0);
+
+      await page.unrouteAll();
+      await page.getByRole("button", { name: "Try again" }).click();
+      await settle(page);
+      await reloadUntil(page.getByText(words.empty));
+    })));
