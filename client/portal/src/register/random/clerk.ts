@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Answers the page's questions about a generated register truthfully, as the clerk who keeps it would. */
+import type { Answers, Meaning, Question, Role } from "../model";
+import type { Register, Table } from "./generate";
+
+const plain = (text: string): string => text.toLowerCase().replace(/ё/g, "е").replace(/[^\p{L}\d]+/gu, " ").trim();
+
+/** Returns the table of the question's first row. Tables that stand side by side are told apart by the question's columns. */
+function tableOf({ tables }: Register, { rows: [{ sheet, row }], columns = [] }: Question): Table | undefined {
+  const near = tables.filter((table) => table.sheet === sheet && row >= table.top && row < table.bottom);
+  return near.find(({ left, fields }) => columns.some(({ index }) => index >= left && index < left + fields.length)) ?? near[0];
+}
+
+/** Finds the register's wordings in TEXT, the longest first. If they mean several things, the result may be no valid answer. */
+function meaningOfText({ meanings }: Register, text: string): string {
+  const found = new Set<Meaning>();
+  let rest = ` ${plain(text)} `;
+  for (const [wording, meaning] of [...meanings].sort(([a], [b]) => b.length - a.length)) {
+    if (rest.includes(` ${plain(wording)} `) && meaning !== "general") found.add(meaning);
+    rest = rest.replace(` ${plain(wording)} `, " | ");
+  }
+  return found.has("left") ? "left" : [...found].sort().join(" ") || "general";
+}
+
+/** A clerk who is asked about a column that has a role corrects that role. Returns those answers. */
+export function correctRoles(register: Register, question: Question, all: Question[]): Answers {
+  const table = tableOf(register, question);
+  if (question.about !== "column" || !table) return {};
+  const { index } = question.columns![0];
+  const roles: string[] = table.fields[index - table.left]?.roles ?? [];
+  const asked = all.filter((one) => one.about === "role" && roles.includes(one.text) && tableOf(register, one) === table);
+  return Object.fromEntries(asked.map(({ key }) => [key, String(index)]));
+}
+
+export function answerTruthfully(register: Register, question: Question): string {
+  const { about, text, rows, columns: [column] = [] } = question;
+  const { sheet, row } = rows[0];
+  const table = tableOf(register, question);
+  const cell = column && register.pages.find(({ name }) => name === sheet)?.rows[row]?.[column.index];
+  const entry = register.entries.find((one) => rows.some((at) => at.sheet === one.sheet && at.row === one.row));
+  switch (about) {
+    case "role": {
+      const index = table?.fields.findIndex(({ roles }) => roles?.includes(text as Role)) ?? -1;
+      return String(table && index >= 0 ? table.left + index : -1);
+    }
+    case "column":
+      return table?.fields[column.index - table.left]?.use ?? "ignore";
+    case "value":
+    case "remark":
+      return cell?.meaning ?? "general";
+    case "hidden":
+    case "struck":
+    case "bold":
+    case "italic":
+      return register.meanings.get(about) ?? "general";
+    case "order":
+      return register.plan.dates === "american" ? "month" : "day";
+    case "within":
+      return "time";
+    case "born":
+      return "column";
+    case "twice":
+      return entry?.person.category ?? "general";
+    case "state":
+      return entry?.person.state ?? "waits";
+    default:
+      return meaningOfText(register, text);
+  }
+}
