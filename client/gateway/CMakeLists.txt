@@ -42,6 +42,7 @@ kz_library(kz_gateway
     views/position_changes.c views/preview.c views/queue.c views/referrals.c views/territory_and_kindergarten.c
     views/kindergarten_management.c
     views/children.c views/demand.c views/demand_counts.c views/wishless_counts.c
+    views/admission.c views/ending.c api/handlers/application_listing.c
     whatif/family_model.c whatif/launcher.c whatif/place_statistics.c whatif/process.c whatif/recorded_timelines.c
     whatif/renumbering.c whatif/rerun.c whatif/simulation.c
     LINKS kz_process kz_mirror kz_statemachine kz_explain kz_json kz_catalogue kz_report kz_crypto kezek_client_uv

@@ -156,6 +156,31 @@ bool kz_machine_secret(const struct kz_machine *machine, uint64_t number,
  * over all applications that were ever accepted. */
 uint64_t kz_machine_next_application(const struct kz_machine *machine, uint64_t after);
 
+/* One step of a search through the applications of a territory, in order of ID. */
+struct kz_application_search {
+    uint32_t territory;
+    uint16_t born_from; /* The birth years, including both ends. */
+    uint16_t born_to;
+    /* False for the live and the attending applications, and true for all others. */
+    bool wants_ended;
+    uint64_t after;        /* The search begins after this ID. */
+    uint32_t examined_max; /* It stops after this many applications, of any territory. */
+};
+
+/* Stores the IDs of up to CAPACITY applications that match SEARCH in OUT_NUMBERS, and returns their
+ * count. OUT_NEXT receives the `after` of the next step, or 0 if the search is complete. The cost
+ * is linear in `examined_max`. */
+uint32_t kz_machine_search_applications(const struct kz_machine *machine,
+                                        const struct kz_application_search *search,
+                                        uint64_t *out_numbers, uint32_t capacity,
+                                        uint64_t *out_next);
+
+/* Stores the IDs of up to CAPACITY live or attending applications of CHILD in OUT_NUMBERS, from all
+ * territories and in no particular order. Returns their count. The cost is linear in it. */
+uint32_t kz_machine_applications_of_child(const struct kz_machine *machine,
+                                          const uint8_t child[static KZ_ID_SIZE],
+                                          uint64_t *out_numbers, uint32_t capacity);
+
 bool kz_machine_queue(const struct kz_machine *machine, struct kz_queue_id id,
                       struct kz_queue_view *out_view);
 

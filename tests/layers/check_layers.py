@@ -78,7 +78,7 @@ FLOORS = {
                            "mover_graph", "wish_and_twin_state", "calling_order", "application_states", "transfers",
                            "bulletins", "applications", "wish_and_twin_entries", "claims_and_referrals", "attendance",
                            "details", "actors", "entry_authorization", "territories",
-                           "kindergartens_and_vacancies", "schedule", "machine.c", "queries"],
+                           "kindergartens_and_vacancies", "schedule", "machine.c", "queries", "application_search"],
     "node/core": ["diagnostics", "raft", "peers", "ledger", "repair", "clients", "step"],
     "client/gateway": ["http", "ipc", "pseudonyms", "options", "static_files", "whatif", "details", "views", "api",
                        "notify", "config_check", "service", "main"],

@@ -18,7 +18,19 @@
 
 static const char *const languages[] = {"kk", "ru", "en"};
 
-enum type { TEXT, URL, LANGUAGE, LANGUAGES, KIND, BIRTH_YEAR, BIRTH_YEARS, CAPACITY, GROUPS };
+enum type {
+    TEXT,
+    URL,
+    LANGUAGE,
+    LANGUAGES,
+    KIND,
+    BIRTH_YEAR,
+    BIRTH_YEARS,
+    CAPACITY,
+    GROUPS,
+    CLOSURE,
+    KINDERGARTEN,
+};
 
 static const char *const requirements[] = {
     [TEXT] = "must be a text of 1 to 300 characters without control characters, < or >, or an "
@@ -33,6 +45,8 @@ static const char *const requirements[] = {
                     "from not after to",
     [CAPACITY] = "must be a number between 1 and 999",
     [GROUPS] = "must be an array of at most 40 objects, each with a name",
+    [CLOSURE] = "must be an object that is empty, or whose merged_into is a territory number",
+    [KINDERGARTEN] = "must be a kindergarten number",
 };
 
 struct details_key {
@@ -47,14 +61,13 @@ static const struct details_key territory_keys[] = {
     {"hours", TEXT, true},       {"url", URL, true},
     {"legal_name", TEXT, false}, {"district", TEXT, false},
     {"region", TEXT, false},     {"birth_years", BIRTH_YEARS, false},
-    {NULL, TEXT, false},
+    {"closed", CLOSURE, false},  {NULL, TEXT, false},
 };
 
 static const struct details_key kindergarten_keys[] = {
-    {"address", TEXT, true},     {"phone", TEXT, true},
-    {"district", TEXT, true},    {"languages", LANGUAGES, true},
-    {"legal_name", TEXT, false}, {"groups", GROUPS, false},
-    {NULL, TEXT, false},
+    {"address", TEXT, true},           {"phone", TEXT, true},       {"district", TEXT, true},
+    {"languages", LANGUAGES, true},    {"legal_name", TEXT, false}, {"groups", GROUPS, false},
+    {"replaces", KINDERGARTEN, false}, {NULL, TEXT, false},
 };
 
 static const struct details_key group_keys[] = {
@@ -208,6 +221,13 @@ static bool are_birth_years(const json_t *value)
            is_between(json_object_get(value, "to"), json_integer_value(from), KZ_BIRTH_YEAR_MAX);
 }
 
+static bool is_closure(const json_t *value)
+{
+    const json_t *town = json_object_get(value, "merged_into");
+
+    return json_is_object(value) && (town == NULL || is_between(town, 1, UINT32_MAX));
+}
+
 static bool are_named_groups(const json_t *list)
 {
     for (size_t i = 0; i < json_array_size(list); i++)
@@ -231,6 +251,8 @@ static bool has_type(const json_t *value, enum type type)
     case BIRTH_YEARS: return are_birth_years(value);
     case CAPACITY: return is_between(value, 1, CAPACITY_MAX);
     case GROUPS: return are_named_groups(value);
+    case CLOSURE: return is_closure(value);
+    case KINDERGARTEN: return is_between(value, 1, UINT32_MAX);
     }
     return false;
 }
@@ -278,6 +300,8 @@ static json_t *localize_value(json_t *value, enum type type, const char *languag
     if (type == BIRTH_YEARS)
         return json_pack("{sO sO}", "from", json_object_get(value, "from"), "to",
                          json_object_get(value, "to"));
+    if (type == CLOSURE)
+        return json_pack("{sO*}", "merged_into", json_object_get(value, "merged_into"));
     if (!json_is_object(value)) return json_incref(value);
     json_t *text = json_object_get(value, language);
     for (size_t i = 0; text == NULL && i < COUNT(languages); i++)

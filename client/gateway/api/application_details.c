@@ -211,6 +211,8 @@ void kz_application_describe(const struct kz_call *call, const json_t *applicati
     const char *state = json_string_value(json_object_get(application, "state"));
     const char *message_key = json_string_value(json_object_get(application, "sentence"));
     json_int_t position = json_integer_value(json_object_get(application, "position"));
+    const json_t *ending = json_object_get(application, "ending");
+    const char *reason = json_string_value(json_object_get(ending, "reason"));
     char ahead[24];
     char date[KZ_LONG_DATE_SIZE];
 
@@ -226,6 +228,9 @@ void kz_application_describe(const struct kz_call *call, const json_t *applicati
      * deadline for enrolling, which only the family may see, and OUT_NEXT is public. */
     if (strcmp(state, "referred") == 0) {
         kz_catalogue_format(catalogue, "position", "referred", NULL, 0, out_next, 512);
+    } else if (reason != NULL) {
+        out_position[0] = '\0';
+        kz_catalogue_format(catalogue, "ending", reason, NULL, 0, out_next, 512);
     } else if (position == 1 && strcmp(message_key, "waiting") == 0) {
         kz_catalogue_format(catalogue, "position", "first", NULL, 0, out_next, 512);
     } else {

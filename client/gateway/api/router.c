@@ -100,6 +100,7 @@ static const struct route routes[] = {
     {KZ_HTTP_GET, "/api/v1/actors/#/looks", kz_get_looks, false},
     {KZ_HTTP_POST, "/api/v1/pseudonyms", kz_post_pseudonyms, false},
     {KZ_HTTP_POST, "/api/v1/territories/#/known", kz_post_known, false},
+    {KZ_HTTP_GET, "/api/v1/territories/#/applications", kz_get_applications, false},
     {KZ_HTTP_POST, "/api/v1/territories/#/trial", kz_post_trial, false},
     {KZ_HTTP_POST, "/api/v1/policies", kz_post_policy, false},
     {KZ_HTTP_POST, "/api/v1/calendar", kz_post_general_calendar, false},

@@ -3,6 +3,7 @@
 #include "client/gateway/views/view.h"
 
 #include "client/common/json/json_writer.h"
+#include "client/gateway/views/ending.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/record/date.h"
 
@@ -159,6 +160,21 @@ static char *put_proven(char *out, const struct kz_local *local,
     return end_object(out, brace);
 }
 
+/* Writes the member `ending`, if the department ended the application in a reorganization. */
+static char *put_ending(char *out, const struct kz_view *view,
+                        const struct kz_application_view *application)
+{
+    struct kz_ending ending = kz_ending_find(view, application);
+    char *brace;
+
+    if (ending.reason == KZ_ENDING_NONE) return out;
+    out = begin_object(out, "ending", &brace);
+    out = put_string(out, "reason", kz_ending_name(ending.reason));
+    if (ending.reason == KZ_ENDING_MOVED) out = put_number(out, "territory", ending.territory);
+    if (ending.has_same_code) out = put_number(out, "application", ending.successor);
+    return end_object(out, brace);
+}
+
 bool kz_view_has_wishes(const struct kz_view *view)
 {
     return kz_machine_rules(view->machine) >= KZ_RULES_WITH_WISHES;
@@ -305,6 +321,7 @@ size_t kz_view_application(const struct kz_view *view, const struct kz_local *lo
     next = put_instant(next, "next_morning", local, local->next_morning);
     next = put_bool(next, "halted", local->policy.halted == KZ_SETTING_ON);
     next = put_proven(next, local, history);
+    next = put_ending(next, view, application);
     if (audience != KZ_ANYBODY) next = put_family(next, view, application, history, audience);
     next = end_object(next, out);
     *next = '\0';

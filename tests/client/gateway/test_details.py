@@ -25,6 +25,7 @@ INVALID: list[tuple[int, object, str]] = [
     (0, {"department": "<script>"}, "department"), (0, {"hours": "a\u0007b"}, "hours"),
     (0, {"region": "ә" * 301}, "region"),
     (0, {"birth_years": {"from": 2025, "to": 2021}}, "birth_years"), (0, {"birth_years": [2021]}, "birth_years"),
+    (0, {"closed": True}, "closed"), (0, {"closed": {"merged_into": 0}}, "closed"), (2, {"replaces": "1"}, "replaces"),
     (2, {"address": 5}, "address"), (2, {"address": " "}, "address"),
     (2, {"district": {"kk": "a", "ru": "\u202eb"}}, "district"),
     (2, {"languages": ["kk", "kk"]}, "languages"), (2, {"groups": [{}]}, "groups"),

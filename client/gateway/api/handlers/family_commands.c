@@ -8,12 +8,24 @@
 #include "client/gateway/api/handlers/place_claims.h"
 #include "client/gateway/api/signed_commands.h"
 #include "client/gateway/api/submit.h"
+#include "client/gateway/views/ending.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/date.h"
 
 #include <string.h>
 
 /* ---- Finding an application by its family code ---- */
+
+/* Returns the application that continues NUMBER with the same code, or else NUMBER. */
+static uint64_t follow_move(const struct kz_call *call, uint64_t number)
+{
+    const struct kz_view view = kz_call_view(call);
+    struct kz_application_view application;
+
+    if (!kz_machine_application(view.machine, number, &application)) return number;
+    struct kz_ending ending = kz_ending_find(&view, &application);
+    return ending.has_same_code ? ending.successor : number;
+}
 
 void kz_post_find(struct kz_call *call)
 {
@@ -29,7 +41,8 @@ void kz_post_find(struct kz_call *call)
     if (number == 0) {
         kz_reply_error(call, "unknown_application", "no application has this code");
     } else {
-        kz_reply(call, 200, json_pack("{sI}", "application", (json_int_t)number));
+        kz_reply(call, 200,
+                 json_pack("{sI}", "application", (json_int_t)follow_move(call, number)));
     }
 }
 

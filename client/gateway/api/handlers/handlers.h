@@ -33,6 +33,9 @@ void kz_post_pseudonyms(struct kz_call *call);
 /* The applications that an import compares with a register (known_children.c). */
 void kz_post_known(struct kz_call *call);
 
+/* The applications of a territory, for its administrators (application_listing.c). */
+void kz_get_applications(struct kz_call *call);
+
 /* The preview of a new or changed application, and the demand in a queue (preview.c). */
 void kz_get_joining(struct kz_call *call);
 void kz_get_demand(struct kz_call *call);

@@ -9,9 +9,9 @@
 #include "client/gateway/api/rate_limit.h"
 #include "client/gateway/api/signed_commands.h"
 #include "client/gateway/api/submit.h"
-#include "client/gateway/details/directory.h"
 #include "client/gateway/pseudonyms/client.h"
 #include "client/gateway/pseudonyms/iin.h"
+#include "client/gateway/views/admission.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
 
@@ -22,6 +22,7 @@
  * the same moment, so clients are always asked to wait for this time. */
 #define LIMITED_RETRY_MS  3599000
 #define LOOKUP_TIMEOUT_MS 2000
+#define TITLE_SIZE        512
 
 /* ---- The response ---- */
 
@@ -100,33 +101,59 @@ static bool is_parent_acceptable(const struct kz_call *call)
     return json_is_string(parent) && kz_iin_is_valid(json_string_value(parent));
 }
 
-/* If the details of COMMAND's territory exclude its birth year, responds with `birth_year_closed`
- * and returns true. A retry is exempt if its first attempt is already in the ledger. */
+/* If TERRITORY takes no new applications, responds with `territory_closed` and returns true. A
+ * retry is exempt if its first attempt is already in the ledger. */
+static bool refuse_if_territory_is_closed(struct kz_write *write, uint32_t territory)
+{
+    const struct kz_call *call = write->call;
+    const struct kz_view view = kz_call_view(call);
+    struct kz_admission admission;
+    char title[TITLE_SIZE];
+
+    if (!kz_admission_read(&view, territory, &admission) || !admission.is_closed) return false;
+    if (kz_write_is_in_ledger(call, write->request, NULL, NULL)) return false;
+
+    json_t *town = kz_view_territory(&view, admission.merged_into);
+    const struct kz_placeholder name = {"town", json_string_value(json_object_get(town, "name"))};
+    kz_catalogue_format(call->gateway->catalogues[call->language], "refusal",
+                        name.text == NULL ? "territory_closed" : "territory_merged", &name,
+                        name.text == NULL ? 0 : 1, title, sizeof title);
+    json_decref(town);
+    kz_write_reply_problem(write, &(struct kz_problem){
+                                      .code = "territory_closed",
+                                      .title = title,
+                                      .detail = "territory: takes no new applications; see "
+                                                "contacts.closed in /api/v1/territories",
+                                  });
+    return true;
+}
+
+/* If COMMAND's territory does not take its birth year, responds with `birth_year_closed` and
+ * returns true. A retry is exempt if its first attempt is already in the ledger. */
 static bool refuse_if_year_is_closed(struct kz_write *write, const struct kezek_command *command)
 {
     const struct kz_call *call = write->call;
     const struct kz_view view = kz_call_view(call);
-    struct kz_local local;
-    int from = KZ_BIRTH_YEAR_MIN;
-    int to = KZ_BIRTH_YEAR_MAX;
+    struct kz_admission admission;
     char years[2][12];
-    char title[512];
+    char title[TITLE_SIZE];
     char detail[100];
 
-    if (!kz_local_read(&view, command->territory, &local)) return false;
-    (void)json_unpack(
-        kz_directory_find(view.directory, view.machine, command->territory, 0, view.language),
-        "{s?{si si}}", "birth_years", "from", &from, "to", &to);
-    if (command->birth_year >= from && command->birth_year <= to) return false;
+    if (!kz_admission_read(&view, command->territory, &admission)) return false;
+    if (command->birth_year >= admission.from && command->birth_year <= admission.to) return false;
     if (kz_write_is_in_ledger(call, write->request, NULL, NULL)) return false;
 
+    /* The sentence does not name years in which no child has been born yet. */
+    bool is_open_ended =
+        admission.from <= admission.this_year && admission.this_year < admission.to;
+    int to = is_open_ended ? admission.this_year : admission.to;
     const struct kz_placeholder fillings[] = {{"from", years[0]}, {"to", years[1]}};
-    (void)snprintf(years[0], sizeof years[0], "%d", from);
+    (void)snprintf(years[0], sizeof years[0], "%d", admission.from);
     (void)snprintf(years[1], sizeof years[1], "%d", to);
     kz_catalogue_format(call->gateway->catalogues[call->language], "refusal", "birth_year_closed",
                         fillings, 2, title, sizeof title);
-    (void)snprintf(detail, sizeof detail, "birth_year: this territory takes %d to %d, not %u", from,
-                   to, (unsigned)command->birth_year);
+    (void)snprintf(detail, sizeof detail, "birth_year: this territory takes %d to %d, not %u",
+                   admission.from, to, (unsigned)command->birth_year);
     kz_write_reply_problem(
         write, &(struct kz_problem){.code = "birth_year_closed", .title = title, .detail = detail});
     return true;
@@ -321,6 +348,7 @@ static void check_and_submit(struct kz_write *write)
         kz_write_reply_error(write, "invalid", failure);
         return;
     }
+    if (refuse_if_territory_is_closed(write, command.territory)) return;
     if (refuse_if_year_is_closed(write, &command)) return;
     if (refuse_if_limited(write, KZ_LIMIT_APPLICATIONS_OF_CHILD, write->child, sizeof write->child,
                           "applications per day for one child"))
@@ -357,6 +385,16 @@ static void on_pseudonym(void *data, enum kz_pseudonym_result answer,
     check_and_submit(write);
 }
 
+/* Submits the record that a staff member signed. Staff decide on the birth year themselves. */
+static void submit_signed(struct kz_call *call)
+{
+    struct kz_signed_command command;
+    struct kz_write *write = kz_signed_begin(call, KZ_APPLICATION, &command);
+
+    if (write != NULL && !refuse_if_territory_is_closed(write, command.entry.application.territory))
+        kz_write_submit_record(write, command.record, command.size, on_created);
+}
+
 void kz_post_application(struct kz_call *call)
 {
     struct kz_gateway *gateway = call->gateway;
@@ -367,7 +405,7 @@ void kz_post_application(struct kz_call *call)
         return;
     }
     if (json_object_get(call->body, "record") != NULL) {
-        kz_signed_submit(call, KZ_APPLICATION, on_created);
+        submit_signed(call);
         return;
     }
     struct kz_write *write = kz_write_begin(call);

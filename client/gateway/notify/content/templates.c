@@ -2,10 +2,12 @@
 /* Builds the texts of notifications from the groups `message`, `mail`, `push` and `sms` of the
  * message catalogue. A text is named after its notification. If it depends on the application's
  * state, the catalogue also has NAME_STATE, such as `lapsed_resting`, or NAME_PHASE for a phase
- * within a state, such as `resting_postponed`. */
+ * within a state, such as `resting_postponed`. If a reorganization ended the application, the final
+ * notification has the text of that reason instead, such as `moved`. */
 #include "client/gateway/notify/content/templates.h"
 
 #include "client/gateway/views/date_text.h"
+#include "client/gateway/views/ending.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/date.h"
@@ -28,6 +30,7 @@ static const char *const languages[] = {"kk", "ru", "en"};
 /* The notification that is being written, and the values of its placeholders. */
 struct draft {
     enum kz_notification notification;
+    const char *name; /* The name of its texts in the catalogue. */
     const struct kz_situation *situation;
     const struct kz_catalogue *catalogue;
     /* The details of the kindergarten, or NULL if the message does not ask for documents. */
@@ -42,6 +45,8 @@ struct draft {
     char kind[128];
     char category[128];
     char town[NAME_SIZE];
+    char new_town[NAME_SIZE]; /* The territory and the application in which the child continues. */
+    char successor[24];
     char kindergarten[NAME_SIZE];
     char closed[KZ_WISHES_MAX * (NAME_SIZE + 2)];
 };
@@ -50,12 +55,13 @@ static void format(const struct draft *draft, const char *group, const char *nam
                    char out[static PARAGRAPH_SIZE])
 {
     const struct kz_placeholder values[] = {
-        {"title", draft->title},     {"number", draft->number},
-        {"n", draft->position},      {"date", draft->date},
-        {"applied", draft->applied}, {"year", draft->year},
-        {"kind", draft->kind},       {"category", draft->category},
-        {"town", draft->town},       {"kindergarten", draft->kindergarten},
-        {"closed", draft->closed},   {"until", draft->until},
+        {"title", draft->title},       {"number", draft->number},
+        {"n", draft->position},        {"date", draft->date},
+        {"applied", draft->applied},   {"year", draft->year},
+        {"kind", draft->kind},         {"category", draft->category},
+        {"town", draft->town},         {"kindergarten", draft->kindergarten},
+        {"closed", draft->closed},     {"until", draft->until},
+        {"new_town", draft->new_town}, {"successor", draft->successor},
     };
     kz_catalogue_format(draft->catalogue, group, name, values, sizeof values / sizeof values[0],
                         out, PARAGRAPH_SIZE);
@@ -92,7 +98,7 @@ static bool has_text(const struct draft *draft, const char *group, const char *n
 static void format_news(const struct draft *draft, const char *group,
                         char out[static PARAGRAPH_SIZE])
 {
-    const char *name = kz_notification_name(draft->notification);
+    const char *name = draft->name;
     char specific[64];
 
     (void)snprintf(specific, sizeof specific, "%s_%s", name, phase_name(draft));
@@ -176,6 +182,32 @@ static void read_names(struct draft *draft)
     }
 }
 
+/* Chooses the texts of the notification. A family must not read that its child left the queue or
+ * the kindergarten if the department moved the child, or closed its birth year. */
+static void choose_texts(struct draft *draft, struct kz_details_directory *directory,
+                         const char *language)
+{
+    const struct kz_situation *situation = draft->situation;
+    const struct kz_view view = {situation->machine, kz_machine_time(situation->machine), language,
+                                 directory};
+    struct kz_territory_fields town;
+    struct kz_policy_fields policy;
+
+    draft->name = kz_notification_name(draft->notification);
+    if (draft->notification != KZ_NOTIFICATION_WITHDRAWN &&
+        draft->notification != KZ_NOTIFICATION_LEFT)
+        return;
+    struct kz_ending ending = kz_ending_find(&view, &situation->application);
+    if (ending.reason != KZ_ENDING_NONE) draft->name = kz_ending_name(ending.reason);
+    if (!kz_machine_territory(situation->machine, ending.territory, &town, &policy)) return;
+    append_name(draft->new_town, town.name);
+    if (ending.has_same_code) {
+        (void)snprintf(draft->successor, sizeof draft->successor, "%" PRIu64, ending.successor);
+    } else {
+        draft->name = "merged";
+    }
+}
+
 static void read_values(struct draft *draft)
 {
     const struct kz_application_view *application = &draft->situation->application;
@@ -183,7 +215,7 @@ static void read_values(struct draft *draft)
     int32_t minutes = 0;
     char name[64];
 
-    (void)snprintf(name, sizeof name, "%s_title", kz_notification_name(draft->notification));
+    (void)snprintf(name, sizeof name, "%s_title", draft->name);
     kz_catalogue_format(draft->catalogue, "message", name, NULL, 0, draft->title,
                         sizeof draft->title);
     (void)snprintf(draft->number, sizeof draft->number, "%" PRIu64, application->number);
@@ -269,7 +301,7 @@ static void write_mail(const struct draft *draft, const char *portal, const char
  * kindergarten's name. */
 static void write_push(const struct draft *draft, struct kz_notification_text *message)
 {
-    const char *name = kz_notification_name(draft->notification);
+    const char *name = draft->name;
     char news[PARAGRAPH_SIZE];
     char advice[PARAGRAPH_SIZE];
 
@@ -341,6 +373,7 @@ void kz_notification_text_write(const struct kz_subscription *to, enum kz_notifi
     bool is_confirmation = notification == KZ_NOTIFICATION_CONFIRM;
     char token[2 * KZ_ID_SIZE + 1];
 
+    choose_texts(&draft, directory, languages[to->language]);
     read_values(&draft);
     if (needs_advice(&draft) && kz_application_owes_documents(&situation->application) &&
         !is_place_closed(&draft))

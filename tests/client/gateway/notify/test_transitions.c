@@ -434,6 +434,69 @@ static void the_table_has_exactly_the_transitions_of_the_rules(void **state)
     kz_steps_finish(&steps);
 }
 
+/* Returns the e-mail about the withdrawal of the application OLD, after checking all its texts. */
+static const char *mail_about_withdrawal(uint64_t old)
+{
+    static struct kz_notification_text text;
+    const struct kz_subscription to = {.language = 2, .channel = KZ_CHANNEL_MAIL};
+    struct kz_entry entry = town_entry(KZ_WITHDRAW);
+
+    entry.application_only.application = old;
+    assert_int_equal(town_apply(&town, entry), KZ_RESULT_OK);
+    const struct kz_situation situation = situation_of(&(struct family){.application = old});
+    written[KZ_NOTIFICATION_WITHDRAWN] = 0;
+    check_texts(KZ_NOTIFICATION_WITHDRAWN, situation);
+    kz_notification_text_write(&to, KZ_NOTIFICATION_WITHDRAWN, &situation, directory, catalogues[2],
+                               PORTAL, &text);
+    return text.long_text;
+}
+
+/* Adds an application of CHILD with the family code CODE, and returns its number. */
+static uint64_t add_child(uint32_t territory, uint16_t birth_year, uint8_t child, uint8_t code)
+{
+    struct kz_entry entry = town_entry(KZ_APPLICATION);
+
+    entry.application = (struct kz_application_fields){
+        .territory = territory, .birth_year = birth_year, .child = {child}, .secret_hash = {code}};
+    assert_int_equal(town_apply(&town, entry), KZ_RESULT_OK);
+    return kz_machine_applied(town.machine);
+}
+
+static void a_reorganization_is_not_reported_as_a_withdrawal(void **state)
+{
+    static const char *const languages[] = {"kk", "ru", "en"};
+    static const char details[] =
+        "{\"closed\":{\"merged_into\":2},\"birth_years\":{\"from\":2021,\"to\":2026}}";
+    struct kz_entry entries[] = {town_entry(KZ_VERSION_ENTRY), town_entry(KZ_TERRITORY),
+                                 town_entry(KZ_DETAILS)};
+    char expected[64];
+    (void)state;
+
+    for (unsigned i = 0; i < KZ_SUBSCRIPTION_LANGUAGES; i++)
+        catalogues[i] = kz_catalogue_open(languages[i]);
+    directory = kz_directory_create();
+    town = town_create();
+    entries[0].version.rules = kz_rules_known();
+    entries[1].territory = (struct kz_territory_fields){2, {"City", 4}, 0};
+    entries[2].details = (struct kz_details_fields){1, 0, {details, sizeof details - 1}};
+    for (size_t i = 0; i < sizeof entries / sizeof entries[0]; i++)
+        assert_int_equal(town_apply(&town, entries[i]), KZ_RESULT_OK);
+
+    uint64_t moved = add_child(1, 2022, 1, 1);
+    (void)snprintf(expected, sizeof expected, "to City. Its new number is %" PRIu64 ".",
+                   add_child(2, 2022, 1, 1));
+    assert_non_null(strstr(mail_about_withdrawal(moved), expected));
+    (void)add_child(2, 2022, 2, 9);
+    assert_non_null(strstr(mail_about_withdrawal(add_child(1, 2022, 2, 2)), "that of City"));
+    assert_non_null(strstr(mail_about_withdrawal(add_child(1, 2020, 3, 3)), "school age"));
+    assert_non_null(strstr(mail_about_withdrawal(add_child(1, 2021, 4, 4)), "was withdrawn"));
+
+    town_destroy(&town);
+    kz_directory_destroy(directory);
+    for (unsigned i = 0; i < KZ_SUBSCRIPTION_LANGUAGES; i++)
+        kz_catalogue_close(catalogues[i]);
+}
+
 static void the_manual_describes_every_notification(void **state)
 {
     static char page[32768];
@@ -454,6 +517,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_entry_type_has_a_row),
         cmocka_unit_test(the_table_has_exactly_the_transitions_of_the_rules),
+        cmocka_unit_test(a_reorganization_is_not_reported_as_a_withdrawal),
         cmocka_unit_test(the_manual_describes_every_notification),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Which new applications a territory takes, according to its details and the current year. The
+ * portal's counterpart is client/portal/src/data/years.ts. */
+#ifndef KZ_VIEWS_ADMISSION_H
+#define KZ_VIEWS_ADMISSION_H
+
+#include "client/gateway/views/view.h"
+
+struct kz_admission {
+    bool is_closed;       /* True if the territory takes no new applications at all. */
+    uint32_t merged_into; /* The territory that takes them instead, or 0. */
+    /* The birth years that families and partners may apply for, including both ends. */
+    int from;
+    int to;
+    int this_year;
+    /* The last birth year that the details exclude and that has reached school age, or 0. */
+    int closed_until;
+};
+
+/* Returns false if TERRITORY does not exist. */
+bool kz_admission_read(const struct kz_view *view, uint32_t territory,
+                       struct kz_admission *out_admission);
+
+#endif
