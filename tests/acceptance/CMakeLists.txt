@@ -24,6 +24,10 @@ foreach(name
     kz_acceptance(acceptance_${name} ${name} release)
 endforeach()
 
+add_test(NAME acceptance_reorganising COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/reorganising.js)
+get_test_property(acceptance ENVIRONMENT environment)
+set_tests_properties(acceptance_reorganising PROPERTIES COST 100 LABELS release ENVIRONMENT "${environment}")
+
 add_test(NAME acceptance_firefox COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_firefox.py)
 set_tests_properties(acceptance_firefox PROPERTIES LABELS release SKIP_RETURN_CODE 77 ENVIRONMENT
     "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>;KEZEK_PAGES=${PROJECT_BINARY_DIR}/portal")

@@ -62,7 +62,7 @@ export function Iin({ answers, errors, onAnswer, town }: QuestionProps & { town?
           {birth.date && <p role="status">{t(apply.born, { date: fullDate(birth.date) })}</p>}
           {named && !offered(birth.year) && (
             <p class="bold" role="status">
-              {t(apply.year_not_taken, { years: [...new Set([named.from, named.to])].join("–") })}
+              {t(apply.year_not_taken, { years: [...new Set([named.from, years[years.length - 1] ?? named.to])].join("–") })}
             </p>
           )}
           <Choice

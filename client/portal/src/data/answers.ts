@@ -30,6 +30,8 @@ export interface Contacts {
   url?: string;
   /** The birth years for which the territory takes applications, including both ends. */
   birth_years?: { from: number; to: number };
+  /** It is present if the territory takes no new applications. Families then apply in `merged_into`. */
+  closed?: { merged_into?: number };
 }
 
 export interface Territory {
@@ -104,6 +106,8 @@ export interface Application {
   /** True if no places are published at `next_evening`. */
   halted?: boolean;
   proven: { index: number; time: string } | null;
+  /** It is present if the department ended the application. `application` is its new number, if the code is the same. */
+  ending?: { reason: "moved" | "school_age"; territory?: number; application?: number };
   /** Only with the family's code, or for staff. */
   family?: {
     unused: number;

@@ -14,6 +14,10 @@ export function useTerritories(needed = true): Asked<Territories> {
   return asked;
 }
 
+/** Returns the TOWNS among which a family chooses: those that take applications, and the one that is SHOWN. */
+export const townsOffered = (towns: Territory[], shown?: Territory): Territory[] =>
+  towns.filter(({ territory, contacts }) => !contacts.closed || territory === shown?.territory);
+
 /** Remembers which town this phone's families live in. */
 export const chooseTown = (territory: number) => keep("town", territory);
 

@@ -6,6 +6,7 @@ export { Attendance } from "../transfer/attendance";
 export { TransferList } from "../transfer/list";
 export { TransferStep } from "../transfer/step";
 export { Wishes } from "../wishes/wishes";
+export { Ended } from "./ended";
 export { NotBefore, RestUntil } from "./notBefore";
 export { Referral } from "./referral";
 export { AddressTask, Tasks } from "./tasks";

@@ -16,7 +16,7 @@ import { drawCode, hashCode } from "../data/code";
 import type { Config } from "../data/config";
 import { applicationsSent, APPLY, deliver, giveUp, keepWritten, useSending, type Written } from "../data/sending";
 import { isForgetful } from "../data/store";
-import { chooseTown, useTerritories } from "../data/territories";
+import { chooseTown, townsOffered, useTerritories } from "../data/territories";
 import { KEPT_MS, leaveFor, useTyped } from "../data/typed";
 import { yearsOffered } from "../data/years";
 import { Button } from "../parts/button";
@@ -58,7 +58,9 @@ export function Page() {
 }
 
 function Apply() {
-  const towns = useTerritories().value?.territories ?? [];
+  const all = useTerritories().value?.territories ?? [];
+  // If every town is closed, the form still leads to the gateway's explanation.
+  const towns = townsOffered(all).length > 0 ? townsOffered(all) : all;
   const config = useAsk<Config>("config").value;
   const [typed, setAnswers] = useTyped("answers", NOTHING);
   const [wanted, goTo] = useStep();
@@ -81,7 +83,8 @@ function Apply() {
   const questions: Question[] = isOne ? ["iin", "kind"] : ["town", "iin", "kind"];
   // Until the configuration arrives after a reload, a parent's number that was already typed shows that it is needed.
   const needsParent = config ? config.population_check?.parent : typed.parent !== undefined;
-  const townNumber = typed.territory ?? (isOne ? towns[0].territory : undefined);
+  const wasClosed = all.some((one) => one.territory === typed.territory && !towns.includes(one));
+  const townNumber = (wasClosed ? undefined : typed.territory) ?? (isOne ? towns[0].territory : undefined);
   const town = towns.find(({ territory }) => territory === townNumber);
   const answers = {
     ...typed,

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 import { language } from "calendar";
 import { useState } from "preact/hooks";
-import { button, frame, listed, network, places, state } from "words";
+import { button, ending, frame, listed, network, places, state } from "words";
 import { home } from "words/families";
 
 import type { Bulletins, List, Territory } from "../data/answers";
 import { allChildren, type Child, useChild } from "../data/children";
 import { useKept } from "../data/kept";
 import { applicationsSent, useNews } from "../data/sending";
-import { chooseTown, useTerritories, useTerritory } from "../data/territories";
+import { chooseTown, townsOffered, useTerritories, useTerritory } from "../data/territories";
 import { Change, Large } from "../number/number";
 import { Button, Way } from "../parts/button";
+import { ClosedTown } from "../parts/closedTown";
 import { Find } from "../parts/find";
 import { Frame, NextHour } from "../parts/frame";
 import { Icon } from "../parts/icons";
@@ -23,8 +24,10 @@ export const title = home.title;
 
 export function Page() {
   const towns = useTerritories().value?.territories ?? [];
-  const town = useTerritory(undefined, towns);
   const own = allChildren();
+  // A phone whose children are not in a closed town starts with an open one.
+  const offered = townsOffered(towns, towns.find(({ territory }) => own.some(({ seen }) => seen?.territory === territory && !seen.ending)));
+  const town = useTerritory(undefined, offered.length > 0 ? offered : towns);
   const waiting = applicationsSent();
   const [, draw] = useState({});
   useNews(() => draw({}));
@@ -53,12 +56,13 @@ export function Page() {
             </a>
           ))}
           {own.length + waiting.length === 0 && <Join />}
-          {town && towns.length > 1 && own.length === 0 && (
+          <ClosedTown town={town} towns={towns} />
+          {town && offered.length > 1 && own.length === 0 && (
             <Select
               id="town"
               label={frame.town}
               value={town.territory}
-              options={towns.map(({ territory, name }) => ({ value: territory, label: name }))}
+              options={offered.map(({ territory, name }) => ({ value: territory, label: name }))}
               onChange={(territory) => {
                 chooseTown(territory);
                 draw({});
@@ -132,7 +136,7 @@ function ChildCard({ child, towns, isOne }: { child: Child; towns: Territory[]; 
         </span>
       )}
       <span class="state">
-        <b>{value && (value.state === "called" ? state.called.split(/(?<=!) /)[0] : transfer ? home.transfer : begin(listed[value.state]))}</b>
+        <b>{value && (value.state === "called" ? state.called.split(/(?<=!) /)[0] : transfer ? home.transfer : value.ending ? ending[value.ending.reason] : begin(listed[value.state]))}</b>
         <Icon name="forward" />
       </span>
       {last && <span class="quiet">{t(home.last_day, { date: dayWeekday(last) })}</span>}

@@ -122,6 +122,7 @@ function Position() {
   const { child, application, problem, again } = useApplication(opened, changes.again);
   const towns = useTerritories(!first?.territory).value?.territories;
   const town = first?.territory ?? towns?.find(({ territory }) => territory === application?.territory);
+  const forms = useForms(!!application?.ending);
 
   if (!application) {
     if (problem?.status === 404 || !(number > 0)) return <Unknown number={number} />;
@@ -136,6 +137,9 @@ function Position() {
     setMost(isAll ? Infinity : most + 4 * LINES);
   };
   const isRefused = problem?.status === 401;
+  if (application.ending) {
+    return forms ? <forms.Ended {...{ application, town }} child={isRefused ? undefined : child} /> : <Frame band={<h1>{position.title}</h1>}>{forms === null && <NotLoaded />}</Frame>;
+  }
   return (
     <Known
       {...{ application, town, most, more, again }}

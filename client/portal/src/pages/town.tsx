@@ -11,6 +11,7 @@ import { chooseTown, useTerritories } from "../data/territories";
 import { Large } from "../number/number";
 import { About } from "../parts/about";
 import { Button, Way } from "../parts/button";
+import { ClosedTown } from "../parts/closedTown";
 import { type Fact, Facts } from "../parts/facts";
 import { Failed } from "../parts/failed";
 import { Frame } from "../parts/frame";
@@ -44,6 +45,7 @@ export function Page() {
           {queues && problem && <p role="status">{problem.title}</p>}
           {town && queues && <Total town={town} queues={queues} />}
           {town?.settings.halted && <p class="bold">{places.halted}</p>}
+          <ClosedTown town={town} towns={known} />
           <Towns towns={known} town={town} page="town" onTown={setNumber} />
         </>
       }

@@ -3,6 +3,7 @@ import { language } from "calendar";
 import { frame } from "words";
 
 import type { Territory } from "../data/answers";
+import { townsOffered } from "../data/territories";
 import { Select } from "./select";
 
 interface TownsProps {
@@ -16,13 +17,14 @@ interface TownsProps {
 
 /** Where there are other towns: the way to theirs. */
 export function Towns({ towns, town, page, onTown }: TownsProps) {
-  if (towns.length === (town ? 1 : 0)) return null;
+  const offered = townsOffered(towns, town);
+  if (offered.length === (town ? 1 : 0)) return null;
   return (
     <Select
       id="town"
       label={frame.town}
       value={town?.territory}
-      options={towns.map(({ territory, name }) => ({ value: territory, label: name }))}
+      options={offered.map(({ territory, name }) => ({ value: territory, label: name }))}
       onChange={(territory) => {
         history.replaceState(null, "", `/${language}/${page}/${territory}`);
         onTown(territory);

@@ -6,6 +6,7 @@ import { network } from "words";
 import { calendar, warning } from "words/calendar";
 import { overview } from "words/overview";
 import { way } from "words/register";
+import { reorganising_pages as reorganising } from "words/reorganising";
 import { settings } from "words/settings";
 import { invitation, staff } from "words/staff";
 
@@ -100,6 +101,8 @@ const WAYS: Work[] = [
   { role: "administrator", page: "calendar", icon: "calendar", name: calendar.title, detail: calendar.to_calendar },
   { role: "administrator", page: "settings", icon: "clock", name: settings.title, detail: settings.to_settings },
   { role: "administrator", page: "register", icon: "list", name: way.register, detail: way.to_register },
+  { role: "administrator", page: "years", icon: "calendar", name: reorganising.years, detail: reorganising.years_way },
+  { role: "administrator", page: "move", icon: "forward", name: reorganising.move, detail: reorganising.move_way },
 ];
 
 function ToWork({ actor, page, icon, name, detail }: Work & { actor: Actor }) {

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The page of an application that the department moved to another town, or closed at school age. */
+import { language } from "calendar";
+import type { VNode } from "preact";
+import { ending as titles, position } from "words";
+import { ended as words } from "words/families";
+
+import type { Application, Territory } from "../data/answers";
+import { allChildren, type Child, childOf, keepChild } from "../data/children";
+import { keep } from "../data/store";
+import { useTerritories } from "../data/territories";
+import { Button } from "../parts/button";
+import { Frame } from "../parts/frame";
+import { fullDate } from "../words/dates";
+import { t } from "../words/say";
+import { QueueLine } from "./number";
+
+interface EndedProps {
+  application: Application;
+  town?: Territory;
+  /** It is omitted if this phone has no valid code. */
+  child?: Child;
+}
+
+/** Gives the code and the name of CHILD to its new NUMBER, and removes the old number from this phone. */
+function carryOver({ application, code, name }: Child, number: number): void {
+  if (childOf(number) || keepChild({ application: number, code, name })) {
+    keep("children", allChildren().filter((child) => child.application !== application));
+  }
+}
+
+export function Ended({ application, town, child }: EndedProps): VNode {
+  const { reason, territory, application: successor } = application.ending!;
+  const newTown = useTerritories(!!territory).value?.territories.find((one) => one.territory === territory);
+  return (
+    <Frame
+      territory={newTown ?? town}
+      band={
+        <div class="sides long">
+          <div>
+            {town && <QueueLine application={application} town={town.name} />}
+            <h1 class="word">{titles[reason]}</h1>
+            <p class="quiet">{t(position.applied, { date: fullDate(application.applied_at) })}</p>
+          </div>
+          <section class="card next">
+            {newTown && <h2>{newTown.name}</h2>}
+            {reason === "school_age" && <p>{t(words.school_age, { year: String(application.birth_year) })}</p>}
+            {reason === "moved" && !successor && <p>{words.merged}</p>}
+            {successor && (
+              <>
+                <p>{t(words.moved, { number: String(successor) })}</p>
+                <Button filled href={`/${language}/n/${successor}`} onClick={() => child && carryOver(child, successor)}>
+                  {t(words.open, { number: String(successor) })}
+                </Button>
+                {application.state === "withdrawn" && <p>{words.add_again}</p>}
+              </>
+            )}
+          </section>
+        </div>
+      }
+    />
+  );
+}

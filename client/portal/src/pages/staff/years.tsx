@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+/** An administrator closes the birth years that have reached school age. */
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { network } from "words";
+import { reorganising_pages as pages, years as words } from "words/reorganising";
+
+import { ask } from "../../data/ask";
+import type { Config } from "../../data/config";
+import { lastSchoolYear } from "../../data/years";
+import { Failed } from "../../parts/failed";
+import { closeYears } from "../../reorganising/closing";
+import { ClosingForm } from "../../reorganising/closingForm";
+import type { Refusals } from "../../reorganising/job";
+import { readCurrent } from "../../reorganising/listing";
+import { RefusedEntries, Running, useJob, useRead } from "../../reorganising/parts";
+import { Refused } from "../../staff/refused";
+import { type Scope, TerritoryGate } from "../../staff/territoryGate";
+import { t } from "../../words/say";
+
+export const title = pages.years;
+
+export function Page(): JSX.Element {
+  return (
+    <TerritoryGate role="administrator" title={title} intro={pages.years_intro}>
+      {(scope) => <Years {...scope} />}
+    </TerritoryGate>
+  );
+}
+
+function Years(scope: Scope): JSX.Element {
+  const { session, territory: town } = scope;
+  const read = useRead(async () => {
+    const [{ applications }, { rules }] = await Promise.all([readCurrent(session, town.territory, lastSchoolYear(town.now)), ask<Config>("config")]);
+    return { all: applications, haveDetails: rules >= 5 };
+  });
+  const [result, setResult] = useState<{ ended: number; refusals: Refusals }>();
+  const { work, isBusy, start } = useJob(scope, () => {
+    scope.refresh();
+    read.again();
+  });
+  const { value } = read;
+
+  if (isBusy) return <Running work={work} />;
+  return (
+    <>
+      <Refused problem={work.problem} />
+      {result && (
+        <p class="notice" role="status">
+          {t(words.done, { n: result.ended })}
+        </p>
+      )}
+      <RefusedEntries refusals={result?.refusals} />
+      <Failed {...read} />
+      {!value && !read.problem && <p role="status">{network.loading}</p>}
+      {value && (
+        <ClosingForm
+          {...value}
+          town={town}
+          onClose={(closing) => {
+            setResult(undefined);
+            start(async (job) => setResult(await closeYears(job, town, closing, value.haveDetails)));
+          }}
+        />
+      )}
+    </>
+  );
+}

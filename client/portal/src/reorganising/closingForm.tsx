@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The choice of the birth years to close and of the children that stay, with the effect of that choice. */
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { kind as kinds, listed } from "words";
+import { reorganising, years as words } from "words/reorganising";
+
+import type { State, Territory } from "../data/answers";
+import { keep, recall } from "../data/store";
+import { lastSchoolYear } from "../data/years";
+import { Button } from "../parts/button";
+import { Confirm } from "../parts/confirm";
+import { Choice, Field } from "../parts/field";
+import { begin, t } from "../words/say";
+import { type Closing, isClosed, readKept, yearsAfter } from "./closing";
+import { groupBy, type Listed, queueKey } from "./listing";
+import { Points, queueName, saveSheet, Table, Tick } from "./parts";
+
+const STATES: State[] = ["waiting", "resting", "paused", "called", "referred", "enrolled"];
+const stateName = (state: State): string => (state === "enrolled" ? words.attending : begin(listed[state]));
+
+interface Typed extends Omit<Closing, "kept"> {
+  numbers: string;
+}
+
+/** The choices are remembered on this device, so that a second run keeps the same children. They must not enter the ledger. */
+function useChoices({ territory, now }: Territory): [Typed, (change: Partial<Typed>) => void] {
+  const year = lastSchoolYear(now);
+  const name = `closing.${territory}.${year}`;
+  const [typed, setTyped] = useState<Typed>(() => recall<Typed>(name) ?? { year, keepsSpecial: true, includesAttending: false, numbers: "" });
+  return [
+    typed,
+    (change) => {
+      keep(name, { ...typed, ...change });
+      setTyped({ ...typed, ...change });
+    },
+  ];
+}
+
+interface FormProps {
+  town: Territory;
+  /** The live and the attending applications of all children of school age. */
+  all: Listed[];
+  haveDetails: boolean;
+  onClose: (closing: Closing) => void;
+}
+
+export function ClosingForm({ town, all, haveDetails, onClose }: FormProps): JSX.Element {
+  const [typed, change] = useChoices(town);
+  const [isAsking, setAsking] = useState(false);
+  const year = String(typed.year);
+  const years = [...new Set([...all.map(({ birth_year }) => birth_year), typed.year, lastSchoolYear(town.now)])].sort((a, b) => a - b);
+  const chosen = all.filter(({ birth_year }) => birth_year <= typed.year);
+  const { kept, wrong } = readKept(typed.numbers, all);
+  const closing = { ...typed, kept };
+  const ending = chosen.filter((one) => isClosed(one, closing));
+  const isShut = (town.contacts.birth_years?.from ?? 0) > typed.year;
+  const isDone = ending.length === 0 && (isShut || !haveDetails);
+
+  return (
+    <>
+      <section>
+        <Choice id="year" label={words.year} value={typed.year} options={years.map((value) => ({ value, label: String(value) }))} onChange={(value) => change({ year: value })} />
+        <p class="quiet">{words.year_how}</p>
+      </section>
+      {chosen.length > 0 && (
+        <section>
+          <h2>{words.who_stays}</h2>
+          <Tick id="special" value={typed.keepsSpecial} onChange={(keepsSpecial) => change({ keepsSpecial })}>
+            {words.keep_special}
+          </Tick>
+          {chosen.some(({ attends }) => attends) && (
+            <Tick id="attending" value={!typed.includesAttending} onChange={(keeps) => change({ includesAttending: !keeps })}>
+              {words.keep_attending}
+            </Tick>
+          )}
+          <Field
+            id="kept"
+            label={words.kept}
+            hint={words.kept_how}
+            value={typed.numbers}
+            onInput={(numbers) => change({ numbers })}
+            error={wrong.length > 0 ? t(words.kept_wrong, { numbers: wrong.slice(0, 5).join(", ") }) : undefined}
+          />
+        </section>
+      )}
+      <section>
+        <h2>{isDone ? t(words.nothing, { year }) : reorganising.effect}</h2>
+        {!isDone && <Effect {...{ town, chosen, ending, closing, haveDetails }} />}
+        {chosen.length > 0 && <Counts chosen={chosen} closing={closing} />}
+      </section>
+      <section>
+        {isShut && ending.length > 0 && <p class="notice">{words.resumed}</p>}
+        {isAsking && !isDone && wrong.length === 0 ? (
+          <Confirm question={t(words.sure, { town: town.name, year })} act={words.yes} onYes={() => onClose(closing)} onNo={() => setAsking(false)}>
+            {t(words.sure_how, { n: ending.length, kept: chosen.length - ending.length })}
+          </Confirm>
+        ) : (
+          !isDone && (
+            <Button filled onClick={() => (wrong.length > 0 ? document.getElementById("kept")?.focus() : setAsking(true))}>
+              {t(words.close, { year })}
+            </Button>
+          )
+        )}
+      </section>
+    </>
+  );
+}
+
+function Counts({ chosen, closing }: { chosen: Listed[]; closing: Closing }): JSX.Element {
+  const split = (some: Listed[]): number[] => [true, false].map((closes) => some.filter((one) => isClosed(one, closing) === closes).length);
+  const queues = [...groupBy(chosen, queueKey)].sort(([a], [b]) => a.localeCompare(b)).map(([, some]) => [queueName(some[0]), ...split(some)]);
+  const byState = groupBy(chosen, ({ state }) => state);
+  const states = STATES.filter((state) => byState.has(state)).map((state) => [stateName(state), ...split(byState.get(state)!)]);
+  const saveList = (): void =>
+    saveSheet(`kezek-${closing.year}.csv`, [
+      [reorganising.number, reorganising.birth_year, reorganising.kind, words.state, words.outcome],
+      ...chosen.map((one) => [one.application, one.birth_year, kinds[one.kind], stateName(one.state), isClosed(one, closing) ? words.closes : words.stays]),
+    ]);
+  return (
+    <>
+      <Table head={[reorganising.queue, words.closes, words.stays]} rows={queues} />
+      <Table head={[words.state, words.closes, words.stays]} rows={states} />
+      <Button onClick={saveList}>{words.save}</Button>
+    </>
+  );
+}
+
+interface EffectProps extends Pick<FormProps, "town" | "haveDetails"> {
+  chosen: Listed[];
+  ending: Listed[];
+  closing: Closing;
+}
+
+function Effect({ town, chosen, ending, closing, haveDetails }: EffectProps): JSX.Element {
+  const counted = (sentence: string, some: Listed[]): string | false => some.length > 0 && t(sentence, { n: some.length });
+  const withdrawn = ending.filter(({ attends }) => !attends);
+  return (
+    <Points
+      sentences={[
+        haveDetails ? t(words.refuses, { year: String(yearsAfter(town, closing.year).from) }) : words.older_rules,
+        counted(words.withdraws, withdrawn),
+        counted(words.returns, ending.filter(({ state }) => state === "referred")),
+        counted(words.leaves, ending.filter(({ attends }) => attends)),
+        closing.includesAttending && counted(words.in_transfer, chosen.filter(({ in_transfer }) => in_transfer)),
+        withdrawn.length > 0 && haveDetails && words.notifies,
+        withdrawn.length > 0 && words.undo,
+      ]}
+    />
+  );
+}

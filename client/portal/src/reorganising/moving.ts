@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Moves a village's children into a town: reads both territories, and writes the entries of plan.ts. */
+import { move as sentences, reorganising as words } from "words/reorganising";
+
+import type { Territories, Territory } from "../data/answers";
+import { ask, Problem } from "../data/ask";
+import { readKindergartens } from "../kindergartens/create";
+import type { StoredDetails, StoredKindergarten, StoredKindergartens } from "../kindergartens/stored";
+import { forAll, writeOnce, WRITES } from "../staff/bulk";
+import { policyOf } from "../staff/policy";
+import type { Session } from "../staff/session";
+import { type Counterpart, createCounterparts, findCounterparts } from "./counterparts";
+import { changeDetails, concernsOne, end, type Job, patiently, type Refusals, write } from "./job";
+import { groupBy, type Listed, type Listing, queueKey, readCurrent } from "./listing";
+import { arrival, type Destination, isPassing, type Move, planMoves, preferences, settling, twinning } from "./plan";
+
+/** The two territories as they are now, and what is left to do. */
+export interface Survey {
+  village: Territory;
+  /** A counterpart that does not exist yet has the number 0 here. */
+  destination: Destination;
+  moves: Move[];
+  counterparts: Counterpart[];
+  openKindergartens: StoredKindergarten[];
+  townKindergartens: StoredKindergartens;
+  townApplications: Listing<Listed>;
+}
+
+/** Returns the name of VILLAGE that does not depend on the page's language. */
+function fixedName(village: Territory, { content: { name } }: StoredDetails): string {
+  const { kk, ru, en } = Object(name) as Record<string, unknown>;
+  return [name, kk, ru, en].find((text): text is string => typeof text === "string") ?? village.name;
+}
+
+/** Throws: a Problem. */
+export async function survey(session: Session, from: number, to: number): Promise<Survey> {
+  const { authorize } = session;
+  const [{ territories }, details, old, townKindergartens, { applications }] = await Promise.all([
+    ask<Territories>("territories", { authorize }),
+    ask<StoredDetails>(`territories/${from}/details`, { authorize }),
+    readKindergartens(session, from),
+    readKindergartens(session, to),
+    readCurrent(session, from),
+  ]);
+  const townApplications = applications.length > 0 ? await readCurrent(session, to) : { queues: [], applications: [] };
+  const [village, town] = [from, to].map((number) => territories.find(({ territory }) => territory === number)!);
+  const counterparts = findCounterparts(old.kindergartens, townKindergartens.kindergartens, fixedName(village, details));
+  const destination = {
+    town,
+    closedAt: village.contacts.closed ? details.entry : Infinity,
+    counterparts: new Map(counterparts.map((one) => [one.old.kindergarten, one.there?.kindergarten ?? 0])),
+  };
+  const moves = planMoves(applications, townApplications.applications, destination);
+  return { village, destination, moves, counterparts, openKindergartens: old.kindergartens.filter(({ open }) => open), townKindergartens, townApplications };
+}
+
+/** Whether the village's kindergartens can be closed, because no child may still need them. */
+export const isVacated = (moves: Move[]): boolean => moves.every(({ obstacle }) => obstacle && !isPassing(obstacle));
+
+/** Closes the village to new applications, and stops the publication of its places. */
+async function closeVillage(job: Job, from: number, to: number): Promise<void> {
+  const { territories } = await patiently(job, () => ask<Territories>("territories", { authorize: job.session.authorize }));
+  const [village, town] = [from, to].map((number) => territories.find(({ territory }) => territory === number)!);
+  // Another administrator may have begun a different move since this page was opened.
+  if (town.contacts.closed || (village.contacts.closed?.merged_into ?? to) !== to) throw new Problem("other_move", sentences.other_move);
+  await changeDetails(job, village, () => ({ closed: { merged_into: to } }));
+  if (village.settings.halted) return;
+  const policy = policyOf(from, village.settings, { halted: true });
+  await patiently(job, () => writeOnce("policies", policy, job, job.occasion, { seen: village.settings }));
+}
+
+/** Writes the entries of MOVES. A child for which one is refused is skipped from then on, and so stays in the village. */
+async function moveChildren(inVillage: Job, inTown: Job, moves: Move[], destination: Destination): Promise<Refusals> {
+  const refusals: Refusals = new Map();
+  const successors = new Map<number, number>();
+
+  /** Calls ACT for the moves of each of GROUPS in order. A group is repeated from its start after a lost response. */
+  async function forGroups(sentence: string, groups: Move[][], act: (move: Move) => Promise<void>): Promise<void> {
+    inTown.begin(sentence);
+    await forAll(groups, inTown, WRITES, async (group) => {
+      for (const move of group.filter(({ old }) => !refusals.has(old.application))) {
+        await act(move).catch((problem) => {
+          if (!concernsOne(problem)) throw problem;
+          refusals.set(move.old.application, problem);
+        });
+      }
+    });
+  }
+  async function enter(move: Move): Promise<void> {
+    const { application } = move.there ?? (await writeOnce<{ application: number }>("applications", arrival(move.old, destination), inTown, inTown.occasion));
+    successors.set(move.old.application, application);
+    for (const command of settling(move, application, destination)) await write(inTown, command);
+  }
+  const singly = (some: Move[]): Move[][] => some.map((move) => [move]);
+  const live = moves.filter(({ old }) => !old.attends);
+
+  // A copy is live until it attends, and would make the same child's waiting application a duplicate.
+  await forGroups(sentences.placing, singly(moves.filter(({ old }) => old.attends)), enter);
+  // Applications with the same date are ordered by their numbers (R5), so they are entered one after the other.
+  await forGroups(sentences.entering, [...groupBy(live, ({ old }) => `${queueKey(old)} ${old.applied_ms}`).values()], enter);
+  const byNumber = new Map(live.map(({ old, there }) => [old.application, there ?? old]));
+  const isSameQueue = ({ old }: Move): boolean => byNumber.has(old.twin!) && queueKey(byNumber.get(old.twin!)!) === queueKey(byNumber.get(old.application)!);
+  await forGroups(sentences.linking, singly(live.filter(isSameQueue)), async (move) => {
+    for (const command of twinning(move, successors)) await write(inTown, command);
+  });
+  await forGroups(sentences.finishing, singly(moves), async (move) => {
+    const { application, wishes, attends, until } = move.old;
+    for (const command of preferences(move, successors.get(application)!, destination)) await write(inTown, command);
+    await end(inVillage, move.old, { wishes, attends, until });
+  });
+  return refusals;
+}
+
+/** Does all that is possible now. The two jobs differ in their actors. Throws: a Problem. */
+export async function moveTerritory(inVillage: Job, inTown: Job, from: number, to: number): Promise<Refusals> {
+  const look = (): Promise<Survey> => {
+    inVillage.begin(words.reading);
+    return patiently(inVillage, () => survey(inVillage.session, from, to));
+  };
+  inVillage.begin(words.preparing);
+  await closeVillage(inVillage, from, to);
+  const before = await look();
+  const counterparts = await createCounterparts(inTown, before.counterparts, before.townKindergartens);
+  const refusals = await moveChildren(inVillage, inTown, before.moves.filter(({ obstacle }) => !obstacle), { ...before.destination, counterparts });
+
+  // The kindergartens close last, so that no family is notified that one on its list has closed.
+  const after = await look();
+  if (!isVacated(after.moves)) return refusals;
+  inVillage.begin(sentences.closing);
+  await forAll(after.openKindergartens, inVillage, 1, async ({ kindergarten, name }) => {
+    await writeOnce("kindergartens", { type: "kindergarten", kindergarten, territory: from, open: false, name }, inVillage, inVillage.occasion);
+  });
+  return refusals;
+}
