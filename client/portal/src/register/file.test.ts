@@ -51,7 +51,7 @@ test("a quoted cell keeps its separators, quotation marks and line breaks", () =
 });
 
 test("every kind of line end ends a row, also when they are mixed", () => {
-  assert.deepEqual(linesOf("a;1\r\nb;2\nc;3\rd;4\r\r\n\ne;5\x1a"), ["a|1", "b|2", "c|3", "d|4", "", "e|5"]);
+  assert.deepEqual(linesOf("a\0;1\r\nb;2\nc;3\rd;4\r\r\n\ne;5\x1a"), ["a|1", "b|2", "c|3", "d|4", "", "e|5"]);
 });
 
 test("the separator is the one that Excel is told, or the one that the table has", () => {

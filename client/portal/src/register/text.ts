@@ -14,9 +14,10 @@ const CELL_LENGTH_MAX = 32_767;
 /** HTML and XML, a web archive, PDF, RTF, SYLK, DIF and JSON. Programs save several of them with the extension .xls. */
 const OTHER_FORMAT = /^\s*(<[!?a-z][^>]*>|MIME-Version:|%PDF-|\{\\rtf|ID;P.*\n[BCFOP];|TABLE\n0,1\n|(\[\s*)?\{\s*")/i;
 /* eslint-disable no-control-regex */
-const BINARY = /[\0-\x08]/;
-/** MS-DOS programs end a file with Ctrl-Z. */
-const END_OF_FILE = /\x1a$/;
+/** A single control character can be an accident of an export. Several in a row mean a binary or a damaged file. */
+const BINARY = /[\0-\x08]{2}/;
+/** The last of these is Ctrl-Z, with which MS-DOS programs end a file. */
+const CONTROL = /[\0-\x08\x1a]/g;
 /* eslint-enable no-control-regex */
 
 interface Dialect {
@@ -82,11 +83,11 @@ function valueOf(cell: string): string {
 
 /** Returns the rows. Throws a Refusal if BYTES are another format or exceed the limits. */
 export function readText(bytes: Uint8Array): string[][] {
-  const whole = decodeText(bytes).replace(/\r\r\n|\r\n?/g, "\n").replace(END_OF_FILE, "");
+  const whole = decodeText(bytes).replace(/\r\r\n|\r\n?/g, "\n");
   if (BINARY.test(whole) || OTHER_FORMAT.test(whole.slice(0, SAMPLE_LENGTH))) throw new Refusal("other");
   // Excel obeys a first line such as "sep=;" and does not show it.
   const [declaration = "", declared] = /^"?sep=(.)"?\n/i.exec(whole) ?? [];
-  const text = whole.slice(declaration.length);
+  const text = whole.slice(declaration.length).replace(CONTROL, "");
   const dialect = dialectOf(text, declared);
   const quota = new Quota();
   const rows: string[][] = [];
