@@ -9,7 +9,9 @@ import unittest
 from typing import Any
 
 import audit
-import overview_model
+import overview_model  # It adds the model of the rules to the path.
+from model.amends import wish_fields
+from model.story import Told
 
 SEEDS = int(os.environ.get("KZ_SEEDS", 2 if os.environ.get("KZ_SHORT") else 30))
 ENTRIES = 500
@@ -34,6 +36,27 @@ class Overview(audit.Case):
                 self.assertEqual(found.keys(), expected.keys())
                 for key in expected:
                     self.assertEqual(found[key], expected[key], f"seed {seed}, territory {territory}, {key}")
+
+    def test_lists_follow_corrections_and_declines_and_a_taken_place_restarts_the_wait(self) -> None:
+        story = Told()
+        story.expect("ok", "version", rules=4)
+        declining, corrected = story.apply_for(), story.apply_for()
+        for number in declining, corrected:
+            story.expect("ok", "wish", application=number, **wish_fields([1, 2]))
+        story.expect("ok", "correct", application=corrected, birth_year=2021, kind="ordinary")
+        story.vacancy(1, 1)
+        bulletin = story.evening("2026-11-15")
+        story.morning("2026-11-16")
+        story.grant(bulletin, declining)
+        story.claim("ok", declining, 1)
+        story.at("2026-11-18", "12:00")
+        story.expect("ok", "decline", application=declining)
+        self.import_text(0, audit.lines_of(*story.entries))
+
+        rows = [(one["kindergarten"], queue["birth_year"], queue["supply"]["first"], queue["supply"]["any"],
+                 queue["free_since"]) for one in self.overview()["kindergartens"] for queue in one["queues"]]
+        self.assertEqual(rows, [(1, 2021, 1, 1, None), (1, 2022, 0, 0, "2026-11-18"),
+                                (2, 2021, 0, 1, None), (2, 2022, 1, 1, None)])
 
     def write_village(self) -> None:
         time = audit.TERRITORY["time"]

@@ -58,6 +58,14 @@ class Overview(unittest.TestCase):
         chief = office.Member(town, 13, "administrator", 0)
         self.assertEqual([chief.read(f"/api/v1/territories/{number}/overview")[0]
                           for number in (77, 78, 2**32 + territory)], [200, 404, 404])
+        signature = clerk.device.authorize("GET", path)["Authorization"]
+        connections = [town.connect() for _ in range(20)]
+        for connection in connections:
+            connection.sendall(f"GET {path} HTTP/1.1\r\nHost: a\r\nAuthorization: {signature}\r\n\r\n".encode())
+        for connection in connections[:-1]:  # Readers that give up must not affect the others.
+            connection.close()
+        with connections[-1] as last:
+            self.assertEqual(last.recv(12), b"HTTP/1.1 200")
         town.stop("gateway")
         mirror = town.directory / "copy"
         shutil.rmtree(mirror)

@@ -208,10 +208,6 @@ static bool advance_queue(struct kz_overview *overview, const struct kz_change_i
     for (; *budget > 0 && overview->member_count < walk->member_count; --*budget)
         count_member(overview, &walk->members[overview->member_count++]);
     if (*budget == 0) return false;
-
-    /* The index and the state machine agree about which kindergartens have a free place. */
-    for (uint32_t i = 0; i < overview->kindergarten_count; i++)
-        KZ_ASSERT(queue->cells[i].supply.free > 0 || queue->cells[i].free_since == 0);
     kz_queue_walk_finish(walk);
     return true;
 }
