@@ -84,8 +84,8 @@ class Overview(audit.Case):
         for rows, cells in (
                 ("queue", {"birth_year": "2021", "waiting": "2", "months_0_to_2": "2", "free": "2", "capacity": ""}),
                 ("district-queue", {"district": "", "birth_year": "2021", "waiting": "2"}),
-                ("kindergarten-queue", {"name": "'=1+1", "is_open": "true", "open": "0", "free_since": "2026-10-24"}),
-                ("month", {"month": "2026-10", "applied": "2", "reported": "2", "referrals_lapsed": "0"})):
+                ("kindergarten-queue", {"name": "'=1+1", "is_open": "1", "open": "0", "free_since": "2026-10-24"}),
+                ("month", {"month": "2026-10-01", "applied": "2", "reported": "2", "referrals_lapsed": "0"})):
             self.assertEqual({title: tables[rows][-1][title] for title in cells}, cells)
 
     def test_bad_arguments_are_refused_with_a_reason(self) -> None:

@@ -3,6 +3,7 @@
 #include "client/replay/report/overview/overview_csv.h"
 
 #include "statemachine/base/assert.h"
+#include "statemachine/record/date.h"
 
 #include <string.h>
 
@@ -118,6 +119,24 @@ static void write_text(struct kz_csv *csv, const char *text)
     kz_csv_text(csv, text, strlen(text));
 }
 
+static bool is_date(const struct overview_column *column)
+{
+    return strcmp(column->key, "month") == 0 || strcmp(column->key, "last_report") == 0 ||
+           strcmp(column->key, "free_since") == 0;
+}
+
+/* Writes TEXT, which is a date or a month. A month becomes the date of its first day. */
+static void write_date(struct kz_csv *csv, const char *text)
+{
+    char full[KZ_DATE_TEXT_SIZE];
+    int32_t date = 0;
+
+    (void)snprintf(full, sizeof full, "%.10s-01", text);
+    bool is_valid = kz_date_parse(full, sizeof "2026-11-01" - 1, &date);
+    KZ_ASSERT(is_valid);
+    kz_csv_date(csv, date);
+}
+
 static void write_cell(struct kz_csv *csv, const struct overview_column *column, const json_t *row)
 {
     const json_t *object = column->object == NULL ? row : json_object_get(row, column->object);
@@ -130,7 +149,9 @@ static void write_cell(struct kz_csv *csv, const struct overview_column *column,
     } else if (json_is_integer(value)) {
         kz_csv_number(csv, (uint64_t)json_integer_value(value));
     } else if (json_is_boolean(value)) {
-        write_text(csv, json_is_true(value) ? "true" : "false");
+        kz_csv_number(csv, json_is_true(value));
+    } else if (is_date(column)) {
+        write_date(csv, json_string_value(value));
     } else {
         write_text(csv, json_string_value(value));
     }
