@@ -73,7 +73,7 @@ export interface Fault extends Position {
 }
 
 /** What a mark in the file says about the children that carry it. `general` says nothing, so other marks decide. The marks of
- * one row combine: `skip` wins over `left`, which wins over `attends`; the highest privilege counts. */
+ * one row combine: `skip` wins, the highest privilege counts, and `left` with `attends` is a `state` question. */
 export const MEANINGS = [
   "general",
   "first_priority",
@@ -107,7 +107,7 @@ export type Mark = "value" | "remark" | "note" | "section" | "sheet" | "hidden" 
  *     order    whether 05/03 begins with the "day" or the "month"
  *     born     whether the "column" or the "iin" has the right year of birth
  *     twice    which category counts when the rows of one child differ: categories
- *     state    the same for "waits", "attends" and "left"
+ *     state    whether a child "waits", "attends" or has "left" when its rows or marks disagree
  *     within   whether the "time" or the "number" orders the children of one day when they disagree
  */
 export type About = Mark | "role" | "column" | "order" | "born" | "twice" | "state" | "within";
@@ -126,6 +126,9 @@ export interface Question {
   candidates?: number;
   /** For `section`: the label of the section above. For `role`: a name of the table. */
   context?: string;
+  /** For `section`: the key of the question about the rows right below a title. This one is about a later section,
+   * whose label is the `context`, and is asked only if the title means something. */
+  follows?: string;
   /** For `value`: the cell is struck out. For `sheet`: the sheet is hidden. */
   isMasked?: boolean;
   /** Questions with the same group can get one answer, under the key `rest.GROUP`. It applies to those without a suggestion. */

@@ -48,7 +48,7 @@ function labelOf(question: Question): string {
     case "sheet":
       return t(isMasked ? asking.hidden_sheet : asking.sheet, { text });
     case "section":
-      return text ? t(asking.section, { text }) : asking.untitled;
+      return text ? t(question.follows ? asking.later_sections : asking.section, { text, section: shorten(question.context ?? "") }) : asking.untitled;
     case "struck":
     case "fill":
     case "colour":
@@ -75,7 +75,7 @@ function hintsOf(question: Question): string[] {
     about === "role" && candidates > 1 ? asking.rivals : "",
     ...(about === "role" ? columns.slice(0, candidates).map((column) => `${columnName(column)}: ${examplesOf(column)}`) : []),
     about === "column" ? examplesOf(columns[0]) : "",
-    about === "section" && context ? t(asking.after, { text: shorten(context) }) : "",
+    about === "section" && context && !question.follows ? t(asking.after, { text: shorten(context) }) : "",
     begin(rowsName(rows)),
     suggestion && answer === undefined ? t(asking.suggested, { answer: optionName(question, suggestion) }) : "",
   ];

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Makes children of the lines. Each line becomes exactly one child or one fault, and each further identity number in it becomes
  * a fault or is counted as an adult's. */
-import type { Category, Kind } from "../../data/answers";
+import type { Category } from "../../data/answers";
 import { birthOf, isAdult } from "../../data/iin";
 import { birthYears } from "../../data/years";
 import type { Child, Fault, Gone, Role, Wrong } from "../model";
@@ -12,19 +12,10 @@ import { hasLetters } from "./headings";
 import { groupBy } from "./marks";
 import type { Found } from "./numbers";
 import type { Applicant } from "./order";
+import { withoutIin } from "./remarks";
+import type { Standing } from "./standings";
 import { distinctOf, type Line, type Table } from "./tables";
 import { isSerialHeading } from "./vocabulary";
-
-/** From the weakest to the strongest. */
-export const STATES = ["waits", "attends", "left", "skip"] as const;
-
-/** What the marks of one line say together. */
-export interface Standing {
-  state: (typeof STATES)[number];
-  category: Category;
-  kind: Kind;
-  kindergarten: string;
-}
 
 /** A line with the cells and the number that count for it. */
 interface Row {
@@ -39,6 +30,8 @@ interface Row {
 
 type Entry = Row & Partial<Applicant>;
 
+/** A merged row differs from the one above in its date, and at most in its privilege and group. */
+const DIFFERING_MAX = 3;
 const OLDEST = "2000-01-01";
 
 export class ChildReader {
@@ -80,7 +73,8 @@ export class ChildReader {
   private continues(line: Line, above?: Row): above is Row {
     const cell = (role: Role): string => this.cell({ line, cells: line.cells }, role);
     if (above?.line.section !== line.section || cell("iin") || cell("number") || cell("name") || line.numbers.length > 0) return false;
-    return Boolean(cell("applied")) && (!cell("born") || cell("born") === this.cell(above, "born"));
+    const differing = line.cells.filter((text, i) => text && text !== above.cells[i]).length;
+    return Boolean(cell("applied")) && differing <= DIFFERING_MAX && (!cell("born") || cell("born") === this.cell(above, "born"));
   }
 
   private rowOf(line: Line, standing: Standing, above?: Row): Row {
@@ -92,7 +86,7 @@ export class ChildReader {
       return { ...above, line, cells, standing: { ...(standing.state === "waits" ? above.standing : standing), ...own } };
     }
     const { roles, nameColumns } = this.readings.get(line.table)!;
-    const name = nameColumns.map((index) => line.cells[index] ?? "").join(" ").trim();
+    const name = nameColumns.map((index) => line.cells[index] ?? "").map(withoutIin).join(" ").trim();
     const text = line.cells[roles.iin] ?? "";
     const inCell = text ? distinctOf(line.numbers.filter(({ column }) => column === roles.iin)) : [];
     const ofChildren = inCell.filter((found) => !found.isAdult);

@@ -4,9 +4,9 @@
 import { lookAt } from "../grid";
 import { type Role, ROLES, type Unused, type Use, USES } from "../model";
 import { type Asker, keyOf } from "./asking";
-import { textAfterTime } from "./days";
 import { hasLetters } from "./headings";
 import { type Marked, markOf } from "./marks";
+import { REMARKS } from "./remarks";
 import { type Choice, nameColumnsOf, NO_COLUMN, profile, type Profile, proposeRoles } from "./roles";
 import { groupSimilar } from "./similar";
 import type { Line, Table } from "./tables";
@@ -27,30 +27,6 @@ export interface Reading {
 
 /** In a table with no more lines than this, a few distinct numbers can be codes. */
 const SMALL_TABLE = 12;
-
-/** Whatever is in brackets, symbols, and words in lower case after a capitalised name. */
-function remarkInName(cell: string): string {
-  if (/^(?:[\p{Lu}?][\p{L}?.'’-]*(?: |$))+$/u.test(cell)) return "";
-  const isCapitalised = /^\p{Lu}/u.test(cell);
-  const parts = cell.match(/\([^)]*\)?|[^\p{L}\p{M}\d\s?.,'’`-]+|[\p{L}\p{M}?.'’-]+/gu) ?? [];
-  const isRemark = (part: string): boolean =>
-    !/^[\p{L}?.'’-]/u.test(part) || hasSign(part) || (isCapitalised && /^\p{Ll}{3}/u.test(part) && !/^(.ызы|.лы|о.лы|угли|уулу)$/.test(part));
-  return parts.filter(isRemark).join(" ");
-}
-
-const remarkInNumber = (cell: string): string => (/\p{L}{3}|[*!]/u.test(cell) ? cell.replace(/[\d\s().,;:+-]+|иин|жсн/gi, " ").trim() : "");
-
-/** Returns the part of a cell that its role does not use. */
-const REMARKS: Record<Role, (cell: string) => string> = {
-  name: remarkInName,
-  parent: remarkInName,
-  number: remarkInNumber,
-  iin: (cell) => (/\d/.test(cell) ? remarkInNumber(cell) : ""),
-  phone: remarkInNumber,
-  born: textAfterTime,
-  applied: textAfterTime,
-  time: textAfterTime,
-};
 
 /** It keeps what does not depend on the answers, so that answering a question is fast. */
 export class TableColumns {
@@ -97,7 +73,7 @@ export class TableColumns {
     const { length } = this.table.lines;
     const isNumeric = !filled.some(({ cells }) => hasLetters(cells[index]));
     // The questions about roles have covered the order that these would give.
-    const isSequence = content === "date" || topic === "number" || (content === "integer" && isVaried && length > SMALL_TABLE);
+    const isSequence = content === "date" || (isVaried && (topic === "number" || (content === "integer" && length > SMALL_TABLE)));
     const isHarmless = topic === "parent" || topic === "born" || isPlainHeading(heading, "harmless");
     const isDismissed = isHarmless || (isNumeric && (content === "phone" || adults >= filled.length || (isSequence && filled.length === length)));
     if (isDismissed) return isHidden ? { suggestion: "ignore" } : { guess: "ignore" };
@@ -132,7 +108,8 @@ export class TableColumns {
   private remarkMarks({ column, filled }: Profile, role: Role): Marked[] {
     const group = keyOf("remark", this.table.key, column.index);
     const textOf = ({ cells }: Line): string => REMARKS[role](cells[column.index]);
-    return groupSimilar(filled, textOf).map(({ pattern, example, items }) =>
+    // A row without an identity number is not imported, whatever it says.
+    return groupSimilar(filled.filter(({ numbers }) => numbers.length > 0), textOf).map(({ pattern, example, items }) =>
       markOf("remark", keyOf("remark", group, pattern), example, items, { group, columns: [column], textOf, suggestion: suggestMeaning(example) }),
     );
   }

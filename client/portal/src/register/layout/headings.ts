@@ -52,6 +52,9 @@ export function headingAt(rows: string[][], at: number, end: number, sample: str
   return { cells, height };
 }
 
+/** A cheap test that excludes most rows of data. */
+export const mayBeHeading = (row: string[]): boolean => 2 * row.filter((cell) => /^\d[\d\s.,:/-]*$/.test(cell)).length < Math.max(row.filter(hasLetters).length, 3) && filledOf(row).length > 1;
+
 export function isKnownHeading({ cells }: Heading): boolean {
   if (cells.filter(hasLetters).length < 2 && !cells.includes("№")) return false;
   const known = new Set(cells.map(topicOf).filter((topic) => TELLING.has(topic))).size;

@@ -91,7 +91,7 @@ test("an identity number is listed wherever it is and however it is damaged", ()
 
 test("section rows are questions whatever their words are, and equal ones stay apart below different sections", () => {
   const rows = [HEADINGS, "Список А", "2021 год", child(1), "2022 год", child(2), "2023 год", child(3), "Список Б", child(4), "2022 год", child(5)];
-  assert.deepEqual(openOf(checkRows(...rows)), ["section Список А · 2021 год: 3", "section 2022 год: 5 7", "section Список Б: 9", "section 2022 год: 11"]);
+  assert.deepEqual(openOf(checkRows(...rows)), ["section Список А: 3", "section 2021 год: 3 5 7", "section Список Б: 9", "section 2022 год: 11"]);
   const known = answerRows([`${HEADINGS};Льгота`, "Внеочередники", child(1, "сирота"), "Общая очередь", child(2, "сирота"), child(3)]);
   assert.deepEqual(standingsOf(known), ["А out_of_turn", "Б first_priority", "В general"]);
   assert.deepEqual(openOf(checkRows("Список выбывших;;;на 1 сентября", HEADINGS, child(1))), ["section Список выбывших на 1 сентября: 2"]);
@@ -165,10 +165,33 @@ test("a hidden column is never used without a question", () => {
   assert.deepEqual(openOf(checkSheets([sheet])), ["role applied: 1", "column Льгота: 1"]);
 });
 
-test("a table beside another gives no privilege to its neighbour without a question", () => {
-  const checked = checkRows(`${HEADINGS};Льгота;${HEADINGS};Льгота`, `${child(1)};;${child(2)};сирота`);
-  assert.deepEqual([standingsOf(checked), wrongsOf(checked)], [["А general"], ["1 stray_iin"]]);
-  assert.ok(openOf(checked).includes("role iin: 1"));
+test("tables side by side are read separately, but a column of brothers and sisters is a question", () => {
+  for (const gap of [";", ";;"]) {
+    const rows = [`${HEADINGS};Льгота${gap}${HEADINGS};Льгота`, `${child(1, "")}${gap}${child(2, "сирота")}`, `;;;;;${gap}${child(3)}`, "", HEADINGS + ";Льгота", child(4, "военнослужащий")];
+    assert.deepEqual(standingsOf(answerRows(rows, { section: "general" })).sort(), ["А general", "Б first_priority", "В general", "Г out_of_turn"]);
+  }
+  const checked = checkRows(`${HEADINGS};ИИН брата;Дата рождения брата`, child(1, IINS[2], "01.01.2022"));
+  assert.deepEqual([standingsOf(checked), wrongsOf(checked), openOf(checked)[0]], [["А general"], ["1 stray_iin"], "role iin: 1"]);
+});
+
+test("a title holds for all sections of its table, and a sum is no section", () => {
+  const rows = ["Список А", HEADINGS, "Ясли", child(1), "Итого: 1", "Сад", child(2)];
+  assert.deepEqual(openOf(checkRows(...rows)), ["section Ясли: 3", "section Сад: 6"]);
+  assert.deepEqual(answerRows(["Архив", ...rows.slice(1)], { Архив: "left", section: "general" }).gone.length, 2);
+  // Without a first section row, the title may end at the next one.
+  assert.equal(answerRows(["Архив", HEADINGS, child(1), "Сад", child(2)], { Архив: "left", section: "general" }).gone.length, 2);
+  assert.deepEqual(answerRows(["Архив", HEADINGS, child(1), "Сад", child(2)], { section: "general" }).questions.filter(({ follows }) => follows), []);
+});
+
+test("tables without headings are apart if their dates are in other columns", () => {
+  const checked = answerRows([`${IINS[1]};01.01.2022;01.03.2023`, "", `${IINS[2]};02.03.2023;01.01.2022`], { section: "general" });
+  assert.deepEqual(checked.children.map(({ day }) => day), ["2023-03-01", "2023-03-02"]);
+});
+
+test("a remark is whatever follows a name, and a name can share a cell with the identity number", () => {
+  const names = ["Тестов Али - ПМЖ РФ", "Тестов Али, 4 детей", "Тестов Али ЗПР", "Сиротина Айша Асқар қызы", "ТЕСТОВ АЛИ", "Тестов, Али"];
+  const checked = checkRows("ФИО и ИИН;Дата рождения;Дата подачи", ...names.map((name, i) => `${name} ${IINS[i]};01.01.2022;01.03.2023`));
+  assert.deepEqual([openOf(checked), checked.children[3].name], [["remark ПМЖ РФ: 1", "remark 4 детей: 2", "remark ЗПР: 3"], names[3]]);
 });
 
 /** Children who applied on one day. Each of MORE is appended to the date. */
@@ -220,4 +243,25 @@ test("the columns and words that an earlier version stored still apply", () => {
   keep("register", { columns: { "№|ФИО|ИИН|Дата рождения|Дата подачи|Группа": { name: 1, iin: 2, born: 3, applied: 4, group: 5 } }, answers: { "group.младшая": "ordinary" } });
   const checked = checkSheets([sheetOf("", `${HEADINGS};Группа`, child(1, "младшая"))], recallAnswers("any").answers);
   assert.deepEqual([openOf(checked), checked.children[0].order], [[], 10_000_002]);
+});
+
+test("a column is not dismissed or given a role because its heading resembles a harmless one", () => {
+  for (const heading of ["Семья", "Место", "Номер", "Дата", "Мобилизован", "Что не так"]) {
+    assert.deepEqual(openOf(checkRows(`${HEADINGS};${heading}`, child(1, "+"), child(2))), [`column ${heading}: 1`]);
+  }
+  const codes = [1, 2, 3, 4, 5, 6].map((n) => child(n).replace(/^\d/, String(1 + (n % 2))));
+  assert.deepEqual(openOf(checkRows(HEADINGS.replace("№", "Очередь"), ...codes)), ["role number: 1 2 3 4 5 6"]);
+});
+
+test("a section row with several cells is a question although it resembles a child's row", () => {
+  for (const label of ["Список Б;всего;2;чел.", "Список Б;составлен;;01.09.2026", "2;Список Б"]) {
+    assert.deepEqual(openOf(checkRows(HEADINGS, child(1), label, child(2))), [`section ${label.replace(/;+/g, " ")}: 3`]);
+  }
+  assert.deepEqual(openOf(checkRows(HEADINGS, child(1), child(2).replace(IINS[2], "нет"), child(3))), []);
+});
+
+test("a row that is marked both as left and as attending is a question", () => {
+  const sheet = { ...sheetOf("", `${HEADINGS};Статус`, child(1, "зачислен"), child(2, "выбыл"), child(3, "в очереди")), hiddenRows: new Set([1, 2]) };
+  assert.deepEqual(standingsOf(answerAll([sheet], { hidden: "left", state: "attends" })), ["А attends", "В general"]);
+  assert.deepEqual(standingsOf(answerAll([sheet], { hidden: "left", state: "left" })), ["В general"]);
 });

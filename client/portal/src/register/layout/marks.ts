@@ -60,17 +60,26 @@ function sheetMarks(lines: Line[], sheetCount: number): Marked[] {
  * same labels precede them in their sheets. */
 function sectionMarks(lines: Line[]): Marked[] {
   const marks = new Map<string, Marked>();
-  for (const inSheet of groupBy(lines, ({ source }) => source).values()) {
-    let last: { key: string; pattern: string; label: string; context: string } | undefined;
-    for (const [{ label }, rows] of groupBy(inSheet, ({ section }) => section)) {
-      const pattern = label ? withoutLongNumbers(label) : `\n${rows[0].row}`;
-      if (!last && !label) last = { key: "", pattern, label, context: "" };
-      else if (pattern !== last?.pattern) last = { key: keyOf("section", last?.key ?? "", pattern), pattern, label, context: last?.label ?? "" };
-      const { key, context } = last;
-      if (!key) continue;
-      const more = { group: "section", context, suggestion: label ? suggestMeaning(label) : undefined, textOf: ({ section }: Line) => section.label };
-      if (!marks.has(key)) marks.set(key, markOf("section", key, label, [], more));
-      for (const line of rows) marks.get(key)!.rows.push(line);
+  const titleOf = ({ section }: Line): string => section.title?.label ?? section.label;
+  const add = (key: string, label: string, rows: Line[], more: Partial<Marked>): void => {
+    if (!marks.has(key)) marks.set(key, markOf("section", key, label, [], { group: "section", ...more }));
+    for (const line of rows) marks.get(key)!.rows.push(line);
+  };
+  for (const inSheet of groupBy(lines, ({ sheet }) => sheet).values()) {
+    let last = { key: "", pattern: "", label: "", context: "" };
+    const addNext = (label: string, rows: Line[], textOf: Marked["textOf"]): string => {
+      const pattern = label ? withoutLongNumbers(label) : `\n${rows[0].id - inSheet[0].id}`;
+      if (pattern !== last.pattern) last = { key: keyOf("section", last.key, pattern), pattern, label, context: last.label };
+      add(last.key, label, rows, { context: last.context, suggestion: label ? suggestMeaning(label) : undefined, textOf });
+      return last.key;
+    };
+    const titled = groupBy(inSheet, ({ section }) => section.title);
+    let titleKey = "";
+    for (const [{ label, title }, rows] of groupBy(inSheet, ({ section }) => section)) {
+      const isFirst = title !== undefined && titled.get(title)![0] === rows[0];
+      if (isFirst) titleKey = addNext(title.label, title.isCertain ? titled.get(title)! : rows, titleOf);
+      if (label || !(isFirst || rows[0] === inSheet[0])) addNext(label, rows, ({ section }) => section.label);
+      if (title && !isFirst && !title.isCertain) add(keyOf("section", last.key), title.label, rows, { context: label, follows: titleKey, textOf: titleOf });
     }
   }
   return [...marks.values()];
@@ -149,7 +158,7 @@ export function findMarks(lines: Line[], tables: Map<Table, Profile[]>, mentions
     ...lookMarks(tables),
     ...noteMarks(lines, mentions),
   ];
-  return marks.map((mark) => {
+  return marks.filter(({ rows }) => rows.some(({ numbers }) => numbers.length > 0)).map((mark) => {
     const isStriking = mark.isMasked || ["hidden", "struck", "note"].includes(mark.about) || hasSign(mark.text);
     const rows = mark.rows.sort((a, b) => a.id - b.id);
     return rows.length === lines.length && !isStriking ? { ...mark, guess: "general", suggestion: undefined } : mark;

@@ -11,6 +11,8 @@ export interface Found {
   isAdult: boolean;
   /** The cell's column, or -1 for a note. */
   column: number;
+  /** The text of that note. */
+  note?: string;
 }
 
 const ADULT_AGE = 16;
@@ -24,8 +26,7 @@ function classify(text: string, column: number, year: number): Found {
   const digits = isShort ? text.replace(/[eе].*|\D/gi, "").padEnd(12, "0") : text.padStart(12, "0");
   const form = isShort ? "short" : readIin(text) ? "valid" : "wrong";
   const born = 2000 + Number(digits.slice(0, 2));
-  const isOld = born <= year - ADULT_AGE && (isShort || birthOf(digits).date !== undefined);
-  return { text, form, isAdult: isAdult(digits) || isOld || (isShort && born > year), column };
+  return { text, form, isAdult: isAdult(digits) || born <= year - ADULT_AGE || (isShort && born > year), column };
 }
 
 /** The date at its start distinguishes such a number from a telephone number. */
@@ -54,6 +55,9 @@ function numbersOfRun(run: string): string[] {
   }
   return numbers;
 }
+
+/** Returns the columns of the cells that have children's numbers. */
+export const childColumnsOf = (numbers: Found[]): number[] => numbers.filter((number) => !number.isAdult && number.column >= 0).map(({ column }) => column);
 
 /** Appends the numbers in TEXT to FOUND. YEAR is the current year. */
 export function findNumbers(text: string, column: number, year: number, found: Found[]): void {

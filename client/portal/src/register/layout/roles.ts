@@ -5,6 +5,7 @@ import { birthOf } from "../../data/iin";
 import type { Column, Role } from "../model";
 import { isDateLike, orderOf, readDate, readTime } from "./days";
 import { hasLetters } from "./headings";
+import { withoutIin } from "./remarks";
 import type { Line, Table } from "./tables";
 import { hasSign, isPlainHeading, NAME_PARTS, plainOf, type Topic, topicOf } from "./vocabulary";
 
@@ -18,6 +19,8 @@ export interface Profile {
   content?: "date" | "time" | "phone" | "integer" | "name";
   /** Most of its values differ from each other. */
   isVaried: boolean;
+  /** It repeats a few values, as a column of codes does. */
+  isCoded: boolean;
   /** The number of lines in which it has a child's identity number, and an adult's. */
   children: number;
   adults: number;
@@ -31,16 +34,18 @@ export interface Choice {
 }
 
 export const NO_COLUMN = -1;
+const NUMBER_SIGN = /№|#|номер|н.мір|number|п\/п/i;
 const EXAMPLES = 3;
 const SAMPLE_SIZE = 500;
 const MOST = 0.8;
+const CODES_MAX = 4;
 
 const CONTENTS: [Profile["content"], (cell: string) => boolean][] = [
   ["date", isDateLike],
   ["time", (cell) => /^\d\d?:/.test(cell) && readTime(cell) !== undefined],
   ["phone", (cell) => /^(\+?7|8)[\s(-]*7(?:[\s()-]*\d){8,9}(\D|$)/.test(cell)],
   ["integer", (cell) => /^\d+\.?$/.test(cell)],
-  ["name", (cell) => /^\p{Lu}[\p{L}-]+ \p{Lu}[\p{L} .-]*$/u.test(cell) && !hasSign(cell)],
+  ["name", (cell) => /^\p{Lu}[\p{L}?-]+ \p{Lu}/u.test(withoutIin(cell))],
 ];
 
 function sampleOf(lines: Line[]): Line[] {
@@ -72,6 +77,7 @@ export function profile({ headings, lines }: Table): Profile[] {
       filled: own,
       content: CONTENTS.find(([, fits]) => values.length > 0 && values.filter(fits).length >= MOST * values.length)?.[0],
       isVaried: 2 * distinct.length > values.length,
+      isCoded: distinct.length <= CODES_MAX && values.length > distinct.length,
       children: counts.children[index] ?? 0,
       adults: counts.adults[index] ?? 0,
     };
@@ -132,7 +138,7 @@ class Proposer {
 
   /** The columns that are mostly filled with CONTENT, and whose heading announces nothing else. */
   private holding(content: Profile["content"]): Profile[] {
-    const isOpen = ({ topic, column }: Profile): boolean => topic !== "born" && topic !== "harmless" && !isPlainHeading(column.heading, "harmless");
+    const isOpen = ({ topic }: Profile): boolean => topic !== "born" && topic !== "harmless";
     return this.free.filter((column) => column.content === content && 2 * column.filled.length > this.lines.length && isOpen(column));
   }
 
@@ -174,7 +180,7 @@ class Proposer {
   }
 
   time(): Choice {
-    const isTime = ({ column, content, topic }: Profile): boolean => content === "time" || (topic === "time" && readTime(column.examples[0] ?? "") !== undefined);
+    const isTime = ({ column, content, topic }: Profile): boolean => content === "time" || (topic === "time" && content !== "date" && readTime(column.examples[0] ?? "") !== undefined);
     const candidates = this.free.filter(isTime);
     return choose(candidates, candidates.length < 2 && candidates.every(({ column }) => isPlainHeading(column.heading, "applied")));
   }
@@ -184,15 +190,16 @@ class Proposer {
     const used = headed.length > 0 ? numberRank(headed[0]) : ({ row }: Line) => row;
     const others = this.holding("integer").filter(({ isVaried, adults, children }) => isVaried && adults + children === 0);
     const rivals = [...new Set([...headed, ...others])].filter((rival) => rival !== headed[0] && givesAnotherOrder(this.lines, used, numberRank(rival)));
-    if (rivals.length === 0) return choose(headed.slice(0, 1), true);
+    if (rivals.length === 0) return choose(headed.slice(0, 1), !headed[0]?.isCoded || NUMBER_SIGN.test(headed[0].column.heading));
     // A second column that is called a number is more likely the queue's own than the count of rows at the left.
     return choose([...new Set([...rivals.filter(({ topic }) => topic === "number"), ...headed.slice(0, 1), ...rivals])], false);
   }
 
   /** For the roles that do not affect the queue. A column that is not taken gets a question of its own. */
   text(topic: Topic, content?: Profile["content"]): Choice {
-    const unheaded = content ? this.holding(content).filter((column) => !column.topic && (content === "phone" || column.isVaried)) : [];
-    return { ...choose([...this.headed(topic), ...unheaded], true), isSure: true };
+    const unheaded = content ? this.holding(content).filter((column) => !column.topic && (content === "phone" || (column.isVaried && !column.column.examples.every(hasSign)))) : [];
+    const headed = this.headed(topic).filter(({ column, isCoded }) => !isCoded || column.examples.some((text) => /\p{L}|\d{3}/u.test(text)));
+    return { ...choose([...headed, ...unheaded], true), isSure: true };
   }
 }
 
@@ -204,7 +211,9 @@ export function proposeRoles({ lines }: Table, profiles: Profile[]): Record<Role
   const applied = proposer.take(proposer.applied());
   const phone = proposer.take(proposer.text("phone", "phone"));
   const number = proposer.take(proposer.number());
-  const name = proposer.take(proposer.text("name", "name"));
+  const own = proposer.take(proposer.text("name", "name"));
+  const isWithIin = profiles.some(({ column, content }) => column.index === iin.index && content === "name");
+  const name = isWithIin ? { ...own, index: iin.index } : own;
   return { iin, born, time, applied, phone, number, name, parent: proposer.text("parent") };
 }
 

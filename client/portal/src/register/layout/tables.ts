@@ -6,10 +6,11 @@
  * 2. Every identity number belongs to a line or is a mention. */
 import type { Sheet } from "../grid";
 import type { Position, Unused } from "../model";
-import { isDateLike } from "./days";
-import { filledOf, hasLetters, type Heading, headingAt, isColumnCount, isKnownHeading, standsAbove } from "./headings";
-import { findNumbers, type Found } from "./numbers";
-import { topicOf } from "./vocabulary";
+import { isDateLike, readDate } from "./days";
+import { filledOf, hasLetters, type Heading, headingAt, isColumnCount, isKnownHeading, mayBeHeading, standsAbove } from "./headings";
+import { childColumnsOf, findNumbers, type Found } from "./numbers";
+import { type Pane, splitPanes } from "./panes";
+import { isTotal, topicOf } from "./vocabulary";
 
 /** A row that has a child's identity number, or that looks like such a row. */
 export interface Line extends Position {
@@ -31,11 +32,17 @@ export interface Table {
   lines: Line[];
   /** The columns in which its lines have children's numbers. */
   numbered: Set<number>;
+  /** The first column whose heading announces a name, or -1. */
+  named: number;
+  /** The shapes of its first lines. */
+  shapes: Set<string>;
 }
 
 /** Consecutive lines below the same titles and section rows. */
 export interface Section {
   label: string;
+  /** The title of its table, or an outer section row. Unless it is certain, it may end with its first section. */
+  title?: { label: string; isCertain: boolean };
   lines: Line[];
 }
 
@@ -62,11 +69,18 @@ interface Label {
 const NONE: Found[] = [];
 /** A row with this many cells is too wide for a title. */
 const WIDE = 4;
+/** Of the rows above a section, this many make its label. Those further up are unused content. */
+const LABELS_MAX = 12;
+const SHAPES_MAX = 50;
 
 export const distinctOf = (numbers: Found[]): Found[] =>
   numbers.length < 2 ? numbers : [...new Map(numbers.map((number) => [number.text, number])).values()];
 
-const childColumnsOf = (numbers: Found[]): number[] => numbers.filter(({ isAdult, column }) => !isAdult && column >= 0).map(({ column }) => column);
+/** Describes where a row has its identity number and its dates, the earliest date first. */
+function shapeOf({ sheet, numbers }: Pane, row: number): string {
+  const dates = sheet.rows[row].flatMap((cell, i) => (isDateLike(cell) ? [[readDate(cell, "day") ?? readDate(cell, "month") ?? "", i] as const] : []));
+  return `${childColumnsOf(numbers[row])[0]} ${dates.sort((a, b) => a[0].localeCompare(b[0])).map(([, i]) => i)}`;
+}
 
 /** Returns the numbers of each row. */
 function scan({ rows, notes }: Sheet, year: number): Found[][] {
@@ -78,7 +92,9 @@ function scan({ rows, notes }: Sheet, year: number): Found[][] {
   for (const { row, text } of notes) {
     while (numbers.length <= row) numbers.push(NONE);
     if (numbers[row] === NONE) numbers[row] = [];
-    findNumbers(text, -1, year, numbers[row]);
+    const found: Found[] = [];
+    findNumbers(text, -1, year, found);
+    for (const number of found) numbers[row].push({ ...number, note: text });
   }
   return numbers;
 }
@@ -87,18 +103,24 @@ class SheetDivider {
   private table?: Table;
   private headed?: Table;
   private section?: Section;
-  /** The labels since the last line. */
+  private title?: Section["title"];
+  /** The labels since the last line: above a heading, and after it or without one. */
+  private titles?: Label[];
   private labels: Label[] = [];
   private isAfterBlank = false;
   private readonly lineRows = new Set<number>();
   /** The rows that have a child's number in a cell, except for sentences that only mention one. */
   private readonly anchors: number[] = [];
+  private readonly sheet: Sheet;
+  private readonly numbers: Found[][];
 
   constructor(
-    private readonly sheet: Sheet,
-    private readonly numbers: Found[][],
+    private readonly pane: Pane,
     private readonly division: Division,
   ) {
+    const { sheet, numbers } = pane;
+    this.sheet = sheet;
+    this.numbers = numbers;
     sheet.rows.forEach((cells, row) => {
       const [column] = childColumnsOf(numbers[row]);
       if (column !== undefined && (!/\p{L}{2}/u.test(cells[column]) || filledOf(cells).length > 1)) this.anchors.push(row);
@@ -107,40 +129,79 @@ class SheetDivider {
 
   private tableOf(key: string, headings: string[]): Table {
     const { tables } = this.division;
-    if (!tables.has(key)) tables.set(key, { key, headings, lines: [], numbered: new Set() });
+    if (!tables.has(key)) tables.set(key, { key, headings, lines: [], numbered: new Set(), shapes: new Set(), named: headings.map(topicOf).indexOf("name") });
     return tables.get(key)!;
   }
 
   private enter(table: Table): void {
-    if (table !== this.table || this.isAfterBlank) this.section = undefined;
+    // A heading that is repeated without a break only begins a new page.
+    if (table !== this.table || this.isAfterBlank || this.labels.length > 0) this.section = this.title = undefined;
     this.table = table;
+  }
+
+  private addUnused(what: Unused["what"], row: number, text: string, count = 1): void {
+    this.division.unused.push({ sheet: this.sheet.name, row, what, text, count });
+  }
+
+  /** Joins the labels that are not sums, or all of them if a sum is all that separates two groups of rows. */
+  private textOf(labels: Label[], keepsSums = false): string {
+    const kept = labels.filter(({ text }) => !isTotal(text) || (keepsSums && labels.length === 1)).slice(-LABELS_MAX);
+    for (const label of labels) if (!kept.includes(label)) this.addUnused("row", label.row, label.text);
+    return kept.map(({ text }) => text).join(" · ");
+  }
+
+  /** A title is certain to hold for the whole table only if a section row follows the heading at once. */
+  private beginSection(): Section {
+    const { labels } = this;
+    const isNested = !this.titles?.length && !this.title?.isCertain && labels.filter(({ text }) => !isTotal(text)).length > 1;
+    const title = this.textOf(isNested ? labels.splice(0, labels.length - 1) : (this.titles ?? []));
+    const label = this.textOf(labels, true);
+    if (title) this.title = { label: title, isCertain: label !== "" && !isNested };
+    this.titles = undefined;
+    this.labels = [];
+    return { label, title: this.title, lines: [] };
   }
 
   private addLine(row: number): void {
     const { sheet, division } = this;
     const table = (this.table ??= this.tableOf(`${sheet.name}\n`, []));
-    if (!this.section || this.labels.length > 0) this.section = { label: this.labels.map(({ text }) => text).join(" · "), lines: [] };
-    const { section } = this;
+    const section = this.section && this.labels.length === 0 ? this.section : this.beginSection();
     const line = { sheet: sheet.name, row, id: division.lines.length, cells: sheet.rows[row], numbers: this.numbers[row], source: sheet, table, section };
     for (const lines of [division.lines, table.lines, section.lines]) lines.push(line);
     this.lineRows.add(row);
-    this.labels = [];
+    this.section = section;
     this.isAfterBlank = false;
   }
 
-  /** A number in another column begins a table without a heading, unless a single row is merely shifted. */
+  /** Whether the anchor at INDEX could be a row of TABLE. After a break, its dates must be in the table's columns too. */
+  private fits(table: Table | undefined, index: number, isApart: boolean): boolean {
+    const row = this.anchors[index];
+    if (!table || !childColumnsOf(this.numbers[row]).some((column) => table.numbered.has(column))) return false;
+    if (!isApart) return true;
+    const shape = shapeOf(this.pane, row);
+    if (table.headings.length === 0) return table.shapes.has(shape);
+    const [, dates] = shape.split(" ");
+    const isKnown = (column: string): boolean => Boolean(table.headings[Number(column)]) && Number(column) !== table.named;
+    const isSwapped = [...table.shapes].every((known) => known !== shape && [...known].sort().join() === [...shape].sort().join());
+    return !isSwapped && dates.split(",").filter(Boolean).every(isKnown);
+  }
+
+  /** A row of another shape begins a table without a heading, unless it is a single row that is merely shifted. */
   private addAnchor(index: number, isBelowHeading: boolean): void {
-    const columns = childColumnsOf(this.numbers[this.anchors[index]]);
-    const fits = (table?: Table): boolean => columns.some((column) => table?.numbered.has(column));
+    const row = this.anchors[index];
+    const isApart = !isBelowHeading && (this.isAfterBlank || this.labels.length > 0);
     const isFirst = isBelowHeading && this.table!.numbered.size === 0;
-    if (!fits(this.table) && !isFirst) {
-      const next = childColumnsOf(this.numbers[this.anchors[index + 1]] ?? NONE);
-      const isApart = this.isAfterBlank || this.labels.length > 0 || (next.length > 0 && !next.some((column) => this.table?.numbered.has(column)));
-      if (fits(this.headed)) this.enter(this.headed!);
-      else if (isApart || !this.table?.numbered.size) this.enter(this.tableOf(`${this.sheet.name}\n${columns[0]}`, []));
+    if (!isFirst && !this.fits(this.table, index, isApart)) {
+      const isShifted = !isApart && this.table?.numbered.size && (index + 1 === this.anchors.length || this.fits(this.table, index + 1, false));
+      if (this.fits(this.headed, index, true)) this.enter(this.headed!);
+      else if (!isShifted) this.enter(this.tableOf(`${this.sheet.name}\n${shapeOf(this.pane, row)}`, []));
     }
-    if (fits(this.table) || this.table!.numbered.size === 0) for (const column of columns) this.table!.numbered.add(column);
-    this.addLine(this.anchors[index]);
+    const table = this.table!;
+    if (table.numbered.size === 0 || this.fits(table, index, false)) {
+      for (const column of childColumnsOf(this.numbers[row])) table.numbered.add(column);
+      if (table.lines.length < SHAPES_MAX || table.shapes.size === 0) table.shapes.add(shapeOf(this.pane, row));
+    }
+    this.addLine(row);
   }
 
   /** A row without a child's number can be a child's row, a label, or possibly either. In that case it is both. */
@@ -148,15 +209,18 @@ class SheetDivider {
     const cells = this.sheet.rows[row];
     const filled = filledOf(cells);
     const hasDate = cells.some((cell, i) => isDateLike(cell) && (samples.length > 0 ? samples.some((sample) => isDateLike(sample[i] ?? "")) : filled.length > 2));
-    const hasName = cells.some((cell, i) => hasLetters(cell) && topicOf(this.table?.headings[i] ?? "") === "name");
+    const hasName = hasLetters(cells[this.table?.named ?? -1] ?? "");
     const isWide = filled.length >= WIDE && (this.table !== undefined || this.numbers[row].length > 0) && filled.some(hasLetters);
     const hasNumber = cells.some((cell) => /^\d{9,}$/.test(cell));
     const isChild = hasDate || isWide || (filled.length > 1 && (hasName || hasNumber));
-    const isLabel = !isChild || (filled.length < (hasDate ? 3 : WIDE) && filled.some(hasLetters));
-    const earlier = this.labels;
+    const isMisplaced = (cell: string, i: number): boolean =>
+      /\p{L}{3}/u.test(cell) && !this.table?.numbered.has(i) && samples.length > 0 && samples.every((sample) => /^\d+\.?$/.test(sample[i] ?? ""));
+    const isLabel = !isChild || (filled.some(hasLetters) && !hasNumber && (!hasDate || filled.length < 3 || cells.some(isMisplaced)));
+    const { titles, labels } = this;
     if (isChild) this.addLine(row);
-    if (isLabel) this.labels = isChild ? [...earlier] : earlier;
-    if (isLabel) this.labels.push({ row, text: [...new Set(cells.filter(Boolean))].join(" ") });
+    if (!isLabel) return;
+    Object.assign(this, { titles, labels });
+    labels.push({ row, text: [...new Set(cells.filter(Boolean))].join(" ") });
   }
 
   /** Returns the headings among the rows from START to END, by their first row. NEXT is the anchor at END, if there is one. */
@@ -164,7 +228,7 @@ class SheetDivider {
     const known = new Map<number, Heading>();
     const placed = new Map<number, Heading>();
     for (let row = start; row < end; row++) {
-      if (filledOf(this.sheet.rows[row]).length < 2) continue;
+      if (!mayBeHeading(this.sheet.rows[row])) continue;
       const heading = headingAt(this.sheet.rows, row, end, next ?? []);
       if (isKnownHeading(heading)) known.set(row, heading);
       else if (next && standsAbove(heading, next, childColumnsOf(this.numbers[end])[0])) placed.set(row, heading);
@@ -185,6 +249,8 @@ class SheetDivider {
       if (heading) {
         this.headed = this.tableOf(heading.cells.join("|").replace(/\|+$/, ""), heading.cells);
         this.enter(this.headed);
+        if (!this.section) this.titles = [...(this.titles ?? []), ...this.labels];
+        this.labels = [];
         row += heading.height - 1;
       } else if (!rows[row].some(Boolean)) {
         this.isAfterBlank = true;
@@ -196,20 +262,19 @@ class SheetDivider {
   }
 
   private addRest(): void {
-    const { sheet, division, labels } = this;
+    const { sheet, division, titles = [], labels } = this;
     this.numbers.forEach((numbers, row) => {
       if (numbers.length === 0 || this.lineRows.has(row)) return;
       for (const number of distinctOf(numbers)) {
-        const text = number.column < 0 ? sheet.notes.find((note) => note.row === row)!.text : filledOf(sheet.rows[row]).join(" ");
+        const text = number.note ?? filledOf(sheet.rows[row]).join(" ");
         division.mentions.push({ sheet: sheet.name, row, number, text });
       }
     });
-    const add = (what: Unused["what"], row: number, text: string, count = 1): number => division.unused.push({ sheet: sheet.name, row, what, text, count });
     const texts = this.lineRows.size === 0 ? sheet.rows.filter((cells) => cells.some(Boolean)) : [];
-    if (texts.length > 0) add("sheet", sheet.rows.indexOf(texts[0]), filledOf(texts[0]).join(" "), texts.length);
-    else for (const { row, text } of labels) add("row", row, text);
-    for (const { row, text, kind } of sheet.notes) if (kind === "margin" || !this.lineRows.has(row)) add("note", row, text);
-    if (sheet.conditional.length > 0 && this.lineRows.size > 0) add("conditional", sheet.conditional[0].top, "");
+    if (texts.length > 0) this.addUnused("sheet", sheet.rows.indexOf(texts[0]), filledOf(texts[0]).join(" "), texts.length);
+    else for (const { row, text } of [...titles, ...labels]) this.addUnused("row", row, text);
+    for (const { row, text, kind } of sheet.notes) if (kind === "margin" || !this.lineRows.has(row)) this.addUnused("note", row, text);
+    if (sheet.conditional.length > 0 && this.lineRows.size > 0) this.addUnused("conditional", sheet.conditional[0].top, "");
   }
 
   divide(): void {
@@ -227,9 +292,10 @@ class SheetDivider {
 export function divide(sheets: Sheet[], year: number): Division {
   const division: Division = { lines: [], tables: new Map(), mentions: [], unused: [], found: 0 };
   for (const sheet of sheets) {
-    const numbers = scan(sheet, year);
-    for (const row of numbers) division.found += distinctOf(row).length;
-    new SheetDivider(sheet, numbers, division).divide();
+    for (const pane of splitPanes({ sheet, numbers: scan(sheet, year) })) {
+      for (const row of pane.numbers) division.found += distinctOf(row).length;
+      new SheetDivider(pane, division).divide();
+    }
   }
   return division;
 }

@@ -20,8 +20,8 @@ function remover(stems: string, words: string): (text: string) => string {
 }
 
 const ADULT = /родител|законн|матер|мать|мам[аы]|отц|отец|пап[аы]|заявител|представител|опекун|ата-?\s?ана|анасы|.кесі|parent|mother|father|guardian/;
-const NAME = /ф\.? *и\.? *о|т\.? *а\.? *.\.?$|фамили|(^| )(имя|аты|тегі)|name/;
-const PHONE = /телефон|(^|[^а-я])тел([^а-я]|$)|phone|моб|сотов|байланыс|.ялы/;
+const NAME = /ф\.? *и\.? *о|т\. ?а\. ?.|(^| )таә|фамили|(^| )(имя|аты|тегі)|name/;
+const PHONE = /телефон|(^|[^а-я])тел([^а-я]|$)|phone|моб([^и]|ильн|$)|сотов|байланыс|.ялы/;
 const PRIVILEGE = /льгот|же.ілді[кг]|привилег|приоритет|privilege|benefit|priority|категор|санат|categor/;
 const KINDERGARTEN = /детск\S* сад|(^|[^а-я])(сад|д\/с|ддо|доу|ясли)([^а-я]|$)|детсад|балаба.ша|б.бекжай|дошкольн|kindergarten|nursery/;
 const OUT_OF_TURN = /военносл|специальн.. гос|сотрудник.* сго|фельдъегер|.скери|арнаулы мемл|military|вне ?очеред|кезектен тыс|out of turn/;
@@ -46,6 +46,7 @@ const TOPICS: [Topic | undefined, RegExp][] = [
   ["parent", new RegExp(`^(?=.*(${ADULT.source}))(?=.*(${NAME.source}))|^(родител[ьи]|заявитель|ата-?\\s?анасы|parents?)$`)],
   ["privilege", new RegExp(`^(?!.*(дат|к.ні|date)).*(${anyOf(PRIVILEGE, OUT_OF_TURN, FIRST_PRIORITY)})`)],
   ["harmless", /^пол( |$)|жынысы|gender|^sex|адрес|мекен|address|жительств|прожива|возраст|^жасы|^age|место рожд|свидетельств|mail|эл.* почта/],
+  ["harmless", new RegExp(`^(?=.*(${ADULT.source}))(?=.*(иин|жсн|iin|рожд|ту.ан|birth))`)],
   [undefined, ADULT],
   ["iin", /иин|жсн|\biin\b|identity|индивидуальн.* номер|жеке с.йкест/],
   ["born", /рожд|ту.ан|birth|born/],
@@ -76,8 +77,11 @@ const withoutHarmless = remover(
 /** Whether the page knows every word of HEADING, given its topic. "Дата обновления заявления" is not such a heading. */
 export function isPlainHeading(heading: string, topic: "applied" | "privilege" | "group" | "harmless"): boolean {
   const without = { applied: withoutApplied, privilege: withoutPrivilege, group: withoutGroup, harmless: withoutHarmless }[topic];
-  return heading !== "" && without(heading) === "";
+  return heading !== "" && without(heading) === "" && (topic !== "harmless" || topicOf(heading) === topic);
 }
+
+/** Whether TEXT is only the sum below a table. */
+export const isTotal = (text: string): boolean => /^(итого|всего|барлы.ы|жиыны|total)( детей| бала)?[^\p{L}]*((дет|чел|реб|бала|child)\S*)?$/u.test(plainOf(text));
 
 /** Whether HEADING announces a mere count of the rows. */
 export const isSerialHeading = (heading: string): boolean => /п\/?п|по порядку|^р\/[сн]|реттік/.test(plainOf(heading));

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Separates tables that stand side by side. The right one becomes a sheet of its own in which all cells keep their positions.
+ *
+ * A second column of children's numbers alone does not make a table, because it may name brothers and sisters. If this module
+ * does not split, the page asks which column has the children, and lists the other numbers. */
+import type { Range, Sheet } from "../grid";
+import { isDateLike } from "./days";
+import { filledOf, hasLetters, isColumnCount } from "./headings";
+import { childColumnsOf, type Found } from "./numbers";
+import { topicOf } from "./vocabulary";
+
+export interface Pane {
+  sheet: Sheet;
+  /** The identity numbers of each row. */
+  numbers: Found[][];
+}
+
+/** The rectangle of the right table, which extends to the sheet's last column. */
+type Band = Omit<Range, "right">;
+
+/** The rows that are examined, and for each the columns in which it has a child's number. */
+type Sample = { cells: string[]; children: number[] }[];
+
+const SAMPLE_SIZE = 60;
+const MOST = 0.7;
+
+const sampleOf = ({ sheet, numbers }: Pane, top: number, end: number): Sample =>
+  sheet.rows.slice(top, end).map((cells, i) => ({ cells, children: childColumnsOf(numbers[top + i]) }));
+
+/** Returns the columns whose numbers come in the same rows as the dates of some column. Numbers in occasional notes do not. */
+function findKeyColumns(sample: Sample): number[] {
+  const dated = sample.map(({ cells }) => cells.flatMap((cell, i) => (isDateLike(cell) ? i : [])));
+  const isKey = (column: number): boolean =>
+    [...new Set(dated.flat())].some((date) => {
+      const pairs = sample.map(({ children }, row) => Number(children.includes(column)) + Number(dated[row].includes(date))).filter(Boolean);
+      return pairs.filter((count) => count === 2).length >= MOST * pairs.length;
+    });
+  return [...new Set(sample.flatMap(({ children }) => children))].filter(isKey).sort((a, b) => a - b);
+}
+
+/** Returns what a column holds, or "" if it is empty. */
+function describe(cells: string[]): string {
+  const filled = cells.filter(Boolean);
+  const topics = filled.slice(0, 4).filter((cell) => !/\d{4}/.test(cell)).map(topicOf);
+  const holds = (fits: (cell: string) => boolean): boolean => 3 * filled.filter(fits).length >= filled.length;
+  if (filled.length === 0) return "";
+  if (filled.some(isDateLike)) return topics.find((topic) => topic === "born" || topic === "applied") ?? "date";
+  if (holds((cell) => /^\d{1,6}\.?$/.test(cell))) return "number";
+  return topics.includes("name") || holds((cell) => /^\p{Lu}\S+ \p{Lu}/u.test(cell)) ? "name" : "text";
+}
+
+/** Counts the rows that an edge would cut into pieces that are neither a child's row, nor a heading, nor a label at the left. */
+function countTorn(sample: Sample, start: number, edge: number): number {
+  const isWhole = (cells: string[], hasChild: boolean): boolean => {
+    const count = cells.filter(Boolean).length;
+    return hasChild || count === 0 || (count === 1 ? cells.findIndex(Boolean) < 2 : !cells.some((cell) => /^\d/.test(cell)) || isColumnCount(cells));
+  };
+  const isLeftWhole = ({ cells, children }: Sample[0]): boolean => isWhole(cells.slice(start, edge), children.some((column) => column < edge));
+  const isRightWhole = ({ cells, children }: Sample[0]): boolean => isWhole(cells.slice(edge), children.some((column) => column >= edge));
+  return sample.filter((row) => !isLeftWhole(row)).length + sample.filter((row) => !isRightWhole(row)).length;
+}
+
+/** Returns the first column of the right table, if both sides have their own dates of application. FIRST and SECOND hold the numbers. */
+function findEdge(sample: Sample, first: number, second: number): number | undefined {
+  const width = Math.max(...sample.map(({ cells }) => cells.length));
+  const kinds = Array.from({ length: width }, (_, i) => (i === first || i === second ? "iin" : describe(sample.map(({ cells }) => cells[i] ?? ""))));
+  const start = kinds.findIndex(Boolean);
+  const isDated = (part: string[]): boolean => part.includes("applied") || part.includes("date");
+  const hasDates = (edge: number): boolean => isDated(kinds.slice(0, edge)) && isDated(kinds.slice(edge));
+  /** The signs of an edge, from the strongest: it tears few rows, follows an empty column, begins a title, repeats the left
+   * table's first columns, or at least its first one, and leaves the right table a name. */
+  const signsOf = (edge: number): number[] => [
+    -countTorn(sample, start, edge),
+    Number(kinds[edge - 1] === "" && kinds[edge] !== ""),
+    Number(sample.some(({ cells }) => cells[edge] && !cells[edge - 1] && !cells[edge + 1] && !cells[second])),
+    Number(kinds.slice(edge, second).join() === kinds.slice(start, first).join()),
+    Number(kinds[edge] === "number"),
+    Number(kinds.slice(edge).includes("name")),
+    edge,
+  ];
+  const edges = Array.from({ length: second - first }, (_, i) => first + 1 + i).filter(hasDates);
+  const ranked = edges.map(signsOf).sort((a, b) => b.map((sign, i) => sign - a[i]).find(Boolean) ?? 0);
+  return ranked[0]?.pop();
+}
+
+/** Returns the rows around ROW, which has a child in column SECOND. FIRST is the left table's. No row before START belongs to them. */
+function findRows({ sheet: { rows }, numbers }: Pane, row: number, start: number, first: number, second: number): [number, number] {
+  const has = (at: number, column: number): boolean => childColumnsOf(numbers[at]).includes(column);
+  const isAnchor = (at: number): boolean => childColumnsOf(numbers[at]).length > 0;
+  const isBlank = (at: number): boolean => !rows[at].some(Boolean);
+  let top = row;
+  for (let isAbove = false; top > start && !(isAbove && isAnchor(top - 1)); top--) {
+    isAbove ||= isBlank(top - 1) || (!has(top - 1, first) && hasLetters(rows[top - 1][first] ?? "") && filledOf(rows[top - 1].slice(0, second)).length > 2);
+  }
+  let bottom = row;
+  for (let at = row + 1, isBelow = false; at < rows.length && !(isBelow && isAnchor(at) && !(has(at, second) && (has(at, first) || !rows[at][first]))); at++) {
+    isBelow = isBlank(at) || (isBelow && !isAnchor(at));
+    if (has(at, second) || (bottom === at - 1 && !isBelow)) bottom = at;
+  }
+  return [top, bottom];
+}
+
+function findBands(pane: Pane): Band[] {
+  const { rows } = pane.sheet;
+  const bands: Band[] = [];
+  for (let row = 0, start = 0; row < rows.length; row++) {
+    if (pane.numbers[row].length < 2 || new Set(childColumnsOf(pane.numbers[row])).size < 2) continue;
+    let [from, to] = [row, row + 1];
+    while (from > Math.max(start, row - SAMPLE_SIZE) && rows[from - 1].some(Boolean)) from--;
+    while (to < Math.min(rows.length, row + SAMPLE_SIZE) && rows[to].some(Boolean)) to++;
+    const [first, second] = findKeyColumns(sampleOf(pane, from, to));
+    row = to - 1;
+    if (second === undefined) continue;
+    const paired = from + sampleOf(pane, from, to).findIndex(({ children }) => children.includes(second));
+    const [top, bottom] = findRows(pane, paired, start, first, second);
+    const left = findEdge(sampleOf(pane, Math.max(top, paired - SAMPLE_SIZE), Math.min(Math.max(bottom + 1, to), paired + SAMPLE_SIZE)), first, second);
+    if (left !== undefined) bands.push({ top, bottom, left });
+    row = bottom;
+    start = bottom + 1;
+  }
+  return bands;
+}
+
+/** Returns the part of PANE for whose cells KEEPS is true. */
+function mask({ sheet, numbers }: Pane, keeps: (row: number, column: number) => boolean): Pane {
+  const notes = sheet.notes.filter(({ row, column }) => keeps(row, column));
+  const noted = new Set(notes.map(({ row, text }) => `${row} ${text}`));
+  return {
+    sheet: {
+      ...sheet,
+      rows: sheet.rows.map((cells, row) => cells.map((cell, column) => (keeps(row, column) ? cell : ""))),
+      looks: new Map([...sheet.looks].map(([row, looks]) => [row, looks.map((look, column) => (keeps(row, column) ? look : undefined))])),
+      notes,
+      conditional: sheet.conditional.filter(({ top, left }) => keeps(top, left)),
+    },
+    numbers: numbers.map((found, row) => found.filter(({ column, note }) => (column < 0 ? noted.has(`${row} ${note}`) : keeps(row, column)))),
+  };
+}
+
+/** Returns the panes from left to right. Each cell and each note is in exactly one. */
+export function splitPanes(whole: Pane): Pane[] {
+  const panes: Pane[] = [];
+  for (let rest = whole; ; ) {
+    const bands = findBands(rest);
+    if (bands.length === 0) return [...panes, rest];
+    const edges: number[] = [];
+    for (const { top, bottom, left } of bands) for (let row = top; row <= bottom; row++) edges[row] = left;
+    const isRight = (row: number, column: number): boolean => column >= edges[row];
+    panes.push(mask(rest, (row, column) => !isRight(row, column)));
+    rest = mask(rest, isRight);
+  }
+}
