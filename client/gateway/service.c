@@ -18,6 +18,7 @@
 #include "client/gateway/api/response_cache.h"
 #include "client/gateway/api/router.h"
 #include "client/gateway/details/directory.h"
+#include "client/gateway/invitations/store.h"
 #include "client/gateway/ipc/client.h"
 #include "client/gateway/pseudonyms/client.h"
 #include "client/gateway/static_files.h"
@@ -294,6 +295,7 @@ int kz_serve(const struct kz_gateway_options *options)
     open_local_services(gateway, options);
     gateway->claims = kz_claims_create(gateway);
     gateway->devices = kz_actor_activity_create();
+    gateway->invitations = kz_invitation_store_create(options->data);
     gateway->wishless = kz_wishless_counts_create(kz_mirror_changes(gateway->mirror));
     gateway->demand = kz_demand_cache_create(kz_mirror_changes(gateway->mirror));
     gateway->overviews = kz_overviews_open(&service.loop);
@@ -309,6 +311,7 @@ int kz_serve(const struct kz_gateway_options *options)
     kz_rate_limit_destroy(gateway->limits);
     kz_claims_destroy(gateway->claims);
     kz_actor_activity_destroy(gateway->devices);
+    kz_invitation_store_destroy(gateway->invitations);
     kz_events_destroy(gateway->events);
     kz_recent_destroy(gateway->recent);
     kz_code_index_destroy(gateway->codes);

@@ -27,6 +27,7 @@ struct kz_wishless_counts;
 struct kz_demand_cache;
 struct kz_overviews;
 struct kz_files;
+struct kz_invitation_store;
 struct kz_notifier_probe;
 struct kz_population;
 struct kz_pseudonyms;
@@ -61,6 +62,7 @@ struct kz_gateway {
     struct kz_rate_limit *limits;
     struct kz_claims *claims;
     struct kz_actor_activity *devices;
+    struct kz_invitation_store *invitations;
     struct kz_code_index *codes;
     struct kz_past_positions *past_positions;
     struct kz_wishless_counts *wishless;

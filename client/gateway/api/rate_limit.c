@@ -32,6 +32,7 @@ static const struct quota defaults[KZ_LIMIT_END] = {
     [KZ_LIMIT_MISSES] = {50, DAY_MS},
     [KZ_LIMIT_PSEUDONYMS] = {100000, DAY_MS},
     [KZ_LIMIT_CONFIRMATIONS] = {3, DAY_MS},
+    [KZ_LIMIT_UNKNOWN_LINKS] = {60, MINUTE_MS},
 };
 
 struct counter {

@@ -22,6 +22,7 @@ enum kz_limit {
     KZ_LIMIT_PSEUDONYMS, /* Pseudonyms computed for an administrator or a partner. */
     /* Messages that ask a family to confirm an address, per address and per application. */
     KZ_LIMIT_CONFIRMATIONS,
+    KZ_LIMIT_UNKNOWN_LINKS, /* Links that belong to no invitation, per address. */
     KZ_LIMIT_END,
 };
 

@@ -105,8 +105,7 @@ static json_int_t count_other_roles(const struct kz_view *view, const struct kz_
     return count;
 }
 
-/* Returns true if no actor has NUMBER, and no entry has the request id that would create it. */
-static bool is_unused(const struct kz_view *view, uint32_t number)
+bool kz_view_is_actor_number_free(const struct kz_view *view, uint32_t number)
 {
     struct kz_actor_fields actor;
     uint8_t request[KZ_ID_SIZE];
@@ -118,14 +117,22 @@ static bool is_unused(const struct kz_view *view, uint32_t number)
            !kz_machine_request(view->machine, request, view->now, &index, &result);
 }
 
-json_t *kz_view_actors(const struct kz_view *view, uint32_t territory)
+uint32_t kz_view_highest_actor_number(const struct kz_view *view)
 {
     struct kz_actor_fields actor;
     uint32_t highest = 0;
+
+    for (uint32_t ordinal = 1; kz_machine_actor_at(view->machine, ordinal, &actor); ordinal++)
+        if (actor.number > highest) highest = actor.number;
+    return highest;
+}
+
+json_t *kz_view_actors(const struct kz_view *view, uint32_t territory)
+{
+    struct kz_actor_fields actor;
     json_t *list = json_array();
 
     for (uint32_t ordinal = 1; kz_machine_actor_at(view->machine, ordinal, &actor); ordinal++) {
-        if (actor.number > highest) highest = actor.number;
         if (territory != 0 && actor.territory != territory) continue;
         json_t *item = kz_view_actor(&actor);
         if (actor.role != KZ_ROLE_NONE)
@@ -133,8 +140,8 @@ json_t *kz_view_actors(const struct kz_view *view, uint32_t territory)
                                       json_integer(count_other_roles(view, &actor)));
         (void)json_array_append_new(list, item);
     }
-    uint32_t next = highest + 1; /* The numbers wrap around. */
-    while (!is_unused(view, next))
+    uint32_t next = kz_view_highest_actor_number(view) + 1; /* The numbers wrap around. */
+    while (!kz_view_is_actor_number_free(view, next))
         next++;
     return json_pack("{sI sI so}", "index", (json_int_t)kz_machine_applied(view->machine),
                      "next_number", (json_int_t)next, "actors", list);

@@ -17,7 +17,8 @@ from kezek_setup.base.system import Failure
 UNIT = "nginx"
 PROXY_PORT = 8081
 CHALLENGE_ROOT = Path("/var/www/html")
-NOTIFIER_PATHS = "^/api/v1/(applications/[0-9]+/addresses|territories/[0-9]+/contacts|actors/[0-9]+/looks)"
+NOTIFIER_PATHS = ("^/api/v1/(applications/[0-9]+/addresses|territories/[0-9]+/contacts|actors/[0-9]+/looks"
+                  "|territories/[0-9]+/invitations|invitations/)")
 SYSTEM_AUTHORITIES = "/etc/ssl/certs/ca-certificates.crt"
 
 
@@ -60,7 +61,7 @@ def forwarding_to_first_machine(site: Site) -> str:
         proxy_ssl_verify on;
         proxy_ssl_verify_depth 4;
         proxy_ssl_trusted_certificate {SYSTEM_AUTHORITIES};""")
-    return f"""    # Only the town's first machine stores families' addresses, names and telephone numbers.
+    return f"""    # Only the town's first machine stores invitations, and families' addresses and contacts.
     location ~ {NOTIFIER_PATHS} {{
         limit_req zone=kezek burst=40000 nodelay;
         proxy_connect_timeout 5s;

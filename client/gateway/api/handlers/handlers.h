@@ -105,6 +105,15 @@ void kz_post_contact_import(struct kz_call *call);
 void kz_post_look(struct kz_call *call);
 void kz_get_looks(struct kz_call *call);
 
+/* Invitations of heads, for administrators (invitations.c) and heads (invitation_links.c). */
+void kz_get_invitations(struct kz_call *call);
+void kz_post_invitations(struct kz_call *call);
+void kz_post_invitations_cancel(struct kz_call *call);
+void kz_post_invitations_reserve(struct kz_call *call);
+void kz_post_invitation_open(struct kz_call *call);
+void kz_post_invitation_use(struct kz_call *call);
+void kz_get_own_invitations(struct kz_call *call);
+
 /* Endpoints for staff (staff.c). */
 void kz_get_staff(struct kz_call *call);
 void kz_get_actors(struct kz_call *call);
