@@ -18,6 +18,7 @@ foreach(name
         calendar
         desk
         overview
+        heads
         reach
         restore
         ring)

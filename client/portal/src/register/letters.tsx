@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Letters to families, each in Kazakh and Russian whatever the page speaks. Loaded when they are printed. */
 import { generate } from "lean-qr";
-import { render } from "preact";
 
 import { letter as kazakh } from "../../../common/i18n/register/kk.json";
 import { letter as russian } from "../../../common/i18n/register/ru.json";
 import type { Territory } from "../data/answers";
 import type { Site } from "../data/site";
 import { CodeDigits } from "../parts/code";
+import { printAlone } from "../parts/paper";
 import { Qr } from "../parts/qr";
 import { t } from "../words/say";
 import type { Compared } from "./queue";
@@ -53,17 +53,5 @@ const Letter = ({ child, town: { contacts, settings }, site, hasContact }: { chi
 
 /** Prints a page for each child, and nothing of the page itself. */
 export function printLetters(children: Compared[], town: Territory, site: Site, reachable: Set<number>) {
-  const paper = document.createElement("div");
-  paper.className = "letters";
-  document.getElementById("page")!.before(paper);
-  render(
-    <>
-      {children.map((child) => (
-        <Letter key={child.row} child={child} town={town} site={site} hasContact={reachable.has(child.application)} />
-      ))}
-    </>,
-    paper,
-  );
-  addEventListener("afterprint", () => paper.remove(), { once: true });
-  print();
+  printAlone(children.map((child) => <Letter key={child.row} child={child} town={town} site={site} hasContact={reachable.has(child.application)} />));
 }

@@ -8,13 +8,15 @@ import type { Kindergarten } from "../data/answers";
 import { useAsk } from "../data/ask";
 import { keep, recall } from "../data/store";
 import { useTerritories } from "../data/territories";
+import { Awaiting, keepInvited, recallInvited } from "../invitations/awaiting";
 import { Button } from "../parts/button";
 import { Choice } from "../parts/field";
 import { Select } from "../parts/select";
 import { byName } from "../words/names";
 import { begin, rich } from "../words/say";
 import type { Role } from "./answers";
-import { digitsOf, ensureKey } from "./key";
+import { Digits } from "./digits";
+import { ensureKey } from "./key";
 import { linkOf, type Wanted } from "./wanted";
 
 const POLL_MS = 10_000;
@@ -22,10 +24,25 @@ const POLL_MS = 10_000;
 /** Asks who the person is, then shows what to send and to read out. */
 export function Introduction({ onChecked }: { onChecked: () => void }) {
   const [wanted, setWanted] = useState(() => recall<Wanted>("wanted"));
+  const [invited, setInvited] = useState(recallInvited);
   const want = (next?: Wanted) => {
     keep("wanted", next);
     setWanted(next);
   };
+  const forgetInvited = () => {
+    keepInvited();
+    setInvited(undefined);
+  };
+  if (invited) {
+    return (
+      <>
+        <Awaiting invited={invited} onApproved={onChecked} />
+        <button class="plain note" type="button" onClick={forgetInvited}>
+          {staff.ask_anew}
+        </button>
+      </>
+    );
+  }
   return wanted ? <Waiting wanted={wanted} onChecked={onChecked} onOther={() => want()} /> : <Who onReady={want} />;
 }
 
@@ -140,18 +157,5 @@ function Waiting({ wanted, onChecked, onOther }: WaitingProps) {
         {staff.ask_anew}
       </button>
     </div>
-  );
-}
-
-/** 16 digits in four groups, large enough to be read out. */
-export function Digits({ hash }: { hash: string }) {
-  return (
-    <p class="sixteen">
-      {digitsOf(hash)
-        .split(" ")
-        .map((group) => (
-          <span key={group}>{group}</span>
-        ))}
-    </p>
   );
 }

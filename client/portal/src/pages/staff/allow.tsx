@@ -3,28 +3,29 @@
 import { useState } from "preact/hooks";
 import { button, network } from "words";
 import { looks } from "words/addresses";
-import { allow, role as roles } from "words/staff";
+import { device_search } from "words/invitations";
+import { allow } from "words/staff";
 
-import type { Kindergarten } from "../../data/answers";
 import { ask, useAsk } from "../../data/ask";
 import { useNotifications } from "../../data/config";
 import { useFragment } from "../../data/fragment";
-import { useTerritories } from "../../data/territories";
 import { Button } from "../../parts/button";
 import { Failed } from "../../parts/failed";
+import { Field } from "../../parts/field";
 import { Frame } from "../../parts/frame";
 import { actorRequest } from "../../record/actorRequest";
 import type { Actor, Actors, Device, Role } from "../../staff/answers";
+import { Digits } from "../../staff/digits";
 import { Gate, isGlobalAdministrator } from "../../staff/gate";
-import { Digits } from "../../staff/introduction";
 import { digitsOf } from "../../staff/key";
 import { Looks } from "../../staff/looks";
+import { type Names, useNames } from "../../staff/names";
 import { Refused } from "../../staff/refused";
 import type { Session } from "../../staff/session";
 import { readLink, type Wanted } from "../../staff/wanted";
 import { useWriting, type Writing } from "../../staff/writing";
 import { fullDate } from "../../words/dates";
-import { begin, t } from "../../words/say";
+import { t } from "../../words/say";
 
 export const title = allow.title;
 
@@ -39,6 +40,8 @@ export function Page() {
 const LAST = { invalid: allow.last_administrator, conflict: allow.taken };
 const PROGRAMS: readonly Role[] = ["portal", "auditor", "operator"];
 const SHOWN: readonly Role[] = ["administrator", "clerk", "kindergarten", ...PROGRAMS];
+/** A longer list gets a search field. */
+const SHORT_LIST = 10;
 
 function Devices({ session, actor }: { session: Session; actor: Actor }) {
   const asked = useAsk<Actors>("actors", { authorize: session.authorize });
@@ -48,6 +51,10 @@ function Devices({ session, actor }: { session: Session; actor: Actor }) {
   const removing = useWriting(session, actor);
   const known = asked.value?.actors.filter(({ role }) => SHOWN.includes(role)) ?? [];
   const removed = asked.value?.actors.filter(({ role }) => role === "none") ?? [];
+  const namesOf = useNames(wanted ? [wanted, ...known] : known);
+  const [search, setSearch] = useState("");
+  const plain = (text: string) => text.toLowerCase().replace(/\s/g, "");
+  const found = known.filter((device) => [namesOf(device).who, digitsOf(device.key_hash)].some((text) => plain(text).includes(plain(search))));
   const hasLooks = useNotifications();
   const isKnown = known.some(
     ({ key_hash, role, territory, kindergarten }) =>
@@ -85,7 +92,7 @@ function Devices({ session, actor }: { session: Session; actor: Actor }) {
           {wanted && !isKnown ? (
             <section class="card">
               <h2>{allow.asks}</h2>
-              <Who {...wanted} />
+              <Who {...namesOf(wanted)} />
               <Digits hash={wanted.key_hash} />
               <p class="quiet">{allow.compare}</p>
               <Refused problem={allowing.problem} better={LAST} />
@@ -108,11 +115,18 @@ function Devices({ session, actor }: { session: Session; actor: Actor }) {
         <section>
           <h2>{t(allow.devices, { n: known.length })}</h2>
           <Refused problem={removing.problem} better={LAST} />
+          {(known.length > SHORT_LIST || search) && (
+            <div class="opened">
+              <Field id="search" label={device_search.label} value={search} onInput={setSearch} />
+            </div>
+          )}
+          {search && found.length === 0 && <p role="status">{device_search.nothing}</p>}
           <ul class="rows">
-            {known.map((device) => (
+            {found.map((device) => (
               <li key={device.number}>
                 <Known
                   device={device}
+                  names={namesOf(device)}
                   isOwn={device.key_hash === session.key.hash}
                   isBusy={removing.isBusy}
                   onRemove={() => remove(device)}
@@ -150,34 +164,30 @@ function Removed({ session, devices }: { session: Session; devices: Device[] }) 
 }
 
 /** The kindergarten or the role, and the town. */
-function Who({ role, territory, kindergarten }: Pick<Actor, "role" | "territory" | "kindergarten">) {
-  const town = useTerritories().value?.territories.find((known) => known.territory === territory);
-  const gardens = useAsk<{ kindergartens: Kindergarten[] }>(
-    kindergarten && territory ? `territories/${territory}/kindergartens` : null,
-  );
-  const garden = gardens.value?.kindergartens.find((known) => known.kindergarten === kindergarten);
+function Who({ who, where }: Names) {
   return (
     <>
-      <b>{garden?.name ?? begin(roles[role])}</b>
-      <p class="quiet">{territory ? town?.name : begin(allow.everywhere)}</p>
+      <b>{who}</b>
+      <p class="quiet">{where}</p>
     </>
   );
 }
 
 interface KnownProps {
   device: Device;
+  names: Names;
   isOwn: boolean;
   isBusy: boolean;
   onRemove: () => void;
 }
 
-function Known({ device, isOwn, isBusy, onRemove }: KnownProps) {
+function Known({ device, names, isOwn, isBusy, onRemove }: KnownProps) {
   const [isOpen, setOpen] = useState(false);
   return (
     <>
       <div class="entry">
         <div>
-          <Who {...device} />
+          <Who {...names} />
           <p class="quiet">
             <span class="whole">{digitsOf(device.key_hash)}</span>
             {isOwn && ` · ${allow.this_device}`}

@@ -5,6 +5,7 @@ import { useState } from "preact/hooks";
 import { network } from "words";
 import { calendar, warning } from "words/calendar";
 import { overview } from "words/overview";
+import { invitations_way } from "words/invitations";
 import { way } from "words/register";
 import { reorganising_pages as reorganising } from "words/reorganising";
 import { settings } from "words/settings";
@@ -23,8 +24,9 @@ import { Failed } from "../../parts/failed";
 import { Frame } from "../../parts/frame";
 import type { IconName } from "../../parts/icons";
 import type { Actor, Role } from "../../staff/answers";
+import { Digits } from "../../staff/digits";
 import { isGlobalAdministrator, useSession } from "../../staff/gate";
-import { Digits, Introduction, NoKindergartens } from "../../staff/introduction";
+import { Introduction, NoKindergartens } from "../../staff/introduction";
 import { Invitation } from "../../staff/invitation";
 import { useInvitationLink } from "../../staff/invitationLink";
 import { ensureKey } from "../../staff/key";
@@ -99,6 +101,7 @@ const WAYS: Work[] = [
   { role: "administrator", page: "overview", icon: "info", name: overview.title, detail: overview.to_overview },
   { role: "administrator", page: "allow", icon: "phone", name: staff.devices, detail: staff.to_devices },
   { role: "administrator", page: "calendar", icon: "calendar", name: calendar.title, detail: calendar.to_calendar },
+  { role: "administrator", page: "invitations", icon: "mail", name: invitations_way.name, detail: invitations_way.detail },
   { role: "administrator", page: "settings", icon: "clock", name: settings.title, detail: settings.to_settings },
   { role: "administrator", page: "register", icon: "list", name: way.register, detail: way.to_register },
   { role: "administrator", page: "years", icon: "calendar", name: reorganising.years, detail: reorganising.years_way },

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What a head sees after using a link: the wait for approval, and its outcome. It needs only the device's key. */
+import { language } from "calendar";
+import type { JSX } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { awaiting as words } from "words/invitations";
+import { staff } from "words/staff";
+
+import { ask, Problem } from "../data/ask";
+import { keep, recall } from "../data/store";
+import { Button } from "../parts/button";
+import { Digits } from "../staff/digits";
+import { openSession } from "../staff/session";
+import type { LinkStatus } from "./answers";
+
+const POLL_MS = 10_000;
+
+/** The kindergarten whose link this device used last. */
+export type Invited = Pick<LinkStatus, "territory" | "kindergarten" | "name">;
+
+export const recallInvited = (): Invited | undefined => recall<Invited>("invited");
+
+export function keepInvited(link?: Invited): void {
+  keep("invited", link && { territory: link.territory, kindergarten: link.kindergarten, name: link.name });
+}
+
+type Status = { state: "waiting"; key_hash: string } | { state: "approved"; actor: number } | { state: "closed" | "ended" };
+
+/** Reads the invitations before the roles, so that an approval between the two is not taken for a rejection. */
+async function readStatus(kindergarten: number): Promise<Status> {
+  const first = await openSession();
+  if (!first) return { state: "ended" };
+  const isOurs = (one: { kindergarten: number }): boolean => one.kindergarten === kindergarten;
+  if (!first.actors.some(isOurs)) {
+    const state = (await ask<{ links: LinkStatus[] }>("invitations/own", { authorize: first.authorize })).links.find(isOurs)?.state;
+    if (state === "waiting") return { state, key_hash: first.key.hash };
+    if (state === "closed") return { state };
+  }
+  const actor = first.actors.find(isOurs) ?? (await openSession())?.actors.find(isOurs);
+  return actor ? { state: "approved", actor: actor.number } : { state: "ended" };
+}
+
+export function Awaiting({ invited, onApproved }: { invited: Invited; onApproved?: () => void }): JSX.Element {
+  const [status, setStatus] = useState<Status>();
+  const [problem, setProblem] = useState<string>();
+  const isApproved = status?.state === "approved";
+
+  useEffect(() => {
+    if (isApproved) return onApproved?.();
+    let isCurrent = true;
+    async function poll(): Promise<void> {
+      if (document.hidden) return;
+      const result = await readStatus(invited.kindergarten).catch((error: unknown) => (error instanceof Problem ? error.title : staff.no_storage));
+      if (!isCurrent) return;
+      setProblem(typeof result === "string" ? result : undefined);
+      if (typeof result !== "string") setStatus(result);
+    }
+    const timer = setInterval(poll, POLL_MS);
+    document.addEventListener("visibilitychange", poll);
+    void poll();
+    return () => {
+      isCurrent = false;
+      clearInterval(timer);
+      document.removeEventListener("visibilitychange", poll);
+    };
+  }, [isApproved]);
+
+  return (
+    <section class="card">
+      <h2>{invited.name}</h2>
+      <p role="status" class={isApproved ? "note bold forward" : "note bold"}>
+        {status ? words[status.state] : !problem && words.checking}
+      </p>
+      {problem && (
+        <p class="error note" role="alert">
+          {problem} {words.retrying}
+        </p>
+      )}
+      {status?.state === "waiting" && (
+        <>
+          <p class="note">{words.may_close}</p>
+          <p class="note">{words.digits}</p>
+          <Digits hash={status.key_hash} />
+        </>
+      )}
+      {status?.state === "approved" && (
+        <>
+          <p class="note">{words.same_browser}</p>
+          <Button filled href={`/${language}/staff/kindergarten#${status.actor}`}>
+            {words.open}
+          </Button>
+        </>
+      )}
+    </section>
+  );
+}

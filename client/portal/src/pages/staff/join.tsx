@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+/** For the head of a kindergarten: uses the link of an invitation, and waits for the administrator's approval.
+ *
+ * Invariants:
+ * 1. The link is not used before the button is pressed.
+ * 2. The device's key is stored before the link is used, so a browser that cannot store it leaves the link valid.
+ * 3. The secret is kept only in memory. */
+import type { JSX } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { button, network } from "words";
+import { join as words } from "words/invitations";
+import { staff } from "words/staff";
+
+import { ask, Problem } from "../../data/ask";
+import { useTerritories } from "../../data/territories";
+import type { LinkStatus } from "../../invitations/answers";
+import { Awaiting, type Invited, keepInvited, recallInvited } from "../../invitations/awaiting";
+import { readSecret } from "../../invitations/link";
+import { Button } from "../../parts/button";
+import { Department, Frame } from "../../parts/frame";
+import { useInvitationLink } from "../../staff/invitationLink";
+import { ensureKey, loadKey } from "../../staff/key";
+import { sessionOf } from "../../staff/session";
+import { fullDate } from "../../words/dates";
+import { t } from "../../words/say";
+
+export const title = words.title;
+
+export function Page(): JSX.Element {
+  const { link } = useInvitationLink();
+  /** It is null if this device has used no link. */
+  const [earlier, setEarlier] = useState<Invited | null>();
+  const [territory, setTerritory] = useState<number>();
+  const town = useTerritories().value?.territories.find((one) => one.territory === (territory ?? earlier?.territory));
+  useEffect(() => setEarlier(recallInvited() ?? null), []);
+
+  return (
+    <Frame
+      territory={town}
+      fragment={link?.fragment}
+      band={
+        <>
+          <h1>{title}</h1>
+          {link && <Link key={link.count} fragment={link.fragment} onTerritory={setTerritory} department={<Department contacts={town?.contacts} />} />}
+          {!link && earlier && <Awaiting invited={earlier} />}
+          {!link && earlier === null && <p class="card">{words.reopen}</p>}
+          {!link && earlier === undefined && <p role="status">{network.loading}</p>}
+        </>
+      }
+    />
+  );
+}
+
+/** Sends the secret, signed by this device if it has a key. Only the action `use` generates one. Throws: a Problem. */
+async function send(action: "open" | "use", secret: string): Promise<LinkStatus> {
+  const key = await (action === "use" ? ensureKey() : loadKey()).catch(() => {
+    throw new Problem("no_key", words.no_storage);
+  });
+  const session = key && (await sessionOf(key));
+  return ask<LinkStatus>(`invitations/${action}`, { body: { secret }, authorize: session?.authorize });
+}
+
+interface LinkProps {
+  fragment: string;
+  department: JSX.Element;
+  onTerritory: (territory: number) => void;
+}
+
+function Link({ fragment, department, onTerritory }: LinkProps): JSX.Element {
+  const secret = readSecret(fragment);
+  const [status, setStatus] = useState<LinkStatus>();
+  const [problem, setProblem] = useState<Problem>();
+  const [isBusy, setBusy] = useState(false);
+
+  async function act(action: "open" | "use"): Promise<void> {
+    if (!secret) return;
+    setBusy(true);
+    setProblem(undefined);
+    try {
+      if (action === "use") keepInvited(status); // The response may be lost.
+      const next = await send(action, secret);
+      if (next.state === "waiting") keepInvited(next);
+      onTerritory(next.territory);
+      setStatus(next);
+    } catch (error) {
+      if (!(error instanceof Problem)) throw error;
+      setProblem(error);
+    } finally {
+      setBusy(false);
+    }
+  }
+  useEffect(() => void act("open"), []);
+
+  if (!secret || problem?.type === "not_found") {
+    // A head may keep the link as the way to the portal, long after the invitation has ended.
+    const earlier = recallInvited();
+    return (
+      <>
+        {earlier && <Awaiting invited={earlier} />}
+        <p class="card" role="alert">
+          {secret ? words.unknown : words.malformed}
+        </p>
+      </>
+    );
+  }
+  if (!status && !problem) return <p role="status">{network.loading}</p>;
+  if (status?.state === "waiting" || status?.state === "approved") return <Awaiting invited={status} />;
+  const failure = problem && (
+    <p class="error note" role="alert">
+      {problem.title}
+    </p>
+  );
+  return (
+    <section class="card">
+      {status && <h2>{status.name}</h2>}
+      {!status && (
+        <>
+          {failure}
+          <Button onClick={() => void act("open")}>{button.again}</Button>
+        </>
+      )}
+      {status?.state === "valid" && (
+        <>
+          <p class="note">{words.offer}</p>
+          {failure}
+          <Button filled disabled={isBusy} onClick={() => void act("use")}>
+            {staff.introduce}
+          </Button>
+          <p class="quiet">{words.which_browser}</p>
+        </>
+      )}
+      {status && status.state !== "valid" && (
+        <div role="alert">
+          <p class="error note">{t(words[status.state], { date: fullDate(status.last_day) })}</p>
+          <div class="note">{department}</div>
+        </div>
+      )}
+    </section>
+  );
+}

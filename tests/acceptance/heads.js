@@ -1,0 +1,248 @@
+// SPDX-License-Identifier: Apache-2.0
+/* An administrator invites the heads of a city's 420 kindergartens, and approves their devices in one step. */
+import assert from "node:assert/strict";
+import { createHash, generateKeyPairSync, sign } from "node:crypto";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+
+import { findBarriers } from "../client/portal/chromium.js";
+import { appoint, fill, goTo, onPhone, openPhone, settle, town, WORDS } from "./story.js";
+
+const COUNT = 420;
+const LANGUAGES = ["kk", "ru", "en"];
+const PAGE = "/en/staff/invitations";
+const DESKTOP = { viewport: { width: 1280, height: 800 } };
+const DEPARTMENT = { department: "Білім бөлімі", phone: "+7 7187 00-00-01" };
+const NAMES = ["Балапан", "Айгөлек", "Қарлығаш", "Ертөстік", "<b>Балдырған</b>"];
+const CATALOGUES = Object.fromEntries(
+  LANGUAGES.map((name) => [name, JSON.parse(readFileSync(new URL(`../../client/common/i18n/invitations/${name}.json`, import.meta.url)))]),
+);
+const { invitations: words, join: joining, awaiting } = CATALOGUES.en;
+
+let administrator;
+let head;
+/** The secret of each kindergarten's link. */
+const secrets = new Map();
+
+const pathOf = (kindergarten, language = "en") => `/${language}/staff/join#invite=${secrets.get(kindergarten)}`;
+const button = (page, sentence, n) => page.getByRole("button", { name: fill(sentence, { n }), exact: true });
+const shows = (page, sentence, n) => page.getByText(fill(sentence, { n })).first().waitFor();
+const rowOf = (page, section, kindergarten) => page.locator(`#${section} li`, { has: page.locator("b", { hasText: `№ ${kindergarten} «` }) });
+const headsAfter = async (index) => (await town.entries(index + 1)).filter(({ type, role }) => type === "actor" && role === "kindergarten");
+
+/** Checks that the page is accessible and fits. With KEZEK_PICTURES, it also saves a screenshot in that folder. */
+async function inspect(page, name) {
+  await settle(page);
+  // Axe needs much time for hundreds of equal rows, so they are hidden from it.
+  const hideRows = (hidden) => page.locator(".invited:nth-child(n + 30)").evaluateAll((rows, value) => rows.forEach((row) => (row.hidden = value)), hidden);
+  await hideRows(true);
+  assert.deepEqual(await findBarriers(page), [], name);
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), page.viewportSize().width, name);
+  assert.doesNotMatch(await page.innerText("body"), /[{}]|undefined|NaN/, name);
+  const clip = { x: 0, y: 0, width: page.viewportSize().width, height: 2200 };
+  if (process.env.KEZEK_PICTURES) await page.screenshot({ path: `${process.env.KEZEK_PICTURES}/${name}.png`, fullPage: true, clip });
+  await hideRows(false);
+}
+
+/** Returns a device without a browser: the hash of its key, and a function that uses a kindergarten's link. */
+function makeDevice() {
+  const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+  const part = (value) => Buffer.from(JSON.stringify(value)).toString("base64url");
+  async function use(kindergarten) {
+    const path = "/api/v1/invitations/use";
+    const text = `${part({ alg: "ES256", jwk: publicKey.export({ format: "jwk" }) })}.${part({ method: "POST", path, iat: Math.floor(Date.now() / 1000) })}`;
+    const signature = sign("sha256", Buffer.from(text), { key: privateKey, dsaEncoding: "ieee-p1363" }).toString("base64url");
+    const body = JSON.stringify({ secret: secrets.get(kindergarten) });
+    const response = await fetch(town.url + path, { method: "POST", headers: { Authorization: `Staff ${text}.${signature}` }, body });
+    return (await response.json()).state;
+  }
+  return { use, hash: createHash("sha256").update(publicKey.export({ type: "spki", format: "der" })).digest("hex") };
+}
+
+async function fillTown() {
+  const folder = mkdtempSync(join(tmpdir(), "kezek-heads-"));
+  const lineOf = (_, i) => JSON.stringify({ type: "kindergarten", kindergarten: i + 1, territory: 1, name: `№ ${i + 1} «${NAMES[i % 5]}»`, open: true });
+  writeFileSync(join(folder, "kindergartens.jsonl"), Array.from({ length: COUNT }, lineOf).join("\n"));
+  await town.kezek("load", join(folder, "kindergartens.jsonl"));
+  writeFileSync(join(folder, "details.json"), JSON.stringify(DEPARTMENT));
+  await town.kezek("details", "set", 1, join(folder, "details.json"));
+  rmSync(folder, { recursive: true });
+}
+
+/** Saves the list for Excel, and notes its secrets. */
+async function saveList(page) {
+  const [download] = await Promise.all([page.waitForEvent("download"), button(page, words.save).click()]);
+  const text = readFileSync(await download.path(), "utf8");
+  const rows = [...text.matchAll(/^(\d+),.*"https:\/\/kezek\.example\.kz\/kk\/staff\/join#invite=(\w{32})","07\.12\.2026"/gm)];
+  for (const [, kindergarten, secret] of rows) secrets.set(Number(kindergarten), secret);
+  return rows.length;
+}
+
+test("links for all kindergartens are printed and saved, although a response is lost", async () => {
+  await fillTown();
+  const page = (administrator = await openPhone(DESKTOP));
+  await appoint(page, 10, "--role", "administrator");
+  await page.evaluate(() => localStorage.setItem("kezek.site", '"kezek.example.kz"'));
+  await goTo(page, PAGE);
+  await button(page, words.create_needed, COUNT).waitFor();
+  await inspect(page, "start-en");
+  await page.route("**/invitations", (route) => route.fetch().then(() => route.abort()), { times: 1 });
+  await button(page, words.create_needed, COUNT).click();
+  await shows(page, words.new_links, COUNT);
+  await inspect(page, "created-en");
+  assert.equal(await saveList(page), COUNT);
+  assert.equal(new Set(secrets.values()).size, COUNT);
+
+  await page.evaluate(() => (window.print = () => {}));
+  await button(page, words.print).click();
+  const slip = page.locator(".cutout").nth(COUNT - 1);
+  assert.match(await slip.textContent(), new RegExp(`^№ 420 «<b>Балдырған</b>».*меңгеруші.*заведующая.*#invite=${secrets.get(COUNT)}`));
+  if (process.env.KEZEK_PICTURES) await page.pdf({ path: `${process.env.KEZEK_PICTURES}/slips.pdf`, format: "A4", pageRanges: "1-2" });
+});
+
+test("a head uses the link with one button, and a second phone is told whom to call", async () => {
+  head = await openPhone();
+  for (const language of LANGUAGES) {
+    await goTo(head, pathOf(1, language));
+    await head.getByText("№ 1 «Балапан»").waitFor();
+    await inspect(head, `offer-${language}`);
+  }
+  assert.equal(head.url(), `${town.url}/en/staff/join`);
+  await button(head, WORDS.en.staff.introduce).dblclick();
+  await shows(head, awaiting.waiting);
+  for (const [language, path] of [["kk", pathOf(1, "kk")], ["ru", "/ru/staff"], ["en", "/en/staff/join"]]) {
+    await goTo(head, path);
+    await shows(head, CATALOGUES[language].awaiting.waiting);
+    await inspect(head, `awaiting-${language}`);
+  }
+
+  assert.equal(await makeDevice().use(2), "waiting");
+  await onPhone(async (page) => {
+    await goTo(page, pathOf(2));
+    await shows(page, joining.used);
+    await page.locator(".card", { hasText: DEPARTMENT.phone }).waitFor();
+    await inspect(page, "used-en");
+    await goTo(page, pathOf(2).slice(0, -3));
+    await shows(page, joining.malformed);
+    await goTo(page, `${pathOf(2).slice(0, -8)}00000000`);
+    await shows(page, joining.unknown);
+  });
+});
+
+test("doubtful devices are not ticked, and an interrupted approval continues without duplicates", async () => {
+  const page = administrator;
+  const twice = makeDevice();
+  for (let kindergarten = 3; kindergarten < COUNT; kindergarten++) {
+    assert.equal(await (kindergarten <= 4 ? twice : makeDevice()).use(kindergarten), "waiting");
+  }
+  await town.kill_gateway();
+  await town.start_gateway();
+  await page.setViewportSize({ width: 360, height: 640 });
+  for (const language of LANGUAGES) {
+    await goTo(page, `/${language}/staff/invitations`);
+    await button(page, CATALOGUES[language].invitations.approve, COUNT - 4).waitFor();
+    await inspect(page, `waiting-${language}`);
+  }
+  await page.setViewportSize(DESKTOP.viewport);
+  assert.match(await rowOf(page, "waiting", 2).innerText(), /Another device opened this link/);
+  assert.match(await rowOf(page, "waiting", 3).innerText(), /other kindergartens:\s1 \(№ 4 /);
+  assert.ok((await rowOf(page, "waiting", 1).innerText()).includes((await head.locator(".sixteen span").allInnerTexts()).join(" ")));
+  await rowOf(page, "waiting", 3).getByRole("button").click();
+  await button(page, words.reject).click();
+  await shows(page, words.rejected, 1);
+
+  const index = await town.index();
+  let sent = 0;
+  await page.route("**/api/v1/actors", (route) => (++sent <= 100 ? route.continue() : route.abort()));
+  await button(page, words.approve, COUNT - 4).click();
+  await page.getByRole("alert").waitFor();
+  await inspect(page, "interrupted-en");
+  await page.goto(`${town.url}/icon.svg`);
+  await page.unroute("**/api/v1/actors");
+  const written = (await headsAfter(index)).length;
+  assert.ok(written > 0 && written <= 100, String(written));
+
+  // A colleague registers a clerk under a reserved number, and then approves the same devices at the same time.
+  await onPhone(async (colleague) => {
+    await appoint(colleague, 5, "--role", "administrator");
+    const pages = [page, colleague];
+    const approve = (one) => one.locator("#waiting .filled");
+    for (const one of pages) await goTo(one, PAGE);
+    let clerk;
+    for (const one of pages) {
+      await one.route("**/api/v1/actors", async (route) => {
+        await (clerk ??= town.kezek("actor", "add", "--role", "clerk", "--territory", 1, "--key-hash", makeDevice().hash));
+        await route.continue();
+      });
+      await approve(one).waitFor();
+    }
+    await Promise.all(pages.map((one) => approve(one).click()));
+    for (const one of pages) await shows(one, words.waiting_title.replace("{n}", "2"));
+    for (const one of pages) await one.locator("#outcome .forward").waitFor();
+  }, DESKTOP);
+  await page.unroute("**/api/v1/actors");
+  const actors = JSON.parse(await town.kezek("actor", "list", "-o", "json"));
+  const heads = actors.filter(({ role }) => role === "kindergarten").map(({ kindergarten }) => kindergarten);
+  assert.deepEqual(heads.sort((a, b) => a - b), [1, ...Array.from({ length: COUNT - 5 }, (_, i) => i + 5)]);
+  assert.equal(actors.filter(({ role }) => role === "clerk").length, 1);
+  assert.deepEqual([...new Set((await headsAfter(index)).map(({ actor }) => actor))].filter((actor) => actor !== 5), [10]);
+});
+
+test("the head's open page notices the approval, and no secret is stored anywhere", async () => {
+  await head.getByRole("link", { name: awaiting.open }).waitFor();
+  await inspect(head, "approved-en");
+  await head.getByRole("link", { name: awaiting.open }).click();
+  await head.locator("#year").waitFor();
+  for (const page of [head, administrator]) {
+    assert.doesNotMatch(await page.evaluate(() => JSON.stringify([{ ...localStorage }, { ...sessionStorage }, history.state])), new RegExp(secrets.get(1)));
+  }
+  assert.deepEqual(await town.files_with(secrets.get(1)), []);
+});
+
+test("a leak after the approval is reported, and the device is found and removed", async () => {
+  const page = administrator;
+  assert.equal(await makeDevice().use(1), "used");
+  await button(page, words.refresh).click();
+  await shows(page, words.review_title, 1);
+  await inspect(page, "review-en");
+  const digits = await rowOf(page, "review", 1).locator(".whole").innerText();
+  page.requests.length = 0;
+  await page.getByRole("link", { name: words.to_devices }).click();
+  await page.fill("#search", digits);
+  await shows(page, "№ 1 «Балапан»");
+  await inspect(page, "devices-en");
+  assert.equal(page.requests.filter((request) => request.url().endsWith("/kindergartens")).length, 1);
+  await button(page, WORDS.en.allow.remove).click();
+  await page.locator(".opened .button").click();
+  await shows(page, WORDS.en.allow.removed);
+
+  await goTo(page, PAGE);
+  await button(page, words.create_needed, 2).waitFor();
+  await shows(page, words.waiting_title, 2);
+  await goTo(head, "/en/staff");
+  await shows(head, awaiting.ended);
+});
+
+test("replacing a link asks first, and ends the old one", async () => {
+  const page = administrator;
+  const old = pathOf(COUNT);
+  await page.fill("#search", `${COUNT}`);
+  await rowOf(page, "kindergartens", COUNT).getByRole("checkbox").check();
+  await inspect(page, "chosen-en");
+  await button(page, words.create_chosen, 1).click();
+  await shows(page, words.end_sure, 1);
+  await button(page, words.create_chosen, 1).click();
+  assert.equal(await saveList(page), 1);
+  await goTo(head, old);
+  await shows(head, joining.unknown);
+
+  await rowOf(page, "kindergartens", COUNT).getByRole("checkbox").check();
+  await button(page, words.cancel_chosen, 1).click();
+  await shows(page, words.end_sure, 1);
+  await button(page, words.cancel_chosen, 1).click();
+  await shows(page, words.cancelled, 1);
+  assert.equal(await page.locator("#new-links").count(), 0);
+  assert.deepEqual([...page.faults, ...head.faults], []);
+});
