@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/* The department's overview shows and saves the figures that kezek-audit computes from the same ledger. */
+/* The department's overview shows and saves the figures that kezek-audit computes from the same ledger, and a family
+ * sees the groups and the demand that a real gateway publishes. */
 import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { findBarriers } from "../client/portal/chromium.js";
-import { appoint, goTo, inTown, onPhone, reloadUntil, settle, town } from "./story.js";
+import { CODE } from "../client/portal/town.js";
+import { appoint, ask, goTo, inTown, onPhone, reloadUntil, settle, town } from "./story.js";
 
 const { overview: words } = JSON.parse(readFileSync(new URL("../../client/common/i18n/overview/en.json", import.meta.url)));
 const PAGE = "/en/staff/overview";
@@ -116,6 +119,30 @@ test("every table is shown and saved with the figures of kezek-audit", () =>
         }
         assert.doesNotMatch(await page.innerText("body"), /[{}|]|undefined|NaN|Infinity/, language);
       }
+      assert.deepEqual(await findBarriers(page), []);
+    })));
+
+test("a family sees first the kindergartens whose details name a group for its child, each with its demand", () =>
+  inTown("districts:600:7", () =>
+    onPhone(async (page) => {
+      const secret = Buffer.from(BigInt(CODE.slice(0, -1)).toString(16).padStart(32, "0"), "hex");
+      const body = { territory: 1, birth_year: YEAR, kind: "ordinary", iin: "249999500019", secret_hash: createHash("sha256").update(secret).digest("hex") };
+      const { application } = (await ask("applications", { body })).body;
+      for (const language of ["kk", "ru", "en"]) {
+        await goTo(page, `/${language}/n/${application}#c=${CODE}`);
+        await page.locator("#wishes > .way").click();
+        await page.locator("#wishes .forward").first().waitFor();
+        await settle(page);
+        if (process.env.KEZEK_PICTURES) await page.locator("#wishes").screenshot({ path: `${process.env.KEZEK_PICTURES}/demand-${language}.png` });
+      }
+      // Kindergarten 4 has no group of that year, and kindergarten 7 has no details.
+      const rows = await page.locator("#wishes .rows .way").allInnerTexts();
+      const seen = rows.map((row) => [row.match(/\d/)[0], row.match(/has (a|no) group/)?.[1]].join(" ").trim());
+      assert.deepEqual(seen, ["1 a", "2 a", "3 a", "5 a", "6 a", "7", "4 no"]);
+      for (const row of rows) assert.match(row, /Demand is .*about\s\d+/);
+      await page.locator("#wishes .rows .way").last().click();
+      await page.locator(".wanted .back").waitFor();
+      if (process.env.KEZEK_PICTURES) await page.locator("#wishes").screenshot({ path: `${process.env.KEZEK_PICTURES}/demand-listed.png` });
       assert.deepEqual(await findBarriers(page), []);
     })));
 

@@ -30,7 +30,7 @@ export function Adding({ all, hadPlaces, demand, onAdd }: AddingProps) {
   return (
     <>
       {fields}
-      {demand.remark && <p class="quiet note">{demand.remark}</p>}
+      {demand.remark && <p class="quiet demand">{demand.remark}</p>}
       <div class="rows">
         {[...fitting]
           .sort((a, b) => rank(a) - rank(b) || byName(a.name, b.name))

@@ -60,7 +60,7 @@ class Districts(Smooth):
             self.write("wish", application=number, **wish_fields(list(wishes)))
 
     def give_places(self, month: str) -> None:
-        """Half of the kindergartens report places, and about one referral in five lapses."""
+        """Half of the kindergartens report places, and the referrals end in different ways."""
         places: dict[int, list[int]] = {year: [] for year in YEARS}
         for number in self.random.sample(self.numbers[:-1], len(self.numbers) // 2):
             year = self.random.choice((*YEARS, EMPTY_YEAR))
@@ -73,17 +73,19 @@ class Districts(Smooth):
                 urgent.append(self.apply_for("out_of_turn", birth_year=year))
         bulletin = self.evening(f"{month}-01")
         self.morning(f"{month}-02")
-        lapsing = []
+        unused = []
         for year, urgent in self.urgent.items():
             called = urgent[: len(places[year])]
             self.grant(bulletin, *called)
             for child, kindergarten in zip(called, places[year]):
                 self.claim("ok", child, kindergarten)
-                if self.random.random() < 0.2:
-                    lapsing.append((kindergarten, year))
-                else:
-                    self.write("enrol", application=child)
+                outcome = self.random.choices(("enrol", "lapse", "decline", "withdraw"), (14, 3, 2, 1))[0]
+                if outcome != "lapse":
+                    self.write(outcome, application=child)
+                if outcome != "enrol":
+                    unused.append((kindergarten, year))
+                if outcome in ("enrol", "withdraw"):
                     urgent.remove(child)
         self.morning(f"{month}-21")
-        for kindergarten, year in lapsing:  # The place is free again, and would otherwise be published next month.
+        for kindergarten, year in unused:  # The place is free again, and would otherwise be published next month.
             self.write("retract", kindergarten=kindergarten, birth_year=year, kind="ordinary", places=1)

@@ -1,0 +1,60 @@
+#!/usr/bin/env node
+// SPDX-License-Identifier: Apache-2.0
+/* Measures how long Chromium takes to draw the department's overview of a city, against a real node and gateway.
+ *
+ *   ops/bench/overview.mjs [BUILD [CHILDREN [KINDERGARTENS]]]     by default build/release, 100000 and 420
+ *
+ * Each row is one visit, and the first has an empty cache. "drawn" runs from the navigation to the frame that has the last
+ * question, "request" is the overview's request, and "browser CPU" is the CPU time of the page's main thread. */
+import { resolve } from "node:path";
+
+import { launchBrowser, openPhone } from "../../tests/client/portal/chromium.js";
+import { openTown } from "../../tests/acceptance/town.js";
+
+const VISITS = 7;
+const PROGRAMS = { KEZEK: "kezek", KEZEKD: "kezekd", KEZEK_GATEWAY: "kezek-gateway", KEZEK_AUDIT: "kezek-audit" };
+const [build = "build/release", children = 100_000, kindergartens = 420] = process.argv.slice(2);
+
+/** Runs in the page. Sets `drawn` to a promise of the time at which the whole overview has been painted. */
+function watchDrawing() {
+  window.drawn = new Promise((done) => {
+    const observer = new MutationObserver(() => {
+      if (!document.querySelector(".question, [role=alert]")) return;
+      observer.disconnect();
+      requestAnimationFrame(() => setTimeout(() => done(performance.now())));
+    });
+    observer.observe(document, { childList: true, subtree: true });
+  });
+}
+
+/** Runs in the page. */
+async function readTimes() {
+  const drawn = await window.drawn;
+  const request = performance.getEntriesByType("resource").find(({ name }) => name.includes("/api/") && name.includes("/overview"));
+  const waiting = document.querySelector(".tiles b")?.textContent ?? "not drawn";
+  return { waiting, "drawn, ms": Math.round(drawn), "request, ms": Math.round(request?.duration), bytes: request?.transferSize };
+}
+
+for (const [variable, name] of Object.entries(PROGRAMS)) process.env[variable] = resolve(build, "bin", name);
+const town = await openTown(`districts:${children}:${kindergartens}`, "--demo", "--pages", resolve(build, "portal"));
+const browser = await launchBrowser();
+try {
+  const page = await openPhone(browser, { viewport: { width: 1366, height: 768 } });
+  await page.goto(`${town.url}/en/staff`);
+  await page.getByRole("button", { name: "Enter as a clerk" }).click();
+  await page.locator('a[href*="staff/overview"]').waitFor();
+  await page.addInitScript(watchDrawing);
+  const session = await page.context().newCDPSession(page);
+  await session.send("Performance.enable", { timeDomain: "threadTicks" });
+  const readCpu = async () => 1000 * (await session.send("Performance.getMetrics")).metrics.find(({ name }) => name === "TaskDuration").value;
+  const visits = [];
+  for (let i = 0; i < VISITS; i++) {
+    const before = await readCpu();
+    await page.goto(`${town.url}/ru/staff/overview`);
+    visits.push({ ...(await page.evaluate(readTimes)), "browser CPU, ms": Math.round((await readCpu()) - before) });
+  }
+  console.table(visits);
+} finally {
+  await browser.close();
+  await town.close();
+}
