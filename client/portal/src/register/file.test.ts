@@ -99,7 +99,7 @@ test("a workbook with a missing or damaged part is refused", () => {
 test("cells have the value and the place that Excel shows", () => {
   const cells = [
     '<c t="s"><v/></c><c><v></v></c>',
-    inline("&#x1F600;&#128512;&amp;lt;_x000A_\u200bb", 'r="d2"'),
+    inline("&#x1F600;&#128512;&amp;lt;_x000D_\r\n\u200bb", 'r="d2"'),
     '<c r="$F$2" t="b"><v>1</v></c><c><f>A1</f><v>2.9999999999999996</v></c><c t="str"><f>""</f><v/></c><c t="e"><v>#N/A</v></c>',
     "<c><v>2.29999500015E+11</v></c>",
   ];

@@ -34,6 +34,6 @@ const UNUSUAL = /[^ -~Ѐ-ѿҐ-ӿ]/;
 /** Returns the text of a cell that was read, without surrounding spaces, invisible characters and a guarding apostrophe. The
  * apostrophe stays in the cell when a spreadsheet saves one of our lists again, in any format. */
 export function cleanCell(cell: string): string {
-  const text = (UNUSUAL.test(cell) ? cell.replace(INVISIBLE, "").normalize() : cell).trim();
+  const text = (UNUSUAL.test(cell) ? cell.replace(INVISIBLE, "").replace(/\r+\n?/g, "\n").normalize() : cell).trim();
   return text[0] === "'" && (/^'\d/.test(text) || needsGuard(text.slice(1))) ? text.slice(1) : text;
 }

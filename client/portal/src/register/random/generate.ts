@@ -54,6 +54,9 @@ class Generator {
   /** A filter hides those who no longer wait, and other marks say why. */
   private readonly isFiltered: boolean;
   private readonly isStriped: boolean;
+  private readonly hasRepeats: boolean;
+  /** Which cells of a row the clerk colours or strikes out. */
+  private readonly marked: "row" | "name" | "first";
 
   constructor(private readonly dice: Dice, private readonly plan: Plan, private readonly pen: Pen) {
     const { carriers } = plan;
@@ -64,6 +67,8 @@ class Generator {
     this.usualFields = this.newFields();
     this.isFiltered = carriers.state === "words" && !plan.isSideBySide && dice.chance(40);
     this.isStriped = !this.topicOf("fill") && dice.chance(10);
+    this.hasRepeats = dice.chance(10);
+    this.marked = dice.pick(["row", "row", "name", "first"] as const);
   }
 
   writeWorkbook(): void {
@@ -142,6 +147,7 @@ class Generator {
       else top = table.bottom + dice.below(4);
     });
     if (dice.chance(15)) page.hiddenColumns.add(dice.below(this.usualFields.length));
+    if (this.topicOf("fill") && dice.chance(40)) this.put(page, page.rows.length + 1, 0, [{ text: "", fill: COLOURS.fill[0] }, { text: pen.say(WORDS.legend) }]);
     if (dice.chance(8)) this.put(page, page.rows.length + 1, 1, [{ text: pen.say(WORDS.missing, this.strangerIin()) }]);
     if (dice.chance(30)) this.put(page, page.rows.length + 1, 1, [{ text: pen.say(WORDS.signature) }, undefined, { text: "Тестов Б." }]);
   }
@@ -172,6 +178,8 @@ class Generator {
         if (plan.carriers.category === "merged" && table.bottom === top + 1 && above?.category === person.category) this.mergeUpwards(page, table);
         above = person;
       }
+      // A family applied once more, and the first application counts.
+      if (this.hasRepeats && above && !above.mistake) this.writeChild(page, table, { ...above, day: "2025-12-01" }, ++serial);
       if (dice.chance(15)) this.put(page, table.bottom++, left, [{ text: pen.say(WORDS.total) }, pen.number(section.people.length)]);
     });
   }
@@ -214,8 +222,9 @@ class Generator {
       const fact = person[topic];
       const meaning = meaningOf(fact);
       if (meaning === "general") continue;
-      // Some clerks mark the whole row, and some only the name.
-      const marked = this.colourShift % 2 === 0 ? cells : [name];
+      // Only a fill can be seen in an empty cell.
+      const first = carrier === "fill" ? cells[0] : name;
+      const marked = { row: cells, name: [name], first: [first] }[this.marked];
       if (carrier === "remark") Object.assign(name, { text: name.text + dice.pick([" (R)", " - R", ", R"]).replace("R", pen.say(VALUES[fact])), meaning });
       if (carrier === "comment") name.comment = pen.define(pen.say(VALUES[fact]), meaning);
       if (carrier === "hidden") page.hiddenRows.add(row);

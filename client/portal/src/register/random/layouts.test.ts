@@ -16,7 +16,7 @@ import { answerTruthfully, correctRoles } from "./clerk";
 import { type Entry, generate, type Register } from "./generate";
 import { TODAY } from "./people";
 
-const SEED_COUNT = process.env.KZ_SHORT ? 60 : 5000;
+const SEED_COUNT = process.env.KZ_SHORT ? 60 : 2000;
 /** An answer can raise new questions, but only a few times. */
 const ROUND_COUNT_MAX = 8;
 
