@@ -197,6 +197,11 @@ test("the referred child moves after its enrolment, the old kindergarten closes,
   const rows = readFileSync(await download.path(), "utf8").trim().split("\r\n").slice(1).map((row) => row.split(/[,;]/, 2).map(Number));
   assert.deepEqual(rows.map(([number]) => number), Object.values(old).map(({ application }) => application));
   assert.equal(new Map(rows).get(old.inBoth.application), old.inBoth.there);
+
+  await goTo(devices[1], `/en/staff/desk?territory=${VILLAGE}`);
+  await devices[1].fill("#find", String(old.plain.application));
+  await devices[1].keyboard.press("Enter");
+  await devices[1].locator(".facts", { hasText: new RegExp(`${ending.new_number}\\s*${new Map(rows).get(old.plain.application)}`) }).waitFor();
 });
 
 test("a family is led from its old number to the new one, and no family is offered the village until it reopens", async () => {

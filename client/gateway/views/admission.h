@@ -9,9 +9,10 @@
 struct kz_admission {
     bool is_closed;       /* True if the territory takes no new applications at all. */
     uint32_t merged_into; /* The territory that takes them instead, or 0. */
-    /* The birth years that families and partners may apply for, including both ends. */
+    /* The birth years that are offered to families, including both ends. */
     int from;
     int to;
+    int oldest; /* The first year that is accepted. It is before `from` if the details name none. */
     int this_year;
     /* The last birth year that the details exclude and that has reached school age, or 0. */
     int closed_until;

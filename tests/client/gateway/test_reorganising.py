@@ -52,8 +52,8 @@ class Reorganising(unittest.TestCase):
     def listed(self, territory: int, query: str) -> dict[str, typing.Any]:
         return dict(self.administrator.read(f"/api/v1/territories/{territory}/applications?{query}")[1])
 
-    def test_without_birth_years_a_child_older_than_seven_is_refused(self) -> None:
-        self.assertEqual([self.apply(CITY, year, year)[0] for year in (2011, 2018, 2019)], [409, 409, 201])
+    def test_without_birth_years_a_child_older_than_ten_is_refused(self) -> None:
+        self.assertEqual([self.apply(CITY, year, year)[0] for year in (2011, 2015, 2016)], [409, 409, 201])
         problem = self.apply(CITY, 2011, 1)[1]
         self.assertEqual(problem["type"], "birth_year_closed")
         self.assertIn("from 2019 to 2026", problem["title"])

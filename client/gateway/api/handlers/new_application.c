@@ -140,7 +140,8 @@ static bool refuse_if_year_is_closed(struct kz_write *write, const struct kezek_
     char detail[100];
 
     if (!kz_admission_read(&view, command->territory, &admission)) return false;
-    if (command->birth_year >= admission.from && command->birth_year <= admission.to) return false;
+    if (command->birth_year >= admission.oldest && command->birth_year <= admission.to)
+        return false;
     if (kz_write_is_in_ledger(call, write->request, NULL, NULL)) return false;
 
     /* The sentence does not name years in which no child has been born yet. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { language } from "calendar";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { category, kind, listed } from "words";
+import { category, ending, kind, listed } from "words";
 import { attended } from "words/desk";
 import { desk } from "words/staff";
 
@@ -189,7 +189,8 @@ function Known({ application, town, onOpen }: KnownProps) {
   const last = transfer?.last_day ?? family?.last_day ?? application.last_day;
   const facts: Fact[] = [
     [desk.queue, `${town?.name ?? ""} · ${application.birth_year} · ${kind[application.kind]}`],
-    [desk.state, begin(listed[application.state])],
+    [desk.state, application.ending ? ending[application.ending.reason] : begin(listed[application.state])],
+    [ending.new_number, application.ending?.application && <Twin number={application.ending.application} onOpen={onOpen} />],
     [desk.position, application.position > 0 && count(application.position)],
     [desk.category, begin(category[application.category])],
     [desk.applied, appliedOn(application.applied_at)],

@@ -44,7 +44,7 @@ export function Page() {
           <h1>{town?.name ?? (isUnknown ? words.unknown : words.title)}</h1>
           {queues && problem && <p role="status">{problem.title}</p>}
           {town && queues && <Total town={town} queues={queues} />}
-          {town?.settings.halted && <p class="bold">{places.halted}</p>}
+          {town?.settings.halted && !town.contacts.closed && <p class="bold">{places.halted}</p>}
           <ClosedTown town={town} towns={known} />
           <Towns towns={known} town={town} page="town" onTown={setNumber} />
         </>

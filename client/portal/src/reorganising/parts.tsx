@@ -106,7 +106,7 @@ export function Tick({ id, value, onChange, children }: { id: string; value: boo
 
 /** Lists those of SENTENCES that apply. */
 export const Points = ({ sentences }: { sentences: (string | false | undefined)[] }): JSX.Element => (
-  <ul class="rows points">{sentences.map((sentence) => sentence && <li key={sentence}>{sentence}</li>)}</ul>
+  <ul class="rows open points">{sentences.map((sentence) => sentence && <li key={sentence}>{sentence}</li>)}</ul>
 );
 
 /** A sentence about some applications, with links to the first of them. */
