@@ -87,6 +87,7 @@ function KeyFigures({ figures }: { figures: Figures }): JSX.Element {
           </a>
         ))}
       </p>
+      <p class="quiet note">{words.internal}</p>
     </div>
   );
 }
