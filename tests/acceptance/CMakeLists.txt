@@ -17,6 +17,7 @@ foreach(name
         attendance
         calendar
         desk
+        kindergartens
         overview
         heads
         reach

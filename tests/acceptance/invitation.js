@@ -211,10 +211,10 @@ const CASES = {
   async "a town without kindergartens says who adds them, and its programs are not mistaken for devices"() {
     await onPhone(async (page) => {
       await goTo(page, "/en/staff");
-      await shows(page, "sudo kezek kindergarten set");
+      await shows(page, staff.no_kindergartens);
       assert.ok(await page.getByRole("button", { name: staff.introduce }).isDisabled());
       await accept(page, await invite());
-      await shows(page, "sudo kezek kindergarten set");
+      await shows(page, staff.no_kindergartens);
 
       await goTo(page, "/en/staff/allow");
       await page.locator("li", { hasText: new RegExp(role.portal, "i") }).getByRole("button").click();

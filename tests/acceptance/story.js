@@ -105,7 +105,7 @@ export async function appoint(page, number, ...options) {
     return [...new Uint8Array(await crypto.subtle.exportKey("spki", pair.publicKey))];
   });
   const hash = createHash("sha256").update(Buffer.from(key)).digest("hex");
-  await town.kezek("actor", "set", number, "--territory", 1, "--key-hash", hash, ...options);
+  await town.kezek("actor", "set", number, ...(options.includes("--territory") ? [] : ["--territory", 1]), "--key-hash", hash, ...options);
 }
 
 export const childrenOf = (page) => page.evaluate(() => JSON.parse(localStorage.getItem("kezek.children") ?? "[]"));

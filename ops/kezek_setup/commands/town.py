@@ -103,7 +103,7 @@ def conclude(state: State, administrator: cluster.Cluster) -> None:
         say("\nWhile this machine is down, the queue stands still. To avoid that, add two more nodes:\n\n"
             "  sudo kezek-setup invite node")
     if not administrator.rows("kindergarten", "list", str(administrator.rows("territory", "list")[0]["territory"])):
-        say(f"\nNext, enter the kindergartens and the holidays, as {paths.MANUAL}/setup.md\ndescribes.")
+        say("\nNext, an administrator enters the kindergartens and the holidays in the browser, on the\nstaff pages.")
     say("\n`sudo kezek-setup check` shows what is still missing.")
     if not state.has_administrator_browser:
         guests.invite_browser(state, administrator, state.answers["domain"])

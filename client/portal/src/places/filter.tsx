@@ -5,15 +5,11 @@ import { places, speech } from "words";
 import type { Kindergarten } from "../data/answers";
 import { Field } from "../parts/field";
 import { Select } from "../parts/select";
-import { byName } from "../words/names";
+import { byName, fold } from "../words/names";
 import { t } from "../words/say";
 
 /** Fewer are seen at a glance. */
 const MANY = 12;
-
-/** Kazakh letters as people type them on a Russian keyboard. */
-const RUSSIAN: Record<string, string> = { ә: "а", ғ: "г", қ: "к", ң: "н", ө: "о", ұ: "у", ү: "у", һ: "х", і: "и", ё: "е" };
-const fold = (text = "") => text.toLowerCase().replace(/[әғқңөұүһіё]/g, (letter) => RUSSIAN[letter]);
 
 interface Wanted {
   text: string;

@@ -35,8 +35,9 @@ async function openFile(file: File): Promise<Opened | string> {
   return { name: file.name, sheets, mark: toHex((await sha256(bytes)).slice(0, 16)) };
 }
 
-/** Calls `onOpened` without a file as soon as one is chosen, and again with the file if it can be read. */
-export function FileChooser({ onOpened }: { onOpened: (opened?: Opened) => void }): JSX.Element {
+/** Calls `onOpened` without a file as soon as one is chosen, and again with the file if it can be read. A page that
+ * enforces a lower limit on the rows has it stated as `rowCountMax`. */
+export function FileChooser({ onOpened, rowCountMax = ROW_COUNT_MAX }: { onOpened: (opened?: Opened) => void; rowCountMax?: number }): JSX.Element {
   const [status, setStatus] = useState("");
   const [refusal, setRefusal] = useState("");
   const latest = useRef<File>(null);
@@ -60,7 +61,7 @@ export function FileChooser({ onOpened }: { onOpened: (opened?: Opened) => void 
       <div class="field">
         <label for="file">{register.file}</label>
         <span class="quiet" id="file-hint">
-          {t(chooser.limit, LIMITS)}
+          {t(chooser.limit, { ...LIMITS, rows: rowCountMax })}
         </span>
         <input id="file" type="file" accept=".xlsx,.csv,.txt" aria-describedby="file-hint" onChange={({ currentTarget }) => choose(currentTarget)} />
       </div>

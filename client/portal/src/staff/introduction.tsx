@@ -13,7 +13,7 @@ import { Button } from "../parts/button";
 import { Choice } from "../parts/field";
 import { Select } from "../parts/select";
 import { byName } from "../words/names";
-import { begin, rich } from "../words/say";
+import { begin } from "../words/say";
 import type { Role } from "./answers";
 import { Digits } from "./digits";
 import { ensureKey } from "./key";
@@ -107,9 +107,7 @@ function Who({ onReady }: { onReady: (wanted: Wanted) => void }) {
 }
 
 /** Says that a town has no kindergarten yet, and who adds them. */
-export const NoKindergartens = () => (
-  <p class="note">{rich(staff.no_kindergartens, { command: <code translate={false}>sudo kezek kindergarten set</code> })}</p>
-);
+export const NoKindergartens = () => <p class="note">{staff.no_kindergartens}</p>;
 
 interface WaitingProps {
   wanted: Wanted;

@@ -21,3 +21,7 @@ function keys(name: string): number[] {
     return 1e9 + (place < 0 ? 1000 + part.charCodeAt(0) : place);
   });
 }
+
+/** Kazakh letters as people type them on a Russian keyboard. */
+const RUSSIAN: Record<string, string> = { ә: "а", ғ: "г", қ: "к", ң: "н", ө: "о", ұ: "у", ү: "у", һ: "х", і: "и", ё: "е" };
+export const fold = (text = ""): string => text.toLowerCase().replace(/[әғқңөұүһіё]/g, (letter) => RUSSIAN[letter]);

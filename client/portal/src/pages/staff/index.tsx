@@ -4,6 +4,7 @@ import { language } from "calendar";
 import { useState } from "preact/hooks";
 import { network } from "words";
 import { calendar, warning } from "words/calendar";
+import { kindergartens } from "words/kindergartens";
 import { overview } from "words/overview";
 import { invitations_way } from "words/invitations";
 import { way } from "words/register";
@@ -99,6 +100,7 @@ const WAYS: Work[] = [
   { role: "administrator", page: "desk", icon: "search", name: staff.desk, detail: staff.to_dates },
   { role: "clerk", page: "overview", icon: "info", name: overview.title, detail: overview.to_overview },
   { role: "administrator", page: "overview", icon: "info", name: overview.title, detail: overview.to_overview },
+  { role: "administrator", page: "kindergartens", icon: "plus", name: kindergartens.title, detail: kindergartens.to_kindergartens },
   { role: "administrator", page: "allow", icon: "phone", name: staff.devices, detail: staff.to_devices },
   { role: "administrator", page: "calendar", icon: "calendar", name: calendar.title, detail: calendar.to_calendar },
   { role: "administrator", page: "invitations", icon: "mail", name: invitations_way.name, detail: invitations_way.detail },

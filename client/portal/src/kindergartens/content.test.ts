@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { KINDERGARTEN_TEXTS, kindergartenFaults, rebase, territoryFaults, tidy } from "./content";
+import { excessOf, keyOf, shortNameOf } from "./names";
+
+test("tidying keeps unknown keys and other languages, and drops only what is empty", () => {
+  const content = { later: [1], phone: 250312, address: { kk: " Абай\n1\u202e ", ru: "", de: "x" }, district: { ru: " " }, groups: [{ name: "A ", later: 1 }] };
+  assert.deepEqual(tidy(content, KINDERGARTEN_TEXTS), { later: [1], phone: "250312", address: { kk: "Абай 1", de: "x" }, groups: [{ name: "A", later: 1 }] });
+});
+
+test("what the gateway would refuse is found with its field", () => {
+  const content = { address: "ә".repeat(301), phone: "<b>", languages: ["kk", "kk"], groups: [{ name: "A" }, {}, { name: "B", capacity: "x" }] };
+  assert.deepEqual(kindergartenFaults(content).map(String), ["address,long", "phone,signs", "languages,languages", "groups.1,group_name", "groups.2,group"]);
+  assert.deepEqual(kindergartenFaults({ address: "ә".repeat(300), later: "x".repeat(2500) }), [["", "size"]]);
+  assert.deepEqual(territoryFaults({ url: "www.bilim.kz", birth_years: { from: 2025, to: 2021 } }).map(String), ["url,url", "birth_years,years"]);
+  assert.deepEqual(territoryFaults({ url: "https://bilim.kz", birth_years: { from: 2021, to: 2021 } }), []);
+});
+
+test("an edit is laid over a concurrent one, field by field and language by language", () => {
+  const base = { phone: "1", address: { kk: "a", ru: "b" } };
+  const merged = rebase(base, { ...base, address: { kk: "mine", ru: "b" } }, { phone: "2", address: { kk: "a", ru: "theirs" }, later: 1 });
+  assert.deepEqual(merged, { phone: "2", address: { kk: "mine", ru: "theirs" }, later: 1 });
+});
+
+test("a short name is limited in bytes, and is derived from a legal name", () => {
+  assert.deepEqual(["ә".repeat(60), "ә".repeat(62), `${"a".repeat(119)}№`].map(excessOf), [0, 2, 1]);
+  for (const [legal, short] of [
+    ["ГККП «Ясли-сад №5 «Балапан» акимата города Астаны", "№ 5 «Балапан»"],
+    ['КГКП "Ясли-сад "Нұр бала" отдела образования"', "«Нұр бала»"],
+    ["«Білім бөлімі» ММ «№ 12 «Ақбота» бөбекжайы» МКҚК", "№ 12 «Ақбота»"],
+    ["Государственное коммунальное казённое предприятие «Ясли-сад № 7» акимата района", "Ясли-сад № 7"],
+    ["КГКП «Детский сад №15 отдела образования»", "Детский сад №15"],
+    ["ТОО Детский сад Умка при университете", "Детский сад Умка"],
+  ])
+    assert.equal(shortNameOf(legal), short);
+  assert.equal(excessOf(shortNameOf("ә".repeat(500))), 0);
+  assert.equal(keyOf("№5 «Бaлапан»"), keyOf("N 5 балапан"));
+  assert.notEqual(keyOf("№ 1 2"), keyOf("№ 12"));
+});

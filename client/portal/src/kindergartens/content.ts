@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Reads, tidies and validates the content of a `details` entry. The limits are those of docs/reference/details.md. */
+import { language } from "calendar";
+
+import { fromText } from "../bytes";
+import type { Content } from "./stored";
+
+export const LANGUAGES = ["kk", "ru", "en"] as const;
+export type Language = (typeof LANGUAGES)[number];
+
+export const KINDERGARTEN_TEXTS = ["legal_name", "address", "phone", "district"] as const;
+export const TERRITORY_TEXTS = ["department", "phone", "address", "hours", "url", "district", "region"] as const;
+export type TextKey = (typeof KINDERGARTEN_TEXTS)[number] | (typeof TERRITORY_TEXTS)[number];
+
+const CONTENT_SIZE_MAX = 3072;
+export const GROUP_COUNT_MAX = 40;
+const TEXT_LENGTH_MAX = 300;
+
+export type Fault = "long" | "signs" | "url" | "languages" | "group_name" | "group" | "many_groups" | "years" | "size";
+
+export const isObject = (value: unknown): value is Content => typeof value === "object" && value !== null && !Array.isArray(value);
+export const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
+
+/** Returns a stored value as a person can edit it. The contacts file may hold a number where a text belongs. */
+export const stringOf = (value: unknown): string =>
+  typeof value === "string" ? value : value === undefined || value === null ? "" : JSON.stringify(value);
+
+/** Returns a text in each language that it has. */
+export const versionsOf = (text: unknown): string[] => (isObject(text) ? LANGUAGES.map((one) => stringOf(text[one])) : [stringOf(text)]).filter(Boolean);
+
+/** Returns a text as a family sees it on a page in this language. */
+export const shown = (text: unknown): string => (isObject(text) && stringOf(text[language])) || (versionsOf(text)[0] ?? "");
+
+export const groupsOf = ({ groups }: Content): Content[] => (Array.isArray(groups) ? groups.filter(isObject) : []);
+export const languagesOf = ({ languages }: Content): Language[] => LANGUAGES.filter((one) => Array.isArray(languages) && languages.includes(one));
+
+/** Returns the language that TEXT appears to be in. Kazakh without any of its own letters counts as Russian. */
+export const languageOf = (text: string): Language => (/[әғқңөұүһі]/i.test(text) ? "kk" : /[а-я]/i.test(text) ? "ru" : "en");
+
+/** Removes line breaks, repeated spaces and the invisible characters that come with pasted text. */
+export const oneLine = (text: string): string =>
+  text.normalize().replace(/\p{Cf}/gu, "").replace(/[\s\p{Cc}]+/gu, " ").trim();
+
+function tidyText(text: unknown): unknown {
+  if (!isObject(text)) return oneLine(stringOf(text)) || undefined;
+  const tidied = { ...text };
+  for (const one of LANGUAGES) tidied[one] = oneLine(stringOf(text[one])) || undefined;
+  return versionsOf(tidied).length > 0 ? tidied : undefined;
+}
+
+/** Returns CONTENT with its TEXTS and its groups' names on one line each, and without the empty ones. Other keys stay. */
+export function tidy(content: Content, texts: readonly TextKey[]): Content {
+  const tidied = { ...content };
+  for (const key of texts) tidied[key] = tidyText(content[key]);
+  if (Array.isArray(content.groups)) tidied.groups = groupsOf(content).map((group) => ({ ...group, name: tidyText(group.name) }));
+  return JSON.parse(JSON.stringify(tidied)) as Content;
+}
+
+/** Returns the fault of a tidied text. */
+export function textFault(text: unknown): Fault | undefined {
+  const versions = versionsOf(text);
+  if (versions.some((one) => [...one].length > TEXT_LENGTH_MAX)) return "long";
+  return versions.some((one) => /[<>]/.test(one)) ? "signs" : undefined;
+}
+
+const isBetween = (value: unknown, least: number, most: number): boolean => Number.isInteger(value) && Number(value) >= least && Number(value) <= most;
+const isYear = (value: unknown): boolean => isBetween(value, 2000, 2199);
+const isLanguage = (value: unknown): boolean => LANGUAGES.some((one) => one === value);
+
+export function groupFault({ name, birth_year = 2000, kind = "ordinary", language: spoken = "kk", capacity = 1 }: Content): Fault | undefined {
+  if (name === undefined) return "group_name";
+  const isValid = isYear(birth_year) && (kind === "ordinary" || kind === "correctional") && isLanguage(spoken) && isBetween(capacity, 1, 999);
+  return textFault(name) ?? (isValid ? undefined : "group");
+}
+
+/** The faults of a content, each with its key. A group has the key "groups.N", and the whole content the key "". */
+export type Faults = [string, Fault][];
+
+function faultsOf(content: Content, texts: readonly TextKey[], others: [string, Fault | false | undefined][]): Faults {
+  const all = [...texts.map((key) => [key, textFault(content[key])]), ...others, ["", fromText(JSON.stringify(content)).length > CONTENT_SIZE_MAX && "size"]];
+  return all.filter(([, fault]) => fault) as Faults;
+}
+
+/** Returns the reasons for which the gateway would refuse the tidied CONTENT of a kindergarten. */
+export function kindergartenFaults(content: Content): Faults {
+  const { languages = [], groups = [] } = content;
+  return faultsOf(content, KINDERGARTEN_TEXTS, [
+    ["languages", !(Array.isArray(languages) && languages.length === languagesOf(content).length) && "languages"],
+    ["groups", !(Array.isArray(groups) && groups.length <= GROUP_COUNT_MAX) && "many_groups"],
+    ...groupsOf(content).map((group, i): [string, Fault | undefined] => [`groups.${i}`, groupFault(group)]),
+  ]);
+}
+
+/** Returns the reasons for which the gateway would refuse the tidied CONTENT of a territory. */
+export function territoryFaults(content: Content): Faults {
+  const years = content.birth_years;
+  const areYears = years === undefined || (isObject(years) && isYear(years.from) && isYear(years.to) && Number(years.from) <= Number(years.to));
+  return faultsOf(content, TERRITORY_TEXTS, [
+    ["url", !versionsOf(content.url).every((one) => /^https?:\/\/[^/?#\s"\\][^\s"\\]*$/.test(one)) && "url"],
+    ["birth_years", !areYears && "years"],
+  ]);
+}
+
+/** Returns the keys whose values differ. */
+export const differingKeys = (a: Content, b: Content): string[] => Object.keys({ ...a, ...b }).filter((key) => !isSame(a[key], b[key]));
+
+/** Applies the changes from BASE to DRAFT to CURRENT, which somebody else has made of BASE. */
+export function rebase(base: Content, draft: Content, current: Content): Content {
+  const merged = { ...current };
+  for (const key of differingKeys(base, draft)) {
+    const [before, mine, theirs] = [base[key], draft[key], current[key]];
+    merged[key] = isObject(before) && isObject(mine) && isObject(theirs) ? rebase(before, mine, theirs) : mine;
+  }
+  return merged;
+}

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The form for the details of a territory's education department. */
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { network } from "words";
+import { fact, kindergartens as words } from "words/kindergartens";
+
+import { ask, Problem, useAsk } from "../data/ask";
+import { Button } from "../parts/button";
+import { Failed } from "../parts/failed";
+import { Errors, Field, useErrors } from "../parts/field";
+import { Refused } from "../staff/refused";
+import { Conflict } from "./changes";
+import { isObject, isSame, rebase, stringOf, TERRITORY_TEXTS, territoryFaults, tidy } from "./content";
+import type { Author } from "./create";
+import { errorsOf, numberOf, TextField } from "./fields";
+import { Heading } from "./heading";
+import { saveDetails, useSaving } from "./saving";
+import type { Content, StoredDetails, StoredKindergartens } from "./stored";
+
+interface DepartmentProps {
+  author: Author;
+  list: StoredKindergartens;
+  onDone: (said?: string) => void;
+}
+
+const pathOf = (territory: number): string => `territories/${territory}/details`;
+
+export function Department(props: DepartmentProps): JSX.Element {
+  const { author, list, onDone } = props;
+  const asked = useAsk<StoredDetails>(list.has_details ? pathOf(list.territory) : null, { authorize: author.session.authorize });
+  return (
+    <section>
+      <Heading title={words.department} onBack={onDone} />
+      <p>{list.has_details ? words.department_intro : words.older_rules}</p>
+      {list.has_details && !asked.value && (asked.problem ? <Failed {...asked} /> : <p role="status">{network.loading}</p>)}
+      {asked.value && <Form {...props} stored={asked.value} />}
+    </section>
+  );
+}
+
+function Form({ author, stored, onDone }: DepartmentProps & { stored: StoredDetails }): JSX.Element {
+  const [base, setBase] = useState(stored);
+  const [draft, setDraft] = useState(stored.content);
+  const [outdated, setOutdated] = useState<{ before: Content; after: Content }>();
+  const saving = useSaving();
+  const content = tidy(draft, TERRITORY_TEXTS);
+  const { errors, errorOf, isRight } = useErrors(errorsOf(territoryFaults(content)));
+  const years = isObject(draft.birth_years) ? draft.birth_years : {};
+
+  function changeYears(part: Content): void {
+    const next = { ...years, ...part };
+    setDraft({ ...draft, birth_years: next.from === undefined && next.to === undefined ? undefined : next });
+  }
+  async function save(): Promise<void> {
+    try {
+      if (!isSame(content, base.content)) await saveDetails(author, base, content);
+    } catch (problem) {
+      if (!(problem instanceof Problem) || problem.type !== "changed") throw problem;
+      const current = await ask<StoredDetails>(pathOf(base.territory), { authorize: author.session.authorize });
+      setBase(current);
+      setDraft(rebase(base.content, draft, current.content));
+      if (!isSame(current.content, content)) return setOutdated({ before: base.content, after: current.content });
+    }
+    onDone(words.department_saved);
+  }
+  function submit(event: Event): void {
+    event.preventDefault();
+    if (isRight()) saving.run(save);
+  }
+  return (
+    <form onSubmit={submit} noValidate>
+      {outdated && <Conflict {...outdated} />}
+      <Errors errors={errors} />
+      {TERRITORY_TEXTS.map((key) => (
+        <TextField
+          key={key}
+          id={key}
+          label={fact[key]}
+          error={errorOf(key)}
+          value={draft[key]}
+          isTranslatable={key !== "phone" && key !== "url"}
+          onChange={(value) => setDraft({ ...draft, [key]: value })}
+        />
+      ))}
+      <div class="field">
+        <h3>{fact.birth_years}</h3>
+        <p class="quiet">{words.years_hint}</p>
+      </div>
+      <div class="pairs">
+        <Field id="birth_years" label={words.year_from} digits error={errorOf("birth_years")} value={stringOf(years.from)} onInput={(text) => changeYears({ from: numberOf(text) })} />
+        <Field id="birth_years-to" label={words.year_to} digits value={stringOf(years.to)} onInput={(text) => changeYears({ to: numberOf(text) })} />
+      </div>
+      <p class="quiet note" id="save" tabIndex={-1}>
+        {words.public}
+      </p>
+      <Refused problem={saving.problem} />
+      <Button filled disabled={saving.isBusy}>
+        {words.save}
+      </Button>
+    </form>
+  );
+}

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The form fields for the values of a `details` entry. Each edits the stored value in place, so unknown keys are kept. */
+import type { JSX } from "preact";
+import { kind, speech } from "words";
+import { fact, fault, kindergartens as words } from "words/kindergartens";
+
+import { Button } from "../parts/button";
+import { Field } from "../parts/field";
+import { Select } from "../parts/select";
+import { begin, t } from "../words/say";
+import { type Faults, GROUP_COUNT_MAX, groupsOf, isObject, languageOf, LANGUAGES, languagesOf, stringOf } from "./content";
+import type { Content } from "./stored";
+
+export const labelOf = (key: string): string =>
+  key.startsWith("groups.") ? t(words.group, { n: Number(key.split(".")[1]) + 1 }) : ((fact as Record<string, string>)[key] ?? key);
+
+/** Returns the errors of a form, whose fields have the keys as their ids. */
+export const errorsOf = (faults: Faults): { id: string; text: string }[] =>
+  faults.map(([key, one]) => ({ id: key || "save", text: key ? `${labelOf(key)}. ${fault[one]}` : fault[one] }));
+
+/** Returns a number for digits, and any other text as it is, so that the validation can refuse it. */
+export const numberOf = (text: string): unknown => (/^[1-9]\d*$/.test(text.trim()) ? Number(text) : text.trim() || undefined);
+
+interface TextProps {
+  id: string;
+  label: string;
+  hint?: string;
+  error?: string;
+  value: unknown;
+  /** Offers to write one version for each language. */
+  isTranslatable?: boolean;
+  onChange: (value: unknown) => void;
+}
+
+export function TextField({ id, label, value, isTranslatable, onChange, ...notes }: TextProps): JSX.Element {
+  const text = stringOf(value);
+  function translate(): void {
+    onChange(text ? { [languageOf(text)]: text } : {});
+    requestAnimationFrame(() => document.getElementById(id)?.focus());
+  }
+  if (isObject(value)) {
+    return (
+      <div>
+        {LANGUAGES.map((one, i) => (
+          <Field
+            key={one}
+            id={i === 0 ? id : `${id}-${one}`}
+            label={`${label} (${speech[one]})`}
+            {...(i === 0 && notes)}
+            value={stringOf(value[one])}
+            onInput={(version) => onChange({ ...value, [one]: version })}
+          />
+        ))}
+      </div>
+    );
+  }
+  return (
+    <div>
+      <Field id={id} label={label} {...notes} value={text} onInput={onChange} />
+      {isTranslatable && (
+        <button type="button" class="plain small" onClick={translate}>
+          {words.translate}
+          <span class="unseen">: {label}</span>
+        </button>
+      )}
+    </div>
+  );
+}
+
+interface ContentProps {
+  content: Content;
+  errorOf: (id: string) => string | undefined;
+  onChange: (part: Content) => void;
+}
+
+export function LanguageFields({ content, errorOf, onChange }: ContentProps): JSX.Element {
+  const chosen = languagesOf(content);
+  return (
+    <fieldset class="chips" id="languages">
+      <legend>{fact.languages}</legend>
+      {errorOf("languages") && <p class="error">{errorOf("languages")}</p>}
+      <div class="wide">
+        {LANGUAGES.map((one) => (
+          <label key={one}>
+            <input
+              type="checkbox"
+              checked={chosen.includes(one)}
+              onChange={() => onChange({ languages: LANGUAGES.filter((other) => chosen.includes(other) !== (other === one)) })}
+            />
+            <span>{begin(speech[one])}</span>
+          </label>
+        ))}
+      </div>
+    </fieldset>
+  );
+}
+
+const KINDS = [
+  { value: "ordinary", label: kind.ordinary },
+  { value: "correctional", label: kind.correctional },
+];
+const SPOKEN = [{ value: "", label: words.not_given }, ...LANGUAGES.map((one) => ({ value: one as string, label: speech[one] }))];
+
+export function GroupFields({ content, errorOf, onChange }: ContentProps): JSX.Element {
+  const groups = groupsOf(content);
+  function add(): void {
+    onChange({ groups: [...groups, {}] });
+    requestAnimationFrame(() => document.getElementById(`groups.${groups.length}`)?.focus());
+  }
+  function remove(group: Content): void {
+    onChange({ groups: groups.filter((one) => one !== group) });
+    document.getElementById("groups")?.focus();
+  }
+  return (
+    <div class="field" id="groups" tabIndex={-1}>
+      <h3>{fact.groups}</h3>
+      <p class="quiet">{words.groups_hint}</p>
+      {groups.map((group, i) => {
+        const id = `groups.${i}`;
+        const change = (part: Content): void => onChange({ groups: groups.map((one) => (one === group ? { ...one, ...part } : one)) });
+        return (
+          <div key={i} class="card edged note" role="group" aria-label={labelOf(id)}>
+            <b>{labelOf(id)}</b>
+            <TextField id={id} label={fact.group_name} error={errorOf(id)} value={group.name} onChange={(name) => change({ name })} />
+            <div class="pairs">
+              <Field id={`${id}-year`} label={fact.birth_year} digits value={stringOf(group.birth_year)} onInput={(text) => change({ birth_year: numberOf(text) })} />
+              <Field id={`${id}-capacity`} label={fact.capacity} digits value={stringOf(group.capacity)} onInput={(text) => change({ capacity: numberOf(text) })} />
+              <Select id={`${id}-kind`} label={fact.kind} value={stringOf(group.kind) || "ordinary"} options={KINDS} onChange={(one) => change({ kind: one })} />
+              <Select id={`${id}-language`} label={fact.language} value={stringOf(group.language)} options={SPOKEN} onChange={(one) => change({ language: one || undefined })} />
+            </div>
+            <button type="button" class="plain note" onClick={() => remove(group)}>
+              {words.remove_group}
+            </button>
+          </div>
+        );
+      })}
+      {groups.length < GROUP_COUNT_MAX && (
+        <Button icon="plus" onClick={add}>
+          {words.add_group}
+        </Button>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The short name of a kindergarten, which families see: its limit, its comparison, and its derivation from a legal name. */
+import { fold } from "../words/names";
+import { oneLine } from "./content";
+
+/** KZ_NAME_SIZE_MAX of the rules. */
+const NAME_SIZE_MAX = 120;
+
+const LATIN = "aceopxykmthbi";
+const LOOK_ALIKE = "асеорхукмтнви";
+
+/** Returns what remains of a text without case, punctuation, Kazakh letters and Latin letters that look like Cyrillic ones. */
+export const keyOf = (text: string): string =>
+  (fold(text).replace(/\b(no?|nr)\.? ?(?=\d)/g, "").match(/\d+|\p{L}+/gu) ?? [text])
+    .map((word) => (/\d/.test(word) ? `${word}.` : word.replace(/[a-z]/g, (letter) => LOOK_ALIKE[LATIN.indexOf(letter)] ?? letter)))
+    .join("");
+
+const utf8SizeOf = (code: number): number => (code < 0x80 ? 1 : code < 0x800 ? 2 : code < 0x10000 ? 3 : 4);
+
+/** Returns the number of characters by which NAME is too long. */
+export function excessOf(name: string): number {
+  let size = 0;
+  return [...name].filter((character) => (size += utf8SizeOf(character.codePointAt(0)!)) > NAME_SIZE_MAX).length;
+}
+
+/** Shortens TEXT, between words if possible, until it fits together with SUFFIX. */
+export function fitted(text: string, suffix = ""): string {
+  const words = text.split(" ");
+  while (words.length > 1 && excessOf(words.join(" ") + suffix) > 0) words.pop();
+  const characters = [...words.join(" ")].slice(0, NAME_SIZE_MAX);
+  while (characters.length > 0 && excessOf(characters.join("") + suffix) > 0) characters.pop();
+  return characters.join("").replace(/[ ,]+$/, "") + suffix;
+}
+
+const LEGAL_FORM =
+  /(?<!\p{L})(гккп|кгкп|гкп|кгу|кгп|гу|тоо|ип|чу|мкқк|кмқк|мкк|кмм|жшс|llp|государственное|коммунальное|каз[её]нное|предприятие|учреждение|товарищество с ограниченной ответственностью|мемлекеттік|коммуналдық|қазыналық|кәсіпорны|мекемесі|жауапкершілігі шектеулі серіктестігі)(?![\p{L}-])/giu;
+const OWNER = /(^|\s)(при |акимат|отдел|управлени|аппарат)|білім бөлім|басқарма|әкімдіг/i;
+const GENERIC = /^(ясли|детский|сад|бөбекжай\S*|балабақша\S*|kindergarten|[\s-])+$/i;
+
+/** Whether NAME is unsuitable for families, because it is too long or names a legal form. */
+export const isLegalName = (name: string): boolean => excessOf(name) > 0 || name.search(LEGAL_FORM) >= 0;
+
+/** Returns the number and the innermost quoted title of a name, each "" if it has none. */
+export function partsOfName(name: string): { number: string; title: string } {
+  const number = /(?:№|\bNo?\.?) ?(\d+(?:-?\p{L}(?!\p{L}))?)/u.exec(name);
+  const quoted = name.replace(/(^|[\s(«\d])["“„](?=[^\s"])/g, "$1«").replace(/["”“]/g, "»");
+  const titles = [...quoted.matchAll(/«([^«»]+)»/g)].map(([, text]) => oneLine(text.replace(number?.[0] ?? "", "")));
+  return { number: number?.[1] ?? "", title: titles.find((text) => text && !OWNER.test(text)) ?? "" };
+}
+
+/** Proposes a short name, such as "№ 5 «Балапан»". */
+export function shortNameOf(legal: string): string {
+  const { number, title } = partsOfName(legal);
+  if (GENERIC.test(title)) return fitted(title, number && ` № ${number}`);
+  if (title) return fitted(`${number && `№ ${number} `}«${title}`, "»");
+  const bare = oneLine(legal.replace(LEGAL_FORM, " "));
+  const own = bare.split(/\s(?:при|акимата|отдела|управления|аппарата)\s/i)[0].replace(/^.*(әкімдігінің|бөлімінің|басқармасының)\s/i, "");
+  return fitted(oneLine(own.replace(/[«»"“”„]/g, " ")) || legal);
+}

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+
+import { fromText } from "../../bytes";
+import { readFile } from "../../register/file";
+import { plainSheet, type Sheet } from "../../register/grid";
+import { sheetOf } from "../../register/sheet";
+import { kindergartenFaults } from "../content";
+import type { Content, StoredKindergarten, StoredKindergartens } from "../stored";
+import { tableOf } from "./export";
+import { guessRoles } from "./headings";
+import { compare, isSettled, type Item, makePlan, type Plan } from "./plan";
+import type { Decisions, Question } from "./rows";
+import { findTables } from "./tables";
+
+const sheet = (text: string, name = ""): Sheet => plainSheet(name, text.split("\n").map((line) => line.split("|").map((cell) => cell.trim())));
+const stored = (kindergarten: number, name: string, content: Content = {}, open = true): StoredKindergarten =>
+  ({ territory: 1, kindergarten, name, open, source: "ledger", entry: kindergarten, content, problem: null });
+const listOf = (...kindergartens: StoredKindergarten[]): StoredKindergartens => ({ territory: 1, next_number: kindergartens.length + 1, has_details: true, kindergartens });
+
+/** Plans, with ANSWER deciding each question, and checks that every row with text is accounted for exactly once. */
+function planOf(sheets: Sheet[], list = listOf(), answer?: (question: Question) => string | undefined, { names = {}, ...more }: Partial<Decisions & { names: Record<string, string> }> = {}): Plan {
+  const decisions: Decisions = { roles: {}, answers: {}, written: {}, ...more };
+  for (;;) {
+    const plan = makePlan(compare(findTables(sheets), decisions, list), names);
+    const places = [...[...plan.added, ...plan.changed, ...plan.unchanged].flatMap((item) => item.places), ...plan.leftOut];
+    const filled = sheets.flatMap(({ name, rows }) => rows.flatMap((cells, row) => (cells.some(Boolean) ? [`${name}:${row + 1}`] : [])));
+    assert.deepEqual(places.map((place) => `${place.sheet}:${place.row}`).sort(), filled.sort());
+    const open = plan.questions.find((question) => question.answer === undefined && answer?.(question) !== undefined);
+    if (!open) return plan;
+    decisions.answers[open.id] = answer!(open)!;
+  }
+}
+
+/** Returns LIST after ITEMS were written. */
+function applied(list: StoredKindergartens, items: Item[]): StoredKindergartens {
+  const all = [...list.kindergartens];
+  for (const { stored: old, name, content } of items) {
+    assert.deepEqual(kindergartenFaults(content), []);
+    if (old) all[all.indexOf(old)] = { ...old, name, content };
+    else all.push(stored(all.length + 1, name, content));
+  }
+  return listOf(...all);
+}
+
+const contentsOf = (items: Item[]): unknown => Object.fromEntries(items.map(({ name, content }) => [name, content]));
+const reasonsOf = ({ leftOut }: Plan): string => leftOut.map(({ row, reason }) => `${row} ${reason}`).join(", ");
+const LEGAL = "ГККП «Ясли-сад №5 «Балапан» акимата города Астаны";
+const CITY = `Список дошкольных организаций
+  № п/п | Наименование организации | Адрес | Телефон | ФИО заведующей | Сотовый телефон заведующей | Язык обучения
+  1 | 2 | 3 | 4 | 5 | 6 | 7
+  Алматинский район
+  1 | ${LEGAL} | ул. Абая, 1 | 25-03-12 | Ахметова А. | 87010000000 | каз/рус
+  2 | Арман | ул. Абая, 2 | 2012-03-25 | | | уйгурский
+  3 | «Арман» | ул. Абая 2
+  | Итого | 2
+  Частные сады
+  4 | Арман | ул. Сейфуллина, 9
+  5 | | ул. Пустая, 1 | 11-22-33
+  6 | Күншуақ | ул. Мира, 3 | | закрыт с 2024 года`;
+
+test("a department's list is read, and every doubt is a question", () => {
+  const open = planOf([sheet(CITY)]);
+  assert.deepEqual([isSettled(open), open.questions.map(({ kind }) => kind)], [false, ["section", "section", "namesake", "closed"]]);
+
+  const plan = planOf([sheet(CITY)], listOf(), ({ kind }) => ({ section: "no_district", namesake: "take" })[kind as string] ?? "skip");
+  assert.deepEqual(contentsOf(plan.added), {
+    "№ 5 «Балапан»": { legal_name: LEGAL, address: "ул. Абая, 1", phone: "25-03-12", district: "Алматинский район", languages: ["kk", "ru"] },
+    "Арман (ул. Абая, 2)": { address: "ул. Абая, 2", district: "Алматинский район" },
+    "Арман (ул. Сейфуллина, 9)": { address: "ул. Сейфуллина, 9" },
+  });
+  assert.equal(reasonsOf(plan), "1 title, 2 heading, 3 heading, 4 section, 7 duplicate, 8 total, 9 section, 11 no_name, 12 declined");
+  assert.deepEqual(plan.remarks.map(({ row, kind }) => `${row} ${kind}`), ["6 spoiled", "6 languages"]);
+});
+
+test("hidden and struck-out rows, and the names of sheets, are asked about", () => {
+  const first = sheet("Атауы | Мекенжайы\nАрман | 1\nБота | 2\nГүл | 3", "Есіл ауданы");
+  first.hiddenRows.add(2);
+  first.looks.set(3, [{ isStruck: true, isBold: false, isItalic: false, fill: "", colour: "" }]);
+  const sheets = [first, sheet("Атауы | Мекенжайы\nЕскі | 4", "Жабылған"), { ...sheet("Атауы | Мекенжайы\nЖасырын | 5", "Лист3"), isHidden: true }, sheet("Дайындаған: бөлім", "Лист4")];
+  const plan = planOf(sheets);
+  assert.deepEqual(plan.questions.map(({ kind }) => kind), ["sheet", "hidden", "struck", "sheet", "hidden_sheet"]);
+  assert.deepEqual(contentsOf(plan.added), { Арман: { address: "1", district: "Есіл ауданы" } });
+  assert.equal(planOf(sheets, listOf(), ({ kind }) => (kind === "sheet" ? "heading" : "take")).added.length, 5);
+});
+
+test("names that have lost their Kazakh letters are not taken without a question", () => {
+  const plan = planOf([sheet("Атауы\n?лынша?\nАрман")]);
+  assert.deepEqual([plan.questions.map(({ kind }) => kind), reasonsOf(plan)], [["letters"], "1 heading, 2 unanswered"]);
+});
+
+test("a register of children gives no kindergarten, unless the user corrects the roles", () => {
+  const sheets = [sheet("ФИО | ИИН | Детский сад | Адрес\nАхметова | 229999500015 | Арман | ул. Абая, 1")];
+  assert.equal(reasonsOf(planOf(sheets)), "1 heading, 2 children");
+  const roles: Decisions["roles"] = { [findTables(sheets)[0].key]: ["none", "none", "name", "none"] };
+  assert.deepEqual(contentsOf(planOf(sheets, listOf(), undefined, { roles }).added), { Арман: {} });
+});
+
+test("the actual address is preferred to the registered one", () => {
+  assert.deepEqual(guessRoles(["Название", "Юридический адрес", "Фактический адрес", "Плата за ребёнка"]), ["name", "none", "address", "none"]);
+});
+
+test("groups come from columns of years, from a list, or from one row each", () => {
+  const marks = sheet("Наименование | Группы по году рождения | | Коррекционные группы\n| 2021 | 2022\nАрман | 2 | 0 | логопедическая");
+  assert.deepEqual(planOf([marks]).added[0].content.groups, [{ name: "2021", birth_year: 2021 }, { name: "логопедическая", kind: "correctional" }]);
+  const list = sheet("Name | Groups\nArman | Sun (2022, Kazakh, 25), Moon (special)");
+  assert.deepEqual(planOf([list]).added[0].content.groups, [{ name: "Sun", birth_year: 2022, language: "kk", capacity: 25 }, { name: "Moon", kind: "correctional" }]);
+  const rows = sheet("Детский сад | Адрес | Группа | Год рождения | Мест в группе\nАрман | Абая 1 | Күн | 2021 | 20\n | | Ай | 2022 | 25");
+  assert.deepEqual(planOf([rows]).added[0].content.groups, [{ name: "Күн", birth_year: 2021, capacity: 20 }, { name: "Ай", birth_year: 2022, capacity: 25 }]);
+});
+
+test("two spellings of a district are noticed, in the file and in the ledger", () => {
+  const sheets = [sheet("Название | Район\nА | Алматинский р-н\nБ | Есильский\nВ | Есіл ауданы\nГ | Сарыарка")];
+  const plan = planOf(sheets, listOf(stored(1, "Д", { district: "Алматы" })), ({ options }) => options[1]);
+  assert.deepEqual(plan.added.map(({ content }) => content.district), ["Алматы", "Есіл ауданы", "Есіл ауданы", "Сарыарка"]);
+});
+
+const RICH = listOf(
+  stored(1, "007", { phone: "+7 7172 00-00-01", address: { kk: "Абай көшесі, 1", ru: "улица Абая, 1", de: "x" }, later: 1, languages: ["ru", "kk"] }),
+  stored(2, "=Арман", { groups: [{ name: { kk: "Күн", ru: "Солнце" }, birth_year: 2022, later: 1 }, { name: "А; (б)", kind: "correctional" }] }),
+  stored(3, "ГККП  Бота", { legal_name: "Бота МКҚК" }, false),
+  stored(4, "Егіз"),
+  stored(5, "Егіз"),
+  stored(6, "Алматы ауданы"),
+  stored(7, "Барлығы бірге", { address: "Жабық көше, 1", phone: "25.03.2012" }),
+  stored(8, "Детский сад", { district: "Район Есиль" }),
+);
+const exported = (list: StoredKindergartens, edit = (text: string): string => text): Sheet[] => readFile(fromText(edit(sheetOf(tableOf(list.kindergartens))))) as Sheet[];
+
+test("the exported list comes back unchanged, and its headings are understood in every language", () => {
+  const plan = planOf(exported(RICH), RICH);
+  assert.deepEqual([plan.unchanged.length, plan.questions, plan.remarks, reasonsOf(plan)], [RICH.kindergartens.length, [], [], "1 heading"]);
+  for (const language of ["kk", "ru", "en"]) {
+    const [{ fact }, { speech }] = ["kindergartens/", ""].map((folder) => JSON.parse(readFileSync(`../common/i18n/${folder}${language}.json`, "utf8")) as Record<string, Record<string, string>>);
+    const roles = ["name", "legal_name", "legal_name:ru", "address", "address:kk", "phone", "phone:en", "district", "district:kk", "languages", "groups", "state", "number"];
+    assert.deepEqual(guessRoles(roles.map((role) => role.split(":")).map(([key, one]) => (one ? `${fact[key]} (${speech[one]})` : fact[key]))), roles);
+  }
+});
+
+test("an edited export changes only what was edited, and a changed name is a question", () => {
+  const sheets = exported(RICH, (text) => text.replace("улица Абая, 1", "улица Абая, 2").replace("Күн (2022); А; (б) (арнайы)", "Күн (2022, 30)").replace("ГККП  Бота", "Ботақан").replace("Барлығы бірге", "Жаңа"));
+  assert.deepEqual(planOf(sheets, RICH).questions.map(({ kind }) => kind), ["same"]);
+  assert.deepEqual(contentsOf(planOf(sheets, RICH, () => "same").changed), {
+    "007": { ...RICH.kindergartens[0].content, address: { kk: "Абай көшесі, 1", ru: "улица Абая, 2", de: "x" } },
+    "=Арман": { groups: [{ name: { kk: "Күн", ru: "Солнце" }, birth_year: 2022, later: 1, capacity: 30 }] },
+    Ботақан: RICH.kindergartens[2].content,
+    Жаңа: RICH.kindergartens[6].content,
+  });
+});
+
+test("a similar name is a question, and a corrected name may not be another kindergarten's", () => {
+  const [sheets, list] = [[sheet(`Наименование\n${LEGAL}`)], listOf(stored(1, "Балапан"))];
+  assert.deepEqual(contentsOf(planOf(sheets, list, () => "same").changed), { Балапан: { legal_name: LEGAL } });
+  const [{ id }] = planOf(sheets, list, () => "other").added;
+  assert.deepEqual(["балапан", "ә".repeat(61), " "].map((name) => planOf(sheets, list, () => "other", { names: { [id]: name } }).added[0].fault), ["taken", "long", "empty"]);
+});
+
+test("without details in the rules, the names are written once", () => {
+  const sheets = [sheet(`Наименование | Адрес\n${LEGAL} | Абая 1`)];
+  const names = { [planOf(sheets).added[0].id]: "Пятый" };
+  const older = (...all: StoredKindergarten[]): StoredKindergartens => ({ ...listOf(...all), has_details: false });
+  assert.deepEqual(contentsOf(planOf(sheets, older(), undefined, { names }).added), { Пятый: {} });
+  assert.equal(planOf(sheets, older(stored(1, "Пятый")), undefined, { names, written: names }).unchanged.length, 1);
+});
+
+test("after an interruption anywhere, a random file completes the same list and then changes nothing", () => {
+  let seed = 1;
+  const below = (count: number): number => (seed = (seed * 48271) % 2147483647) % count;
+  const pick = (...texts: string[]): string => texts[below(texts.length)];
+  const answer = ({ kind, options }: Question): string => (kind === "same" ? "other" : options[0]);
+  for (let run = 0; run < 60; run++) {
+    const line = (): string => {
+      const title = pick("Арман", "Бота", "Гүлдер", "Нұр");
+      const name = pick(title, `№ ${below(3)} «${title}»`, `${pick("ТОО", "ГККП")} «Ясли-сад «${title}»`);
+      const row = `${name} | ${pick("", `Абая ${below(9)}`, `Мира ${below(9)}`)} | ${pick("каз", "рус", "?")}`;
+      return pick(row, row, row, row, row, "", "Есильский район", "Частные", "Итого | 5", "Название | Адрес | Язык", "| Абая 1 | каз");
+    };
+    const text = `Название | Адрес | Язык\n${Array.from({ length: 14 }, line).join("\n")}`;
+    const { added } = planOf([sheet(text)], listOf(), answer);
+    if (added.some(({ fault }) => fault)) continue;
+    const count = below(added.length + 1);
+    const partial = applied(listOf(), [...added.slice(0, count), ...added.slice(count, count + below(2)).map((item) => ({ ...item, content: {} }))]);
+    const rest = planOf([sheet(text)], partial, answer);
+    const whole = applied(partial, [...rest.changed, ...rest.added]);
+    assert.deepEqual(whole, applied(listOf(), added), text);
+    assert.equal(planOf([sheet(text)], whole, answer).unchanged.length, added.length, text);
+  }
+});

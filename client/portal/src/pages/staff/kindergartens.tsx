@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+/** For administrators: the kindergartens of a territory, and the details of its department. */
+import type { JSX } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { network } from "words";
+import { kindergartens as words } from "words/kindergartens";
+
+import { useAsk } from "../../data/ask";
+import { save } from "../../data/files";
+import { Closing } from "../../kindergartens/closing";
+import { Department } from "../../kindergartens/department";
+import { Editor } from "../../kindergartens/editor";
+import { List } from "../../kindergartens/list";
+import { tableOf } from "../../kindergartens/sheet/export";
+import type { ImportProps } from "../../kindergartens/sheet/importing";
+import { type StoredKindergartens, storedPath } from "../../kindergartens/stored";
+import { Way } from "../../parts/button";
+import { Failed, NotLoaded } from "../../parts/failed";
+import { sheetOf } from "../../register/sheet";
+import { type Scope, TerritoryGate } from "../../staff/territoryGate";
+
+export const title = words.title;
+
+export function Page(): JSX.Element {
+  return (
+    <TerritoryGate role="administrator" title={title}>
+      {(scope) => <Kindergartens {...scope} />}
+    </TerritoryGate>
+  );
+}
+
+type View = { part: "list"; said?: string } | { part: "edit" | "toggle"; kindergarten?: number } | { part: "department" | "import" };
+
+function Kindergartens({ session, actor, territory, refresh }: Scope): JSX.Element {
+  const asked = useAsk<StoredKindergartens>(storedPath(territory.territory), { authorize: session.authorize });
+  const [view, show] = useState<View>({ part: "list" });
+  const status = useRef<HTMLParagraphElement>(null);
+  const list = asked.value;
+  const author = { session, actor };
+
+  function onDone(said?: string): void {
+    show({ part: "list", said });
+    asked.again();
+    if (view.part === "department") refresh();
+    requestAnimationFrame(() => status.current?.focus());
+  }
+  if (!list) return asked.problem ? <Failed {...asked} /> : <p role="status">{network.loading}</p>;
+  const stored = list.kindergartens.find(({ kindergarten }) => "kindergarten" in view && kindergarten === view.kindergarten);
+  const download = (): void => save(new Blob([sheetOf(tableOf(list.kindergartens))], { type: "text/csv" }), `kezek-kindergartens-${list.territory}.csv`);
+  return (
+    <>
+      {view.part === "edit" && <Editor author={author} list={list} stored={stored} onDone={onDone} onToggle={() => show({ ...view, part: "toggle" })} />}
+      {view.part === "toggle" && stored && <Closing author={author} stored={stored} onDone={onDone} />}
+      {view.part === "department" && <Department author={author} list={list} onDone={onDone} />}
+      {view.part === "import" && <LaterImport author={author} list={list} onRead={asked.take} onDone={onDone} />}
+      {view.part === "list" && (
+        <section>
+          <p role="status" class="forward bold" tabIndex={-1} ref={status}>
+            {view.said}
+          </p>
+          <Failed {...asked} />
+          <div class="rows open">
+            <Way icon="list" detail={words.import_detail} onClick={() => show({ part: "import" })}>
+              {words.import}
+            </Way>
+            <Way icon="plus" onClick={() => show({ part: "edit" })}>
+              {words.add}
+            </Way>
+            <Way icon="save" onClick={download}>
+              {list.kindergartens.length > 0 ? words.download : words.template}
+            </Way>
+            <Way icon="call" onClick={() => show({ part: "department" })}>
+              {words.department}
+            </Way>
+          </div>
+        </section>
+      )}
+      {/* The list stays mounted, so that its search survives an edit. */}
+      <div hidden={view.part !== "list"}>
+        <List all={list.kindergartens} onEdit={(kindergarten) => show({ part: "edit", kindergarten })} />
+      </div>
+    </>
+  );
+}
+
+function LaterImport(props: ImportProps): JSX.Element {
+  const [loaded, setLoaded] = useState<{ Import: (props: ImportProps) => JSX.Element } | null>();
+  useEffect(() => void import("../../kindergartens/sheet/importing").then(setLoaded, () => setLoaded(null)), []);
+  if (loaded === undefined) return <p role="status">{network.loading}</p>;
+  return loaded ? <loaded.Import {...props} /> : <NotLoaded />;
+}
