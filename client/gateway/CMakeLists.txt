@@ -20,7 +20,7 @@ kz_library(kz_gateway
     api/handlers/demo.c api/handlers/events.c api/handlers/family_commands.c api/handlers/health_and_metrics.c
     api/handlers/pages.c api/handlers/place_claims.c api/handlers/preview.c api/handlers/proofs.c
     api/handlers/pseudonyms.c api/handlers/queries.c api/handlers/staff.c api/handlers/subscriptions.c
-    api/handlers/known_children.c api/handlers/resting_application.c api/handlers/whatif.c
+    api/handlers/known_children.c api/handlers/resting_application.c api/handlers/whatif.c api/handlers/work_list.c
     api/invitation_access.c api/handlers/invitation_links.c api/handlers/invitations.c
     details/directory.c
     invitations/file_format.c invitations/invitation.c invitations/store.c views/invitations.c
@@ -36,14 +36,14 @@ kz_library(kz_gateway
     notify/content/due_notification.c notify/content/notification.c notify/content/subscription.c
     notify/content/templates.c notify/content/transitions.c
     notify/requests/contacts.c notify/requests/handler.c notify/requests/mask.c notify/requests/reminders.c
-    notify/requests/request.c notify/requests/responses.c notify/requests/subscriptions.c
+    notify/requests/request.c notify/requests/responses.c notify/requests/subscriptions.c notify/requests/unreached.c
     notify/store/database.c notify/store/database_file.c notify/store/database_schema.c notify/store/store_v1.c
     notify/store/subscription_rows.c notify/store/subscription_store.c
     pseudonyms/client.c pseudonyms/iin.c pseudonyms/key_file.c pseudonyms/recorded_fingerprint.c pseudonyms/server.c
     views/application.c views/calendar_reminder.c views/date_text.c views/forecast.c views/local_time.c views/places.c
     views/position_changes.c views/preview.c views/queue.c views/referrals.c views/territory_and_kindergarten.c
     views/kindergarten_management.c
-    views/children.c views/demand.c views/demand_counts.c views/wishless_counts.c
+    views/children.c views/demand.c views/demand_counts.c views/wishless_counts.c views/work_list.c
     views/admission.c views/ending.c api/handlers/application_listing.c
     whatif/family_model.c whatif/launcher.c whatif/place_statistics.c whatif/process.c whatif/recorded_timelines.c
     whatif/renumbering.c whatif/rerun.c whatif/simulation.c

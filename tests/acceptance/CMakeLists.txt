@@ -22,7 +22,8 @@ foreach(name
         heads
         reach
         restore
-        ring)
+        ring
+        work)
     kz_acceptance(acceptance_${name} ${name} release)
 endforeach()
 

@@ -97,6 +97,8 @@ static const struct route routes[] = {
     {KZ_HTTP_POST, "/api/v1/applications/#/addresses/contact/erase", kz_post_contact_erase, false},
     {KZ_HTTP_POST, "/api/v1/applications/#/addresses/look", kz_post_look, false},
     {KZ_HTTP_POST, "/api/v1/territories/#/contacts", kz_post_contact_import, false},
+    {KZ_HTTP_GET, "/api/v1/territories/#/contacts/unreached", kz_get_unreached, false},
+    {KZ_HTTP_GET, "/api/v1/territories/#/work", kz_get_work_list, false},
     {KZ_HTTP_GET, "/api/v1/actors/#/looks", kz_get_looks, false},
     {KZ_HTTP_POST, "/api/v1/pseudonyms", kz_post_pseudonyms, false},
     {KZ_HTTP_POST, "/api/v1/territories/#/known", kz_post_known, false},

@@ -76,6 +76,9 @@ void kz_post_attend(struct kz_call *call);
 void kz_post_leave(struct kz_call *call);
 void kz_post_identify(struct kz_call *call);
 
+/* The clerks' work list (work_list.c). */
+void kz_get_work_list(struct kz_call *call);
+
 /* Public details and the calendar (details_and_calendar.c). */
 void kz_get_territory_details(struct kz_call *call);
 void kz_get_kindergarten_details(struct kz_call *call);
@@ -98,6 +101,7 @@ void kz_post_address_confirm(struct kz_call *call);
 void kz_post_address_renew(struct kz_call *call);
 void kz_post_address_unsubscribe(struct kz_call *call);
 void kz_get_address_status(struct kz_call *call);
+void kz_get_unreached(struct kz_call *call);
 void kz_post_remind(struct kz_call *call);
 void kz_post_contact(struct kz_call *call);
 void kz_post_contact_erase(struct kz_call *call);

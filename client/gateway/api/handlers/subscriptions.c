@@ -201,6 +201,11 @@ void kz_get_address_status(struct kz_call *call)
     forward_for_staff(call, "status");
 }
 
+void kz_get_unreached(struct kz_call *call)
+{
+    forward_for_staff(call, "unreached");
+}
+
 void kz_post_remind(struct kz_call *call)
 {
     forward_for_staff(call, "remind");

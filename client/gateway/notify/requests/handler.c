@@ -8,6 +8,7 @@
 #include "client/gateway/notify/requests/reminders.h"
 #include "client/gateway/notify/requests/responses.h"
 #include "client/gateway/notify/requests/subscriptions.h"
+#include "client/gateway/notify/requests/unreached.h"
 #include "log/merkle/sha256.h"
 
 #include <inttypes.h>
@@ -24,6 +25,7 @@ enum {
     HEAD = 8,   /* The kindergarten to which the child is referred or being transferred now. */
     TERRITORY_ADMINISTRATOR = 16, /* An administrator of the territory in the path. */
     ACTOR_ADMINISTRATOR = 32,     /* An administrator who may change the actor in the path. */
+    TERRITORY_CLERK = 64,         /* A clerk or an administrator of the territory in the path. */
 };
 
 struct notifier_action {
@@ -54,6 +56,8 @@ static const struct notifier_action actions[] = {
     {"remind", kz_request_remind, CLERK | HEAD, KZ_HTTP_POST, "applications", "addresses/remind"},
     {"import", kz_request_import_contacts, TERRITORY_ADMINISTRATOR, KZ_HTTP_POST, "territories",
      "contacts"},
+    {"unreached", kz_request_list_unreached, TERRITORY_CLERK, KZ_HTTP_GET, "territories",
+     "contacts/unreached"},
     {"looks", kz_request_list_looks, ACTOR_ADMINISTRATOR, KZ_HTTP_GET, "actors", "looks"},
 };
 
@@ -92,7 +96,7 @@ static bool is_allowed(const struct kz_notifier_request *request, unsigned calle
     if (actor->role != KZ_CLERK && actor->role != KZ_ADMINISTRATOR) return false;
     if ((callers & CLERK) != 0)
         return actor->territory == 0 || actor->territory == application->queue.territory;
-    if (actor->role != KZ_ADMINISTRATOR) return false;
+    if (actor->role != KZ_ADMINISTRATOR && callers != TERRITORY_CLERK) return false;
     if (callers == ACTOR_ADMINISTRATOR) return may_change_actor(request, actor);
     return actor->territory == 0 || actor->territory == request->number;
 }
@@ -147,7 +151,8 @@ static json_t *run(struct kz_notifier_request *request, const struct notifier_ac
         return json_pack("{ss ss sb}", "problem", "busy", "detail",
                          "the notifier's mirror is behind the cluster; try again later", "behind",
                          1);
-    if ((action->callers & (TERRITORY_ADMINISTRATOR | ACTOR_ADMINISTRATOR)) == 0 &&
+    if ((action->callers & (TERRITORY_ADMINISTRATOR | ACTOR_ADMINISTRATOR | TERRITORY_CLERK)) ==
+            0 &&
         kz_machine_application(machine, request->number, &request->application)) {
         (void)kz_machine_secret(machine, request->number, request->code_hash);
         (void)kz_local_read(&request->view, request->application.queue.territory, &request->local);

@@ -141,16 +141,32 @@ json_t *kz_response_for_family(const struct kz_notifier_request *request)
 
 /* ---- For staff ---- */
 
-bool kz_response_is_reachable(const struct kz_notifier_request *request)
+static enum kz_reach reach_of(const struct kz_request_handler *handler,
+                              const struct kz_subscription *subscription)
+{
+    if (!subscription->is_confirmed) return KZ_REACH_NO_ADDRESS;
+    if (!handler->has_channel[subscription->channel]) return KZ_REACH_FAILED;
+    if (is_only_confirmed(subscription)) return KZ_REACH_WORKS;
+    if (subscription->outcome == KZ_OUTCOME_FAILED) return KZ_REACH_FAILED;
+    return subscription->outcome == KZ_OUTCOME_TRYING ? KZ_REACH_TRYING : KZ_REACH_WORKS;
+}
+
+enum kz_reach kz_response_reach(const struct kz_notifier_request *request)
 {
     struct kz_subscription *listed[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
     unsigned count = kz_request_subscriptions(request, listed);
+    enum kz_reach best = KZ_REACH_NO_ADDRESS;
 
-    for (unsigned i = 0; i < count; i++)
-        if (listed[i]->is_confirmed && request->handler->has_channel[listed[i]->channel] &&
-            (listed[i]->outcome != KZ_OUTCOME_FAILED || is_only_confirmed(listed[i])))
-            return true;
-    return false;
+    for (unsigned i = 0; i < count; i++) {
+        enum kz_reach reach = reach_of(request->handler, listed[i]);
+        if (reach > best) best = reach;
+    }
+    return best;
+}
+
+bool kz_response_is_reachable(const struct kz_notifier_request *request)
+{
+    return kz_response_reach(request) >= KZ_REACH_TRYING;
 }
 
 json_t *kz_response_for_staff(const struct kz_notifier_request *request)

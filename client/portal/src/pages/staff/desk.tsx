@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** For clerks and administrators: find a child, see its application and history, act, print. */
-import { useRef, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { kind, listed } from "words";
 import { allow, desk } from "words/staff";
 
 import type { Territory } from "../../data/answers";
 import { Problem } from "../../data/ask";
 import { isAdult } from "../../data/iin";
+import { readNumber } from "../../data/number";
 import { useTerritories } from "../../data/territories";
 import { Card } from "../../desk/card";
 import { bornOn } from "../../desk/day";
@@ -104,6 +105,10 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
     scrollTo(0, 0);
     find(String(application));
   }
+  useEffect(() => {
+    const linked = readNumber(new URLSearchParams(location.search).get("application") ?? "");
+    if (linked) open(linked);
+  }, []);
 
   return (
     <Frame

@@ -11,6 +11,7 @@ import { way } from "words/register";
 import { reorganising_pages as reorganising } from "words/reorganising";
 import { settings } from "words/settings";
 import { invitation, staff } from "words/staff";
+import { work } from "words/work";
 
 import type { Calendar } from "../../calendar/days";
 import { HolidayWarning } from "../../calendar/warning";
@@ -97,7 +98,9 @@ interface Work {
 const WAYS: Work[] = [
   { role: "kindergarten", page: "kindergarten", icon: "plus", name: staff.kindergarten, detail: staff.to_kindergarten },
   { role: "clerk", page: "desk", icon: "search", name: staff.desk, detail: staff.to_desk },
+  { role: "clerk", page: "work", icon: "call", name: work.title, detail: work.to_work },
   { role: "administrator", page: "desk", icon: "search", name: staff.desk, detail: staff.to_dates },
+  { role: "administrator", page: "work", icon: "call", name: work.title, detail: work.to_work },
   { role: "clerk", page: "overview", icon: "info", name: overview.title, detail: overview.to_overview },
   { role: "administrator", page: "overview", icon: "info", name: overview.title, detail: overview.to_overview },
   { role: "administrator", page: "kindergartens", icon: "plus", name: kindergartens.title, detail: kindergartens.to_kindergartens },

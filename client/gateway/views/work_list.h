@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The clerks' work list: the applications of a territory that need a clerk's attention. It is read
+ * in pages of bounded cost, so a page can be empty although more pages follow. */
+#ifndef KZ_VIEWS_WORK_LIST_H
+#define KZ_VIEWS_WORK_LIST_H
+
+#include "client/gateway/views/view.h"
+
+/* A request for one page. */
+struct kz_work_page {
+    uint32_t territory;
+    uint64_t after; /* The `next` of the previous page, or 0. */
+    size_t rows_max;
+    /* Returns a new row for a live or attending APPLICATION, or NULL if it is not to be listed. */
+    json_t *(*describe)(void *context, const struct kz_application_view *application);
+    void *context;
+};
+
+/* Reads the parameter `after` of QUERY, which is 0 if absent. Returns false if it is no number. */
+bool kz_work_read_after(const char *query, uint64_t *out_after);
+
+/* Returns a new object with the members `applications` and `next`. */
+json_t *kz_work_page_read(const struct kz_machine *machine, const struct kz_work_page *page);
+
+/* Returns a row with the members that all parts of the work list have. */
+json_t *kz_work_row(const struct kz_application_view *application, const char *reason);
+
+/* Returns one page of the schema `WorkList`, or NULL for an unknown territory. */
+json_t *kz_view_work_list(const struct kz_view *view, uint32_t territory, uint64_t after);
+
+#endif

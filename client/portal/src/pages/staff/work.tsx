@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+/** For clerks and administrators: the applications that need somebody's attention today. */
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { network } from "words";
+import { work as words } from "words/work";
+
+import { useKindergartens } from "../../data/kindergartens";
+import { isSchoolAge } from "../../data/years";
+import { Button, Way } from "../../parts/button";
+import { Facts } from "../../parts/facts";
+import { Failed } from "../../parts/failed";
+import { type Scope, staffPage, TerritoryGate } from "../../staff/territoryGate";
+import { dayMonth } from "../../words/dates";
+import { count, t } from "../../words/say";
+import { Items } from "../../work/items";
+import { itemsOf, type LedgerPage, usePages } from "../../work/pages";
+
+export const title = words.title;
+
+export function Page(): JSX.Element {
+  return (
+    <TerritoryGate role="clerk" title={title} intro={words.intro}>
+      {(scope) => <WorkList {...scope} />}
+    </TerritoryGate>
+  );
+}
+
+function WorkList(scope: Scope): JSX.Element {
+  const { territory, now } = scope.territory;
+  const [round, setRound] = useState(0);
+  const { pages, problem } = usePages<LedgerPage>(`territories/${territory}/work`, scope.session, round);
+  const unreached = usePages(`territories/${territory}/contacts/unreached`, scope.session, round);
+  const { nameOf } = useKindergartens(territory);
+  const again = (): void => setRound(round + 1);
+  const common = { now, nameOf };
+
+  if (!pages) return problem ? <Failed problem={problem} again={again} /> : <p role="status">{network.loading}</p>;
+  const dueBy = dayMonth(pages[0].due_by, now);
+  return (
+    <>
+      <Items id="deadline" title={words.deadline} how={t(words.deadline_how, { date: dueBy })} items={itemsOf(pages, "deadline")} {...common} />
+      {unreached.pages ? (
+        <Items id="unreached" title={words.unreached} how={words.unreached_how} items={itemsOf(unreached.pages, "failed", "trying", "no_address")} {...common} />
+      ) : (
+        <section id="unreached">
+          <h2>{words.unreached}</h2>
+          {unreached.problem?.type === "not_found" ? <p>{words.no_notifier}</p> : <Failed problem={unreached.problem} again={again} />}
+          {!unreached.problem && <p role="status">{network.loading}</p>}
+        </section>
+      )}
+      <Items id="closed" title={words.closed} how={words.closed_how} items={itemsOf(pages, "closed_referral", "closed_list")} {...common} />
+      <SchoolAge pages={pages} scope={scope} />
+      <Way icon="undo" onClick={again}>
+        {words.refresh}
+      </Way>
+    </>
+  );
+}
+
+function SchoolAge({ pages, scope: { actor, territory } }: { pages: LedgerPage[]; scope: Scope }): JSX.Element {
+  const counts = new Map<number, number>();
+  for (const { birth_year, count: n } of pages.flatMap(({ live }) => live)) {
+    if (isSchoolAge(birth_year, territory.now)) counts.set(birth_year, (counts.get(birth_year) ?? 0) + n);
+  }
+  const years = [...counts].sort(([a], [b]) => a - b);
+  return (
+    <section id="school">
+      <h2>{t(words.counted, { title: words.school, n: years.reduce((sum, [, n]) => sum + n, 0) })}</h2>
+      <p>{years.length > 0 ? words.school_how : words.none}</p>
+      {years.length > 0 && <Facts facts={years.map(([year, n]) => [t(words.born, { year: String(year) }), count(n)])} />}
+      {years.length > 0 && actor.role === "administrator" && <Button href={staffPage("years", territory.territory)}>{words.close_year}</Button>}
+    </section>
+  );
+}

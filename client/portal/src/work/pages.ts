@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Reads the pages of the clerks' work list. */
+import { useEffect, useState } from "preact/hooks";
+
+import type { State } from "../data/answers";
+import { ask, type Problem } from "../data/ask";
+import type { Session } from "../staff/session";
+
+export interface WorkItem {
+  application: number;
+  birth_year: number;
+  state: State;
+  reason: "deadline" | "closed_referral" | "closed_list" | "failed" | "trying" | "no_address";
+  kindergarten: number | null;
+  last_day: string | null;
+}
+
+export interface WorkPage {
+  applications: WorkItem[];
+  next: number | null;
+}
+
+export interface LedgerPage extends WorkPage {
+  /** The next working day. */
+  due_by: string;
+  live: { birth_year: number; count: number }[];
+}
+
+async function readAll<T extends WorkPage>(path: string, { authorize }: Session): Promise<T[]> {
+  const pages: T[] = [];
+  for (let after: number | null = 0; after !== null; after = pages[pages.length - 1].next) {
+    pages.push(await ask<T>(`${path}?after=${after}`, { authorize }));
+  }
+  return pages;
+}
+
+/** Reads all pages of PATH, and again whenever ROUND changes. If one page fails, there is no value at all. */
+export function usePages<T extends WorkPage>(path: string, session: Session, round: number): { pages?: T[]; problem?: Problem } {
+  const [read, setRead] = useState<{ pages?: T[]; problem?: Problem }>({});
+  useEffect(() => {
+    let isCurrent = true;
+    setRead({});
+    readAll<T>(path, session).then(
+      (pages) => isCurrent && setRead({ pages }),
+      (problem: Problem) => isCurrent && setRead({ problem }),
+    );
+    return () => void (isCurrent = false);
+  }, [path, round]);
+  return read;
+}
+
+/** Returns the items of PAGES that have one of REASONS, those with the nearest last day first. */
+export function itemsOf(pages: WorkPage[], ...reasons: WorkItem["reason"][]): WorkItem[] {
+  const keyOf = ({ last_day }: WorkItem): string => last_day ?? "9999";
+  const items = pages.flatMap(({ applications }) => applications).filter(({ reason }) => reasons.includes(reason));
+  return items.sort((a, b) => keyOf(a).localeCompare(keyOf(b)) || a.application - b.application);
+}

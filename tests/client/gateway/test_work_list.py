@@ -1,0 +1,99 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""The clerks' work list, with a real node, gateway and notifier."""
+import json
+import os
+import unittest
+
+from test_contacts import TownCase
+
+WORK = "/api/v1/territories/1/work"
+UNREACHED = "/api/v1/territories/1/contacts/unreached"
+
+
+class WorkList(TownCase):
+    def pages(self, path: str) -> list[dict]:
+        pages = [{"next": 0}]
+        while pages[-1]["next"] is not None:
+            status, page = self.staff(self.clerk, f"{path}?after={pages[-1]['next']}")
+            self.assertEqual(status, 200, page)
+            pages.append(page)
+        return pages[1:]
+
+    def reasons(self, path: str, *families) -> list[str | None]:
+        listed = {row["application"]: row["reason"] for page in self.pages(path) for row in page["applications"]}
+        return [listed.get(family.number) for family in families]
+
+    def test_deadlines_and_closed_kindergartens(self):
+        town = self.town
+        referred, stranded, choosy, stranger = self.join(), self.join(), self.join(), self.join(2)
+        self.refer(referred)
+        town.write("wish", stranded.number, 2)
+        town.write("wish", choosy.number, 2, 1)
+        self.assertEqual(self.reasons(WORK, referred, stranded, choosy), [None, None, None])
+
+        # The last day is Tuesday, 1 December. A day off on Monday moves both it and the next working day.
+        town.set_clock("2026-11-27T10:00:00+05:00")
+        town.wait_for(lambda: self.pages(WORK)[0]["due_by"] == "2026-11-30")
+        self.assertEqual(self.reasons(WORK, referred), [None])
+        town.write("calendar", "set", "2026-11-30", "--working", "false")
+        self.assertEqual((self.pages(WORK)[0]["due_by"], self.reasons(WORK, referred)), ("2026-12-01", [None]))
+        town.set_clock("2026-12-01T10:00:00+05:00")
+        town.wait_for(lambda: self.reasons(WORK, referred) == ["deadline"])
+
+        town.write("kindergarten", "set", 2, "--open", "false")
+        self.assertEqual(self.reasons(WORK, stranded, choosy, stranger), ["closed_list", None, None])
+        town.write("kindergarten", "set", 1, "--open", "false")
+        self.assertEqual(self.reasons(WORK, referred, choosy), ["closed_referral", "closed_list"])
+
+    def test_a_long_list_comes_in_pages_without_gaps(self):
+        town = self.town
+        town.write("territory", "set", 3, "--name", "Бозтал", "--utc-offset-minutes", 300)
+        town.write("kindergarten", "set", 9, "--territory", 3, "--name", "Шағын", "--open", "true")
+        lines = town.directory / "children.jsonl"
+
+        def load(commands):
+            lines.write_text("".join(json.dumps(command) + "\n" for command in commands))
+            town.kezek("load", lines)
+
+        first = town.write("territory", "set", 3, "--name", "Бозтал")["index"]
+        load({"type": "application", "territory": 3, "birth_year": 2019 + i % 2, "kind": "ordinary",
+              "category": "general", "child": os.urandom(16).hex()} for i in range(1100))
+        last = town.write("territory", "set", 3, "--name", "Бозтал")["index"]
+        entries = town.kezek("watch", "--from", first, "--to", last, "-o", "json", who="gateway").splitlines()
+        numbers = [entry["index"] for entry in map(json.loads, entries) if entry["type"] == "application"]
+        load({"type": "wish", "application": number, "first": 9} for number in numbers)
+        town.write("kindergarten", "set", 9, "--open", "false")
+
+        self.clerk = self.appoint("clerk", 3)
+        pages = self.pages("/api/v1/territories/3/work")
+        self.assertEqual([len(page["applications"]) for page in pages], [1000, 100])
+        self.assertEqual([row["application"] for page in pages for row in page["applications"]], numbers)
+        oldest = [year["count"] for page in pages for year in page["live"] if year["birth_year"] == 2019]
+        self.assertEqual(sum(oldest), 550)
+
+    def test_a_family_is_unreached_if_its_addresses_fail_or_it_has_a_deadline_and_none(self):
+        reached, failing, silent, waiting = self.join(), self.join(), self.join(), self.join()
+        self.subscribe(reached)
+        self.subscribe(failing)
+        self.refer(reached)
+        self.town.write("extend", reached.number, "2026-12-04")
+        self.town.wait_for(lambda: self.page(reached)["addresses"][0]["outcome"] == "told")
+        self.refer(silent)
+        self.messenger.use_program("rejecting", os.EX_DATAERR)
+        self.restart_notifier()
+        self.town.write("reclassify", failing.number, "first_priority", "--evidence", "ab" * 16)
+        self.town.wait_for(lambda: self.page(failing)["addresses"][0]["outcome"] == "failed")
+        self.assertEqual(self.reasons(UNREACHED, reached, failing, silent, waiting),
+                         [None, "failed", "no_address", None])
+
+    def test_only_the_territorys_clerks_and_administrators_read_it(self):
+        stranger = self.appoint("clerk", 2)
+        for path in WORK, UNREACHED:
+            statuses = [self.staff(device, path)[0] for device in (self.administrator, self.head, stranger)]
+            self.assertEqual([*statuses, self.town.get(path)[0]], [200, 403, 403, 401])
+            self.assertEqual(self.staff(self.clerk, f"{path}?after=-1")[0], 400)
+
+
+if __name__ == "__main__":
+    unittest.main()
