@@ -16,16 +16,19 @@ kz_acceptance(acceptance_long index release)
 foreach(name
         attendance
         calendar
+        city
         desk
         kindergartens
         overview
         heads
         reach
+        register
         restore
         ring
         work)
     kz_acceptance(acceptance_${name} ${name} release)
 endforeach()
+set_tests_properties(acceptance_city PROPERTIES TIMEOUT 3600)
 
 add_test(NAME acceptance_reorganising COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/reorganising.js)
 get_test_property(acceptance ENVIRONMENT environment)

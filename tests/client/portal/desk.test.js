@@ -9,7 +9,7 @@ import { settle } from "./chromium.js";
 import { languagesOf } from "./matrix.js";
 import { CONTACT, notifier, refusal, TOLD } from "./notifier.js";
 import { actor, found, goTo, IIN, nobody, office, own, work } from "./office.js";
-import { makeRegister, toCsv, withTitles } from "./registers.js";
+import { importedFrom, makeRegister, toCsv, withTitles } from "./registers.js";
 import { NUMBER, town } from "./town.js";
 
 const read = (folder, language) => JSON.parse(readFileSync(new URL(`../../../client/common/i18n/${folder}/${language}.json`, import.meta.url)));
@@ -355,7 +355,7 @@ function makeImport() {
   answers.applications = ({ body }) => {
     const record = Buffer.from(JSON.parse(body).record, "base64");
     const [child, secret] = [56, 72].map((at) => record.toString("hex", at, at + 16));
-    return { application: known.push({ application: known.length + 1, child, secret, kind: ["ordinary", "correctional"][record[38]], state: "waiting" }) };
+    return { application: known.push({ application: known.length + 1, child, secret, ...importedFrom(record) }) };
   };
   answers["territories/1/contacts"] = ({ body }) => {
     const answer = { stored: [], kept: [], refused: [] };

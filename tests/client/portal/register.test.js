@@ -7,7 +7,7 @@ import { test } from "node:test";
 
 import { findBarriers } from "./browser.js";
 import { actor, office, work } from "./office.js";
-import { makeRegister, to1251, toCsv, withTitles } from "./registers.js";
+import { importedFrom, makeRegister, to1251, toCsv, withTitles } from "./registers.js";
 
 const PAGE = "/kk/staff/register";
 const COUNT = 50;
@@ -22,11 +22,11 @@ function makeQueue() {
   const enter = ({ headers, body }) => {
     const request = headers["idempotency-key"];
     const record = Buffer.from(JSON.parse(body).record, "base64");
-    const one = { child: hex(record, 56, 72), kind: ["ordinary", "correctional"][record[38]], secret: hex(record, 72, 88) };
+    const one = { child: hex(record, 56, 72), secret: hex(record, 72, 88), ...importedFrom(record) };
     if (!requests.has(request)) {
       if (known.some(({ child, kind }) => child === one.child && kind === one.kind)) return { status: 409, body: { type: "duplicate", title: "…" } };
       const application = 1000 + known.length;
-      known.push({ ...one, application, state: "waiting", applied_ms: Number(record.readBigInt64LE(104)), year: record.readUInt16LE(36), category: record[39] });
+      known.push({ ...one, application });
       requests.set(request, application);
     }
     return { status: 201, body: { application: requests.get(request) } };
@@ -35,8 +35,8 @@ function makeQueue() {
     applications: enter,
     pseudonyms: ({ body }) => ({ child: JSON.parse(body).iin.map((iin) => createHash("md5").update(iin).digest("hex")) }),
     "territories/1/known": ({ body }) => {
-      const asked = new Set(JSON.parse(body).child);
-      return { applications: known.filter(({ child }) => asked.has(child)) };
+      const asked = JSON.parse(body).child;
+      return { applications: known.filter(({ child }) => asked?.includes(child) ?? true) };
     },
     policies: { index: 1 },
   };
@@ -83,7 +83,7 @@ test("a register goes from Excel into the queue, with its dates and its order", 
       assert.equal(createHash("sha256").update(bytes).digest("hex").slice(0, 32), entry.secret);
       const [, , , , applied, privilege] = rows[Number(number) - 1];
       assert.equal(entry.applied_ms, Date.parse(`${applied.split(".").reverse().join("-")}T00:00:00+05:00`) + Number(number));
-      assert.equal(entry.category, privilege === "" ? 2 : privilege === "военнослужащий" ? 0 : 1);
+      assert.equal(entry.category, privilege === "" ? "general" : privilege === "военнослужащий" ? "out_of_turn" : "first_priority");
     }
     assert.equal(lines.length, COUNT);
 
@@ -133,7 +133,7 @@ test("a page that was closed in the middle goes on with the same file, and two t
   assert.equal(requests.size, COUNT);
 });
 
-test("what is not right is a list for Excel, which comes in once it is corrected", async () => {
+test("what is not right is a list for Excel, and comes in once the register is corrected", async () => {
   const { known, answers } = makeQueue();
   const rows = makeRegister(8);
   const late = rows[1][4];
@@ -145,21 +145,23 @@ test("what is not right is a list for Excel, which comes in once it is corrected
     await choose(page, fileOf(rows));
     await page.getByText("Алдымен барлық сұраққа жауап беріңіз.").waitFor();
     await page.selectOption('[id="privilege.по списку"]', "general");
+    await page.selectOption('[id^="remark."]', "general");
     const list = await download(page, "Тізімді сақтау");
-    assert.match(list, /^\ufeff"Не дұрыс емес";"Тізілімдегі жол";"Кезектегі №";/);
-    assert.match(list, /"Өтініш күні дұрыс емес";"6";"2";"[^"]+";"'\d{12}";.*\r\n"ЖСН жоқ";"7";"3";"'=HYPERLINK\(1\)";"";/);
+    assert.match(list, /;6;"'\d{12}";"[^"]+";"Өтініш күні дұрыс емес"\r\n"";7;"";"'=HYPERLINK\(1\)";"ЖСН жоқ"/);
     await press(page, "Кезекпен салыстыру");
     await press(page, "Кезекке енгізу: 6");
     await isIn(page, 6);
-    await choose(page, { name: "rows.csv", mimeType: "text/csv", buffer: Buffer.from(list.replace("31.02.2023", late)) });
+    rows[1][4] = late;
+    rows[2][1] = "Тестов Қасым";
+    await choose(page, fileOf(rows));
     await press(page, "Кезекпен салыстыру");
     await press(page, "Кезекке енгізу: 1");
-    await isIn(page, 1);
+    await isIn(page, 7);
   });
   assert.equal(known.length, 7);
 });
 
-test("a date that the queue has otherwise is named, and the letter has the queue's date", async () => {
+test("a date that the queue has otherwise is offered for correction, and the letter has the queue's date and the public address", async () => {
   const { answers } = makeQueue();
   const [row] = makeRegister(1);
   const dated = (day) => fileOf([[...row.slice(0, 4), day]]);
@@ -169,10 +171,13 @@ test("a date that the queue has otherwise is named, and the letter has the queue
     await choose(page, dated("01.04.2022"));
     await press(page, "Кезекпен салыстыру");
     await isIn(page, 1);
-    assert.match(await textOf(page), /Бала кезекте басқа күнмен тұр: № 1000 өтініш, .*2025/);
+    assert.match(await textOf(page), /№ 1000 өтініш 2025 ж\. 1 сәуір → 2022 ж\. 1 сәуір/);
     await page.evaluate(() => void (window.print = () => {}));
+    await page.getByText(/127\.0\.0\.1.*ішкі мекенжайға ұқсайды/).waitFor();
+    await page.fill("#site", "kezek.example.kz");
+    await press(page, "Осы мекенжайды қолдану");
     await press(page, "Басып шығару: 1");
-    assert.match(await page.locator(".letter").textContent(), /01\.04\.2025/);
+    assert.match(await page.locator(".letter").textContent(), /kezek\.example\.kz сайтында.*01\.04\.2025/);
   });
 });
 
@@ -194,6 +199,19 @@ test("the register is not closed while children are missing, and the question co
   });
 });
 
+test("under rules that cannot record a place, such a child is listed and never waits", async () => {
+  const { known, answers } = makeQueue();
+  const rows = withTitles(makeRegister(3).map((row, i) => [...row.slice(0, 7), i === 0 ? "зачислен" : ""]));
+  rows[2][7] = "Статус";
+  await open(answers, async (page) => {
+    await choose(page, { name: "register.csv", mimeType: "text/csv", buffer: Buffer.from(toCsv(rows)) });
+    for (const name of ["Ұсынылған жауаптарды қабылдау", "Кезекпен салыстыру", "Кезекке енгізу: 2"]) await press(page, name);
+    await isIn(page, 2);
+    assert.match(await textOf(page), /Енгізуге болмайтын балалар: 1 .*5-нұсқасы керек/);
+  });
+  assert.equal(known.length, 2);
+});
+
 test("children of another computer get new codes, after a question, and a family's own application stays", async () => {
   const { known, answers } = makeQueue();
   const secrets = [];
@@ -209,11 +227,11 @@ test("children of another computer get new codes, after a question, and a family
   await open(answers, async (page) => {
     await bring(page, file, 8);
     await isIn(page, 8);
-    known[0].applied_ms += 86_400_000;
+    Object.assign(known[0], { origin: "new", applied_ms: known[0].applied_ms + 86_400_000 });
     known[0].secret = known[1].secret = known[2].secret = "00".repeat(16);
     await choose(page, to1251Of(file));
     await press(page, "Кезекпен салыстыру");
-    await page.getByText(/Бала кезекте тұр: № 1000 өтініш/).waitFor();
+    assert.equal(await page.isChecked("#date-1000"), false);
     await press(page, "Жаңа код беру: 2");
     assert.match(await textOf(page), /Бұрынғы кодтар жойылсын ба\? Балалар: 2/);
     assert.deepEqual(secrets, []);

@@ -43,6 +43,23 @@ export function withTitles(rows) {
   return file;
 }
 
+/** Answers the page's questions about a register whose last two columns are a status and a kindergarten. */
+export async function answerAboutPlaces(page) {
+  await page.locator('#questions select[id^="column."]').selectOption("kindergarten");
+  await page.locator("#questions > .button").last().click();
+}
+
+/** Returns what `known` says about the application of an import's RECORD, without its number, child and secret. */
+export const importedFrom = (record) => ({
+  birth_year: record.readUInt16LE(36),
+  kind: ["ordinary", "correctional"][record[38]],
+  category: ["out_of_turn", "first_priority", "general"][record[39]],
+  applied_ms: Number(record.readBigInt64LE(104)),
+  state: "waiting",
+  origin: "import",
+  changed: [],
+});
+
 export const toCsv = (rows) => rows.map((row) => Array.from({ length: 8 }, (_, i) => row[i] ?? "").join(";")).join("\r\n") + "\r\n";
 
 /** As Excel writes its "CSV": letters that only Kazakh has become question marks. */

@@ -13,7 +13,8 @@ import { Refused } from "../staff/refused";
 import { useWork, Working } from "../staff/working";
 import { begin, t } from "../words/say";
 import { rowName } from "./faults";
-import type { Compared, Job } from "./queue";
+import type { Present } from "./ledger/known";
+import type { Job } from "./queue";
 import { sheetOf } from "./sheet";
 
 /** The most contacts that one request can have. */
@@ -36,17 +37,17 @@ interface Answer {
 
 /** A child whose contact is not imported. */
 interface Skipped {
-  child: Compared;
+  child: Present;
   why: string;
 }
 
 /** A row without a telephone number is neither a contact nor a mistake. */
-function readContacts(children: Compared[]): { contacts: Contact[]; wrong: Skipped[] } {
+function readContacts(children: Present[]): { contacts: Contact[]; wrong: Skipped[] } {
   const contacts: Contact[] = [];
   const wrong: Skipped[] = [];
   for (const child of children.filter(({ phone }) => /\d/.test(phone))) {
     const [phone] = phonesIn(child.phone);
-    if (phone) contacts.push({ application: child.application, name: child.parent.replace(/\s+/g, " ").trim() || words.unnamed, phone });
+    if (phone) contacts.push({ application: child.known.application, name: child.parent.replace(/\s+/g, " ").trim() || words.unnamed, phone });
     else wrong.push({ child, why: isShortened(child.phone) ? words.shortened : words.wrong_phone });
   }
   return { contacts, wrong };
@@ -54,7 +55,7 @@ function readContacts(children: Compared[]): { contacts: Contact[]; wrong: Skipp
 
 interface ContactsProps {
   /** The children whose applications the import created. */
-  imported: Compared[];
+  imported: Present[];
   job: Job;
   /** Reports the applications that have a contact now. */
   onSaved: (applications: number[]) => void;
@@ -106,7 +107,7 @@ function Sending({ imported, job, onSaved }: ContactsProps) {
     });
 
   const reasons = new Map(total?.refused.map(({ application, detail }) => [application, detail]));
-  const refused = imported.flatMap((child) => (reasons.has(child.application) ? { child, why: t(words.refused, { why: reasons.get(child.application)! }) } : []));
+  const refused = imported.flatMap((child) => (reasons.has(child.known.application) ? { child, why: t(words.refused, { why: reasons.get(child.known.application)! }) } : []));
   return (
     <>
       {contacts.length === 0 && <p class="note">{words.none}</p>}
@@ -125,7 +126,7 @@ function SkippedRows({ rows }: { rows: Skipped[] }) {
   if (rows.length === 0) return null;
   function saveList() {
     const headings = [register.what, register.origin, register.name, register.parent, register.phone];
-    const lines = rows.map(({ child, why }) => [why, child.row + 1, child.name, child.parent, child.phone]);
+    const lines = rows.map(({ child, why }) => [why, rowName(child), child.name, child.parent, child.phone]);
     save(new Blob([sheetOf([headings, ...lines])], { type: "text/csv" }), "kezek-phones.csv");
   }
   return (
@@ -134,7 +135,7 @@ function SkippedRows({ rows }: { rows: Skipped[] }) {
       <p>{words.skipped_how}</p>
       <ul class="rows">
         {rows.slice(0, ROWS_SHOWN).map(({ child, why }) => (
-          <li key={child.row} class="entry">
+          <li key={child.known.application} class="entry">
             <div>
               <p>{`${begin(rowName(child))}: ${child.phone}`}</p>
               <p class="quiet">{why}</p>

@@ -2,6 +2,7 @@
 /** What is left to do for the children that were brought in: their codes to the families, and the register closed. */
 import { useState } from "preact/hooks";
 import { table } from "words";
+import { ledger as words } from "words/importing";
 import { register } from "words/register";
 
 import type { Territories, Territory } from "../data/answers";
@@ -19,14 +20,16 @@ import type { Session } from "../staff/session";
 import { useWriting } from "../staff/writing";
 import { count, t } from "../words/say";
 import { forgetAll } from "./kept";
-import type { Compared } from "./queue";
+import type { Present } from "./ledger/known";
+import type { Ledger } from "./queue";
 import { sheetOf } from "./sheet";
 
 /** More pages at once are too much for some printers and computers. */
 const LETTERS_MAX = 500;
 
 interface DoneProps {
-  children: Compared[];
+  children: Present[];
+  ledger: Ledger;
   /** The applications that have a contact. Their letters say who sees it. */
   reachable: Set<number>;
   /** Of this file: the children that the queue has, those still to be brought in, and the rows that can not come in. */
@@ -36,24 +39,27 @@ interface DoneProps {
   town: Territory;
 }
 
-export function Done({ children, reachable, counts, session, actor, town }: DoneProps) {
+export function Done({ children, ledger, reachable, counts, session, actor, town }: DoneProps) {
+  const placed = children.filter(({ known }) => known.attends).length;
   return (
     <>
       <section role="status">
         <h2>{t(register.done, { n: children.length })}</h2>
+        {placed > 0 && <p>{t(words.placed, { n: placed })}</p>}
       </section>
-      <List children={children} />
-      <Letters children={children} reachable={reachable} town={town} />
-      <Close counts={counts} session={session} actor={actor} town={town} />
+      <List children={children} ledger={ledger} />
+      <Letters children={children} ledger={ledger} reachable={reachable} town={town} />
+      <Close counts={counts} ledger={ledger} session={session} actor={actor} town={town} />
       <Forget />
     </>
   );
 }
 
-function List({ children }: { children: Compared[] }) {
+function List({ children, ledger }: Pick<DoneProps, "children" | "ledger">) {
   const saveList = () => {
-    const headings = [register.number, register.name, register.phone, table.application, register.code];
-    const lines = children.map(({ number, name, phone, application, code }) => [number, name, phone, application, groupsOf(code).flat().join("-")]);
+    const headings = [register.number, register.name, register.phone, table.application, register.code, table.kindergarten];
+    const names = new Map(ledger.kindergartens.map(({ kindergarten, name }) => [kindergarten, name]));
+    const lines = children.map(({ number, name, phone, known, code }) => [number, name, phone, known.application, groupsOf(code).flat().join("-"), names.get(known.attends ?? 0) ?? ""]);
     save(new Blob([sheetOf([headings, ...lines])], { type: "text/csv" }), "kezek-codes.csv");
   };
   return (
@@ -67,14 +73,14 @@ function List({ children }: { children: Compared[] }) {
   );
 }
 
-function Letters({ children, reachable, town }: Pick<DoneProps, "children" | "reachable" | "town">) {
+function Letters({ children, ledger: { kindergartens }, reachable, town }: Pick<DoneProps, "children" | "ledger" | "reachable" | "town">) {
   const [first, setFirst] = useState(0);
   const [site, setSite] = useSite();
   const chosen = children.slice(first, first + LETTERS_MAX);
   const damaged = children.find(({ name }) => name.includes("?"));
   const starts = children.flatMap((_, i) => (i % LETTERS_MAX === 0 ? [i] : []));
   const label = (from: number) => `${count(from + 1)}\u2009–\u2009${count(Math.min(from + LETTERS_MAX, children.length))}`;
-  const print = async () => (await import("./letters")).printLetters(chosen, town, site, reachable);
+  const print = async () => (await import("./letters")).printLetters(chosen, { town, kindergartens, site, reachable });
   return (
     <section>
       <h2>{register.letters}</h2>
@@ -103,9 +109,9 @@ function Letters({ children, reachable, town }: Pick<DoneProps, "children" | "re
 }
 
 /** A closed register stays closed, so this waits for the whole file, and asks. */
-function Close({ counts, session, actor, town }: Omit<DoneProps, "children" | "reachable">) {
+function Close({ counts, ledger, session, actor, town }: Omit<DoneProps, "children" | "reachable">) {
   const [isAsking, setAsking] = useState(false);
-  const [isClosed, setClosed] = useState(town.settings.register_closed);
+  const [isClosed, setClosed] = useState(ledger.isClosed);
   const writing = useWriting(session, actor);
 
   async function close() {

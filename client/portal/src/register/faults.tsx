@@ -52,9 +52,9 @@ export function columnName({ index, heading, isHidden }: Column): string {
   return isHidden ? t(reconciled.hidden, { name }) : name;
 }
 
-function say({ wrong, day, other, application, why = "" }: Fault): string {
+function say({ wrong, day, other }: Fault): string {
   const date = day && day.length > 4 && wrong !== "school" ? fullDate(day) : (day ?? "").slice(0, 4);
-  return t(sentences[wrong], { day: date, row: other ? rowName(other) : "", application: String(application), why });
+  return t(sentences[wrong], { day: date, row: other ? rowName(other) : "" });
 }
 
 /** Returns the list as CSV for Excel. */
@@ -94,16 +94,5 @@ export function SaveFaults({ faults }: { faults: Fault[] }): JSX.Element {
     <Button icon="save" onClick={() => save(new Blob([listOf(faults)], { type: "text/csv" }), "kezek-rows.csv")}>
       {register.save_wrong}
     </Button>
-  );
-}
-
-export function Faults({ faults, title }: { faults: Fault[]; title: string }): JSX.Element | null {
-  if (faults.length === 0) return null;
-  return (
-    <section>
-      <h2>{title}</h2>
-      <Reasons faults={faults} />
-      <SaveFaults faults={faults} />
-    </section>
   );
 }

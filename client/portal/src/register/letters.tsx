@@ -2,36 +2,58 @@
 /** Letters to families, each in Kazakh and Russian whatever the page speaks. Loaded when they are printed. */
 import { generate } from "lean-qr";
 
+import { attending_letter as kazakhAttending } from "../../../common/i18n/importing/kk.json";
+import { attending_letter as russianAttending } from "../../../common/i18n/importing/ru.json";
 import { letter as kazakh } from "../../../common/i18n/register/kk.json";
 import { letter as russian } from "../../../common/i18n/register/ru.json";
-import type { Territory } from "../data/answers";
+import type { Kindergarten, Territory } from "../data/answers";
 import type { Site } from "../data/site";
 import { CodeDigits } from "../parts/code";
 import { printAlone } from "../parts/paper";
 import { Qr } from "../parts/qr";
 import { t } from "../words/say";
-import type { Compared } from "./queue";
+import { localDay, type Present } from "./ledger/known";
 
 /** "05.03.2021", as both languages write it. */
 const dayOf = (day: string) => day.split("-").reverse().join(".");
 
-const Letter = ({ child, town: { contacts, settings }, site, hasContact }: { child: Compared; town: Territory; site: Site; hasContact: boolean }) => {
-  const { name, number, application, code, applied_day } = child;
-  const told = (letter: typeof kazakh, lang: string) => (
-    <div lang={lang}>
-      <h2>{letter.title}</h2>
-      <p>{t(letter.moved, { site: site.name, date: dayOf(applied_day) })}</p>
-      <p>{letter.look}</p>
-      <p>{settings.by_wishes ? letter.wishes : letter.choose}</p>
-      {hasContact && <p>{letter.contact}</p>}
-    </div>
-  );
+/** What the letters of one print have in common. */
+export interface Setting {
+  town: Territory;
+  kindergartens: Kindergarten[];
+  site: Site;
+  /** The applications that have a contact. Their letters say who sees it. */
+  reachable: Set<number>;
+}
+
+const Letter = ({ child, town: { contacts, settings, now }, kindergartens, site, reachable }: Setting & { child: Present }) => {
+  const { name, number, code } = child;
+  const { application, applied_ms, attends } = child.known;
+  const place = kindergartens.find(({ kindergarten }) => kindergarten === attends);
+  const told = (letter: typeof kazakh, attending: typeof kazakhAttending, lang: string) =>
+    place ? (
+      <div lang={lang}>
+        <h2>{attending.title}</h2>
+        <p>{t(attending.moved, { site: site.name, name: place.name })}</p>
+        <p>{attending.nothing}</p>
+        <p>{attending.code}</p>
+        {settings.transfers && <p>{attending.transfers}</p>}
+      </div>
+    ) : (
+      <div lang={lang}>
+        <h2>{letter.title}</h2>
+        <p>{t(letter.moved, { site: site.name, date: dayOf(localDay(applied_ms, now)) })}</p>
+        <p>{letter.look}</p>
+        <p>{settings.by_wishes ? letter.wishes : letter.choose}</p>
+        {reachable.has(application) && <p>{letter.contact}</p>}
+      </div>
+    );
   return (
     <article class="letter">
       <p>
         <b>{name}</b> {number && `№ ${number}`}
       </p>
-      {told(kazakh, "kk")}
+      {told(kazakh, kazakhAttending, "kk")}
       <div class="keys">
         <Qr code={generate(`${site.origin}/kk/n/${application}#c=${code}`)} label="QR" />
         <div>
@@ -45,13 +67,13 @@ const Letter = ({ child, town: { contacts, settings }, site, hasContact }: { chi
           <CodeDigits code={code} />
         </div>
       </div>
-      {told(russian, "ru")}
+      {told(russian, russianAttending, "ru")}
       <p>{[contacts.department, contacts.address, contacts.phone, contacts.hours].filter(Boolean).join(" · ")}</p>
     </article>
   );
 };
 
 /** Prints a page for each child, and nothing of the page itself. */
-export function printLetters(children: Compared[], town: Territory, site: Site, reachable: Set<number>) {
-  printAlone(children.map((child) => <Letter key={child.row} child={child} town={town} site={site} hasContact={reachable.has(child.application)} />));
+export function printLetters(children: Present[], setting: Setting) {
+  printAlone(children.map((child) => <Letter key={child.known.application} child={child} {...setting} />));
 }

@@ -52,12 +52,7 @@ export type Wrong =
   | "twice"
   | "overruled"
   | "left"
-  | "skipped"
-  | "nobody"
-  | "in_queue"
-  | "other_day"
-  | "ended"
-  | "refused";
+  | "skipped";
 
 /** A row, or one identity number in a row, that is not imported. */
 export interface Fault extends Position {
@@ -65,11 +60,9 @@ export interface Fault extends Position {
   /** The identity number as it was found, if there is one, and the name or the text around it. */
   iin?: string;
   name?: string;
-  /** What the sentence names: a day, the other row, an application, the ledger's reason. */
+  /** What the sentence names: a day, or the other row. */
   day?: string;
   other?: Position;
-  application?: number;
-  why?: string;
 }
 
 /** What a mark in the file says about the children that carry it. `general` says nothing, so other marks decide. The marks of

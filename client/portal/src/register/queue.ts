@@ -1,18 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Compares a register with the queue, and brings in who is missing. The queue itself says what is done: whoever compares again,
- * after whatever went wrong, goes on from there. */
-import type { Kind, State } from "../data/answers";
-import { ask, type Problem } from "../data/ask";
-import { drawCode, hashCode } from "../data/code";
-import { NO_EVIDENCE } from "../desk/evidence";
+/** Reads what the ledger has for the children of a register. The ledger alone says what is done, so comparing again resumes an
+ * import after any failure. */
+import type { Kind, Kindergarten, Territories } from "../data/answers";
+import { ask, type Question } from "../data/ask";
+import { hashCode } from "../data/code";
+import type { Config } from "../data/config";
+import { isAdult, readIin } from "../data/iin";
 import type { Actor } from "../staff/answers";
-import { forAll, isRefusal, partsOf, READS, type Tell, writeOnce, WRITES } from "../staff/bulk";
+import { forAll, partsOf, READS, type Tell } from "../staff/bulk";
 import type { Session } from "../staff/session";
-import type { Child } from "./check";
 import { keepAll, recallAll } from "./kept";
+import { groupBy } from "./layout/marks";
+import type { Comparison } from "./ledger/differences";
+import { appliedAt, type Compared, findApplication, type Known, looksImported } from "./ledger/known";
+import type { Checked, Child } from "./model";
 
 const PSEUDONYMS_MAX = 100;
 const CHILDREN_MAX = 1000;
+/** The first version of the rules that records a child's place. */
+const ATTENDANCE_RULES = 5;
 
 export interface Town {
   territory: number;
@@ -20,140 +26,135 @@ export interface Town {
   now: string;
 }
 
-/** An application that the queue has, of a child that was asked about. */
-interface Known {
-  application: number;
-  child: string;
-  kind: Kind;
-  state: State;
-  applied_ms: number;
-  /** The first half of the hash of its code. */
-  secret: string;
-}
-
-/** `new`: not in the queue. `ours`: brought in, and its code is here. `elsewhere`: brought in, and its code is not here.
- * `queued`: somebody entered it otherwise. `ended`: it left the queue. `nobody`: the portal has no pseudonym for its number. */
-export type Place = "new" | "ours" | "elsewhere" | "queued" | "ended" | "nobody";
-
-export interface Compared extends Child {
-  place: Place;
-  /** Its pseudonym. */
-  child: string;
-  application: number;
-  code: string;
-  applied_ms: number;
-  /** The day of `applied_ms`. For a child that is in the queue it is the queue's day, whatever the file has. */
-  applied_day: string;
-}
-
 /** Whoever brings in a register, where, and who wants to know how far it is. */
 export interface Job {
   session: Session;
   actor: Actor;
   town: Town;
-  /** The mark of the file: an entry with a privilege says from which one it comes. */
+  /** The file's fingerprint, which is the evidence of its entries. */
   mark: string;
   tell: Tell;
 }
 
-/** Returns: each number's pseudonym, "" for none. What this browser knows is not asked again. */
-async function findPseudonyms(children: Child[], job: Job): Promise<Map<string, string>> {
-  const known = await recallAll("pseudonyms");
-  const unknown = [...new Set(children.map(({ iin }) => iin))].filter((iin) => !known.has(iin));
+export interface Ledger extends Comparison {
+  kindergartens: Kindergarten[];
+  isClosed: boolean;
+  /** The identity numbers that this browser knows, by pseudonym. It is filled only if children are missing. */
+  numbers: Map<string, string>;
+}
+
+/** Like ask(), but waits while the gateway is unreachable or busy. */
+async function read<T>(path: string, job: Job, question: Question = { isAgain: true }): Promise<T> {
+  let answer: T | undefined;
+  await forAll([path], { tell: (progress) => progress.problem && job.tell(progress) }, 1, async () => {
+    answer = await ask<T>(path, question);
+  });
+  return answer!;
+}
+
+/** Adds the pseudonyms of NUMBERS to KNOWN, with "" for none, and stores them in the browser. */
+async function findPseudonyms(numbers: string[], known: Map<string, string>, job: Job): Promise<void> {
+  const unknown = [...new Set(numbers)].filter((iin) => !known.has(iin));
   await forAll(partsOf(unknown, PSEUDONYMS_MAX), job, READS, async (iin) => {
     const { child } = await ask<{ child: (string | null)[] }>("pseudonyms", { body: { iin }, authorize: job.session.authorize });
     const told = iin.map((number, i): [string, string] => [number, child[i] ?? ""]);
     await keepAll("pseudonyms", told);
     told.forEach(([number, pseudonym]) => known.set(number, pseudonym));
   });
-  return known;
 }
 
-const keyOf = (child: string, kind: Kind) => `${child} ${kind}`;
-const codeKey = ({ town }: Job, { child, kind }: Compared) => `${town.territory} ${keyOf(child, kind)}`;
+const knownPath = ({ town }: Job): string => `territories/${town.territory}/known`;
 
-/** Who has ended may have come again: the last application counts, and before it one that lives. */
-async function findKnown(children: string[], job: Job): Promise<Map<string, Known>> {
-  const found = new Map<string, Known>();
-  const hasEnded = ({ state }: Known) => state === "withdrawn" || state === "enrolled";
-  await forAll(partsOf(children, CHILDREN_MAX), job, READS, async (child) => {
-    const path = `territories/${job.town.territory}/known`;
-    const { applications } = await ask<{ applications: Known[] }>(path, { body: { child }, authorize: job.session.authorize });
-    for (const known of applications) {
-      const key = keyOf(known.child, known.kind);
-      if (!found.has(key) || !hasEnded(known) || hasEnded(found.get(key)!)) found.set(key, known);
-    }
+/** Returns all applications of the CHILDREN by pseudonym, the oldest first. */
+async function findKnown(children: string[], job: Job): Promise<Map<string, Known[]>> {
+  const found = new Map<string, Known[]>();
+  await forAll(partsOf([...new Set(children)].filter(Boolean), CHILDREN_MAX), job, READS, async (child) => {
+    const { applications } = await ask<{ applications: Known[] }>(knownPath(job), { body: { child }, authorize: job.session.authorize });
+    for (const known of applications) found.set(known.child, [...(found.get(known.child) ?? []), known]);
   });
   return found;
 }
 
-/** The time that the ledger gets: the old order is in its milliseconds. */
-const timeOf = ({ day, order }: Child, { now }: Town) => Date.parse(`${day}T00:00:00${now.slice(19)}`) + order;
-
-function dayOf(time_ms: number, { now }: Town): string {
-  const offset_ms = Date.parse(`${now.slice(0, 19)}Z`) - Date.parse(now);
-  return new Date(time_ms + offset_ms).toISOString().slice(0, 10);
+/** Returns the territory's applications that are live or attend. */
+async function listActive(job: Job): Promise<Known[]> {
+  const active: Known[] = [];
+  for (let after: number | undefined = 0; after !== undefined; ) {
+    const page: { applications: Known[]; next?: number } = await read(knownPath(job), job, { body: { after }, authorize: job.session.authorize });
+    active.push(...page.applications);
+    after = page.next;
+  }
+  return active;
 }
 
-async function placeOf(known: Known | undefined, code: string | undefined, applied_ms: number): Promise<Place> {
-  if (!known) return "new";
-  if (known.state === "withdrawn" || known.state === "enrolled") return "ended";
-  if (code && (await hashCode(code)).startsWith(known.secret)) return "ours";
-  return known.applied_ms === applied_ms ? "elsewhere" : "queued";
+export const codeKey = ({ town }: Job, { child, kind }: { child: string; kind: Kind }): string => `${town.territory} ${child} ${kind}`;
+
+/** Sets `code` and `spentCode` of CHILD. A code is stored under the kind that the file had, so it moves when that is corrected. */
+async function findCode(child: Compared, applications: Known[], codes: Map<string, string>, job: Job): Promise<void> {
+  const ownerOf = async (key: string): Promise<Known | undefined> => {
+    const hash = codes.get(key) && applications.length > 0 ? await hashCode(codes.get(key)!) : "";
+    return applications.find(({ secret }) => hash.startsWith(secret));
+  };
+  const key = codeKey(job, child);
+  const otherKey = codeKey(job, { child: child.child, kind: child.kind === "ordinary" ? "correctional" : "ordinary" });
+  if (child.known && (await ownerOf(otherKey)) === child.known) {
+    const swapped: [string, string][] = [[key, codes.get(otherKey)!], [otherKey, codes.get(key) ?? ""]];
+    await keepAll("codes", swapped);
+    swapped.forEach(([name, code]) => codes.set(name, code));
+  }
+  const owner = await ownerOf(key);
+  if (child.known && owner === child.known) child.code = codes.get(key)!;
+  else if (child.known || owner) child.spentCode = codes.get(key);
 }
 
-/** Says for each child where it stands. Throws: a Problem. */
-export async function compare(children: Child[], job: Job): Promise<Compared[]> {
-  const pseudonyms = await findPseudonyms(children, job);
-  const known = await findKnown([...new Set(children.map(({ iin }) => pseudonyms.get(iin)!).filter(Boolean))], job);
+async function compareChildren(children: Child[], pseudonyms: Map<string, string>, job: Job): Promise<Compared[]> {
+  const { now } = job.town;
+  const applications = await findKnown(children.map(({ iin }) => pseudonyms.get(iin)!), job);
+  const rows = groupBy(children, ({ iin }) => iin);
+  const allKinds = new Set(children.map(({ kind }) => kind));
   const codes = await recallAll("codes");
   const compared: Compared[] = [];
   for (const one of children) {
-    const child = pseudonyms.get(one.iin)!;
-    const found = known.get(keyOf(child, one.kind));
-    const applied_ms = timeOf(one, job.town);
-    const kept_ms = found?.applied_ms ?? applied_ms;
-    const whole = { ...one, child, application: found?.application ?? 0, applied_ms: kept_ms, applied_day: dayOf(kept_ms, job.town), code: "" };
-    const code = codes.get(codeKey(job, { ...whole, place: "new" }));
-    compared.push({ ...whole, code: code ?? "", place: child ? await placeOf(found, code, applied_ms) : "nobody" });
+    const pseudonym = pseudonyms.get(one.iin)!;
+    const own = applications.get(pseudonym) ?? [];
+    const known = findApplication(one, own, { ownKinds: rows.get(one.iin)!.map(({ kind }) => kind), allKinds, now });
+    const child: Compared = { ...one, child: pseudonym, applied_ms: appliedAt(one, now), known, isImported: false, code: "" };
+    await findCode(child, own, codes, job);
+    child.isImported = known !== undefined && (child.code !== "" || looksImported(known) || known.applied_ms === child.applied_ms);
+    compared.push(child);
   }
   return compared;
 }
 
-/** Gives each child a code that this browser keeps; if it can not, no entry leaves. What another tab has given meanwhile stays.
- * IS_ANEW: the code that was compared does not count any more. */
-async function giveCodes(children: Compared[], job: Job, isAnew = false) {
-  const codes = await recallAll("codes");
-  for (const child of children) {
-    const kept = codes.get(codeKey(job, child));
-    child.code = kept && !(isAnew && kept === child.code) ? kept : drawCode();
-  }
-  await keepAll("codes", children.map((child) => [codeKey(job, child), child.code]));
+/** Divides the applications that belong to no child of the file. Identity numbers are rationed, so those of the other rows are sent
+ * only if there is such an application. A child whose row is left out is not missing. */
+async function compareOthers(others: Known[], checked: Checked, pseudonyms: Map<string, string>, job: Job): Promise<Pick<Comparison, "gone" | "missing">> {
+  if (others.length === 0) return { gone: [], missing: [] };
+  const leftOut = checked.faults.flatMap(({ wrong, iin = "" }) => (wrong !== "twice" && wrong !== "left" && readIin(iin) && !isAdult(iin) ? iin : []));
+  await findPseudonyms([...checked.gone.map(({ iin }) => iin), ...leftOut], pseudonyms, job);
+  const goneRows = new Map(checked.gone.map((gone) => [`${pseudonyms.get(gone.iin)} ${gone.kind}`, gone]));
+  const mentioned = new Set(leftOut.map((iin) => pseudonyms.get(iin)));
+  const rowOf = ({ child, kind }: Known): Checked["gone"][number] | undefined => goneRows.get(`${child} ${kind}`);
+  return {
+    gone: others.filter(rowOf).map((known) => ({ gone: rowOf(known)!, known })),
+    missing: others.filter((known) => !rowOf(known) && !mentioned.has(known.child) && looksImported(known)),
+  };
 }
 
-/** Enters the children that are `new`. Returns: what the rules refused. Throws: a Problem. */
-export async function bring(children: Compared[], job: Job): Promise<Map<number, Problem>> {
-  const refused = new Map<number, Problem>();
-  await giveCodes(children, job);
-  await forAll(children, job, WRITES, async ({ row, birth_year, kind, category, child, code, applied_ms }) => {
-    const evidence = category === "general" ? NO_EVIDENCE : job.mark;
-    const secret_hash = await hashCode(code);
-    const { territory } = job.town;
-    const command = { type: "application", territory, birth_year, kind, category, evidence, child, secret_hash, applied_at: applied_ms } as const;
-    try {
-      await writeOnce("applications", command, job, "");
-    } catch (problem) {
-      if (!isRefusal(problem)) throw problem;
-      refused.set(row, problem);
-    }
-  });
-  return refused;
-}
-
-/** Gives new codes to the children that are `elsewhere`. Throws: a Problem. */
-export async function renew(children: Compared[], job: Job): Promise<void> {
-  await giveCodes(children, job, true);
-  await forAll(children, job, WRITES, async ({ application, code }) => {
-    await writeOnce(`applications/${application}/secret`, { type: "secret", application, secret_hash: await hashCode(code) }, job, "");
-  });
+/** Throws: a Problem. */
+export async function compare(checked: Checked, job: Job): Promise<Ledger> {
+  const { territory, now } = job.town;
+  const pseudonyms = await recallAll("pseudonyms");
+  await findPseudonyms(checked.children.map(({ iin }) => iin), pseudonyms, job);
+  const children = await compareChildren(checked.children, pseudonyms, job);
+  const matched = new Set(children.map(({ known }) => known?.application));
+  const others = (await listActive(job)).filter(({ application }) => !matched.has(application));
+  const { gone, missing } = await compareOthers(others, checked, pseudonyms, job);
+  const [{ rules }, { territories }, { kindergartens }] = await Promise.all([
+    read<Config>("config", job),
+    read<Territories>("territories", job),
+    read<{ kindergartens: Kindergarten[] }>(`territories/${territory}/kindergartens`, job),
+  ]);
+  const isClosed = territories.some((one) => one.territory === territory && one.settings.register_closed);
+  const numbers = new Map(missing.length > 0 ? [...pseudonyms].map(([iin, child]) => [child, iin]) : []);
+  return { children, gone, missing, now, hasAttendance: rules >= ATTENDANCE_RULES, kindergartens, isClosed, numbers };
 }

@@ -56,20 +56,22 @@ export const partsOf = <T>(items: T[], size: number): T[][] =>
 /** Signs COMMAND and posts it to PATH. The request id is a hash of OCCASION and the command, so a retry is written once.
  *
  * The ledger also answers a later, deliberate repetition with the first result. A command that can be undone and then
- * be needed again must therefore have a new OCCASION for each run, such as newKey(). Throws: a Problem. */
+ * be needed again must therefore have a new OCCASION for each run, such as newKey(). The id begins with the hexadecimal
+ * PREFIX. Throws: a Problem. */
 export async function writeOnce<T>(
   path: string,
   command: Command,
   { session, actor }: { session: Session; actor: Actor },
   occasion: string,
   besides: object = {},
+  prefix = "",
 ): Promise<T> {
-  const request = toHex((await sha256(fromText(occasion + JSON.stringify(command)))).slice(0, 16));
+  const request = (prefix + toHex(await sha256(fromText(occasion + JSON.stringify(command))))).slice(0, 32);
   return prepareWrite<T>(session, actor, path, command, request, besides)();
 }
 
 /** Whether the problem concerns only one entry. Any other problem would recur for every entry. */
-export const isRefusal = (problem: unknown): problem is Problem => problem instanceof Problem && (problem.status === 409 || problem.status === 400);
+export const isRefusal = (problem: unknown): problem is Problem => problem instanceof Problem && [400, 409, 412].includes(problem.status);
 
 /** Runs ACT when no other tab of this browser runs a bulk action. WAITS is called if one does. */
 export async function alone<T>(act: () => Promise<T>, waits: () => void): Promise<T> {

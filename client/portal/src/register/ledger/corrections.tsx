@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Shows how a file differs from the ledger, and lets the administrator choose the corrections by kind and by child. */
+import type { ComponentChildren, JSX } from "preact";
+import { useState } from "preact/hooks";
+import { category as categories, kind as kinds, listed } from "words";
+import { corrections as words, doubt, effect, ledger as common, obstacle, subject as subjects } from "words/importing";
+
+import { Button } from "../../parts/button";
+import { Confirm } from "../../parts/confirm";
+import { fullDate } from "../../words/dates";
+import { count, t } from "../../words/say";
+import type { Ledger } from "../queue";
+import { type Correction, type Subject, SUBJECTS } from "./differences";
+import { type Known, localDay } from "./known";
+import { type Line, Listing, nameOf, Paged, saveLines } from "./listing";
+
+const CALLING_ORDER = ["out_of_turn", "first_priority", "general"];
+
+/** Returns the old value, the new value and the effect on the child. */
+function describe({ subject, known, wanted, kindergarten }: Correction, { now, kindergartens }: Ledger): [string, string, string] {
+  const attending = (number?: number): string => t(words.attends, { name: kindergartens.find((one) => one.kindergarten === number)?.name ?? "" });
+  const standing = known.attends ? attending(known.attends) : listed[known.state];
+  const queueOf = ({ birth_year, kind }: Pick<Known, "birth_year" | "kind">): string => `${birth_year}, ${kinds[kind]}`;
+  if (!wanted) return known.attends ? [standing, words.no_place, effect.leaves] : [standing, listed.withdrawn, known.state === "referred" ? effect.returns_place : effect.withdraws];
+  const moves = wanted.applied_ms < known.applied_ms ? effect.earlier : effect.later;
+  if (subject === "date") return [fullDate(localDay(known.applied_ms, now)), fullDate(wanted.day), moves];
+  if (subject === "order") return [t(words.old_order, { date: fullDate(wanted.day) }), words.new_order, effect.order];
+  if (subject === "queue") return [queueOf(known), queueOf(wanted), effect.queue];
+  if (subject === "returns") return [standing, listed.waiting, effect.returns];
+  if (subject === "attends") return [standing, attending(kindergarten), known.state === "enrolled" ? effect.moves : effect.attends];
+  const isHigher = CALLING_ORDER.indexOf(wanted.category) < CALLING_ORDER.indexOf(known.category);
+  return [categories[known.category], categories[wanted.category], isHigher ? effect.higher : effect.lower];
+}
+
+const childOf = ({ known, wanted, gone }: Correction, { numbers }: Ledger): Omit<Line, "text"> => ({
+  row: wanted ?? gone,
+  iin: (wanted ?? gone)?.iin ?? numbers.get(known.child),
+  application: known.application,
+});
+
+/** ENDING is a sentence that replaces the effect. */
+export function lineOf(correction: Correction, ledger: Ledger, ending?: string): Line {
+  const [before, after, result] = describe(correction, ledger);
+  const last = ending ?? `${result} ${correction.doubt && correction.doubt !== "absent" ? doubt[correction.doubt] : ""}`.trim();
+  return { ...childOf(correction, ledger), text: `${subjects[correction.subject]}: ${before} → ${after}. ${last}` };
+}
+
+const keyOf = ({ subject, known }: Correction): string => `${subject}-${known.application}`;
+
+/** The administrator's choices by keyOf(). A correction without one is selected unless it has a doubt. */
+export type Picks = Record<string, boolean>;
+
+const isPicked = (correction: Correction, picks: Picks): boolean => picks[keyOf(correction)] ?? !correction.doubt;
+
+function Tick({ id, isOn, onChange, children }: { id: string; isOn: boolean; onChange: (isOn: boolean) => void; children: ComponentChildren }): JSX.Element {
+  return (
+    <div class="tick">
+      <label>
+        <input id={id} type="checkbox" checked={isOn} onChange={({ currentTarget }) => onChange(currentTarget.checked)} />
+        <span>{children}</span>
+      </label>
+    </div>
+  );
+}
+
+interface GroupProps {
+  subject: Subject;
+  corrections: Correction[];
+  ledger: Ledger;
+  picks: Picks;
+  onPicks: (picks: Picks) => void;
+}
+
+function Group({ subject, corrections, ledger, picks, onPicks }: GroupProps): JSX.Element {
+  const picked = corrections.filter((correction) => isPicked(correction, picks)).length;
+  const areAllDoubted = corrections.every((correction) => correction.doubt);
+  const pickAll = (isOn: boolean): void =>
+    onPicks({ ...picks, ...Object.fromEntries(corrections.map((correction) => [keyOf(correction), isOn && (areAllDoubted || !correction.doubt)])) });
+  return (
+    <div class="card edged note" role="group" aria-label={subjects[subject]}>
+      <Tick id={`all-${subject}`} isOn={picked > 0} onChange={pickAll}>
+        <b>{t(words.group, { subject: subjects[subject], picked: count(picked), all: count(corrections.length) })}</b>
+      </Tick>
+      {subject === "missing" && <p class="note">{words.missing_how}</p>}
+      <Paged items={corrections}>
+        {(correction) => {
+          const [before, after, result] = describe(correction, ledger);
+          const key = keyOf(correction);
+          return (
+            <Tick key={key} id={key} isOn={isPicked(correction, picks)} onChange={(isOn) => onPicks({ ...picks, [key]: isOn })}>
+              {nameOf(childOf(correction, ledger))}
+              <br />
+              {before} → <b>{after}</b>
+              <br />
+              <small>
+                {result} {correction.doubt && correction.doubt !== "absent" && <b>{doubt[correction.doubt]}</b>}
+              </small>
+            </Tick>
+          );
+        }}
+      </Paged>
+    </div>
+  );
+}
+
+interface CorrectionsProps extends Pick<GroupProps, "corrections" | "ledger" | "picks" | "onPicks"> {
+  onCorrect: (corrections: Correction[]) => void;
+}
+
+export function Corrections({ corrections, onCorrect, ...shared }: CorrectionsProps): JSX.Element {
+  const { ledger, picks } = shared;
+  const [isAsking, setAsking] = useState(false);
+  const possible = corrections.filter((correction) => !correction.obstacle);
+  const picked = possible.filter((correction) => isPicked(correction, picks));
+  const grouped = (some: Correction[]): [Subject, Correction[]][] =>
+    SUBJECTS.map((subject): [Subject, Correction[]] => [subject, some.filter((one) => one.subject === subject)]).filter(([, own]) => own.length > 0);
+  const doubted = picked.filter((correction) => correction.doubt === "changed").length;
+  const impossible = corrections.flatMap((correction) => (correction.obstacle ? lineOf(correction, ledger, obstacle[correction.obstacle]) : []));
+  return (
+    <>
+      {possible.length > 0 && (
+        <section id="corrections">
+          <h2>{t(words.title, { n: possible.length })}</h2>
+          <p>{words.how}</p>
+          {grouped(possible).map(([subject, own]) => (
+            <Group key={subject} subject={subject} corrections={own} {...shared} />
+          ))}
+          <Button icon="save" onClick={() => saveLines(possible.map((one) => lineOf(one, ledger)), "kezek-differences.csv")}>
+            {common.save}
+          </Button>
+          {picked.length > 0 && <Button onClick={() => setAsking(true)}>{t(words.correct, { n: picked.length })}</Button>}
+        </section>
+      )}
+      {isAsking && picked.length > 0 && (
+        <Confirm question={t(words.sure, { n: picked.length })} act={words.yes} onYes={() => onCorrect(picked)} onNo={() => setAsking(false)}>
+          {grouped(picked).map(([subject, own]) => (
+            <p key={subject}>{`${subjects[subject]}: ${count(own.length)}`}</p>
+          ))}
+          {doubted > 0 && <p class="bold">{t(words.undoes, { n: doubted })}</p>}
+          <p>{words.recorded}</p>
+        </Confirm>
+      )}
+      <Listing title={words.impossible} lines={impossible} file="kezek-not-corrected.csv" />
+    </>
+  );
+}

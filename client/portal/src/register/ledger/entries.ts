@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Writes the entries of an import. The entries of one child are written in order, and each leaves a state from which the next
+ * comparison continues. */
+import { newKey, type Problem } from "../../data/ask";
+import { drawCode, hashCode } from "../../data/code";
+import { NO_EVIDENCE } from "../../desk/evidence";
+import type { Command } from "../../record/record";
+import { forAll, isRefusal, writeOnce, WRITES } from "../../staff/bulk";
+import { keepAll, recallAll } from "../kept";
+import { groupBy } from "../layout/marks";
+import { codeKey, type Job } from "../queue";
+import type { Correction, KindergartenOf } from "./differences";
+import { type Compared, localTime, type Present } from "./known";
+
+/** The beginning of each request id, as in statemachine/record/import_request.h. */
+const REQUEST_PREFIX = "6b7a722f";
+
+type Write = <T>(path: string, command: Command, besides?: object) => Promise<T>;
+
+/** An entry that the rules refused, with the child or the correction that it was for. */
+export interface Refusal<T> {
+  item: T;
+  problem: Problem;
+}
+
+/** Calls ACT for all ITEMS. Each run has request ids of its own, so a correction can be made, undone and made again. */
+async function writeAll<T>(items: T[], job: Job, act: (item: T, write: Write) => Promise<unknown>): Promise<Refusal<T>[]> {
+  const occasion = newKey();
+  const refusals: Refusal<T>[] = [];
+  await forAll(items, job, WRITES, async (item) => {
+    try {
+      await act(item, (path, command, besides) => writeOnce(path, command, job, occasion, besides, REQUEST_PREFIX));
+    } catch (problem) {
+      if (!isRefusal(problem)) throw problem;
+      refusals.push({ item, problem });
+    }
+  });
+  return refusals;
+}
+
+type Change = Command & { application: number };
+
+const change = (write: Write, command: Change, besides?: object): Promise<unknown> =>
+  write(`applications/${command.application}/${command.type}`, command, besides);
+
+/** Returns a code for each child, which this browser has stored; if it cannot, no entry is sent. A code that an interrupted run or
+ * another tab has given is kept, because its entry may still arrive. */
+async function giveCodes(children: Compared[], job: Job): Promise<Map<Compared, string>> {
+  const kept = await recallAll("codes");
+  const codes = new Map<Compared, string>();
+  for (const child of children) {
+    const code = kept.get(codeKey(job, child));
+    codes.set(child, code && code !== child.spentCode ? code : drawCode());
+  }
+  await keepAll("codes", [...codes].map(([child, code]) => [codeKey(job, child), code]));
+  return codes;
+}
+
+/** Creates the application of CHILD, and returns its number. A closed register takes no date, so the date is corrected afterwards.
+ * For a child with a place, the gateway makes the application rest, so that it is not called. */
+async function apply(child: Compared, code: string, isClosed: boolean, { town, mark }: Job, write: Write): Promise<number> {
+  const { birth_year, kind, category, applied_ms } = child;
+  const fields = { territory: town.territory, birth_year, kind, category, evidence: category === "general" ? NO_EVIDENCE : mark };
+  const command = { type: "application", ...fields, child: child.child, secret_hash: await hashCode(code), applied_at: isClosed ? undefined : applied_ms } as const;
+  const { application } = await write<{ application: number }>("applications", command, child.attends === undefined ? {} : { rest_with_code: code });
+  if (isClosed && !child.isUndated) await change(write, { type: "redate", application, applied_at: applied_ms, evidence: mark });
+  return application;
+}
+
+/** Enters new children, and records the places of those that have one. Throws: a Problem that concerns all entries. */
+export async function bring(children: Compared[], kindergartenOf: KindergartenOf, isClosed: boolean, job: Job): Promise<Refusal<Compared>[]> {
+  const codes = await giveCodes(children.filter(({ known }) => !known), job);
+  // Children with a place come first, so that they pass through the queue before others stand in it.
+  const ordered = [...children.filter(({ attends }) => attends !== undefined), ...children.filter(({ attends }) => attends === undefined)];
+  return writeAll(ordered, job, async (child, write) => {
+    const application = child.known?.application ?? (await apply(child, codes.get(child)!, isClosed, job, write));
+    if (child.attends === undefined) return;
+    try {
+      await change(write, { type: "attend", application, kindergarten: kindergartenOf(child)!, evidence: job.mark });
+    } catch (problem) {
+      // Another administrator has just imported this child, so our application is a second one.
+      if (isRefusal(problem) && problem.type === "duplicate") await change(write, { type: "withdraw", application });
+      throw problem;
+    }
+  });
+}
+
+/** Gives new codes to the children. Throws: a Problem that concerns all entries. */
+export async function renew(children: Present[], job: Job): Promise<Refusal<Compared>[]> {
+  const codes = await giveCodes(children, job);
+  return writeAll(children, job, async (child, write) =>
+    change(write, { type: "secret", application: child.known.application, secret_hash: await hashCode(codes.get(child)!) }),
+  );
+}
+
+function commandsOf({ subject, known, wanted, kindergarten }: Correction, evidence: string): Change[] {
+  const { application } = known;
+  if (!wanted) return [{ type: known.attends ? "leave" : "withdraw", application }];
+  const { birth_year, kind, category, applied_ms } = wanted;
+  if (subject === "returns") return [{ type: "reinstate", application }];
+  if (subject === "category") return [{ type: "reclassify", application, category, evidence }];
+  if (subject === "queue") return [{ type: "correct", application, birth_year, kind }];
+  if (subject !== "attends") return [{ type: "redate", application, applied_at: applied_ms, evidence }];
+  const attend: Change = { type: "attend", application, kindergarten: kindergarten!, evidence };
+  if (known.attends) return [{ type: "leave", application }, attend];
+  return known.state === "called" ? [{ type: "rest", application }, attend] : [attend];
+}
+
+/** The rules check the date against the birth year at each entry, so an earlier birth year is written before the date. */
+const comesFirst = ({ subject, known, wanted }: Correction): number => Number(subject === "queue" && wanted!.birth_year < known.birth_year);
+
+/** Writes the corrections, which are in the order of SUBJECTS for each application. An application that has changed since it was
+ * compared is refused. Throws: a Problem that concerns all entries. */
+export function correct(corrections: Correction[], job: Job): Promise<Refusal<Correction[]>[]> {
+  return writeAll([...groupBy(corrections, ({ known }) => known).values()], job, async (own, write) => {
+    const { state, category, birth_year, kind, applied_ms, attends } = own[0].known;
+    const seen = { state, category, birth_year, kind, applied_at: localTime(applied_ms, job.town.now), attends };
+    const commands = [...own].sort((a, b) => comesFirst(b) - comesFirst(a)).flatMap((correction) => commandsOf(correction, job.mark));
+    for (const [i, command] of commands.entries()) await change(write, command, i === 0 ? { seen } : {});
+  });
+}

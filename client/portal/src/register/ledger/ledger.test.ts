@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import type { Kind } from "../../data/answers";
+import type { Child } from "../model";
+import { type Comparison, findCorrections, isUnfinished } from "./differences";
+import { makeMatcher } from "./kindergartenNames";
+import { appliedAt, type Compared, findApplication, type Known, looksImported } from "./known";
+
+const NOW = "2026-11-24T10:00:00+05:00";
+const QUEUE = { birth_year: 2022, kind: "ordinary", category: "general" } as const;
+
+const row = (more: Partial<Child> = {}): Child => ({ sheet: "", row: 0, number: "", name: "", phone: "", parent: "", iin: "", ...QUEUE, day: "2023-03-05", order: 7, ...more });
+
+const application = (more: Partial<Known> = {}): Known => ({
+  ...{ application: 100, child: "c", ...QUEUE, state: "waiting", applied_ms: appliedAt(row(), NOW), secret: "", origin: "import", changed: [] },
+  ...more,
+});
+
+const compared = (child: Child, known?: Known): Compared => ({ ...child, child: "c", applied_ms: appliedAt(child, NOW), known, isImported: !!known && looksImported(known), code: "" });
+
+/** Returns each correction as its subject, and its obstacle or else its doubt. Every place is in kindergarten 3. */
+const offered = (children: Compared[], more: Partial<Comparison> = {}): string[] =>
+  findCorrections({ children, gone: [], missing: [], now: NOW, hasAttendance: true, ...more }, () => 3).map(({ subject, doubt, obstacle }) =>
+    [subject, obstacle ? `!${obstacle}` : doubt && `?${doubt}`].filter(Boolean).join(""),
+  );
+
+const one = (child: Partial<Child>, known: Partial<Known> = {}): string[] => offered([compared(row(child), application(known))]);
+
+test("each difference is one correction, and an equal child has none", () => {
+  assert.deepEqual(one({}), []);
+  assert.deepEqual(one({ day: "2023-01-01", category: "out_of_turn", birth_year: 2021, attends: "3" }), ["date", "category", "queue", "attends"]);
+  assert.deepEqual(one({ kind: "correctional" }), ["queue"]);
+  assert.deepEqual(one({ attends: "3", day: "2026-11-24", isUndated: true }, { state: "enrolled", attends: 3 }), []);
+  assert.deepEqual(one({ attends: "3" }, { state: "enrolled", attends: 2 }), ["attends"]);
+  assert.deepEqual(one({}, { state: "withdrawn" }), ["returns"]);
+});
+
+test("what somebody else changed or entered is not selected, and only that fact", () => {
+  assert.deepEqual(one({ day: "2023-01-01", category: "out_of_turn" }, { changed: ["category"] }), ["date", "category?changed"]);
+  assert.deepEqual(one({}, { state: "withdrawn", changed: ["place"] }), ["returns?changed"]);
+  assert.deepEqual(one({ day: "2023-01-01" }, { origin: "new" }), ["date?entered"]);
+  assert.deepEqual(one({ day: "2023-01-01" }, { origin: "dated", applied_ms: Date.parse("2023-03-05T23:59:59.999+05:00") }), ["date?entered"]);
+  assert.deepEqual(one({ day: "2023-01-01" }, { origin: "dated" }), ["date"], "an earlier release imported it");
+  const gone = { sheet: "", row: 0, iin: "", name: "", kind: "ordinary" } as const;
+  const left = [application(), application({ state: "referred" }), application({ changed: ["place"] })].map((known) => ({ gone, known }));
+  assert.deepEqual(offered([], { gone: left, missing: [application()] }), ["left", "left?offered", "left?changed", "missing?absent"]);
+});
+
+test("what the state does not allow has its reason", () => {
+  assert.deepEqual(one({ day: "2023-01-01", category: "out_of_turn", attends: "3" }, { state: "called" }), ["date!called", "category", "attends?offered"]);
+  assert.deepEqual(one({ category: "out_of_turn", attends: "3" }, { state: "referred" }), ["category!referred", "attends!referred"]);
+  assert.deepEqual(one({ birth_year: 2021, attends: "3" }, { state: "paused" }), ["queue", "attends!paused"]);
+  assert.deepEqual(one({}, { state: "enrolled", attends: 2, changed: ["place"] }), ["returns!enrolled"]);
+  assert.deepEqual(one({ attends: "3" }, { state: "enrolled", attends: 2, in_transfer: true }), ["attends!transfer"]);
+  assert.deepEqual(offered([compared(row({ attends: "3" }), application())], { hasAttendance: false }), ["attends!rules"]);
+});
+
+test("shifted numbers are corrected only where they change the order", () => {
+  const at = (order: number, was?: number): Compared => compared(row({ order }), was ? application({ applied_ms: appliedAt(row({ order: was }), NOW) }) : undefined);
+  assert.deepEqual(offered([at(4, 5), at(5, 6), at(6, 7)]), []);
+  assert.deepEqual(offered([at(5, 6), at(6, 5), at(7, 7)]), ["order", "order"]);
+  assert.deepEqual(offered([at(5), at(6, 5), at(7, 6)]), ["order", "order"], "the new child would stand behind the old 5");
+});
+
+test("an interrupted import is finished, and is not a correction", () => {
+  const child = compared(row({ attends: "3" }), application({ state: "resting" }));
+  assert.deepEqual([isUnfinished(child), offered([child])], [true, []]);
+  assert.equal(isUnfinished(compared(row({ attends: "3" }), application({ state: "resting", changed: ["place"] }))), false);
+});
+
+test("a changed kind finds the old application, unless the child is in both queues", () => {
+  const known = application();
+  const find = (child: Partial<Child>, allKinds: Kind[], ownKinds: Kind[] = ["correctional"], found = known): Known | undefined =>
+    findApplication(row({ kind: "correctional", ...child }), [found], { ownKinds, allKinds: new Set(allKinds), now: NOW });
+  const later = { day: "2024-01-01" };
+  assert.equal(find({}, ["correctional"]), known);
+  assert.equal(find(later, ["ordinary", "correctional"]), known);
+  assert.equal(find(later, ["correctional"]), undefined, "a separate register");
+  assert.equal(find({}, ["ordinary", "correctional"], ["ordinary", "correctional"]), undefined);
+  assert.ok(find(later, ["correctional"], ["correctional"], application({ changed: ["queue"] })), "a clerk changed the kind");
+});
+
+test("a kindergarten is certain only if it alone explains the whole text", () => {
+  const match = makeMatcher(
+    [["№ 7 «Балапан»", "ГККП «Ясли-сад № 7 «Балапан» акимата города"], ["№ 17 «Қарлығаш»"], ["Ақбота"], ["№ 2 «Күншуақ»"], ["№ 3 «Күншуақ»"], ["Алтын сақа"], ["№ 9 «Ертегі»"]].map(
+      ([name, legal_name], i) => ({ kindergarten: i + 1, name, legal_name, open: i !== 6 }),
+    ),
+  );
+  const certain = { 1: ["7", "д/с №07", "я/с Балапан", "Ясли-сад № 7 Балапан акимата города", "Бaлaпaн"], 2: ["Карлыгаш", "№17 балабақша"], 3: ["зачислен в АКБОТА"], 5: ["Куншуак 3"] };
+  for (const [number, texts] of Object.entries(certain)) for (const text of texts) assert.equal(match(text).certain?.kindergarten, Number(number), text);
+  for (const text of ["Куншуак", "№ 7 Карлыгаш", "1", "школа № 7", "направление № 7 от 02.03.2024", "Алтын", "детский сад", "Ертеги", "да"]) assert.equal(match(text).certain, undefined, text);
+  assert.deepEqual(match("Куншуак").similar.map(({ kindergarten }) => kindergarten), [4, 5]);
+});

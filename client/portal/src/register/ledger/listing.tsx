@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What the lists of a comparison share: how they name a child, show a long list in parts, and save it for Excel. */
+import type { ComponentChildren, JSX } from "preact";
+import { useState } from "preact/hooks";
+import { table } from "words";
+import { ledger } from "words/importing";
+import { register } from "words/register";
+
+import { save } from "../../data/files";
+import { Button } from "../../parts/button";
+import { t } from "../../words/say";
+import { rowName } from "../faults";
+import type { Position } from "../model";
+import { sheetOf } from "../sheet";
+
+const PAGE_SIZE = 10;
+
+/** A child in a list, and what the list says about it. */
+export interface Line {
+  row?: Position & { name: string };
+  iin?: string;
+  application?: number;
+  text: string;
+}
+
+export const nameOf = ({ row, iin, application }: Omit<Line, "text">): string =>
+  [row?.name || iin, row && rowName(row), application && t(ledger.application, { application: String(application) })].filter(Boolean).join(" · ");
+
+export function saveLines(lines: Line[], file: string): void {
+  const headings = [register.origin, register.name, register.iin, table.application, ledger.remark];
+  const rows = lines.map(({ row, iin = "", application = "", text }) => [row ? rowName(row) : "", row?.name ?? "", iin, application, text]);
+  save(new Blob([sheetOf([headings, ...rows])], { type: "text/csv" }), file);
+}
+
+/** Shows the first ITEMS, and more on request. */
+export function Paged<T>({ items, children: draw }: { items: T[]; children: (item: T, index: number) => ComponentChildren }): JSX.Element {
+  const [shown, setShown] = useState(PAGE_SIZE);
+  return (
+    <>
+      {items.slice(0, shown).map(draw)}
+      {items.length > shown && (
+        <p class="note">
+          <button class="plain" type="button" onClick={() => setShown(shown * 3)}>
+            {t(ledger.more, { n: items.length - shown })}
+          </button>
+        </p>
+      )}
+    </>
+  );
+}
+
+/** A section of LINES under the heading TITLE, which has their number as {n}. */
+export function Listing({ title, lines, file }: { title: string; lines: Line[]; file: string }): JSX.Element | null {
+  if (lines.length === 0) return null;
+  return (
+    <section>
+      <h2>{t(title, { n: lines.length })}</h2>
+      <Paged items={lines}>
+        {(line, i) => (
+          <p key={i} class="note">
+            <b>{nameOf(line)}</b>
+            <br />
+            {line.text}
+          </p>
+        )}
+      </Paged>
+      <Button icon="save" onClick={() => saveLines(lines, file)}>
+        {ledger.save}
+      </Button>
+    </section>
+  );
+}
