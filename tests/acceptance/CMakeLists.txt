@@ -23,6 +23,7 @@ foreach(name
         heads
         reach
         register
+        reconciliation
         restore
         ring
         work)

@@ -25,7 +25,7 @@ export interface Reading {
   unused: Unused[];
 }
 
-/** In a table with no more lines than this, a few distinct numbers can be codes. */
+/** In a table with no more lines than this, a few distinct numbers can be codes, and every line can have a date of leaving. */
 const SMALL_TABLE = 12;
 
 /** It keeps what does not depend on the answers, so that answering a question is fast. */
@@ -71,9 +71,10 @@ export class TableColumns {
     if (topic === "kindergarten") return {};
 
     const { length } = this.table.lines;
+    const isLarge = length > SMALL_TABLE;
     const isNumeric = !filled.some(({ cells }) => hasLetters(cells[index]));
     // The questions about roles have covered the order that these would give.
-    const isSequence = content === "date" || (isVaried && (topic === "number" || (content === "integer" && length > SMALL_TABLE)));
+    const isSequence = content === "date" ? topic === "applied" || isLarge : isVaried && (topic === "number" || (content === "integer" && isLarge));
     const isHarmless = topic === "parent" || topic === "born" || isPlainHeading(heading, "harmless");
     const isDismissed = isHarmless || (isNumeric && (content === "phone" || adults >= filled.length || (isSequence && filled.length === length)));
     if (isDismissed) return isHidden ? { suggestion: "ignore" } : { guess: "ignore" };

@@ -211,6 +211,11 @@ test("the time of day orders the children of one day, and the № breaks ties", 
   assert.deepEqual(["time", "number"].map((within) => sequenceOf(answerRows(disputed, { within }))), ["БА", "АБ"]);
 });
 
+test("the № of a child who has a place does not displace a waiting child's", () => {
+  const [first, ...waiting] = sameDay("", "", "").map((row, i) => row.replace(/^\d/, String(i || 1)));
+  assert.equal(sequenceOf(answerRows([HEADINGS, "Зачисленные", first, "Очередь", ...waiting])).replace("А", ""), "БВ");
+});
+
 test("a column that would give another order is a question", () => {
   for (const heading of ["Номер в очереди", "Орны"]) {
     const rows = [`${HEADINGS};${heading}`, ...sameDay(";30", ";20", ";10")];
@@ -218,7 +223,7 @@ test("a column that would give another order is a question", () => {
     assert.equal(sequenceOf(answerRows(rows, { number: "5", column: "ignore" })), "ВБА");
   }
   assert.deepEqual(openOf(checkRows(`${HEADINGS};Номер в очереди`, ...sameDay(";10", ";20"))), []);
-  assert.deepEqual(openOf(checkRows(`${HEADINGS};Дата звонка`, child(1, "02.02.2024"), child(2, "01.02.2024"))), ["role applied: 1 2"]);
+  assert.deepEqual(openOf(checkRows(`${HEADINGS};Дата звонка`, child(1, "02.02.2024"), child(2, "01.02.2024"))), ["role applied: 1 2", "column Дата звонка: 1 2"]);
   const updated = ["ФИО;ИИН;Дата рождения;Дата обновления заявления;Дата подачи", `А;${IINS[1]};01.01.2022;09.09.2025;01.03.2023`];
   assert.deepEqual([openOf(checkRows(...updated)), answerRows(updated).children[0].day], [["role applied: 1"], "2023-03-01"]);
   assert.deepEqual(checkRows(HEADINGS, child(2), child(1).replace("1;", "3;")).misnumbered.map(({ row }) => row), [2]);

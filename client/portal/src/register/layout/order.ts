@@ -34,7 +34,8 @@ function orderByNumber(sameDay: Applicant[]): void {
     const number = Number(/^(\d+)\.?$/.exec(child.number)?.[1]);
     const place = `${number} ${child.sheet}`;
     child.order = number < UNNUMBERED_MS && !taken.has(place) ? number : UNNUMBERED_MS + child.row + 1;
-    taken.add(place);
+    // Those who have a place are often numbered in a list of their own.
+    if (child.attends === undefined) taken.add(place);
   }
 }
 

@@ -7,6 +7,7 @@ import type { Range, Sheet } from "../grid";
 import { isDateLike } from "./days";
 import { filledOf, hasLetters, isColumnCount } from "./headings";
 import { childColumnsOf, type Found } from "./numbers";
+import { withoutIin } from "./remarks";
 import { topicOf } from "./vocabulary";
 
 export interface Pane {
@@ -24,8 +25,9 @@ type Sample = { cells: string[]; children: number[] }[];
 const SAMPLE_SIZE = 60;
 const MOST = 0.7;
 
+/** A number in a sentence does not count. */
 const sampleOf = ({ sheet, numbers }: Pane, top: number, end: number): Sample =>
-  sheet.rows.slice(top, end).map((cells, i) => ({ cells, children: childColumnsOf(numbers[top + i]) }));
+  sheet.rows.slice(top, end).map((cells, i) => ({ cells, children: childColumnsOf(numbers[top + i]).filter((column) => !/^\p{Ll}/u.test(withoutIin(cells[column]))) }));
 
 /** Returns the columns whose numbers come in the same rows as the dates of some column. Numbers in occasional notes do not. */
 function findKeyColumns(sample: Sample): number[] {
@@ -53,7 +55,8 @@ function describe(cells: string[]): string {
 function countTorn(sample: Sample, start: number, edge: number): number {
   const isWhole = (cells: string[], hasChild: boolean): boolean => {
     const count = cells.filter(Boolean).length;
-    return hasChild || count === 0 || (count === 1 ? cells.findIndex(Boolean) < 2 : !cells.some((cell) => /^\d/.test(cell)) || isColumnCount(cells));
+    const isLabel = count <= 2 && cells.findIndex(Boolean) < 2;
+    return hasChild || isLabel || (count > 1 && (!cells.some((cell) => /^\d/.test(cell)) || isColumnCount(cells)));
   };
   const isLeftWhole = ({ cells, children }: Sample[0]): boolean => isWhole(cells.slice(start, edge), children.some((column) => column < edge));
   const isRightWhole = ({ cells, children }: Sample[0]): boolean => isWhole(cells.slice(edge), children.some((column) => column >= edge));
@@ -72,7 +75,7 @@ function findEdge(sample: Sample, first: number, second: number): number | undef
   const signsOf = (edge: number): number[] => [
     -countTorn(sample, start, edge),
     Number(kinds[edge - 1] === "" && kinds[edge] !== ""),
-    Number(sample.some(({ cells }) => cells[edge] && !cells[edge - 1] && !cells[edge + 1] && !cells[second])),
+    Number(sample.some(({ cells }) => cells[edge] && !cells[edge - 1] && 3 * cells.filter(Boolean).length <= width - start)),
     Number(kinds.slice(edge, second).join() === kinds.slice(start, first).join()),
     Number(kinds[edge] === "number"),
     Number(kinds.slice(edge).includes("name")),
@@ -108,10 +111,13 @@ function findBands(pane: Pane): Band[] {
     let [from, to] = [row, row + 1];
     while (from > Math.max(start, row - SAMPLE_SIZE) && rows[from - 1].some(Boolean)) from--;
     while (to < Math.min(rows.length, row + SAMPLE_SIZE) && rows[to].some(Boolean)) to++;
-    const [first, second] = findKeyColumns(sampleOf(pane, from, to));
+    const sample = sampleOf(pane, from, to);
+    const keys = findKeyColumns(sample);
+    // Tables below each other can have their numbers in different columns too, but never in one row.
+    const [first, second] = sample.map(({ children }) => keys.filter((key) => children.includes(key))).filter(({ length }) => length > 1).sort((a, b) => a[0] - b[0] || a[1] - b[1])[0] ?? [];
     row = to - 1;
     if (second === undefined) continue;
-    const paired = from + sampleOf(pane, from, to).findIndex(({ children }) => children.includes(second));
+    const paired = from + sample.findIndex(({ children }) => children.includes(first) && children.includes(second));
     const [top, bottom] = findRows(pane, paired, start, first, second);
     const left = findEdge(sampleOf(pane, Math.max(top, paired - SAMPLE_SIZE), Math.min(Math.max(bottom + 1, to), paired + SAMPLE_SIZE)), first, second);
     if (left !== undefined) bands.push({ top, bottom, left });

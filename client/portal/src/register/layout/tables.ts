@@ -78,7 +78,7 @@ export const distinctOf = (numbers: Found[]): Found[] =>
 
 /** Describes where a row has its identity number and its dates, the earliest date first. */
 function shapeOf({ sheet, numbers }: Pane, row: number): string {
-  const dates = sheet.rows[row].flatMap((cell, i) => (isDateLike(cell) ? [[readDate(cell, "day") ?? readDate(cell, "month") ?? "", i] as const] : []));
+  const dates = sheet.rows[row].flatMap((cell, i) => (isDateLike(cell) ? [[readDate(cell, "day") ?? readDate(cell, "month") ?? "invalid", i] as const] : []));
   return `${childColumnsOf(numbers[row])[0]} ${dates.sort((a, b) => a[0].localeCompare(b[0])).map(([, i]) => i)}`;
 }
 
