@@ -9,7 +9,7 @@ import { type Marked, markOf } from "./marks";
 import { REMARKS } from "./remarks";
 import { type Choice, nameColumnsOf, NO_COLUMN, profile, type Profile, proposeRoles } from "./roles";
 import { groupSimilar } from "./similar";
-import type { Line, Table } from "./tables";
+import { type Line, SMALL_TABLE, type Table } from "./tables";
 import { hasSign, isPlainHeading, type Proposal, proposeForValue, suggestMeaning } from "./vocabulary";
 
 /** What the answers make of a table's columns. */
@@ -24,9 +24,6 @@ export interface Reading {
   valued: Set<number>;
   unused: Unused[];
 }
-
-/** In a table with no more lines than this, a few distinct numbers can be codes, and every line can have a date of leaving. */
-const SMALL_TABLE = 12;
 
 /** It keeps what does not depend on the answers, so that answering a question is fast. */
 export class TableColumns {

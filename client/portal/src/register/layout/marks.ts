@@ -6,7 +6,7 @@ import { type Column, type Mark, MEANINGS, type Question } from "../model";
 import { keyOf } from "./asking";
 import type { Profile } from "./roles";
 import { groupSimilar, withoutLongNumbers } from "./similar";
-import type { Line, Mention, Table } from "./tables";
+import { type Line, type Mention, SMALL_TABLE, type Table } from "./tables";
 import { hasSign, suggestMeaning } from "./vocabulary";
 
 export interface Marked extends Question {
@@ -94,14 +94,15 @@ function traitsOf(looks: readonly (Look | undefined)[]): Trait[] {
 }
 
 /** Returns a function that gives the traits by which a line differs from the rest of its table. A trait that a whole column has
- * is decoration, unless it strikes the text out or the whole table has it. */
-function distinctiveTraits(lines: Line[], profiles: Profile[]): (line: Line) => Trait[] {
+ * is decoration, unless it strikes the text out, or the whole table has it, or the table is one of several and so small that all
+ * its children may be marked. */
+function distinctiveTraits(lines: Line[], profiles: Profile[], isAlone: boolean): (line: Line) => Trait[] {
   const looksOf = ({ source, row }: Line): ReturnType<Sheet["looks"]["get"]> => source.looks.get(row);
   const nameOf = ({ about, text, index }: Trait): string => `${about} ${text} ${index}`;
   const byLooks = [...groupBy(lines, looksOf)].map(([looks, alike]) => ({ looks, count: alike.length, traits: traitsOf(looks ?? []) }));
   const counts = new Map<string, number>();
   for (const { count, traits } of byLooks) for (const name of traits.map(nameOf)) counts.set(name, (counts.get(name) ?? 0) + count);
-  const isEverywhere = (trait: Trait): boolean => counts.get(nameOf(trait)) === lines.length;
+  const isEverywhere = (trait: Trait): boolean => counts.get(nameOf(trait)) === lines.length && (isAlone || lines.length > SMALL_TABLE);
   const isTableWide = (trait: Trait): boolean => profiles.every(({ column, filled }) => filled.length < lines.length || isEverywhere({ ...trait, index: column.index }));
   const kept = new Map(byLooks.map(({ looks, traits }) => [looks, traits.filter((trait) => trait.about === "struck" || !isEverywhere(trait) || isTableWide(trait))]));
   return (line) => kept.get(looksOf(line))!;
@@ -111,7 +112,7 @@ function distinctiveTraits(lines: Line[], profiles: Profile[]): (line: Line) => 
 function lookMarks(tables: Map<Table, Profile[]>): Marked[] {
   const marks = new Map<string, Marked>();
   for (const [table, profiles] of tables) {
-    const traitsIn = distinctiveTraits(table.lines, profiles);
+    const traitsIn = distinctiveTraits(table.lines, profiles, tables.size === 1);
     const columnAt = (index: number): Column => profiles.find(({ column }) => column.index === index)?.column ?? { index, heading: "", isHidden: false, examples: [] };
     for (const line of table.lines) {
       if (traitsIn(line).length === 0) continue;

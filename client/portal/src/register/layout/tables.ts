@@ -66,6 +66,8 @@ interface Label {
   text: string;
 }
 
+/** In a table with no more lines than this, what all lines have in common may be chance. */
+export const SMALL_TABLE = 12;
 const NONE: Found[] = [];
 /** A row with this many cells is too wide for a title. */
 const WIDE = 4;
