@@ -153,10 +153,12 @@ test("doubtful devices are not ticked, and an interrupted approval continues wit
   await button(page, words.reject).click();
   await shows(page, words.rejected, 1);
 
+  await rowOf(page, "waiting", 5).getByRole("checkbox").uncheck();
+
   const index = await town.index();
   let sent = 0;
   await page.route("**/api/v1/actors", (route) => (++sent <= 100 ? route.continue() : route.abort()));
-  await button(page, words.approve, COUNT - 4).click();
+  await button(page, words.approve, COUNT - 5).click();
   await page.getByRole("alert").waitFor();
   await inspect(page, "interrupted-en");
   await page.goto(`${town.url}/icon.svg`);
@@ -170,6 +172,7 @@ test("doubtful devices are not ticked, and an interrupted approval continues wit
     const pages = [page, colleague];
     const approve = (one) => one.locator("#waiting .filled");
     for (const one of pages) await goTo(one, PAGE);
+    await rowOf(colleague, "waiting", 5).getByRole("checkbox").uncheck(); // The first browser remembers this.
     let clerk;
     for (const one of pages) {
       await one.route("**/api/v1/actors", async (route) => {
@@ -179,13 +182,13 @@ test("doubtful devices are not ticked, and an interrupted approval continues wit
       await approve(one).waitFor();
     }
     await Promise.all(pages.map((one) => approve(one).click()));
-    for (const one of pages) await shows(one, words.waiting_title.replace("{n}", "2"));
+    for (const one of pages) await shows(one, words.waiting_title, 3);
     for (const one of pages) await one.locator("#outcome .forward").waitFor();
   }, DESKTOP);
   await page.unroute("**/api/v1/actors");
   const actors = JSON.parse(await town.kezek("actor", "list", "-o", "json"));
   const heads = actors.filter(({ role }) => role === "kindergarten").map(({ kindergarten }) => kindergarten);
-  assert.deepEqual(heads.sort((a, b) => a - b), [1, ...Array.from({ length: COUNT - 5 }, (_, i) => i + 5)]);
+  assert.deepEqual(heads.sort((a, b) => a - b), [1, ...Array.from({ length: COUNT - 6 }, (_, i) => i + 6)]);
   assert.equal(actors.filter(({ role }) => role === "clerk").length, 1);
   assert.deepEqual([...new Set((await headsAfter(index)).map(({ actor }) => actor))].filter((actor) => actor !== 5), [10]);
 });
@@ -207,6 +210,8 @@ test("a leak after the approval is reported, and the device is found and removed
   await button(page, words.refresh).click();
   await shows(page, words.review_title, 1);
   await inspect(page, "review-en");
+  await rowOf(page, "kindergartens", 1).getByRole("checkbox").check();
+  await page.getByText(fill(words.review_first, { name: "№ 1 «Балапан»" })).waitFor();
   const digits = await rowOf(page, "review", 1).locator(".whole").innerText();
   page.requests.length = 0;
   await page.getByRole("link", { name: words.to_devices }).click();
@@ -220,7 +225,7 @@ test("a leak after the approval is reported, and the device is found and removed
 
   await goTo(page, PAGE);
   await button(page, words.create_needed, 2).waitFor();
-  await shows(page, words.waiting_title, 2);
+  await shows(page, words.waiting_title, 3);
   await goTo(head, "/en/staff");
   await shows(head, awaiting.ended);
 });

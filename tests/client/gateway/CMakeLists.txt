@@ -36,6 +36,6 @@ set_property(TEST gateway_notifications_year APPEND PROPERTY ENVIRONMENT KZ_SHOR
 add_test(NAME gateway_notifications_year_long COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_notifications_year.py)
 set_tests_properties(gateway_notifications_year_long PROPERTIES LABELS release TIMEOUT 1200 COST 300 ENVIRONMENT
     "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")
-kz_shorten(gateway_transfer_notifications)
+kz_shorten(gateway_invitations gateway_transfer_notifications)
 kz_attacks_only(gateway_history_model)
 set_tests_properties(gateway_put_back PROPERTIES COST 20)

@@ -6,6 +6,7 @@ from __future__ import annotations
 import hashlib
 import itertools
 import json
+import os
 import secrets
 import struct
 import typing
@@ -18,6 +19,7 @@ from office import refusal
 
 LIST = "/api/v1/territories/1/invitations"
 NUMBERS = itertools.count(1)
+attacks_only = unittest.skipIf("KZ_SHORT" in os.environ, "the attacks run it")
 Json = dict[str, typing.Any]
 
 
@@ -112,6 +114,7 @@ class Invitations(unittest.TestCase):
         self.assertRegex(used["tried_again_at"], "^2026-")
         self.assertEqual([self.change(action, before) for action in ("/reserve", "/cancel")], [[], []])
 
+    @attacks_only
     def test_a_device_with_two_links_stays_marked_when_one_is_rejected(self) -> None:
         other = self.set_kindergarten(next(NUMBERS))
         for number in self.number, other:
@@ -172,6 +175,7 @@ class Invitations(unittest.TestCase):
         self.town.kezek("actor", "set", 3, "--role", "none", "--territory", 1, "--key-hash", colleague.device.key_hash)
         self.assertEqual((self.link("open", unused), self.own(), self.row()["invitation"]), ("not_found", [], None))
 
+    @attacks_only
     def test_a_closed_kindergarten_gets_no_device(self) -> None:
         secret = self.invite()
         self.set_kindergarten(self.number, False)
@@ -191,6 +195,7 @@ class Invitations(unittest.TestCase):
         self.assertEqual(member.read("/api/v1/territories/2/invitations", body)[0], 400)
         self.assertEqual(self.town.get(LIST)[0], 401)
 
+    @attacks_only
     def test_an_invalid_item_is_named_and_nothing_is_created(self) -> None:
         good = self.seen() | {"secret_hash": "34" * 32}
         other = good | {"kindergarten": self.set_kindergarten(next(NUMBERS))}
@@ -202,6 +207,7 @@ class Invitations(unittest.TestCase):
         self.assertEqual(len(self.change("", good, other)), 1)  # They have the same secret.
         self.assertEqual(self.link("open", "xyz"), "invalid")
 
+    @attacks_only
     def test_unknown_links_are_limited_by_address(self) -> None:
         def open_unknown() -> int:
             headers = {"X-Real-IP": "192.0.2.7"}
@@ -237,6 +243,7 @@ class Invitations(unittest.TestCase):
         self.assertEqual(log.count("invitations is damaged"), 1)
         self.assertFalse(secret in log or bytes.fromhex(secret) in saved)
 
+    @attacks_only
     def test_links_expire_by_the_clock_of_the_cluster(self) -> None:
         other = self.set_kindergarten(next(NUMBERS))
         unused = self.invite(other)

@@ -6,6 +6,7 @@ import { useState } from "preact/hooks";
 import { invitations as words } from "words/invitations";
 
 import type { Kindergarten } from "../data/answers";
+import { keep, recall } from "../data/store";
 import { Button } from "../parts/button";
 import { Confirm } from "../parts/confirm";
 import { digitsOf } from "../staff/key";
@@ -24,7 +25,9 @@ function Facts({ row, phone, all = [] }: { row: UsedRow; phone?: string; all?: U
   const names = others.slice(0, NAMES_MAX).map(({ name }) => name);
   return (
     <>
-      <p class="whole">{digitsOf(key_hash)}</p>
+      <p>
+        <span class="whole">{digitsOf(key_hash)}</span>
+      </p>
       <p class="quiet">{t(words.used_at, { time: timeOf(used_at) })}</p>
       {row.invitation.state === "waiting" && row.devices > 0 && <p class="quiet">{t(words.registered, { n: row.devices })}</p>}
       {tried_again_at && <p class="error small">{t(words.tried_again, { time: timeOf(tried_again_at) })}</p>}
@@ -48,16 +51,28 @@ interface DevicesProps {
   onCancel: (row: UsedRow) => void;
 }
 
-export function WaitingDevices({ rows, details, isBusy, onCancel, onApprove }: DevicesProps & { onApprove: (rows: UsedRow[]) => void }): JSX.Element {
+interface WaitingProps extends DevicesProps {
+  territory: number;
+  onApprove: (rows: UsedRow[]) => void;
+}
+
+export function WaitingDevices({ rows, details, territory, isBusy, onCancel, onApprove }: WaitingProps): JSX.Element {
+  const stored = `unticked.${territory}`;
   /** The administrator's own choices. A new warning changes the key, and so removes the tick. */
-  const [choices, setChoices] = useState<Record<string, boolean>>({});
+  const [choices, setChoices] = useState<Record<string, boolean>>(() => Object.fromEntries((recall<string[]>(stored) ?? []).map((key) => [key, false])));
   const [rejected, setRejected] = useState<string>();
   const keyOf = (row: UsedRow): string => `${row.invitation.version} ${isDoubtful(row)}`;
   const isTicked = (row: UsedRow): boolean => choices[keyOf(row)] ?? !isDoubtful(row);
-  const choose = (some: UsedRow[], choice: boolean): void => setChoices({ ...choices, ...Object.fromEntries(some.map((row) => [keyOf(row), choice])) });
   const ticked = rows.filter(isTicked);
   const doubtful = rows.filter(isDoubtful);
+  const plain = rows.filter((row) => !isDoubtful(row));
 
+  /** The browser remembers the unticked devices, so that a reload does not tick them again. */
+  function choose(some: UsedRow[], choice: boolean): void {
+    const next = { ...choices, ...Object.fromEntries(some.map((row) => [keyOf(row), choice])) };
+    keep(stored, plain.map(keyOf).filter((key) => next[key] === false));
+    setChoices(next);
+  }
   return (
     <section id="waiting">
       <h2>{t(words.waiting_title, { n: rows.length })}</h2>
@@ -66,11 +81,13 @@ export function WaitingDevices({ rows, details, isBusy, onCancel, onApprove }: D
       <Button filled disabled={isBusy || ticked.length === 0} onClick={() => onApprove(ticked)}>
         {t(words.approve, { n: ticked.length })}
       </Button>
-      <button class="plain note" type="button" disabled={isBusy} onClick={() => (ticked.length > 0 ? choose(rows, false) : setChoices({}))}>
-        {ticked.length > 0 ? words.untick_all : words.tick_safe}
-      </button>
+      {ticked.length + plain.length > 0 && (
+        <button class="plain note" type="button" disabled={isBusy} onClick={() => (ticked.length > 0 ? choose(rows, false) : choose(plain, true))}>
+          {ticked.length > 0 ? words.untick_all : words.tick_safe}
+        </button>
+      )}
       <ul class="rows note">
-        {[...doubtful, ...rows.filter((row) => !isDoubtful(row))].map((row) => (
+        {[...doubtful, ...plain].map((row) => (
           <li key={row.kindergarten} class="invited">
             <div class="tick">
               <label>

@@ -11,7 +11,7 @@ import { Select } from "../parts/select";
 import { fullDate } from "../words/dates";
 import { count, t } from "../words/say";
 import type { Row } from "./answers";
-import { isPending, type Stage, stageOf, STAGES } from "./rows";
+import { isPending, needsReview, type Stage, stageOf, STAGES } from "./rows";
 
 const FIRST_ROWS = 20;
 
@@ -101,7 +101,16 @@ function ChosenActions({ rows, isBusy, onCreate, onCancel }: ListProps): JSX.Ele
   const pending = rows.filter(isPending);
   const create = t(words.create_chosen, { n: rows.length });
   const cancel = t(words.cancel_chosen, { n: pending.length });
+  const unchecked = rows.find(needsReview);
 
+  // A new link would replace the invitation, and with it the only sign that a stranger may have access.
+  if (unchecked) {
+    return (
+      <p class="error pinned" role="alert">
+        {t(words.review_first, { name: unchecked.name })}
+      </p>
+    );
+  }
   if (asked && pending.length > 0 && !isBusy) {
     return (
       <div class="note">

@@ -145,7 +145,7 @@ function Territory({ scope: { session, actor, territory }, held }: { scope: Scop
       <Failed {...list} />
       {unused.length > 0 && <NewLinks links={unused} details={detailsOf} territory={territory} onHandedOut={markHandedOut} />}
       {toReview.length > 0 && <DevicesToReview rows={toReview} details={detailsOf} isBusy={isBusy} onCancel={(row) => end([row], words.dismissed)} />}
-      {waiting.length > 0 && <WaitingDevices rows={waiting} details={detailsOf} isBusy={isBusy} onApprove={allow} onCancel={(row) => end([row], words.rejected)} />}
+      {waiting.length > 0 && <WaitingDevices rows={waiting} details={detailsOf} territory={territory.territory} isBusy={isBusy} onApprove={allow} onCancel={(row) => end([row], words.rejected)} />}
       <KindergartenList rows={rows} isBusy={isBusy} onCreate={create} onCancel={(some) => end(some, words.cancelled)} />
     </>
   );
