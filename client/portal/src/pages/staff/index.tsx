@@ -1,17 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Makes this device known, then leads on by role. */
-import { language } from "calendar";
 import { useState } from "preact/hooks";
 import { network } from "words";
-import { calendar, warning } from "words/calendar";
-import { kindergartens } from "words/kindergartens";
-import { overview } from "words/overview";
-import { invitations_way } from "words/invitations";
-import { way } from "words/register";
-import { reorganising_pages as reorganising } from "words/reorganising";
-import { settings } from "words/settings";
+import { warning } from "words/calendar";
 import { invitation, staff } from "words/staff";
-import { work } from "words/work";
 
 import type { Calendar } from "../../calendar/days";
 import { HolidayWarning } from "../../calendar/warning";
@@ -24,14 +16,14 @@ import { toBase64 } from "../../bytes";
 import { Button, Way } from "../../parts/button";
 import { Failed } from "../../parts/failed";
 import { Frame } from "../../parts/frame";
-import type { IconName } from "../../parts/icons";
-import type { Actor, Role } from "../../staff/answers";
+import type { Role } from "../../staff/answers";
 import { Digits } from "../../staff/digits";
 import { isGlobalAdministrator, useSession } from "../../staff/gate";
 import { Introduction, NoKindergartens } from "../../staff/introduction";
 import { Invitation } from "../../staff/invitation";
 import { useInvitationLink } from "../../staff/invitationLink";
 import { ensureKey } from "../../staff/key";
+import { hasPages, Menu } from "../../staff/menu";
 import { actorIn } from "../../staff/scope";
 import type { Session } from "../../staff/session";
 import { staffPage } from "../../staff/territoryGate";
@@ -40,7 +32,7 @@ export const title = staff.title;
 
 export function Page() {
   const { session, problem, again } = useSession();
-  const actors = session?.actors.filter((actor) => WAYS.some(({ role }) => role === actor.role)) ?? [];
+  const actors = session?.actors.filter(hasPages) ?? [];
   const isKnown = actors.length > 0;
   const isAdministrator = actors.some(isGlobalAdministrator);
   const { link, wasReloaded } = useInvitationLink();
@@ -59,16 +51,7 @@ export function Page() {
               <Introduction onChecked={again} />
             </>
           )}
-          {isKnown && (
-            <div class="card rows open ways">
-              {WAYS.flatMap((way) => {
-                const fitting = actors.filter(({ role }) => role === way.role);
-                // A head has a link for each kindergarten. The other pages offer the choice of territory themselves.
-                const linked = way.role === "kindergarten" ? fitting : fitting.slice(0, 1);
-                return linked.map((actor) => <ToWork key={`${actor.number}${way.page}`} actor={actor} {...way} />);
-              })}
-            </div>
-          )}
+          {isKnown && <Menu actors={actors} />}
         </>
       }
     >
@@ -84,44 +67,6 @@ export function Page() {
       )}
       {isKnown && !isAdministrator && <MoreAccess key={actors.length} onChecked={again} />}
     </Frame>
-  );
-}
-
-interface Work {
-  role: Role;
-  page: string;
-  icon: IconName;
-  name: string;
-  detail: string;
-}
-
-const WAYS: Work[] = [
-  { role: "kindergarten", page: "kindergarten", icon: "plus", name: staff.kindergarten, detail: staff.to_kindergarten },
-  { role: "clerk", page: "desk", icon: "search", name: staff.desk, detail: staff.to_desk },
-  { role: "clerk", page: "work", icon: "call", name: work.title, detail: work.to_work },
-  { role: "administrator", page: "desk", icon: "search", name: staff.desk, detail: staff.to_dates },
-  { role: "administrator", page: "work", icon: "call", name: work.title, detail: work.to_work },
-  { role: "clerk", page: "overview", icon: "info", name: overview.title, detail: overview.to_overview },
-  { role: "administrator", page: "overview", icon: "info", name: overview.title, detail: overview.to_overview },
-  { role: "administrator", page: "kindergartens", icon: "plus", name: kindergartens.title, detail: kindergartens.to_kindergartens },
-  { role: "administrator", page: "allow", icon: "phone", name: staff.devices, detail: staff.to_devices },
-  { role: "administrator", page: "calendar", icon: "calendar", name: calendar.title, detail: calendar.to_calendar },
-  { role: "administrator", page: "invitations", icon: "mail", name: invitations_way.name, detail: invitations_way.detail },
-  { role: "administrator", page: "settings", icon: "clock", name: settings.title, detail: settings.to_settings },
-  { role: "administrator", page: "register", icon: "list", name: way.register, detail: way.to_register },
-  { role: "administrator", page: "years", icon: "calendar", name: reorganising.years, detail: reorganising.years_way },
-  { role: "administrator", page: "move", icon: "forward", name: reorganising.move, detail: reorganising.move_way },
-];
-
-function ToWork({ actor, page, icon, name, detail }: Work & { actor: Actor }) {
-  const gardens = useAsk<{ kindergartens: Kindergarten[] }>(
-    actor.kindergarten && actor.territory ? `territories/${actor.territory}/kindergartens` : null,
-  );
-  const garden = gardens.value?.kindergartens.find(({ kindergarten }) => kindergarten === actor.kindergarten);
-  return (
-    <Way icon={icon} href={`/${language}/staff/${page}#${actor.number}`} detail={detail}>
-      {garden?.name ?? name}
-    </Way>
   );
 }
 
