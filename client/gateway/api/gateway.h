@@ -73,6 +73,7 @@ struct kz_gateway {
     struct kz_whatif_launcher *whatif;
     struct kz_catalogue *catalogues[KZ_LANGUAGE_END];
     struct kz_details_directory *directory;
+    struct kz_write *edits; /* The list of writes that kz_write_begin_edit() has admitted. */
     /* The index and the timestamp of the ledger entry that was last read for a proof. Most proofs
      * need the timestamp of the same entry, so caching it saves a disk read. */
     uint64_t cached_entry_index;

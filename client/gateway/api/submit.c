@@ -2,6 +2,7 @@
 /* Submits commands through libkezek, and converts their outcomes to HTTP responses. */
 #include "client/gateway/api/submit.h"
 
+#include "client/gateway/api/authentication.h"
 #include "client/gateway/api/place_availability_times.h"
 #include "client/gateway/api/read_your_writes.h"
 #include "client/gateway/api/refusal_reasons.h"
@@ -76,11 +77,44 @@ bool kz_write_is_in_ledger(const struct kz_call *call, const uint8_t request[sta
     return true;
 }
 
+bool kz_write_begin_edit(struct kz_write *write, uint32_t territory, uint32_t kindergarten)
+{
+    struct kz_call *call = write->call;
+    bool may_edit = kz_auth_has_role(call, KZ_ADMINISTRATOR, territory, 0) ||
+                    kz_auth_is_head(call, kindergarten);
+
+    if (!may_edit || json_object_get(call->body, "seen") == NULL) return true;
+    for (const struct kz_write *other = call->gateway->edits; other != NULL;
+         other = other->next_edit) {
+        if (other->edited_territory == territory && other->edited_kindergarten == kindergarten &&
+            memcmp(other->request, write->request, KZ_ID_SIZE) != 0) {
+            kz_write_reply_error(write, "busy", "another edit is being written; retry");
+            return false;
+        }
+    }
+    write->edited_territory = territory;
+    write->edited_kindergarten = kindergarten;
+    write->next_edit = call->gateway->edits;
+    call->gateway->edits = write;
+    return true;
+}
+
 /* ---- Responses ---- */
+
+static void end_edit(const struct kz_write *write)
+{
+    struct kz_write **link = &write->call->gateway->edits;
+
+    while (*link != NULL && *link != write)
+        link = &(*link)->next_edit;
+    if (*link != NULL) *link = write->next_edit;
+}
 
 void kz_write_reply(struct kz_write *write, unsigned status, json_t *json)
 {
     struct kz_call *call = write->call;
+
+    end_edit(write);
     free(write);
     kz_reply(call, status, json);
 }
@@ -91,6 +125,7 @@ void kz_write_reply_problem(struct kz_write *write, const struct kz_problem *pro
     struct kz_problem complete = *problem;
 
     complete.request = write->request;
+    end_edit(write);
     kz_reply_problem(call, &complete);
     free(write);
 }

@@ -30,6 +30,10 @@ struct kz_write {
     /* If the command is a clerk's signed request for a family's kindergarten place, this is the
      * kindergarten's ID. It is 0 for all other commands. */
     uint32_t kindergarten;
+    /* The object that kz_write_begin_edit() named, and the next write in the gateway's `edits`. */
+    uint32_t edited_territory;
+    uint32_t edited_kindergarten;
+    struct kz_write *next_edit;
 };
 
 /* Parses a request id, given as 32 hexadecimal digits or as a UUID. Returns false if it is
@@ -48,6 +52,12 @@ struct kz_write *kz_write_begin_typed(struct kz_call *call, enum kz_entry_type t
 /* Begins a write without an Idempotency-Key. The write gets a random request id, and is submitted
  * through the libkezek client CLIENT. */
 struct kz_write *kz_write_begin_random(struct kz_call *call, struct kezek_client *client);
+
+/* Registers WRITE as an edit of KINDERGARTEN or, if that is 0, of TERRITORY, until it responds. The
+ * mirror does not show a write that is in flight, so two edits of the same version would both pass
+ * the comparison with `seen`. If another edit of the object is in flight, therefore, responds with
+ * `busy` and returns false. Requests without `seen` or without the right to edit are exempt. */
+bool kz_write_begin_edit(struct kz_write *write, uint32_t territory, uint32_t kindergarten);
 
 /* Submits COMMAND to the cluster, with the request id of WRITE. On success, waits until the
  * gateway's mirror has applied the new entry, and then calls DONE. DONE must respond with

@@ -128,10 +128,13 @@ class Transfers(unittest.TestCase):
         ring[0].send("wish", kindergartens=[2])
         self.assertEqual(self.heads[2].read("/api/v1/kindergartens/2")[1]["wishing"],
                          [{"birth_year": 2022, "kind": "ordinary", "count": 1}])
+        self.assertEqual(self.affected(2, ring), {"attending": [1], "movers": [0]})
         ring[1].send("wish", kindergartens=[3])
         ring[2].send("wish", kindergartens=[1])
         self.assertEqual(ring[0].await_transfer(),
                          {"destination": 2, "last_day": "2026-12-01", "confirmed": False, "extended": False})
+        self.assertEqual(self.affected(2, ring), {"attending": [1], "arriving": [0]})
+        self.assertEqual(self.heads[2].read("/api/v1/kindergartens/2/closure")[0], 403)
         self.check_heads(ring)
         self.check_refusals(ring)
 
@@ -160,6 +163,13 @@ class Transfers(unittest.TestCase):
         self.assertEqual([event for event in self.entries(first)
                           if "application" in event and event["type"] != "reinstate"], [])
         self.check_salt(transfer)
+
+    def affected(self, kindergarten: int, families: list[Family]) -> dict[str, list[int]]:
+        """Returns the groups of the kindergarten's closure that have any of the families, with their ordinals."""
+        closure = self.clerk.read(f"/api/v1/kindergartens/{kindergarten}/closure")[1]
+        groups = {name: [i for i, family in enumerate(families) if family.number in value]
+                  for name, value in closure.items() if isinstance(value, list)}
+        return {name: ordinals for name, ordinals in groups.items() if ordinals}
 
     def check_heads(self, ring: list[Family]) -> None:
         head = self.heads[2]

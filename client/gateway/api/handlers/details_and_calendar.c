@@ -99,7 +99,8 @@ void kz_post_details(struct kz_call *call)
         kz_write_reply_error(write, "invalid", problem);
     } else if (is_outdated(write, &command.entry.details)) {
         kz_write_reply_problem(write, &changed);
-    } else {
+    } else if (kz_write_begin_edit(write, command.entry.details.territory,
+                                   command.entry.details.kindergarten)) {
         kz_write_submit_record(write, command.record, command.size, on_written);
     }
 }

@@ -99,10 +99,11 @@ void kz_post_kindergarten(struct kz_call *call)
     struct kz_write *write = kz_signed_begin(call, KZ_KINDERGARTEN, &command);
 
     if (write == NULL) return;
-    const struct kz_problem problem = find_problem(write, &command.entry.kindergarten);
+    const struct kz_kindergarten_fields *fields = &command.entry.kindergarten;
+    const struct kz_problem problem = find_problem(write, fields);
     if (problem.code != NULL) {
         kz_write_reply_problem(write, &problem);
-    } else {
+    } else if (kz_write_begin_edit(write, fields->territory, fields->kindergarten)) {
         kz_write_submit_record(write, command.record, command.size, on_written);
     }
 }
