@@ -372,7 +372,7 @@ function makeImport() {
 }
 
 async function importRegister(page, { register }, isResumed = false) {
-  const phones = ["7.701E+10", "701", "", "дом. 2-33-44, мама 8 701 000 00 67"];
+  const phones = ["7.701E+10", "701", "", "2-33-44, 8 701 000 00 67"];
   const rows = withTitles(makeRegister(CHILDREN).map((row, i) => [...row.slice(0, 6), CONTACT.name, phones[i] ?? "87010000067"]));
   rows[2].splice(6, 2, "ФИО родителя", "Телефон родителя");
   await page.setInputFiles("#file", { name: "register.csv", mimeType: "text/csv", buffer: Buffer.from(toCsv(rows)) });

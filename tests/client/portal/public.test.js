@@ -103,6 +103,26 @@ test("the first page says whose town it is, and leads to another one's", async (
   });
 });
 
+test("the list for a door asks for the public address before it prints an internal one", async () => {
+  await visit("/en/places/1", town(), async (page) => {
+    const print = page.getByRole("button", { name: "Print the list" });
+    const printed = (count) => page.waitForFunction((n) => window.codes.length === n, count);
+    await page.evaluate(() => {
+      window.codes = [];
+      window.print = () => window.codes.push(document.querySelector("div.paper .qr").outerHTML);
+    });
+    await print.click();
+    await page.getByText("It looks like an internal address").waitFor();
+    await print.click();
+    await printed(1);
+    await page.fill("#site", "kezek.example.kz");
+    await page.keyboard.press("Enter");
+    await print.click();
+    await printed(2);
+    assert.equal(new Set(await page.evaluate(() => window.codes)).size, 2);
+  });
+});
+
 test("free places are there for each town", async () => {
   await visit("/kk/places/1", { ...answer(), "bulletins?territory=2": { ...town().bulletins, territory: 2, lists: [] } }, async (page) => {
     await page.selectOption("#town", "Ақкөл");

@@ -145,14 +145,12 @@ test("what is not right is a list for Excel, and comes in once the register is c
     await choose(page, fileOf(rows));
     await page.getByText("Алдымен барлық сұраққа жауап беріңіз.").waitFor();
     await page.selectOption('[id="privilege.по списку"]', "general");
-    await page.selectOption('[id^="remark."]', "general");
     const list = await download(page, "Тізімді сақтау");
     assert.match(list, /;6;"'\d{12}";"[^"]+";"Өтініш күні дұрыс емес"\r\n"";7;"";"'=HYPERLINK\(1\)";"ЖСН жоқ"/);
     await press(page, "Кезекпен салыстыру");
     await press(page, "Кезекке енгізу: 6");
     await isIn(page, 6);
     rows[1][4] = late;
-    rows[2][1] = "Тестов Қасым";
     await choose(page, fileOf(rows));
     await press(page, "Кезекпен салыстыру");
     await press(page, "Кезекке енгізу: 1");

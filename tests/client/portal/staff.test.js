@@ -433,6 +433,9 @@ test("a family without a phone gets paper that says all", async () => {
     for (const part of ["Өтініш нөмірі", String(NUMBER), "Көктал · 2022 жылы туған", "Кезектегі нөмірі: 42", host]) {
       assert.ok(slip.replace(/\s+/g, " ").includes(part), `${part}: ${slip}`);
     }
+    await page.fill("#site", "kezek.example.kz");
+    await page.keyboard.press("Enter");
+    await page.locator(".slip", { hasText: "kezek.example.kz" }).waitFor();
     answers["applications/search"] = search(referred)["applications/search"];
     await find(page);
     const paper = await page.locator(".slip", { hasText: "Балабақшаға жолдама" }).innerText();
