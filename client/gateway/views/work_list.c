@@ -85,7 +85,7 @@ json_t *kz_work_row(const struct kz_application_view *application, const char *r
 
 /* ---- What the ledger shows ---- */
 
-struct selection {
+struct work_selection {
     const struct kz_machine *machine;
     int32_t due_by;
     uint32_t live[YEARS]; /* The number of live applications of each birth year. */
@@ -107,7 +107,7 @@ static bool has_only_closed_wishes(const struct kz_machine *machine,
 }
 
 /* Returns why APPLICATION needs attention, or NULL if it does not. */
-static const char *reason_of(const struct selection *selection,
+static const char *reason_of(const struct work_selection *selection,
                              const struct kz_application_view *application)
 {
     bool is_due = application->last_day <= selection->due_by;
@@ -122,7 +122,7 @@ static const char *reason_of(const struct selection *selection,
 
 static json_t *describe(void *context, const struct kz_application_view *application)
 {
-    struct selection *selection = context;
+    struct work_selection *selection = context;
     const char *reason = reason_of(selection, application);
 
     if (application->state != KZ_ENROLLED)
@@ -135,7 +135,7 @@ json_t *kz_view_work_list(const struct kz_view *view, uint32_t territory, uint64
     struct kz_local local;
 
     if (!kz_local_read(view, territory, &local)) return NULL;
-    struct selection selection = {.machine = view->machine, .due_by = local.date + 1};
+    struct work_selection selection = {.machine = view->machine, .due_by = local.date + 1};
     while (selection.due_by < local.date + DAYS_OFF_MAX &&
            !kz_machine_is_working_day(view->machine, territory, selection.due_by))
         selection.due_by++;
