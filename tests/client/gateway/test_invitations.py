@@ -8,6 +8,7 @@ import itertools
 import json
 import os
 import secrets
+import shutil
 import struct
 import typing
 import unittest
@@ -222,6 +223,7 @@ class Invitations(unittest.TestCase):
         secret = self.invite()
         obstacle = self.town.directory / "copy/invitations.new"
         obstacle.mkdir()
+        self.addCleanup(shutil.rmtree, obstacle, ignore_errors=True)
         self.assertEqual(self.link("use", secret, self.phone), "busy")
         self.assertEqual(self.administrator.read(LIST + "/cancel", {"kindergartens": [self.seen()]})[0], 503)
         self.assertEqual(self.row()["invitation"]["state"], "valid")

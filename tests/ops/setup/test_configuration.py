@@ -107,6 +107,12 @@ class Sites(sandbox.Sandbox):
         self.assertRegex(text, r"(?s)acme-challenge/ \{\s*proxy_pass http://\[::2]:80;.*https://\[::2]:443;.*verify on")
         self.assertNotIn("listen [::]", text)
 
+    def test_a_further_gateway_forwards_the_invitations_of_heads(self) -> None:
+        text = web.render(web.Site("a.kz", proxy="10.0.0.9/32", first_machine="10.0.0.1"))
+        pattern = re.findall(r"location ~ (\S+) \{[^}]*10\.0\.0\.1", text)[0]
+        for path in "territories/1/invitations", "territories/1/invitations/reserve", "invitations/use":
+            self.assertRegex(f"/api/v1/{path}", pattern)
+
     def test_a_further_gateway_forwards_every_path_of_the_notifier(self):
         text = web.render(web.Site("a.kz", proxy="10.0.0.9/32", first_machine="10.0.0.1"))
         pattern = re.search(r"location ~ (\S+) \{[^}]*10\.0\.0\.1", text)[1]
