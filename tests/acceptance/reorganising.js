@@ -229,3 +229,39 @@ test("a family is led from its old number to the new one, and no family is offer
   });
   assert.deepEqual(devices.flatMap(({ faults }) => faults), []);
 });
+
+test("a slow second administrator creates no second application, and lost responses are repeated", async () => {
+  const [hamlet, garden] = [3, 301];
+  await town.kezek("territory", "set", hamlet, "--name", "Шідерті", "--utc-offset-minutes", 300);
+  await town.kezek("kindergarten", "set", garden, "--territory", hamlet, "--name", "Балапан", "--open", "true");
+  const [attending, waiting] = [await apply(hamlet, 2024, "2024-06-01"), await apply(hamlet, 2024, "2024-07-01")];
+  await town.write("attend", attending.application, garden, ...EVIDENCE);
+  const before = await town.index();
+  const [slow, fast] = devices;
+
+  const held = new Promise((resolve) => slow.route("**/api/v1/applications", resolve, { times: 1 }));
+  await goTo(slow, `/en/staff/move?territory=${hamlet}`);
+  await slow.selectOption("#into", String(TOWN));
+  for (const name of [move.start, move.start]) await press(slow, name);
+  const route = await held;
+  await fast.route("**/redate", (lost) => lost.fetch().then(() => lost.abort()), { times: 1 });
+  await goTo(fast, `/en/staff/move?territory=${hamlet}`);
+  for (const name of [move.resume, move.resume]) await press(fast, name);
+  await sees(fast, move.done);
+  await route.continue();
+  await sees(slow, move.done);
+
+  const created = (await town.entries(before + 1)).filter(({ type, result = "ok" }) => type === "application" && result === "ok");
+  assert.deepEqual(created.map(({ child }) => child), [attending.child, waiting.child]);
+  assert.equal(await slow.locator("[role=alert]").count(), 0);
+});
+
+test("under version 4 of the rules, both pages say what is missing", async () => {
+  const [page] = devices;
+  await page.route("**/api/v1/config", async (route) => route.fulfill({ json: { ...(await (await route.fetch()).json()), rules: 4 } }));
+  await goTo(page, `/en${MOVE_PAGE}`);
+  await sees(page, move.older_rules);
+  await goTo(page, `/en/staff/years?territory=${TOWN}`);
+  await page.uncheck("#special");
+  await sees(page, years.older_rules);
+});

@@ -5,7 +5,7 @@ import { reorganising as words, years as sentences } from "words/reorganising";
 import type { Contacts, State, Territory } from "../data/answers";
 import { birthYears, isSchoolAge } from "../data/years";
 import { forAll, WRITES } from "../staff/bulk";
-import { changeDetails, concernsOne, end, type Job, patiently, type Refusals } from "./job";
+import { changeDetails, concernsOne, end, type Job, patiently, type Refusals, refusalsAmong } from "./job";
 import { type Listed, readCurrent } from "./listing";
 
 const LAST_YEAR = 2199;
@@ -63,7 +63,7 @@ export async function closeYears(job: Job, town: Territory, closing: Closing, ha
     job.begin(words.reading);
     const { applications } = await patiently(job, () => readCurrent(job.session, town.territory, closing.year));
     const stage = nextStage(applications.filter(({ application }) => !refusals.has(application)), closing);
-    if (stage.length === 0) return { ended, refusals };
+    if (stage.length === 0) return { ended, refusals: refusalsAmong(refusals, applications) };
     // An application that was restored meanwhile needs a new request id, or its first withdrawal would be the answer.
     const thisRound = { ...job, occasion: `${job.occasion} ${round}` };
     job.begin(sentences.closing);

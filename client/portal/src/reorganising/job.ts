@@ -33,6 +33,12 @@ export type ApplicationCommand = Extract<Command, { application: number }>;
 /** Whether PROBLEM concerns one application, so that the work can continue with the others. */
 export const concernsOne = (problem: unknown): problem is Problem => isRefusal(problem) || (problem instanceof Problem && problem.type === "changed");
 
+/** Returns the REFUSALS of the applications that are LEFT. Another administrator may have dealt with the others. */
+export function refusalsAmong(refusals: Refusals, left: Listed[]): Refusals {
+  const numbers = new Set(left.map(({ application }) => application));
+  return new Map([...refusals].filter(([number]) => numbers.has(number)));
+}
+
 /** Calls ACT until the gateway has answered it. Throws: a Problem. */
 export async function patiently<T>(job: Job, act: () => Promise<T>): Promise<T> {
   let result!: T;

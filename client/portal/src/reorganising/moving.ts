@@ -10,7 +10,7 @@ import { forAll, writeOnce, WRITES } from "../staff/bulk";
 import { policyOf } from "../staff/policy";
 import type { Session } from "../staff/session";
 import { type Counterpart, createCounterparts, findCounterparts } from "./counterparts";
-import { changeDetails, concernsOne, end, type Job, patiently, type Refusals, write } from "./job";
+import { changeDetails, concernsOne, end, type Job, patiently, type Refusals, refusalsAmong, write } from "./job";
 import { groupBy, type Listed, type Listing, queueKey, readCurrent } from "./listing";
 import { arrival, type Destination, isPassing, type Move, planMoves, preferences, settling, twinning } from "./plan";
 
@@ -87,7 +87,9 @@ async function moveChildren(inVillage: Job, inTown: Job, moves: Move[], destinat
     });
   }
   async function enter(move: Move): Promise<void> {
-    const { application } = move.there ?? (await writeOnce<{ application: number }>("applications", arrival(move.old, destination), inTown, inTown.occasion));
+    // A copy that attends does not make another one a duplicate (R14), so concurrent runs must use the same request id.
+    const occasion = move.old.attends ? `${destination.closedAt} ${destination.town.now.slice(0, 10)}` : inTown.occasion;
+    const { application } = move.there ?? (await writeOnce<{ application: number }>("applications", arrival(move.old, destination), inTown, occasion));
     successors.set(move.old.application, application);
     for (const command of settling(move, application, destination)) await write(inTown, command);
   }
@@ -125,10 +127,9 @@ export async function moveTerritory(inVillage: Job, inTown: Job, from: number, t
 
   // The kindergartens close last, so that no family is notified that one on its list has closed.
   const after = await look();
-  if (!isVacated(after.moves)) return refusals;
   inVillage.begin(sentences.closing);
-  await forAll(after.openKindergartens, inVillage, 1, async ({ kindergarten, name }) => {
+  await forAll(isVacated(after.moves) ? after.openKindergartens : [], inVillage, 1, async ({ kindergarten, name }) => {
     await writeOnce("kindergartens", { type: "kindergarten", kindergarten, territory: from, open: false, name }, inVillage, inVillage.occasion);
   });
-  return refusals;
+  return refusalsAmong(refusals, after.moves.map(({ old }) => old));
 }
