@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /* An administrator answers the questions about an untidy register, and the ledger gets what the reconciliation showed. */
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
 
 import { makeIin } from "../client/portal/registers.js";
 import { inspect, press, wordsOf } from "./department.js";
 import { appoint, fill, onPhone, town } from "./story.js";
 
-const { asking, chooser, reconciled } = wordsOf("layout");
+const { asking, chooser } = wordsOf("layout");
 const { register } = wordsOf("register");
 const IINS = Array.from({ length: 20 }, (_, i) => makeIin(2022, 700 + i)).filter(Boolean);
 
@@ -48,14 +50,13 @@ test("an untidy register is imported in the order that the reconciliation shows"
     await answer(page, "“выбыла” in column", "left");
     await answer(page, "“Алтын алқа № 12” in column", "first_priority");
     await answer(page, "below “Гарнизон”", "out_of_turn");
-    await press(page, fill(asking.accept, { n: 1 }));
 
     // The answers outlive the page.
     await inspect(page, "reconciliation", "/staff/register", chooseAndWait("#reconciliation"));
     assert.match(await textOf(page, "#reconciliation"), /in the file: 6 .* 4 Children who will wait .* Left out: 2 .* Row 6 .* original workbook Row 8 .* Row 9/);
     assert.match(await textOf(page, "#totals"), /2022 1 1 2 Total 1 1 2/);
     assert.match(await textOf(page, "#first"), /1\. Примерова .* 2\. Тестов .* 3\. Мысалова .* 4\. Байқауов/);
-    assert.match(await textOf(page, "#unused"), /Место жительства.* Исполнитель/);
+    assert.match(await textOf(page, "#unused"), /Место жительства.*Исполнитель/);
     const [list] = await Promise.all([page.waitForEvent("download"), press(page, register.save_wrong)]);
     assert.equal(readFileSync(await list.path(), "utf8").trim().split("\r\n").length, 4);
     await page.setViewportSize({ width: 1280, height: 800 });
@@ -74,6 +75,15 @@ test("an untidy register is imported in the order that the reconciliation shows"
       [at("2023-03-08T00:00") + 7, "out_of_turn"],
     ]);
 
-    await page.setInputFiles("#file", { name: "other.csv", mimeType: "text/csv", buffer: Buffer.from("x") });
-    await page.getByText(fill(reconciled.found, { n: 0 })).waitFor();
+    const folder = mkdtempSync(join(tmpdir(), "kezek-"));
+    try {
+      const large = join(folder, "large.xlsx");
+      writeFileSync(large, "");
+      truncateSync(large, 50 * 1024 * 1024 + 1);
+      await page.setInputFiles("#file", large);
+      await page.getByText(fill(chooser.too_large, { megabytes: 50 })).waitFor();
+      assert.equal(await page.locator("#reconciliation").count(), 0);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
   }));

@@ -51,7 +51,6 @@ export function FileChooser({ onOpened, rowCountMax = ROW_COUNT_MAX }: { onOpene
     setStatus(register.reading);
     const opened = await openFile(file);
     if (latest.current !== file) return;
-    input.value = ""; // The same file can then be chosen again after it was corrected.
     setStatus(t(chooser.chosen, { name: file.name }));
     if (typeof opened === "string") setRefusal(opened);
     else onOpened(opened);
@@ -63,7 +62,15 @@ export function FileChooser({ onOpened, rowCountMax = ROW_COUNT_MAX }: { onOpene
         <span class="quiet" id="file-hint">
           {t(chooser.limit, { ...LIMITS, rows: rowCountMax })}
         </span>
-        <input id="file" type="file" accept=".xlsx,.csv,.txt" aria-describedby="file-hint" onChange={({ currentTarget }) => choose(currentTarget)} />
+        <input
+          id="file"
+          type="file"
+          accept=".xlsx,.csv,.txt"
+          aria-describedby="file-hint"
+          // A corrected file has the same name, and would not count as a change.
+          onClick={({ currentTarget }) => (currentTarget.value = "")}
+          onChange={({ currentTarget }) => choose(currentTarget)}
+        />
       </div>
       <p class="bold note" role="status">
         {status}

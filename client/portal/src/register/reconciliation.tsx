@@ -2,7 +2,7 @@
 /** Shows what an import will do, in figures that a clerk can compare with the file before anything is written. */
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import { category, table } from "words";
+import { category } from "words";
 import { reconciled } from "words/layout";
 import { kindergarten } from "words/staff";
 
@@ -49,7 +49,7 @@ function Totals({ queues }: { queues: QueueTotals[] }): JSX.Element {
   const figuresOf = ({ waiting, attending }: QueueTotals): number[] => [...CATEGORIES.map((name) => waiting[name]), ...(hasAttending ? [attending] : [])];
   const sums = queues.map(figuresOf).reduce((sum, figures) => sum.map((figure, i) => figure + figures[i]));
   const lines: [string, number[]][] = [...queues.map((queue): [string, number[]] => [queueName(queue), figuresOf(queue)]), [reconciled.total, sums]];
-  const headings = [table.birth_year, ...CATEGORIES.map((name) => begin(category[name])), ...(hasAttending ? [reconciled.placed] : [])];
+  const headings = [reconciled.year, ...CATEGORIES.map((name) => reconciled[name]), ...(hasAttending ? [reconciled.placed] : [])];
   return (
     <section id="totals">
       <h2>{reconciled.totals}</h2>
