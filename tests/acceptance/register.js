@@ -112,7 +112,11 @@ async function checkLetters(page) {
   const letters = await page.locator(".letter").allTextContents();
   assert.deepEqual(letters.map((text) => text.includes(wordsOf("ru").attending_letter.title)), FIRST.map((row) => row[STATUS] !== ""));
   assert.ok(letters.every((text) => text.includes("kezek.example.kz") && !text.includes("127.0.0.1")));
-  if (process.env.KEZEK_PICTURES) await page.pdf({ path: `${process.env.KEZEK_PICTURES}/letters.pdf` });
+  if (!process.env.KEZEK_PICTURES) return;
+  await page.setViewportSize({ width: 794, height: 1123 });
+  await page.emulateMedia({ media: "print" });
+  await page.locator(".letter").last().screenshot({ path: `${process.env.KEZEK_PICTURES}/letter.png` });
+  await page.emulateMedia({ media: null });
 }
 
 const SECOND = [
