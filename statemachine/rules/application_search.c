@@ -4,6 +4,20 @@
 
 #include <string.h>
 
+uint64_t kz_machine_next_application_in(const struct kz_machine *machine, uint32_t territory,
+                                        uint64_t after)
+{
+    uint32_t wanted = kz_territory_find(machine, territory);
+
+    for (uint32_t slot = kz_slot_map_rank(machine, after); slot < machine->applications.used;
+         slot++) {
+        const struct kz_application *application = kz_application_at(machine, slot);
+        if (kz_queue_at(machine, application->queue)->territory == wanted)
+            return application->number;
+    }
+    return 0;
+}
+
 static bool is_wanted(const struct kz_machine *machine, const struct kz_application_search *search,
                       const struct kz_application *application)
 {

@@ -156,6 +156,11 @@ bool kz_machine_secret(const struct kz_machine *machine, uint64_t number,
  * over all applications that were ever accepted. */
 uint64_t kz_machine_next_application(const struct kz_machine *machine, uint64_t after);
 
+/* Does the same for the applications of TERRITORY. It reads one field of each other application
+ * that it passes, so a whole iteration is still linear in the applications of the cluster. */
+uint64_t kz_machine_next_application_in(const struct kz_machine *machine, uint32_t territory,
+                                        uint64_t after);
+
 /* One step of a search through the applications of a territory, in order of ID. */
 struct kz_application_search {
     uint32_t territory;

@@ -128,7 +128,7 @@ json_t *kz_view_closure(const struct kz_view *view, uint32_t kindergarten)
                   (json_int_t)kz_machine_applied(machine), "kindergarten", (json_int_t)kindergarten,
                   "free_places", count_free_places(machine, &fields), "referred", "attending",
                   "arriving", "movers", "wishing", "stranded");
-    while ((number = kz_machine_next_application(machine, number)) != 0)
+    while ((number = kz_machine_next_application_in(machine, fields.territory, number)) != 0)
         if (kz_machine_application(machine, number, &application))
             classify(closure, machine, &application, kindergarten);
     return closure;

@@ -73,6 +73,30 @@ static void applications_are_walked_in_order_of_number(void **state)
     town_destroy(&town);
 }
 
+static void a_walk_through_one_territory_passes_the_others(void **state)
+{
+    (void)state;
+    struct town town = town_create();
+    struct kz_entry entry = town_entry(KZ_TERRITORY);
+    entry.territory = (struct kz_territory_fields){7, {"Village", 7}, 0};
+    assert_int_equal(town_apply(&town, entry), KZ_RESULT_OK);
+    uint64_t first = town_application(&town, KZ_GENERAL);
+    entry = town_entry(KZ_APPLICATION);
+    entry.application = (struct kz_application_fields){
+        .territory = 7, .birth_year = 2021, .category = KZ_GENERAL, .child = {1}};
+    assert_int_equal(town_apply(&town, entry), KZ_RESULT_OK);
+    uint64_t last = town_application(&town, KZ_GENERAL);
+
+    assert_int_equal(kz_machine_next_application_in(town.machine, 1, 0), first);
+    assert_int_equal(kz_machine_next_application_in(town.machine, 1, first), last);
+    assert_int_equal(kz_machine_next_application_in(town.machine, 1, last), 0);
+    assert_int_equal(kz_machine_next_application_in(town.machine, 7, 0), first + 1);
+    assert_int_equal(kz_machine_next_application_in(town.machine, 7, first + 1), 0);
+    assert_int_equal(kz_machine_next_application_in(town.machine, 2, 0), 0);
+    assert_int_equal(kz_machine_next_application_in(town.machine, 1, UINT64_MAX), 0);
+    town_destroy(&town);
+}
+
 static void a_queue_is_read_from_any_position(void **state)
 {
     (void)state;
@@ -377,6 +401,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_application_is_seen_through_its_states),
         cmocka_unit_test(applications_are_walked_in_order_of_number),
+        cmocka_unit_test(a_walk_through_one_territory_passes_the_others),
         cmocka_unit_test(a_queue_is_read_from_any_position),
         cmocka_unit_test(free_places_are_listed_open_then_by_bulletin_then_reported),
         cmocka_unit_test(territories_are_found_by_number),

@@ -48,11 +48,9 @@ static bool read_next(const struct kz_call *call, uint64_t after,
 {
     const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
 
-    while ((after = kz_machine_next_application(machine, after)) != 0)
-        if (kz_machine_application(machine, after, out_view) &&
-            out_view->queue.territory == call->numbers[0])
-            return true;
-    return false;
+    if (call->numbers[0] > UINT32_MAX) return false;
+    uint64_t number = kz_machine_next_application_in(machine, (uint32_t)call->numbers[0], after);
+    return number != 0 && kz_machine_application(machine, number, out_view);
 }
 
 static int compare_children(const void *a, const void *b)
