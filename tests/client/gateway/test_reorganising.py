@@ -66,9 +66,12 @@ class Reorganising(unittest.TestCase):
         status, problem = self.apply(VILLAGE, 2022, 3)
         self.assertEqual((status, problem["type"]), (409, "territory_closed"))
         self.assertIn("Павлодар", problem["title"])
-        signed = self.administrator.write("/api/v1/applications", "application", territory=VILLAGE, birth_year=2022,
-                                          kind="ordinary", category="general", child="22" * 16)
-        self.assertEqual(office.refusal(signed), (409, "territory_closed"))
+        code = portal.Code()
+        for more in None, {"rest_with_code": code.digits}:
+            signed = self.administrator.write("/api/v1/applications", "application", more, territory=VILLAGE,
+                                              birth_year=2022, kind="ordinary", category="general", child="22" * 16,
+                                              secret_hash=code.hash)
+            self.assertEqual(office.refusal(signed), (409, "territory_closed"), more)
         for closed in {}, {"merged_into": 99}:
             self.set_details(VILLAGE, {"closed": closed})
             self.assertIn("ask the education department", self.apply(VILLAGE, 2022, 3)[1]["title"])

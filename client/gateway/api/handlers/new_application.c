@@ -392,8 +392,13 @@ static void submit_signed(struct kz_call *call)
     struct kz_signed_command command;
     struct kz_write *write = kz_signed_begin(call, KZ_APPLICATION, &command);
 
-    if (write != NULL && !refuse_if_territory_is_closed(write, command.entry.application.territory))
+    if (write == NULL || refuse_if_territory_is_closed(write, command.entry.application.territory))
+        return;
+    if (json_object_get(call->body, "rest_with_code") != NULL) {
+        kz_resting_application_submit(write, &command, on_created);
+    } else {
         kz_write_submit_record(write, command.record, command.size, on_created);
+    }
 }
 
 void kz_post_application(struct kz_call *call)
@@ -401,11 +406,8 @@ void kz_post_application(struct kz_call *call)
     struct kz_gateway *gateway = call->gateway;
     const char *iin = json_string_value(json_object_get(call->body, "iin"));
 
-    if (json_object_get(call->body, "rest_with_code") != NULL) {
-        kz_resting_application_submit(call, on_created);
-        return;
-    }
-    if (json_object_get(call->body, "record") != NULL) {
+    if (json_object_get(call->body, "record") != NULL ||
+        json_object_get(call->body, "rest_with_code") != NULL) {
         submit_signed(call);
         return;
     }

@@ -5,7 +5,6 @@
 #include "client/gateway/api/handlers/place_claims.h"
 #include "client/gateway/api/place_availability_times.h"
 #include "client/gateway/api/read_your_writes.h"
-#include "client/gateway/api/signed_commands.h"
 
 #include <string.h>
 
@@ -88,19 +87,18 @@ static void on_application(struct kz_write *write)
         reply_unknown(write);
 }
 
-void kz_resting_application_submit(struct kz_call *call, void (*done)(struct kz_write *write))
+void kz_resting_application_submit(struct kz_write *write, const struct kz_signed_command *command,
+                                   void (*done)(struct kz_write *write))
 {
     static const struct kz_problem calling = {
         .code = "busy",
         .detail = "children of this queue are about to be called; retry in a few seconds",
         .retry_ms = RETRY_MS,
     };
-    struct kz_signed_command command;
+    const struct kz_call *call = write->call;
+    const struct kz_application_fields *application = &command->entry.application;
     uint8_t hash[KZ_HASH_SIZE];
-    struct kz_write *write = kz_signed_begin(call, KZ_APPLICATION, &command);
 
-    if (write == NULL) return;
-    const struct kz_application_fields *application = &command.entry.application;
     if (code_of(call) == NULL || kezek_hash_code(code_of(call), hash, NULL) != KEZEK_OK ||
         memcmp(hash, application->secret_hash, sizeof hash) != 0) {
         kz_write_reply_error(write, "invalid",
@@ -110,6 +108,6 @@ void kz_resting_application_submit(struct kz_call *call, void (*done)(struct kz_
         kz_write_reply_problem(write, &calling);
     } else {
         write->after_rest = done;
-        kz_write_submit_record(write, command.record, command.size, on_application);
+        kz_write_submit_record(write, command->record, command->size, on_application);
     }
 }
