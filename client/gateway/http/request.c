@@ -3,6 +3,7 @@
  * completely before they are parsed. */
 #include "client/gateway/http/request.h"
 
+#include <errno.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
@@ -325,4 +326,18 @@ bool kz_http_query_field(const char *query, const char *name, char *out, size_t 
         field += size + (field[size] == '&');
     }
     return false;
+}
+
+bool kz_http_query_number(const char *query, const char *name, int64_t min, int64_t max,
+                          int64_t *value)
+{
+    char text[KZ_HTTP_HEAD_SIZE_MAX];
+
+    if (!kz_http_query_field(query, name, text, sizeof text)) return true;
+    if (text[0] == '\0' || text[strspn(text, "0123456789")] != '\0') return false;
+    errno = 0;
+    long long number = strtoll(text, NULL, 10);
+    if (errno != 0 || number < min || number > max) return false;
+    *value = number;
+    return true;
 }

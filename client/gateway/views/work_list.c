@@ -3,11 +3,7 @@
  * attention. The notifier adds the families that it cannot reach. */
 #include "client/gateway/views/work_list.h"
 
-#include "client/gateway/http/request.h"
 #include "statemachine/base/assert.h"
-
-#include <stdlib.h>
-#include <string.h>
 
 /* A page makes at most STEPS searches. Each finds at most STEP_FOUND applications among
  * STEP_EXAMINED of all territories. */
@@ -20,16 +16,6 @@
 #define DAYS_OFF_MAX 366
 
 /* ---- Paging ---- */
-
-bool kz_work_read_after(const char *query, uint64_t *out_after)
-{
-    char text[KZ_HTTP_HEAD_SIZE_MAX] = "0";
-
-    (void)kz_http_query_field(query, "after", text, sizeof text);
-    if (text[0] == '\0' || text[strspn(text, "0123456789")] != '\0') return false;
-    *out_after = strtoull(text, NULL, 10);
-    return true;
-}
 
 /* Appends the rows of one page to ROWS. Returns the `after` of the next page, or 0 at the end. */
 static uint64_t collect(const struct kz_machine *machine, const struct kz_work_page *page,

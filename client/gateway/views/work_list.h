@@ -16,9 +16,6 @@ struct kz_work_page {
     void *context;
 };
 
-/* Reads the parameter `after` of QUERY, which is 0 if absent. Returns false if it is no number. */
-bool kz_work_read_after(const char *query, uint64_t *out_after);
-
 /* Returns a new object with the members `applications` and `next`. */
 json_t *kz_work_page_read(const struct kz_machine *machine, const struct kz_work_page *page);
 

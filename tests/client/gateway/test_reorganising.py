@@ -120,6 +120,19 @@ class Reorganising(unittest.TestCase):
         for query in "born_from=1999", "born_from=2024&born_to=2023", "after=-1", "after=1x", "ended=1":
             self.assertEqual(self.listed(CITY, query)["type"], "invalid", query)
 
+    def test_all_lists_of_a_territory_refuse_bad_requests_alike(self) -> None:
+        def refusal(path: str) -> tuple[int, str]:
+            return office.refusal(self.administrator.read(f"/api/v1/territories/{path}"))
+
+        for name in "applications", "work":
+            for after in "", "+1", "1.0", 2**32, 10**30:
+                with self.subTest(name, after=after):
+                    self.assertEqual(refusal(f"{TOWN}/{name}?after={after}"), (400, "invalid"))
+        for name in "applications", "work", "overview", "kindergartens/details":
+            for territory in 99, 2**32 + TOWN:
+                with self.subTest(name, territory=territory):
+                    self.assertEqual(refusal(f"{territory}/{name}"), (404, "unknown_territory"))
+
     def test_only_administrators_of_the_territory_read_the_listing(self) -> None:
         path = f"/api/v1/territories/{TOWN}/applications"
         readers = office.Member(self.town, 12, "clerk", TOWN), office.Member(self.town, 13, "administrator", CITY)

@@ -4,44 +4,30 @@
  * empty although more pages follow. */
 #include "client/gateway/api/authentication.h"
 #include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/api/territory_access.h"
 #include "client/gateway/views/ending.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define PAGE_ROWS_MAX     1000
 #define PAGE_EXAMINED_MAX 250000 /* The applications of all territories that one page examines. */
 
-/* Reads the query parameter NAME into OUT, which keeps its value if the parameter is absent.
- * Returns false if it is not a number between MIN and MAX. */
-static bool read_optional(const struct kz_call *call, const char *name, int64_t min, int64_t max,
-                          int64_t *out)
-{
-    char text[KZ_HTTP_HEAD_SIZE_MAX];
-    char *end = NULL;
-
-    if (!kz_http_request_field(call->request, name, text, sizeof text)) return true;
-    long long number = strtoll(text, &end, 10);
-    if (end == text || *end != '\0' || number < min || number > max) return false;
-    *out = number;
-    return true;
-}
-
 /* Fills SEARCH from the query. Returns NULL on success, or an error message. */
 static const char *read_search(const struct kz_call *call, struct kz_application_search *search)
 {
+    const char *query = call->request->query;
     char ended[KZ_HTTP_HEAD_SIZE_MAX] = "false";
     int64_t from = KZ_BIRTH_YEAR_MIN;
     int64_t to = KZ_BIRTH_YEAR_MAX;
     int64_t after = 0;
 
-    if (!read_optional(call, "born_from", KZ_BIRTH_YEAR_MIN, KZ_BIRTH_YEAR_MAX, &from))
+    if (!kz_http_query_number(query, "born_from", KZ_BIRTH_YEAR_MIN, KZ_BIRTH_YEAR_MAX, &from))
         return "born_from: must be a year between 2000 and 2199";
-    if (!read_optional(call, "born_to", from, KZ_BIRTH_YEAR_MAX, &to))
+    if (!kz_http_query_number(query, "born_to", from, KZ_BIRTH_YEAR_MAX, &to))
         return "born_to: must be a year between 2000 and 2199, and not before born_from";
-    if (!read_optional(call, "after", 0, UINT32_MAX, &after))
+    if (!kz_http_query_number(query, "after", 0, UINT32_MAX, &after))
         return "after: must be the value of `next` in the previous page";
     (void)kz_http_request_field(call->request, "ended", ended, sizeof ended);
     if (strcmp(ended, "true") != 0 && strcmp(ended, "false") != 0)
@@ -144,18 +130,12 @@ static json_t *read_page(const struct kz_call *call, const struct kz_application
 
 void kz_get_applications(struct kz_call *call)
 {
-    const struct kz_view view = kz_call_view(call);
     struct kz_application_search search = {.territory = (uint32_t)call->numbers[0],
                                            .examined_max = PAGE_EXAMINED_MAX};
-    const char *failure = read_search(call, &search);
-    struct kz_local local;
 
-    if (search.territory != call->numbers[0] || !kz_local_read(&view, search.territory, &local)) {
-        kz_reply_error(call, "unknown_territory", NULL);
-    } else if (!kz_auth_has_role(call, KZ_ADMINISTRATOR, search.territory, 0)) {
-        kz_reply_error(call, call->principal.is_staff ? "not_allowed" : "unauthorized",
-                       "only administrators of this territory may use this endpoint");
-    } else if (failure != NULL) {
+    if (!kz_territory_access_require(call, call->numbers[0], KZ_ADMINISTRATOR)) return;
+    const char *failure = read_search(call, &search);
+    if (failure != NULL) {
         kz_reply_error(call, "invalid", failure);
     } else {
         kz_reply(call, 200, read_page(call, &search));

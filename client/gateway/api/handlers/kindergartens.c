@@ -1,34 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Handlers with which a department lists, creates, renames and closes kindergartens (R13). */
-#include "client/gateway/api/authentication.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/signed_commands.h"
+#include "client/gateway/api/territory_access.h"
 #include "client/gateway/views/kindergarten_management.h"
 #include "statemachine/record/kindergarten_request.h"
 
 #include <string.h>
 
-/* Returns true if the client is a clerk or an administrator of TERRITORY. Otherwise sends an error
- * response. */
-static bool require_department(struct kz_call *call, uint32_t territory)
-{
-    if (kz_auth_has_role(call, KZ_CLERK, territory, 0)) return true;
-    kz_reply_error(call, call->principal.is_staff ? "not_allowed" : "unauthorized",
-                   "only the territory's administrators and clerks may use this endpoint");
-    return false;
-}
-
 void kz_get_stored_kindergartens(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
-    uint32_t territory = (uint32_t)call->numbers[0];
-    struct kz_local local;
 
-    if (territory != call->numbers[0] || !kz_local_read(&view, territory, &local)) {
-        kz_reply_error(call, "unknown_territory", NULL);
-    } else if (require_department(call, territory)) {
-        kz_reply(call, 200, kz_view_stored_kindergartens(&view, territory));
-    }
+    if (kz_territory_access_require(call, call->numbers[0], KZ_CLERK))
+        kz_reply(call, 200, kz_view_stored_kindergartens(&view, (uint32_t)call->numbers[0]));
 }
 
 void kz_get_closure(struct kz_call *call)
@@ -39,7 +24,7 @@ void kz_get_closure(struct kz_call *call)
 
     if (number != call->numbers[0] || !kz_machine_kindergarten(view.machine, number, &fields)) {
         kz_reply_error(call, "unknown_kindergarten", NULL);
-    } else if (require_department(call, fields.territory)) {
+    } else if (kz_territory_access_require(call, fields.territory, KZ_CLERK)) {
         kz_reply(call, 200, kz_view_closure(&view, number));
     }
 }

@@ -2,7 +2,7 @@
 /* A queue of requests for overviews, which an idle handle works through. */
 #include "client/gateway/api/handlers/overview.h"
 
-#include "client/gateway/api/authentication.h"
+#include "client/gateway/api/territory_access.h"
 #include "client/gateway/details/directory.h"
 #include "client/replay/report/overview/overview.h"
 #include "statemachine/base/infallible_allocation.h"
@@ -47,7 +47,7 @@ static const json_t *find_details(void *context, uint32_t kindergarten)
                              view.language);
 }
 
-/* Responds to the first call with JSON, which is NULL for an unknown territory. */
+/* Responds to the first call with JSON. */
 static void finish_call(struct kz_overviews *overviews, json_t *json)
 {
     struct kz_call *call = overviews->calls[0];
@@ -71,7 +71,7 @@ static void on_idle(uv_idle_t *idle)
     if (overviews->current == NULL) {
         overviews->current = kz_overview_create(kz_mirror_machine(mirror),
                                                 (uint32_t)call->numbers[0], find_details, call);
-        if (overviews->current == NULL) finish_call(overviews, NULL);
+        KZ_ASSERT(overviews->current != NULL); /* A territory is never removed. */
     } else if (!overviews->is_complete) {
         overviews->is_complete =
             kz_overview_advance(overviews->current, kz_mirror_changes(mirror), SLICE_ROWS);
@@ -84,12 +84,8 @@ void kz_get_overview(struct kz_call *call)
 {
     struct kz_overviews *overviews = call->gateway->overviews;
 
-    if (call->numbers[0] > UINT32_MAX) {
-        kz_reply(call, 200, NULL);
-    } else if (!kz_auth_has_role(call, KZ_CLERK, (uint32_t)call->numbers[0], 0)) {
-        kz_reply_error(call, call->principal.is_staff ? "not_allowed" : "unauthorized",
-                       "only the territory's clerks and administrators may read its overview");
-    } else if (overviews->call_count == CALLS_MAX) {
+    if (!kz_territory_access_require(call, call->numbers[0], KZ_CLERK)) return;
+    if (overviews->call_count == CALLS_MAX) {
         kz_reply_error(call, "busy", "too many overviews are being computed; retry later");
     } else {
         overviews->calls[overviews->call_count++] = call;

@@ -90,8 +90,9 @@ void kz_get_demand(struct kz_call *call)
 
     if (call->numbers[0] > UINT32_MAX) {
         kz_reply_public(call, NULL);
-    } else if (!read_number(call, "birth_year", &birth_year) || birth_year < KZ_BIRTH_YEAR_MIN ||
-               birth_year > KZ_BIRTH_YEAR_MAX) {
+    } else if (!kz_http_query_number(call->request->query, "birth_year", KZ_BIRTH_YEAR_MIN,
+                                     KZ_BIRTH_YEAR_MAX, &birth_year) ||
+               birth_year == 0) {
         kz_reply_error(call, "invalid", "birth_year: must be between 2000 and 2199");
     } else if (kz_http_request_field(call->request, "kind", kind, sizeof kind) &&
                !kz_enum_name_find(&kz_kind_names, kind, strlen(kind), &queue.kind)) {

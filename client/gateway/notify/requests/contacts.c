@@ -8,8 +8,6 @@
 #include "client/gateway/notify/content/due_notification.h"
 #include "client/gateway/notify/requests/responses.h"
 
-#include <stdlib.h>
-
 #define IMPORTED_MAX    20  /* The maximum number of contacts in one request. */
 #define LOOKS_A_DAY_MAX 300 /* The maximum number of one actor's looks on one local day. */
 
@@ -181,30 +179,18 @@ json_t *kz_request_look(const struct kz_notifier_request *request)
     return json_pack("{ss ss}", "name", contact.name, "phone", contact.phone);
 }
 
-/* Reads the parameter `before` from the signed query. Returns false if it is not a number. */
-static bool read_before(const struct kz_notifier_request *request, int64_t *out_before)
-{
-    char text[KZ_HTTP_HEAD_SIZE_MAX];
-
-    *out_before = INT64_MAX;
-    if (!kz_http_query_field(kz_request_text(request->json, "query"), "before", text, sizeof text))
-        return true;
-    if (text[0] == '\0' || text[strspn(text, "0123456789")] != '\0') return false;
-    *out_before = strtoll(text, NULL, 10);
-    return true;
-}
-
 json_t *kz_request_list_looks(const struct kz_notifier_request *request)
 {
     struct kz_actor_fields actor;
     struct kz_looks list;
     struct kz_error error;
-    int64_t before = 0;
+    const char *query = kz_request_text(request->json, "query");
+    int64_t before = INT64_MAX;
 
     if (request->number > UINT32_MAX ||
         !kz_machine_actor(request->view.machine, (uint32_t)request->number, &actor))
         return kz_request_problem("not_found", "no actor has this number");
-    if (!read_before(request, &before))
+    if (!kz_http_query_number(query, "before", 0, INT64_MAX, &before))
         return kz_request_problem("invalid", "before: must be the id of a look");
     if (kz_looks_of_actor(request->handler->database, actor.number, before, &list, &error) != KZ_OK)
         return kz_request_failure(&error);

@@ -4,6 +4,7 @@
  * a deadline, because many families never add one. */
 #include "client/gateway/notify/requests/unreached.h"
 
+#include "client/gateway/http/request.h"
 #include "client/gateway/ipc/server.h"
 #include "client/gateway/notify/content/due_notification.h"
 #include "client/gateway/notify/requests/responses.h"
@@ -48,10 +49,13 @@ json_t *kz_request_list_unreached(const struct kz_notifier_request *request)
                                 .describe = describe,
                                 .context = &of_application};
     struct kz_local local;
+    const char *query = kz_request_text(request->json, "query");
+    int64_t after = 0;
 
     if (page.territory != request->number || !kz_local_read(&request->view, page.territory, &local))
         return kz_request_problem("unknown_territory", "no territory has this number");
-    if (!kz_work_read_after(kz_request_text(request->json, "query"), &page.after))
+    if (!kz_http_query_number(query, "after", 0, UINT32_MAX, &after))
         return kz_request_problem("invalid", "after: must be the `next` of the previous page");
+    page.after = (uint64_t)after;
     return kz_work_page_read(request->view.machine, &page);
 }
