@@ -23,7 +23,7 @@ type Band = Omit<Range, "right">;
 type Sample = { cells: string[]; children: number[] }[];
 
 const SAMPLE_SIZE = 60;
-const MOST = 0.7;
+const MOST = 0.6;
 
 /** A number in a sentence does not count. */
 const sampleOf = ({ sheet, numbers }: Pane, top: number, end: number): Sample =>
@@ -51,19 +51,22 @@ function describe(cells: string[]): string {
   return topics.includes("name") || holds((cell) => /^\p{Lu}\S+ \p{Lu}/u.test(cell)) ? "name" : "text";
 }
 
-/** Counts the rows that an edge would cut into pieces that are neither a child's row, nor a heading, nor a label at the left. */
-function countTorn(sample: Sample, start: number, edge: number): number {
+/** Counts the rows that an edge would cut into pieces that are neither a child's row, nor a heading, nor a label at the left.
+ * The right piece ends with the column SECOND, because a third table may follow. */
+function countTorn(sample: Sample, start: number, edge: number, second: number): number {
   const isWhole = (cells: string[], hasChild: boolean): boolean => {
     const count = cells.filter(Boolean).length;
-    const isLabel = count <= 2 && cells.findIndex(Boolean) < 2;
+    const isLabel = count <= 2 && cells.findIndex(Boolean) < 2 && !cells.some((cell, i) => (cell && i > 3) || isDateLike(cell) || /\d{10}/.test(cell));
     return hasChild || isLabel || (count > 1 && (!cells.some((cell) => /^\d/.test(cell)) || isColumnCount(cells)));
   };
   const isLeftWhole = ({ cells, children }: Sample[0]): boolean => isWhole(cells.slice(start, edge), children.some((column) => column < edge));
-  const isRightWhole = ({ cells, children }: Sample[0]): boolean => isWhole(cells.slice(edge), children.some((column) => column >= edge));
+  const isRightWhole = ({ cells, children }: Sample[0]): boolean => isWhole(cells.slice(edge, second + 1), children.some((column) => column >= edge && column <= second));
   return sample.filter((row) => !isLeftWhole(row)).length + sample.filter((row) => !isRightWhole(row)).length;
 }
 
-/** Returns the first column of the right table, if both sides have their own dates of application. FIRST and SECOND hold the numbers. */
+/** Returns the first column of the right table, if both sides have their own dates of application. FIRST and SECOND hold the numbers.
+ * Tables below each other can have their numbers in different columns too. So unless a row has both, they need a common
+ * heading row, and the edge must tear no row. */
 function findEdge(sample: Sample, first: number, second: number): number | undefined {
   const width = Math.max(...sample.map(({ cells }) => cells.length));
   const kinds = Array.from({ length: width }, (_, i) => (i === first || i === second ? "iin" : describe(sample.map(({ cells }) => cells[i] ?? ""))));
@@ -73,7 +76,7 @@ function findEdge(sample: Sample, first: number, second: number): number | undef
   /** The signs of an edge, from the strongest: it tears few rows, follows an empty column, begins a title, repeats the left
    * table's first columns, or at least its first one, and leaves the right table a name. */
   const signsOf = (edge: number): number[] => [
-    -countTorn(sample, start, edge),
+    -countTorn(sample, start, edge, second),
     Number(kinds[edge - 1] === "" && kinds[edge] !== ""),
     Number(sample.some(({ cells }) => cells[edge] && !cells[edge - 1] && 3 * cells.filter(Boolean).length <= width - start)),
     Number(kinds.slice(edge, second).join() === kinds.slice(start, first).join()),
@@ -83,12 +86,16 @@ function findEdge(sample: Sample, first: number, second: number): number | undef
   ];
   const edges = Array.from({ length: second - first }, (_, i) => first + 1 + i).filter(hasDates);
   const ranked = edges.map(signsOf).sort((a, b) => b.map((sign, i) => sign - a[i]).find(Boolean) ?? 0);
-  return ranked[0]?.pop();
+  const isPaired = sample.some(({ children }) => children.includes(first) && children.includes(second));
+  const isHeaded = sample.some(({ cells, children }) => children.length === 0 && hasLetters(cells[first] ?? "") && hasLetters(cells[second] ?? ""));
+  return isPaired || (isHeaded && ranked[0]?.[0] === 0) ? ranked[0]?.pop() : undefined;
 }
 
-/** Returns the rows around ROW, which has a child in column SECOND. FIRST is the left table's. No row before START belongs to them. */
-function findRows({ sheet: { rows }, numbers }: Pane, row: number, start: number, first: number, second: number): [number, number] {
+/** Returns the rows around ROW, which has a child in column SECOND. FIRST is the left table's, and FURTHER are those of more tables
+ * to the right. No row before START belongs to them. */
+function findRows({ sheet: { rows }, numbers }: Pane, row: number, start: number, [first, second, ...further]: number[]): [number, number] {
   const has = (at: number, column: number): boolean => childColumnsOf(numbers[at]).includes(column);
+  const hasRight = (at: number): boolean => has(at, second) || further.some((column) => has(at, column));
   const isAnchor = (at: number): boolean => childColumnsOf(numbers[at]).length > 0;
   const isBlank = (at: number): boolean => !rows[at].some(Boolean);
   let top = row;
@@ -96,33 +103,45 @@ function findRows({ sheet: { rows }, numbers }: Pane, row: number, start: number
     isAbove ||= isBlank(top - 1) || (!has(top - 1, first) && hasLetters(rows[top - 1][first] ?? "") && filledOf(rows[top - 1].slice(0, second)).length > 2);
   }
   let bottom = row;
-  for (let at = row + 1, isBelow = false; at < rows.length && !(isBelow && isAnchor(at) && !(has(at, second) && (has(at, first) || !rows[at][first]))); at++) {
+  for (let at = row + 1, isBelow = false; at < rows.length && !(isBelow && isAnchor(at) && !(hasRight(at) && (has(at, first) || !rows[at][first]))); at++) {
     isBelow = isBlank(at) || (isBelow && !isAnchor(at));
-    if (has(at, second) || (bottom === at - 1 && !isBelow)) bottom = at;
+    if (hasRight(at) || (bottom === at - 1 && !isBelow)) bottom = at;
   }
   return [top, bottom];
+}
+
+/** Returns the band of the two leftmost tables among the rows from FROM to TO. No row before START belongs to it. */
+function findBand(pane: Pane, start: number, from: number, to: number): Band | undefined {
+  const sample = sampleOf(pane, from, to);
+  const keys = findKeyColumns(sample);
+  for (const [i, first] of keys.entries()) {
+    for (const second of keys.slice(i + 1)) {
+      const rowWith = (...columns: number[]): number => sample.findIndex(({ children }) => columns.every((column) => children.includes(column)));
+      const row = from + (rowWith(first, second) < 0 ? rowWith(second) : rowWith(first, second));
+      const [top, bottom] = findRows(pane, row, start, [first, ...keys.filter((key) => key >= second)]);
+      const left = findEdge(sampleOf(pane, Math.max(top, row - SAMPLE_SIZE), Math.min(Math.max(bottom + 1, to), row + SAMPLE_SIZE)), first, second);
+      if (left !== undefined) return { top, bottom, left };
+    }
+  }
+  return undefined;
 }
 
 function findBands(pane: Pane): Band[] {
   const { rows } = pane.sheet;
   const bands: Band[] = [];
-  for (let row = 0, start = 0; row < rows.length; row++) {
-    if (pane.numbers[row].length < 2 || new Set(childColumnsOf(pane.numbers[row])).size < 2) continue;
+  for (let row = 0, start = 0, last: number | undefined; row < rows.length; row++) {
+    const columns = childColumnsOf(pane.numbers[row]);
+    const isUsual = columns.every((column) => column === (last ?? columns[0]));
+    last = columns[0] ?? last;
+    if (isUsual) continue;
     let [from, to] = [row, row + 1];
     while (from > Math.max(start, row - SAMPLE_SIZE) && rows[from - 1].some(Boolean)) from--;
     while (to < Math.min(rows.length, row + SAMPLE_SIZE) && rows[to].some(Boolean)) to++;
-    const sample = sampleOf(pane, from, to);
-    const keys = findKeyColumns(sample);
-    // Tables below each other can have their numbers in different columns too, but never in one row.
-    const [first, second] = sample.map(({ children }) => keys.filter((key) => children.includes(key))).filter(({ length }) => length > 1).sort((a, b) => a[0] - b[0] || a[1] - b[1])[0] ?? [];
-    row = to - 1;
-    if (second === undefined) continue;
-    const paired = from + sample.findIndex(({ children }) => children.includes(first) && children.includes(second));
-    const [top, bottom] = findRows(pane, paired, start, first, second);
-    const left = findEdge(sampleOf(pane, Math.max(top, paired - SAMPLE_SIZE), Math.min(Math.max(bottom + 1, to), paired + SAMPLE_SIZE)), first, second);
-    if (left !== undefined) bands.push({ top, bottom, left });
-    row = bottom;
-    start = bottom + 1;
+    const band = findBand(pane, start, from, to);
+    row = band ? Math.max(row, band.bottom) : to - 1;
+    if (!band) continue;
+    bands.push(band);
+    start = band.bottom + 1;
   }
   return bands;
 }

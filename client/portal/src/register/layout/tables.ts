@@ -4,6 +4,7 @@
  *
  * 1. Every row with text is a line, a heading, a label of a section, or unused content.
  * 2. Every identity number belongs to a line or is a mention. */
+import { birthOf } from "../../data/iin";
 import type { Sheet } from "../grid";
 import type { Position, Unused } from "../model";
 import { isDateLike, readDate } from "./days";
@@ -74,14 +75,41 @@ const WIDE = 4;
 /** Of the rows above a section, this many make its label. Those further up are unused content. */
 const LABELS_MAX = 12;
 const SHAPES_MAX = 50;
+/** Rows that are at most this far apart are neighbours. */
+const NEAR = 3;
 
 export const distinctOf = (numbers: Found[]): Found[] =>
   numbers.length < 2 ? numbers : [...new Map(numbers.map((number) => [number.text, number])).values()];
 
-/** Describes where a row has its identity number and its dates, the earliest date first. */
-function shapeOf({ sheet, numbers }: Pane, row: number): string {
-  const dates = sheet.rows[row].flatMap((cell, i) => (isDateLike(cell) ? [[readDate(cell, "day") ?? readDate(cell, "month") ?? "invalid", i] as const] : []));
-  return `${childColumnsOf(numbers[row])[0]} ${dates.sort((a, b) => a[0].localeCompare(b[0])).map(([, i]) => i)}`;
+/** Returns the column of a row's own number: the first that stands alone in its cell, or else the first. */
+function ownColumnOf({ sheet, numbers }: Pane, row: number): number | undefined {
+  const columns = childColumnsOf(numbers[row]);
+  return columns.find((column) => !hasLetters(sheet.rows[row][column])) ?? columns[0];
+}
+
+/** Returns the rows that have a child's number in a cell, except for sentences that only mention one. A remark mentions one too, in
+ * a row whose cell is empty where the neighbouring row has its number. Without neighbours, a small first letter reveals a remark. */
+function findAnchors(pane: Pane): number[] {
+  const { rows } = pane.sheet;
+  const numbered = rows.flatMap((cells, row) => {
+    const column = ownColumnOf(pane, row);
+    const isInText = column !== undefined && /\p{L}{2}/u.test(cells[column]);
+    return column === undefined || (isInText && filledOf(cells).length < 2) ? [] : { row, column, isInText };
+  });
+  const isRemark = ({ row, column, isInText }: (typeof numbered)[0], i: number): boolean => {
+    if (!isInText) return false;
+    const near = [numbered[i - 1], numbered[i + 1]].filter((other) => other && Math.abs(other.row - row) <= NEAR);
+    return near.length === 0 ? /^\p{Ll}/u.test(rows[row][column]) : near.some((other) => !other.isInText && !rows[row][other.column]);
+  };
+  return numbered.filter((one, i) => !isRemark(one, i)).map(({ row }) => row);
+}
+
+/** Describes where a row has its identity number and its dates, the earliest date first, and whether one of them is the birthday. */
+function shapeOf(pane: Pane, row: number): string {
+  const dates = pane.sheet.rows[row].flatMap((cell, i) => (isDateLike(cell) ? [[readDate(cell, "day") ?? readDate(cell, "month") ?? "invalid", i] as const] : []));
+  const birthdays = pane.numbers[row].flatMap(({ text }) => birthOf(text).date ?? []);
+  const hasBirthday = dates.some(([, i]) => (["day", "month"] as const).some((order) => birthdays.includes(readDate(pane.sheet.rows[row][i], order) ?? "")));
+  return `${ownColumnOf(pane, row)} ${dates.sort((a, b) => a[0].localeCompare(b[0])).map(([, i]) => i)} ${hasBirthday}`;
 }
 
 /** Returns the numbers of each row. */
@@ -111,8 +139,7 @@ class SheetDivider {
   private labels: Label[] = [];
   private isAfterBlank = false;
   private readonly lineRows = new Set<number>();
-  /** The rows that have a child's number in a cell, except for sentences that only mention one. */
-  private readonly anchors: number[] = [];
+  private readonly anchors: number[];
   private readonly sheet: Sheet;
   private readonly numbers: Found[][];
 
@@ -123,10 +150,7 @@ class SheetDivider {
     const { sheet, numbers } = pane;
     this.sheet = sheet;
     this.numbers = numbers;
-    sheet.rows.forEach((cells, row) => {
-      const [column] = childColumnsOf(numbers[row]);
-      if (column !== undefined && (!/\p{L}{2}/u.test(cells[column]) || filledOf(cells).length > 1)) this.anchors.push(row);
-    });
+    this.anchors = findAnchors(pane);
   }
 
   private tableOf(key: string, headings: string[]): Table {
@@ -210,7 +234,9 @@ class SheetDivider {
   private addOther(row: number, samples: string[][]): void {
     const cells = this.sheet.rows[row];
     const filled = filledOf(cells);
-    const hasDate = cells.some((cell, i) => isDateLike(cell) && (samples.length > 0 ? samples.some((sample) => isDateLike(sample[i] ?? "")) : filled.length > 2));
+    const isUsualDate = (cell: string, i: number): boolean =>
+      isDateLike(cell) && (samples.length > 0 ? samples.some((sample) => isDateLike(sample[i] ?? "")) : filled.length > 2);
+    const hasDate = cells.some(isUsualDate) || (filled.length >= WIDE && filled.filter(isDateLike).length > 1);
     const hasName = hasLetters(cells[this.table?.named ?? -1] ?? "");
     const isWide = filled.length >= WIDE && (this.table !== undefined || this.numbers[row].length > 0) && filled.some(hasLetters);
     const hasNumber = cells.some((cell) => /^\d{9,}$/.test(cell));
@@ -233,7 +259,7 @@ class SheetDivider {
       if (!mayBeHeading(this.sheet.rows[row])) continue;
       const heading = headingAt(this.sheet.rows, row, end, next ?? []);
       if (isKnownHeading(heading)) known.set(row, heading);
-      else if (next && standsAbove(heading, next, childColumnsOf(this.numbers[end])[0])) placed.set(row, heading);
+      else if (next && standsAbove(heading, next, ownColumnOf(this.pane, end)!)) placed.set(row, heading);
       else continue;
       row += heading.height - 1;
     }

@@ -19,6 +19,9 @@ export interface Table {
 /** A child and its row. The file tells the order of two children of one day only if their `run` is the same. */
 export interface Entry extends Position {
   person: Person;
+  table: Table;
+  /** The titles of its table and its section. */
+  titles: string[];
   run: unknown;
 }
 
@@ -142,7 +145,7 @@ class Generator {
       const isUntitled = i === 0 && part.isOrdinary && !plan.isSideBySide && dice.chance(50);
       const table = { sheet: name, top, bottom: top, left, fields };
       if (part.title && !isUntitled) this.put(page, table.bottom++, left, [{ text: part.title, isBold: true }]);
-      this.writeTable(page, table, part.people);
+      this.writeTable(page, table, part);
       if (plan.isSideBySide) left += fields.length + dice.below(2);
       else top = table.bottom + dice.below(4);
     });
@@ -153,7 +156,7 @@ class Generator {
   }
 
   /** Writes from `table.bottom` on, and leaves it at the first row below the table. */
-  private writeTable(page: Page, table: Table, people: Person[]): void {
+  private writeTable(page: Page, table: Table, { title, people }: Part): void {
     const { dice, pen, plan } = this;
     const { left, fields } = table;
     const restartsSerial = dice.chance(50);
@@ -173,7 +176,7 @@ class Generator {
         if (above && repeatsHeadings && serial % 7 === 0) this.writeHeadings(page, table);
         if (above && dice.chance(2)) table.bottom++;
         const run = plan.order === "moment" || plan.order === "time" ? plan : section;
-        this.entries.push({ sheet: page.name, row: table.bottom, person, run });
+        this.entries.push({ sheet: page.name, row: table.bottom, person, table, titles: [title, section.title], run });
         this.writeChild(page, table, person, ++serial);
         if (plan.carriers.category === "merged" && table.bottom === top + 1 && above?.category === person.category) this.mergeUpwards(page, table);
         above = person;
@@ -222,9 +225,9 @@ class Generator {
       const fact = person[topic];
       const meaning = meaningOf(fact);
       if (meaning === "general") continue;
-      // Only a fill can be seen in an empty cell.
+      // Only a fill can be seen in an empty cell. A merged cell belongs to several children, so it stays unmarked.
       const first = carrier === "fill" ? cells[0] : name;
-      const marked = { row: cells, name: [name], first: [first] }[this.marked];
+      const marked = { row: cells.filter((_, i) => plan.carriers.category !== "merged" || table.fields[i].topic !== "category"), name: [name], first: [first] }[this.marked];
       if (carrier === "remark") Object.assign(name, { text: name.text + dice.pick([" (R)", " - R", ", R"]).replace("R", pen.say(VALUES[fact])), meaning });
       if (carrier === "comment") name.comment = pen.define(pen.say(VALUES[fact]), meaning);
       if (carrier === "hidden") page.hiddenRows.add(row);

@@ -102,7 +102,7 @@ function importRegister(register: Register): void {
   assert.fail("the questions do not end");
 }
 
-test("every child of a register in a random layout is imported correctly, asked about, or listed", { todo: "some layouts still fail" }, () => {
+test("every child of a register in a random layout is imported correctly, asked about, or listed", () => {
   const { KZ_SEED, KZ_SEED_FILE } = process.env;
   const seeds = KZ_SEED ? [Number(KZ_SEED)] : Array.from({ length: SEED_COUNT }, (_, i) => i + 1);
   const failures = seeds.flatMap((seed) => {
