@@ -57,7 +57,9 @@ function countTorn(sample: Sample, start: number, edge: number, second: number):
   const isWhole = (cells: string[], hasChild: boolean): boolean => {
     const count = cells.filter(Boolean).length;
     const isLabel = count <= 2 && cells.findIndex(Boolean) < 2 && !cells.some((cell, i) => (cell && i > 3) || isDateLike(cell) || /\d{10}/.test(cell));
-    return hasChild || isLabel || (count > 1 && (!cells.some((cell) => /^\d/.test(cell)) || isColumnCount(cells)));
+    // Two texts that are far apart are the titles of two tables.
+    const isDense = count > 2 || (count === 2 && cells.some((cell, i) => cell && (cells[i + 1] || cells[i + 2] || cells[i + 3])));
+    return hasChild || isLabel || (isDense && (!cells.some((cell) => /^\d/.test(cell)) || isColumnCount(cells)));
   };
   const isLeftWhole = ({ cells, children }: Sample[0]): boolean => isWhole(cells.slice(start, edge), children.some((column) => column < edge));
   const isRightWhole = ({ cells, children }: Sample[0]): boolean => isWhole(cells.slice(edge, second + 1), children.some((column) => column >= edge && column <= second));
