@@ -30,7 +30,7 @@ const entriesAfter = async (link) => (await town.entries(link.index + 1)).filter
 
 const offer = (page, words = invitation) => page.getByRole("button", { name: words.accept });
 const shows = (page, text) => page.getByText(text, { exact: true }).waitFor();
-const hasDevicesPage = (page) => page.locator(".ways a", { hasText: staff.devices }).waitFor();
+const hasDevicesPage = (page) => page.locator('.ways a[href*="staff/allow"]').waitFor();
 
 async function accept(page, link) {
   await goTo(page, link.path);
