@@ -12,7 +12,7 @@ import type { Session } from "../staff/session";
 import { type Counterpart, createCounterparts, findCounterparts } from "./counterparts";
 import { changeDetails, concernsOne, end, type Job, patiently, type Refusals, refusalsAmong, write } from "./job";
 import { groupBy, type Listed, type Listing, queueKey, readCurrent } from "./listing";
-import { arrival, type Destination, isPassing, type Move, planMoves, preferences, settling, twinning } from "./plan";
+import { arrival, copiedFacts, type Destination, isPassing, type Move, planMoves, preferences, settling, twinning } from "./plan";
 
 /** The two territories as they are now, and what is left to do. */
 export interface Survey {
@@ -70,7 +70,7 @@ async function closeVillage(job: Job, from: number, to: number): Promise<void> {
 }
 
 /** Writes the entries of MOVES. A child for which one is refused is skipped from then on, and so stays in the village. */
-async function moveChildren(inVillage: Job, inTown: Job, moves: Move[], destination: Destination): Promise<Refusals> {
+async function moveChildren(inVillage: Job, inTown: Job, moves: Move[], village: Territory, destination: Destination): Promise<Refusals> {
   const refusals: Refusals = new Map();
   const successors = new Map<number, number>();
 
@@ -106,9 +106,8 @@ async function moveChildren(inVillage: Job, inTown: Job, moves: Move[], destinat
     for (const command of twinning(move, successors)) await write(inTown, command);
   });
   await forGroups(sentences.finishing, singly(moves), async (move) => {
-    const { application, wishes, attends, until } = move.old;
-    for (const command of preferences(move, successors.get(application)!, destination)) await write(inTown, command);
-    await end(inVillage, move.old, { wishes, attends, until });
+    for (const command of preferences(move, successors.get(move.old.application)!, destination)) await write(inTown, command);
+    await end(inVillage, move.old, copiedFacts(move.old, village.now));
   });
   return refusals;
 }
@@ -123,7 +122,7 @@ export async function moveTerritory(inVillage: Job, inTown: Job, from: number, t
   await closeVillage(inVillage, from, to);
   const before = await look();
   const counterparts = await createCounterparts(inTown, before.counterparts, before.townKindergartens);
-  const refusals = await moveChildren(inVillage, inTown, before.moves.filter(({ obstacle }) => !obstacle), { ...before.destination, counterparts });
+  const refusals = await moveChildren(inVillage, inTown, before.moves.filter(({ obstacle }) => !obstacle), before.village, { ...before.destination, counterparts });
 
   // The kindergartens close last, so that no family is notified that one on its list has closed.
   const after = await look();

@@ -9,6 +9,7 @@
 import { fromText, toHex } from "../bytes";
 import type { Category, Territory } from "../data/answers";
 import type { Command } from "../record/record";
+import { localTime } from "../register/ledger/known";
 import { addDays } from "../words/dates";
 import type { ApplicationCommand } from "./job";
 import { groupBy, type Listed } from "./listing";
@@ -49,10 +50,12 @@ export const betterCategory = (a: Category, b: Category): Category => (CATEGORIE
 /** The evidence of the entries of a move is not a hash. It names the old application, so that an auditor can compare. */
 export const evidenceOf = ({ application }: Listed): string => toHex(fromText("kezek/moved/")) + application.toString(16).padStart(8, "0");
 
+const hasCode = ({ secret }: Listed): boolean => /[^0]/.test(secret);
+
 /** A copy has the same family code. Imported applications may all lack a code, so then its age or date must fit too. */
 function isCopy(there: Listed, old: Listed, { closedAt }: Destination): boolean {
   if (there.secret !== old.secret || there.application < old.application) return false;
-  return /[^0]/.test(old.secret) || there.application > closedAt || there.applied_ms === old.applied_ms;
+  return hasCode(old) || there.application > closedAt || there.applied_ms === old.applied_ms;
 }
 
 /** Pairs one child's applications of one kind. It has at most a live and an attending one in each territory. */
@@ -69,7 +72,9 @@ function pair(olds: Listed[], theres: Listed[], destination: Destination): Move[
     moves.push({ old: attending, there: taken, isOwn: false, obstacle: isInTheWay ? "two_places" : isHomeless ? "closed" : undefined });
   }
   if (live) {
-    const enrolledCopy = placed && placed !== taken && isCopy(placed, live, destination) ? placed : undefined;
+    // Without a code, only the date tells it from the copy of an attending application that has already ended in the village.
+    const isEnrolled = placed && placed !== taken && isCopy(placed, live, destination) && (hasCode(live) || placed.applied_ms === live.applied_ms);
+    const enrolledCopy = isEnrolled ? placed : undefined;
     const there = waiting && waiting !== taken ? waiting : enrolledCopy;
     const hasPlace = !!placed || (!!attending && !moves[0].obstacle);
     const isRefused = !there && hasPlace && destination.town.settings.transfers; // R46
@@ -153,4 +158,9 @@ export function preferences({ old, there, isOwn }: Move, application: number, de
   if (until && until > destination.town.now.slice(0, 10)) commands.push({ type: "postpone", application, until });
   if (!until && old.state === "resting") commands.push({ type: "rest", application });
   return commands;
+}
+
+/** Returns what OLD must still have when it ends, besides its state and its queue. NOW is the village's time. */
+export function copiedFacts({ applied_ms, wishes, attends, until }: Listed, now: string): Pick<Listed, "wishes" | "attends" | "until"> & { applied_at: string } {
+  return { applied_at: localTime(applied_ms, now), wishes, attends, until };
 }

@@ -8,7 +8,7 @@ import type { StoredKindergarten } from "../kindergartens/stored";
 import { type Closing, nextStage, readKept, yearsAfter } from "./closing";
 import { findCounterparts } from "./counterparts";
 import type { Listed } from "./listing";
-import { arrival, type Destination, planMoves, preferences, settling } from "./plan";
+import { arrival, copiedFacts, type Destination, planMoves, preferences, settling } from "./plan";
 import { positionsOf, setbacksOf } from "./setback";
 
 const NOW = "2026-11-24T10:00:00+05:00";
@@ -96,6 +96,18 @@ test("a child in both queues keeps the earlier date, the better category and its
 test("a child with a turn stays, and so do its twins", () => {
   const village = [listed(1, { twin: 2 }), listed(2, { twin: 3 }), listed(3, { state: "referred" }), listed(4, { ...ATTENDS, in_transfer: true }), listed(5)];
   assert.deepEqual(plan(village, []), ["together", "together", "turn", "turn", "application"]);
+});
+
+test("the copy of a place is not taken for that of the same child's waiting application", () => {
+  const old = listed(2, { secret: NO_CODE });
+  const placed = (applied_ms: number): Listed[] => [listed(60, { ...ATTENDS, child: old.child, secret: NO_CODE, applied_ms })];
+  assert.deepEqual(plan([old], placed(1), into({ transfers: true })), ["two_places"]);
+  assert.deepEqual(plan([old], placed(1)), ["application"]);
+  assert.deepEqual(plan([old], placed(2)), [""]);
+});
+
+test("an old application ends only if it still has the date that was copied", () => {
+  assert.equal(copiedFacts(listed(1, { applied_ms: Date.parse("2023-03-05T00:00:00.007+05:00") }), NOW).applied_at, "2023-03-05T00:00:00+05:00");
 });
 
 test("a place never replaces a child's own position in the town", () => {
