@@ -140,7 +140,13 @@ test("a register with places is imported across an interruption, corrected, rest
     await town.write("reclassify", numbers[4], "out_of_turn", "--evidence", "5b".repeat(16));
     await town.write("withdraw", numbers[5]);
     await photograph(page, "corrections", SECOND);
-    const correctBy = (rows) => entriesOf(() => compare(page, rows).then(() => correct(page)));
+    const correctBy = (rows) =>
+      entriesOf(async () => {
+        await compare(page, rows);
+        assert.equal(await page.isChecked("#all-returns"), false, "no child returns by default");
+        await page.check("#all-returns");
+        await correct(page);
+      });
     const expected = ["attend", "attend", "correct", "leave", "reclassify", "redate", "reinstate", "withdraw"];
     const corrected = await correctBy(SECOND);
     assert.deepEqual(typesOf(corrected), expected);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { network } from "words";
 import { register } from "words/register";
 
@@ -39,9 +39,12 @@ export function Bringing({ session, actor, town, checked, mark }: BringingProps)
   /** The last comparison no longer holds, because a run that wrote entries has failed. */
   const [isStale, setStale] = useState(false);
   const status = useRef<HTMLElement>(null);
-  const job = { session, actor, town, mark, tell: work.tell };
+  const controller = useMemo(() => new AbortController(), [checked]);
+  const job = { session, actor, town, mark, tell: work.tell, signal: controller.signal };
   const compared = last?.of === checked ? last : undefined;
   const isBusy = work.sentence !== undefined;
+
+  useEffect(() => () => controller.abort(), [controller]);
 
   // What was pressed disappears during the work, and the page would otherwise stay scrolled to its end.
   useEffect(() => void (isBusy && status.current?.focus()), [isBusy]);
@@ -52,6 +55,7 @@ export function Bringing({ session, actor, town, checked, mark }: BringingProps)
       setStale(true);
       if (sentence) begin(sentence);
       await act?.();
+      if (job.signal.aborted) return;
       begin(register.comparing);
       const Shown = await loadOutcome();
       setLast({ of: checked, ledger: await compare(checked, job), Shown });

@@ -34,6 +34,8 @@ export interface Job {
   /** The file's fingerprint, which is the evidence of its entries. */
   mark: string;
   tell: Tell;
+  /** It is aborted when the page no longer shows this file, these answers or this territory. No further child is then written. */
+  signal: AbortSignal;
 }
 
 export interface Ledger extends Comparison {

@@ -13,6 +13,7 @@ import type { Ledger } from "../queue";
 import { type Correction, type Subject, SUBJECTS } from "./differences";
 import { type Known, localDay } from "./known";
 import { type Line, Listing, nameOf, Paged, saveLines } from "./listing";
+import { idOf, isPicked, pickAll, type Picks } from "./picks";
 
 const CALLING_ORDER = ["out_of_turn", "first_priority", "general"];
 
@@ -26,8 +27,8 @@ function describe({ subject, known, wanted, kindergarten }: Correction, { now, k
   if (subject === "date") return [fullDate(localDay(known.applied_ms, now)), fullDate(wanted.day), moves];
   if (subject === "order") return [t(words.old_order, { date: fullDate(wanted.day) }), words.new_order, effect.order];
   if (subject === "queue") return [queueOf(known), queueOf(wanted), effect.queue];
-  if (subject === "returns") return [standing, listed.waiting, effect.returns];
-  if (subject === "attends") return [standing, attending(kindergarten), known.state === "enrolled" ? effect.moves : effect.attends];
+  if (subject === "returns") return [standing, listed.waiting, known.attends ? effect.loses_place : effect.returns];
+  if (subject === "attends") return [standing, kindergarten ? attending(kindergarten) : words.has_place, known.state === "enrolled" ? effect.moves : effect.attends];
   const isHigher = CALLING_ORDER.indexOf(wanted.category) < CALLING_ORDER.indexOf(known.category);
   return [categories[known.category], categories[wanted.category], isHigher ? effect.higher : effect.lower];
 }
@@ -44,13 +45,6 @@ export function lineOf(correction: Correction, ledger: Ledger, ending?: string):
   const last = ending ?? `${result} ${correction.doubt && correction.doubt !== "absent" ? doubt[correction.doubt] : ""}`.trim();
   return { ...childOf(correction, ledger), text: `${subjects[correction.subject]}: ${before} → ${after}. ${last}` };
 }
-
-const keyOf = ({ subject, known }: Correction): string => `${subject}-${known.application}`;
-
-/** The administrator's choices by keyOf(). A correction without one is selected unless it has a doubt. */
-export type Picks = Record<string, boolean>;
-
-const isPicked = (correction: Correction, picks: Picks): boolean => picks[keyOf(correction)] ?? !correction.doubt;
 
 function Tick({ id, isOn, onChange, children }: { id: string; isOn: boolean; onChange: (isOn: boolean) => void; children: ComponentChildren }): JSX.Element {
   return (
@@ -73,21 +67,20 @@ interface GroupProps {
 
 function Group({ subject, corrections, ledger, picks, onPicks }: GroupProps): JSX.Element {
   const picked = corrections.filter((correction) => isPicked(correction, picks)).length;
-  const areAllDoubted = corrections.every((correction) => correction.doubt);
-  const pickAll = (isOn: boolean): void =>
-    onPicks({ ...picks, ...Object.fromEntries(corrections.map((correction) => [keyOf(correction), isOn && (areAllDoubted || !correction.doubt)])) });
+  const pick = (some: Correction[]) => (isOn: boolean) => onPicks({ ...picks, ...pickAll(some, isOn) });
   return (
     <div class="card edged note" role="group" aria-label={subjects[subject]}>
-      <Tick id={`all-${subject}`} isOn={picked > 0} onChange={pickAll}>
+      <Tick id={`all-${subject}`} isOn={picked > 0} onChange={pick(corrections)}>
         <b>{t(words.group, { subject: subjects[subject], picked: count(picked), all: count(corrections.length) })}</b>
       </Tick>
       {subject === "missing" && <p class="note">{words.missing_how}</p>}
+      {subject === "order" && <p class="note">{words.order_how}</p>}
       <Paged items={corrections}>
         {(correction) => {
           const [before, after, result] = describe(correction, ledger);
-          const key = keyOf(correction);
+          const key = idOf(correction);
           return (
-            <Tick key={key} id={key} isOn={isPicked(correction, picks)} onChange={(isOn) => onPicks({ ...picks, [key]: isOn })}>
+            <Tick key={key} id={key} isOn={isPicked(correction, picks)} onChange={pick([correction])}>
               {nameOf(childOf(correction, ledger))}
               <br />
               {before} → <b>{after}</b>
@@ -115,6 +108,7 @@ export function Corrections({ corrections, onCorrect, ...shared }: CorrectionsPr
   const grouped = (some: Correction[]): [Subject, Correction[]][] =>
     SUBJECTS.map((subject): [Subject, Correction[]] => [subject, some.filter((one) => one.subject === subject)]).filter(([, own]) => own.length > 0);
   const doubted = picked.filter((correction) => correction.doubt === "changed").length;
+  const unmentioned = picked.filter(({ subject }) => subject === "missing").length;
   const impossible = corrections.flatMap((correction) => (correction.obstacle ? lineOf(correction, ledger, obstacle[correction.obstacle]) : []));
   return (
     <>
@@ -137,6 +131,7 @@ export function Corrections({ corrections, onCorrect, ...shared }: CorrectionsPr
             <p key={subject}>{`${subjects[subject]}: ${count(own.length)}`}</p>
           ))}
           {doubted > 0 && <p class="bold">{t(words.undoes, { n: doubted })}</p>}
+          {unmentioned > 0 && <p class="bold">{t(words.removes, { n: unmentioned })}</p>}
           <p>{words.recorded}</p>
         </Confirm>
       )}

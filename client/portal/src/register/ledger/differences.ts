@@ -10,8 +10,10 @@ export const SUBJECTS = ["date", "order", "category", "queue", "attends", "left"
 export type Subject = (typeof SUBJECTS)[number];
 
 /** Why a correction is not selected by default. `changed`: somebody changed this fact after the import. `entered`: no import
- * created the application. `offered`: the child is being offered a place. `absent`: the file does not mention the child. */
-export type Doubt = "changed" | "entered" | "offered" | "absent";
+ * created the application. `offered`: the child is being offered a place. `absent`: the file does not mention the child.
+ * `ended`: the file may be older than the end of the application. `placed`: the child would lose its place, about which a register
+ * of the queue may know nothing. */
+export type Doubt = "changed" | "entered" | "offered" | "absent" | "ended" | "placed";
 
 /** Why the rules would refuse a correction. */
 export type Obstacle = "called" | "referred" | "paused" | "enrolled" | "transfer" | "rules";
@@ -58,6 +60,8 @@ function doubtOf(subject: Subject, known: Known, isImported: boolean): Doubt | u
   if (subject === "missing") return "absent";
   if (known.changed.includes(FACTS[subject])) return "changed";
   if (!isImported) return "entered";
+  if ((subject === "returns" || subject === "left") && known.attends) return "placed";
+  if (subject === "returns") return "ended";
   return FACTS[subject] === "place" && (known.state === "called" || known.state === "referred") ? "offered" : undefined;
 }
 
@@ -103,7 +107,7 @@ function findMisordered({ children, now }: Comparison): Set<Compared> {
   return misordered;
 }
 
-function subjectsOf(child: Present, now: string, isMisordered: boolean, kindergarten?: number): Subject[] {
+function subjectsOf(child: Present, { now, hasAttendance }: Comparison, isMisordered: boolean, kindergarten?: number): Subject[] {
   const { known } = child;
   if (child.attends === undefined && !isLive(known)) return ["returns"];
   const differs: Partial<Record<Subject, boolean>> = {
@@ -111,7 +115,8 @@ function subjectsOf(child: Present, now: string, isMisordered: boolean, kinderga
     order: isMisordered,
     category: known.category !== child.category,
     queue: known.birth_year !== child.birth_year || known.kind !== child.kind,
-    attends: kindergarten !== undefined && kindergarten !== known.attends && !isUnfinished(child),
+    // The page does not ask for kindergartens while it cannot record places.
+    attends: hasAttendance ? kindergarten !== undefined && kindergarten !== known.attends && !isUnfinished(child) : child.attends !== undefined && isLive(known),
   };
   return SUBJECTS.filter((subject) => differs[subject]);
 }
@@ -122,7 +127,7 @@ export function findCorrections(comparison: Comparison, kindergartenOf: Kinderga
     const { known, attends, isImported } = wanted;
     if (!known) return [];
     const kindergarten = attends === undefined ? undefined : kindergartenOf(wanted);
-    const found = subjectsOf({ ...wanted, known }, comparison.now, misordered.has(wanted), kindergarten).map((subject) => ({
+    const found = subjectsOf({ ...wanted, known }, comparison, misordered.has(wanted), kindergarten).map((subject) => ({
       ...correctionOf(subject, known, isImported),
       wanted,
       kindergarten,
@@ -135,3 +140,7 @@ export function findCorrections(comparison: Comparison, kindergartenOf: Kinderga
     ...comparison.missing.map((known) => correctionOf("missing", known, true)),
   ];
 }
+
+/** Whether earlier imports have children, and the file has none of them. It may then belong to another territory. */
+export const isUnrelated = ({ children, gone, missing }: Pick<Comparison, "children" | "gone" | "missing">): boolean =>
+  missing.length > 0 && gone.length === 0 && !children.some(({ isImported }) => isImported);

@@ -28,6 +28,7 @@ async function writeAll<T>(items: T[], job: Job, act: (item: T, write: Write) =>
   const occasion = newKey();
   const refusals: Refusal<T>[] = [];
   await forAll(items, job, WRITES, async (item) => {
+    if (job.signal.aborted) return;
     try {
       await act(item, (path, command, besides) => writeOnce(path, command, job, occasion, besides, REQUEST_PREFIX));
     } catch (problem) {

@@ -4,9 +4,12 @@ import { test } from "node:test";
 
 import type { Kind } from "../../data/answers";
 import type { Child } from "../model";
-import { type Comparison, findCorrections, isUnfinished } from "./differences";
+import type { Job } from "../queue";
+import { type Comparison, type Correction, findCorrections, isUnfinished, isUnrelated } from "./differences";
+import { correct } from "./entries";
 import { makeMatcher } from "./kindergartenNames";
 import { appliedAt, type Compared, findApplication, type Known, looksImported } from "./known";
+import { isPicked, pickAll } from "./picks";
 
 const NOW = "2026-11-24T10:00:00+05:00";
 const QUEUE = { birth_year: 2022, kind: "ordinary", category: "general" } as const;
@@ -34,7 +37,47 @@ test("each difference is one correction, and an equal child has none", () => {
   assert.deepEqual(one({ kind: "correctional" }), ["queue"]);
   assert.deepEqual(one({ attends: "3", day: "2026-11-24", isUndated: true }, { state: "enrolled", attends: 3 }), []);
   assert.deepEqual(one({ attends: "3" }, { state: "enrolled", attends: 2 }), ["attends"]);
-  assert.deepEqual(one({}, { state: "withdrawn" }), ["returns"]);
+});
+
+test("an older or partial file neither brings a child back nor takes its place by default", () => {
+  assert.deepEqual(one({}, { state: "withdrawn" }), ["returns?ended"]);
+  assert.deepEqual(one({}, { state: "enrolled", attends: 3 }), ["returns?placed"]);
+  const gone = { sheet: "", row: 0, iin: "", name: "", kind: "ordinary" } as const;
+  assert.deepEqual(offered([], { gone: [{ gone, known: application({ state: "enrolled", attends: 3 }) }] }), ["left?placed"]);
+});
+
+test("under version 4, a waiting child's place is a difference even if its kindergarten is not known", () => {
+  const comparison = { children: [compared(row({ attends: "" }), application())], gone: [], missing: [], now: NOW, hasAttendance: false };
+  assert.deepEqual(findCorrections(comparison, () => undefined).map(({ subject, obstacle }) => [subject, obstacle]), [["attends", "rules"]]);
+});
+
+test("a tick does not outlast somebody else's change, and a group's tick leaves such changes alone", () => {
+  const plain: Correction = { subject: "returns", known: application(), doubt: "ended" };
+  const changed: Correction = { subject: "returns", known: application({ application: 101 }), doubt: "changed" };
+  const picks = pickAll([plain, changed], true);
+  assert.deepEqual([plain, changed, { ...plain, doubt: changed.doubt }].map((correction) => isPicked(correction, picks)), [true, false, false]);
+  assert.equal(isPicked(changed, pickAll([changed], true)), true);
+});
+
+test("a file that shares no child with earlier imports is noticed", () => {
+  const [stranger, missing] = [compared(row()), [application()]];
+  assert.equal(isUnrelated({ children: [stranger], gone: [], missing }), true);
+  assert.equal(isUnrelated({ children: [stranger], gone: [], missing: [] }), false);
+  assert.equal(isUnrelated({ children: [stranger, compared(row(), application())], gone: [], missing }), false);
+});
+
+test("no further entry is signed once the page has left the file", async () => {
+  const controller = new AbortController();
+  const job = {
+    town: { now: NOW },
+    tell: () => {},
+    signal: controller.signal,
+    get session() {
+      return assert.fail("an entry was signed");
+    },
+  } as unknown as Job;
+  controller.abort();
+  assert.deepEqual(await correct([{ subject: "missing", known: application() }], job), []);
 });
 
 test("what somebody else changed or entered is not selected, and only that fact", () => {

@@ -13,12 +13,13 @@ import { refusalOf } from "../../staff/refused";
 import { t } from "../../words/say";
 import { Contacts } from "../contacts";
 import { Done } from "../done";
-import type { Job, Ledger } from "../queue";
-import { Corrections, lineOf, type Picks } from "./corrections";
-import { type Correction, findCorrections, isUnfinished, type KindergartenOf } from "./differences";
+import { codeKey, type Job, type Ledger } from "../queue";
+import { Corrections, lineOf } from "./corrections";
+import { type Correction, findCorrections, isUnfinished, isUnrelated, type KindergartenOf } from "./differences";
 import { bring, correct, type Refusal, renew } from "./entries";
 import { type Compared, isActive, isLive, type Present } from "./known";
 import { type Line, Listing } from "./listing";
+import type { Picks } from "./picks";
 import { PlacesForm, usePlaces } from "./places";
 
 /** Divides the children of the file by what is left to do for them. */
@@ -102,6 +103,7 @@ export function Outcome({ ledger, job, town, leftOut, isBusy, onAct }: OutcomePr
   const corrections = useMemo(() => findCorrections(ledger, kindergartenOf), [places]);
   const [picks, setPicks] = useState<Picks>({});
   const [refused, setRefused] = useState<Line[]>([]);
+  const [refusedChildren, setRefusedChildren] = useState(new Set<string>());
   const [reachable, setReachable] = useState(new Set<number>());
   if (isBusy) return null;
 
@@ -109,7 +111,9 @@ export function Outcome({ ledger, job, town, leftOut, isBusy, onAct }: OutcomePr
   const enter = (write: () => Promise<Refusal<Compared>[]>): void =>
     onAct(register.bringing, async () => {
       setRefused([]);
-      setRefused((await write()).map((refusal) => ({ row: refusal.item, iin: refusal.item.iin, text: why(refusal) })));
+      const refusals = await write();
+      setRefusedChildren(new Set(refusals.map(({ item }) => codeKey(job, item))));
+      setRefused(refusals.map((refusal) => ({ row: refusal.item, iin: refusal.item.iin, text: why(refusal) })));
     });
   const correctAll = (picked: Correction[]): void =>
     onAct(words.correcting, async () => {
@@ -117,17 +121,18 @@ export function Outcome({ ledger, job, town, leftOut, isBusy, onAct }: OutcomePr
       setRefused((await correct(picked, job)).flatMap((refusal) => refusal.item.map((one) => lineOf(one, ledger, why(refusal)))));
     });
   // Children that the rules have just refused must not keep the register open for ever.
-  const refusedRows = new Set(refused.map(({ iin }) => iin));
-  const missing = toBring.filter(({ iin }) => !refusedRows.has(iin)).length;
+  const missing = toBring.filter((child) => !refusedChildren.has(codeKey(job, child))).length;
+  const isUnsettled = ledger.hasAttendance && places.questions.some((question) => places.answerOf(question) === undefined);
   const counts = { present: present.length, missing, left: leftOut + barred.length + toBring.length - missing };
   return (
     <>
+      {isUnrelated(ledger) && <p class="notice">{t(words.unrelated, { town: town.name })}</p>}
       {ledger.hasAttendance && <PlacesForm places={places} />}
       <Listing title={words.barred} lines={barred} file="kezek-not-imported.csv" />
       <Listing title={words.refused} lines={refused} file="kezek-refused.csv" />
       {ready.length > 0 && <Bring children={ready} isClosed={ledger.isClosed} onYes={() => enter(() => bring(ready, kindergartenOf, ledger.isClosed, job))} />}
       <Corrections corrections={corrections} ledger={ledger} picks={picks} onPicks={setPicks} onCorrect={correctAll} />
-      {toBring.length + corrections.length + barred.length === 0 && <p class="bold note">{words.same}</p>}
+      {toBring.length + corrections.length + barred.length === 0 && !isUnsettled && <p class="bold note">{words.same}</p>}
       {elsewhere.length > 0 && <Renew n={elsewhere.length} hasNotifier={hasNotifier} onYes={() => enter(() => renew(elsewhere, job))} />}
       {hasNotifier && waiting.length > 0 && <Contacts imported={waiting} job={job} onSaved={(saved) => setReachable(new Set(saved))} />}
       {ours.length > 0 && <Done children={ours} reachable={reachable} counts={counts} ledger={ledger} session={job.session} actor={job.actor} town={town} />}
