@@ -156,8 +156,8 @@ const CASES = {
       const link = await invite();
       await page.route(WRITES, (route) => route.fetch().then(() => route.abort()), { times: 1 });
       await accept(page, link);
-      await shows(page, staff.to_desk);
-      assert.deepEqual((await entriesAfter(link)).map(({ key_hash }) => key_hash), [hash]);
+      const written = (await entriesAfter(link)).map(({ number, key_hash }) => [number, key_hash]);
+      assert.deepEqual(written, [[link.number, hash]], "the key is the same, and the clerk's actor is not replaced");
 
       const other = await invite();
       await goTo(page, other.path);
