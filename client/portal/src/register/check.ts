@@ -32,7 +32,7 @@ export function survey(sheets: Sheet[], today: string): Survey {
   const columns = [...division.tables.values()].filter(({ lines }) => lines.length > 0).map((table) => new TableColumns(table));
   const profiles = new Map(columns.filter(({ table }) => hasChildren(table)).map(({ table, profiles: own }) => [table, own]));
   const lines = division.lines.filter(({ table }) => hasChildren(table));
-  return { ...division, sheets: sheets.map(({ name }) => name), columns, marks: findMarks(lines, profiles, division.mentions, sheets.length) };
+  return { ...division, sheets: sheets.map(({ name }) => name), columns, marks: findMarks(lines, profiles, division, sheets.length) };
 }
 
 function assertAccounted({ children, faults, adults, found }: Checked, lines: Line[]): void {

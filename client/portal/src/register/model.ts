@@ -89,9 +89,9 @@ export const ROLES = ["number", "name", "iin", "born", "applied", "time", "phone
 export type Role = (typeof ROLES)[number];
 
 /** Marks, whose options are the MEANINGS. `value`: a value of a column. `remark`: extra text in a cell that has a role. `note`:
- * a comment on a cell. `section`: the title or section row above the rows. `sheet`: the sheet's name. `hidden`, `struck`,
- * `fill`, `colour`, `bold`, `italic`: how the rows look. */
-export type Mark = "value" | "remark" | "note" | "section" | "sheet" | "hidden" | "struck" | "fill" | "colour" | "bold" | "italic";
+ * a comment on a cell. `section`: the title or section row above the rows. `postscript`: text below them. `sheet`: the sheet's
+ * name. `hidden`, `struck`, `fill`, `colour`, `bold`, `italic`: how the rows look. */
+export type Mark = "value" | "remark" | "note" | "section" | "postscript" | "sheet" | "hidden" | "struck" | "fill" | "colour" | "bold" | "italic";
 
 /** The other questions and their options:
  *

@@ -270,3 +270,38 @@ test("a row that is marked both as left and as attending is a question", () => {
   assert.deepEqual(standingsOf(answerAll([sheet], { hidden: "left", state: "attends" })), ["А attends", "В general"]);
   assert.deepEqual(standingsOf(answerAll([sheet], { hidden: "left", state: "left" })), ["В general"]);
 });
+
+test("text in a second row is asked about for the child above it, and nothing is suggested for the children below", () => {
+  const rows = [`${HEADINGS};Примечание`, child(1), ";;;;;многодетная семья", child(2), child(3)];
+  const checked = checkRows(...rows);
+  assert.deepEqual(openOf(checked), ["section многодетная семья: 3 4", "postscript многодетная семья: 1"]);
+  assert.deepEqual(checked.questions.filter(({ suggestion }) => suggestion), []);
+  assert.deepEqual(standingsOf(answerRows(rows, { section: "general", postscript: "first_priority" })), ["А first_priority", "Б general", "В general"]);
+  assert.deepEqual(openOf(checkRows(`${HEADINGS};Примечание`, child(1), child(2), ";;;;;выбыл")), ["postscript выбыл: 2"]);
+});
+
+test("a footer is a question only if it could affect the queue", () => {
+  const rows = [HEADINGS, child(1), child(2), "", "Все дети этого списка выбыли", "Исполнитель: отдел образования"];
+  assert.deepEqual(openOf(checkRows(...rows)), ["postscript Все дети этого списка выбыли: 1 2"]);
+  assert.deepEqual(wrongsOf(answerRows(rows, { postscript: "left" })), ["1 left", "2 left"]);
+});
+
+test("words that only describe a telephone number need no answer", () => {
+  const phones = ["мама 87010000001, папа 87010000002", "нет телефона", "87010000003 (раб.)", "анасы 87010000004", "87010000005 выбыл"];
+  assert.deepEqual(openOf(checkRows(`${HEADINGS};Телефон`, ...phones.map((phone, i) => child(i + 1, phone)))), ["remark выбыл: 5"]);
+});
+
+test("neither a date of enrolment nor a street is suggested as something else", () => {
+  const { questions } = checkRows("№;ФИО;ИИН;Дата рождения;Дата зачисления", child(1), child(2));
+  assert.deepEqual(questions.filter(({ text }) => text === "applied").map(({ answer, suggestion }) => [answer, suggestion]), [[undefined, undefined]]);
+  const streets = [sheetOf("", `${HEADINGS};Адрес`, child(1, "ул. Специальная 1"), child(2, "выбыл в Астану"))];
+  const { key } = checkSheets(streets).questions.find(({ about }) => about === "column")!;
+  const values = checkSheets(streets, { [key]: "values" }).questions.filter(({ about }) => about === "value");
+  assert.deepEqual(values.map(({ suggestion }) => suggestion), [undefined, "left"]);
+});
+
+test("children of one day with the same № on different sheets get different times", () => {
+  const row = (number: number, n: number): string => child(n).replace(/^\d/, String(number)).replace(/0\d\.03/, "01.03");
+  const checked = answerAll([sheetOf("Север", HEADINGS, row(1, 1), row(2, 2)), sheetOf("Юг", HEADINGS, row(1, 3), row(5, 4))], { sheet: "general" });
+  assert.deepEqual(checked.children.map(({ name, order }) => `${name} ${order}`), ["А 1", "Б 3", "В 2", "Г 5"]);
+});

@@ -6,7 +6,7 @@ import { type Column, type Mark, MEANINGS, type Question } from "../model";
 import { keyOf } from "./asking";
 import type { Profile } from "./roles";
 import { groupSimilar, withoutLongNumbers } from "./similar";
-import { type Line, type Mention, SMALL_TABLE, type Table } from "./tables";
+import { type Division, type Line, type Mention, type Postscript, SMALL_TABLE, type Table } from "./tables";
 import { hasSign, suggestMeaning } from "./vocabulary";
 
 export interface Marked extends Question {
@@ -149,8 +149,16 @@ function noteMarks(lines: Line[], mentions: Mention[]): Marked[] {
   });
 }
 
+/** Nothing is suggested for a postscript, because the page cannot tell which rows it describes. */
+function postscriptMarks(postscripts: Postscript[]): Marked[] {
+  return groupSimilar(postscripts, ({ text }) => text).map(({ pattern, example, items }) => {
+    const texts = new Map(items.flatMap(({ lines, text }) => lines.map((line) => [line, text] as const)));
+    return markOf("postscript", keyOf("postscript", pattern), example, [...texts.keys()], { group: "postscript", textOf: (line) => texts.get(line)! });
+  });
+}
+
 /** TABLES are those that have children's numbers, and LINES are their lines in the order of the file. */
-export function findMarks(lines: Line[], tables: Map<Table, Profile[]>, mentions: Mention[], sheetCount: number): Marked[] {
+export function findMarks(lines: Line[], tables: Map<Table, Profile[]>, { mentions, postscripts }: Division, sheetCount: number): Marked[] {
   const hidden = lines.filter(({ source, row }) => source.hiddenRows.has(row));
   const marks = [
     ...sheetMarks(lines, sheetCount),
@@ -158,10 +166,14 @@ export function findMarks(lines: Line[], tables: Map<Table, Profile[]>, mentions
     ...(hidden.length > 0 ? [markOf("hidden", "hidden", "", hidden)] : []),
     ...lookMarks(tables),
     ...noteMarks(lines, mentions),
+    ...postscriptMarks(postscripts),
   ];
+  // A child's second row is also a label of the rows below it.
+  const doubtful = new Set(postscripts.map(({ text }) => text));
   return marks.filter(({ rows }) => rows.some(({ numbers }) => numbers.length > 0)).map((mark) => {
     const isStriking = mark.isMasked || ["hidden", "struck", "note"].includes(mark.about) || hasSign(mark.text);
     const rows = mark.rows.sort((a, b) => a.id - b.id);
+    if (mark.about === "section" && doubtful.has(mark.text)) return { ...mark, suggestion: undefined };
     return rows.length === lines.length && !isStriking ? { ...mark, guess: "general", suggestion: undefined } : mark;
   });
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Orders the children who applied on the same day, by the time of day and by the register's №.
  *
- * Without a time of day, a child's `order` depends only on its own № or row. A register that an earlier version imported thus
- * compares as unchanged, and a row that is corrected later finds its place among the others. */
+ * Without a time of day, a child's `order` depends only on its own № or row, unless another sheet has the same. A register
+ * that an earlier version imported thus compares as unchanged, and a row that is corrected later finds its place. */
 import type { Child, Position } from "../model";
 import type { Asker } from "./asking";
 import { DAY_MS } from "./days";
@@ -37,6 +37,9 @@ function orderByNumber(sameDay: Applicant[]): void {
     // Those who have a place are often numbered in a list of their own.
     if (child.attends === undefined) taken.add(place);
   }
+  // Sheets are numbered separately. Of equal numbers, the earlier sheet's comes first, and the later ones move up.
+  let last = -1;
+  for (const { child } of sameDay.filter((one) => one.child.attends === undefined).sort(byNumber)) child.order = last = Math.max(child.order, last + 1);
 }
 
 function contradicts(sameDay: Applicant[]): boolean {

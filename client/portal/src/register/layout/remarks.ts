@@ -2,7 +2,7 @@
 /** Finds the part of a cell that its role does not use, such as "(выбыл)" after a name. */
 import type { Role } from "../model";
 import { textAfterTime } from "./days";
-import { hasSign } from "./vocabulary";
+import { hasSign, isPhoneLabel } from "./vocabulary";
 
 const NAME_WORDS_MAX = 3;
 const WORD = /^[\p{L}?][\p{L}\p{M}?.'’`-]*$/u;
@@ -41,7 +41,7 @@ export const REMARKS: Record<Role, (cell: string) => string> = {
   parent: remarkInName,
   number: remarkInNumber,
   iin: (cell) => (/\d/.test(cell) ? remarkInNumber(cell) : ""),
-  phone: remarkInNumber,
+  phone: (cell) => (isPhoneLabel(cell) ? "" : remarkInNumber(cell)),
   born: textAfterTime,
   applied: textAfterTime,
   time: textAfterTime,

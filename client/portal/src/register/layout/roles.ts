@@ -174,6 +174,8 @@ class Proposer {
     const headed = this.headed("applied").sort((a, b) => Number(isPlain(b) && b.filled.length > 0) - Number(isPlain(a) && a.filled.length > 0));
     const all = [...new Set([...headed.filter(({ filled }, i) => i === 0 || filled.length > 0), ...this.holding("date")])];
     const [first] = all;
+    // A heading such as "Дата зачисления" announces another event, so its column is offered but not suggested.
+    if (first && hasSign(first.column.heading)) return { ...choose(all, false), index: NO_COLUMN };
     if (!first || !isPlain(first)) return choose(all, false);
     const rivals = all.slice(1).filter((rival) => rival.topic === "applied" || givesAnotherOrder(this.lines, dateRank(first), dateRank(rival)));
     return choose([first, ...rivals], rivals.length === 0);

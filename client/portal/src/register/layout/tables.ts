@@ -11,7 +11,7 @@ import { isDateLike, readDate } from "./days";
 import { filledOf, hasLetters, type Heading, headingAt, isColumnCount, isKnownHeading, mayBeHeading, standsAbove } from "./headings";
 import { childColumnsOf, findNumbers, type Found } from "./numbers";
 import { type Pane, splitPanes } from "./panes";
-import { isTotal, topicOf } from "./vocabulary";
+import { hasSign, isTotal, topicOf } from "./vocabulary";
 
 /** A row that has a child's identity number, or that looks like such a row. */
 export interface Line extends Position {
@@ -53,8 +53,15 @@ export interface Mention extends Position {
   text: string;
 }
 
+/** Text below LINES that may describe them: the second row of one child, or a footer of a table. */
+export interface Postscript {
+  text: string;
+  lines: Line[];
+}
+
 export interface Division {
   lines: Line[];
+  postscripts: Postscript[];
   tables: Map<string, Table>;
   mentions: Mention[];
   unused: Unused[];
@@ -248,7 +255,20 @@ class SheetDivider {
     if (isChild) this.addLine(row);
     if (!isLabel) return;
     Object.assign(this, { titles, labels });
-    labels.push({ row, text: [...new Set(cells.filter(Boolean))].join(" ") });
+    const text = [...new Set(cells.filter(Boolean))].join(" ");
+    labels.push({ row, text });
+    // A section row begins at the left. Text that is further right than a child's number may belong to that child.
+    const above = this.section?.lines[this.section.lines.length - 1];
+    const isSecondRow = above?.row === row - 1 && cells.findIndex(Boolean) > (ownColumnOf(this.pane, above.row) ?? Infinity);
+    if (isSecondRow && !isTotal(text)) this.division.postscripts.push({ text, lines: [above] });
+  }
+
+  /** Of the text after a sheet's last child, only a sentence with a word that could affect the queue is worth a question. */
+  private addFooters(): void {
+    const { postscripts } = this.division;
+    const lines = this.table?.lines.filter(({ source }) => source === this.sheet) ?? [];
+    const footers = this.labels.filter(({ text }) => hasSign(text) && postscripts[postscripts.length - 1]?.text !== text);
+    if (lines.length > 0) for (const { text } of footers) postscripts.push({ text, lines });
   }
 
   /** Returns the headings among the rows from START to END, by their first row. NEXT is the anchor at END, if there is one. */
@@ -312,13 +332,14 @@ class SheetDivider {
       start = row + 1;
     });
     this.addGap(start, this.sheet.rows.length);
+    this.addFooters();
     this.addRest();
   }
 }
 
 /** YEAR is the current year. */
 export function divide(sheets: Sheet[], year: number): Division {
-  const division: Division = { lines: [], tables: new Map(), mentions: [], unused: [], found: 0 };
+  const division: Division = { lines: [], postscripts: [], tables: new Map(), mentions: [], unused: [], found: 0 };
   for (const sheet of sheets) {
     for (const pane of splitPanes({ sheet, numbers: scan(sheet, year) })) {
       for (const row of pane.numbers) division.found += distinctOf(row).length;

@@ -80,6 +80,14 @@ export function isPlainHeading(heading: string, topic: "applied" | "privilege" |
   return heading !== "" && without(heading) === "" && (topic !== "harmless" || topicOf(heading) === topic);
 }
 
+const withoutPhoneWords = remover(
+  `${OWNERS}|телефон|моб|сот|домашн|рабоч|бабушк|дедушк|вац?т?сап|whats|phone|mobile|.ялы|ж.мыс|.жесі|атасы|апасы|\\d`,
+  `${PARTICLES}|тел|дом|раб|доп|или|нет|нету|жо.|.й|ана|.ке|.же|ата|апа|no|none|or|home|work|mum|mom|dad`,
+);
+
+/** Whether TEXT, which stands beside a telephone number or in its place, only says whose it is or that there is none. */
+export const isPhoneLabel = (text: string): boolean => withoutPhoneWords(text) === "" && !/[*!]/.test(text);
+
 /** Whether TEXT is only the sum below a table. */
 export const isTotal = (text: string): boolean => /^(итого|всего|барлы.ы|жиыны|total)( детей| бала)?[^\p{L}]*((дет|чел|реб|бала|child)\S*)?$/u.test(plainOf(text));
 
@@ -139,6 +147,8 @@ export function proposeForValue(value: string, heading: string): Proposal {
     if (kind) return withoutKind(plain) === "" ? { guess: kind } : { suggestion: kind };
   }
   if (WAITS.test(plain)) return { guess: "general" };
+  // "ул. Специальная" is a street.
+  if (isPlainHeading(heading, "harmless")) return { suggestion: suggestMeaning(plain) === "left" ? "left" : undefined };
   return { suggestion: suggestMeaning(plain) ?? (hasSign(heading) && !DENIED.test(plain) ? suggestMeaning(heading) : undefined) };
 }
 
