@@ -23,11 +23,10 @@ const COMMON = new Set(
   ).split(/\s+/),
 );
 
+const wordsOf = (text: string): string[] => (fold(text).match(/\d+|\p{L}+/gu) ?? []).map((term) => term.replace(/^0+(?=\d)/, ""));
+
 /** Returns the distinct numbers and telling words of TEXT, sorted. */
-function termsOf(text: string): string[] {
-  const terms = (fold(text).match(/\d+|\p{L}+/gu) ?? []).map((term) => term.replace(/^0+(?=\d)/, ""));
-  return [...new Set(terms.filter((term) => !COMMON.has(term)))].sort();
-}
+const termsOf = (text: string): string[] => [...new Set(wordsOf(text).filter((term) => !COMMON.has(term)))].sort();
 
 const isNumber = (term: string): boolean => /^\d/.test(term);
 
@@ -44,7 +43,7 @@ const SIMILAR_MAX = 5;
 export function makeMatcher(kindergartens: Kindergarten[]): (text: string) => Match {
   const named = kindergartens.map((kindergarten) => {
     const names = [kindergarten.name, kindergarten.legal_name ?? ""].map(termsOf).filter(({ length }) => length > 0);
-    return { kindergarten, names, terms: new Set(names.flat()) };
+    return { kindergarten, names, terms: new Set(names.flat()), legalName: wordsOf(kindergarten.legal_name ?? "").join() };
   });
   return (text) => {
     const terms = termsOf(text);
@@ -52,11 +51,14 @@ export function makeMatcher(kindergartens: Kindergarten[]): (text: string) => Ma
     const hasWholeName = (names: string[][]): boolean => names.some((name) => name.every((term) => isNumber(term) || terms.includes(term)));
     const fitting = named.filter((one) => terms.length > 0 && terms.every((term) => one.terms.has(term)) && (terms.some(isNumber) || hasWholeName(one.names)));
     const exact = terms.some(isNumber) && !terms.every(isNumber) ? fitting.filter(({ names }) => names.some((name) => name.join() === terms.join())) : [];
-    const best = exact.length > 0 ? exact : fitting;
+    // "ТОО «Күншуақ»" is not "№ 2 «Күншуақ»", whereas "Күншуақ" alone may be either.
+    const words = wordsOf(text);
+    const legal = words.length > terms.length ? fitting.filter(({ legalName }) => legalName === words.join()) : [];
+    const best = [legal, exact].find(({ length }) => length > 0) ?? fitting;
     const similar = named
-      .map((one) => ({ kindergarten: one.kindergarten, score: terms.filter((term) => one.terms.has(term)).length }))
+      .map((one) => ({ ...one, score: terms.filter((term) => one.terms.has(term)).length }))
       .filter(({ kindergarten, score }) => kindergarten.open && score > 0)
-      .sort((a, b) => b.score - a.score)
+      .sort((a, b) => b.score - a.score || a.terms.size - b.terms.size)
       .slice(0, SIMILAR_MAX)
       .map(({ kindergarten }) => kindergarten);
     return { certain: best.length === 1 && best[0].kindergarten.open ? best[0].kindergarten : undefined, similar };

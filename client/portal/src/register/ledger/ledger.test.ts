@@ -136,3 +136,13 @@ test("a kindergarten is certain only if it alone explains the whole text", () =>
   for (const text of ["Куншуак", "№ 7 Карлыгаш", "1", "школа № 7", "направление № 7 от 02.03.2024", "Алтын", "детский сад", "Ертеги", "да"]) assert.equal(match(text).certain, undefined, text);
   assert.deepEqual(match("Куншуак").similar.map(({ kindergarten }) => kindergarten), [4, 5]);
 });
+
+test("a kindergarten without a number is recognised by its legal name, and is suggested before its namesakes", () => {
+  const match = makeMatcher([
+    { kindergarten: 1, name: "№ 2 «Күншуақ»", legal_name: "ГККП «Ясли-сад № 2 «Күншуақ»", open: true },
+    { kindergarten: 2, name: "Күншуақ", legal_name: "ТОО «Детский сад «Күншуақ»", open: true },
+  ]);
+  assert.equal(match('ТОО "Детский сад "Куншуак"').certain?.kindergarten, 2);
+  assert.equal(match("Күншуақ").certain, undefined);
+  assert.deepEqual(match("Күншуақ").similar.map(({ kindergarten }) => kindergarten), [2, 1]);
+});
