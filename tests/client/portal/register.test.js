@@ -193,7 +193,7 @@ test("the register is not closed while children are missing, and the question co
     assert.match(await textOf(page), /әлі енгізілмеген балалар: 3/);
     await press(page, "Кезекке енгізу: 3");
     await press(page, "Тізілімді жабу");
-    assert.match(await textOf(page), /кезекте тұрған балалар: 5\. Бұл файлдың қатесі бар жолдары: 1\./);
+    assert.match(await textOf(page), /не орны бар балалар: 5\. Бұл файлдың қатесі бар жолдары: 1\./);
   });
 });
 

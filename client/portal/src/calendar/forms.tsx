@@ -22,6 +22,7 @@ export interface FormProps {
 /** Returns the error of the field ID, if TEXT is not a day that CALENDAR covers. */
 function wrongDay(id: string, text: string, { from, to }: Calendar): { id: string; text: string }[] {
   const date = readDay(text);
+  if (text.trim() && !date) return [{ id, text: t(words.no_date, { example: from.split("-").reverse().join(".") }) }];
   return date && date >= from && date <= to ? [] : [{ id, text: t(words.wrong_date, { first: fullDate(from), last: fullDate(to) }) }];
 }
 

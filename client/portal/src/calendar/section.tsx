@@ -26,7 +26,7 @@ interface SectionProps {
 }
 
 export function Section({ id, title, Form, scope, calendar, reload }: SectionProps): JSX.Element {
-  const work = useWork();
+  const work = useWork("calendar");
   const [plan, setPlan] = useState<Plan>();
   const [said, say] = useState("");
   /** The number of plans that were written. A new value empties the form. */

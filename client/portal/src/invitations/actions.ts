@@ -4,7 +4,7 @@
 import { ask, Problem } from "../data/ask";
 import { actorRequest } from "../record/actorRequest";
 import type { Actor } from "../staff/answers";
-import { forAll, partsOf, type Tell, WRITES } from "../staff/bulk";
+import { forAll, forParts, type Tell, WRITES } from "../staff/bulk";
 import { prepareWrite, type Session } from "../staff/session";
 import type { Invitations, Row } from "./answers";
 import { makeSecret } from "./link";
@@ -35,7 +35,7 @@ const itemOf = ({ kindergarten, invitation }: Row): object => ({ kindergarten, v
 
 /** Posts ITEMS in parts, and passes the items of each response to ON_PART. */
 function post<T>(action: string, items: object[], job: Job, onPart: (done: T[]) => void): Promise<void> {
-  return forAll(partsOf(items, ITEMS_MAX), job, 1, async (kindergartens) => {
+  return forParts(items, ITEMS_MAX, job, 1, async (kindergartens) => {
     const question = { body: { kindergartens }, authorize: job.session.authorize };
     onPart((await ask<{ kindergartens: T[] }>(listPath(job.territory) + action, question)).kindergartens);
   });

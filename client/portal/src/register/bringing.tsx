@@ -34,7 +34,7 @@ interface BringingProps {
 
 /** Compares the checked children with the queue, and brings them in. What is done shows in the next comparison. */
 export function Bringing({ session, actor, town, checked, mark }: BringingProps) {
-  const work = useWork();
+  const work = useWork("register");
   const [last, setLast] = useState<{ of: Checked; ledger: Ledger; Shown: typeof Outcome }>();
   /** The last comparison no longer holds, because a run that wrote entries has failed. */
   const [isStale, setStale] = useState(false);

@@ -8,7 +8,7 @@ import { ask } from "../data/ask";
 import { save } from "../data/files";
 import { isShortened, phonesIn } from "../desk/phones";
 import { Button } from "../parts/button";
-import { forAll, partsOf } from "../staff/bulk";
+import { forParts } from "../staff/bulk";
 import { Refused } from "../staff/refused";
 import { useWork, Working } from "../staff/working";
 import { begin, t } from "../words/say";
@@ -79,7 +79,7 @@ export function Contacts(props: ContactsProps) {
 }
 
 function Sending({ imported, job, onSaved }: ContactsProps) {
-  const work = useWork();
+  const work = useWork("register");
   const [total, setTotal] = useState<Answer>();
   const isStopped = useRef(false);
   const { contacts, wrong } = useMemo(() => readContacts(imported), [imported]);
@@ -88,9 +88,8 @@ function Sending({ imported, job, onSaved }: ContactsProps) {
 
   async function send() {
     const sum: Answer = { stored: [], kept: [], refused: [] };
-    const tell: Job["tell"] = ({ done, problem }) => work.tell({ done: Math.min(done * BATCH_MAX, contacts.length), all: contacts.length, problem });
     setTotal(undefined);
-    await forAll(partsOf(contacts, BATCH_MAX), { ...job, tell }, REQUESTS_AT_ONCE, async (batch) => {
+    await forParts(contacts, BATCH_MAX, work, REQUESTS_AT_ONCE, async (batch) => {
       if (isStopped.current) return;
       const answer = await ask<Answer>(`territories/${job.town.territory}/contacts`, { body: { contacts: batch }, authorize: job.session.authorize });
       sum.stored.push(...answer.stored);

@@ -6,7 +6,7 @@ import { ledger as words } from "words/importing";
 import { register } from "words/register";
 
 import type { Territories, Territory } from "../data/answers";
-import { ask } from "../data/ask";
+import { ask, Problem } from "../data/ask";
 import { groupsOf } from "../data/code";
 import { save } from "../data/files";
 import { Button, Way } from "../parts/button";
@@ -84,7 +84,7 @@ function Letters({ children, ledger: { kindergartens }, reachable, town }: Pick<
   return (
     <section>
       <h2>{register.letters}</h2>
-      <p>{register.letters_how}</p>
+      <p>{t(register.letters_how, { n: children.length })}</p>
       {starts.length > 1 && (
         <Select
           id="letters"
@@ -112,13 +112,20 @@ function Letters({ children, ledger: { kindergartens }, reachable, town }: Pick<
 function Close({ counts, ledger, session, actor, town }: Omit<DoneProps, "children" | "reachable">) {
   const [isAsking, setAsking] = useState(false);
   const [isClosed, setClosed] = useState(ledger.isClosed);
+  const [readProblem, setReadProblem] = useState<Problem>();
   const writing = useWriting(session, actor);
 
   async function close() {
-    const { territories } = await ask<Territories>("territories", { isAgain: true });
-    const { settings } = territories.find(({ territory }) => territory === town.territory)!;
-    const policy = policyOf(town.territory, settings, { register_closed: true });
-    if (await writing.send("policies", policy, { seen: settings })) setClosed(true);
+    setReadProblem(undefined);
+    try {
+      const { territories } = await ask<Territories>("territories", { isAgain: true });
+      const { settings } = territories.find(({ territory }) => territory === town.territory)!;
+      const policy = policyOf(town.territory, settings, { register_closed: true });
+      if (await writing.send("policies", policy, { seen: settings })) setClosed(true);
+    } catch (problem) {
+      if (!(problem instanceof Problem)) throw problem;
+      setReadProblem(problem);
+    }
     setAsking(false);
   }
   return (
@@ -140,7 +147,7 @@ function Close({ counts, ledger, session, actor, town }: Omit<DoneProps, "childr
           <Button onClick={() => setAsking(true)}>{register.close}</Button>
         </>
       )}
-      <Refused problem={writing.problem} town={town.name} />
+      <Refused problem={readProblem ?? writing.problem} town={town.name} />
     </section>
   );
 }

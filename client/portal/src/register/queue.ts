@@ -7,7 +7,7 @@ import { hashCode } from "../data/code";
 import type { Config } from "../data/config";
 import { isAdult, readIin } from "../data/iin";
 import type { Actor } from "../staff/answers";
-import { forAll, partsOf, READS, type Tell } from "../staff/bulk";
+import { forAll, forParts, READS, type Tell } from "../staff/bulk";
 import type { Session } from "../staff/session";
 import { keepAll, recallAll } from "./kept";
 import { groupBy } from "./layout/marks";
@@ -57,7 +57,7 @@ async function read<T>(path: string, job: Job, question: Question = { isAgain: t
 /** Adds the pseudonyms of NUMBERS to KNOWN, with "" for none, and stores them in the browser. */
 async function findPseudonyms(numbers: string[], known: Map<string, string>, job: Job): Promise<void> {
   const unknown = [...new Set(numbers)].filter((iin) => !known.has(iin));
-  await forAll(partsOf(unknown, PSEUDONYMS_MAX), job, READS, async (iin) => {
+  await forParts(unknown, PSEUDONYMS_MAX, job, READS, async (iin) => {
     const { child } = await ask<{ child: (string | null)[] }>("pseudonyms", { body: { iin }, authorize: job.session.authorize });
     const told = iin.map((number, i): [string, string] => [number, child[i] ?? ""]);
     await keepAll("pseudonyms", told);
@@ -70,7 +70,7 @@ const knownPath = ({ town }: Job): string => `territories/${town.territory}/know
 /** Returns all applications of the CHILDREN by pseudonym, the oldest first. */
 async function findKnown(children: string[], job: Job): Promise<Map<string, Known[]>> {
   const found = new Map<string, Known[]>();
-  await forAll(partsOf([...new Set(children)].filter(Boolean), CHILDREN_MAX), job, READS, async (child) => {
+  await forParts([...new Set(children)].filter(Boolean), CHILDREN_MAX, job, READS, async (child) => {
     const { applications } = await ask<{ applications: Known[] }>(knownPath(job), { body: { child }, authorize: job.session.authorize });
     for (const known of applications) found.set(known.child, [...(found.get(known.child) ?? []), known]);
   });

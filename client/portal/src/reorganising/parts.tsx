@@ -50,7 +50,7 @@ export function useRead<T>(read: () => Promise<T>): Read<T> {
 
 /** Like useWork(), but gives ACT a job in the scope's territory. Calls ON_END after it, whether or not it succeeded. */
 export function useJob({ session, actor }: Scope, onEnd: () => void): { work: Work; isBusy: boolean; start: (act: (job: Job) => Promise<void>) => void } {
-  const work = useWork();
+  const work = useWork("register");
   const start = (act: (job: Job) => Promise<void>): void =>
     work.run((begin) => act({ session, actor, occasion: newKey(), begin, tell: work.tell }).finally(onEnd));
   return { work, isBusy: work.sentence !== undefined, start };

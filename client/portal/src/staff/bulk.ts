@@ -53,6 +53,12 @@ export async function forAll<T>(items: T[], { tell }: { tell: Tell }, together: 
 export const partsOf = <T>(items: T[], size: number): T[][] =>
   Array.from({ length: Math.ceil(items.length / size) }, (_, i) => items.slice(i * size, (i + 1) * size));
 
+/** Like forAll(), but calls ACT for parts of SIZE items. The progress counts the items. */
+export function forParts<T>(items: T[], size: number, job: { tell: Tell }, together: number, act: (part: T[]) => Promise<void>): Promise<void> {
+  const tell: Tell = ({ done, problem }) => job.tell({ done: Math.min(done * size, items.length), all: items.length, problem });
+  return forAll(partsOf(items, size), { tell }, together, act);
+}
+
 /** Signs COMMAND and posts it to PATH. The request id is a hash of OCCASION and the command, so a retry is written once.
  *
  * The ledger also answers a later, deliberate repetition with the first result. A command that can be undone and then
@@ -73,9 +79,12 @@ export async function writeOnce<T>(
 /** Whether the problem concerns only one entry. Any other problem would recur for every entry. */
 export const isRefusal = (problem: unknown): problem is Problem => problem instanceof Problem && [400, 409, 412].includes(problem.status);
 
-/** Runs ACT when no other tab of this browser runs a bulk action. WAITS is called if one does. */
-export async function alone<T>(act: () => Promise<T>, waits: () => void): Promise<T> {
-  const name = "kezek-register"; // A tab of an earlier release holds the lock under this name.
+/** What a bulk action changes. `register` stands for the applications: a tab of an earlier release locks that name. */
+export type Subject = "register" | "kindergartens" | "calendar" | "invitations";
+
+/** Runs ACT when no other tab of this browser works on SUBJECT. WAITS is called if one does. */
+export async function alone<T>(subject: Subject, act: () => Promise<T>, waits: () => void): Promise<T> {
+  const name = `kezek-${subject}`;
   if (!navigator.locks) return act();
   const { held } = await navigator.locks.query();
   if (held?.some((lock) => lock.name === name)) waits();

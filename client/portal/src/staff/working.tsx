@@ -5,7 +5,7 @@ import { progress as words } from "words/staff";
 
 import { Problem } from "../data/ask";
 import { count, t } from "../words/say";
-import { alone, type Progress } from "./bulk";
+import { alone, type Progress, type Subject } from "./bulk";
 
 const DRAWN_MS = 500;
 const MINUTE_MS = 60_000;
@@ -23,8 +23,8 @@ export interface Work {
   run: (act: (begin: (sentence: string) => void) => Promise<void>) => void;
 }
 
-/** Long work, one at a time. */
-export function useWork(): Work {
+/** Runs long actions on SUBJECT, one at a time. */
+export function useWork(subject: Subject): Work {
   const [state, setState] = useState<Pick<Work, "sentence" | "isWaiting" | "problem">>({ isWaiting: false });
   const heed = useRef((_: Progress) => {});
 
@@ -33,7 +33,7 @@ export function useWork(): Work {
     let problem: Problem | undefined;
     begin("");
     try {
-      await alone(() => act(begin), () => setState({ sentence: "", isWaiting: true }));
+      await alone(subject, () => act(begin), () => setState({ sentence: "", isWaiting: true }));
     } catch (error) {
       if (error instanceof DOMException) problem = new Problem("no_storage", register.no_storage);
       else if (error instanceof Problem) problem = error;
@@ -63,7 +63,8 @@ export function Working({ sentence, isWaiting, heed }: Work) {
   useEffect(() => setProgress(undefined), [sentence]);
 
   if (isWaiting) return <p role="status">{words.other_tab}</p>;
-  if (!sentence || !progress) return null;
+  if (!sentence) return null;
+  if (!progress) return <p role="status">{words.preparing}</p>;
   const { done, all, problem } = progress;
   const left_ms = ((began.current.drawn - began.current.at) / done) * (all - done);
   const minutes = Math.ceil(left_ms / MINUTE_MS);

@@ -30,7 +30,7 @@ export interface ImportProps {
 
 export function Import(props: ImportProps): JSX.Element {
   const [opened, setOpened] = useState<Opened>();
-  const work = useWork();
+  const work = useWork("kindergartens");
   const rowCount = opened?.sheets.reduce((sum, { rows }) => sum + rows.filter((row) => row.some(Boolean)).length, 0) ?? 0;
   return (
     <>

@@ -54,7 +54,7 @@ function Territory({ scope: { session, actor, territory }, held }: { scope: Scop
   const list = useAsk<Invitations>(listPath(territory.territory), question);
   const details = useAsk<{ kindergartens: Kindergarten[] }>(`territories/${territory.territory}/kindergartens`, question);
   const rows = useMemo(() => [...(list.value?.kindergartens ?? [])].sort((a, b) => byName(a.name, b.name)), [list.value]);
-  const work = useWork();
+  const work = useWork("invitations");
   const [stall, setStall] = useState<Problem>();
   const [outcome, setOutcome] = useState<Outcome>();
   const status = useRef<HTMLDivElement>(null);
