@@ -58,13 +58,15 @@ test("the staff page warns of missing holidays, and one confirmation enters a ye
 
 test("a decree moves a day, and wrong dates are refused before anything is written", async () => {
   const decree = chief.locator("#decree");
-  for (const [off, working, error] of [["", "", "Enter a day"], ["22.11.2026", "", "Enter a day"], ["5.7.2027", "05.07.2027", days.same_day]]) {
+  for (const [off, working, error] of [["", "", "Enter a day"], ["22.11.2026", "", "Enter a day"], ["31.02.2027", "", "There is no such day"], ["5.7.2027", "05.07.2027", days.same_day]]) {
     await chief.fill("#off", off);
     await chief.fill("#working", working);
     await press(decree, days.go_on);
     await decree.locator(".error", { hasText: error }).waitFor();
   }
   await chief.fill("#working", "3 July 2027");
+  // A register's import, which holds this lock, does not delay the calendar.
+  await chief.evaluate(() => new Promise((held) => navigator.locks.request("kezek-register", () => new Promise(() => held()))));
   assert.deepEqual(await write(chief, "decree"), ["all 2027-07-03 true", "all 2027-07-05 false"]);
 });
 

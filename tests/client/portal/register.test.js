@@ -133,6 +133,16 @@ test("a page that was closed in the middle goes on with the same file, and two t
   assert.equal(requests.size, COUNT);
 });
 
+test("the progress of a comparison counts children, not requests", async () => {
+  const { answers } = makeQueue();
+  await open(answers, async (page) => {
+    await page.route("**/api/v1/pseudonyms", (route) => route.fulfill({ status: 503, json: { type: "unavailable", title: "…" } }));
+    await choose(page, fileOf(makeRegister(COUNT)));
+    await press(page, "Кезекпен салыстыру");
+    await page.locator(`progress[max="${COUNT}"]`).waitFor();
+  });
+});
+
 test("what is not right is a list for Excel, and comes in once the register is corrected", async () => {
   const { known, answers } = makeQueue();
   const rows = makeRegister(8);
@@ -194,6 +204,10 @@ test("the register is not closed while children are missing, and the question co
     await press(page, "Кезекке енгізу: 3");
     await press(page, "Тізілімді жабу");
     assert.match(await textOf(page), /не орны бар балалар: 5\. Бұл файлдың қатесі бар жолдары: 1\./);
+
+    await page.route("**/api/v1/territories", (route) => route.fulfill({ status: 503, json: { type: "unavailable", title: "Қате 503." } }));
+    await press(page, "Біржола жабу");
+    await page.locator("section", { hasText: "Тізілімді жабу" }).getByRole("alert").waitFor();
   });
 });
 
