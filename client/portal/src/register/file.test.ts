@@ -46,6 +46,10 @@ test("a stray quotation mark never takes later rows with it", () => {
   }
 });
 
+test("a line break in a cell of every row does not divide the rows", () => {
+  assert.deepEqual(linesOf('1;a;b;"x\ny";c;d;e\n2;a;b;"x\nz";c;d;e\n'), ["1|a|b|x\ny|c|d|e", "2|a|b|x\nz|c|d|e"]);
+});
+
 test("a quoted cell keeps its separators, quotation marks and line breaks", () => {
   assert.deepEqual(linesOf('a;b;c\n1; "x; ""y""\r\nz" ;2\n"";="007";\n'), ["a|b|c", '1|x; "y"\nz|2', "|007|"]);
 });

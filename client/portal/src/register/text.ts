@@ -13,6 +13,8 @@ const SAMPLE_LENGTH = 50_000;
 const CELL_LENGTH_MAX = 32_767;
 /** HTML and XML, a web archive, PDF, RTF, SYLK, DIF and JSON. Programs save several of them with the extension .xls. */
 const OTHER_FORMAT = /^\s*(<[!?a-z][^>]*>|MIME-Version:|%PDF-|\{\\rtf|ID;P.*\n[BCFOP];|TABLE\n0,1\n|(\[\s*)?\{\s*")/i;
+/** A short cell in quotation marks. Its line breaks must not make the table seem narrower. */
+const QUOTED_CELL = /(^|[;\t,|\n])"(?:[^"]|""){0,300}"(?=[;\t,|\n])/g;
 /* eslint-disable no-control-regex */
 /** A single control character can be an accident of an export. Several in a row mean a binary or a damaged file. */
 const BINARY = /[\0-\x08]{2}/;
@@ -34,7 +36,7 @@ function indexOrEnd(text: string, character: string, from: number): number {
 }
 
 function dialectOf(text: string, declared: string | undefined): Dialect {
-  const lines = text.slice(0, SAMPLE_LENGTH).split("\n").map((line) => line.replace(/"[^"]*"/g, ""));
+  const lines = text.slice(0, SAMPLE_LENGTH).replace(QUOTED_CELL, "$1").split("\n").map((line) => line.replace(/"[^"]*"/g, ""));
   const scores = SEPARATOR_WEIGHTS.map(([separator, weight]) => countIn(lines.join(""), separator) * weight);
   const separator = declared ?? SEPARATOR_WEIGHTS[scores.indexOf(Math.max(...scores))][0];
   const widths = lines.map((line) => countIn(line, separator)).filter(Boolean).sort((a, b) => a - b);
