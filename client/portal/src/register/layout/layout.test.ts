@@ -280,6 +280,12 @@ test("text in a second row is asked about for the child above it, and nothing is
   assert.deepEqual(openOf(checkRows(`${HEADINGS};Примечание`, child(1), child(2), ";;;;;выбыл")), ["postscript выбыл: 2"]);
 });
 
+test("a title counts although the first child below it has no identity number", () => {
+  assert.deepEqual(wrongsOf(answerRows(["Выбывшие", child(1).replace(IINS[1], ""), child(2), "Ожидающие", child(3)], { role: "4", column: "ignore", Ожидающие: "general" })), ["1 no_iin", "2 left"]);
+  const nested = [HEADINGS, child(1), "Выбывшие", "2021", child(2).replace(IINS[2], ""), "2022", child(3)];
+  assert.ok(openOf(checkRows(...nested)).includes("section Выбывшие: 4"));
+});
+
 test("a footer is a question only if it could affect the queue", () => {
   const rows = [HEADINGS, child(1), child(2), "", "Все дети этого списка выбыли", "Исполнитель: отдел образования"];
   assert.deepEqual(openOf(checkRows(...rows)), ["postscript Все дети этого списка выбыли: 1 2"]);

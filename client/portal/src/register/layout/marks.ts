@@ -170,7 +170,9 @@ export function findMarks(lines: Line[], tables: Map<Table, Profile[]>, { mentio
   ];
   // A child's second row is also a label of the rows below it.
   const doubtful = new Set(postscripts.map(({ text }) => text));
-  return marks.filter(({ rows }) => rows.some(({ numbers }) => numbers.length > 0)).map((mark) => {
+  // Rows without numbers import nobody, but their title may hold for later sections.
+  const followed = new Set(marks.map(({ follows }) => follows));
+  return marks.filter(({ key, rows }) => followed.has(key) || rows.some(({ numbers }) => numbers.length > 0)).map((mark) => {
     const isStriking = mark.isMasked || ["hidden", "struck", "note"].includes(mark.about) || hasSign(mark.text);
     const rows = mark.rows.sort((a, b) => a.id - b.id);
     if (mark.about === "section" && doubtful.has(mark.text)) return { ...mark, suggestion: undefined };

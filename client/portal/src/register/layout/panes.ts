@@ -23,7 +23,7 @@ type Band = Omit<Range, "right">;
 type Sample = { cells: string[]; children: number[] }[];
 
 const SAMPLE_SIZE = 60;
-const MOST = 0.6;
+const MOST = 0.5;
 
 /** A number in a sentence does not count. */
 const sampleOf = ({ sheet, numbers }: Pane, top: number, end: number): Sample =>

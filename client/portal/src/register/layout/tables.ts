@@ -226,8 +226,11 @@ class SheetDivider {
     const isFirst = isBelowHeading && this.table!.numbered.size === 0;
     if (!isFirst && !this.fits(this.table, index, isApart)) {
       const isShifted = !isApart && this.table?.numbered.size && (index + 1 === this.anchors.length || this.fits(this.table, index + 1, false));
+      const { section, title } = this;
       if (this.fits(this.headed, index, true)) this.enter(this.headed!);
       else if (!isShifted) this.enter(this.tableOf(`${this.sheet.name}\n${shapeOf(this.pane, row)}`, []));
+      // If a table's first rows have no numbers, its labels were given to those rows.
+      if (section?.lines.every(({ numbers }) => childColumnsOf(numbers).length === 0)) Object.assign(this, { section, title });
     }
     const table = this.table!;
     if (table.numbered.size === 0 || this.fits(table, index, false)) {
@@ -257,9 +260,9 @@ class SheetDivider {
     Object.assign(this, { titles, labels });
     const text = [...new Set(cells.filter(Boolean))].join(" ");
     labels.push({ row, text });
-    // A section row begins at the left. Text that is further right than a child's number may belong to that child.
+    // A section row begins in the first two columns. Text that is further right than a child's number may belong to that child.
     const above = this.section?.lines[this.section.lines.length - 1];
-    const isSecondRow = above?.row === row - 1 && cells.findIndex(Boolean) > (ownColumnOf(this.pane, above.row) ?? Infinity);
+    const isSecondRow = above?.row === row - 1 && cells.findIndex(Boolean) > Math.max(ownColumnOf(this.pane, above.row) ?? Infinity, 1);
     if (isSecondRow && !isTotal(text)) this.division.postscripts.push({ text, lines: [above] });
   }
 
