@@ -228,10 +228,15 @@ class Visitors:
         demand(status == 200 and body["state"] == "enrolled", f"the enrolment got {status}: {body}")
 
 
+def set_village_hour(machine: machines.Machine, territory: int, hour: int) -> None:
+    """Gives the territory the time zone in which it is now HOUR o'clock."""
+    offset = (60 * hour - int(time.time()) // 60 + 720) % 1440 - 720
+    kezek(machine, f"territory set {territory} --name Ауыл --utc-offset-minutes={offset}")
+
+
 def add_village(machine: machines.Machine, territory: int) -> None:
     """Creates a territory with one free place. It is night there, so nothing has been published today."""
-    offset = (180 - int(time.time()) // 60 + 720) % 1440 - 720
-    kezek(machine, f"territory set {territory} --name Ауыл --utc-offset-minutes={offset}")
+    set_village_hour(machine, territory, 3)
     kezek(machine, f"policy set {territory} --morning 23:58 --evening 23:59")
     kezek(machine, f"kindergarten set {territory} --territory {territory} --name Балапан --open true")
     kezek(machine, f"vacancy --kindergarten {territory} --birth-year 2022 --kind ordinary --places 1")
