@@ -184,8 +184,13 @@ test("a date that the queue has otherwise is offered for correction, and the let
     await page.getByText(/127\.0\.0\.1.*ішкі мекенжайға ұқсайды/).waitFor();
     await page.fill("#site", "kezek.example.kz");
     await press(page, "Осы мекенжайды қолдану");
+    // The department's details are changed in another tab.
+    await page.route("**/api/v1/territories", async (route) => {
+      const [town] = (await (await route.fetch()).json()).territories;
+      await route.fulfill({ json: { territories: [{ ...town, contacts: { phone: "00-00-99" } }] } });
+    });
     await press(page, "Басып шығару: 1");
-    assert.match(await page.locator(".letter").textContent(), /kezek\.example\.kz сайтында.*01\.04\.2025/);
+    assert.match(await page.locator(".letter").textContent(), /kezek\.example\.kz сайтында.*01\.04\.2025.*00-00-99/);
   });
 });
 

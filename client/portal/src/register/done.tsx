@@ -48,7 +48,7 @@ export function Done({ children, ledger, reachable, counts, session, actor, town
         {placed > 0 && <p>{t(words.placed, { n: placed })}</p>}
       </section>
       <List children={children} ledger={ledger} />
-      <Letters children={children} ledger={ledger} reachable={reachable} town={town} />
+      <Letters children={children} ledger={ledger} reachable={reachable} session={session} town={town} />
       <Close counts={counts} ledger={ledger} session={session} actor={actor} town={town} />
       <Forget />
     </>
@@ -73,14 +73,31 @@ function List({ children, ledger }: Pick<DoneProps, "children" | "ledger">) {
   );
 }
 
-function Letters({ children, ledger: { kindergartens }, reachable, town }: Pick<DoneProps, "children" | "ledger" | "reachable" | "town">) {
+/** Reads the territory again, because its settings may have been changed in another tab. */
+function useCurrent({ territory }: Territory, { authorize }: Session): { problem?: Problem; withCurrent: (act: (town: Territory) => Promise<void>) => Promise<void> } {
+  const [problem, setProblem] = useState<Problem>();
+  async function withCurrent(act: (town: Territory) => Promise<void>): Promise<void> {
+    setProblem(undefined);
+    try {
+      const { territories } = await ask<Territories>("territories", { authorize });
+      await act(territories.find((one) => one.territory === territory)!);
+    } catch (error) {
+      if (!(error instanceof Problem)) throw error;
+      setProblem(error);
+    }
+  }
+  return { problem, withCurrent };
+}
+
+function Letters({ children, ledger: { kindergartens }, reachable, session, town }: Omit<DoneProps, "counts" | "actor">) {
   const [first, setFirst] = useState(0);
   const [site, setSite] = useSite();
+  const { problem, withCurrent } = useCurrent(town, session);
   const chosen = children.slice(first, first + LETTERS_MAX);
   const damaged = children.find(({ name }) => name.includes("?"));
   const starts = children.flatMap((_, i) => (i % LETTERS_MAX === 0 ? [i] : []));
   const label = (from: number) => `${count(from + 1)}\u2009–\u2009${count(Math.min(from + LETTERS_MAX, children.length))}`;
-  const print = async () => (await import("./letters")).printLetters(chosen, { town, kindergartens, site, reachable });
+  const print = () => withCurrent(async (current) => (await import("./letters")).printLetters(chosen, { town: current, kindergartens, site, reachable }));
   return (
     <section>
       <h2>{register.letters}</h2>
@@ -104,6 +121,7 @@ function Letters({ children, ledger: { kindergartens }, reachable, town }: Pick<
       <Button icon="print" onClick={print}>
         {t(damaged ? register.print_anyway : register.print, { n: chosen.length })}
       </Button>
+      <Refused problem={problem} />
     </section>
   );
 }
@@ -112,20 +130,14 @@ function Letters({ children, ledger: { kindergartens }, reachable, town }: Pick<
 function Close({ counts, ledger, session, actor, town }: Omit<DoneProps, "children" | "reachable">) {
   const [isAsking, setAsking] = useState(false);
   const [isClosed, setClosed] = useState(ledger.isClosed);
-  const [readProblem, setReadProblem] = useState<Problem>();
+  const { problem, withCurrent } = useCurrent(town, session);
   const writing = useWriting(session, actor);
 
   async function close() {
-    setReadProblem(undefined);
-    try {
-      const { territories } = await ask<Territories>("territories", { isAgain: true });
-      const { settings } = territories.find(({ territory }) => territory === town.territory)!;
+    await withCurrent(async ({ settings }) => {
       const policy = policyOf(town.territory, settings, { register_closed: true });
       if (await writing.send("policies", policy, { seen: settings })) setClosed(true);
-    } catch (problem) {
-      if (!(problem instanceof Problem)) throw problem;
-      setReadProblem(problem);
-    }
+    });
     setAsking(false);
   }
   return (
@@ -147,7 +159,7 @@ function Close({ counts, ledger, session, actor, town }: Omit<DoneProps, "childr
           <Button onClick={() => setAsking(true)}>{register.close}</Button>
         </>
       )}
-      <Refused problem={readProblem ?? writing.problem} town={town.name} />
+      <Refused problem={problem ?? writing.problem} town={town.name} />
     </section>
   );
 }
