@@ -40,6 +40,7 @@ export function Report({ own, town, writing, onChange }: ReportProps) {
   const [done, setDone] = useState("");
   const places = count === MANY ? Number(exactly) : count;
   const isNumber = places !== undefined && Number.isInteger(places) && places >= 1 && places <= PLACES_MAX;
+  const countError = count === MANY ? t(kindergarten.wrong_count, { n: PLACES_MAX }) : kindergarten.choose_count;
 
   useEffect(() => setDone(""), [own.next_evening]); // What was reported is in a list by now.
   useEffect(() => setAsking(false), [places, year, kind]);
@@ -92,7 +93,7 @@ export function Report({ own, town, writing, onChange }: ReportProps) {
         value={count}
         options={Array.from({ length: MANY }, (_, i) => ({ value: i + 1, label: i + 1 < MANY ? i + 1 : `${MANY}+` }))}
         onChange={setCount}
-        error={isTried && !isNumber ? kindergarten.choose_count : undefined}
+        error={isTried && !isNumber ? countError : undefined}
       />
       {count === MANY && <Field id="exactly" label={kindergarten.exactly} value={exactly} onInput={setExactly} maxLength={4} digits />}
       {isAsking && isNumber ? (
