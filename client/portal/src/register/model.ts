@@ -122,6 +122,8 @@ export interface Question {
   /** For `section`: the key of the question about the rows right below a title. This one is about a later section,
    * whose label is the `context`, and is asked only if the title means something. */
   follows?: string;
+  /** For `section` and `sheet`: the further texts that it covers, which differ from `text` only in numbers. */
+  similar?: string[];
   /** For `value`: the cell is struck out. For `sheet`: the sheet is hidden. */
   isMasked?: boolean;
   /** Questions with the same group can get one answer, under the key `rest.GROUP`. It applies to those without a suggestion. */

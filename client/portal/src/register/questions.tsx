@@ -68,7 +68,7 @@ function labelOf(question: Question): string {
 
 /** Returns the lines that help to answer. */
 function hintsOf(question: Question): string[] {
-  const { about, columns = [], candidates = 0, context, rows, answer, guess, suggestion } = question;
+  const { about, columns = [], candidates = 0, context, rows, similar = [], answer, guess, suggestion } = question;
   const examplesOf = (column?: Column): string => column?.examples.map(shorten).join(" · ") ?? "";
   if (about === "role" && guess) return [examplesOf(columnOf(question, answer))];
   return [
@@ -76,6 +76,7 @@ function hintsOf(question: Question): string[] {
     ...(about === "role" ? columns.slice(0, candidates).map((column) => `${columnName(column)}: ${examplesOf(column)}`) : []),
     about === "column" ? examplesOf(columns[0]) : "",
     about === "section" && context && !question.follows ? t(asking.after, { text: shorten(context) }) : "",
+    similar.length > 0 ? t(asking.similar, { n: similar.length, list: similar.slice(0, PAGE_SIZE).map(shorten).join(" · ") }) : "",
     begin(rowsName(rows)),
     suggestion && answer === undefined ? t(asking.suggested, { answer: optionName(question, suggestion) }) : "",
   ];

@@ -286,6 +286,11 @@ test("a title counts although the first child below it has no identity number", 
   assert.ok(openOf(checkRows(...nested)).includes("section Выбывшие: 4"));
 });
 
+test("a question names all the titles that it covers", () => {
+  const { questions } = checkSheets([sheetOf("Север 2021", HEADINGS, "2021 год", child(1), "2022 год", child(2)), sheetOf("Север 2022", HEADINGS, child(3))]);
+  assert.deepEqual(questions.filter(({ similar }) => similar).map(({ text, similar }) => [text, ...similar!]), [["Север 2021", "Север 2022"], ["2021 год", "2022 год"]]);
+});
+
 test("a footer is a question only if it could affect the queue", () => {
   const rows = [HEADINGS, child(1), child(2), "", "Все дети этого списка выбыли", "Исполнитель: отдел образования"];
   assert.deepEqual(openOf(checkRows(...rows)), ["postscript Все дети этого списка выбыли: 1 2"]);

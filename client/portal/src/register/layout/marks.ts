@@ -52,7 +52,8 @@ function sheetMarks(lines: Line[], sheetCount: number): Marked[] {
     const [{ name, isHidden }] = sheets;
     if (sheetCount === 1 && !isHidden && !hasSign(name)) return [];
     const rows = sheets.flatMap((sheet) => bySheet.get(sheet)!);
-    return markOf("sheet", key, name, rows, { group: "sheet", isMasked: isHidden, suggestion: suggestMeaning(name), textOf: ({ sheet }) => sheet });
+    const similar = sheets.slice(1).map((sheet) => sheet.name);
+    return markOf("sheet", key, name, rows, { group: "sheet", similar, isMasked: isHidden, suggestion: suggestMeaning(name), textOf: ({ sheet }) => sheet });
   });
 }
 
@@ -62,8 +63,10 @@ function sectionMarks(lines: Line[]): Marked[] {
   const marks = new Map<string, Marked>();
   const titleOf = ({ section }: Line): string => section.title?.label ?? section.label;
   const add = (key: string, label: string, rows: Line[], more: Partial<Marked>): void => {
-    if (!marks.has(key)) marks.set(key, markOf("section", key, label, [], { group: "section", ...more }));
-    for (const line of rows) marks.get(key)!.rows.push(line);
+    if (!marks.has(key)) marks.set(key, markOf("section", key, label, [], { group: "section", similar: [], ...more }));
+    const mark = marks.get(key)!;
+    if (label !== mark.text && !mark.similar!.includes(label)) mark.similar!.push(label);
+    for (const line of rows) mark.rows.push(line);
   };
   for (const inSheet of groupBy(lines, ({ sheet }) => sheet).values()) {
     let last = { key: "", pattern: "", label: "", context: "" };
