@@ -20,7 +20,8 @@ import setup_failures
 from attack import NOT_RUN, Skip, demand
 from outside import Outside
 from setup_actors import (DOMAIN, EMAIL, TOWN, WAIT_FOR_GATEWAY, Administrator, Child, Visitors, add_village,
-                          call_first_child, device, kezek, printed_command, printed_link, roles, set_village_hour, upkeep)
+                          call_first_child, device, kezek, printed_command, printed_link, roles, set_village_hour,
+                          upkeep)
 
 
 def create_town(admin: Administrator, visitors: Visitors) -> tuple[machines.Machine, Child]:
@@ -132,7 +133,7 @@ def lose_everything(admin: Administrator, visitors: Visitors) -> None:
     demand(admin.check(new) == {} and admin.check(backup) == {}, "check finds faults after the restore")
     demand(roles(new) == [*["administrator"] * 3, "auditor", "auditor", "kindergarten", "operator", "portal"],
            f"the keys of lost machines still have rights: {roles(new)}")
-    # If the call came at the village's night, the notifier holds the e-mail back. A restart makes it check the hour again.
+    # If it is night in the village, the notifier holds the e-mail back. A restart makes it check the hour again.
     cluster.wait_for(lambda: visitors.state_of(later) == "called", what="the morning")
     set_village_hour(new, 3, 12)
     new.run("sudo systemctl restart kezek-messages")
