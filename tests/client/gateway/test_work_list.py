@@ -78,7 +78,9 @@ class WorkList(TownCase):
         self.subscribe(failing)
         self.refer(reached)
         self.town.write("extend", reached.number, "2026-12-04")
-        self.town.wait_for(lambda: self.page(reached)["addresses"][0]["outcome"] == "told")
+        # The request for confirmation has left the same outcome, so the kind of the notification must match too.
+        delivered = {"notification": "deadline", "outcome": "told"}
+        self.town.wait_for(lambda: delivered.items() <= self.page(reached)["addresses"][0].items())
         self.refer(silent)
         self.messenger.use_program("rejecting", os.EX_DATAERR)
         self.restart_notifier()
