@@ -63,11 +63,11 @@ export const Running = ({ work }: { work: Work }): JSX.Element => (
   </section>
 );
 
-/** The first cell of each row is its heading. */
+/** The first cell of each row is its heading. A table that is wider than the screen scrolls. */
 export function Table({ head, rows }: { head: string[]; rows: Cell[][] }): JSX.Element {
   const text = (cell: Cell): string => (typeof cell === "number" ? count(cell) : cell);
   return (
-    <div class="tried">
+    <div class="tried wide" role="group" tabIndex={0} aria-label={head.join(", ")}>
       <table>
         <thead>
           <tr>
