@@ -250,4 +250,5 @@ test("under older rules the page says what needs version 5, and writes the name"
   await first.fill("#name", "Ескі");
   await first.keyboard.press("Enter");
   await first.getByText(fill(kindergartens.added, { name: "Ескі" })).waitFor();
+  await first.unrouteAll({ behavior: "wait" }); // The page reads the list again, and the browser must outlast that.
 });

@@ -264,4 +264,5 @@ test("under version 4 of the rules, both pages say what is missing", async () =>
   await goTo(page, `/en/staff/years?territory=${TOWN}`);
   await page.uncheck("#special");
   await sees(page, years.older_rules);
+  await page.unrouteAll({ behavior: "wait" });
 });
