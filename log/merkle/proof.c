@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Builds and verifies RFC 6962 inclusion proofs without recursion, and implements the tree of
- * cached subtree roots. */
+/* Builds and verifies inclusion and consistency proofs without recursion, and implements the tree
+ * of cached subtree roots. */
 #include "log/merkle/proof.h"
 
 #include "statemachine/base/infallible_allocation.h"
@@ -47,48 +47,121 @@ enum kz_status kz_proof_root(const struct kz_subtrees *subtrees, uint64_t size,
     return status;
 }
 
-/* Computes PATH(m, D[n]) of RFC 6962, section 2.1.1, from the leaf up to the root. Each level
- * contributes the sibling of the leaf's ancestor. The last node of a level may have no sibling. */
+/* Appends to PROOF the path from a complete subtree up to the root of the tree of SIZE leaves. The
+ * subtree has WIDTH leaves, and LEAF is one of them. Each level contributes the sibling of the
+ * subtree's ancestor. The last node of a level may have no sibling. */
+static enum kz_status append_path(const struct kz_subtrees *subtrees, uint64_t leaf, uint64_t width,
+                                  uint64_t size, struct kz_proof *proof)
+{
+    for (; width < size; width *= 2) {
+        uint64_t first = ((leaf / width) ^ 1) * width; /* The sibling's first leaf. */
+        if (first >= size) continue;
+        uint64_t count = size - first < width ? size - first : width;
+        enum kz_status status = hash_range(subtrees, first, count, proof->hashes[proof->count++]);
+        if (status != KZ_OK) return status;
+    }
+    return KZ_OK;
+}
+
+/* Computes PATH(m, D_n) of RFC 9162, section 2.1.3.1. */
 enum kz_status kz_proof_include(const struct kz_subtrees *subtrees, uint64_t leaf, uint64_t size,
                                 struct kz_proof *out_proof)
 {
     struct kz_proof proof = {.count = 0};
 
     KZ_ASSERT(leaf < size && size < SIZE_MAX_TREE);
-    for (uint64_t width = 1; width < size; width *= 2) {
-        uint64_t first = ((leaf / width) ^ 1) * width; /* The sibling's first leaf. */
-        if (first >= size) continue;
-        uint64_t count = size - first < width ? size - first : width;
-        enum kz_status status = hash_range(subtrees, first, count, proof.hashes[proof.count++]);
-        if (status != KZ_OK) return status;
+    enum kz_status status = append_path(subtrees, leaf, 1, size, &proof);
+    if (status == KZ_OK) *out_proof = proof;
+    return status;
+}
+
+/* Returns the number of leaves in the last complete subtree of a tree of SIZE > 0 leaves. */
+static uint64_t last_subtree_width(uint64_t size)
+{
+    return size & ~(size - 1);
+}
+
+/* Computes PROOF(m, D_n) of RFC 9162, section 2.1.4.1. It consists of the old tree's last complete
+ * subtree, and that subtree's path in the new tree. If the subtree is the whole old tree, the
+ * verifier already has its root, and the proof omits it. */
+enum kz_status kz_proof_consistency(const struct kz_subtrees *subtrees, uint64_t old_size,
+                                    uint64_t size, struct kz_proof *out_proof)
+{
+    struct kz_proof proof = {.count = 0};
+    enum kz_status status = KZ_OK;
+
+    KZ_ASSERT(old_size <= size && size < SIZE_MAX_TREE);
+    if (old_size > 0 && old_size < size) {
+        uint64_t width = last_subtree_width(old_size);
+        if (width < old_size)
+            status = hash_range(subtrees, old_size - width, width, proof.hashes[proof.count++]);
+        if (status == KZ_OK) status = append_path(subtrees, old_size - 1, width, size, &proof);
     }
-    *out_proof = proof;
-    return KZ_OK;
+    if (status == KZ_OK) *out_proof = proof;
+    return status;
 }
 
 /* ---- Verifying proofs ---- */
 
-/* Recomputes the root from the leaf upwards, along the same path as kz_proof_include(). On each
- * level, NODE is the index of the leaf's ancestor, and LAST is the index of the level's last
- * node. */
+/* The state of a verifier on its way from a node up to the root. */
+struct ascent {
+    uint64_t node; /* The index of the current node in its level. */
+    uint64_t last; /* The index of that level's last node. */
+    unsigned used; /* The number of the proof's hashes that were consumed. */
+    uint8_t root[KZ_LEAF_HASH_SIZE];
+    /* If not NULL, this hash is combined with the left siblings only. It ends as the root of the
+     * tree whose last leaf is the last leaf of the first node. */
+    uint8_t *prefix_root;
+};
+
+/* Recomputes the root along the same path as append_path(). Returns true if that consumes exactly
+ * the rest of PROOF, and the result is ROOT. */
+static bool ascends_to(struct ascent *ascent, const struct kz_proof *proof, const uint8_t *root)
+{
+    for (; ascent->last > 0; ascent->node /= 2, ascent->last /= 2) {
+        if ((ascent->node ^ 1) > ascent->last) continue;
+        if (ascent->used == proof->count) return false;
+        const uint8_t *sibling = proof->hashes[ascent->used++];
+        if (ascent->node % 2 == 0) {
+            kz_hash_node(ascent->root, sibling, ascent->root);
+            continue;
+        }
+        kz_hash_node(sibling, ascent->root, ascent->root);
+        if (ascent->prefix_root != NULL)
+            kz_hash_node(sibling, ascent->prefix_root, ascent->prefix_root);
+    }
+    return ascent->used == proof->count && memcmp(ascent->root, root, KZ_LEAF_HASH_SIZE) == 0;
+}
+
 bool kz_proof_includes(const struct kz_proof *proof, uint64_t leaf, uint64_t size,
                        const uint8_t hash[static KZ_LEAF_HASH_SIZE],
                        const uint8_t root[static KZ_LEAF_HASH_SIZE])
 {
-    uint8_t found[KZ_LEAF_HASH_SIZE];
-    unsigned used = 0;
-
     if (leaf >= size) return false;
-    memcpy(found, hash, sizeof found);
-    for (uint64_t node = leaf, last = size - 1; last > 0; node /= 2, last /= 2) {
-        if ((node ^ 1) > last) continue;
-        if (used == proof->count) return false;
-        if (node % 2 == 1)
-            kz_hash_node(proof->hashes[used++], found, found);
-        else
-            kz_hash_node(found, proof->hashes[used++], found);
-    }
-    return used == proof->count && memcmp(found, root, sizeof found) == 0;
+    struct ascent ascent = {.node = leaf, .last = size - 1};
+    memcpy(ascent.root, hash, sizeof ascent.root);
+    return ascends_to(&ascent, proof, root);
+}
+
+bool kz_proof_is_consistent(const struct kz_proof *proof, uint64_t old_size,
+                            const uint8_t old_root[static KZ_LEAF_HASH_SIZE], uint64_t size,
+                            const uint8_t root[static KZ_LEAF_HASH_SIZE])
+{
+    uint8_t prefix_root[KZ_LEAF_HASH_SIZE];
+
+    if (old_size == 0 || old_size > size) return false;
+    if (old_size == size)
+        return proof->count == 0 && memcmp(old_root, root, sizeof prefix_root) == 0;
+    if (proof->count == 0) return false;
+
+    uint64_t width = last_subtree_width(old_size);
+    struct ascent ascent = {
+        .node = (old_size - 1) / width, .last = (size - 1) / width, .prefix_root = prefix_root};
+    const uint8_t *subtree = width == old_size ? old_root : proof->hashes[ascent.used++];
+    memcpy(ascent.root, subtree, sizeof ascent.root);
+    memcpy(prefix_root, subtree, sizeof prefix_root);
+    return ascends_to(&ascent, proof, root) &&
+           memcmp(prefix_root, old_root, sizeof prefix_root) == 0;
 }
 
 /* ---- The tree of cached subtree roots ---- */

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Merkle inclusion proofs, which show that a leaf is in a tree (RFC 6962, section 2.1).
+/* Merkle proofs (RFC 9162, section 2.1). An inclusion proof shows that a leaf is in a tree, and a
+ * consistency proof shows that one tree is a prefix of another.
  *
  * Building a proof needs the roots of some complete subtrees. The caller supplies them through one
  * callback (`struct kz_subtrees`). Verifying a proof needs no access to the tree.
@@ -20,7 +21,7 @@
 
 #define KZ_PROOF_HASHES_MAX 64
 
-/* An inclusion proof: the hashes of the siblings on the path from the leaf up to the root. */
+/* The hashes of a proof, from the lowest level up to the root. */
 struct kz_proof {
     unsigned count;
     uint8_t hashes[KZ_PROOF_HASHES_MAX][KZ_LEAF_HASH_SIZE];
@@ -51,6 +52,18 @@ enum kz_status kz_proof_include(const struct kz_subtrees *subtrees, uint64_t lea
 bool kz_proof_includes(const struct kz_proof *proof, uint64_t leaf, uint64_t size,
                        const uint8_t hash[static KZ_LEAF_HASH_SIZE],
                        const uint8_t root[static KZ_LEAF_HASH_SIZE]);
+
+/* Builds the proof that the tree of the first OLD_SIZE leaves is a prefix of the tree of the first
+ * SIZE leaves. OLD_SIZE must not exceed SIZE. The proof is empty if OLD_SIZE is 0 or SIZE. */
+enum kz_status kz_proof_consistency(const struct kz_subtrees *subtrees, uint64_t old_size,
+                                    uint64_t size, struct kz_proof *out_proof);
+
+/* Returns true if PROOF shows that the tree of OLD_SIZE leaves with OLD_ROOT is a prefix of the
+ * tree of SIZE leaves with ROOT. The sizes may be any values. The result is false if OLD_SIZE is 0.
+ */
+bool kz_proof_is_consistent(const struct kz_proof *proof, uint64_t old_size,
+                            const uint8_t old_root[static KZ_LEAF_HASH_SIZE], uint64_t size,
+                            const uint8_t root[static KZ_LEAF_HASH_SIZE]);
 
 /* A growing Merkle tree that caches the roots of all its complete subtrees, so that a proof does
  * not hash them again. Its leaves may themselves be the roots of subtrees of equal size.
