@@ -5,6 +5,7 @@ kz_fuzz(fuzz_record fuzz_record.c DECODER statemachine/record/record.c statemach
 kz_fuzz(fuzz_line fuzz_line.c DECODER client/common/json/entry_parse.c client/common/json/field_text.c client/common/json/value_parse.c LINKS kz_json)
 kz_fuzz(fuzz_cluster_file fuzz_cluster_file.c DECODER client/lib/trust/cluster_file.c LINKS kz_trust)
 kz_fuzz(fuzz_proof_text fuzz_proof_text.c DECODER client/replay/proof/proof_text.c client/replay/proof/proof_reader.c client/replay/proof/signed_checkpoint.c LINKS kz_proof)
+kz_fuzz(fuzz_witnessed fuzz_witnessed.c DECODER client/replay/proof/witnessed_checkpoint.c client/common/crypto/verifier_key.c LINKS kz_proof)
 kz_fuzz(fuzz_batch fuzz_batch.c DECODER log/batch.c LINKS kz_log)
 kz_fuzz(fuzz_journal fuzz_journal.c DECODER log/ledger/wal.c LINKS kz_log)
 kz_fuzz(fuzz_tile fuzz_tile.c DECODER log/merkle/tile_path.c LINKS kz_merkle)

@@ -2,7 +2,6 @@
 /* Formats and parses signed checkpoints, and verifies their signatures against a cluster file. */
 #include "client/replay/proof/signed_checkpoint.h"
 
-#include "log/merkle/sha256.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/base64.h"
 #include "statemachine/base/hex.h"
@@ -14,7 +13,6 @@
 
 /* The size of the signer's name, without a terminating zero. */
 #define NAME_SIZE (sizeof "kezek/" - 1 + 2 * KZ_ID_SIZE)
-#define DASH      "\xe2\x80\x94 " /* An em dash (U+2014) and a space. */
 
 static_assert(KZ_VOTER_PERIODS_MAX <= KZ_TRUSTED_NODES_MAX, "a cluster must fit all voters");
 
@@ -26,15 +24,10 @@ static void write_name(const uint8_t *cluster, char out_name[static NAME_SIZE + 
 
 static void make_key_id(const char *name, const uint8_t *key, uint8_t out_id[static KZ_KEY_ID_SIZE])
 {
-    uint8_t text[NAME_SIZE + 2 + KZ_KEY_SIZE];
-    uint8_t hash[KZ_SHA256_SIZE];
+    struct kz_verifier_key verifier;
 
-    memcpy(text, name, NAME_SIZE);
-    text[NAME_SIZE] = '\n';
-    text[NAME_SIZE + 1] = 1; /* The signature type for Ed25519. */
-    memcpy(text + NAME_SIZE + 2, key, KZ_KEY_SIZE);
-    kz_sha256(text, sizeof text, hash);
-    memcpy(out_id, hash, KZ_KEY_ID_SIZE);
+    kz_verifier_key_init(&verifier, name, KZ_KEY_TYPE_NOTE, key);
+    memcpy(out_id, verifier.id, KZ_KEY_ID_SIZE);
 }
 
 /* ---- Formatting and parsing ---- */
@@ -55,8 +48,8 @@ size_t kz_signed_checkpoint_format(const uint8_t cluster[static KZ_ID_SIZE],
         make_key_id(name, checkpoint->signatures[i].key, bytes);
         memcpy(bytes + KZ_KEY_ID_SIZE, checkpoint->signatures[i].signature, KZ_SIGNATURE_SIZE);
         (void)kz_base64_write(bytes, sizeof bytes, text);
-        size += (size_t)snprintf(out + size, KZ_SIGNED_CHECKPOINT_SIZE - size, DASH "%s %s\n", name,
-                                 text);
+        size += (size_t)snprintf(out + size, KZ_SIGNED_CHECKPOINT_SIZE - size,
+                                 KZ_SIGNATURE_LINE "%s %s\n", name, text);
         KZ_ASSERT(size < KZ_SIGNED_CHECKPOINT_SIZE);
     }
     out[size] = '\0';
@@ -104,7 +97,7 @@ static void read_signature(struct kz_proof_reader *reader, struct kz_signed_chec
     size_t read = 0;
 
     write_name(out->cluster, name);
-    kz_proof_reader_skip(reader, DASH);
+    kz_proof_reader_skip(reader, KZ_SIGNATURE_LINE);
     const char *line = kz_proof_reader_line(reader, &size);
     if (line == NULL) return;
     if (size != NAME_SIZE + 1 + KZ_BASE64_SIZE(sizeof bytes) || memcmp(line, name, NAME_SIZE) != 0)
@@ -126,8 +119,10 @@ void kz_signed_checkpoint_read(struct kz_proof_reader *reader,
     *out_checkpoint = (struct kz_signed_checkpoint){.count = 0};
     read_text(reader, out_checkpoint);
     kz_proof_reader_skip(reader, "\n");
-    while (!reader->failed && reader->next != reader->end)
-        read_signature(reader, out_checkpoint);
+    while (!reader->failed && reader->next != reader->end) {
+        if (!kz_witness_link_read_line(reader, &out_checkpoint->link))
+            read_signature(reader, out_checkpoint);
+    }
 }
 
 /* ---- Verifying ---- */

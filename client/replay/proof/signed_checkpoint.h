@@ -5,19 +5,18 @@
  *   <empty line>
  *   — kezek/<cluster id> <base64 of a key id (4 bytes) and a signature (64)>    one line per node
  *
- * A key id is the start of the SHA-256 of the name "kezek/<cluster id>", a newline, the byte 1 and
- * the public key. Verification requires only a cluster file.
+ * The key ids are those of verifier keys with the name "kezek/<cluster id>". Verification requires
+ * only a cluster file. A witness link may follow the signatures (witnessed_checkpoint.h).
  */
 #ifndef KZ_PROOF_SIGNED_CHECKPOINT_H
 #define KZ_PROOF_SIGNED_CHECKPOINT_H
 
 #include "client/lib/trust/cluster_file.h"
-#include "client/replay/proof/proof_reader.h"
+#include "client/replay/proof/witnessed_checkpoint.h"
 #include "log/checkpoint.h"
 
 /* A buffer size that is enough for any signed checkpoint, including the terminating zero. */
 #define KZ_SIGNED_CHECKPOINT_SIZE 4096
-#define KZ_KEY_ID_SIZE            4
 
 struct kz_note_signature {
     uint8_t key_id[KZ_KEY_ID_SIZE];
@@ -31,6 +30,7 @@ struct kz_signed_checkpoint {
     struct kz_checkpoint_fields fields;
     unsigned count;
     struct kz_note_signature signatures[KZ_MEMBERS_MAX];
+    struct kz_witness_link link; /* Its checkpoint has the size 0 if the text has no link. */
 };
 
 /* The number of nodes that signed a checkpoint, and the number that could have signed. */
