@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { language } from "calendar";
+import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { check, network } from "words";
+import { observers } from "words/families";
 
 import type { Application } from "../data/answers";
 import { ask, Problem } from "../data/ask";
@@ -14,8 +16,12 @@ import { Failed } from "../parts/failed";
 import { Field } from "../parts/field";
 import { Frame } from "../parts/frame";
 import { Icon } from "../parts/icons";
-import type { Finding, Proof } from "../proof/check";
+import { type Finding, mended, type Proof } from "../proof/check";
 import { findTrust, Loss, type Report, verify } from "../proof/verify";
+import type { Sighting } from "../proof/witnessLink";
+import { AboutWitnesses, ForkWarning, SightingsRow, useWitnesses } from "../witnesses/checkParts";
+import type { Outcome } from "../witnesses/outcome";
+import { RestartNotice } from "../witnesses/restart";
 import { dayMonth, hour, nearTime } from "../words/dates";
 import { begin, count, rich, t } from "../words/say";
 
@@ -37,6 +43,9 @@ interface Checked {
   time?: string;
   /** The application as it is, when its number has changed since the nodes signed. */
   since?: Application;
+  territory?: number;
+  /** The witnesses that saw the checkpoint, once that is known. */
+  sightings?: Sighting[];
 }
 
 /** The number may be newer than what the servers signed last. */
@@ -54,12 +63,20 @@ async function checkApplication(application: string): Promise<Checked> {
   const report = await verify(texts, time.slice(0, 10), Number(application));
   const now = await ask<Application>(`applications/${application}`).catch(() => undefined);
   const hasMoved = position > 0 && now && now.position > 0 && now.position !== position;
-  return { report, text: proof, time, since: hasMoved ? now : undefined };
+  return { report, text: proof, time, since: hasMoved ? now : undefined, territory: now?.territory };
 }
 
 async function checkFile(file: File): Promise<Checked> {
   const text = await file.text();
   return { report: await verify([text], new Date().toISOString().slice(0, 10)), text };
+}
+
+/** Completes a check with what was found out about witnesses after it. */
+function withOutcome(checked: Checked, { sightings, addedLink }: Outcome): Checked {
+  const { report } = checked;
+  const text = addedLink ? mended(checked.text) + addedLink : checked.text;
+  if (sightings) return { ...checked, text, sightings };
+  return { ...checked, text, report: { ...report, right: false, findings: [...report.findings, { what: "link", right: false }] } };
 }
 
 /** What is wrong with the number or the file. Returns: nothing if it is not their fault. */
@@ -72,7 +89,9 @@ function mistakeIn(error: unknown): string | undefined {
 
 export function Page() {
   const [number, setNumber] = useTyped("number", "");
-  const [checked, setChecked] = useState<Checked>();
+  const [verified, setVerified] = useState<Checked>();
+  const { status, outcome } = useWitnesses(verified?.report);
+  const checked = verified && outcome ? withOutcome(verified, outcome) : verified;
   const [isChecking, setChecking] = useState(false);
   const [mistake, setMistake] = useState<string>();
   const [failed, setFailed] = useState<{ problem: Problem; again: () => void }>();
@@ -84,11 +103,11 @@ export function Page() {
     setFailed(undefined);
     setLost(undefined);
     try {
-      setChecked(await work());
+      setVerified(await work());
       setNumber("");
       scrollTo(0, 0);
     } catch (error) {
-      setChecked(undefined);
+      setVerified(undefined);
       if (error instanceof Loss) {
         setLost({ loss: error, again: () => run(work) });
         return scrollTo(0, 0);
@@ -115,11 +134,16 @@ export function Page() {
 
   const sky = lost ? "bad" : checked && (checked.report.right ? "good" : "bad");
   const verdict = lost ? check.lost : checked && (checked.report.right ? check.right : check.wrong);
+  const warning = <ForkWarning witnesses={status?.witnesses} />;
+  const band = checked && !lost ? <Result {...checked} warning={warning} /> : [lost ? <Lost {...lost.loss} /> : <Invitation />, warning];
   return (
-    <Frame sky={sky} band={lost ? <Lost {...lost.loss} /> : checked ? <Result {...checked} /> : <Invitation />}>
+    <Frame sky={sky} band={band}>
       {lost && <GoOn {...lost} />}
       {checked && <SaveProof {...checked} />}
       {failed && <Failed {...failed} />}
+      {status?.restart && (
+        <RestartNotice restart={status.restart} territory={checked && territoryOf(checked)} advice={lost ? undefined : check.lost_what_now} />
+      )}
       <section>
         <p role="status">{isChecking ? check.checking : verdict && <span class="unseen">{verdict}</span>}</p>
         <form class="asking" onSubmit={submit}>
@@ -132,6 +156,7 @@ export function Page() {
           <input type="file" class="unseen" onChange={({ currentTarget: { files } }) => files?.[0] && run(() => checkFile(files[0]))} />
         </label>
       </section>
+      {status && status.witnesses.length > 0 && <AboutWitnesses />}
     </Frame>
   );
 }
@@ -177,7 +202,10 @@ function whatIs(proof: Proof) {
   return proof.called ? rich(check.call, { application: page(proof.called) }) : rich(check.entry, { index: bold(proof.index) });
 }
 
-function Result({ report, time, since }: Checked) {
+const territoryOf = ({ report: { proof }, territory }: Checked) => (proof.kind === "position" ? proof.queue.territory : territory);
+
+function Result({ warning, ...checked }: Checked & { warning: ComponentChildren }) {
+  const { report, time, since, sightings } = checked;
   const { proof, findings, right } = report;
   return (
     <>
@@ -190,12 +218,14 @@ function Result({ report, time, since }: Checked) {
         {right ? check.by_device : check.what_now}
       </p>
       {time && since ? <Since time={time} now={since} /> : time && <p class="quiet">{`${dayMonth(time)}, ${hour(time)}`}</p>}
+      {warning}
       <ul class="card rows open findings">
         {findings.map((finding) => (
           <li key={finding.what}>
             <Row {...finding} />
           </li>
         ))}
+        {sightings && <SightingsRow sightings={sightings} territory={territoryOf(checked)} />}
       </ul>
     </>
   );
@@ -216,7 +246,7 @@ function Since({ time, now }: { time: string; now: Application }) {
 }
 
 function Row(finding: Finding) {
-  const { what, right } = finding;
+  const { right } = finding;
   const icon = right ? "check" : right === false ? "cross" : "clock";
   return (
     <>
@@ -224,11 +254,17 @@ function Row(finding: Finding) {
         <Icon name={icon} />
       </span>
       <div>
-        <h2>{right === undefined ? check.grown_unknown : what === "restored" ? check.restored : check[`${what}_${right ? "right" : "wrong"}`]}</h2>
+        <h2>{headingOf(finding)}</h2>
         <p class="quiet">{detailOf(finding)}</p>
       </div>
     </>
   );
+}
+
+function headingOf({ what, right }: Finding): string {
+  if (right === undefined) return check.grown_unknown;
+  if (what === "link") return observers.broken;
+  return what === "restored" ? check.restored : check[`${what}_${right ? "right" : "wrong"}`];
 }
 
 function detailOf(finding: Finding): string {
@@ -245,6 +281,8 @@ function detailOf(finding: Finding): string {
       return finding.since ? t(check.grown_detail, { date: dayMonth(finding.since) }) : check.grown_file;
     case "restored":
       return check.restored_detail;
+    case "link":
+      return observers.broken_detail;
   }
 }
 

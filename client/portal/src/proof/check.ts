@@ -22,10 +22,11 @@ export type Finding =
   | { what: "entry" | "call"; right: boolean; size: number }
   | { what: "signed"; right: boolean; signed: number; of: number }
   | { what: "grown"; right?: boolean; since?: string } /* without `right`: the tiles did not come */
-  | { what: "restored"; right: true };
+  | { what: "restored"; right: true }
+  | { what: "link"; right: false }; /* the witness link is broken */
 
 /** Returns: TEXT as it was before an editor or a mail program kept it: no space ends a line, one newline ends all. */
-const mended = (text: string) => text.replace(/[ \t\r]+$/gm, "").replace(/\n*$/, "\n");
+export const mended = (text: string) => text.replace(/[ \t\r]+$/gm, "").replace(/\n*$/, "\n");
 
 /** Throws a SyntaxError if KEPT is neither kind of proof. */
 export function readProof(kept: string): Proof {

@@ -10,6 +10,7 @@ export interface Checkpoint {
   positions: { queues: number; root: Bytes } | null;
   text: string; /* what the nodes signed */
   signatures: { hint: Bytes; signature: Bytes }[];
+  linkLines: string[]; /* for witnessLink.ts */
 }
 
 /** A node's public key (64 hex digits); `until` is the last index that a retired one may sign. */
@@ -36,6 +37,8 @@ export function readHash(text: string | undefined): Bytes {
   return hash;
 }
 
+export const isLinkLine = (line: string): boolean => /^— kezek\/(witnessed|cosignature)\//.test(line);
+
 function readSignature(line: string, origin: string): { hint: Bytes; signature: Bytes }[] {
   const [dash, name, value, ...rest] = line.split(" ");
   if (dash !== "—" || !name || !value || rest.length > 0) throw new SyntaxError("not a signature");
@@ -51,6 +54,7 @@ export function readCheckpoint(note: string): Checkpoint {
   const [origin = "", size, root, state = "", positions, ...rest] = text.split("\n").slice(0, -1);
   const [, cluster] = /^kezek\/([0-9a-f]{32})$/.exec(origin) ?? [];
   const [, queues, list] = /^positions (\S+) (\S+)$/.exec(positions ?? "") ?? [];
+  const lines = note.slice(end + 1, -1).split("\n");
 
   if (
     !cluster ||
@@ -66,11 +70,8 @@ export function readCheckpoint(note: string): Checkpoint {
     root: readHash(root),
     positions: list ? { queues: readNumber(queues), root: readHash(list) } : null,
     text,
-    signatures: note
-      .slice(end + 1, -1)
-      .split("\n")
-      .filter((line) => line !== "")
-      .flatMap((line) => readSignature(line, origin)),
+    signatures: lines.filter((line) => line !== "" && !isLinkLine(line)).flatMap((line) => readSignature(line, origin)),
+    linkLines: lines.filter(isLinkLine),
   };
 }
 

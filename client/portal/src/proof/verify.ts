@@ -8,6 +8,7 @@ import { keep, recall } from "../data/store";
 import { checkContent, checkGrowth, checkSignatures, type Finding, newest, type Proof, readProof, type Seen } from "./check";
 import { type Checkpoint, readCheckpoint } from "./checkpoint";
 import { type Cluster, continues, isLost, keptBy, keysOf, remainingSignersOf, signersOf } from "./signers";
+import { hasBrokenLink } from "./witnessLink";
 
 export interface Report {
   /** Of the first text. */
@@ -141,6 +142,8 @@ export async function verify(texts: string[], today: string, application?: numbe
   const isEarlier = isNamed && checkpoint.cluster !== file.cluster;
   const head = isEarlier ? await fetchNewest() : checkpoint;
   findings.push(...(await compareAll(trust, checkpoint, head)));
+  const brokenLinks = await Promise.all(proofs.map((proof) => hasBrokenLink(proof.checkpoint)));
+  if (brokenLinks.includes(true)) findings.push({ what: "link", right: false });
   const right = findings.every((finding) => finding.right !== false);
   const isCompared = findings.every((finding) => finding.right);
   if (right && !isCompared && trust.isRestored) throw new Problem("offline", network.offline);

@@ -14,6 +14,7 @@ import { Section } from "../../overview/section";
 import { SHORTAGE_QUESTIONS } from "../../overview/shortage";
 import { countSilent, UNUSED_QUESTIONS } from "../../overview/unused";
 import { WAITING_QUESTIONS } from "../../overview/waiting";
+import { WitnessNotices } from "../../overview/witnesses";
 import { Failed } from "../../parts/failed";
 import { type Scope, TerritoryGate } from "../../staff/territoryGate";
 import { fullDate } from "../../words/dates";
@@ -38,6 +39,7 @@ function Overview({ session, territory }: Scope): JSX.Element {
   const isEmpty = figures && figures.queues.length + figures.kindergartens.length + sum(Object.values(figures.states)) === 0;
   return (
     <>
+      <WitnessNotices territory={territory.territory} />
       <Failed {...asked} />
       {asked.problem && <p class="note">{figures ? words.stale : words.failed}</p>}
       {!figures && !asked.problem && <p role="status">{network.loading}</p>}
