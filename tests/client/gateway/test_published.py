@@ -13,13 +13,13 @@ import sys
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "statemachine/rules"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "replay/proof"))
 
+import go_program  # noqa: E402
 import portal  # noqa: E402
 from model import stories  # noqa: E402
 
 AUDIT = os.environ.get("KEZEK_AUDIT", "kezek-audit")
-CHECKER = pathlib.Path(__file__).resolve().parents[2] / "client/replay/proof" / "others.go"
-LIBRARIES = pathlib.Path("/usr/share/gocode")  # where Debian puts golang-golang-x-mod-dev
 CHILDREN = 600  # two whole tiles, and a part of one
 
 
@@ -60,13 +60,6 @@ class Published(unittest.TestCase):
             (site / path).write_bytes(body)
         return site
 
-    def check_with_go(self, known: pathlib.Path, site: pathlib.Path, proofs: list[pathlib.Path]) -> str:
-        settings = {"GO111MODULE": "off", "GOPATH": str(LIBRARIES), "GOFLAGS": "", "GOTOOLCHAIN": "local"}
-        cache = os.environ.get("GOCACHE", str(self.town.directory / "go"))
-        done = subprocess.run(["go", "run", CHECKER, known, site, *proofs], capture_output=True, text=True,
-                              env=os.environ | settings | {"GOCACHE": cache})
-        return done.stdout + done.stderr
-
     def ask_too_early(self, number: int) -> dict | None:
         """Lets a child join and asks for its proof at once. Returns: when the nodes signed last, unless they were quicker."""
         child = {"territory": 1, "birth_year": 2022, "kind": "ordinary", "iin": portal.iin(number), "secret_hash": "00" * 32}
@@ -106,12 +99,12 @@ class Published(unittest.TestCase):
             for proof in proofs:
                 proof.write_text(audit("proof", "--data", copy, "--index", proof.name.removeprefix("entry-")))
 
-            if shutil.which("go") is None or not (LIBRARIES / "src/golang.org/x/mod").exists():
+            if shutil.which("go") is None or not (go_program.LIBRARIES / "src/golang.org/x/mod").exists():
                 self.skipTest("Go's checksum database is not here: ops/setup test installs it")
-            self.assertEqual(self.check_with_go(known, site, proofs), f"{size} entries and 3 proofs are right\n")
+            self.assertEqual(go_program.run("others.go", known, site, *proofs), f"{size} entries and 3 proofs are right\n")
             tile = site / "tile/entries/001"
             tile.write_bytes(tile.read_bytes().replace(b"\x07", b"\x08", 1))
-            self.assertNotIn("are right", self.check_with_go(known, site, proofs))
+            self.assertNotIn("are right", go_program.run("others.go", known, site, *proofs))
 
     def test_the_first_child_of_a_town_has_no_proof_yet(self) -> None:
         """The nodes signed already, but never while somebody waited."""

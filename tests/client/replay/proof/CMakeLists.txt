@@ -2,3 +2,8 @@
 kz_test(test_proof_prove test_prove.c LINKS kz_proof)
 kz_test(test_proof_text test_proof_text.c LINKS kz_proof)
 target_compile_definitions(test_proof_text PRIVATE KZ_GOLDEN_PROOFS="${CMAKE_CURRENT_SOURCE_DIR}/golden")
+
+kz_program(kezek-consistency-prover consistency_prover.c LINKS kz_merkle)
+add_test(NAME proof_consistency COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_consistency.py)
+set_tests_properties(proof_consistency PROPERTIES ENVIRONMENT
+    "KEZEK_PROVER=$<TARGET_FILE:kezek-consistency-prover>;GOCACHE=${PROJECT_BINARY_DIR}/go")
