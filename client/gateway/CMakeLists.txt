@@ -25,9 +25,11 @@ kz_library(kz_gateway
     details/directory.c
     invitations/file_format.c invitations/invitation.c invitations/store.c views/invitations.c
     http/connections_per_address.c http/cors.c http/ip_address.c http/request.c http/response.c http/server.c
+    http/curl_transfers.c
+    witness/add_checkpoint.c witness/state_file.c witness/submitter.c witness/witness.c api/handlers/witnesses.c
     ipc/client.c ipc/program_runner.c ipc/server.c
     notify/change_feed.c notify/dispatcher.c notify/metrics.c notify/process.c notify/push_key_check.c
-    notify/channels/curl_transfers.c notify/channels/external_program.c notify/channels/mail.c
+    notify/channels/external_program.c notify/channels/mail.c
     notify/channels/mail_format.c notify/channels/mail_login.c notify/channels/mail_reply.c
     notify/channels/mail_session.c notify/channels/mail_threads.c notify/channels/push_services.c
     notify/channels/web_push.c

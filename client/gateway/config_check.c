@@ -15,6 +15,7 @@
 #include "client/replay/mirror/data_directory.h"
 #include "log/files/directory.h"
 
+#include <errno.h>
 #include <kezek/kezek_client.h>
 #include <string.h>
 #include <unistd.h>
@@ -25,6 +26,27 @@ static enum kz_status read_key(const char *path, struct kz_error *error)
 {
     struct kz_key *key = NULL;
     enum kz_status status = kz_key_read(path, &key, error);
+
+    kz_key_destroy(key);
+    return status;
+}
+
+enum kz_status kz_log_key_read(const char *path, struct kz_key **out_key, struct kz_error *error)
+{
+    enum kz_status status = kz_key_read(path, out_key, error);
+
+    if (status != KZ_NOT_FOUND) return status;
+    return kz_error_set(
+        error, status,
+        "the log key %s does not exist. If witnesses know this ledger, restore the key from the "
+        "backup. Otherwise, create it with `kezek --key FILE key show`",
+        path);
+}
+
+static enum kz_status read_log_key(const char *path, struct kz_error *error)
+{
+    struct kz_key *key = NULL;
+    enum kz_status status = kz_log_key_read(path, &key, error);
 
     kz_key_destroy(key);
     return status;
@@ -147,6 +169,15 @@ static bool check_mirror(const struct config_check *check)
     return accept_option(check, "data", status);
 }
 
+static bool check_log_key(const struct config_check *check)
+{
+    const char *path = check->options->log_key;
+
+    if (path[0] != '\0' && access(path, F_OK) != 0 && errno == ENOENT)
+        return accept_option(check, "log-key", read_log_key(path, check->error));
+    return check_path(check, "log-key", path, KZ_PATH_KEY, read_key);
+}
+
 static bool check_mail(const struct config_check *check)
 {
     const struct kz_gateway_options *options = check->options;
@@ -191,7 +222,7 @@ static bool check_serve(struct config_check *check)
            check_path(check, "population-program", options->population_program, KZ_PATH_PROGRAM,
                       NULL) &&
            check_path(check, "demo-key", options->demo_key, KZ_PATH_KEY, read_key) &&
-           check_mirror(check);
+           check_log_key(check) && check_mirror(check);
 }
 
 static bool check_keys(struct config_check *check)

@@ -11,4 +11,8 @@
 enum kz_status kz_config_check(enum kz_gateway_command command,
                                const struct kz_gateway_options *options, struct kz_error *error);
 
+/* Reads the key that --log-key names. Unlike other keys it is never generated, because witnesses
+ * would not know a new one. Errors: those of kz_key_read(). */
+enum kz_status kz_log_key_read(const char *path, struct kz_key **out_key, struct kz_error *error);
+
 #endif

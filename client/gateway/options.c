@@ -46,6 +46,39 @@ static enum kz_status parse_networks(const struct kz_option *option, const char 
                             error);
 }
 
+/* Removes a trailing slash from URL. Returns true if it is an HTTP or HTTPS URL that can be used in
+ * a link without escaping. */
+static bool normalize_url(char *url)
+{
+    size_t size = strlen(url);
+
+    if (size > 0 && url[size - 1] == '/') url[--size] = '\0';
+    if (strncmp(url, "https://", 8) != 0 && strncmp(url, "http://", 7) != 0) return false;
+    for (const char *c = url; *c != '\0'; c++)
+        if (*c <= ' ' || *c > '~' || strchr("\"<>#?", *c) != NULL) return false;
+    return size > 8;
+}
+
+static enum kz_status parse_witness(const struct kz_option *option, const char *text,
+                                    struct kz_error *error)
+{
+    struct kz_witness_options *witnesses = option->out;
+    size_t key_size = strcspn(text, " \t");
+    const char *rest = text + key_size + strspn(text + key_size, " \t");
+    char url[KZ_OPTION_SIZE];
+
+    if (*rest == '\0')
+        return kz_option_reject(option, text, "a verifier key, a space and a URL, as one value",
+                                error);
+    if (kz_witness_keys_add(&witnesses->keys, text, key_size, error) != KZ_OK)
+        return kz_option_prefix_error(option->name, error);
+    if ((size_t)snprintf(url, sizeof url, "%s", rest) >= sizeof url || !normalize_url(url))
+        return kz_option_reject(option, rest,
+                                "followed by a URL such as https://witness.example.kz", error);
+    memcpy(witnesses->urls[witnesses->keys.count - 1], url, sizeof url);
+    return KZ_OK;
+}
+
 /* Sets OPTIONS to the defaults of COMMAND, and prepares PARSER to change them. */
 static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command command,
                         struct kz_gateway_options *options)
@@ -110,6 +143,15 @@ static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command
          .value_name = "SITE,…",
          .help = "Web sites whose pages may call the API (CORS), such as https://portal.example, "
                  "or * for all. May be repeated"},
+        {"--log-key", TEXT(log_key), .commands = SERVE, .value_name = "FILE",
+         .help = "Private key that signs checkpoints for witnesses. All gateways use the same one, "
+                 "and it survives a restore"},
+        {"--log-origin", TEXT(log_origin), .commands = SERVE, .value_name = "NAME",
+         .help = "Permanent name under which witnesses know the ledger, such as kezek.example.kz"},
+        {"--witness", parse_witness, &options->witnesses, .flags = KZ_OPTION_REPEATABLE,
+         .commands = SERVE, .value_name = "'VKEY URL'",
+         .help = "Verifier key and URL of a witness that cosigns checkpoints. May be repeated up "
+                 "to 8 times"},
         {"--pseudonym-keys", TEXT(pseudonym_keys), .flags = KZ_OPTION_REQUIRED, .commands = KEYS,
          .value_name = "FILE",
          .help = "File with a secret key for each year of birth. If it is missing, it is generated "
@@ -182,6 +224,24 @@ static enum kz_status on_setting(void *parser, const struct kz_config_setting *s
 
 /* ---- Consistency ---- */
 
+static enum kz_status check_log(const struct kz_gateway_options *options, struct kz_error *error)
+{
+    const char *origin = options->log_origin;
+
+    if (options->log_key[0] == '\0' && origin[0] == '\0') {
+        if (options->witnesses.keys.count == 0) return KZ_OK;
+        return kz_error_set(error, KZ_USAGE, "--witness needs --log-key and --log-origin");
+    }
+    if (options->log_key[0] == '\0')
+        return kz_error_set(error, KZ_USAGE, "--log-origin needs --log-key");
+    if (origin[0] == '\0') return kz_error_set(error, KZ_USAGE, "--log-key needs --log-origin");
+    if (kz_key_name_is_valid(origin, strlen(origin))) return KZ_OK;
+    return kz_error_set(error, KZ_USAGE,
+                        "--log-origin must have at most %d ASCII characters, without spaces, plus "
+                        "signs, quotation marks or backslashes, not \"%.60s\"",
+                        KZ_KEY_NAME_SIZE_MAX, origin);
+}
+
 static enum kz_status check_serve(const struct kz_gateway_options *options, struct kz_error *error)
 {
     if (!options->demo && (options->demo_key[0] != '\0' || options->demo_clock_file[0] != '\0'))
@@ -202,7 +262,7 @@ static enum kz_status check_serve(const struct kz_gateway_options *options, stru
                             strerror(errno));
 
     const char *expected = kz_cors_validate(options->origins);
-    if (expected == NULL) return KZ_OK;
+    if (expected == NULL) return check_log(options, error);
     return kz_error_set(error, KZ_USAGE, "--origins must be %s, not \"%.60s\"", expected,
                         options->origins);
 }
@@ -215,22 +275,9 @@ static enum kz_status check_keys(const struct kz_gateway_options *options, struc
     return kz_error_set(error, KZ_USAGE, "--pseudonyms is missing; see `kezek-gateway --help`");
 }
 
-/* Removes a trailing slash from URL. Returns true if it is an HTTP or HTTPS URL that can be used in
- * a link without escaping. */
-static bool normalize_portal_url(char *url)
-{
-    size_t size = strlen(url);
-
-    if (size > 0 && url[size - 1] == '/') url[--size] = '\0';
-    if (strncmp(url, "https://", 8) != 0 && strncmp(url, "http://", 7) != 0) return false;
-    for (const char *c = url; *c != '\0'; c++)
-        if (*c <= ' ' || *c > '~' || strchr("\"<>#?", *c) != NULL) return false;
-    return size > 8;
-}
-
 static enum kz_status check_messages(struct kz_gateway_options *options, struct kz_error *error)
 {
-    if (!normalize_portal_url(options->portal))
+    if (!normalize_url(options->portal))
         return kz_error_set(
             error, KZ_USAGE,
             "--portal must be a URL such as https://kezek.example.kz, not \"%.60s\"",

@@ -4,6 +4,7 @@
 #ifndef KZ_GATEWAY_OPTIONS_H
 #define KZ_GATEWAY_OPTIONS_H
 
+#include "client/common/crypto/verifier_key.h"
 #include "client/common/process/addresses.h"
 #include "client/common/process/option_parser.h"
 #include "client/gateway/http/ip_address.h"
@@ -22,6 +23,12 @@ enum kz_gateway_command {
     KZ_COMMAND_KEYS,     /* `keys`, the pseudonym server. */
     KZ_COMMAND_MESSAGES, /* `messages`, the notifier, which sends families' notifications. */
     KZ_COMMAND_END,
+};
+
+/* The values of --witness. */
+struct kz_witness_options {
+    struct kz_witness_keys keys;
+    char urls[KZ_WITNESSES_MAX][KZ_OPTION_SIZE]; /* They have no trailing slash. */
 };
 
 /* The parsed options. A text option that was not given is an empty string. The table in options.c
@@ -46,6 +53,9 @@ struct kz_gateway_options {
     uint64_t population_timeout_ms;
     uint64_t population_refusals_an_hour;
     char origins[KZ_OPTION_SIZE];
+    char log_key[KZ_OPTION_SIZE];
+    char log_origin[KZ_OPTION_SIZE];
+    struct kz_witness_options witnesses;
     char messages[KZ_OPTION_SIZE]; /* The Unix socket of the notifier process. */
     char addresses[KZ_OPTION_SIZE];
     char portal[KZ_OPTION_SIZE];

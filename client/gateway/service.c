@@ -17,6 +17,7 @@
 #include "client/gateway/api/recent_entries.h"
 #include "client/gateway/api/response_cache.h"
 #include "client/gateway/api/router.h"
+#include "client/gateway/config_check.h"
 #include "client/gateway/details/directory.h"
 #include "client/gateway/invitations/store.h"
 #include "client/gateway/ipc/client.h"
@@ -25,6 +26,7 @@
 #include "client/gateway/views/demand.h"
 #include "client/gateway/views/wishless_counts.h"
 #include "client/gateway/whatif/launcher.h"
+#include "client/gateway/witness/submitter.h"
 #include "client/replay/mirror/libuv_loop_setup.h"
 #include "client/replay/proof/ledger_voters.h"
 
@@ -37,6 +39,7 @@ struct service {
     const struct kz_gateway_options *options;
     uv_loop_t loop;
     struct kz_gateway gateway;
+    struct kz_key *log_key; /* NULL if there is none. */
     uv_signal_t signals[3];
     uv_timer_t stopping;
     int exit_code;
@@ -86,6 +89,7 @@ static void close_all(struct service *service)
         kz_notifier_probe_close(gateway->notifier_probe);
         kz_ipc_client_close(gateway->notifier);
     }
+    kz_submitter_close(gateway->submitter);
     kz_claims_close(gateway->claims);
     kz_overviews_close(gateway->overviews);
     kz_events_close(gateway->events);
@@ -264,6 +268,11 @@ int kz_serve(const struct kz_gateway_options *options)
     struct kz_gateway *gateway = &service.gateway;
     struct kz_error error = {.text = ""};
 
+    if (options->log_key[0] != '\0' &&
+        kz_log_key_read(options->log_key, &service.log_key, &error) != KZ_OK) {
+        kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
+        return error.status == KZ_IO ? 1 : 2;
+    }
     service.options = options;
     gateway->is_demo = options->demo;
     gateway->has_public_entries = options->open_entries;
@@ -293,6 +302,9 @@ int kz_serve(const struct kz_gateway_options *options)
     if (!read_files(&service) || !open_cluster(&service)) return 1;
     gateway->clock = kz_cluster_clock_open(&service.loop, kezek_uv_client(gateway->kezek));
     open_local_services(gateway, options);
+    if (service.log_key != NULL)
+        gateway->submitter =
+            kz_submitter_open(&service.loop, options, service.log_key, gateway->mirror);
     gateway->claims = kz_claims_create(gateway);
     gateway->devices = kz_actor_activity_create();
     gateway->invitations = kz_invitation_store_create(options->data);
@@ -303,6 +315,7 @@ int kz_serve(const struct kz_gateway_options *options)
     (void)uv_run(&service.loop, UV_RUN_DEFAULT);
 
     kz_http_server_destroy(gateway->server);
+    kz_submitter_destroy(gateway->submitter);
     kz_cache_destroy(gateway->cache);
     kz_past_positions_destroy(gateway->past_positions);
     kz_wishless_counts_destroy(gateway->wishless);

@@ -48,6 +48,10 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "No gateway can compute pseudonyms, so no family can apply"}
+      - alert: KezekWitnessFork
+        expr: kezek_gateway_witness_fork == 1
+        labels: {severity: critical}
+        annotations: {summary: "A witness has seen a history that the ledger does not continue"}
       - alert: KezekNoLeader
         expr: max by (job, cluster) (kezek_leader_id) == 0
         for: 1m
@@ -135,6 +139,10 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations: {summary: "The population register does not answer, so applications are accepted unchecked"}
+      - alert: KezekWitnessSilent
+        expr: kezek_gateway_witness_silent_seconds >= 86400
+        labels: {severity: warning}
+        annotations: {summary: "A witness has not cosigned for a day"}
       - alert: KezekGatewayErrors
         expr: sum without (status) (rate(kezek_gateway_answers_total{status="5xx"}[5m]))
           / sum without (status) (rate(kezek_gateway_answers_total[5m])) > 0.05

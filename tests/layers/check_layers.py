@@ -81,7 +81,7 @@ FLOORS = {
                            "kindergartens_and_vacancies", "schedule", "machine.c", "queries", "application_search"],
     "node/core": ["diagnostics", "raft", "peers", "ledger", "repair", "clients", "step"],
     "client/gateway": ["http", "ipc", "pseudonyms", "options", "static_files", "whatif", "details", "invitations",
-                       "views", "api", "notify", "config_check", "service", "main"],
+                       "witness", "views", "api", "notify", "config_check", "service", "main"],
     "client/gateway/notify": ["content", "store", "channels", "push_key_check", "dispatcher", "change_feed", "metrics",
                               "contacts", "requests", "process"],
     "node/shell": ["base", "options", "disk", "state_images", "sockets", "admin", "signature_pool", "loop", "main"],
@@ -99,7 +99,7 @@ LIBRARIES = {
                   "client/audit/commands/overview.c", "client/replay/report/overview", "client/gateway", "ops/bench"],
     "ini.h": ["client/common/process/config_file.c"],
     "llhttp.h": ["node/shell/admin", "client/gateway/http/request"],
-    "curl/": ["client/gateway/notify/channels"],
+    "curl/": ["client/gateway/notify/channels", "client/gateway/http/curl_transfers"],
     "xxhash.h": ["statemachine/base/xxh3_hash.c"],
 }
 

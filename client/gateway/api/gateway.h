@@ -32,6 +32,7 @@ struct kz_notifier_probe;
 struct kz_population;
 struct kz_pseudonyms;
 struct kz_pseudonym_readiness;
+struct kz_submitter;
 struct kz_whatif_launcher;
 
 enum kz_language { KZ_KAZAKH, KZ_RUSSIAN, KZ_ENGLISH, KZ_LANGUAGE_END };
@@ -56,6 +57,7 @@ struct kz_gateway {
     struct kz_ipc_client *notifier;
     struct kz_notifier_probe *notifier_probe; /* It is NULL if `notifier` is. */
     struct kz_population *population; /* The population register, or NULL if there is none. */
+    struct kz_submitter *submitter;   /* The witness client, or NULL if there is no log key. */
     struct kz_cluster_clock *clock;
     struct kz_cache *cache;
     struct kz_load load;

@@ -48,6 +48,12 @@ void kz_get_checkpoint(struct kz_call *call);
 void kz_get_tile(struct kz_call *call);
 void kz_get_proof(struct kz_call *call);
 
+/* Witnessed checkpoints, consistency proofs and the state of the witnesses (witnesses.c). */
+void kz_get_witnessed_checkpoint(struct kz_call *call);
+void kz_get_witness_link(struct kz_call *call);
+void kz_get_consistency(struct kz_call *call);
+void kz_get_witnesses(struct kz_call *call);
+
 /* Endpoints that exist only in a demonstration (demo.c). */
 void kz_post_demo_staff(struct kz_call *call);
 void kz_post_demo_clock(struct kz_call *call);

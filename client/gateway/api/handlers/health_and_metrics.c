@@ -6,11 +6,13 @@
 #include "client/gateway/api/notifier_probe.h"
 #include "client/gateway/api/population_register.h"
 #include "client/gateway/api/pseudonym_readiness.h"
+#include "client/gateway/witness/submitter.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 static void reply_text(struct kz_call *call, unsigned status, const char *text)
 {
@@ -105,6 +107,50 @@ static void write_population(FILE *out, const struct kz_population_metrics *metr
                       metrics->results[i]);
 }
 
+static void write_witness_gauge(FILE *out, const char *name, const char *help,
+                                const struct kz_submitter *submitter,
+                                uint64_t (*value_of)(const struct kz_witness *witness))
+{
+    unsigned count = 0;
+    const struct kz_witness *witnesses = kz_submitter_witnesses(submitter, &count);
+
+    if (count > 0) (void)fprintf(out, "# HELP %s %s\n# TYPE %s gauge\n", name, help, name);
+    /* A witness's name has no character that a label would have to escape. */
+    for (unsigned i = 0; i < count; i++)
+        (void)fprintf(out, "%s{witness=\"%s\"} %" PRIu64 "\n", name, witnesses[i].key.name,
+                      value_of(&witnesses[i]));
+}
+
+static uint64_t silence_of(const struct kz_witness *witness)
+{
+    return (uint64_t)kz_witness_silent_s(witness, time(NULL));
+}
+
+static uint64_t fork_of(const struct kz_witness *witness)
+{
+    return witness->state == KZ_WITNESS_FORK;
+}
+
+static uint64_t cosigned_size_of(const struct kz_witness *witness)
+{
+    return witness->cosigned_size;
+}
+
+static void write_witnesses(FILE *out, const struct kz_submitter *submitter)
+{
+    write_witness_gauge(out, "kezek_gateway_witness_silent_seconds",
+                        "Time since the witness last cosigned, or since it was configured. Present "
+                        "only with the option witness.",
+                        submitter, silence_of);
+    write_witness_gauge(
+        out, "kezek_gateway_witness_fork",
+        "1 if the witness has seen a history that this ledger does not continue, otherwise 0.",
+        submitter, fork_of);
+    write_witness_gauge(out, "kezek_gateway_witness_size",
+                        "Number of entries that the witness last cosigned.", submitter,
+                        cosigned_size_of);
+}
+
 void kz_get_metrics(struct kz_call *call)
 {
     const struct kz_gateway *gateway = call->gateway;
@@ -142,6 +188,7 @@ void kz_get_metrics(struct kz_call *call)
     write_local_services(out, gateway);
     if (gateway->population != NULL)
         write_population(out, kz_population_metrics(gateway->population));
+    if (gateway->submitter != NULL) write_witnesses(out, gateway->submitter);
     (void)fclose(out);
     reply_text(call, 200, text);
     free(text);

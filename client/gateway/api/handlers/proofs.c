@@ -4,8 +4,10 @@
 
 #include "client/gateway/api/authentication.h"
 #include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/witness/submitter.h"
 #include "log/tlog_tiles.h"
 #include "statemachine/base/allocator.h"
+#include "statemachine/base/assert.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -18,10 +20,9 @@
 
 /* ---- Checkpoints ---- */
 
-/* Returns the timestamp of ledger entry INDEX, or 0 if the entry cannot be read. The last result is
- * cached, because nearly all calls ask for the same entry: the last one that the latest checkpoint
- * covers. */
-static int64_t time_of(struct kz_gateway *gateway, uint64_t index)
+/* The last result is cached, because nearly all calls ask for the same entry: the last one that the
+ * latest checkpoint covers. */
+int64_t kz_proofs_time_of(struct kz_gateway *gateway, uint64_t index)
 {
     struct kz_log *log = kz_mirror_log(gateway->mirror);
     struct kz_batch *batch = NULL;
@@ -51,7 +52,7 @@ uint64_t kz_proofs_last_covered(struct kz_gateway *gateway, const struct kz_appl
     uint64_t at = verified->checkpoint.at;
 
     if (verified->entry == 0 || at < view->number) return 0;
-    *out_time = time_of(gateway, at);
+    *out_time = kz_proofs_time_of(gateway, at);
     return *out_time == 0 ? 0 : at;
 }
 
@@ -154,25 +155,57 @@ static void find_call(void *context, const struct kz_step *step, const struct kz
     if (move->cause == KZ_CAUSE_OWN_CALLED) *index = step->index;
 }
 
+/* Appends a witness link to the proof TEXT, if witnesses have cosigned the entries of its
+ * checkpoint. A proof is valid without one. */
+static void append_link(const struct kz_gateway *gateway, char text[static KZ_PROOF_TEXT_SIZE])
+{
+    struct kz_witness_link link;
+    uint64_t position = 0;
+    uint64_t at = 0;
+    size_t size = strlen(text);
+
+    KZ_ASSERT(size + KZ_WITNESS_LINK_SIZE <= KZ_PROOF_TEXT_SIZE);
+    if (gateway->submitter != NULL && read_proof(text, &position, &at) &&
+        kz_submitter_link(gateway->submitter, at, &link) == KZ_OK)
+        (void)kz_witness_link_format(&link, text + size);
+}
+
+/* Writes a proof of the entry INDEX. It prefers the witnessed checkpoint to the last one, which in
+ * a busy cluster is always too new to be witnessed. */
+static enum kz_status prove_entry(const struct kz_gateway *gateway, uint64_t index,
+                                  char out_text[static KZ_PROOF_TEXT_SIZE])
+{
+    struct kz_mirror *mirror = gateway->mirror;
+    const struct kz_published_note *note =
+        gateway->submitter == NULL ? NULL : kz_submitter_published(gateway->submitter);
+
+    if (note == NULL || note->checkpoint.count == 0 || index > note->source.checkpoint.at)
+        return kz_mirror_prove_entry(mirror, index, out_text, NULL);
+    return kz_prove_entry(kz_mirror_log(mirror), kz_mirror_tiles(mirror), note->source.cluster,
+                          &note->source.checkpoint, index, out_text, NULL);
+}
+
 /* Writes a proof of the queue position of the application VIEW. When it is a family's turn to
  * choose a place (state KZ_CALLED), its application has no position any more. In that case, the
  * function instead proves the ledger entry that gave the family its turn. */
-static enum kz_status prove(struct kz_mirror *mirror, const struct kz_application_view *view,
+static enum kz_status prove(const struct kz_gateway *gateway,
+                            const struct kz_application_view *view,
                             char out_text[static KZ_PROOF_TEXT_SIZE])
 {
+    const struct kz_mirror *mirror = gateway->mirror;
     uint32_t call = 0;
     enum kz_status status = kz_mirror_prove_position(mirror, view->number, out_text, NULL);
 
     if (status == KZ_OK || view->state != KZ_CALLED) return status;
     (void)kz_mirror_explain(mirror, view->number, find_call, &call);
-    return kz_mirror_prove_entry(mirror, call, out_text, NULL);
+    return prove_entry(gateway, call, out_text);
 }
 
 /* Returns the time of entry INDEX in TERRITORY's local time, or JSON null if it cannot be read. */
 static json_t *instant_of(const struct kz_call *call, uint64_t index, uint32_t territory)
 {
     const struct kz_view view = kz_call_view(call);
-    int64_t time = time_of(call->gateway, index);
+    int64_t time = kz_proofs_time_of(call->gateway, index);
     struct kz_local local;
 
     if (time == 0 || !kz_local_read(&view, territory, &local)) return json_null();
@@ -198,7 +231,7 @@ static void refuse_proof(struct kz_call *call, const struct kz_application_view 
     kz_reply_problem(call,
                      &(struct kz_problem){.code = "busy",
                                           .detail = "the nodes have not signed this position yet",
-                                          .at = time_of(gateway, last->checkpoint.at),
+                                          .at = kz_proofs_time_of(gateway, last->checkpoint.at),
                                           .territory = view->queue.territory});
 }
 
@@ -220,10 +253,11 @@ void kz_get_proof(struct kz_call *call)
         kz_reply_error(call, "busy", "the nodes have not signed a checkpoint yet");
         return;
     }
-    if (prove(gateway->mirror, &view, text) != KZ_OK || !read_proof(text, &position, &at)) {
+    if (prove(gateway, &view, text) != KZ_OK || !read_proof(text, &position, &at)) {
         refuse_proof(call, &view);
         return;
     }
+    append_link(gateway, text);
     json_t *time = instant_of(call, at, view.queue.territory);
     json_t *response =
         json_pack("{sI sI sI so ss}", "application", (json_int_t)number, "position",
@@ -232,7 +266,9 @@ void kz_get_proof(struct kz_call *call)
         kz_reply_public(call, response);
         return;
     }
-    if (kz_mirror_prove_entry(gateway->mirror, number, text, NULL) == KZ_OK)
+    if (prove_entry(gateway, number, text) == KZ_OK) {
+        append_link(gateway, text);
         (void)json_object_set_new(response, "entry", json_string(text));
+    }
     kz_reply(call, 200, response);
 }

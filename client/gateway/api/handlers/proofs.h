@@ -16,4 +16,7 @@
 uint64_t kz_proofs_last_covered(struct kz_gateway *gateway, const struct kz_application_view *view,
                                 int64_t *out_time);
 
+/* Returns the timestamp of ledger entry INDEX, or 0 if the entry cannot be read. */
+int64_t kz_proofs_time_of(struct kz_gateway *gateway, uint64_t index);
+
 #endif

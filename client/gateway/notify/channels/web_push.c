@@ -20,6 +20,7 @@
 /* A message that has waited this long in a queue is returned to the dispatcher, which checks
  * whether it is still true. */
 #define WAIT_MAX_MS 60000
+#define TIMEOUT_MS  60000
 /* The pause after a 429 without Retry-After, and the longest pause that a service can ask for. */
 #define PAUSE_DEFAULT_S 10
 #define PAUSE_MAX_S     86400
@@ -253,7 +254,7 @@ static void post(struct push_delivery *delivery)
     if (delivery->target.is_test)
         (void)curl_easy_setopt(easy, CURLOPT_CAINFO, push->services.test_certificate);
     set_headers(delivery, easy);
-    kz_transfers_begin(push->transfers, easy, on_done, delivery);
+    kz_transfers_begin(push->transfers, easy, TIMEOUT_MS, on_done, delivery);
 }
 
 /* Returns the reason not to post the first message of QUEUE, or NULL. */

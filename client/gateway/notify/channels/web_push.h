@@ -6,7 +6,7 @@
 #ifndef KZ_NOTIFY_CHANNELS_WEB_PUSH_H
 #define KZ_NOTIFY_CHANNELS_WEB_PUSH_H
 
-#include "client/gateway/notify/channels/curl_transfers.h"
+#include "client/gateway/http/curl_transfers.h"
 #include "client/gateway/notify/channels/sender.h"
 #include "statemachine/base/status.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Connects libcurl's multi-socket interface to libuv's poll handles and timers. */
-#include "client/gateway/notify/channels/curl_transfers.h"
+#include "client/gateway/http/curl_transfers.h"
 
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
@@ -8,7 +8,6 @@
 #include <stdlib.h>
 #include <sys/queue.h>
 
-#define TIMEOUT_S         60
 #define CONNECT_TIMEOUT_S 15
 
 struct kz_transfers {
@@ -152,8 +151,8 @@ void kz_transfers_close(struct kz_transfers *transfers)
     uv_close((uv_handle_t *)&transfers->timer, on_closed);
 }
 
-void kz_transfers_begin(struct kz_transfers *transfers, CURL *easy, kz_transfer_callback done,
-                        void *data)
+void kz_transfers_begin(struct kz_transfers *transfers, CURL *easy, uint64_t timeout_ms,
+                        kz_transfer_callback done, void *data)
 {
     struct transfer *transfer = kz_allocator_system.allocate(NULL, sizeof *transfer);
 
@@ -163,7 +162,7 @@ void kz_transfers_begin(struct kz_transfers *transfers, CURL *easy, kz_transfer_
     (void)curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
     /* Without this, a transfer that ends during a name lookup blocks the event loop. */
     (void)curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L);
-    (void)curl_easy_setopt(easy, CURLOPT_TIMEOUT, (long)TIMEOUT_S);
+    (void)curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)timeout_ms);
     (void)curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT, (long)CONNECT_TIMEOUT_S);
     CURLMcode code = curl_multi_add_handle(transfers->multi, easy);
     /* The call fails only if memory runs out or the handle is already in use. */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Runs libcurl transfers to push services on a libuv event loop. Connections stay
+/* Runs libcurl transfers to push services and witnesses on a libuv event loop. Connections stay
  * open and are reused for later transfers to the same server. */
-#ifndef KZ_NOTIFY_CHANNELS_CURL_TRANSFERS_H
-#define KZ_NOTIFY_CHANNELS_CURL_TRANSFERS_H
+#ifndef KZ_HTTP_CURL_TRANSFERS_H
+#define KZ_HTTP_CURL_TRANSFERS_H
 
 #include <curl/curl.h>
 #include <uv.h>
@@ -19,9 +19,9 @@ void kz_transfers_close(struct kz_transfers *transfers);
 typedef void (*kz_transfer_callback)(void *data, CURL *easy, CURLcode code, long status);
 
 /* Starts the transfer EASY and calls DONE exactly once, after this function has returned. The
- * transfer times out after a minute. */
-void kz_transfers_begin(struct kz_transfers *transfers, CURL *easy, kz_transfer_callback done,
-                        void *data);
+ * transfer times out after TIMEOUT_MS, which must be positive. */
+void kz_transfers_begin(struct kz_transfers *transfers, CURL *easy, uint64_t timeout_ms,
+                        kz_transfer_callback done, void *data);
 
 /* Ends all transfers with CURLE_ABORTED_BY_CALLBACK. Their callbacks must not start new ones. */
 void kz_transfers_abort(struct kz_transfers *transfers);

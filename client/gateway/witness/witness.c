@@ -1,0 +1,189 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Interprets a witness's responses, and schedules retries and renewals. */
+#include "client/gateway/witness/witness.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+
+#define PAUSE_MIN_MS 5000
+#define PAUSE_MAX_MS 40000 /* With the request timeout, retries stay less than a minute apart. */
+#define RENEWAL_MS   3600000
+#define SILENCE_S    86400
+/* The time within which a current gateway receives a checkpoint that another gateway submitted. */
+#define AHEAD_MS 20000
+/* The largest accepted difference between a witness's clock and the gateway's. */
+#define CLOCK_TOLERANCE_S 3600
+
+const char *const kz_witness_state_names[KZ_WITNESS_STATE_END] = {
+    [KZ_WITNESS_WAITING] = "waiting",
+    [KZ_WITNESS_COSIGNED] = "cosigned",
+    [KZ_WITNESS_UNREACHABLE] = "unreachable",
+    [KZ_WITNESS_UNKNOWN_LOG] = "unknown_log",
+    [KZ_WITNESS_UNKNOWN_KEY] = "unknown_key",
+    [KZ_WITNESS_INVALID] = "invalid",
+    [KZ_WITNESS_AHEAD] = "ahead",
+    [KZ_WITNESS_FORK] = "fork",
+};
+
+bool kz_witness_is_due(const struct kz_witness *witness, bool has_cosigned, uint64_t now_ms)
+{
+    return now_ms >= witness->due_ms || (witness->pause_ms == 0 && !has_cosigned);
+}
+
+uint64_t kz_witness_old_size(const struct kz_witness *witness, uint64_t size)
+{
+    /* A larger old size would only get status 400. For 0, the witness reports its current size. */
+    return witness->reported_size <= size ? witness->reported_size : 0;
+}
+
+int64_t kz_witness_silent_s(const struct kz_witness *witness, int64_t now_s)
+{
+    return now_s > witness->silent_since_s ? now_s - witness->silent_since_s : 0;
+}
+
+bool kz_witness_is_silent(const struct kz_witness *witness, int64_t now_s)
+{
+    return kz_witness_silent_s(witness, now_s) >= SILENCE_S;
+}
+
+/* ---- Responses ---- */
+
+static enum kz_witness_outcome fail(struct kz_witness *witness, enum kz_witness_state state,
+                                    const char *format, ...) __attribute__((format(printf, 3, 4)));
+
+static enum kz_witness_outcome fail(struct kz_witness *witness, enum kz_witness_state state,
+                                    const char *format, ...)
+{
+    va_list arguments;
+
+    if (witness->state == KZ_WITNESS_FORK) return KZ_WITNESS_OUTCOME_FAILED;
+    witness->state = state;
+    va_start(arguments, format);
+    (void)vsnprintf(witness->problem, sizeof witness->problem, format, arguments);
+    va_end(arguments);
+    return KZ_WITNESS_OUTCOME_FAILED;
+}
+
+void kz_witness_set_fork(struct kz_witness *witness)
+{
+    (void)fail(witness, KZ_WITNESS_FORK,
+               "the witness has seen a history that this ledger does not continue; entries were "
+               "lost or changed");
+}
+
+static enum kz_witness_outcome take_cosignature(struct kz_witness *witness,
+                                                const struct kz_witness_response *response,
+                                                int64_t now_s, struct kz_cosignature *out)
+{
+    struct kz_cosignature cosignature;
+
+    if (!kz_cosignature_read_response(response->body, response->body_size, response->checkpoint,
+                                      &witness->key, &cosignature))
+        return fail(witness, KZ_WITNESS_INVALID,
+                    "the response has no valid cosignature by the configured key; compare the "
+                    "verifier key and the URL with the witness's operator");
+    witness->reported_size = response->checkpoint->size;
+    if (cosignature.time_s < now_s - CLOCK_TOLERANCE_S ||
+        cosignature.time_s > now_s + CLOCK_TOLERANCE_S)
+        return fail(witness, KZ_WITNESS_INVALID,
+                    "the clocks of the witness and the gateway differ by more than an hour");
+    witness->state = KZ_WITNESS_COSIGNED;
+    witness->problem[0] = '\0';
+    witness->cosigned_size = response->checkpoint->size;
+    witness->cosigned_time_s = cosignature.time_s;
+    witness->silent_since_s = now_s;
+    witness->ahead_size = 0;
+    *out = cosignature;
+    return KZ_WITNESS_OUTCOME_COSIGNED;
+}
+
+/* Handles a witness whose tree is larger than the gateway's tree of SIZE entries. If another
+ * gateway submitted that tree, this gateway soon reaches it. Otherwise the ledger has lost entries.
+ */
+static enum kz_witness_outcome take_larger_tree(struct kz_witness *witness, uint64_t size,
+                                                uint64_t now_ms)
+{
+    if (witness->ahead_size <= size) {
+        witness->ahead_size = witness->reported_size;
+        witness->ahead_since_ms = now_ms;
+    }
+    return fail(witness,
+                now_ms - witness->ahead_since_ms < AHEAD_MS ? KZ_WITNESS_AHEAD : KZ_WITNESS_FORK,
+                "the witness has seen %" PRIu64
+                " entries, but this gateway's last checkpoint has only %" PRIu64,
+                witness->reported_size, size);
+}
+
+/* Handles status 409, whose body is the size of the witness's tree. */
+static enum kz_witness_outcome take_conflict(struct kz_witness *witness,
+                                             const struct kz_witness_response *response,
+                                             uint64_t now_ms)
+{
+    struct kz_proof_reader reader = {response->body, response->body + response->body_size, false};
+    uint64_t size = response->checkpoint->size;
+    uint64_t reported = kz_proof_reader_number(&reader);
+
+    kz_proof_reader_skip(&reader, "\n");
+    if (reader.failed || reader.next != reader.end || reported == response->old_size) {
+        /* Some witnesses report two different roots of one size with this status. */
+        if (response->old_size != size)
+            return fail(witness, KZ_WITNESS_INVALID, "status 409 came without another tree size");
+        kz_witness_set_fork(witness);
+        return KZ_WITNESS_OUTCOME_FAILED;
+    }
+    witness->reported_size = reported;
+    if (reported > size) return take_larger_tree(witness, size, now_ms);
+    if (response->may_repeat) return KZ_WITNESS_OUTCOME_REPEAT;
+    return fail(witness, KZ_WITNESS_AHEAD, "the witness's tree changed between the requests");
+}
+
+static enum kz_witness_outcome take_refusal(struct kz_witness *witness,
+                                            const struct kz_witness_response *response)
+{
+    switch (response->status) {
+    case 0: return fail(witness, KZ_WITNESS_UNREACHABLE, "no response: %s", response->failure);
+    case 403:
+        return fail(witness, KZ_WITNESS_UNKNOWN_KEY,
+                    "the witness does not accept the log key (status 403); its operator must add "
+                    "the log's verifier key");
+    case 404:
+        return fail(witness, KZ_WITNESS_UNKNOWN_LOG,
+                    "the witness does not know the origin (status 404); its operator must add the "
+                    "log, or the URL is wrong");
+    case 422: kz_witness_set_fork(witness); return KZ_WITNESS_OUTCOME_FAILED;
+    default: break;
+    }
+    if (response->status >= 500 || response->status == 429 || response->status == 408)
+        return fail(witness, KZ_WITNESS_UNREACHABLE, "the witness is unavailable (status %u)",
+                    response->status);
+    return fail(witness, KZ_WITNESS_INVALID,
+                "the witness rejected the request (status %u); check its URL", response->status);
+}
+
+enum kz_witness_outcome kz_witness_take_response(struct kz_witness *witness,
+                                                 const struct kz_witness_response *response,
+                                                 struct kz_witness_time now,
+                                                 struct kz_cosignature *out_cosignature)
+{
+    enum kz_witness_outcome outcome;
+
+    if (response->status == 200)
+        outcome = take_cosignature(witness, response, now.wall_s, out_cosignature);
+    else if (response->status == 409)
+        outcome = take_conflict(witness, response, now.monotonic_ms);
+    else
+        outcome = take_refusal(witness, response);
+
+    if (outcome == KZ_WITNESS_OUTCOME_COSIGNED) {
+        witness->pause_ms = 0;
+        witness->due_ms = now.monotonic_ms + RENEWAL_MS;
+    } else if (outcome == KZ_WITNESS_OUTCOME_FAILED) {
+        /* A witness that is merely ahead works, so the pause does not grow. */
+        bool is_first = witness->pause_ms == 0 || witness->state == KZ_WITNESS_AHEAD;
+        witness->pause_ms = is_first ? PAUSE_MIN_MS : 2 * witness->pause_ms;
+        if (witness->pause_ms > PAUSE_MAX_MS) witness->pause_ms = PAUSE_MAX_MS;
+        witness->due_ms = now.monotonic_ms + witness->pause_ms;
+    }
+    return outcome;
+}
