@@ -50,6 +50,7 @@ groups:
         annotations: {summary: "No gateway can compute pseudonyms, so no family can apply"}
       - alert: KezekWitnessFork
         expr: kezek_gateway_witness_fork == 1
+        for: 1m
         labels: {severity: critical}
         annotations: {summary: "A witness has seen a history that the ledger does not continue"}
       - alert: KezekNoLeader
