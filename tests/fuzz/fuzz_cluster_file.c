@@ -20,6 +20,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     size = kz_cluster_file_format(&cluster, text);
     KZ_ASSERT(kz_cluster_file_parse(text, size, "a", &back, &error) == KZ_OK);
     KZ_ASSERT(kz_cluster_file_format(&back, again) == size);
+    KZ_ASSERT(back.witnesses.witnesses.count == cluster.witnesses.witnesses.count);
+    KZ_ASSERT(back.witnesses.required == cluster.witnesses.required);
+    KZ_ASSERT(back.witnesses.max_age_hours == cluster.witnesses.max_age_hours);
     KZ_ASSERT(memcmp(again, text, size) == 0);
     return 0;
 }

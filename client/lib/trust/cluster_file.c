@@ -19,9 +19,10 @@
 #define HISTORY         "cluster nodes"
 #define PERIOD_SIZE_MAX 224 /* The length of the longest line of the history. */
 
-static_assert(KZ_TRUSTED_NODES_MAX * (2 * KZ_KEY_SIZE + KZ_ADDRESS_SIZE_MAX + 88) + 64 <
+static_assert(KZ_TRUSTED_NODES_MAX * (2 * KZ_KEY_SIZE + KZ_ADDRESS_SIZE_MAX + 88) +
+                      KZ_WITNESS_POLICY_TEXT_SIZE + 96 <
                   KZ_CLUSTER_FILE_SIZE_MAX,
-              "the maximum file size must fit all nodes");
+              "the maximum file size must fit all nodes and all witnesses");
 
 bool kz_cluster_file_is_address(const char *text, size_t size)
 {
@@ -161,6 +162,15 @@ static enum kz_status read_history(const json_t *json, struct kz_voter_history *
     return KZ_OK;
 }
 
+/* Reads the witness policy from JSON, which is NULL if the file has none. */
+static enum kz_status read_witnesses(json_t *json, struct kz_witness_policy *out,
+                                     struct kz_error *error)
+{
+    struct kz_error inner;
+    if (json == NULL || kz_witness_policy_read(json, out, &inner) == KZ_OK) return KZ_OK;
+    return kz_error_set(error, KZ_MALFORMED, "\"witnesses\": %.440s", inner.text);
+}
+
 static enum kz_status read_cluster(json_t *json, struct kz_trusted_cluster *out,
                                    struct kz_error *error)
 {
@@ -168,7 +178,7 @@ static enum kz_status read_cluster(json_t *json, struct kz_trusted_cluster *out,
     const json_t *nodes = json_object_get(json, "nodes");
 
     if (!json_is_object(json)) return kz_value_fail("cluster file", json, "an object", error);
-    enum kz_status status = check_names(json, "cluster nodes", error);
+    enum kz_status status = check_names(json, "cluster nodes witnesses", error);
     if (status != KZ_OK) return status;
     if (id == NULL) return kz_value_fail_missing("cluster", error);
     if (nodes == NULL) return kz_value_fail_missing("nodes", error);
@@ -186,6 +196,8 @@ static enum kz_status read_cluster(json_t *json, struct kz_trusted_cluster *out,
             return kz_error_set(error, status, "node %u of the list: %.400s", out->count + 1,
                                 inner.text);
     }
+    status = read_witnesses(json_object_get(json, "witnesses"), &out->witnesses, error);
+    if (status != KZ_OK) return status;
     return read_history(json_object_get(json, HISTORY), &out->history, error);
 }
 
@@ -234,7 +246,7 @@ static int compare(const void *a, const void *b)
 static size_t format_history(struct kz_voter_history *history,
                              char text[static KZ_CLUSTER_FILE_SIZE_MAX], size_t size)
 {
-    static const char head[] = "],\n \"" HISTORY "\": [";
+    static const char head[] = ",\n \"" HISTORY "\": [";
 
     while (history->count > 0 &&
            size + sizeof head + (size_t)history->count * PERIOD_SIZE_MAX + sizeof "]}\n" >
@@ -251,6 +263,7 @@ static size_t format_history(struct kz_voter_history *history,
             i == 0 ? head : ",", kz_hex_write(period->cluster, KZ_ID_SIZE, cluster), period->id,
             kz_hex_write(period->key, KZ_KEY_SIZE, key), period->from, period->until);
     }
+    if (history->count > 0) text[size++] = ']';
     return size;
 }
 
@@ -270,8 +283,14 @@ size_t kz_cluster_file_format(const struct kz_trusted_cluster *cluster,
         json_decref(node);
         KZ_ASSERT(size < KZ_CLUSTER_FILE_SIZE_MAX - sizeof "]}\n");
     }
+    out_text[size++] = ']';
+    if (kz_witness_policy_is_pinned(&cluster->witnesses)) {
+        size += (size_t)sprintf(out_text + size, ",\n \"witnesses\": ");
+        KZ_ASSERT(size + KZ_WITNESS_POLICY_TEXT_SIZE + sizeof "}\n" <= KZ_CLUSTER_FILE_SIZE_MAX);
+        size += kz_witness_policy_format(&cluster->witnesses, out_text + size);
+    }
     size = format_history(&sorted.history, out_text, size);
-    return size + (size_t)sprintf(out_text + size, "]}\n");
+    return size + (size_t)sprintf(out_text + size, "}\n");
 }
 
 /* ---- On disk ---- */

@@ -15,12 +15,16 @@
  *
  * It must have exactly that name. Released programs reject unknown members, but they look a name up
  * in the string "cluster nodes", so this is the one additional name that they accept and ignore.
+ *
+ * The optional member "witnesses" is an auditor's own addition (see witness_policy.h). Released
+ * programs reject it, so no file that a program creates for others may have it.
  */
 #ifndef KZ_TRUST_CLUSTER_FILE_H
 #define KZ_TRUST_CLUSTER_FILE_H
 
 #include "client/common/crypto/ed25519_key.h"
 #include "client/lib/trust/voter_history.h"
+#include "client/lib/trust/witness_policy.h"
 #include "statemachine/base/status.h"
 #include "statemachine/record/record.h"
 
@@ -44,6 +48,7 @@ struct kz_trusted_cluster {
     unsigned count;
     struct kz_trusted_node nodes[KZ_TRUSTED_NODES_MAX];
     struct kz_voter_history history;
+    struct kz_witness_policy witnesses;
 };
 
 /* Returns true if the SIZE bytes at TEXT have the form HOST:PORT, with a port from 1 to 65535. Such

@@ -42,6 +42,17 @@ enum kz_status kz_trust_store_make_directory(const char *path, struct kz_error *
     return KZ_OK;
 }
 
+/* Reads the store's cluster file from PATH. Errors: those of kz_cluster_file_read(). */
+static enum kz_status read_file(struct kz_trust_store *store, const char *path,
+                                struct kz_error *error)
+{
+    enum kz_status status = kz_cluster_file_read(path, &store->cluster, error);
+    if (status != KZ_OK) return status;
+    store->witnesses = store->cluster.witnesses;
+    store->cluster.witnesses = (struct kz_witness_policy){.required = 0};
+    return KZ_OK;
+}
+
 /* ---- The directory ---- */
 
 static void name_cluster(const uint8_t cluster[static KZ_ID_SIZE], char out_name[static NAME_SIZE])
@@ -66,7 +77,7 @@ static enum kz_status load_cluster(struct kz_trust_store *store, const char *nam
     char file[NAME_SIZE];
 
     path_of(store, name, path);
-    enum kz_status status = kz_cluster_file_read(path, &store->cluster, error);
+    enum kz_status status = read_file(store, path, error);
     if (status == KZ_NOT_FOUND) return KZ_OK;
     if (status != KZ_OK) return status;
     name_cluster(store->cluster.id, file);
@@ -144,15 +155,17 @@ static bool merge_node(struct kz_trusted_cluster *cluster, const struct kz_trust
 }
 
 /* Merges the new nodes and the retired keys from the cluster file at PATH into CLUSTER, and takes
- * the file's history if that is newer. A missing or malformed file is ignored.
+ * the file's history if that is newer. OUT_WITNESSES receives the witnesses that the file pins. A
+ * missing or malformed file is ignored.
  * Errors: KZ_MISMATCH if the file describes another cluster, and KZ_IO if it cannot be read. */
 static enum kz_status merge_file(struct kz_trusted_cluster *cluster, const char *path,
-                                 struct kz_error *error)
+                                 struct kz_witness_policy *out_witnesses, struct kz_error *error)
 {
     struct kz_trusted_cluster present = {.count = 0};
 
     if (kz_cluster_file_read(path, &present, error) == KZ_IO) return KZ_IO;
     if (present.count > 0 && memcmp(present.id, cluster->id, KZ_ID_SIZE) != 0) return KZ_MISMATCH;
+    if (present.count > 0) *out_witnesses = present.witnesses;
     if (present.history.last > cluster->history.last) cluster->history = present.history;
     for (unsigned i = 0; i < present.count; i++) {
         const struct kz_trusted_node *node = &present.nodes[i];
@@ -165,12 +178,17 @@ static enum kz_status merge_file(struct kz_trusted_cluster *cluster, const char 
 }
 
 /* Writes the cluster file at PATH, after merging the changes that other programs have made to it. A
- * file that now describes another cluster is left unchanged. */
-static enum kz_status save(struct kz_trust_store *store, const char *path, struct kz_error *error)
+ * file that now describes another cluster is left unchanged. WITNESSES are those that this file
+ * pinned before, and are updated from it. */
+static enum kz_status save(struct kz_trust_store *store, const char *path,
+                           struct kz_witness_policy *witnesses, struct kz_error *error)
 {
-    enum kz_status status = merge_file(&store->cluster, path, error);
-    if (status == KZ_MISMATCH) return KZ_OK;
-    return status == KZ_OK ? kz_cluster_file_write(path, &store->cluster, error) : status;
+    enum kz_status status = merge_file(&store->cluster, path, witnesses, error);
+    if (status != KZ_OK) return status == KZ_MISMATCH ? KZ_OK : status;
+
+    struct kz_trusted_cluster file = store->cluster;
+    file.witnesses = *witnesses;
+    return kz_cluster_file_write(path, &file, error);
 }
 
 /* Saves the known nodes to a separate updates file. This is the fallback if the cluster file that
@@ -178,13 +196,14 @@ static enum kz_status save(struct kz_trust_store *store, const char *path, struc
 static void save_updates(struct kz_trust_store *store)
 {
     char folder[KZ_TRUSTED_PATH_SIZE];
+    struct kz_witness_policy none = {.required = 0};
 
     if (store->updates_path[0] == '\0') return;
     (void)snprintf(folder, sizeof folder, "%.*s",
                    (int)(strrchr(store->updates_path, '/') - store->updates_path),
                    store->updates_path);
     if (kz_trust_store_make_directory(folder, NULL) == KZ_OK)
-        (void)save(store, store->updates_path, NULL);
+        (void)save(store, store->updates_path, &none, NULL);
 }
 
 /* Saves the store, if it has a file. For each of the COUNT NODES, it also creates the symbolic link
@@ -193,7 +212,7 @@ static void persist(struct kz_trust_store *store, const struct kz_trusted_node *
                     unsigned count)
 {
     if (store->path[0] == '\0') return;
-    if (save(store, store->path, NULL) != KZ_OK) save_updates(store);
+    if (save(store, store->path, &store->witnesses, NULL) != KZ_OK) save_updates(store);
     for (unsigned i = 0; i < count; i++)
         link_address(store, nodes[i].client);
 }
@@ -241,6 +260,7 @@ enum kz_status kz_trust_store_init(struct kz_trust_store *store, const char *pat
 {
     const char *text = path != NULL ? path : directory != NULL ? directory : "";
     char id[CLUSTER_ID_TEXT];
+    struct kz_witness_policy ignored;
 
     memset(store, 0, sizeof *store);
     if (strlen(text) + NAME_SIZE >= KZ_TRUSTED_PATH_SIZE)
@@ -249,7 +269,7 @@ enum kz_status kz_trust_store_init(struct kz_trust_store *store, const char *pat
     store->is_user_file = path != NULL;
     if (path == NULL) return KZ_OK;
 
-    enum kz_status status = kz_cluster_file_read(path, &store->cluster, error);
+    enum kz_status status = read_file(store, path, error);
     bool has_directory = directory != NULL && directory[0] != '\0' &&
                          strlen(directory) + NAME_SIZE < KZ_TRUSTED_PATH_SIZE;
     if (status != KZ_OK || !has_directory) return status;
@@ -260,7 +280,8 @@ enum kz_status kz_trust_store_init(struct kz_trust_store *store, const char *pat
                    kz_hex_write(store->cluster.id, KZ_ID_SIZE, id));
     /* The saved updates may retire a key that the user's cluster file still lists. Continuing
      * without them would trust that key again, so a failure to read them is an error. */
-    return merge_file(&store->cluster, store->updates_path, error) == KZ_IO ? KZ_IO : KZ_OK;
+    return merge_file(&store->cluster, store->updates_path, &ignored, error) == KZ_IO ? KZ_IO
+                                                                                      : KZ_OK;
 }
 
 /* ---- Checking a node ---- */
@@ -353,7 +374,7 @@ static enum kz_status trust_on_first_use(struct kz_trust_store *store,
     name_cluster(node->cluster, file);
     path_of(store, file, store->path);
     enum kz_status status = kz_trust_store_make_directory(store->directory, error);
-    if (status == KZ_OK) status = save(store, store->path, error);
+    if (status == KZ_OK) status = save(store, store->path, &store->witnesses, error);
     if (status != KZ_OK) store->cluster.count = 0;
     return status;
 }

@@ -13,6 +13,8 @@
  * 1. A key is trusted on first use only if neither the address nor the node is known, and never if
  *    the user supplied a cluster file.
  * 2. The keys that a trusted node reports for other nodes are also trusted.
+ * 3. The witnesses that a cluster file pins are written back only to that file. `cluster` has none,
+ *    so they reach neither the saved updates nor the files that the client describes to others.
  */
 #ifndef KZ_TRUST_TRUST_STORE_H
 #define KZ_TRUST_TRUST_STORE_H
@@ -32,6 +34,8 @@ struct kz_trust_store {
     /* The id and the node keys of the cluster that the client trusts. `cluster.count` is 0 if no
      * cluster is trusted yet. */
     struct kz_trusted_cluster cluster;
+    /* The witnesses that the file at `path` pinned when it was last read. */
+    struct kz_witness_policy witnesses;
 };
 
 /* The identity of a connected node. The cluster id and the node id are as the node reported them,

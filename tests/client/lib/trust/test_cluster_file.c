@@ -10,6 +10,11 @@
 #define KEY  "0101010101010101010101010101010101010101010101010101010101010101"
 #define NODE "{\"id\": 1, \"client\": \"10.0.1.5:7001\", \"key\": \"" KEY "\"}"
 
+#define ONE "\"one.example+c2395db8+BIqI4910CfGV/VLbLTy6XXLKZwm/HZQSG/N0iAG0D29c\""
+#define TWO "\"two.example/w+8f176167+BIE5dw6ofRdfVqNUZsNMfszLjYqRtO43ol32D1uPybOU\""
+#define PINNING(policy) \
+    "{\"cluster\": \"" ID "\", \"nodes\": [\n  " NODE "],\n \"witnesses\": " policy "}\n"
+
 static void a_file_is_read_and_written_alike(void **state)
 {
     (void)state;
@@ -220,6 +225,99 @@ static void a_mistake_in_the_history_is_named(void **state)
     assert_non_null(strstr(error.text, "until"));
 }
 
+static void pinned_witnesses_are_read_and_written_alike(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *text;
+        unsigned required, max_age_hours;
+    } cases[] = {
+        {PINNING("{\"origin\": \"a.kz\", \"keys\": [\n  " ONE ",\n  " TWO "]}"), 2, 0},
+        {PINNING(
+             "{\"origin\": \"a.kz\", \"required\": 0, \"max_age_hours\": 48, \"keys\": [\n  " ONE
+             "]}"),
+         0, 48},
+    };
+
+    for (unsigned i = 0; i < COUNT_OF(cases); i++) {
+        const char *text = cases[i].text;
+        char back[KZ_CLUSTER_FILE_SIZE_MAX];
+        struct kz_trusted_cluster cluster;
+        assert_int_equal(kz_cluster_file_parse(text, strlen(text), "a", &cluster, NULL), KZ_OK);
+        assert_int_equal(cluster.witnesses.required, cases[i].required);
+        assert_int_equal(cluster.witnesses.max_age_hours, cases[i].max_age_hours);
+        assert_int_equal(kz_cluster_file_format(&cluster, back), strlen(text));
+        assert_string_equal(back, text);
+    }
+}
+
+static void the_longest_witnesses_fit_beside_any_nodes_and_history(void **state)
+{
+    (void)state;
+    static struct kz_trusted_cluster file = {
+        .witnesses = {.required = 7, .max_age_hours = 1000000}};
+    struct kz_witness_keys *keys = &file.witnesses.witnesses;
+    struct kz_trusted_cluster back;
+    char text[KZ_CLUSTER_FILE_SIZE_MAX];
+
+    memset(file.witnesses.origin, 'o', KZ_KEY_NAME_SIZE_MAX);
+    for (; keys->count < KZ_WITNESSES_MAX; keys->count++) {
+        char name[KZ_KEY_NAME_SIZE_MAX + 1] = "";
+        const uint8_t key[KZ_KEY_SIZE] = {9, (uint8_t)keys->count};
+        memset(name, 'a' + (int)keys->count, KZ_KEY_NAME_SIZE_MAX);
+        kz_verifier_key_init(&keys->keys[keys->count], name, KZ_KEY_TYPE_COSIGNATURE, key);
+    }
+    for (uint8_t i = 1; i <= 100; i++) {
+        struct kz_membership_fields members = voters_of(1, i, 3);
+        kz_voter_history_take(&file.history, (uint64_t)INT64_MAX - 100 + i, &members);
+    }
+    for (file.count = 1; file.count <= KZ_TRUSTED_NODES_MAX; file.count++) {
+        struct kz_trusted_node *node = &file.nodes[file.count - 1];
+        *node = (struct kz_trusted_node){.id = INT64_MAX, .until = INT64_MAX};
+        memset(node->client, 'a', KZ_ADDRESS_SIZE_MAX);
+        memcpy(node->client + KZ_ADDRESS_SIZE_MAX - 6, ":65535", 7);
+        size_t size = kz_cluster_file_format(&file, text);
+        assert_true(size < KZ_CLUSTER_FILE_SIZE_MAX);
+        assert_int_equal(kz_cluster_file_parse(text, size, "a", &back, NULL), KZ_OK);
+        assert_int_equal(back.witnesses.witnesses.count, KZ_WITNESSES_MAX);
+        assert_true(back.history.count >= 3);
+    }
+}
+
+static void a_mistake_in_the_witnesses_is_named(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *text, *says;
+    } cases[] = {
+        {PINNING("[" ONE "]"), "a: \"witnesses\": it must be an object"},
+        {PINNING("null"), "it must be an object"},
+        {PINNING("{\"keys\": [" ONE "]}"), "\"origin\" is missing"},
+        {PINNING("{\"origin\": \"a b\", \"keys\": [" ONE "]}"), "\"a b\" is not an origin"},
+        {PINNING("{\"origin\": \"a\"}"), "\"keys\" is missing"},
+        {PINNING("{\"origin\": \"a\", \"keys\": []}"), "a list of 1 to 8 verifier keys"},
+        {PINNING("{\"origin\": \"a\", \"keys\": [" ONE ", 7]}"), "key 2 of the list: "},
+        {PINNING("{\"origin\": \"a\", \"keys\": [\"a+b\"]}"), "key 1 of the list: "},
+        {PINNING("{\"origin\": \"a\", \"keys\": [" ONE ", " ONE "]}"), "key 2 of the list: "},
+        {PINNING("{\"origin\": \"a\", \"keys\": [" ONE "], \"required\": 2}"),
+         "\"required\": 2 is not a whole number from 0 to 1"},
+        {PINNING("{\"origin\": \"a\", \"keys\": [" ONE "], \"max_age_hours\": 0}"),
+         "\"max_age_hours\": 0 is not"},
+        {PINNING("{\"origin\": \"a\", \"keys\": [" ONE "], \"max_age\": 4}"),
+         "unknown field \"max_age\""},
+    };
+
+    for (unsigned i = 0; i < COUNT_OF(cases); i++) {
+        const char *text = cases[i].text;
+        struct kz_trusted_cluster cluster;
+        struct kz_error error;
+        assert_int_equal(kz_cluster_file_parse(text, strlen(text), "a", &cluster, &error),
+                         KZ_MALFORMED);
+        if (strstr(error.text, cases[i].says) == NULL)
+            fail_msg("case %u: \"%s\" lacks \"%s\"", i, error.text, cases[i].says);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -232,6 +330,9 @@ int main(void)
         cmocka_unit_test(the_history_says_how_far_an_earlier_cluster_was_kept),
         cmocka_unit_test(a_history_that_does_not_fit_keeps_all_or_none_of_the_voters_of_an_entry),
         cmocka_unit_test(a_mistake_in_the_history_is_named),
+        cmocka_unit_test(pinned_witnesses_are_read_and_written_alike),
+        cmocka_unit_test(the_longest_witnesses_fit_beside_any_nodes_and_history),
+        cmocka_unit_test(a_mistake_in_the_witnesses_is_named),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -226,6 +226,45 @@ static void what_is_new_since_a_file_that_can_not_be_written_is_kept_beside_the_
     assert_int_equal(known.cluster.count, 1);
 }
 
+/* Makes KNOWN save itself by adding the node ID, and returns the origin that PATH then pins. */
+static const char *origin_after_adding(struct kz_trust_store *known, uint8_t id, const char *path)
+{
+    static struct kz_trusted_cluster file;
+    const struct kz_trusted_node node = node_of(id, "b:1", id);
+
+    kz_trust_store_add(known, &node);
+    assert_int_equal(kz_cluster_file_read(path, &file, NULL), KZ_OK);
+    assert_int_equal(file.count, id);
+    assert_false(kz_witness_policy_is_pinned(&known->cluster.witnesses));
+    return file.witnesses.origin;
+}
+
+static void pinned_witnesses_stay_in_their_file_and_only_there(void **state)
+{
+    (void)state;
+    static const uint8_t key[KZ_KEY_SIZE] = {9};
+    char path[sizeof folder + 32];
+    struct kz_trust_store known;
+    struct kz_trusted_cluster file = {.count = 1,
+                                      .nodes = {node_of(1, "a:1", 1)},
+                                      .witnesses = {.origin = "first", .witnesses.count = 1}};
+
+    kz_verifier_key_init(&file.witnesses.witnesses.keys[0], "w", KZ_KEY_TYPE_COSIGNATURE, key);
+    (void)snprintf(path, sizeof path, "%s/pinned.kezek", folder);
+    assert_int_equal(kz_cluster_file_write(path, &file, NULL), KZ_OK);
+    assert_int_equal(kz_trust_store_init(&known, path, new_directory(), NULL), KZ_OK);
+    assert_string_equal(origin_after_adding(&known, 2, path), "first");
+
+    strcpy(file.witnesses.origin, "edited"); /* while the program runs */
+    assert_int_equal(kz_cluster_file_write(path, &file, NULL), KZ_OK);
+    assert_string_equal(origin_after_adding(&known, 3, path), "edited");
+    assert_int_equal(truncate(path, 20), 0);
+    assert_string_equal(origin_after_adding(&known, 4, path), "edited");
+
+    (void)snprintf(known.path, sizeof known.path, "%s/missing/pinned.kezek", folder);
+    assert_string_equal(origin_after_adding(&known, 5, known.updates_path), "");
+}
+
 static void the_first_that_was_retired_makes_room(void **state)
 {
     (void)state;
@@ -278,6 +317,7 @@ int main(void)
         cmocka_unit_test(two_programs_forget_nothing),
         cmocka_unit_test(a_cluster_file_refreshes_itself),
         cmocka_unit_test(what_is_new_since_a_file_that_can_not_be_written_is_kept_beside_the_key),
+        cmocka_unit_test(pinned_witnesses_stay_in_their_file_and_only_there),
         cmocka_unit_test(the_first_that_was_retired_makes_room),
         cmocka_unit_test(what_can_not_be_remembered_is_not_trusted),
     };
