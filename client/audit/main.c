@@ -10,10 +10,11 @@
 #include <string.h>
 
 static const struct kz_audit_command commands[] = {
-    {"verify", "--data DIR [--cluster-file FILE] [--checkpoint FILE] [--by role|actor]",
+    {"verify",
+     "--data DIR [--cluster-file FILE] [--witnessed FILE] [--checkpoint FILE] [--by role|actor]",
      "Verify every checksum, hash, signature and result, and count the entries of each author.",
      kz_audit_verify},
-    {"proof", "--data DIR (--application N [--at WHEN] | --index N)",
+    {"proof", "--data DIR (--application N [--at WHEN] | --index N) [--witnessed FILE]",
      "Create a proof of a position or an entry, which anybody with the cluster file can verify.",
      kz_audit_proof},
     {"check", "FILE --cluster-file FILE", "Verify a proof. No ledger is needed.", kz_audit_check},
@@ -35,8 +36,8 @@ static const struct kz_audit_command commands[] = {
      "List all entries with their time, author and effect, as CSV for a spreadsheet.",
      kz_audit_entry_listing},
     {"report",
-     "--data DIR --out FILE [--cluster-file FILE] [--csv FILE] [--lang kk|ru|en] [--from WHEN] "
-     "[--to WHEN]",
+     "--data DIR --out FILE [--cluster-file FILE] [--witnessed FILE] [--csv FILE] "
+     "[--lang kk|ru|en] [--from WHEN] [--to WHEN]",
      "Summarize the queues' history in one HTML page for the public, and optionally as CSV.",
      kz_audit_report},
     {"overview",

@@ -23,6 +23,10 @@ static const char overview_help[] =
     "\nROWS is " KZ_OVERVIEW_TABLES ".\nThe default is queue. --contacts names the gateway's "
     "contacts file, which is needed if it has\ndistricts or groups.\n";
 
+static const char witnessed_help[] =
+    "\n--witnessed names a note with the cosignatures of witnesses, which the portal serves at\n"
+    "/witnessed/checkpoint. Save it before you take the copy of the ledger.\n";
+
 static const char when_help[] =
     "\nWHEN is the index of an entry or a time: 2024-05-14, 2024-05-14T07:00, or, with a UTC "
     "offset,\n"
@@ -43,6 +47,7 @@ static void print_help(const struct kz_audit_command *command)
 {
     (void)printf("usage: kezek-audit %s %s\n\n%s\n", command->name, command->usage, command->help);
     if (strstr(command->usage, "WHEN") != NULL) (void)fputs(when_help, stdout);
+    if (strstr(command->usage, "--witnessed") != NULL) (void)fputs(witnessed_help, stdout);
     if (strcmp(command->name, "overview") == 0) (void)fputs(overview_help, stdout);
     if (strcmp(command->name, "import") == 0) (void)fputs(import_help, stdout);
 }

@@ -2,66 +2,33 @@
 /* Reading of saved proofs, and their comparison with a ledger. */
 #include "client/audit/saved_proof_comparison.h"
 
-#include "client/common/json/encoding_detection.h"
+#include "client/audit/saved_text.h"
 #include "client/replay/proof/ledger_voters.h"
 #include "log/files/directory.h"
+#include "statemachine/positions/waiting_list_copy.h"
 
 #include <errno.h>
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
-
-static bool is_space(char letter)
-{
-    return letter == ' ' || letter == '\t' || letter == '\r' || letter == '\n';
-}
-
-/* Undoes the changes that an editor or a mail program may have made to TEXT. It removes a byte
- * order mark and the white space at the end of each line and of the text, including the final
- * newline. Returns the new size. */
-static size_t normalize(char *text, size_t size)
-{
-    size_t length = 0;
-    for (size_t i = kz_text_encoding_bom_size(text, size); i < size; i++) {
-        if (text[i] != '\n') {
-            text[length++] = text[i];
-            continue;
-        }
-        while (length > 0 && text[length - 1] != '\n' && is_space(text[length - 1]))
-            length--;
-        text[length++] = '\n';
-    }
-    while (length > 0 && is_space(text[length - 1]))
-        length--;
-    return length;
-}
 
 enum kz_status kz_saved_proof_read(const char *path, struct kz_proof_text *out_proof,
                                    struct kz_error *error)
 {
-    char text[KZ_PROOF_TEXT_SIZE + 1];
+    struct kz_saved_text text;
     struct kz_error reason = {.text = ""};
-    FILE *file = fopen(path, "re");
-    if (file == NULL)
-        return kz_error_set(error, kz_file_classify(errno), "cannot open %s: %s", path,
-                            strerror(errno));
+    enum kz_status status = kz_saved_text_read(path, &text, error);
+    if (status != KZ_OK) return status;
 
-    size_t size = fread(text, 1, KZ_PROOF_TEXT_SIZE, file);
-    bool failed = ferror(file) != 0;
-    int code = errno;
-    (void)fclose(file);
-    if (failed)
-        return kz_error_set(error, kz_file_classify(code), "cannot read %s: %s", path,
-                            strerror(code));
-    const char *fault = kz_text_encoding_fault(text, size);
-    if (fault != NULL) return kz_error_set(error, KZ_USAGE, "%s: %s", path, fault);
-    size = normalize(text, size);
-    if (size == 0) return kz_error_set(error, KZ_CORRUPT, "%s is empty", path);
-    text[size] = '\n';
-    if (kz_proof_text_parse(text, size + 1, out_proof, &reason) == KZ_OK) return KZ_OK;
-    /* Parse again without the newline added above, so that the error describes the file's own
-     * text. */
-    (void)kz_proof_text_parse(text, size, out_proof, &reason);
+    status = kz_proof_text_parse(text.bytes, text.size, out_proof, &reason);
+    if (text.is_cut && out_proof->checkpoint.count > 0)
+        return kz_error_set(error, KZ_CORRUPT,
+                            "%s is larger than %d bytes. Only its last witness link counts, so "
+                            "delete the earlier ones: a link is a line with \"kezek/witnessed/\" "
+                            "and the lines with \"kezek/cosignature/\" after it",
+                            path, KZ_PROOF_TEXT_SIZE);
+    if (status == KZ_OK) return KZ_OK;
+    /* Parse again without the final newline, so that the error describes the file's own text. */
+    (void)kz_proof_text_parse(text.bytes, text.size - 1, out_proof, &reason);
     return kz_error_set(error, KZ_CORRUPT, "%s: %s", path, reason.text);
 }
 
@@ -87,6 +54,26 @@ static enum kz_status fail_lost(const char *path, const struct kz_proof_text *pr
                             : "Keep the file as evidence, and show it to the department");
 }
 
+/* Checks that CHECKPOINT's witness link, if it has one, begins at its tree. The link is ignored if
+ * CLUSTER_FILE pins no witnesses, as released programs ignore it. */
+static enum kz_status check_link(const char *path, const struct kz_signed_checkpoint *checkpoint,
+                                 const struct kz_trusted_cluster *cluster_file,
+                                 struct kz_error *error)
+{
+    const struct kz_witness_link *link = &checkpoint->link;
+    uint64_t at = checkpoint->fields.at;
+    if (!kz_witness_policy_is_pinned(&cluster_file->witnesses) || link->checkpoint.size == 0 ||
+        kz_witness_link_is_valid(link, at, checkpoint->fields.root))
+        return KZ_OK;
+    return kz_error_set(error, KZ_CORRUPT,
+                        "%s: the witness link does not lead from the %" PRIu64
+                        " entries that the nodes signed to the witnessed tree of %" PRIu64
+                        ". Append the response to the portal's GET /witnessed/link/%" PRIu64
+                        " to a copy of the file. If that fails too, the witnesses were shown a "
+                        "different history: keep the file as evidence",
+                        path, at, link->checkpoint.size, at);
+}
+
 enum kz_status kz_saved_proof_check(const char *path, const struct kz_proof_text *proof,
                                     const struct kz_trusted_cluster *cluster_file,
                                     struct kz_signers *out_signers, struct kz_error *error)
@@ -96,7 +83,8 @@ enum kz_status kz_saved_proof_check(const char *path, const struct kz_proof_text
     bool is_lost = kept > 0 && kept < proof->checkpoint.fields.at;
 
     if (kz_proof_text_check(proof, cluster_file, out_signers, &reason) == KZ_OK)
-        return is_lost ? fail_lost(path, proof, kept, error) : KZ_OK;
+        return is_lost ? fail_lost(path, proof, kept, error)
+                       : check_link(path, &proof->checkpoint, cluster_file, error);
     return kz_error_set(error, KZ_CORRUPT, "%s: %s%s", path, reason.text,
                         is_lost ? ". It refers to entries that were lost in a restore, so only a "
                                   "cluster file from before the restore may have its signers"
@@ -139,13 +127,49 @@ enum kz_status kz_saved_proof_compare(const struct kz_saved_proof *saved, struct
     return status;
 }
 
+static bool has_positions(const struct kz_machine *machine,
+                          const struct kz_checkpoint_fields *claimed)
+{
+    struct kz_waiting_copy waiting;
+    uint8_t root[KZ_HASH_SIZE];
+
+    kz_waiting_capture(machine, &kz_allocator_system, &waiting);
+    kz_positions_root(waiting.queues, waiting.count, root);
+    bool is_equal =
+        waiting.count == claimed->queues && memcmp(root, claimed->positions, sizeof root) == 0;
+    kz_waiting_release(&waiting, &kz_allocator_system);
+    return is_equal;
+}
+
+/* Returns the name of what CLAIMED signs but MACHINE does not have, or NULL. */
+static const char *find_false_claim(const struct kz_machine *machine,
+                                    const struct kz_checkpoint_fields *claimed)
+{
+    uint8_t state[KZ_ID_SIZE];
+
+    if (claimed->queues > 0 && !has_positions(machine, claimed)) return "positions";
+    if (claimed->version != kz_machine_rules(machine)) return "version of the rules";
+    kz_machine_digest(machine, state);
+    return memcmp(state, claimed->state, sizeof state) == 0 ? NULL : "state";
+}
+
 void kz_saved_proof_take(struct kz_saved_proof *saved, const struct kz_replay_step *step,
                          const struct kz_verified_checkpoint *last_trusted)
 {
-    if (saved->path == NULL || step->index != saved->proof->checkpoint.fields.at) return;
+    if (saved->path == NULL) return;
+    const struct kz_checkpoint_fields *claimed = &saved->proof->checkpoint.fields;
+    const struct kz_entry *entry = step->entry;
+
+    /* The hash of the results begins after the previous checkpoint, so it is defined only once the
+     * ledger has its own checkpoint of this entry. The replay verifies that one. */
+    if (entry->type == KZ_CHECKPOINT && entry->checkpoint.at == claimed->at &&
+        saved->false_claim == NULL &&
+        memcmp(entry->checkpoint.results, claimed->results, KZ_HASH_SIZE) != 0)
+        saved->false_claim = "results";
+    if (step->index != claimed->at) return;
     saved->confirmed_count = last_trusted->entry == 0 ? 0 : last_trusted->checkpoint.at;
-    saved->differs = step->root == NULL ||
-                     memcmp(step->root, saved->proof->checkpoint.fields.root, KZ_HASH_SIZE) != 0;
+    saved->differs = step->root == NULL || memcmp(step->root, claimed->root, KZ_HASH_SIZE) != 0;
+    saved->false_claim = find_false_claim(step->machine, claimed);
 }
 
 enum kz_status kz_saved_proof_evaluate(const struct kz_saved_proof *saved, uint64_t last_index,
@@ -159,7 +183,14 @@ enum kz_status kz_saved_proof_evaluate(const struct kz_saved_proof *saved, uint6
                             "the ledger ends with entry %" PRIu64 ", but the nodes signed %" PRIu64
                             " entries (%s): the last entries are missing",
                             last_index, at, saved->path);
-    if (!saved->differs) return KZ_OK;
+    if (!saved->differs && saved->false_claim == NULL) return KZ_OK;
+    if (!saved->differs)
+        return kz_error_set(error, KZ_CORRUPT,
+                            "%s has the true root of the first %" PRIu64
+                            " entries, but the replay disagrees on the %s in it. The nodes signed "
+                            "something that does not follow from the ledger. Keep the file as "
+                            "evidence",
+                            saved->path, at, saved->false_claim);
     if (last_trusted->entry > 0 && last_trusted->checkpoint.at >= at)
         return kz_error_set(error, KZ_CORRUPT,
                             "two checkpoints disagree about the first %" PRIu64

@@ -3,7 +3,8 @@
  *
  * A proof contains the nodes' signatures on the Merkle root of entries 1 to N. The ledger must
  * still begin with exactly those N entries. If the proof is about a single entry, the ledger must
- * also contain that entry unchanged.
+ * also contain that entry unchanged. The state and the positions that the nodes signed must follow
+ * from those entries. No witness checks that.
  */
 #ifndef KZ_AUDIT_SAVED_PROOF_COMPARISON_H
 #define KZ_AUDIT_SAVED_PROOF_COMPARISON_H
@@ -26,7 +27,8 @@ enum kz_status kz_saved_proof_read_cluster(const char *path, struct kz_trusted_c
                                            struct kz_error *error);
 
 /* Verifies PROOF, which was read from PATH, with CLUSTER_FILE. Errors: KZ_CORRUPT if it is invalid,
- * belongs to another cluster, or covers entries that were lost in a restore. */
+ * belongs to another cluster, or covers entries that were lost in a restore. If CLUSTER_FILE pins
+ * witnesses, a witness link must fit the proof, but its cosignatures are not evaluated. */
 enum kz_status kz_saved_proof_check(const char *path, const struct kz_proof_text *proof,
                                     const struct kz_trusted_cluster *cluster_file,
                                     struct kz_signers *out_signers, struct kz_error *error);
@@ -39,6 +41,8 @@ struct kz_saved_proof {
      * from the proof, the modified entry comes after the confirmed ones. */
     uint64_t confirmed_count;
     bool differs;
+    /* The name of the part of the proof's checkpoint that the replay contradicts, or NULL. */
+    const char *false_claim;
 };
 
 /* Checks that no restore which LOG records has lost entries that the saved proof covers.
@@ -52,8 +56,8 @@ enum kz_status kz_saved_proof_compare(const struct kz_saved_proof *saved, struct
                                       struct kz_error *error);
 
 /* Processes the replayed entry in STEP. The saved proof contains the Merkle root of entries 1 to N.
- * At entry N, this function compares that root with the ledger's root, and records the outcome in
- * SAVED. At all other entries it does nothing.
+ * At entry N, this function compares that root, the state and the positions with those of the
+ * replay, and records the outcome in SAVED.
  *
  * LAST_TRUSTED is the latest checkpoint that the replay has verified with trusted keys. If the
  * roots differ, it narrows down the range of entries that may have been modified.
@@ -66,7 +70,8 @@ void kz_saved_proof_take(struct kz_saved_proof *saved, const struct kz_replay_st
  * that was signed with trusted keys.
  *
  * Errors: KZ_CORRUPT if entries are missing at the end of the ledger, if the ledger has different
- * entries, or if the nodes signed two conflicting versions of the ledger.
+ * entries, if the nodes signed two conflicting versions of the ledger, or if they signed a state or
+ * positions that do not follow from it.
  */
 enum kz_status kz_saved_proof_evaluate(const struct kz_saved_proof *saved, uint64_t last_index,
                                        const struct kz_verified_checkpoint *last_trusted,

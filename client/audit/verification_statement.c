@@ -2,6 +2,7 @@
 /* The formatting of the statement that `kezek-audit verify` prints. */
 #include "client/audit/verification_statement.h"
 
+#include "client/audit/witness_statement.h"
 #include "client/replay/proof/ledger_voters.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/date.h"
@@ -141,6 +142,9 @@ enum kz_status kz_statement_print(const struct kz_statement *statement, struct k
         (void)printf("found       %s\n", statement->finding);
     if (signed_up_to > 0) status = print_signed(statement, error);
     print_unsigned(statement, signed_up_to, last);
+    if (statement->witnesses != NULL) kz_witness_statement_print(statement->witnesses, last);
+    if (statement->witness_finding != NULL)
+        (void)printf("found       %s\n", statement->witness_finding);
     if (statement->finding != NULL)
         (void)printf("next        keep this copy; `kezek-audit compare` with another one shows the "
                      "first entry that differs\n");

@@ -5,6 +5,7 @@
 #define KZ_AUDIT_VERIFICATION_STATEMENT_H
 
 #include "client/replay/proof/checkpoint_verifier.h"
+#include "client/replay/proof/witness_verdict.h"
 #include "log/log.h"
 
 struct kz_statement {
@@ -18,6 +19,8 @@ struct kz_statement {
      * the ledger itself. */
     const char *cluster_file;
     const struct kz_verified_checkpoint *last_trusted;
+    const struct kz_witness_verdict *witnesses; /* NULL if no witnesses were evaluated. */
+    const char *witness_finding;                /* Why the witnesses fail, or NULL. */
 };
 
 /* Prints the statement on standard output. Errors: those of kz_log_read(). */

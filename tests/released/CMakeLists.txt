@@ -17,7 +17,7 @@ endfunction()
 
 kz_program(kezek-year year.c LINKS kz_statemachine kz_json)
 
-set(both change_index directory health mixed new_rules restore stored_data watching)
+set(both change_index directory health mixed new_rules proofs restore stored_data watching)
 if(NOT KZ_SANITIZE) # A program without a sanitizer can not load a library with one.
     list(APPEND both library)
 endif()

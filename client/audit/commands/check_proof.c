@@ -3,11 +3,13 @@
  * ledger. */
 #include "client/audit/audit.h"
 #include "client/audit/saved_proof_comparison.h"
+#include "client/audit/witness_statement.h"
 #include "client/common/json/json_lines.h"
 #include "statemachine/base/hex.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <time.h>
 
 /* Prints the proved entry as a JSON line, as `kezek-audit export` would. Whether the rules accepted
  * the entry is omitted, because a proof does not cover that. */
@@ -74,6 +76,36 @@ static void print_restore(const struct kz_proof_text *proof, const struct kz_tru
                  kz_hex_write(known->id, KZ_ID_SIZE, cluster), kept);
 }
 
+/* Prints what the signed PROOF at PATH shows. If too few of the witnesses that KNOWN pins saw its
+ * history, prints only what they saw, and fails. */
+static enum kz_status conclude(const char *path, const struct kz_proof_text *proof,
+                               const struct kz_trusted_cluster *known,
+                               const struct kz_signers *signers, struct kz_error *error)
+{
+    struct kz_witness_verdict verdict;
+    uint64_t at = proof->checkpoint.fields.at;
+    bool is_pinned = kz_witness_policy_is_pinned(&known->witnesses);
+
+    if (is_pinned) {
+        kz_witness_verdict_evaluate(&known->witnesses, &proof->checkpoint.link.checkpoint,
+                                    KZ_TREE_CONSISTENT, time(NULL), &verdict);
+        if (kz_witness_verdict_fails(&verdict)) {
+            kz_witness_statement_print(&verdict, at);
+            return kz_witness_statement_check_proof(&verdict, path, at, error);
+        }
+    }
+    enum kz_status status = print(proof, signers, error);
+    if (status != KZ_OK) return status;
+    print_restore(proof, known);
+    if (!is_pinned) return KZ_OK;
+
+    kz_witness_statement_print(&verdict, at);
+    if (proof->kind == KZ_PROOF_OF_POSITION && verdict.counted > 0)
+        (void)printf("note        the witnesses saw the history behind this position, not the "
+                     "position; `kezek-audit verify --checkpoint` confirms it with a ledger\n");
+    return KZ_OK;
+}
+
 int kz_audit_check(const struct kz_audit_command *self, int count, char **arguments)
 {
     int exit_code = KZ_EXIT_OK;
@@ -92,7 +124,6 @@ int kz_audit_check(const struct kz_audit_command *self, int count, char **argume
     enum kz_status status = kz_saved_proof_read_cluster(cluster_file, &known, &error);
     if (status == KZ_OK) status = kz_saved_proof_read(path, &proof, &error);
     if (status == KZ_OK) status = kz_saved_proof_check(path, &proof, &known, &signers, &error);
-    if (status == KZ_OK) status = print(&proof, &signers, &error);
-    if (status == KZ_OK) print_restore(&proof, &known);
+    if (status == KZ_OK) status = conclude(path, &proof, &known, &signers, &error);
     return status == KZ_OK ? KZ_EXIT_OK : kz_report_error(&error);
 }

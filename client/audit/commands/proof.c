@@ -8,9 +8,13 @@
  * positions. Not every checkpoint has that hash. It is guaranteed twice a day: after free
  * kindergarten places are published in the evening, and after they open to families in the
  * morning.
+ *
+ * With a witnessed note, only the checkpoints that it covers are used, and the proof ends with a
+ * witness link.
  */
 #include "client/audit/audit.h"
 #include "client/audit/replay.h"
+#include "client/audit/witnessed_note.h"
 #include "client/replay/proof/entry_and_position_proofs.h"
 
 #include <inttypes.h>
@@ -25,6 +29,7 @@ struct proof_request {
     uint64_t application;
     uint64_t index;
     struct kz_when at;
+    struct kz_witnessed_note note;
 };
 
 struct found {
@@ -120,19 +125,72 @@ static enum kz_status find_checkpoint(struct kz_log *log, uint64_t at, bool with
                         with_positions ? " with positions" : "");
 }
 
-/* ---- Proofs of entries and positions ---- */
+/* ---- Witnessed notes ---- */
 
-static enum kz_status prove_entry(struct kz_log *log, const struct proof_request *request,
-                                  char out_text[static KZ_PROOF_TEXT_SIZE], struct kz_error *error)
+/* Checks that NOTE, if there is one, can tie a proof from LOG to witnesses. The cosignatures are
+ * not verified, because that takes the reader's cluster file. */
+static enum kz_status check_note(struct kz_log *log, const struct kz_witnessed_note *note,
+                                 struct kz_error *error)
 {
-    struct found found = {.entry = 0};
-    struct kz_tiles *tiles = NULL;
-    enum kz_status status = find_checkpoint(log, kz_log_last_index(log), false, &found, error);
-    if (status == KZ_OK) status = kz_tlog_tiles(log, found.checkpoint.at, &tiles, error);
+    enum kz_tree_relation relation = KZ_TREE_DIFFERENT;
+    if (note->path == NULL) return KZ_OK;
+    enum kz_status status = kz_witnessed_note_compare(note, log, &relation, error);
     if (status != KZ_OK) return status;
 
-    status = kz_prove_entry(log, tiles, found.cluster, &found.checkpoint, request->index, out_text,
-                            error);
+    if (relation == KZ_TREE_LONGER)
+        return kz_error_set(error, KZ_MISMATCH,
+                            "the ledger ends with entry %" PRIu64 ", but %s covers %" PRIu64
+                            " entries: take a newer copy",
+                            kz_log_last_index(log), note->path, note->checkpoint.size);
+    if (relation == KZ_TREE_DIFFERENT)
+        return kz_error_set(error, KZ_MISMATCH,
+                            "%s does not match the first %" PRIu64
+                            " entries of this ledger. `kezek-audit verify --witnessed` shows "
+                            "whether the history was rewritten",
+                            note->path, note->checkpoint.size);
+    if (note->checkpoint.count > 0) return KZ_OK;
+    return kz_error_set(error, KZ_MISMATCH,
+                        "no witness has cosigned %s. The portal's GET /api/v1/witnesses says why",
+                        note->path);
+}
+
+/* Finds the checkpoint for REQUEST's proof at entry AT. If the note does not cover it, says so and
+ * finds the last one that the note covers. */
+static enum kz_status select_checkpoint(struct kz_log *log, uint64_t at,
+                                        const struct proof_request *request,
+                                        struct found *out_found, struct kz_error *error)
+{
+    const struct kz_witnessed_note *note = &request->note;
+    uint64_t size = note->checkpoint.size;
+    bool with_positions = request->application != 0;
+    enum kz_status status = find_checkpoint(log, at, with_positions, out_found, error);
+    if (status != KZ_OK || note->path == NULL || out_found->checkpoint.at <= size) return status;
+
+    uint64_t newest = out_found->checkpoint.at;
+    status = find_checkpoint(log, size, with_positions, out_found, error);
+    if (status == KZ_NOT_FOUND || (status == KZ_OK && request->index > out_found->checkpoint.at))
+        return kz_error_set(error, KZ_NOT_FOUND,
+                            "%s covers only %" PRIu64 " entries, which is too few for this proof. "
+                            "Save GET /witnessed/checkpoint again and then take a new copy, or "
+                            "omit --witnessed",
+                            note->path, size);
+    if (status == KZ_OK)
+        kz_report("%s does not cover the checkpoint of entry %" PRIu64
+                  ", so the proof uses that of entry %" PRIu64 "; a newer note may cover it",
+                  note->path, newest, out_found->checkpoint.at);
+    return status;
+}
+
+/* ---- Proofs of entries and positions ---- */
+
+static enum kz_status prove_entry(struct kz_log *log, const struct found *found, uint64_t index,
+                                  char out_text[static KZ_PROOF_TEXT_SIZE], struct kz_error *error)
+{
+    struct kz_tiles *tiles = NULL;
+    enum kz_status status = kz_tlog_tiles(log, found->checkpoint.at, &tiles, error);
+    if (status != KZ_OK) return status;
+
+    status = kz_prove_entry(log, tiles, found->cluster, &found->checkpoint, index, out_text, error);
     kz_tiles_destroy(tiles);
     return status;
 }
@@ -161,36 +219,42 @@ static enum kz_status prove_in(const struct kz_machine *machine, const struct fo
     return status;
 }
 
-static enum kz_status prove_position(struct kz_log *log, uint64_t at,
-                                     const struct proof_request *request,
-                                     char out_text[static KZ_PROOF_TEXT_SIZE],
+static enum kz_status prove_position(struct kz_log *log, const struct found *found,
+                                     uint64_t application, char out_text[static KZ_PROOF_TEXT_SIZE],
                                      struct kz_error *error)
 {
-    struct found found = {.entry = 0};
     struct kz_machine *machine = NULL;
-    enum kz_status status = find_checkpoint(log, at, true, &found, error);
-    const struct kz_replay replay = {.log = log, .to = found.checkpoint.at, .verb = "replayed"};
-    if (status == KZ_OK) status = kz_replay_run(&replay, &machine, error);
+    const struct kz_replay replay = {.log = log, .to = found->checkpoint.at, .verb = "replayed"};
+    enum kz_status status = kz_replay_run(&replay, &machine, error);
     if (status != KZ_OK) return status;
 
-    status = prove_in(machine, &found, request->application, out_text, error);
+    status = prove_in(machine, found, application, out_text, error);
     kz_machine_destroy(machine);
     return status;
 }
 
 static int print_proof(const struct kz_ledger_access *source, const struct proof_request *request)
 {
+    struct kz_log *log = source->log;
     uint64_t at = 0;
+    struct found found = {.entry = 0};
     char text[KZ_PROOF_TEXT_SIZE];
+    char link[KZ_WITNESS_LINK_SIZE] = "";
     struct kz_error error = {.text = ""};
     int exit_code = kz_when_find_last(source, &request->at, 0, &at);
     if (exit_code != KZ_EXIT_OK) return exit_code;
 
-    enum kz_status status = request->application == 0
-                                ? prove_entry(source->log, request, text, &error)
-                                : prove_position(source->log, at, request, text, &error);
+    if (request->application == 0) at = kz_log_last_index(log);
+    enum kz_status status = check_note(log, &request->note, &error);
+    if (status == KZ_OK) status = select_checkpoint(log, at, request, &found, &error);
+    if (status == KZ_OK)
+        status = request->application == 0
+                     ? prove_entry(log, &found, request->index, text, &error)
+                     : prove_position(log, &found, request->application, text, &error);
+    if (status == KZ_OK && request->note.path != NULL)
+        status = kz_witnessed_note_link(&request->note, log, found.checkpoint.at, link, &error);
     if (status != KZ_OK) return kz_report_error(&error);
-    (void)fputs(text, stdout);
+    (void)printf("%s%s", text, link);
     return KZ_EXIT_OK;
 }
 
@@ -204,6 +268,7 @@ int kz_audit_proof(const struct kz_audit_command *self, int count, char **argume
          .flags = KZ_OPTION_POSITIONAL},
         {"--index", kz_option_number, .out = &request.index, .min = 1, .max = INT64_MAX},
         {"--at", kz_option_when, .out = &request.at},
+        {"--witnessed", kz_option_text, .out = &request.note.path},
     };
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))
@@ -212,6 +277,9 @@ int kz_audit_proof(const struct kz_audit_command *self, int count, char **argume
         kz_report("proof requires either --application N or --index N");
         return KZ_EXIT_USAGE;
     }
+
+    struct kz_error error = {.text = ""};
+    if (kz_witnessed_note_read(&request.note, &error) != KZ_OK) return kz_report_error(&error);
 
     struct kz_ledger_access source;
     exit_code = kz_audit_open(request.data, KZ_LOG_READ_ONLY, &source);

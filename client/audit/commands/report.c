@@ -5,12 +5,17 @@
  * One replay of the ledger collects the statistics and verifies the entries. If a cluster file with
  * the nodes' public keys is given, another replay runs first to find the last entry that those
  * nodes signed. By default, the report then ends at that entry.
+ *
+ * The page must not depend on the clock, so it shows witnesses without the limit on their age. If
+ * only that limit fails them, no page is written.
  */
 #include "client/audit/audit.h"
 #include "client/audit/checkpoint_checks.h"
 #include "client/audit/replay.h"
 #include "client/audit/saved_proof_comparison.h"
 #include "client/audit/time_to_index.h"
+#include "client/audit/witness_statement.h"
+#include "client/audit/witnessed_note.h"
 #include "client/replay/report/statistics_csv.h"
 #include "statemachine/base/hex.h"
 
@@ -18,6 +23,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 struct report_request {
@@ -28,12 +34,15 @@ struct report_request {
     const char *language;
     struct kz_when from;
     struct kz_when to;
+    struct kz_trusted_cluster known; /* The content of the cluster file, or all zeros. */
+    struct kz_witnessed_note note;
 };
 
 struct report_collector {
     uint64_t from;
     /* The last entry that the nodes listed in the cluster file signed, or 0 without that file. */
     uint64_t signed_up_to;
+    const struct kz_witness_verdict *witnesses; /* NULL if none are pinned. */
     struct kz_statistics statistics;
     struct kz_findings findings;
     struct kz_checkpoint_checks *checks;
@@ -121,6 +130,7 @@ static int read_and_write(struct kz_log *log, uint64_t to, struct report_collect
                                                .machine = machine,
                                                .agreed = collector->agreed,
                                                .signed_up_to = collector->signed_up_to,
+                                               .witnesses = collector->witnesses,
                                                .findings = &collector->findings,
                                                .root = root};
     int exit_code = write_file(request->out, false, &report_data, catalogue, request);
@@ -136,18 +146,15 @@ static enum kz_status verify_step(void *context, const struct kz_replay_step *st
     return kz_checkpoint_checks_take(context, step, error);
 }
 
-/* Finds the last entry that the nodes in CLUSTER_FILE have signed, and stores its index in
+/* Finds the last entry that the nodes in the cluster file have signed, and stores its index in
  * OUT_INDEX. The report will end at entry TO, so corruption is ignored if it comes after a trusted
  * checkpoint that covers TO. Prints any error, and returns an exit code. */
-static int find_signed(struct kz_log *log, const char *cluster_file, uint64_t to,
+static int find_signed(struct kz_log *log, const struct report_request *request, uint64_t to,
                        uint64_t *out_index)
 {
-    struct kz_trusted_cluster known;
     struct kz_error error = {.text = ""};
     struct kz_machine *machine = NULL;
-    if (kz_saved_proof_read_cluster(cluster_file, &known, &error) != KZ_OK)
-        return kz_report_error(&error);
-    struct kz_checkpoint_checks *checks = kz_checkpoint_checks_create(&known);
+    struct kz_checkpoint_checks *checks = kz_checkpoint_checks_create(&request->known);
     if (checks == NULL) {
         kz_report("not enough memory for the signatures");
         return KZ_EXIT_FAILED;
@@ -164,15 +171,17 @@ static int find_signed(struct kz_log *log, const char *cluster_file, uint64_t to
     if (status == KZ_CORRUPT && last_trusted->entry != 0 && last_trusted->checkpoint.at >= to)
         status = KZ_OK;
     if (status == KZ_OK) status = kz_checkpoint_checks_finish(checks, &error);
-    if (status == KZ_OK) status = kz_checkpoint_checks_evaluate(checks, log, cluster_file, &error);
+    if (status == KZ_OK)
+        status = kz_checkpoint_checks_evaluate(checks, log, request->cluster_file, &error);
     *out_index = last_trusted->checkpoint.at;
     kz_machine_destroy(machine);
     kz_checkpoint_checks_destroy(checks);
     return status == KZ_OK ? KZ_EXIT_OK : fail_report(&error);
 }
 
-static int report(const struct kz_ledger_access *source, const struct kz_catalogue *catalogue,
-                  const struct report_request *request)
+static int write_report(const struct kz_ledger_access *source, const struct kz_catalogue *catalogue,
+                        const struct report_request *request,
+                        const struct kz_witness_verdict *witnesses)
 {
     uint64_t from = 0;
     uint64_t to = 0;
@@ -180,7 +189,7 @@ static int report(const struct kz_ledger_access *source, const struct kz_catalog
     int exit_code = kz_when_find_first(source, &request->from, 0, &from);
     if (exit_code == KZ_EXIT_OK) exit_code = kz_when_find_last(source, &request->to, 0, &to);
     if (exit_code == KZ_EXIT_OK && request->cluster_file != NULL)
-        exit_code = find_signed(source->log, request->cluster_file, to, &signed_up_to);
+        exit_code = find_signed(source->log, request, to, &signed_up_to);
     if (exit_code != KZ_EXIT_OK) return exit_code;
     bool is_open = !request->to.is_time && request->to.index == 0;
     if (is_open && signed_up_to > 0) to = signed_up_to;
@@ -195,6 +204,7 @@ static int report(const struct kz_ledger_access *source, const struct kz_catalog
     if (collector != NULL) {
         collector->from = from;
         collector->signed_up_to = signed_up_to;
+        collector->witnesses = witnesses;
         collector->checks = kz_checkpoint_checks_create(NULL);
     }
     if (collector == NULL || collector->checks == NULL) {
@@ -212,6 +222,47 @@ static int report(const struct kz_ledger_access *source, const struct kz_catalog
     return exit_code;
 }
 
+/* Writes the report with the pinned witnesses, and fails if they do. */
+static int write_witnessed_report(const struct kz_ledger_access *source,
+                                  const struct kz_catalogue *catalogue,
+                                  const struct report_request *request)
+{
+    const struct kz_witnessed_note *note = &request->note;
+    uint64_t last = kz_log_last_index(source->log);
+    struct kz_witness_policy policy = request->known.witnesses;
+    struct kz_witness_verdict now;
+    struct kz_witness_verdict timeless;
+    struct kz_error error = {.text = ""};
+    enum kz_tree_relation relation = KZ_TREE_DIFFERENT;
+    if (kz_witnessed_note_compare(note, source->log, &relation, &error) != KZ_OK)
+        return kz_report_error(&error);
+
+    kz_witness_verdict_evaluate(&policy, &note->checkpoint, relation, time(NULL), &now);
+    policy.max_age_hours = 0;
+    kz_witness_verdict_evaluate(&policy, &note->checkpoint, relation, 0, &timeless);
+    int exit_code = KZ_EXIT_OK;
+    if (kz_witness_verdict_fails(&now) == kz_witness_verdict_fails(&timeless))
+        exit_code = write_report(source, catalogue, request, &timeless);
+    else
+        kz_report("no report was written, because of the time of the cosignatures");
+    if (kz_witness_statement_check_ledger(&now, note->path, last, &error) == KZ_OK)
+        return exit_code;
+    kz_witness_statement_print(&now, last);
+    return kz_report_error(&error);
+}
+
+static int read_inputs(struct report_request *request)
+{
+    struct kz_error error = {.text = ""};
+    enum kz_status status = KZ_OK;
+    if (request->cluster_file != NULL)
+        status = kz_saved_proof_read_cluster(request->cluster_file, &request->known, &error);
+    if (status == KZ_OK)
+        status = kz_witnessed_note_read_pinned(&request->note, &request->known.witnesses,
+                                               request->cluster_file, &error);
+    return status == KZ_OK ? KZ_EXIT_OK : kz_report_error(&error);
+}
+
 int kz_audit_report(const struct kz_audit_command *self, int count, char **arguments)
 {
     int exit_code = KZ_EXIT_OK;
@@ -220,6 +271,7 @@ int kz_audit_report(const struct kz_audit_command *self, int count, char **argum
         {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
         {"--out", kz_option_text, .out = &request.out, .flags = KZ_OPTION_REQUIRED},
         {"--cluster-file", kz_option_text, .out = &request.cluster_file},
+        {"--witnessed", kz_option_text, .out = &request.note.path},
         {"--csv", kz_option_text, .out = &request.csv},
         {"--lang", kz_option_text, .out = &request.language},
         {"--from", kz_option_when, .out = &request.from},
@@ -232,9 +284,12 @@ int kz_audit_report(const struct kz_audit_command *self, int count, char **argum
     struct kz_catalogue *catalogue = kz_audit_open_language(&request.language);
     if (catalogue == NULL) return KZ_EXIT_USAGE;
     struct kz_ledger_access source;
-    exit_code = kz_audit_open(request.data, KZ_LOG_READ_ONLY, &source);
+    exit_code = read_inputs(&request);
+    if (exit_code == KZ_EXIT_OK) exit_code = kz_audit_open(request.data, KZ_LOG_READ_ONLY, &source);
     if (exit_code == KZ_EXIT_OK) {
-        exit_code = report(&source, catalogue, &request);
+        exit_code = kz_witness_policy_is_pinned(&request.known.witnesses)
+                        ? write_witnessed_report(&source, catalogue, &request)
+                        : write_report(&source, catalogue, &request, NULL);
         kz_ledger_access_close(&source);
     }
     kz_catalogue_close(catalogue);

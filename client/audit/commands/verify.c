@@ -13,6 +13,7 @@
  *    client/replay/proof/checkpoint_verifier.h). If a saved proof is given, the ledger matches it
  *    too.
  * 6. The node's identity file, if the directory has one, is intact.
+ * 7. If the cluster file pins witnesses, enough of them cosigned a prefix of the ledger.
  */
 #include "client/audit/audit.h"
 #include "client/audit/author_counts.h"
@@ -21,17 +22,22 @@
 #include "client/audit/saved_proof_comparison.h"
 #include "client/audit/signature_verification.h"
 #include "client/audit/verification_statement.h"
+#include "client/audit/witness_statement.h"
+#include "client/audit/witnessed_note.h"
 #include "log/files/identity_and_vote_file.h"
 #include "log/merkle/sha256.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <time.h>
 
 struct verify_request {
     const char *data;
     const char *cluster_file; /* The path of the cluster file, or NULL for none. */
     bool by_actor;
+    struct kz_witness_policy policy;
+    struct kz_witnessed_note note;
 };
 
 struct verification {
@@ -44,6 +50,9 @@ struct verification {
     uint32_t memberships_left;
     struct kz_signatures *signatures;
     struct kz_authors authors;
+    bool has_witnesses; /* True if `witnesses` has been evaluated. */
+    struct kz_witness_verdict witnesses;
+    struct kz_error witness_error; /* Its status is KZ_OK unless the witnesses fail. */
 };
 
 static enum kz_status bad(struct kz_error *error, uint64_t index, const char *what)
@@ -169,6 +178,24 @@ static enum kz_status check_files(const char *data, struct kz_error *error)
     return status == KZ_NOT_FOUND ? KZ_OK : status;
 }
 
+/* Evaluates the pinned witnesses. A failure of the policy is stored in VERIFICATION.
+ * Errors: those of reading LOG. */
+static enum kz_status check_witnesses(struct kz_log *log, struct verification *verification,
+                                      const struct verify_request *request, struct kz_error *error)
+{
+    enum kz_tree_relation relation = KZ_TREE_DIFFERENT;
+    if (!kz_witness_policy_is_pinned(&request->policy)) return KZ_OK;
+    enum kz_status status = kz_witnessed_note_compare(&request->note, log, &relation, error);
+    if (status != KZ_OK) return status;
+
+    kz_witness_verdict_evaluate(&request->policy, &request->note.checkpoint, relation, time(NULL),
+                                &verification->witnesses);
+    verification->has_witnesses = true;
+    (void)kz_witness_statement_check_ledger(&verification->witnesses, request->note.path,
+                                            kz_log_last_index(log), &verification->witness_error);
+    return KZ_OK;
+}
+
 static void print_counts(struct kz_log *log, const struct verification *verification,
                          const struct verify_request *request)
 {
@@ -186,14 +213,17 @@ static enum kz_status print_findings(struct kz_log *log, const struct verificati
                                      const struct verify_request *request, const char *finding,
                                      struct kz_error *error)
 {
+    const struct kz_error *witness_error = &verification->witness_error;
     const struct kz_statement statement = {
         .log = log,
         .finding = finding,
         .cluster = kz_checkpoint_verifier_cluster(verification->verifier),
         .root = verification->root,
         .cluster_file = request->cluster_file,
+        .witnesses = verification->has_witnesses ? &verification->witnesses : NULL,
+        .witness_finding = witness_error->status == KZ_OK ? NULL : witness_error->text,
         .last_trusted = kz_checkpoint_verifier_last_trusted(verification->verifier)};
-    if (finding == NULL)
+    if (finding == NULL && statement.witness_finding == NULL)
         print_counts(log, verification, request);
     else
         (void)printf("NOT VERIFIED\n");
@@ -210,11 +240,18 @@ static int verify(const struct verify_request *request, struct verification *ver
 
     enum kz_status status = check_ledger(directory.log, verification, request, &error);
     if (status == KZ_OK) status = check_files(request->data, &error);
+    /* Witnesses are evaluated for a bad ledger too, because they may show that it was rewritten. */
+    if (status == KZ_OK)
+        status = check_witnesses(directory.log, verification, request, &error);
+    else if (status == KZ_CORRUPT)
+        (void)check_witnesses(directory.log, verification, request, &unread);
     if (status == KZ_OK)
         status = print_findings(directory.log, verification, request, NULL, &error);
     else if (status == KZ_CORRUPT)
         (void)print_findings(directory.log, verification, request, error.text, &unread);
     if (status != KZ_OK) exit_code = kz_report_error(&error);
+    if (verification->witness_error.status != KZ_OK)
+        exit_code = kz_report_error(&verification->witness_error);
     kz_ledger_access_close(&directory);
     return exit_code;
 }
@@ -263,6 +300,7 @@ int kz_audit_verify(const struct kz_audit_command *self, int count, char **argum
         {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
         {"--cluster-file", kz_option_text, .out = &request.cluster_file},
         {"--checkpoint", kz_option_text, .out = &saved.path},
+        {"--witnessed", kz_option_text, .out = &request.note.path},
         {"--by", kz_option_text, .out = &by}};
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))
@@ -280,6 +318,10 @@ int kz_audit_verify(const struct kz_audit_command *self, int count, char **argum
     }
     enum kz_status status = KZ_OK;
     if (is_known) status = kz_saved_proof_read_cluster(request.cluster_file, &trusted, &error);
+    if (is_known && status == KZ_OK) request.policy = trusted.witnesses;
+    if (status == KZ_OK)
+        status = kz_witnessed_note_read_pinned(&request.note, &request.policy, request.cluster_file,
+                                               &error);
     if (status == KZ_OK && saved.path != NULL)
         status = read_saved_proof(saved.path, &trusted, &proof, &error);
     if (status != KZ_OK) return kz_report_error(&error);

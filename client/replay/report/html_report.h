@@ -4,6 +4,7 @@
 #ifndef KZ_REPORT_HTML_REPORT_H
 #define KZ_REPORT_HTML_REPORT_H
 
+#include "client/replay/proof/witness_verdict.h"
 #include "client/replay/report/findings.h"
 #include "client/replay/report/html_writer.h"
 #include "client/replay/report/statistics.h"
@@ -16,6 +17,8 @@ struct kz_report_data {
     /* The index of the last entry that a trusted checkpoint covers, or 0 if there is none. Trust is
      * based on the node keys in the cluster file. */
     uint64_t signed_up_to;
+    /* NULL if no witnesses are pinned. It must be evaluated without a limit on the age. */
+    const struct kz_witness_verdict *witnesses;
     const struct kz_findings *findings;
     const char *root; /* The ledger's Merkle root, in hexadecimal. */
 };

@@ -102,3 +102,21 @@ void kz_html_count(const struct kz_html *html, const char *tag, const char *name
     const struct kz_placeholder filling = {"n", text};
     kz_html_fill(html, tag, name, &filling, 1);
 }
+
+void kz_html_begin_check(const struct kz_html *html, const char *class, const char *icon,
+                         const char *title)
+{
+    (void)fprintf(html->out,
+                  "<li class=\"%s\"><svg width=\"24\" height=\"24\" aria-hidden=\"true\">%s</svg>",
+                  class, icon);
+    kz_html_message(html, "b", title);
+    (void)fputs("<br>", html->out);
+}
+
+void kz_html_check(const struct kz_html *html, const char *class, const char *icon,
+                   const char *title, const char *detail, uint64_t number)
+{
+    kz_html_begin_check(html, class, icon, title);
+    kz_html_count(html, "small", detail, number);
+    (void)fputs("</li>\n", html->out);
+}

@@ -12,6 +12,11 @@
 #define KZ_HTML_MESSAGE_SIZE 1024
 #define KZ_PHRASE_SIZE       64 /* The buffer size for a formatted number, date or percentage. */
 
+/* The icons of the list of audit checks, as SVG paths. */
+#define KZ_ICON_CHECK_MARK "<path d=\"M3 13l6 6L21 6\"/>"
+#define KZ_ICON_DASH       "<path d=\"M4 12h16\"/>"
+#define KZ_ICON_CROSS      "<path d=\"M5 5l14 14M19 5L5 19\"/>"
+
 struct kz_html {
     FILE *out;
     const struct kz_catalogue *catalogue;
@@ -39,5 +44,14 @@ void kz_html_fill(const struct kz_html *html, const char *tag, const char *name,
 /* These two functions write the element TAG with TEXT, or with the formatted NUMBER. */
 void kz_html_put(const struct kz_html *html, const char *tag, const char *text);
 void kz_html_put_number(const struct kz_html *html, const char *tag, uint64_t number);
+
+/* Writes one item of the report's list of audit checks. TITLE and DETAIL are the names of two
+ * messages, and NUMBER is substituted into the DETAIL message. */
+void kz_html_check(const struct kz_html *html, const char *class, const char *icon,
+                   const char *title, const char *detail, uint64_t number);
+
+/* Writes the start of such an item. The caller writes the details and closes the element `li`. */
+void kz_html_begin_check(const struct kz_html *html, const char *class, const char *icon,
+                         const char *title);
 
 #endif

@@ -33,6 +33,26 @@ static void write_too_early(const struct kz_html *html, const char *tag)
     kz_html_put(html, tag, text);
 }
 
+int32_t kz_section_utc_offset_minutes(const struct kz_report_data *data)
+{
+    struct kz_territory_fields territory = {0};
+    struct kz_policy_fields policy;
+    (void)kz_machine_territory_at(data->machine, 1, &territory, &policy);
+    return territory.utc_offset_minutes;
+}
+
+void kz_section_time(const struct kz_html *html, const struct kz_report_data *data, const char *tag,
+                     const char *name, int64_t time)
+{
+    char date[KZ_PHRASE_SIZE];
+    char hour[KZ_HOUR_TEXT_SIZE];
+    int32_t minutes = 0;
+    kz_html_date(html, kz_date_at(time, kz_section_utc_offset_minutes(data), &minutes), date);
+    kz_hour_format(minutes, hour);
+    const struct kz_placeholder fillings[] = {{"date", date}, {"hour", hour}};
+    kz_html_fill(html, tag, name, fillings, 2);
+}
+
 /* ---- Offers of places, by category ---- */
 
 /* Draws a bar that shows how TOTAL offers are split between two categories. The category

@@ -38,6 +38,13 @@ void kz_section_findings(const struct kz_html *html, const struct kz_report_data
  * ledger's entries. OUT_DISCREPANCY receives the sum of the differences, which should be 0. */
 struct kz_flow kz_section_flow(const struct kz_report_data *data, uint64_t *out_discrepancy);
 
+/* Returns the UTC offset of the first territory, in whose time zone the report gives times. */
+int32_t kz_section_utc_offset_minutes(const struct kz_report_data *data);
+
+/* Writes the element TAG with the message NAME, whose {date} and {hour} are those of TIME. */
+void kz_section_time(const struct kz_html *html, const struct kz_report_data *data, const char *tag,
+                     const char *name, int64_t time);
+
 /* Writes the name of TERRITORY. */
 void kz_section_territory_name(const struct kz_html *html, const struct kz_report_data *data,
                                uint32_t territory);

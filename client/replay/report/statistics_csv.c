@@ -2,6 +2,8 @@
 /* Writes the report's statistics as CSV, one section after another. */
 #include "client/replay/report/statistics_csv.h"
 
+#include "client/replay/report/witness_summary.h"
+
 #define SINGLE_ROWS 3 /* The number of counts of places that only singles change. */
 
 /* Writes the last two cells of a row, and ends the row. The first cell is a translated label, which
@@ -135,4 +137,5 @@ void kz_statistics_csv_write(struct kz_csv *csv, const struct kz_report_data *da
     write_calls(csv, period->months);
     write_mornings(csv, period->late_dates);
     write_transfers(csv, &data->statistics->transfers);
+    kz_witness_summary_write_csv(csv, data);
 }

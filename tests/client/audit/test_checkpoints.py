@@ -44,7 +44,7 @@ def membership(signers, cluster=CLUSTER, standbys=()):
     return {"time": START, "type": "membership", "cluster": cluster, "members": members}
 
 
-class Checkpoints(audit.Case):
+class Ledger(audit.Case):
     """Eight applications, an evening, a checkpoint, two more applications, and another checkpoint."""
 
     @classmethod
@@ -58,7 +58,7 @@ class Checkpoints(audit.Case):
         self.count = 0
         if self.made is None:
             self.make()
-            Checkpoints.made = self.lines, self.since, self.first, self.second
+            Ledger.made = self.lines, self.since, self.first, self.second
         lines, self.since, self.first, self.second = self.made
         self.lines = lines[:]
         self.cluster_file = self.place / "astana.kezek"
@@ -132,6 +132,8 @@ class Checkpoints(audit.Case):
     def assert_bad(self, says, lines, *arguments):
         self.assertIn(says, self.verify(7, lines, *arguments).error)
 
+
+class Checkpoints(Ledger):
     # ---- A good ledger ----
 
     def test_a_good_ledger_says_how_far_it_is_signed(self):
@@ -369,6 +371,20 @@ class Checkpoints(audit.Case):
                         "--checkpoint", kept)
         self.add({"time": self.lines[-1]["time"]} | {key: value for key, value in other.items() if key != "time"})
         self.assert_bad(f"the checkpoints in entries {self.second + 1} and {len(self.lines)} disagree", self.lines)
+
+    def test_a_kept_checkpoint_with_the_true_root_must_have_the_true_state_and_positions(self) -> None:
+        kept = self.place / "kept"
+        whole, without_its_checkpoint = self.build(self.lines), self.build(self.lines[:self.second])
+        for changes, what in (({"positions": "ab" * 32}, "positions"), ({"queues": 9}, "positions"),
+                              ({"state": "ab" * 16}, "state"), ({"version": 4}, "version of the rules"),
+                              ({"results": "ab" * 32}, "results")):
+            forged = second.signed_by(CLUSTER, self.lines[self.second] | changes, self.signers[:2])
+            second.write(kept, second.note(CLUSTER, forged))
+            for data in (whole,) if what == "results" else (whole, without_its_checkpoint):
+                outcome = self.expect(7, "verify", "--data", data, "--cluster-file", self.cluster_file, "--checkpoint", kept)
+                self.assertIn(f"the replay disagrees on the {what} in it", outcome.error)
+        second.write(kept, second.note(CLUSTER, self.lines[self.second]))
+        self.verify(0, self.lines[:self.second], "--checkpoint", kept)
 
     # ---- Proofs ----
 

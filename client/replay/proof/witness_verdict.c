@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The evaluation of a witness policy: first the origin, then the cosignatures, then the tree. */
+#include "client/replay/proof/witness_verdict.h"
+
+#include "statemachine/base/assert.h"
+
+#include <string.h>
+
+#define TIME_MAX_S INT64_C(253402214400) /* 9999-12-31 */
+
+/* If ORIGIN ends with "/restart-N", removes that and returns N. Otherwise returns 0. */
+static uint64_t remove_restart(char *origin)
+{
+    uint64_t index = kz_origin_last_kept(origin);
+    if (index > 0) *strrchr(origin, '/') = '\0';
+    return index;
+}
+
+static void list_pinned_restarts(struct kz_witness_verdict *verdict)
+{
+    char origin[sizeof verdict->origin];
+    memcpy(origin, verdict->policy.origin, sizeof origin);
+    for (uint64_t index = remove_restart(origin); index > 0; index = remove_restart(origin)) {
+        KZ_ASSERT(verdict->pinned_restart_count < KZ_RESTARTS_MAX);
+        verdict->pinned_restarts[verdict->pinned_restart_count++] = index;
+    }
+}
+
+/* Returns the lowest N if VERDICT's origin is the pinned one followed by one or more "/restart-N",
+ * and otherwise 0. */
+static uint64_t find_restart(const struct kz_witness_verdict *verdict)
+{
+    uint64_t lowest = UINT64_MAX;
+    char origin[sizeof verdict->origin];
+    memcpy(origin, verdict->origin, sizeof origin);
+    for (uint64_t index = remove_restart(origin); index > 0; index = remove_restart(origin)) {
+        if (index < lowest) lowest = index;
+        if (strcmp(origin, verdict->policy.origin) == 0) return lowest;
+    }
+    return 0;
+}
+
+static bool has_name(const struct kz_witnessed_checkpoint *checkpoint, const char *name)
+{
+    for (unsigned i = 0; i < checkpoint->count; i++) {
+        if (strcmp(checkpoint->cosignatures[i].name, name) == 0) return true;
+    }
+    return false;
+}
+
+static struct kz_witness_finding examine(const struct kz_witnessed_checkpoint *checkpoint,
+                                         const struct kz_verifier_key *witness,
+                                         uint32_t max_age_hours, int64_t now_s)
+{
+    struct kz_witness_finding finding = {.state = KZ_COSIGNATURE_MISSING};
+    const struct kz_cosignature *cosignature = kz_cosignature_find(checkpoint, witness);
+    if (cosignature == NULL) {
+        if (has_name(checkpoint, witness->name)) finding.state = KZ_COSIGNATURE_INVALID;
+        return finding;
+    }
+
+    int64_t time_s = cosignature->time_s < TIME_MAX_S ? cosignature->time_s : TIME_MAX_S;
+    finding.time_ms = time_s * 1000;
+    finding.state = KZ_COSIGNATURE_COUNTED;
+    if (max_age_hours == 0) return finding;
+    if (now_s - time_s > (int64_t)max_age_hours * 3600) finding.state = KZ_COSIGNATURE_TOO_OLD;
+    if (time_s - now_s > KZ_WITNESS_CLOCK_SKEW_S) finding.state = KZ_COSIGNATURE_IN_FUTURE;
+    return finding;
+}
+
+static enum kz_witness_outcome count(struct kz_witness_verdict *verdict,
+                                     const struct kz_witnessed_checkpoint *checkpoint,
+                                     enum kz_tree_relation relation, int64_t now_s)
+{
+    const struct kz_witness_policy *policy = &verdict->policy;
+    bool is_cosigned = false;
+
+    verdict->finding_count = policy->witnesses.count;
+    for (unsigned i = 0; i < verdict->finding_count; i++) {
+        struct kz_witness_finding *finding = &verdict->findings[i];
+        *finding = examine(checkpoint, &policy->witnesses.keys[i], policy->max_age_hours, now_s);
+        is_cosigned |= finding->time_ms > 0;
+        verdict->counted += finding->state == KZ_COSIGNATURE_COUNTED;
+    }
+    if (is_cosigned && relation == KZ_TREE_DIFFERENT) return KZ_WITNESSED_OTHER_ROOT;
+    if (is_cosigned && relation == KZ_TREE_LONGER) return KZ_WITNESSED_MORE;
+    return verdict->counted > 0 && verdict->counted >= policy->required ? KZ_WITNESSED
+                                                                        : KZ_WITNESSED_BY_TOO_FEW;
+}
+
+void kz_witness_verdict_evaluate(const struct kz_witness_policy *policy,
+                                 const struct kz_witnessed_checkpoint *checkpoint,
+                                 enum kz_tree_relation relation, int64_t now_s,
+                                 struct kz_witness_verdict *out_verdict)
+{
+    struct kz_witness_verdict verdict = {
+        .policy = *policy, .outcome = KZ_WITNESSED_NOTHING, .size = checkpoint->size};
+
+    KZ_ASSERT(kz_witness_policy_is_pinned(policy));
+    KZ_ASSERT(policy->required <= policy->witnesses.count);
+    list_pinned_restarts(&verdict);
+    if (checkpoint->size > 0) {
+        memcpy(verdict.origin, checkpoint->origin, sizeof verdict.origin);
+        if (strcmp(checkpoint->origin, policy->origin) == 0) {
+            verdict.outcome = count(&verdict, checkpoint, relation, now_s);
+        } else {
+            verdict.restart_index = find_restart(&verdict);
+            verdict.outcome =
+                verdict.restart_index > 0 ? KZ_WITNESSED_RESTART : KZ_WITNESSED_OTHER_ORIGIN;
+        }
+    }
+    *out_verdict = verdict;
+}
+
+bool kz_witness_verdict_fails(const struct kz_witness_verdict *verdict)
+{
+    if (verdict->outcome == KZ_WITNESSED_OTHER_ROOT || verdict->outcome == KZ_WITNESSED_MORE)
+        return true;
+    return verdict->outcome != KZ_WITNESSED && verdict->policy.required > 0;
+}
+
+uint64_t kz_witness_verdict_seen(const struct kz_witness_verdict *verdict)
+{
+    bool is_same = verdict->outcome == KZ_WITNESSED || verdict->outcome == KZ_WITNESSED_BY_TOO_FEW;
+    return is_same && verdict->counted > 0 ? verdict->size : 0;
+}
