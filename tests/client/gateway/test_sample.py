@@ -33,6 +33,7 @@ class Sample(unittest.TestCase):
                 path.parent.mkdir(exist_ok=True)
                 path.write_text(text)
                 path.chmod(0o700)
+            subprocess.run([portal.KEZEK, "--key", f"{directory}/log-key", "key", "show"], check=True, capture_output=True)
             for command, sample in ([], SAMPLE), (["messages"], MESSAGES):
                 text = re.sub(r"^# (?=[a-z-]+ = )", "", sample.read_text(), flags=re.MULTILINE)
                 pathlib.Path(directory, "conf").write_text(re.sub(r"= /\S*/", f"= {directory}/", text))
