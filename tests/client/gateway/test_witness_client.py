@@ -1,0 +1,190 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""The gateway's witness client against scripted witnesses, which can also be broken or hostile.
+
+The tests in tests/cluster use the stock witness.
+"""
+import base64
+import hashlib
+import http.server
+import pathlib
+import re
+import struct
+import subprocess
+import tempfile
+import threading
+import time
+import unittest
+
+from cryptography.hazmat.primitives import serialization
+from cryptography.hazmat.primitives.asymmetric import ed25519
+
+import portal
+
+ORIGIN = "kezek.example.kz"
+
+
+class ScriptedWitness(http.server.ThreadingHTTPServer):
+    """Cosigns any checkpoint whose old size is right, unless `reply` has another status and body."""
+
+    def __init__(self, name, reply=None):
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.name, self.reply, self.size, self.paths = name, reply, 0, []
+        self.key = ed25519.Ed25519PrivateKey.generate()
+        public = b"\4" + self.key.public_key().public_bytes(serialization.Encoding.Raw, serialization.PublicFormat.Raw)
+        self.key_id = hashlib.sha256(f"{name}\n".encode() + public).digest()[:4]
+        self.vkey = f"{name}+{self.key_id.hex()}+{base64.b64encode(public).decode()}"
+        self.option = f"{self.vkey} http://127.0.0.1:{self.server_port}/prefix/"
+        threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
+
+    def __exit__(self, *_):
+        self.shutdown()
+        self.server_close()
+
+    def handle_error(self, *_):
+        """The gateway closes the connection of an oversized response."""
+
+    def respond(self, request):
+        if self.reply is not None:
+            return self.reply
+        proof, text, _ = request.split("\n\n")
+        if not f"{proof}\n".startswith(f"old {self.size}\n"):
+            return 409, f"{self.size}\n"
+        self.size = int(text.split("\n")[1])
+        now = int(time.time())
+        signature = self.key.sign(f"cosignature/v1\ntime {now}\n{text}\n".encode())
+        return 200, f"— {self.name} {base64.b64encode(self.key_id + struct.pack('>Q', now) + signature).decode()}\n"
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        self.server.paths.append(self.path)
+        status, body = self.server.respond(self.rfile.read(int(self.headers["Content-Length"])).decode())
+        self.send_response(status)
+        self.send_header("Location", "/elsewhere")
+        self.end_headers()
+        self.wfile.write(body.encode())
+
+    def log_message(self, *_):
+        pass
+
+
+class WitnessClient(unittest.TestCase):
+    def setUp(self):
+        self.directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.log_key = self.directory / "log-key"
+        subprocess.run([portal.KEZEK, "--key", self.log_key, "key", "show"], check=True, capture_output=True)
+        self.log_options = ["--log-key", str(self.log_key), "--log-origin", ORIGIN]
+
+    def witness(self, name, reply=None):
+        return self.enterContext(ScriptedWitness(name, reply))
+
+    def start(self, *witnesses):
+        options = [word for witness in witnesses for word in ("--witness", witness.option)]
+        self.town = self.enterContext(portal.Town("2026-11-24T10:00:00+05:00", 1, 1, *self.log_options, *options))
+
+    def report(self):
+        return {witness["name"]: witness for witness in self.town.get("/api/v1/witnesses")[1]["witnesses"]}
+
+    def wait_for_states(self, expected):
+        self.town.wait_for(lambda: {name: witness["state"] for name, witness in self.report().items()} == expected)
+
+    def note(self):
+        status, text = self.town.get("/witnessed/checkpoint")
+        return text.decode() if status == 200 else ""
+
+    def log(self):
+        return (self.town.directory / "gateway.log").read_text()
+
+    def test_broken_witnesses_are_reported_and_do_not_hide_a_working_one(self):
+        replies = {"unknown_log": (404, ""), "unknown_key": (403, ""), "fork": (422, "secret"),
+                   "invalid": (307, ""), "unreachable": (200, "x" * 5_000_000), "ahead": (409, f"{2 ** 63 - 1}\n")}
+        broken = [self.witness(state, reply) for state, reply in replies.items()]
+        good = self.witness("cosigned")
+        good.size = 1  # The gateway learns this from a conflict.
+        self.start(*broken, good)
+        self.wait_for_states({state: state for state in (*replies, "cosigned")})
+
+        self.town.wait_for(lambda: "\n— cosigned " in self.note())
+        self.assertEqual(re.findall("^— (\\S+)", self.note(), re.MULTILINE), [ORIGIN, "cosigned"])
+        self.assertEqual({path for witness in (*broken, good) for path in witness.paths}, {"/prefix/add-checkpoint"})
+        self.assertEqual((self.town.figure('witness_fork{witness="fork"}'),
+                          self.town.figure('witness_fork{witness="cosigned"}')), (1, 0))
+        self.town.wait_for(lambda: "witness_fork witness=fork" in self.log())
+        self.assertNotIn("secret", self.log() + str(self.report()))
+        self.assertEqual(self.town.state(), b"ready\n")
+
+    def test_cosignatures_and_silence_survive_a_restart(self):
+        witness = self.witness("one")
+        self.start(witness)
+        self.town.wait_for(lambda: "\n— one " in self.note())
+        witness.reply = 503, ""
+        self.town.stop("gateway")
+        file = self.town.directory / "copy/witnesses"
+        lines = file.read_text().split("\n")
+        key, since, *rest = lines[1].split(" ")
+        lines[1] = " ".join([key, str(int(since) - 86400), *rest])
+        file.write_text("\n".join(lines))
+
+        self.town.start_gateway()
+        self.wait_for_states({"one": "unreachable"})
+        self.assertEqual(self.note(), "\n".join(lines[3:]))
+        self.assertIn(b"kezek/cosignature/one ", self.town.get("/witnessed/link/1")[1])
+        self.assertTrue(self.report()["one"]["is_silent"])
+        self.assertGreaterEqual(self.town.figure('witness_silent_seconds{witness="one"}'), 86400)
+        self.assertIn("witness_silent witness=one hours=24", self.log())
+
+        # A saved note of another history is still published, but no proof is linked to it.
+        self.town.stop("gateway")
+        root = base64.b64encode(bytes(32)).decode()
+        text = "\n".join([ORIGIN, lines[4], root])
+        witness.reply, witness.size = None, 0
+        cosignature = witness.respond(f"old 0\n\n{text}\n\n")[1]
+        file.write_text("\n".join(lines[:3]) + f"\n{text}\n\n{cosignature}")
+        witness.reply = 422, ""
+        self.town.start_gateway()
+        self.wait_for_states({"one": "fork"})
+        self.assertIn(root, self.note())
+        self.assertEqual(self.town.get("/witnessed/link/1")[0], 503)
+
+        self.town.stop("gateway")
+        file.write_text("damaged")
+        witness.reply = None
+        self.town.start_gateway()
+        self.wait_for_states({"one": "cosigned"})
+        self.assertFalse(self.report()["one"]["is_silent"])
+        self.assertIn("witness_state_lost", self.log())
+
+    def test_a_log_without_witnesses_signs_the_tree_of_the_nodes(self):
+        self.start()
+        self.town.wait_for(lambda: self.note().split("\n")[1:3]
+                           == str(self.town.get("/checkpoint")[1], "utf-8").split("\n")[1:3] if self.note() else False)
+        for path, status in (("/witnessed/link/1", 503), ("/consistency/3/2", 400), ("/consistency/1/99999", 404),
+                             ("/consistency/2/2", 200), ("/api/v1/witnesses?territory=x", 400),
+                             ("/api/v1/witnesses?territory=9", 404)):
+            self.assertEqual(self.town.get(path)[0], status, path)
+
+    def test_wrong_options_are_refused(self):
+        vkey = self.witness("one").vkey
+        missing = self.directory / "missing"
+        for options, advice in (
+                (["--witness", f"{vkey} https://a.example"], "--witness needs --log-key and --log-origin"),
+                (self.log_options[:2], "--log-key needs --log-origin"),
+                (self.log_options[2:], "--log-origin needs --log-key"),
+                ([*self.log_options[:3], "two words"], "without spaces"),
+                ([*self.log_options, "--witness", vkey], "a verifier key, a space and a URL"),
+                ([*self.log_options, "--witness", f"{vkey} file:///etc"], "a URL such as"),
+                ([*self.log_options, "--witness", f"x{vkey} https://a.example"], "does not match its ID"),
+                (["--log-key", missing, *self.log_options[2:]], "restore the key from the backup")):
+            for check in [], ["--check-config"]:
+                with self.subTest(advice, check=check):
+                    done = subprocess.run([portal.GATEWAY, "--endpoints", "127.0.0.1:1", "--key", "key", "--data", "data",
+                                           *options, *check], cwd=self.directory, capture_output=True, text=True,
+                                          timeout=portal.cluster.PATIENCE_S)
+                    self.assertEqual(done.returncode, 2)
+                    self.assertIn(advice, done.stderr)
+        self.assertFalse(missing.exists())
+
+
+if __name__ == "__main__":
+    unittest.main()
