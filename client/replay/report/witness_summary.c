@@ -6,6 +6,9 @@
 
 #include <string.h>
 
+/* The style is inline, so that a report without witnesses does not change by a byte. */
+#define PARAGRAPH "p style=\"margin-top: 12px\""
+
 /* The names of the messages for each outcome. */
 static const struct {
     const char *title;
@@ -53,7 +56,7 @@ static void write_detail(const struct kz_html *html, const struct kz_witness_ver
 static void write_witness(const struct kz_html *html, const struct kz_report_data *data, unsigned i)
 {
     const struct kz_witness_finding *finding = &data->witnesses->findings[i];
-    (void)fputs("<p>", html->out);
+    (void)fputs("<" PARAGRAPH ">", html->out);
     kz_html_put(html, "code", data->witnesses->policy.witnesses.keys[i].name);
     (void)fputs("<br>", html->out);
     if (finding->time_ms > 0)
@@ -79,7 +82,7 @@ void kz_witness_summary_write_html(const struct kz_html *html, const struct kz_r
     write_detail(html, verdict);
     for (unsigned i = 0; i < verdict->finding_count; i++)
         write_witness(html, data, i);
-    if (is_witnessed) kz_html_message(html, "p class=\"quiet\"", "witnessed_note");
+    if (is_witnessed) kz_html_message(html, PARAGRAPH " class=\"quiet\"", "witnessed_note");
     (void)fputs("</li>\n", html->out);
 
     if (count_later(data) > 0)
