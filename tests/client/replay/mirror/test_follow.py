@@ -100,6 +100,18 @@ class Follow(City):
         self.apply()
         self.assertEqual(self.follower.start("--to", str(self.last_index())).wait(), 0, self.follower.log())
 
+    def test_pinned_witnesses_survive_an_update_and_are_never_described(self) -> None:
+        described = json.loads(self.run_program(KEZEK, "cluster", "describe"))
+        witnesses = {"origin": "kezek.example.kz", "required": 0, "max_age_hours": 48,
+                     "keys": ["one.example+c2395db8+BIqI4910CfGV/VLbLTy6XXLKZwm/HZQSG/N0iAG0D29c"]}
+        file = self.nodes.directory / "pinned.kezek"
+        file.write_text(json.dumps(described | {"nodes": described["nodes"][:1], "witnesses": witnesses}))
+        self.follower.cluster = ["--cluster-file", str(file)]
+        self.follower.start().wait_for("entries are stored and verified")
+        cluster.wait_for(lambda: len(json.loads(file.read_text())["nodes"]) == 3, what="the other nodes in the file")
+        self.assertEqual(json.loads(file.read_text())["witnesses"], witnesses)
+        self.assertNotIn("witnesses", self.run_program(KEZEK, "cluster", "describe", "--cluster-file", str(file)))
+
     def test_questions_are_answered_while_it_follows(self):
         self.apply()
         self.follower.start("--image-every", "1000").wait_for("entries are stored and verified")
