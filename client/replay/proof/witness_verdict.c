@@ -68,9 +68,9 @@ static struct kz_witness_finding examine(const struct kz_witnessed_checkpoint *c
     return finding;
 }
 
-static enum kz_witness_outcome count(struct kz_witness_verdict *verdict,
-                                     const struct kz_witnessed_checkpoint *checkpoint,
-                                     enum kz_tree_relation relation, int64_t now_s)
+static enum kz_witnessed_outcome count(struct kz_witness_verdict *verdict,
+                                       const struct kz_witnessed_checkpoint *checkpoint,
+                                       enum kz_tree_relation relation, int64_t now_s)
 {
     const struct kz_witness_policy *policy = &verdict->policy;
     bool is_cosigned = false;

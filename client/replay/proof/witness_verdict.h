@@ -23,7 +23,7 @@ enum kz_tree_relation {
     KZ_TREE_LONGER,     /* The ledger ends before the witnessed size. */
 };
 
-enum kz_witness_outcome {
+enum kz_witnessed_outcome {
     KZ_WITNESSED,              /* At least one witness counts, and as many as are required. */
     KZ_WITNESSED_BY_TOO_FEW,   /* Fewer count than are required, or none. */
     KZ_WITNESSED_NOTHING,      /* There is no witnessed checkpoint. */
@@ -48,7 +48,7 @@ struct kz_witness_finding {
 
 struct kz_witness_verdict {
     struct kz_witness_policy policy;
-    enum kz_witness_outcome outcome;
+    enum kz_witnessed_outcome outcome;
     char origin[KZ_KEY_NAME_SIZE_MAX + 1]; /* The checkpoint's origin. */
     uint64_t size;                         /* The checkpoint's size. */
     /* For KZ_WITNESSED_RESTART, the lowest N of the restarts that the policy does not have. */
