@@ -167,6 +167,7 @@ class WitnessClient(unittest.TestCase):
     def test_wrong_options_are_refused(self):
         vkey = self.witness("one").vkey
         missing = self.directory / "missing"
+        gateway = [portal.GATEWAY, "--endpoints", "127.0.0.1:1", "--key", "key", "--data", "data"]
         for options, advice in (
                 (["--witness", f"{vkey} https://a.example"], "--witness needs --log-key and --log-origin"),
                 (self.log_options[:2], "--log-key needs --log-origin"),
@@ -178,9 +179,8 @@ class WitnessClient(unittest.TestCase):
                 (["--log-key", missing, *self.log_options[2:]], "restore the key from the backup")):
             for check in [], ["--check-config"]:
                 with self.subTest(advice, check=check):
-                    done = subprocess.run([portal.GATEWAY, "--endpoints", "127.0.0.1:1", "--key", "key", "--data", "data",
-                                           *options, *check], cwd=self.directory, capture_output=True, text=True,
-                                          timeout=portal.cluster.PATIENCE_S)
+                    done = subprocess.run([*gateway, *options, *check], cwd=self.directory, capture_output=True,
+                                          text=True, timeout=portal.cluster.PATIENCE_S)
                     self.assertEqual(done.returncode, 2)
                     self.assertIn(advice, done.stderr)
         self.assertFalse(missing.exists())
