@@ -19,6 +19,7 @@ static void print_summary(const struct kz_witness_verdict *verdict)
     switch (verdict->outcome) {
     case KZ_WITNESSED:
     case KZ_WITNESSED_BY_TOO_FEW:
+    case KZ_WITNESSED_OLD_TREE:
         (void)printf("entries 1 to %" PRIu64 " of %s, by %u of %u pinned witnesses (%u required)\n",
                      verdict->size, policy->origin, verdict->counted, policy->witnesses.count,
                      policy->required);
@@ -143,6 +144,14 @@ enum kz_status kz_witness_statement_check_ledger(const struct kz_witness_verdict
                             "%" PRIu64 " entries (%s): it was truncated, or the copy is older than "
                             "the note. Keep the note, and verify a newer copy with it",
                             last, verdict->size, path);
+    if (verdict->outcome == KZ_WITNESSED_OLD_TREE)
+        return kz_error_set(
+            error, KZ_CORRUPT,
+            "entries were withheld from the witnesses: they cosigned %s recently, but it covers "
+            "only %" PRIu64
+            " entries, and later ones are older than max_age_hours. Ask the witnesses for the size "
+            "that they hold, and the department for the reason",
+            path, verdict->size);
     return fail(verdict, path, "save GET /witnessed/checkpoint again and then take a new copy",
                 error);
 }

@@ -39,8 +39,31 @@ enum kz_status kz_witnessed_note_read_pinned(struct kz_witnessed_note *note,
                         cluster_file == NULL ? "the file" : cluster_file);
 }
 
+/* Reads the time of the first entry after the first SIZE, and leaves OUT_TIME_S unchanged if there
+ * is none. The cluster's own entries are skipped, because no checkpoint has to follow them. */
+static enum kz_status read_unseen_time(struct kz_log *log, uint64_t size, int64_t *out_time_s,
+                                       struct kz_error *error)
+{
+    bool is_found = false;
+
+    for (uint64_t index = size + 1; !is_found && index <= kz_log_last_index(log); index++) {
+        struct kz_batch *batch = NULL;
+        uint32_t record_size = 0;
+        enum kz_status status = kz_log_read(log, index, 1, 0, &batch, error);
+        if (status != KZ_OK) return status;
+
+        const uint8_t *record = kz_batch_record(batch, 0, &record_size);
+        is_found = !kz_type_is_cluster(kz_record_type(record));
+        /* A forged time before 1970 must count as old, and not as the absence of an entry. */
+        if (is_found)
+            *out_time_s = kz_record_time(record) < 1000 ? 1 : kz_record_time(record) / 1000;
+        kz_batch_release(batch);
+    }
+    return KZ_OK;
+}
+
 enum kz_status kz_witnessed_note_compare(const struct kz_witnessed_note *note, struct kz_log *log,
-                                         enum kz_tree_relation *out_relation,
+                                         struct kz_tree_comparison *out_tree,
                                          struct kz_error *error)
 {
     const struct kz_witnessed_checkpoint *checkpoint = &note->checkpoint;
@@ -48,15 +71,19 @@ enum kz_status kz_witnessed_note_compare(const struct kz_witnessed_note *note, s
     uint8_t root[KZ_LEAF_HASH_SIZE];
 
     if (checkpoint->size == 0 || checkpoint->size > kz_log_last_index(log)) {
-        *out_relation = checkpoint->size == 0 ? KZ_TREE_CONSISTENT : KZ_TREE_LONGER;
+        *out_tree = (struct kz_tree_comparison){
+            .relation = checkpoint->size == 0 ? KZ_TREE_CONSISTENT : KZ_TREE_LONGER};
         return KZ_OK;
     }
-    enum kz_status status = kz_tlog_tiles(log, checkpoint->size, &tiles, error);
+    int64_t time_s = 0;
+    enum kz_status status = read_unseen_time(log, checkpoint->size, &time_s, error);
+    if (status == KZ_OK) status = kz_tlog_tiles(log, checkpoint->size, &tiles, error);
     if (status != KZ_OK) return status;
     kz_tiles_root(tiles, root);
     kz_tiles_destroy(tiles);
-    *out_relation =
-        memcmp(root, checkpoint->root, sizeof root) == 0 ? KZ_TREE_CONSISTENT : KZ_TREE_DIFFERENT;
+    bool is_same = memcmp(root, checkpoint->root, sizeof root) == 0;
+    *out_tree =
+        (struct kz_tree_comparison){is_same ? KZ_TREE_CONSISTENT : KZ_TREE_DIFFERENT, time_s};
     return KZ_OK;
 }
 

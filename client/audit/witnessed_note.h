@@ -25,7 +25,7 @@ enum kz_status kz_witnessed_note_read_pinned(struct kz_witnessed_note *note,
 /* Compares NOTE's tree with LOG. An absent note is consistent with every ledger. It takes about 0.3
  * µs per entry. Errors: KZ_CORRUPT, KZ_IO, KZ_NO_MEMORY. */
 enum kz_status kz_witnessed_note_compare(const struct kz_witnessed_note *note, struct kz_log *log,
-                                         enum kz_tree_relation *out_relation,
+                                         struct kz_tree_comparison *out_tree,
                                          struct kz_error *error);
 
 /* Formats the link from the first AT entries of LOG to NOTE, which must be consistent with LOG and

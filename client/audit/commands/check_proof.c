@@ -88,7 +88,8 @@ static enum kz_status conclude(const char *path, const struct kz_proof_text *pro
 
     if (is_pinned) {
         kz_witness_verdict_evaluate(&known->witnesses, &proof->checkpoint.link.checkpoint,
-                                    KZ_TREE_CONSISTENT, time(NULL), &verdict);
+                                    (struct kz_tree_comparison){.relation = KZ_TREE_CONSISTENT},
+                                    time(NULL), &verdict);
         if (kz_witness_verdict_fails(&verdict)) {
             kz_witness_statement_print(&verdict, at);
             return kz_witness_statement_check_proof(&verdict, path, at, error);

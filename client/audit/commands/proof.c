@@ -132,17 +132,17 @@ static enum kz_status find_checkpoint(struct kz_log *log, uint64_t at, bool with
 static enum kz_status check_note(struct kz_log *log, const struct kz_witnessed_note *note,
                                  struct kz_error *error)
 {
-    enum kz_tree_relation relation = KZ_TREE_DIFFERENT;
+    struct kz_tree_comparison tree = {.relation = KZ_TREE_DIFFERENT};
     if (note->path == NULL) return KZ_OK;
-    enum kz_status status = kz_witnessed_note_compare(note, log, &relation, error);
+    enum kz_status status = kz_witnessed_note_compare(note, log, &tree, error);
     if (status != KZ_OK) return status;
 
-    if (relation == KZ_TREE_LONGER)
+    if (tree.relation == KZ_TREE_LONGER)
         return kz_error_set(error, KZ_MISMATCH,
                             "the ledger ends with entry %" PRIu64 ", but %s covers %" PRIu64
                             " entries: take a newer copy",
                             kz_log_last_index(log), note->path, note->checkpoint.size);
-    if (relation == KZ_TREE_DIFFERENT)
+    if (tree.relation == KZ_TREE_DIFFERENT)
         return kz_error_set(error, KZ_MISMATCH,
                             "%s does not match the first %" PRIu64
                             " entries of this ledger. `kezek-audit verify --witnessed` shows "

@@ -233,18 +233,18 @@ static int write_witnessed_report(const struct kz_ledger_access *source,
     struct kz_witness_verdict now;
     struct kz_witness_verdict timeless;
     struct kz_error error = {.text = ""};
-    enum kz_tree_relation relation = KZ_TREE_DIFFERENT;
-    if (kz_witnessed_note_compare(note, source->log, &relation, &error) != KZ_OK)
+    struct kz_tree_comparison tree = {.relation = KZ_TREE_DIFFERENT};
+    if (kz_witnessed_note_compare(note, source->log, &tree, &error) != KZ_OK)
         return kz_report_error(&error);
 
-    kz_witness_verdict_evaluate(&policy, &note->checkpoint, relation, time(NULL), &now);
+    kz_witness_verdict_evaluate(&policy, &note->checkpoint, tree, time(NULL), &now);
     policy.max_age_hours = 0;
-    kz_witness_verdict_evaluate(&policy, &note->checkpoint, relation, 0, &timeless);
+    kz_witness_verdict_evaluate(&policy, &note->checkpoint, tree, 0, &timeless);
     int exit_code = KZ_EXIT_OK;
     if (kz_witness_verdict_fails(&now) == kz_witness_verdict_fails(&timeless))
         exit_code = write_report(source, catalogue, request, &timeless);
     else
-        kz_report("no report was written, because of the time of the cosignatures");
+        kz_report("no report was written, because the witnesses do not satisfy max_age_hours");
     if (kz_witness_statement_check_ledger(&now, note->path, last, &error) == KZ_OK)
         return exit_code;
     kz_witness_statement_print(&now, last);

@@ -183,12 +183,12 @@ static enum kz_status check_files(const char *data, struct kz_error *error)
 static enum kz_status check_witnesses(struct kz_log *log, struct verification *verification,
                                       const struct verify_request *request, struct kz_error *error)
 {
-    enum kz_tree_relation relation = KZ_TREE_DIFFERENT;
+    struct kz_tree_comparison tree = {.relation = KZ_TREE_DIFFERENT};
     if (!kz_witness_policy_is_pinned(&request->policy)) return KZ_OK;
-    enum kz_status status = kz_witnessed_note_compare(&request->note, log, &relation, error);
+    enum kz_status status = kz_witnessed_note_compare(&request->note, log, &tree, error);
     if (status != KZ_OK) return status;
 
-    kz_witness_verdict_evaluate(&request->policy, &request->note.checkpoint, relation, time(NULL),
+    kz_witness_verdict_evaluate(&request->policy, &request->note.checkpoint, tree, time(NULL),
                                 &verification->witnesses);
     verification->has_witnesses = true;
     (void)kz_witness_statement_check_ledger(&verification->witnesses, request->note.path,

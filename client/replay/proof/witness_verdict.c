@@ -48,6 +48,11 @@ static bool has_name(const struct kz_witnessed_checkpoint *checkpoint, const cha
     return false;
 }
 
+static bool is_too_old(int64_t time_s, uint32_t max_age_hours, int64_t now_s)
+{
+    return max_age_hours > 0 && now_s - time_s > (int64_t)max_age_hours * 3600;
+}
+
 static struct kz_witness_finding examine(const struct kz_witnessed_checkpoint *checkpoint,
                                          const struct kz_verifier_key *witness,
                                          uint32_t max_age_hours, int64_t now_s)
@@ -63,14 +68,14 @@ static struct kz_witness_finding examine(const struct kz_witnessed_checkpoint *c
     finding.time_ms = time_s * 1000;
     finding.state = KZ_COSIGNATURE_COUNTED;
     if (max_age_hours == 0) return finding;
-    if (now_s - time_s > (int64_t)max_age_hours * 3600) finding.state = KZ_COSIGNATURE_TOO_OLD;
+    if (is_too_old(time_s, max_age_hours, now_s)) finding.state = KZ_COSIGNATURE_TOO_OLD;
     if (time_s - now_s > KZ_WITNESS_CLOCK_SKEW_S) finding.state = KZ_COSIGNATURE_IN_FUTURE;
     return finding;
 }
 
 static enum kz_witnessed_outcome count(struct kz_witness_verdict *verdict,
                                        const struct kz_witnessed_checkpoint *checkpoint,
-                                       enum kz_tree_relation relation, int64_t now_s)
+                                       struct kz_tree_comparison tree, int64_t now_s)
 {
     const struct kz_witness_policy *policy = &verdict->policy;
     bool is_cosigned = false;
@@ -82,15 +87,18 @@ static enum kz_witnessed_outcome count(struct kz_witness_verdict *verdict,
         is_cosigned |= finding->time_ms > 0;
         verdict->counted += finding->state == KZ_COSIGNATURE_COUNTED;
     }
-    if (is_cosigned && relation == KZ_TREE_DIFFERENT) return KZ_WITNESSED_OTHER_ROOT;
-    if (is_cosigned && relation == KZ_TREE_LONGER) return KZ_WITNESSED_MORE;
-    return verdict->counted > 0 && verdict->counted >= policy->required ? KZ_WITNESSED
-                                                                        : KZ_WITNESSED_BY_TOO_FEW;
+    if (is_cosigned && tree.relation == KZ_TREE_DIFFERENT) return KZ_WITNESSED_OTHER_ROOT;
+    if (is_cosigned && tree.relation == KZ_TREE_LONGER) return KZ_WITNESSED_MORE;
+    if (verdict->counted == 0 || verdict->counted < policy->required)
+        return KZ_WITNESSED_BY_TOO_FEW;
+    bool is_old =
+        tree.unseen_time_s > 0 && is_too_old(tree.unseen_time_s, policy->max_age_hours, now_s);
+    return is_old ? KZ_WITNESSED_OLD_TREE : KZ_WITNESSED;
 }
 
 void kz_witness_verdict_evaluate(const struct kz_witness_policy *policy,
                                  const struct kz_witnessed_checkpoint *checkpoint,
-                                 enum kz_tree_relation relation, int64_t now_s,
+                                 struct kz_tree_comparison tree, int64_t now_s,
                                  struct kz_witness_verdict *out_verdict)
 {
     struct kz_witness_verdict verdict = {
@@ -102,7 +110,7 @@ void kz_witness_verdict_evaluate(const struct kz_witness_policy *policy,
     if (checkpoint->size > 0) {
         memcpy(verdict.origin, checkpoint->origin, sizeof verdict.origin);
         if (strcmp(checkpoint->origin, policy->origin) == 0) {
-            verdict.outcome = count(&verdict, checkpoint, relation, now_s);
+            verdict.outcome = count(&verdict, checkpoint, tree, now_s);
         } else {
             verdict.restart_index = find_restart(&verdict);
             verdict.outcome =
@@ -121,6 +129,8 @@ bool kz_witness_verdict_fails(const struct kz_witness_verdict *verdict)
 
 uint64_t kz_witness_verdict_seen(const struct kz_witness_verdict *verdict)
 {
-    bool is_same = verdict->outcome == KZ_WITNESSED || verdict->outcome == KZ_WITNESSED_BY_TOO_FEW;
+    bool is_same = verdict->outcome == KZ_WITNESSED ||
+                   verdict->outcome == KZ_WITNESSED_BY_TOO_FEW ||
+                   verdict->outcome == KZ_WITNESSED_OLD_TREE;
     return is_same && verdict->counted > 0 ? verdict->size : 0;
 }

@@ -23,9 +23,19 @@ enum kz_tree_relation {
     KZ_TREE_LONGER,     /* The ledger ends before the witnessed size. */
 };
 
+struct kz_tree_comparison {
+    enum kz_tree_relation relation;
+    /* The time of the first entry after the witnessed tree, other than the cluster's own entries,
+     * in seconds since 1970. It is 0 if there is none. */
+    int64_t unseen_time_s;
+};
+
 enum kz_witnessed_outcome {
-    KZ_WITNESSED,              /* At least one witness counts, and as many as are required. */
-    KZ_WITNESSED_BY_TOO_FEW,   /* Fewer count than are required, or none. */
+    KZ_WITNESSED,            /* At least one witness counts, and as many as are required. */
+    KZ_WITNESSED_BY_TOO_FEW, /* Fewer count than are required, or none. */
+    /* Enough count, but an entry that is older than the policy's limit is not witnessed. Witnesses
+     * cosign an old tree again on request, so a recent cosignature alone proves no recent tree. */
+    KZ_WITNESSED_OLD_TREE,
     KZ_WITNESSED_NOTHING,      /* There is no witnessed checkpoint. */
     KZ_WITNESSED_OTHER_ORIGIN, /* The origin is not the pinned one. */
     KZ_WITNESSED_RESTART,      /* The origin is the pinned one, followed by "/restart-N". */
@@ -67,7 +77,7 @@ struct kz_witness_verdict {
  * 1970, matters only if POLICY limits the age. */
 void kz_witness_verdict_evaluate(const struct kz_witness_policy *policy,
                                  const struct kz_witnessed_checkpoint *checkpoint,
-                                 enum kz_tree_relation relation, int64_t now_s,
+                                 struct kz_tree_comparison tree, int64_t now_s,
                                  struct kz_witness_verdict *out_verdict);
 
 /* Returns true if VERDICT fails the verification. A policy that requires no witness fails only if a

@@ -16,6 +16,7 @@ static const struct {
 } outcomes[] = {
     [KZ_WITNESSED] = {"witnessed", "witnessed_detail"},
     [KZ_WITNESSED_BY_TOO_FEW] = {"witnessed_few", "witnessed_detail"},
+    [KZ_WITNESSED_OLD_TREE] = {"witnessed_few", "witnessed_detail"},
     [KZ_WITNESSED_NOTHING] = {"witnessed_nothing", "witnessed_nothing_detail"},
     [KZ_WITNESSED_OTHER_ORIGIN] = {"witnessed_origin", "witnessed_origin_detail"},
     [KZ_WITNESSED_RESTART] = {"restarted", "witnessed_restart_detail"},

@@ -112,6 +112,17 @@ class Verify(Witnessed):
         for time_s in (now - 47 * 3600, now + 3000):
             self.audit(0, "verify", self.tree(PAPER, COURT, time_s=time_s))
 
+    def test_a_recent_cosignature_of_an_old_tree_does_not_satisfy_the_age(self) -> None:
+        now = int(time.time())
+        old_tree = self.tree(PAPER, COURT, size=self.first, time_s=now)
+        hours = (now - self.lines[-1]["time"] // 1000) // 3600
+        self.pin(max_age_hours=hours + 2)
+        self.audit(0, "verify", old_tree)
+        self.pin(max_age_hours=hours - 1)
+        self.assertIn("not yet witnessed", self.assert_fails(old_tree, "entries were withheld from the witnesses"))
+        self.assertIn("withheld", self.audit(7, "report", old_tree, "--out", self.place / "page.html").error)
+        self.assertFalse((self.place / "page.html").exists())
+
     def test_each_disagreement_has_its_own_message(self) -> None:
         self.assert_fails(None, "no witnessed note was given")
         self.assert_fails(self.rewritten(PAPER), f"the history was rewritten: the first {self.second} entries")
