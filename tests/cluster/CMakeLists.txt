@@ -38,6 +38,23 @@ if(TARGET kezek-failing-calls)
     kz_cluster_test(cluster_wal_power_cut test_write_ahead_log.py PowerCut)
 endif()
 
+# kz_witness_test(NAME FILE [arguments...]): nodes, a gateway and stock witnesses.
+function(kz_witness_test name file)
+    kz_cluster_test(${name} ${file} ${ARGN})
+    set_property(TEST ${name} APPEND PROPERTY ENVIRONMENT KEZEK=$<TARGET_FILE:kezek> KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>
+        KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway> GOCACHE=${PROJECT_BINARY_DIR}/go)
+endfunction()
+
+kz_witness_test(witnesses_hanging witnesses.py HangingWitness)
+set_tests_properties(witnesses_hanging PROPERTIES COST 100) # It may have to download the witness first.
+kz_witness_test(witnesses_continuity witnesses.py Continuity)
+kz_witness_test(witnesses_lossy_restore witnesses.py LossyRestore)
+kz_witness_test(witnesses_position_proof witnesses.py PositionProof)
+kz_witness_test(witnesses_rewritten_ledger witnesses.py RewrittenLedger)
+kz_witness_test(witnesses_two_gateways witnesses.py TwoGateways)
+kz_attacks_only(witnesses_continuity witnesses_lossy_restore witnesses_position_proof witnesses_rewritten_ledger
+    witnesses_two_gateways)
+
 # These need the speed of a release build and a machine of their own: ctest -L release of the release preset. Most have
 # their seconds in tests/budget.
 kz_cluster_test(cluster_kill_rounds kill_rounds.py)

@@ -22,6 +22,7 @@ import tempfile
 import cluster
 
 PROJECT = pathlib.Path(__file__).resolve().parents[2]
+TCP_ESTABLISHED = "01"  # In /proc/net/tcp.
 VERIFIER_KEY = re.compile(r"[^\s+=\"]+\+[0-9a-f]{8}\+[A-Za-z0-9+/]{44}")
 
 
@@ -35,7 +36,7 @@ def run(*command: str | pathlib.Path) -> str:
 
 @functools.cache
 def programs() -> pathlib.Path:
-    """Returns the folder with litewitness and witnessctl."""
+    """Returns the folder with litewitness, witnessctl and torchwood.deb."""
     return pathlib.Path(run(PROJECT / "ops/stock-witness").strip())
 
 
@@ -95,8 +96,11 @@ class Witness:
         """Makes the witness hang: the kernel still accepts connections, but no request is answered."""
         self._processes[-1].send_signal(signal.SIGSTOP)
 
-    def resume(self) -> None:
-        self._processes[-1].send_signal(signal.SIGCONT)
+    def pending_requests(self) -> set[str]:
+        """Returns the client address of each open connection whose request the witness has not read."""
+        rows = [line.split() for line in pathlib.Path("/proc/net/tcp").read_text().splitlines()[1:]]
+        return {client for _, server, client, state, queues, *_ in rows
+                if server.endswith(f":{self.port:04X}") and state == TCP_ESTABLISHED and int(queues.split(":")[1], 16)}
 
     def add_log(self, origin: str, log_key: str) -> None:
         """Makes the witness cosign the log ORIGIN, whose verifier key is LOG_KEY. It needs no restart."""
