@@ -54,6 +54,8 @@ kz_witness_test(witnesses_rewritten_ledger witnesses.py RewrittenLedger)
 kz_witness_test(witnesses_two_gateways witnesses.py TwoGateways)
 kz_attacks_only(witnesses_continuity witnesses_lossy_restore witnesses_position_proof witnesses_rewritten_ledger
     witnesses_two_gateways)
+kz_witness_test(witnesses_guide guide_witness.py)
+set_tests_properties(witnesses_guide PROPERTIES LABELS release)
 
 # These need the speed of a release build and a machine of their own: ctest -L release of the release preset. Most have
 # their seconds in tests/budget.

@@ -21,7 +21,7 @@ THIS_RELEASE = platform.freedesktop_os_release().get("VERSION_CODENAME", "")
 USER = "admin"
 INSTALLED = "systemd,systemd-sysv,dbus,sudo,iproute2,ca-certificates,curl"
 AVAILABLE = ("libcurl4 libinih1 libjansson4 liblmdb0 libsqlite3-0 libssl3 libuv1 python3 python3-cryptography age "
-             "nginx certbot exim4-daemon-light pebble")
+             "nginx certbot exim4-daemon-light pebble openssh-client")
 REPOSITORY = "var/local/debian"
 
 # apt answers its own questions, as the user would, and skips the syncs that a short-lived machine does not need.
