@@ -26,6 +26,7 @@ foreach(name
         reconciliation
         restore
         ring
+        witnesses
         work)
     kz_acceptance(acceptance_${name} ${name} release)
 endforeach()

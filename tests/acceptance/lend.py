@@ -101,6 +101,17 @@ class Town(portal.Town):
         node.start().wait_ready()
         self.start_gateway()
 
+    def use_witnesses(self, origin: str, witnesses: list[str]) -> None:
+        """Restarts the gateway with this origin and these witnesses ("VKEY URL"), in place of earlier ones."""
+        self.kezek("key", "show", who="log")
+        if "--log-key" in self.options:
+            del self.options[self.options.index("--log-key"):]
+        self.options += ["--log-key", self.directory / "log/kezek/key", "--log-origin", origin]
+        for witness in witnesses:
+            self.options += ["--witness", witness]
+        self.stop("gateway")
+        self.start_gateway()
+
     def files_with(self, text: str) -> list[pathlib.Path]:
         """The files of all nodes and of the gateway, journals too, that have this text in them."""
         return [path for path in self.directory.rglob("*") if path.is_file() and text.encode() in path.read_bytes()]
