@@ -10,10 +10,10 @@ from typing import NoReturn
 
 from kezek_setup.base import files, paths, system
 from kezek_setup.base.system import Failure
-from kezek_setup.commands import check, invite, join, keys, questions, renew, restore, town, upkeep
+from kezek_setup.commands import check, invite, join, keys, questions, renew, restore, town, upkeep, witness
 
 COMMANDS: dict[str, ModuleType] = {"town": town, "invite": invite, "join": join, "check": check, "keys": keys,
-                                   "restore": restore, "renew": renew, "upkeep": upkeep}
+                                   "witness": witness, "restore": restore, "renew": renew, "upkeep": upkeep}
 HELP = """\
 kezek-setup: set up, grow, check and restore a town
 

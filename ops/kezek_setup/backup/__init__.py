@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The backup of everything besides the ledger, and the alert when it does not advance."""
+"""The backup of everything besides the ledger."""

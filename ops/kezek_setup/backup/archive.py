@@ -3,7 +3,7 @@
 
 It is a gzipped tar file, encrypted with age to the recovery file. Its members have their absolute paths without the
 first slash, except for town.json, which describes the town, and the certificate. Private keys of actors and nodes are
-left out, because a restore generates new ones.
+left out, because a restore generates new ones. The log key is included, because witnesses would refuse a new one.
 """
 import gzip
 import hashlib
@@ -20,7 +20,7 @@ from kezek_setup.backup import notifier_store
 from kezek_setup.base import files, paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
-from kezek_setup.parts import portal, recovery, web
+from kezek_setup.parts import log_identity, portal, recovery, web
 
 DESCRIPTION = Path("/town.json")
 CERTIFICATE, CERTIFICATE_KEY = Path("/certificate.pem"), Path("/certificate-key.pem")
@@ -73,6 +73,8 @@ def collect(state: State) -> Archive:
     """Reads the files of this machine. Any failed read fails the whole archive, so that the previous one stays."""
     archive = {path: with_attributes(path, path.read_bytes()) for path in configuration_paths()}
     archive[paths.PSEUDONYM_KEYS] = with_attributes(paths.PSEUDONYM_KEYS, portal.trusted_pseudonym_keys())
+    if (identity := log_identity.configured()) is not None:
+        archive[identity.key_path] = File(identity.read_key().pem, owner=f"{portal.GATEWAY}:{portal.GATEWAY}")
     notifier = files.read_options(paths.NOTIFIER_CONFIG)
     if "addresses" in notifier:
         for path, content in notifier_store.read_for_backup(Path(notifier["addresses"])).items():

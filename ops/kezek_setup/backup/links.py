@@ -6,11 +6,11 @@ machine listens, so a backup can be behind a firewall that admits no connections
 """
 import time
 
-from kezek_setup.backup import alerts, archive, store
+from kezek_setup.backup import archive, store
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import Guest, State
 from kezek_setup.base.system import Failure
-from kezek_setup.parts import further_gateway
+from kezek_setup.parts import alerts, further_gateway
 from kezek_setup.transfer import client, mailbox, ticket
 
 SILENCE_S = 5 * 60

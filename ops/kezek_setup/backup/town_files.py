@@ -4,14 +4,15 @@ from pathlib import Path
 
 from kezek_setup.backup import archive, notifier_store
 from kezek_setup.base import files, network, paths, system
-from kezek_setup.base.state import State
+from kezek_setup.base.state import State, digest
 from kezek_setup.base.system import say
-from kezek_setup.parts import portal, web
+from kezek_setup.parts import log_identity, portal, web
 
 NOT_COPIED = (archive.DESCRIPTION, archive.CERTIFICATE, archive.CERTIFICATE_KEY, paths.NODE_CONFIG, paths.CLUSTER_FILE,
               paths.NGINX_SITE)
 """These describe the lost machine, so the restore writes its own."""
-STATE_DIRECTORIES = {paths.PSEUDONYM_KEYS.parent: portal.PSEUDONYMS, paths.NOTIFIER_KEY.parent: portal.NOTIFIER}
+STATE_DIRECTORIES = {paths.PSEUDONYM_KEYS.parent: portal.PSEUDONYMS, paths.NOTIFIER_KEY.parent: portal.NOTIFIER,
+                     paths.GATEWAY_KEY.parent: portal.GATEWAY}
 
 
 def service_of(path: Path) -> str | None:
@@ -33,6 +34,16 @@ def known_owner(owner: str) -> str | None:
     except KeyError:
         return None
     return owner
+
+
+def keep_identity(stored: archive.Archive, written: dict[str, list[str]]) -> None:
+    """Gives the archive's gateway.conf this machine's origin and witnesses, which may be newer. Updates WRITTEN."""
+    if (file := stored.get(paths.GATEWAY_CONFIG)) is None:
+        return
+    content = log_identity.with_identity(file.content.decode(errors="replace"), log_identity.known()).encode()
+    stored[paths.GATEWAY_CONFIG] = archive.File(content, file.mode, file.owner)
+    if digest(file.content) in written.get(str(paths.GATEWAY_CONFIG), []):
+        written[str(paths.GATEWAY_CONFIG)].append(digest(content))
 
 
 def put_back(state: State, stored: archive.Archive, written: dict[str, list[str]]) -> None:
@@ -59,6 +70,7 @@ def put_back(state: State, stored: archive.Archive, written: dict[str, list[str]
         else:
             say(f"Keeping {path}, although the backup's copy differs. To use that copy, move the file aside and "
                 "restore again.")
+    log_identity.remember()
 
 
 def put_back_certificate(state: State, stored: archive.Archive, domain: str) -> web.Site | None:

@@ -8,6 +8,7 @@ GATEWAY_CONFIG = CONFIG / "gateway.conf"
 NOTIFIER_CONFIG = CONFIG / "messages.conf"
 CLUSTER_FILE = CONFIG / "cluster.kezek"
 MAIL_LOGIN = CONFIG / "mail-login"
+LOG_KEY = CONFIG / "log-key"
 ALERT_SCRIPT = CONFIG / "tell"
 
 NODE_DATA = Path("/var/lib/kezek")
@@ -26,6 +27,7 @@ NOTIFIER_STORE_ID = SETUP / "notifier-store-id"
 STATE = SETUP / "state.json"
 MACHINE_KEY = SETUP / "key"
 HISTORY = SETUP / "history.json"
+LOG_OPTIONS = SETUP / "log-options"
 ACCEPTED_INVITATION = SETUP / "invitation.json"
 DOWNLOADED_BACKUP = SETUP / "restore"
 ROOT_KEY = Path("/root/.config/kezek/key")

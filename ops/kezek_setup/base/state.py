@@ -98,12 +98,24 @@ class State:
             self.save()
             files.write(path, content, mode, owner)
         elif is_new_content and path.read_bytes() != content:
-            proposal = paths.SETUP / f"{path.name}.proposed"
-            files.write(proposal, content)
+            proposal = self.propose(path, content)
             say(f"Keeping {path}, because you have edited it. Compare it with {proposal}, and copy what you need.")
             if str(path) in self.written:
                 self.written[str(path)] = [digest(content)]
                 self.save()
+
+    @staticmethod
+    def propose(path: Path, content: bytes) -> Path:
+        """Stores the content that PATH would get if nobody had edited it, and returns where."""
+        proposal = paths.SETUP / f"{path.name}.proposed"
+        files.write(proposal, content)
+        return proposal
+
+    def expect_change(self, path: Path) -> None:
+        """Records that the file's service needs a restart, although kezek-setup has not written the file."""
+        if str(path) not in self.unapplied:
+            self.unapplied.append(str(path))
+            self.save()
 
     @contextlib.contextmanager
     def applying(self, *changeable: Path) -> Iterator[bool]:

@@ -16,7 +16,7 @@ from kezek_setup.backup import links, store
 from kezek_setup.base import paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure, say
-from kezek_setup.parts import cluster, history, holidays, mail, node, portal, recovery, web
+from kezek_setup.parts import cluster, history, holidays, log_identity, mail, node, portal, recovery, web, witnesses
 
 SUMMARY = "Check each part of the town, and say how to fix what is wrong."
 USAGE = "[--key FILE]"
@@ -250,6 +250,25 @@ def check_backup(machine: Machine) -> Finding:
     return Finding("ok", text)
 
 
+def check_witnesses(machine: Machine) -> Finding:
+    identity = log_identity.configured()
+    if not paths.GATEWAY_CONFIG.exists():
+        return ELSEWHERE
+    if identity is None and (known := log_identity.known()) is not None and known.witnesses:
+        return wrong(f"{paths.GATEWAY_CONFIG} no longer names the log key and the witnesses",
+                     f"Add the lines of {paths.LOG_OPTIONS} to it, then: sudo systemctl restart {portal.GATEWAY}",
+                     f"If that is intended: sudo rm {paths.LOG_OPTIONS}")
+    if identity is not None:
+        identity.read_key()
+    if identity is None or not identity.witnesses:
+        return Finding("-", "none; `sudo kezek-setup witness` says how to add one")
+    statuses = witnesses.fetch(identity)
+    failing = sorted((status for status in statuses if status.needs_action), key=lambda status: status.state != "fork")
+    if failing:
+        return wrong("; ".join(map(str, failing)), *witnesses.advice(identity, failing[0]))
+    return Finding("ok", "; ".join(map(str, statuses)))
+
+
 def check_holidays(machine: Machine) -> Finding:
     if machine.state.cluster_ids and not machine.state.answers and not machine.state.guests:
         return Finding("-", "the town's first machine checks them")
@@ -267,7 +286,7 @@ def check_holidays(machine: Machine) -> Finding:
 CHECKS: dict[str, Callable[[Machine], Finding]] = {
     "services": check_services, "quorum": check_quorum, "clocks": check_clocks, "disks": check_disks,
     "certificate": check_certificate, "keys": check_keys, "mail": check_mail, "backup": check_backup,
-    "holidays": check_holidays,
+    "witnesses": check_witnesses, "holidays": check_holidays,
 }
 
 

@@ -7,12 +7,12 @@ import tarfile
 import tempfile
 from pathlib import Path
 
-from kezek_setup.backup import alerts, links, store
+from kezek_setup.backup import links, store
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
 from kezek_setup.commands import questions
-from kezek_setup.parts import cluster, guests, history, recovery, web
+from kezek_setup.parts import alerts, cluster, guests, history, recovery, web
 from kezek_setup.transfer import client, mailbox, ticket
 
 SUMMARY = "Invite another machine, or an administrator's browser."

@@ -159,7 +159,7 @@ def complete(answers: Answers, earlier: Answers, needs_name: bool) -> mail.MailS
     server = (ask_mail_server(answers) if "mail_server" in missing else
               given_mail_server(answers, must_test=changes_mail(answers, earlier)))
     if missing and "email" not in answers:
-        answers["email"] = ask("Your own e-mail address, for alerts about the backup", parse_email, NONE)
+        answers["email"] = ask("Your own e-mail address, for alerts", parse_email, NONE)
     return server
 
 

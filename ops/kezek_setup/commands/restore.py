@@ -19,7 +19,7 @@ from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import Guest, State, locked
 from kezek_setup.base.system import Failure, say
 from kezek_setup.commands import invite, questions, town
-from kezek_setup.parts import cluster, guests, history, mail, node, portal, recovery, web
+from kezek_setup.parts import cluster, guests, history, mail, node, portal, recovery, web, witnesses
 from kezek_setup.transfer import mailbox
 
 SUMMARY = "Rebuild the town on this machine from its backup."
@@ -289,7 +289,10 @@ def run(arguments: argparse.Namespace) -> int:
             state.alert_settings = backup.description.get("alert_settings", {})
             town.remember(state, answers)
         state.save()
-        town_files.put_back(state, backup.stored, backup.description.get("written", {}))
+        written = backup.description.get("written", {})
+        if backup.is_of(state):
+            town_files.keep_identity(backup.stored, written)
+        town_files.put_back(state, backup.stored, written)
         if paths.GATEWAY_CONFIG not in backup.stored:
             portal.configure(state, answers["domain"], server)
         with cluster.connect(key) as administrator:
@@ -305,6 +308,7 @@ def run(arguments: argparse.Namespace) -> int:
             if not backup.description or arguments.date is not None:
                 say("\nKeys of lost machines that this backup does not know still have their roles. Find and revoke\n"
                     f"them as {paths.MANUAL}/keys.md describes.")
+            witnesses.explain_restore(is_newest_archive=bool(backup.description) and arguments.date is None)
             conclude(state, administrator, backup, answers["domain"], address)
         state.unfinished = {}
         state.save()

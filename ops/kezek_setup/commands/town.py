@@ -4,12 +4,11 @@ import argparse
 import secrets
 from pathlib import Path
 
-from kezek_setup.backup import alerts
 from kezek_setup.base import files, network, paths
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
 from kezek_setup.commands import questions
-from kezek_setup.parts import cluster, guests, node, portal, recovery, web
+from kezek_setup.parts import alerts, cluster, guests, node, portal, recovery, web
 
 SUMMARY = "Set up a town on this machine."
 USAGE = "[--domain NAME] [--name TOWN] [--mail-server HOST[:PORT]] [OPTIONS]"
@@ -36,7 +35,7 @@ def require_room(state: State) -> None:
     state.refuse_foreign(paths.NODE_CONFIG, paths.GATEWAY_CONFIG, paths.NOTIFIER_CONFIG, paths.NGINX_SITE)
     if not state.cluster_ids:
         state.refuse_foreign(paths.CLUSTER_FILE, paths.PSEUDONYM_KEYS, paths.BACKUP_LEDGER,
-                             paths.GATEWAY_KEY.with_name("ledger"), paths.ADDRESSES)
+                             paths.GATEWAY_KEY.with_name("ledger"), paths.ADDRESSES, paths.LOG_KEY)
         node.require_room(state)
     network.require_free_ports(portal.GATEWAY, portal.PORT)
 
@@ -132,7 +131,7 @@ def run(arguments: argparse.Namespace) -> int:
         require_room(state)
         web.require_room(state, "proxy" in answers)
         remember(state, answers)
-        portal.configure(state, answers["domain"], server)
+        portal.configure(state, answers["domain"], server, is_new_town=not state.cluster_ids)
         if arguments.email is not None or answers.get("email") != earlier.answers.get("email"):
             alerts.send_test(state)
         if not answers.keys() & {"proxy", "certificate"} and not network.resolves(answers["domain"]):

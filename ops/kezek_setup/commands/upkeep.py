@@ -2,16 +2,16 @@
 """`kezek-setup upkeep`, which kezek-upkeep.timer runs each minute on every machine of a town.
 
 The first machine raises the alert about a backup, because only another machine can notice one that is down. A backup
-raises it itself only while no first machine watches it.
+raises it itself only while no first machine watches it. The first machine also raises the alerts about witnesses.
 """
 import argparse
 
-from kezek_setup.backup import alerts, links, store
+from kezek_setup.backup import links, store
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
-from kezek_setup.parts import guests
+from kezek_setup.parts import alerts, guests, witnesses
 
-SUMMARY = "Copy the secrets, watch the backup, and end invitations."
+SUMMARY = "Copy the secrets, watch backup and witnesses, and end invitations."
 USAGE = ""
 DESCRIPTION = "kezek-upkeep.timer runs this command each minute. Run it yourself only if you do not want to wait."
 
@@ -56,5 +56,7 @@ def follow_first_machine(state: State) -> dict[str, str]:
 
 def run(arguments: argparse.Namespace) -> int:
     with locked() as state:
-        alerts.update(state, serve_guests(state) | follow_first_machine(state))
+        causes = serve_guests(state) | follow_first_machine(state)
+        backups = {name: alerts.Problem(alerts.BACKUP, cause) for name, cause in causes.items()}
+        alerts.update(state, {**backups, **({} if state.link else witnesses.problems())})
     return 0

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The parts of a town: its node, rights, portal, web server and mail."""
+"""The parts of a town: its node, rights, portal, web server, mail, alerts and witnesses."""

@@ -39,8 +39,12 @@ class Key:
 
     @staticmethod
     def read(path: Path) -> "Key":
+        return Key.parse(path.read_bytes(), path)
+
+    @staticmethod
+    def parse(pem: bytes, path: Path) -> "Key":
         try:
-            key = serialization.load_pem_private_key(path.read_bytes(), None)
+            key = serialization.load_pem_private_key(pem, None)
         except (ValueError, TypeError):
             key = None
         if not isinstance(key, Ed25519PrivateKey):
@@ -51,6 +55,11 @@ class Key:
     def pem(self) -> bytes:
         return Ed25519PrivateKey.from_private_bytes(self.seed).private_bytes(
             serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
+
+    @property
+    def public(self) -> bytes:
+        return Ed25519PrivateKey.from_private_bytes(self.seed).public_key().public_bytes(
+            serialization.Encoding.Raw, serialization.PublicFormat.Raw)
 
     @property
     def hash(self) -> str:

@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Keeps a further gateway's pseudonym keys, configuration, contacts and certificate equal to the first machine's."""
+"""Keeps a further gateway's keys, configuration, contacts and certificate equal to the first machine's."""
 import dataclasses
 from pathlib import Path
 
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
-from kezek_setup.parts import portal, web
+from kezek_setup.parts import log_identity, portal, web
 from kezek_setup.transfer.ticket import Parcel
 
 CONTACTS = paths.CONFIG / "contacts.json"
@@ -19,23 +19,27 @@ def describe() -> Parcel:
     if not site.proxy and (site.certificate is None or site.key is None):
         raise Failure(f"{paths.NGINX_SITE} names no certificate, which a further gateway needs too. Finish this "
                       f"machine's set-up, or add the gateway by hand: {paths.MANUAL}/gateway.md")
-    # An older gateway would refuse these options, so they travel in a member that only a newer one reads.
+    # An older gateway would refuse these options, so they travel in members that only a newer one reads.
     population = {name: value for name, value in options.items() if name.startswith("population-")}
     program = Path(population["population-program"]).read_bytes() if "population-program" in population else b""
-    configuration = files.change_options(paths.GATEWAY_CONFIG.read_text(), {
+    identity = log_identity.configured()
+    log = identity and {"options": dataclasses.replace(identity, key_path=paths.LOG_KEY).options,
+                        "key": identity.read_key().pem.decode()}
+    configuration = files.change_options(log_identity.without_identity(paths.GATEWAY_CONFIG.read_text()), {
         **portal.standard_paths(paths.GATEWAY_CONFIG), "messages": None, "listen": portal.LISTEN,
         **dict.fromkeys(population),
         "contacts": str(CONTACTS) if "contacts" in options else None})
     return {"configuration": configuration, "pseudonym_keys": portal.trusted_pseudonym_keys().decode(),
             "contacts": Path(options["contacts"]).read_bytes().hex() if "contacts" in options else "",
-            "population": {"options": population, "program": program.hex()} if program else None,
+            "population": {"options": population, "program": program.hex()} if program else None, "log": log,
             "domain": site.domain, "proxy": site.proxy,
             "certificate": site.certificate.read_text() if site.certificate else "",
             "certificate_key": site.key.read_text() if site.key else ""}
 
 
 def require_room(state: State, parcel: Parcel) -> None:
-    state.refuse_foreign(paths.GATEWAY_CONFIG, paths.PSEUDONYM_KEYS, paths.CERTIFICATE_COPY, paths.CERTIFICATE_KEY_COPY)
+    state.refuse_foreign(paths.GATEWAY_CONFIG, paths.PSEUDONYM_KEYS, paths.LOG_KEY, paths.CERTIFICATE_COPY,
+                         paths.CERTIFICATE_KEY_COPY)
     network.require_free_ports(portal.GATEWAY, portal.PORT)
     web.require_room(state, bool(parcel["proxy"]))
 
@@ -59,9 +63,12 @@ def apply(state: State, parcel: Parcel, first_machine: str, is_joining: bool = F
     if parcel["contacts"]:
         state.write_configuration(CONTACTS, bytes.fromhex(parcel["contacts"]))
     configuration = files.change_options(parcel["configuration"], install_population_program(state, parcel))
+    if log := parcel.get("log"):
+        state.write_configuration(paths.LOG_KEY, log["key"].encode(), 0o600, portal.GATEWAY)
+        configuration += log["options"]
     state.write_configuration(paths.GATEWAY_CONFIG, configuration.encode())
     with state.applying(CONTACTS) as has_new_contacts:
-        if is_joining or str(paths.GATEWAY_CONFIG) in state.unapplied:
+        if is_joining or {str(paths.GATEWAY_CONFIG), str(paths.LOG_KEY)} & set(state.unapplied):
             portal.start(state, restart=True)
         elif has_new_contacts:
             system.run("systemctl", "try-reload-or-restart", portal.GATEWAY)

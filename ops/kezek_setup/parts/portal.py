@@ -6,7 +6,7 @@ from pathlib import Path
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
-from kezek_setup.parts import cluster, mail
+from kezek_setup.parts import cluster, log_identity, mail
 
 GATEWAY, PSEUDONYMS, NOTIFIER = "kezek-gateway", "kezek-pseudonyms", "kezek-messages"
 """The names of the units, and of their users."""
@@ -26,8 +26,11 @@ def standard_paths(configuration: Path) -> dict[str, str | None]:
             "addresses": str(paths.ADDRESSES) if configuration == paths.NOTIFIER_CONFIG else None}
 
 
-def configure(state: State, domain: str, server: mail.MailServer | None) -> None:
-    """Writes the configuration of a new town's portal."""
+def configure(state: State, domain: str, server: mail.MailServer | None, is_new_town: bool = False) -> None:
+    """Writes the portal's configuration. A new town gets a log key and an origin, and any other keeps what it has."""
+    identity = log_identity.choose(domain) if is_new_town else log_identity.known()
+    if identity is not None:
+        log_identity.ensure_key(state, identity)
     head = "# Written by kezek-setup. You may edit this file; {}.example explains the options.\n"
     gateway = files.change_options(head.format(paths.GATEWAY_CONFIG.name), {
         **standard_paths(paths.GATEWAY_CONFIG), "listen": LISTEN, "pages": "/usr/share/kezek/portal",
@@ -39,7 +42,8 @@ def configure(state: State, domain: str, server: mail.MailServer | None) -> None
         "mail-login": str(paths.MAIL_LOGIN) if server and server.login else None})
     if server and server.login:
         state.write_configuration(paths.MAIL_LOGIN, f"{server.login}\n".encode(), 0o600)
-    state.write_configuration(paths.GATEWAY_CONFIG, gateway.encode())
+    state.write_configuration(paths.GATEWAY_CONFIG, log_identity.with_identity(gateway, identity).encode())
+    log_identity.remember()
     state.write_configuration(paths.NOTIFIER_CONFIG, notifier.encode())
     if "mail-login" not in files.read_options(paths.NOTIFIER_CONFIG) and state.may_replace(paths.MAIL_LOGIN):
         paths.MAIL_LOGIN.unlink(missing_ok=True)
@@ -69,11 +73,13 @@ def metric(name: str) -> int | None:
 
 def start(state: State, restart: bool = False) -> None:
     """Starts the services, and waits for as long as the gateway is still fetching the ledger."""
+    if (identity := log_identity.configured()) is not None:
+        identity.read_key()  # A gateway that is still running would not start again without it.
     system.start_service(PSEUDONYMS, restart)
     if paths.NOTIFIER_CONFIG.exists():
         with state.applying(paths.NOTIFIER_CONFIG, paths.MAIL_LOGIN) as has_changed:
             system.start_service(NOTIFIER, restart or has_changed)
-    with state.applying(paths.GATEWAY_CONFIG) as has_changed:
+    with state.applying(paths.GATEWAY_CONFIG, paths.LOG_KEY) as has_changed:
         system.start_service(GATEWAY, restart or has_changed)
 
     def is_ready() -> bool:

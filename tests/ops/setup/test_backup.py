@@ -7,11 +7,11 @@ import unittest
 from unittest import mock
 
 import sandbox
-from kezek_setup.backup import alerts, archive, links, store
+from kezek_setup.backup import archive, links, store
 from kezek_setup.base import paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
-from kezek_setup.parts import cluster, portal, recovery
+from kezek_setup.parts import alerts, cluster, portal, recovery
 
 
 class Archives(sandbox.Sandbox):
@@ -109,7 +109,7 @@ class Alerts(sandbox.Sandbox):
 
     def pass_minutes(self, count, **problems):
         for _ in range(count):
-            alerts.update(State.load(), problems)
+            alerts.update(State.load(), {name: alerts.Problem(alerts.BACKUP, text) for name, text in problems.items()})
             self.now += 60
         return self.told.read_text().splitlines() if self.told.exists() else []
 

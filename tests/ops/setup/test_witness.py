@@ -1,0 +1,321 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The log key and the origin, `kezek-setup witness`, and the alerts about witnesses, with a model of the gateway."""
+import base64
+import dataclasses
+import io
+import json
+import sys
+import unittest
+
+import sandbox
+from kezek_setup import main
+from kezek_setup.backup import archive, town_files
+from kezek_setup.base import paths, system
+from kezek_setup.base.state import State
+from kezek_setup.base.system import Failure
+from kezek_setup.commands import check, questions, upkeep, witness
+from kezek_setup.parts import cluster, further_gateway, log_identity, portal, web
+
+
+def witness_key(name: str, seed: int = 1, key_type: int = 4) -> str:
+    return log_identity.verifier_key(name, key_type, cluster.Key(bytes([seed]) * 32).public)
+
+
+ONE, TWO = f"{witness_key('one')} https://one.kz", f"{witness_key('two', 2)} http://two.kz:7380/log"
+
+
+class Town(sandbox.Sandbox):
+    """A new town. Its gateway reads the configuration when it starts, and reports `states` for the witnesses."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.states: dict[str, dict] = {}
+        self.history: list[dict] = [{"cluster": "new", "until": 90}]
+        self.running: dict | None = None
+        self.start_count = 0
+        self.patch(portal, "status_page", self.status_page)
+        self.patch(system, "start_service", self.start_service)
+        self.patch(witness, "check_configuration", lambda text: None)
+        self.patch(witness, "RETRY_TIMEOUT_S", 0)
+        self.patch(sys, "stdin", io.StringIO())
+        portal.configure(State.load(), "a.kz", None, is_new_town=True)
+        portal.start(State.load())
+        self.key = paths.LOG_KEY.read_bytes()
+
+    def start_service(self, unit: str, restart: bool = False) -> None:
+        if unit == portal.GATEWAY and restart:
+            identity = log_identity.configured()
+            self.start_count += 1
+            self.running = {"origin": identity and identity.origin, "log_key": identity and identity.verifier_key(),
+                            "witnesses": identity.witnesses if identity else []}
+
+    def status_page(self, path: str) -> tuple[int, str]:
+        if self.running is None:
+            return 0, "no response"
+        rows = [{"name": one.name, "key": one.key, "state": "cosigned", "size": 7, "time": "2027-01-04T10:00:00Z",
+                 "is_silent": False, "problem": None, **self.states.get(one.name, {})}
+                for one in self.running["witnesses"]]
+        pages = {"/api/v1/witnesses": self.running | {"witnesses": rows},
+                 "/api/v1/cluster": {"cluster": "new", "cluster nodes": self.history}}
+        return 200, json.dumps(pages.get(path))
+
+    def type(self, *words: str) -> tuple[int, str]:
+        start = len(self.output.getvalue())
+        return witness.run(main.parse("witness", list(words))), self.output.getvalue()[start:]
+
+    def refuse(self, message: str, *words: str) -> None:
+        """Types a command that must fail without any change to the gateway."""
+        def snapshot() -> tuple:
+            return {path: path.read_bytes() for path in paths.CONFIG.iterdir()}, self.start_count
+
+        before = snapshot()
+        with self.subTest(words=words):
+            self.assertRaisesRegex(Failure, message, self.type, *words)
+            self.assertEqual(snapshot(), before)
+
+    def make_earlier_town(self) -> None:
+        """Turns the town into one that was set up before there were witnesses."""
+        State.load().write_configuration(paths.GATEWAY_CONFIG,
+                                         log_identity.without_identity(paths.GATEWAY_CONFIG.read_text()).encode())
+        paths.LOG_KEY.unlink()
+        paths.LOG_OPTIONS.unlink()
+        portal.start(State.load())
+
+
+class Identity(Town):
+    def test_the_verifier_key_is_that_of_go_s_signed_notes(self) -> None:
+        example = "PeterNeumann+c74f20a3+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW"
+        self.assertEqual(log_identity.verifier_key("PeterNeumann", 1, base64.b64decode(example[-44:])[1:]), example)
+
+    def test_the_identity_survives_a_new_domain_and_a_lost_configuration(self) -> None:
+        self.type("add", ONE)
+        before = paths.GATEWAY_CONFIG.read_text()
+        for domain in "b.kz", "c.kz":
+            portal.configure(State.load(), domain, None)
+            self.assertEqual((paths.GATEWAY_CONFIG.read_text(), paths.LOG_KEY.read_bytes()), (before, self.key))
+            paths.GATEWAY_CONFIG.unlink()
+        self.assertIn("log-origin = a.kz\n", before)
+        self.assertEqual(paths.LOG_KEY.stat().st_mode & 0o777, 0o600)
+
+    def test_a_long_domain_leaves_room_for_restarts(self) -> None:
+        origins = {log_identity.choose("a." * 120 + ending).origin for ending in ("kz", "uz")}
+        self.assertEqual([len(origin) for origin in origins], [60, 60])
+
+    def test_a_lost_key_is_replaced_only_without_witnesses_and_never_silently(self) -> None:
+        paths.LOG_KEY.unlink()
+        portal.configure(State.load(), "a.kz", None)
+        self.assertIn("gets a new key", self.output.getvalue())
+        self.type("add", ONE)
+        for damage in paths.LOG_KEY.unlink, lambda: paths.LOG_KEY.write_text("damaged"):
+            damage()
+            self.refuse("Put it back", "add", TWO)
+            self.assertRaisesRegex(Failure, "Put it back", portal.configure, State.load(), "a.kz", None)
+
+    def test_an_earlier_town_gets_its_identity_with_the_first_witness(self) -> None:
+        self.make_earlier_town()
+        portal.configure(State.load(), "b.kz", None)
+        self.assertIn("no log key yet", self.type()[1])
+        self.assertFalse(paths.LOG_KEY.exists())
+        self.assertIn("Generating a new log key", self.type("add", ONE)[1])
+        self.assertEqual(self.running["origin"], "b.kz")
+
+    def test_a_copy_of_the_key_is_accepted_until_there_is_a_witness(self) -> None:
+        self.make_earlier_town()
+        copy = str(self.create(self.root / "copy", self.key))
+        for _ in range(2):
+            self.type("add", ONE, "--log-key", copy, "--log-origin", "old.kz")
+        self.assertEqual((paths.LOG_KEY.read_bytes(), self.running["origin"]), (self.key, "old.kz"))
+        other = str(self.create(self.root / "other", cluster.Key.generate().pem))
+        self.refuse("removed all witnesses", "add", TWO, "--log-key", other)
+        self.refuse("removed all witnesses", "add", TWO, "--log-origin", "new.kz")
+
+
+class Commands(Town):
+    def test_adding_and_removing_are_idempotent(self) -> None:
+        for words in [ONE], ONE.split(), [f"{ONE}/add-checkpoint"], [TWO]:
+            self.assertRegex(self.type("add", *words)[1], "(one|two) cosigned 7 entries")
+        self.assertEqual(self.start_count, 3)
+        self.type("add", f"{ONE}/moved")
+        self.assertEqual([one.url for one in self.running["witnesses"]], ["https://one.kz/moved", TWO.split()[1]])
+        for message in "no longer a witness", "not a witness of this town, which has: two":
+            self.assertIn(message, self.type("remove", "one")[1])
+        self.assertEqual((self.start_count, len(self.running["witnesses"])), (5, 1))
+
+    def test_a_witness_that_does_not_cosign_is_told_what_to_add(self) -> None:
+        for state in "unknown_log", "unknown_key", "unreachable":
+            self.states["one"] = {"state": state, "size": 0, "time": None}
+            for code, output in self.type("add", ONE), self.type():
+                self.assertEqual(code, 1)
+                self.assertIn(f"log key: {self.running['log_key']}", output)
+
+    def test_bad_input_changes_nothing(self) -> None:
+        self.type("add", ONE)
+        key = witness_key("two", 2)
+        for message, text in (
+                ("and its URL", key), ("and its URL", f"{TWO}\nopen-entries = yes"),
+                ("mistyped", f"{key[:-1]} https://a.kz"), ("mistyped", f"x{TWO}"),
+                ("mistyped", f"{witness_key('қ', 2)} https://a.kz"), ("type 1", f"{witness_key('a', 2, 1)} http://a"),
+                ("URL must", f"{key} a.kz"), ("URL must", f"{key} https://a.kz:0"), ("URL must", f"{TWO}?a"),
+                ("too long", TWO + "g" * 120), ("same name", f"{witness_key('one', 2)} https://a.kz"),
+                ("same public key", f"{witness_key('two')} https://a.kz")):
+            self.refuse(message, "add", text)
+        self.refuse("--log-origin must", "add", TWO, "--log-origin", "a b")
+        self.refuse("name of one witness", "remove")
+        for seed in range(2, 9):
+            self.type("add", f"{witness_key(f'w{seed}', seed)} https://a.kz")
+        self.refuse("at most 8", "add", f"{witness_key('w9', 9)} https://a.kz")
+
+    def test_an_edited_file_is_kept_and_still_counts_as_edited_with_the_new_lines(self) -> None:
+        paths.GATEWAY_CONFIG.write_text(paths.GATEWAY_CONFIG.read_text() + "open-entries = yes")
+        self.refuse("you have edited it", "add", ONE)
+        paths.GATEWAY_CONFIG.write_bytes((paths.SETUP / "gateway.conf.proposed").read_bytes())
+        self.assertEqual(self.type("add", ONE)[0], 0)
+        portal.configure(State.load(), "a.kz", None)
+        self.assertIn("open-entries = yes\n", paths.GATEWAY_CONFIG.read_text())
+
+    def test_a_further_gateway_only_shows_the_witnesses(self) -> None:
+        State(link={"kind": "gateway"}).save()
+        self.refuse("first machine", "add", ONE)
+        self.assertIn("origin:  a.kz\n", self.type()[1])
+
+    def test_a_restart_needs_a_restore_a_fork_and_a_confirmation_and_happens_once(self) -> None:
+        self.type("add", ONE)
+        self.states["one"] = {"state": "fork"}
+        self.refuse("never restored", "restart", "--yes")
+        self.history += [{"cluster": "oldest", "until": 20}, {"cluster": "old", "until": 50}]
+        self.refuse("missing: --yes", "restart")
+        self.patch(sys.stdin, "isatty", lambda: True)
+        self.patch(questions, "ask", lambda question, parse: "no")
+        self.refuse("not restarted", "restart")
+        self.states["one"] = {"state": "unreachable"}
+        self.refuse("no witness reports a fork", "restart", "--yes")
+        self.states["one"] = {"state": "fork"}
+        for _ in range(2):
+            self.assertIn('"origin": "a.kz/restart-50"', self.type("restart", "--yes")[1])
+        self.assertEqual((self.running["origin"], self.start_count), ("a.kz/restart-50", 3))
+        self.assertEqual(paths.LOG_KEY.read_bytes(), self.key)
+
+    def test_check_reports_what_needs_the_operator(self) -> None:
+        def finding(**row: object) -> str:
+            self.states["one"] = row
+            return check.check_witnesses(check.Machine(State.load(), None, [])).status
+
+        self.assertEqual(finding(), "-")
+        self.type("add", ONE)
+        self.assertEqual([finding(), finding(state="unreachable"), finding(state="ahead")], ["ok"] * 3)
+        self.assertEqual([finding(state="fork"), finding(state="unknown_log"), finding(is_silent=True),
+                          finding(state="unreachable", time=None)], ["FIX"] * 4)
+        paths.LOG_KEY.write_bytes(cluster.Key.generate().pem)
+        self.assertRaisesRegex(Failure, "another log key", finding)
+
+
+class Copies(Town):
+    def setUp(self) -> None:
+        super().setUp()
+        self.patch(portal, "trusted_pseudonym_keys", lambda: b"keys")
+        self.patch(portal, "key_hashes", set)
+        self.patch(web.Site, "installed", lambda: web.Site("a.kz", proxy="10.0.0.9/32"))
+        self.patch(web, "forwards_notifier_paths", lambda: True)
+        self.patch(town_files, "STATE_DIRECTORIES", {})
+        self.create(paths.PSEUDONYM_KEYS, "keys")
+        paths.NOTIFIER_CONFIG.unlink()
+        self.type("add", ONE)
+
+    def put_back(self, stored: archive.Archive, is_own: bool) -> None:
+        written = json.loads(stored.pop(archive.DESCRIPTION).content)["written"]
+        if is_own:
+            town_files.keep_identity(stored, written)
+        town_files.put_back(State.load(), stored, written)
+
+    def move_to_new_machine(self) -> None:
+        for path in paths.GATEWAY_CONFIG, paths.LOG_KEY, paths.LOG_OPTIONS, paths.STATE, paths.PSEUDONYM_KEYS:
+            path.unlink()
+
+    def test_a_restore_brings_back_the_same_identity(self) -> None:
+        stored, before = archive.collect(State.load()), log_identity.configured()
+        self.assertEqual(stored[paths.LOG_KEY].owner, "kezek-gateway:kezek-gateway")
+        self.move_to_new_machine()
+        self.put_back(stored, is_own=False)
+        self.assertEqual((log_identity.configured(), paths.LOG_KEY.read_bytes()), (before, self.key))
+        self.assertEqual(self.type("add", TWO)[0], 0)
+
+    def test_an_older_archive_puts_back_the_key_but_not_older_witnesses(self) -> None:
+        stored = archive.collect(State.load())
+        self.type("add", TWO)
+        paths.LOG_KEY.unlink()
+        self.put_back(stored, is_own=True)
+        self.assertEqual((len(log_identity.configured().witnesses), paths.LOG_KEY.read_bytes()), (2, self.key))
+        self.assertEqual(self.type("remove", "two")[0], 0)
+
+    def test_an_archive_without_an_identity_restores_none(self) -> None:
+        self.make_earlier_town()
+        stored = archive.collect(State.load())
+        paths.GATEWAY_CONFIG.unlink()
+        self.put_back(stored, is_own=True)
+        self.assertEqual((paths.GATEWAY_CONFIG.exists(), log_identity.known()), (True, None))
+
+    def test_a_key_outside_the_configuration_s_directory_is_backed_up(self) -> None:
+        elsewhere = self.create(self.root / "srv/key", self.key)
+        paths.GATEWAY_CONFIG.write_text(dataclasses.replace(log_identity.configured(), key_path=elsewhere).options)
+        self.assertEqual(archive.collect(State.load())[elsewhere].content, self.key)
+
+    def test_a_lost_or_linked_key_replaces_no_good_copy(self) -> None:
+        paths.LOG_KEY.unlink()
+        for message in "missing", "symbolic link":
+            self.assertRaisesRegex(Failure, message, archive.collect, State.load())
+            self.assertRaisesRegex(Failure, message, further_gateway.describe)
+            if message == "missing":
+                paths.LOG_KEY.symlink_to(self.create(self.root / "root's key", self.key))
+
+    def test_a_further_gateway_follows_the_identity_and_an_older_one_gets_no_unknown_option(self) -> None:
+        parcels = [further_gateway.describe()]
+        self.type("add", TWO)
+        parcels += [further_gateway.describe()] * 2
+        paths.LOG_KEY.write_bytes(cluster.Key.generate().pem)
+        parcels.append(further_gateway.describe())
+        self.assertNotRegex(parcels[0]["configuration"], "log-|witness")
+        self.move_to_new_machine()
+        self.start_count, seen = 0, []
+        for parcel in parcels:
+            further_gateway.apply(State.load(), parcel, "10.0.0.1")
+            seen.append((len(self.running["witnesses"]), paths.LOG_KEY.read_bytes() == self.key, self.start_count))
+        self.assertEqual(seen, [(1, True, 1), (2, True, 2), (2, True, 2), (2, False, 3)])
+
+
+class Alerts(Town):
+    def setUp(self) -> None:
+        super().setUp()
+        self.told = self.create(self.root / "told", "")
+        self.create(paths.ALERT_SCRIPT, f'#!/bin/sh\necho "$2" | head -c 9 >> {self.told}\n').chmod(0o755)
+        self.patch(upkeep, "serve_guests", lambda state: {})
+        self.patch(upkeep, "follow_first_machine", lambda state: {})
+        self.type("add", ONE)
+
+    def alerts_after(self, **row: object) -> str:
+        self.states["one"] = row
+        upkeep.run(main.parse("upkeep", []))
+        return self.told.read_text()
+
+    def test_a_silent_day_raises_one_warning(self) -> None:
+        self.assertEqual(self.alerts_after(state="unreachable"), "")
+        for state in "unreachable", "unknown_log":
+            self.assertEqual(self.alerts_after(state=state, is_silent=True), "A witness")
+        self.alerts_after()
+        self.assertEqual(self.alerts_after(state="unreachable", is_silent=True), "A witness" * 2)
+
+    def test_a_fork_raises_one_alert_at_once_also_across_a_restart_of_the_gateway(self) -> None:
+        self.assertEqual(self.alerts_after(state="fork"), "CRITICAL:")
+        self.running = None
+        self.alerts_after()
+        self.start_service(portal.GATEWAY, restart=True)
+        for state in "waiting", "ahead", "fork":
+            self.assertEqual(self.alerts_after(state=state), "CRITICAL:")
+        self.assertEqual(self.alerts_after(state="fork", is_silent=True), "CRITICAL:")
+
+    def test_a_further_gateway_leaves_the_alerts_to_the_first_machine(self) -> None:
+        State(link={"kind": "gateway"}).save()
+        self.assertEqual(self.alerts_after(state="fork"), "")
+
+
+if __name__ == "__main__":
+    unittest.main()
