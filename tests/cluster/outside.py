@@ -11,7 +11,7 @@
 
 All of it listens on 10.0.0.254 in the test's own network namespace. The certificate authority is Debian's pebble, which
 validates HTTP-01 challenges on port 80. Every machine, including those added later, trusts pebble's root and the
-certificate of acme.test and mail.test. `directory` holds the logs of pebble and the name server.
+certificate of acme.test, mail.test and witness.test. `directory` holds the logs of pebble and the name server.
 """
 from __future__ import annotations
 
@@ -99,7 +99,7 @@ class Outside:
         authority = ["-subj", "/CN=Test CA", "-keyout", "test.key", "-out", "test.crt",
                      "-addext", "keyUsage=critical,keyCertSign"]
         server = ["-subj", "/CN=mail.test", "-keyout", "server.key", "-out", "server.pem", "-CA", "test.crt",
-                  "-CAkey", "test.key", "-addext", "subjectAltName=DNS:mail.test,DNS:acme.test",
+                  "-CAkey", "test.key", "-addext", "subjectAltName=DNS:mail.test,DNS:acme.test,DNS:witness.test",
                   "-addext", "basicConstraints=CA:FALSE"]
         for options in (authority, server):
             subprocess.run(NEW_CERTIFICATE + options, cwd=self.directory, check=True, capture_output=True)

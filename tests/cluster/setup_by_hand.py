@@ -7,6 +7,8 @@ import pathlib
 import subprocess
 
 import machines
+import setup_witnesses
+import stock_witness
 from attack import ROOT, Skip, demand
 from setup_actors import (DOMAIN, EMAIL, LONG_S, WAIT_FOR_GATEWAY, Administrator, Visitors, let_time_pass,
                           printed_command, upkeep)
@@ -72,6 +74,7 @@ def restore_from_loose_files(admin: Administrator, visitors: Visitors, backup: m
     output = admin.type(new, f"tar -xf copies.tar && {restore} --pseudonym-keys keys --addresses addresses --domain "
                              f"{DOMAIN} --mail-server mail.test --acme-server {visitors.outside.acme_url}")
     demand("The recovery file is" in output, "the restore wrote no recovery file")
+    demand("--log-key FILE" in output and new.attempt("ls /etc/kezek/log-key")[0] != 0, "a log key was made up")
     visitors.demand_duplicate(child)
     addresses = visitors.request(f"applications/{child.application}/addresses", code=child.code)[1]["addresses"]
     masked = f"{child.address[0]}•••@{child.address.split('@')[1]}"
@@ -118,11 +121,13 @@ def adopt_a_released_town(admin: Administrator, visitors: Visitors) -> None:
     demand(admin.check(first).keys() - {"holidays"} == {"quorum"}, "check misjudges the town with its new machines")
     demand(first.run(configuration) == before, "kezek-setup changed the operator's configuration")
 
-    first.destroy()
-    second.destroy()
-    new = admin.new_machine()
-    new.put(recovery_file, "recovery.txt")
-    visitors.outside.point(DOMAIN, new.address)
-    output = admin.type(new, f"{admin.invite(backup, 'restore')} --recovery-file recovery.txt")
+    with (stock_witness.Witness(visitors.outside.directory, setup_witnesses.NAME) as witness,
+          setup_witnesses.behind_https(visitors.outside, witness) as url):
+        setup_witnesses.add_to_own_configuration(admin, first, witness, url)
+        upkeep(first, backup)
+        first.destroy()
+        second.destroy()
+        new, output = setup_witnesses.restore(admin, visitors, backup, recovery_file)
+        setup_witnesses.demand_cosigning(visitors, new, DOMAIN)
     visitors.demand_duplicate(child)
     admin.type(backup, printed_command(output))

@@ -17,6 +17,8 @@ import cluster
 import machines
 import setup_by_hand
 import setup_failures
+import setup_witnesses
+import stock_witness
 from attack import NOT_RUN, Skip, demand
 from outside import Outside
 from setup_actors import (DOMAIN, EMAIL, TOWN, WAIT_FOR_GATEWAY, Administrator, Child, Visitors, add_village,
@@ -220,11 +222,14 @@ def use_debian_13(admin: Administrator, visitors: Visitors) -> None:
 
 SCENARIOS = {function.__name__: function for function in (
     lose_everything, lose_the_first_machine, setup_failures.interrupt_and_mistype, setup_failures.fail_the_backup,
-    setup_failures.use_other_certificates, setup_by_hand.adopt_a_released_town, use_debian_13)}
+    setup_failures.use_other_certificates, setup_by_hand.adopt_a_released_town, setup_witnesses.keep_a_witness,
+    use_debian_13)}
 
 
 def main(package: str, *names: str) -> None:
     releases = {name: "trixie" if name == "use_debian_13" else machines.THIS_RELEASE for name in names or SCENARIOS}
+    if releases.keys() & {"keep_a_witness", "adopt_a_released_town"}:
+        stock_witness.programs()  # The namespaces have no route to the package archive.
     machines.enter(*set(releases.values()))
     for name, release in releases.items():
         print(f"== {name}", flush=True)

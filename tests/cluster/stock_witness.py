@@ -105,6 +105,9 @@ class Witness:
     def add_log(self, origin: str, log_key: str) -> None:
         """Makes the witness cosign the log ORIGIN, whose verifier key is LOG_KEY. It needs no restart."""
         self._control("add-log", "-origin", origin)
+        self.add_key(origin, log_key)
+
+    def add_key(self, origin: str, log_key: str) -> None:
         self._control("add-key", "-origin", origin, "-key", log_key)
 
     def size(self, origin: str) -> int:
