@@ -124,6 +124,9 @@ def adopt_a_released_town(admin: Administrator, visitors: Visitors) -> None:
     with (stock_witness.Witness(visitors.outside.directory, setup_witnesses.NAME) as witness,
           setup_witnesses.behind_https(visitors.outside, witness) as url):
         setup_witnesses.add_to_own_configuration(admin, first, witness, url)
+        first.run(f"""sudo mv /etc/kezek/log-key /var/lib/kezek-gateway  # The backup must follow the option.
+            sudo sed -i s,/etc/kezek/log-key,/var/lib/kezek-gateway/log-key, /etc/kezek/gateway.conf
+            sudo systemctl restart kezek-gateway; {WAIT_FOR_GATEWAY}""")
         upkeep(first, backup)
         first.destroy()
         second.destroy()
