@@ -303,8 +303,8 @@ int kz_serve(const struct kz_gateway_options *options)
     gateway->clock = kz_cluster_clock_open(&service.loop, kezek_uv_client(gateway->kezek));
     open_local_services(gateway, options);
     if (service.log_key != NULL)
-        gateway->submitter =
-            kz_submitter_open(&service.loop, options, service.log_key, gateway->mirror);
+        gateway->submitter = kz_submitter_open(&service.loop, options, service.log_key,
+                                               gateway->mirror, kezek_uv_client(gateway->kezek));
     gateway->claims = kz_claims_create(gateway);
     gateway->devices = kz_actor_activity_create();
     gateway->invitations = kz_invitation_store_create(options->data);

@@ -27,6 +27,7 @@ struct witness_peer {
     struct kz_witness *witness;
     const char *url;
     unsigned request_count; /* In the current round. */
+    uint64_t doubted_size;  /* The size that a pending query is checking, or 0. */
     enum kz_witness_state logged_state;
     bool is_silence_logged;
 };
@@ -52,6 +53,7 @@ struct state_saver {
 struct kz_submitter {
     uv_timer_t timer;
     struct kz_mirror *mirror;
+    struct kezek_client *client;
     struct kz_transfers *transfers;
     struct kz_key *log_key;
     struct kz_verifier_key verifier;
@@ -170,6 +172,34 @@ static void log_changes(struct witness_peer *peer, int64_t now_s)
                         kz_witness_state_names[witness->state], witness->problem);
 }
 
+/* ---- Witnesses that are ahead ---- */
+
+static void on_ledger_size(void *data, const struct kezek_answer *answer)
+{
+    struct witness_peer *peer = data;
+
+    if (answer->code == KEZEK_OK && answer->applied < peer->doubted_size &&
+        peer->witness->state == KZ_WITNESS_AHEAD) {
+        kz_witness_set_fork(peer->witness);
+        peer->submitter->saver.has_changes = true;
+    }
+    peer->doubted_size = 0;
+}
+
+/* Finds out why the witness has a larger tree. If another gateway submitted it, its entries were
+ * committed, and any later linearizable query reflects them. Otherwise the ledger has lost them.
+ * The mirror cannot tell, because its node may be cut off from the others. */
+static void check_larger_tree(struct witness_peer *peer)
+{
+    const struct kezek_question query = {sizeof query, .what = KEZEK_ASK_TERRITORIES, .first = 1,
+                                         .count = 1};
+
+    if (peer->doubted_size != 0) return;
+    peer->doubted_size = peer->witness->reported_size;
+    if (kezek_client_ask(peer->submitter->client, &query, on_ledger_size, peer, NULL) != KEZEK_OK)
+        peer->doubted_size = 0;
+}
+
 /* ---- Rounds ---- */
 
 /* Returns the index of WITNESS's cosignature in CHECKPOINT, or the number of cosignatures. */
@@ -239,7 +269,10 @@ static void on_response(void *data, struct kz_witness_response *response)
         response->may_repeat = peer->request_count < REQUESTS_MAX;
         enum kz_witness_outcome outcome =
             kz_witness_take_response(peer->witness, response, now_of(submitter), &cosignature);
-        if (outcome == KZ_WITNESS_OUTCOME_REPEAT) send_request(peer);
+        if (outcome == KZ_WITNESS_OUTCOME_REPEAT)
+            send_request(peer);
+        else if (peer->witness->state == KZ_WITNESS_AHEAD)
+            check_larger_tree(peer);
         if (outcome == KZ_WITNESS_OUTCOME_COSIGNED) {
             unsigned index = index_of(checkpoint, peer->witness);
             checkpoint->cosignatures[index] = cosignature;
@@ -320,12 +353,14 @@ static void on_tick(uv_timer_t *timer)
 /* ---- Lifecycle and queries ---- */
 
 struct kz_submitter *kz_submitter_open(uv_loop_t *loop, const struct kz_gateway_options *options,
-                                       struct kz_key *log_key, struct kz_mirror *mirror)
+                                       struct kz_key *log_key, struct kz_mirror *mirror,
+                                       struct kezek_client *client)
 {
     struct kz_submitter *submitter = kz_alloc_zeroed(sizeof *submitter);
     char text[KZ_VERIFIER_KEY_TEXT_SIZE];
 
     submitter->mirror = mirror;
+    submitter->client = client;
     submitter->transfers = kz_transfers_create(loop);
     submitter->log_key = log_key;
     kz_verifier_key_init(&submitter->verifier, options->log_origin, KZ_KEY_TYPE_NOTE,
@@ -355,6 +390,8 @@ void kz_submitter_close(struct kz_submitter *submitter)
 {
     if (submitter == NULL) return;
     uv_close((uv_handle_t *)&submitter->timer, NULL);
+    for (unsigned i = 0; i < submitter->count; i++)
+        kezek_client_cancel(submitter->client, &submitter->peers[i]);
     kz_transfers_abort(submitter->transfers);
     kz_transfers_close(submitter->transfers);
 }

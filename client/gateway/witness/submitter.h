@@ -8,7 +8,7 @@
  *
  * Invariants:
  * 1. The log key signs only a tree that a quorum of nodes signed, and that the mirror has verified.
- * 2. Nothing waits for a witness, and each witness has at most one pending request.
+ * 2. No command and no response waits for a witness. Each has at most one pending request.
  * 3. A published note that has cosignatures is replaced only by another one that has some.
  */
 #ifndef KZ_WITNESS_SUBMITTER_H
@@ -17,6 +17,7 @@
 #include "client/gateway/options.h"
 #include "client/gateway/witness/witness.h"
 
+#include <kezek/kezek_client.h>
 #include <uv.h>
 
 struct kz_submitter;
@@ -30,9 +31,11 @@ struct kz_published_note {
     struct kz_verified_checkpoint source;
 };
 
-/* Starts a submitter, which takes ownership of LOG_KEY. OPTIONS and MIRROR must outlive it. */
+/* Starts a submitter, which takes ownership of LOG_KEY. OPTIONS must outlive it. MIRROR and CLIENT
+ * must stay open until it is closed. */
 struct kz_submitter *kz_submitter_open(uv_loop_t *loop, const struct kz_gateway_options *options,
-                                       struct kz_key *log_key, struct kz_mirror *mirror);
+                                       struct kz_key *log_key, struct kz_mirror *mirror,
+                                       struct kezek_client *client);
 
 /* Abandons pending requests. After the loop has ended, kz_submitter_destroy() saves the state and
  * frees SUBMITTER. Both functions accept NULL. */

@@ -10,8 +10,6 @@
 #define PAUSE_MAX_MS 40000 /* With the request timeout, retries stay less than a minute apart. */
 #define RENEWAL_MS   3600000
 #define SILENCE_S    86400
-/* The time within which a current gateway receives a checkpoint that another gateway submitted. */
-#define AHEAD_MS 20000
 /* The largest accepted difference between a witness's clock and the gateway's. */
 #define CLOCK_TOLERANCE_S 3600
 
@@ -93,49 +91,31 @@ static enum kz_witness_outcome take_cosignature(struct kz_witness *witness,
     witness->cosigned_size = response->checkpoint->size;
     witness->cosigned_time_s = cosignature.time_s;
     witness->silent_since_s = now_s;
-    witness->ahead_size = 0;
     *out = cosignature;
     return KZ_WITNESS_OUTCOME_COSIGNED;
 }
 
-/* Handles a witness whose tree is larger than the gateway's tree of SIZE entries. If another
- * gateway submitted that tree, this gateway soon reaches it. Otherwise the ledger has lost entries.
- */
-static enum kz_witness_outcome take_larger_tree(struct kz_witness *witness, uint64_t size,
-                                                uint64_t now_ms)
-{
-    if (witness->ahead_size <= size) {
-        witness->ahead_size = witness->reported_size;
-        witness->ahead_since_ms = now_ms;
-    }
-    return fail(witness,
-                now_ms - witness->ahead_since_ms < AHEAD_MS ? KZ_WITNESS_AHEAD : KZ_WITNESS_FORK,
-                "the witness has seen %" PRIu64
-                " entries, but this gateway's last checkpoint has only %" PRIu64,
-                witness->reported_size, size);
-}
-
 /* Handles status 409, whose body is the size of the witness's tree. */
 static enum kz_witness_outcome take_conflict(struct kz_witness *witness,
-                                             const struct kz_witness_response *response,
-                                             uint64_t now_ms)
+                                             const struct kz_witness_response *response)
 {
     struct kz_proof_reader reader = {response->body, response->body + response->body_size, false};
     uint64_t size = response->checkpoint->size;
     uint64_t reported = kz_proof_reader_number(&reader);
 
     kz_proof_reader_skip(&reader, "\n");
-    if (reader.failed || reader.next != reader.end || reported == response->old_size) {
-        /* Some witnesses report two different roots of one size with this status. */
-        if (response->old_size != size)
-            return fail(witness, KZ_WITNESS_INVALID, "status 409 came without another tree size");
+    bool is_size = !reader.failed && reader.next == reader.end;
+    if (is_size && reported == size && response->old_size == size) {
+        /* The witness has a tree of the same size, so it must have another root. */
         kz_witness_set_fork(witness);
         return KZ_WITNESS_OUTCOME_FAILED;
     }
+    if (!is_size || reported == response->old_size)
+        return fail(witness, KZ_WITNESS_INVALID, "status 409 came without another tree size");
     witness->reported_size = reported;
-    if (reported > size) return take_larger_tree(witness, size, now_ms);
-    if (response->may_repeat) return KZ_WITNESS_OUTCOME_REPEAT;
-    return fail(witness, KZ_WITNESS_AHEAD, "the witness's tree changed between the requests");
+    if (reported <= size && response->may_repeat) return KZ_WITNESS_OUTCOME_REPEAT;
+    return fail(witness, KZ_WITNESS_AHEAD,
+                "the witness has received another checkpoint, of %" PRIu64 " entries", reported);
 }
 
 static enum kz_witness_outcome take_refusal(struct kz_witness *witness,
@@ -171,7 +151,7 @@ enum kz_witness_outcome kz_witness_take_response(struct kz_witness *witness,
     if (response->status == 200)
         outcome = take_cosignature(witness, response, now.wall_s, out_cosignature);
     else if (response->status == 409)
-        outcome = take_conflict(witness, response, now.monotonic_ms);
+        outcome = take_conflict(witness, response);
     else
         outcome = take_refusal(witness, response);
 

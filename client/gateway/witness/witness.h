@@ -38,10 +38,7 @@ struct kz_witness {
     /* The gateway's time at that cosignature, or at which the witness was first configured. */
     int64_t silent_since_s;
     uint64_t reported_size; /* The size of its tree, as far as the gateway knows. */
-    /* A size that it reported and the gateway has not reached since `ahead_since_ms`, or 0. */
-    uint64_t ahead_size;
-    uint64_t ahead_since_ms;
-    uint64_t due_ms;   /* The time of the next retry, or of the renewal of the cosignature. */
+    uint64_t due_ms;        /* The time of the next retry, or of the renewal of the cosignature. */
     uint64_t pause_ms; /* The pause before the next retry, or 0 if the last request succeeded. */
 };
 

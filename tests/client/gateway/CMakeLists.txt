@@ -26,7 +26,7 @@ add_test(NAME gateway_interface COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test
 if(NOT TARGET kezekd)
     return()
 endif()
-foreach(name check_config contacts demo details events examples families faults history history_model http invitations logging lost_keys mail_channel mail_confirmation mail_servers messages nginx notifications notifications_year overview page_paths partners past population proxies pseudonym_keys published push_channel put_back register rejections reorganising rush sample settings staff town transfer_history transfer_notifications transfers wishes witness_client work_list)
+foreach(name check_config contacts demo details events examples families faults history history_model http invitations logging lost_keys mail_channel mail_confirmation mail_servers messages nginx notifications notifications_year overview page_paths partners past population proxies pseudonym_keys published push_channel put_back register rejections reorganising rush sample settings staff town transfer_history transfer_notifications transfers wishes work_list)
     add_test(NAME gateway_${name} COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
     set_tests_properties(gateway_${name} PROPERTIES SKIP_RETURN_CODE 77 ENVIRONMENT
         "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>;GOCACHE=${PROJECT_BINARY_DIR}/go;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>;KEZEK_VILLAGE=$<TARGET_FILE:kezek-village>;KEZEK_PAGES=$<$<TARGET_EXISTS:kezek-portal>:${PROJECT_BINARY_DIR}/portal>")
@@ -40,3 +40,8 @@ set_tests_properties(gateway_notifications_year_long PROPERTIES LABELS release T
 kz_shorten(gateway_invitations gateway_transfer_notifications)
 kz_attacks_only(gateway_history_model)
 set_tests_properties(gateway_put_back PROPERTIES COST 20)
+add_test(NAME gateway_witness_client COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_witness_client.py WitnessClient)
+add_test(NAME gateway_witness_ahead COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_witness_client.py LargerTree)
+set_tests_properties(gateway_witness_client gateway_witness_ahead PROPERTIES ENVIRONMENT
+    "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")
+kz_attacks_only(gateway_witness_ahead)

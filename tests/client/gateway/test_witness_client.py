@@ -69,7 +69,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         pass
 
 
-class WitnessClient(unittest.TestCase):
+class WitnessedTown(unittest.TestCase):
     def setUp(self):
         self.directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.log_key = self.directory / "log-key"
@@ -79,9 +79,10 @@ class WitnessClient(unittest.TestCase):
     def witness(self, name, reply=None):
         return self.enterContext(ScriptedWitness(name, reply))
 
-    def start(self, *witnesses):
+    def start(self, *witnesses, nodes=1):
         options = [word for witness in witnesses for word in ("--witness", witness.option)]
-        self.town = self.enterContext(portal.Town("2026-11-24T10:00:00+05:00", 1, 1, *self.log_options, *options))
+        town = portal.Town("2026-11-24T10:00:00+05:00", nodes, 1, *self.log_options, *options)
+        self.town = self.enterContext(town)
 
     def report(self):
         return {witness["name"]: witness for witness in self.town.get("/api/v1/witnesses")[1]["witnesses"]}
@@ -96,9 +97,27 @@ class WitnessClient(unittest.TestCase):
     def log(self):
         return (self.town.directory / "gateway.log").read_text()
 
+
+class LargerTree(WitnessedTown):
+    def test_only_a_quorum_decides_that_entries_were_lost(self):
+        witness = self.witness("one", (503, ""))
+        self.start(witness, nodes=3)
+        self.town.nodes[2].stop()
+        self.town.nodes[3].stop()
+        self.town.stop("gateway")
+        witness.reply, witness.paths = (409, "1000000\n"), []
+        self.town.start_gateway()
+        self.town.wait_for(lambda: len(witness.paths) >= 6)
+        self.assertEqual(self.report()["one"]["state"], "ahead")
+
+        self.town.nodes[2].start()
+        self.wait_for_states({"one": "fork"})
+
+
+class WitnessClient(WitnessedTown):
     def test_broken_witnesses_are_reported_and_do_not_hide_a_working_one(self):
         replies = {"unknown_log": (404, ""), "unknown_key": (403, ""), "fork": (422, "secret"),
-                   "invalid": (307, ""), "unreachable": (200, "x" * 5_000_000), "ahead": (409, f"{2 ** 63 - 1}\n")}
+                   "invalid": (307, ""), "unreachable": (200, "x" * 5_000_000)}
         broken = [self.witness(state, reply) for state, reply in replies.items()]
         good = self.witness("cosigned")
         good.size = 1  # The gateway learns this from a conflict.

@@ -122,19 +122,8 @@ static void a_conflict_at_the_same_size_is_a_fork(void **state)
 {
     (void)state;
     assert_int_equal(respond(409, "100\n"), KZ_WITNESS_OUTCOME_REPEAT);
+    expect_failure(409, "<html>\n", KZ_WITNESS_INVALID);
     expect_failure(409, "100\n", KZ_WITNESS_FORK);
-}
-
-static void a_witness_that_stays_ahead_reports_a_fork(void **state)
-{
-    (void)state;
-    expect_failure(409, "130\n", KZ_WITNESS_AHEAD);
-    assert_int_equal(kz_witness_old_size(&witness, 100), 0);
-    now_ms += 19999;
-    checkpoint.size = 129;
-    expect_failure(409, "130\n", KZ_WITNESS_AHEAD);
-    now_ms++;
-    expect_failure(409, "130\n", KZ_WITNESS_FORK);
 }
 
 static void another_gateway_that_is_always_first_causes_no_fork(void **state)
@@ -145,6 +134,7 @@ static void another_gateway_that_is_always_first_causes_no_fork(void **state)
     for (unsigned i = 0; i < 100; i++, now_ms += 5000, checkpoint.size += 10) {
         (void)sprintf(body, "%" PRIu64 "\n", checkpoint.size + 3);
         expect_failure(409, body, KZ_WITNESS_AHEAD);
+        assert_int_equal(kz_witness_old_size(&witness, checkpoint.size), 0);
         assert_true(kz_witness_is_due(&witness, false, now_ms + 5000));
     }
 }
@@ -228,7 +218,6 @@ int main(void)
         TEST(only_a_valid_and_timely_cosignature_counts),
         TEST(a_conflict_corrects_the_old_size),
         TEST(a_conflict_at_the_same_size_is_a_fork),
-        TEST(a_witness_that_stays_ahead_reports_a_fork),
         TEST(another_gateway_that_is_always_first_causes_no_fork),
         TEST(only_a_cosignature_ends_a_fork),
         TEST(retries_back_off_but_stay_within_a_minute),
