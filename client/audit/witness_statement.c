@@ -81,6 +81,10 @@ void kz_witness_statement_print(const struct kz_witness_verdict *verdict, uint64
     else if (seen > 0 && seen < last)
         (void)printf("later       entries %" PRIu64 " to %" PRIu64 ": not yet witnessed\n",
                      seen + 1, last);
+    if (verdict->policy.required > 0 &&
+        2 * verdict->policy.required <= verdict->policy.witnesses.count)
+        (void)puts("warning     the cluster file requires no majority of its witnesses, so it "
+                   "would also accept a second history that only the others saw");
     for (unsigned i = verdict->pinned_restart_count; i-- > 0;)
         (void)printf("restarted   the history was restarted after entry %" PRIu64
                      ", and the witnesses did not compare it with the earlier one\n",
@@ -145,13 +149,13 @@ enum kz_status kz_witness_statement_check_ledger(const struct kz_witness_verdict
                             "the note. Keep the note, and verify a newer copy with it",
                             last, verdict->size, path);
     if (verdict->outcome == KZ_WITNESSED_OLD_TREE)
-        return kz_error_set(
-            error, KZ_CORRUPT,
-            "entries were withheld from the witnesses: they cosigned %s recently, but it covers "
-            "only %" PRIu64
-            " entries, and later ones are older than max_age_hours. Ask the witnesses for the size "
-            "that they hold, and the department for the reason",
-            path, verdict->size);
+        return kz_error_set(error, KZ_CORRUPT,
+                            "the witnessed entries are not recent: %s was cosigned recently, but "
+                            "its last entry, %" PRIu64
+                            ", is not dated within max_age_hours. A running town writes entries "
+                            "every day, so later ones may have been withheld from the witnesses. "
+                            "Ask the department for the reason",
+                            path, verdict->size);
     return fail(verdict, path, "save GET /witnessed/checkpoint again and then take a new copy",
                 error);
 }

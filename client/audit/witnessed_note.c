@@ -39,26 +39,19 @@ enum kz_status kz_witnessed_note_read_pinned(struct kz_witnessed_note *note,
                         cluster_file == NULL ? "the file" : cluster_file);
 }
 
-/* Reads the time of the first entry after the first SIZE, and leaves OUT_TIME_S unchanged if there
- * is none. The cluster's own entries are skipped, because no checkpoint has to follow them. */
-static enum kz_status read_unseen_time(struct kz_log *log, uint64_t size, int64_t *out_time_s,
-                                       struct kz_error *error)
+/* Reads the time of entry INDEX. A time that is not positive is read as 1, so that it counts as
+ * old. */
+static enum kz_status read_time(struct kz_log *log, uint64_t index, int64_t *out_time_s,
+                                struct kz_error *error)
 {
-    bool is_found = false;
+    struct kz_batch *batch = NULL;
+    uint32_t size = 0;
+    enum kz_status status = kz_log_read(log, index, 1, 0, &batch, error);
+    if (status != KZ_OK) return status;
 
-    for (uint64_t index = size + 1; !is_found && index <= kz_log_last_index(log); index++) {
-        struct kz_batch *batch = NULL;
-        uint32_t record_size = 0;
-        enum kz_status status = kz_log_read(log, index, 1, 0, &batch, error);
-        if (status != KZ_OK) return status;
-
-        const uint8_t *record = kz_batch_record(batch, 0, &record_size);
-        is_found = !kz_type_is_cluster(kz_record_type(record));
-        /* A forged time before 1970 must count as old, and not as the absence of an entry. */
-        if (is_found)
-            *out_time_s = kz_record_time(record) < 1000 ? 1 : kz_record_time(record) / 1000;
-        kz_batch_release(batch);
-    }
+    int64_t time_s = kz_record_time(kz_batch_record(batch, 0, &size)) / 1000;
+    *out_time_s = time_s > 0 ? time_s : 1;
+    kz_batch_release(batch);
     return KZ_OK;
 }
 
@@ -76,7 +69,7 @@ enum kz_status kz_witnessed_note_compare(const struct kz_witnessed_note *note, s
         return KZ_OK;
     }
     int64_t time_s = 0;
-    enum kz_status status = read_unseen_time(log, checkpoint->size, &time_s, error);
+    enum kz_status status = read_time(log, checkpoint->size, &time_s, error);
     if (status == KZ_OK) status = kz_tlog_tiles(log, checkpoint->size, &tiles, error);
     if (status != KZ_OK) return status;
     kz_tiles_root(tiles, root);

@@ -48,9 +48,12 @@ static bool has_name(const struct kz_witnessed_checkpoint *checkpoint, const cha
     return false;
 }
 
-static bool is_too_old(int64_t time_s, uint32_t max_age_hours, int64_t now_s)
+static enum kz_cosignature_state state_by_age(int64_t time_s, uint32_t max_age_hours, int64_t now_s)
 {
-    return max_age_hours > 0 && now_s - time_s > (int64_t)max_age_hours * 3600;
+    if (max_age_hours == 0) return KZ_COSIGNATURE_COUNTED;
+    if (now_s - time_s > (int64_t)max_age_hours * 3600) return KZ_COSIGNATURE_TOO_OLD;
+    return time_s - now_s > KZ_WITNESS_CLOCK_SKEW_S ? KZ_COSIGNATURE_IN_FUTURE
+                                                    : KZ_COSIGNATURE_COUNTED;
 }
 
 static struct kz_witness_finding examine(const struct kz_witnessed_checkpoint *checkpoint,
@@ -66,10 +69,7 @@ static struct kz_witness_finding examine(const struct kz_witnessed_checkpoint *c
 
     int64_t time_s = cosignature->time_s < TIME_MAX_S ? cosignature->time_s : TIME_MAX_S;
     finding.time_ms = time_s * 1000;
-    finding.state = KZ_COSIGNATURE_COUNTED;
-    if (max_age_hours == 0) return finding;
-    if (is_too_old(time_s, max_age_hours, now_s)) finding.state = KZ_COSIGNATURE_TOO_OLD;
-    if (time_s - now_s > KZ_WITNESS_CLOCK_SKEW_S) finding.state = KZ_COSIGNATURE_IN_FUTURE;
+    finding.state = state_by_age(time_s, max_age_hours, now_s);
     return finding;
 }
 
@@ -91,9 +91,10 @@ static enum kz_witnessed_outcome count(struct kz_witness_verdict *verdict,
     if (is_cosigned && tree.relation == KZ_TREE_LONGER) return KZ_WITNESSED_MORE;
     if (verdict->counted == 0 || verdict->counted < policy->required)
         return KZ_WITNESSED_BY_TOO_FEW;
-    bool is_old =
-        tree.unseen_time_s > 0 && is_too_old(tree.unseen_time_s, policy->max_age_hours, now_s);
-    return is_old ? KZ_WITNESSED_OLD_TREE : KZ_WITNESSED;
+    if (tree.last_time_s == 0) return KZ_WITNESSED;
+    return state_by_age(tree.last_time_s, policy->max_age_hours, now_s) == KZ_COSIGNATURE_COUNTED
+               ? KZ_WITNESSED
+               : KZ_WITNESSED_OLD_TREE;
 }
 
 void kz_witness_verdict_evaluate(const struct kz_witness_policy *policy,

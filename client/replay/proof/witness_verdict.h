@@ -25,16 +25,18 @@ enum kz_tree_relation {
 
 struct kz_tree_comparison {
     enum kz_tree_relation relation;
-    /* The time of the first entry after the witnessed tree, other than the cluster's own entries,
-     * in seconds since 1970. It is 0 if there is none. */
-    int64_t unseen_time_s;
+    /* The time of the last witnessed entry, in seconds since 1970, or 0 if the ledger is not at
+     * hand. */
+    int64_t last_time_s;
 };
 
 enum kz_witnessed_outcome {
     KZ_WITNESSED,            /* At least one witness counts, and as many as are required. */
     KZ_WITNESSED_BY_TOO_FEW, /* Fewer count than are required, or none. */
-    /* Enough count, but an entry that is older than the policy's limit is not witnessed. Witnesses
-     * cosign an old tree again on request, so a recent cosignature alone proves no recent tree. */
+    /* Enough count, but the last witnessed entry is older than the policy allows, or is dated in
+     * the future. Witnesses cosign an old tree again on request, so a recent cosignature alone
+     * proves no recent tree. Later entries prove nothing, because the department can still change
+     * them. */
     KZ_WITNESSED_OLD_TREE,
     KZ_WITNESSED_NOTHING,      /* There is no witnessed checkpoint. */
     KZ_WITNESSED_OTHER_ORIGIN, /* The origin is not the pinned one. */

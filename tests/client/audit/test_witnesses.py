@@ -33,6 +33,13 @@ class Witnessed(Ledger):
         policy = {"origin": ORIGIN, "keys": [PAPER.key, COURT.key, TOWN.key], "required": 2} | changes
         self.cluster_file.write_text(json.dumps(json.loads(self.cluster_file.read_text()) | {"witnesses": policy}))
 
+    def write_until_now(self) -> None:
+        """Appends a recent application and its checkpoint, as a running town would have."""
+        self.add(self.child(10, time=int(time.time()) * 1000))
+        self.second = self.checkpoint()
+        self.data = self.build(self.lines)
+        self.records = [golden.record(line) for line in self.lines]
+
     def unpin(self) -> None:
         self.cluster_file.write_text(second.cluster_file(CLUSTER, self.signers[:3]))
 
@@ -94,6 +101,10 @@ class Verify(Witnessed):
         moved = self.tree(PAPER).note() + self.tree(COURT, size=self.first).cosignatures("")
         self.assertIn("court.example: the cosignature is not valid for the pinned key", self.assert_fails(moved, few))
 
+    def test_a_policy_without_a_majority_gets_a_warning(self) -> None:
+        self.pin(required=1)
+        self.assertIn("requires no majority", self.audit(0, "verify", self.tree(PAPER)).out)
+
     def test_all_are_required_by_default(self) -> None:
         file = json.loads(self.cluster_file.read_text())
         del file["witnesses"]["required"]
@@ -102,6 +113,7 @@ class Verify(Witnessed):
         self.audit(0, "verify", self.tree(PAPER, COURT, TOWN))
 
     def test_the_age_matters_only_if_it_is_pinned(self) -> None:
+        self.write_until_now()
         now = int(time.time())
         times = {now - 49 * 3600: "too old", now + 2 * 3600: "in the future", 2 ** 63 - 1: "in the future"}
         for time_s in times:
@@ -119,7 +131,9 @@ class Verify(Witnessed):
         self.pin(max_age_hours=hours + 2)
         self.audit(0, "verify", old_tree)
         self.pin(max_age_hours=hours - 1)
-        self.assertIn("not yet witnessed", self.assert_fails(old_tree, "entries were withheld from the witnesses"))
+        self.assertIn("not yet witnessed", self.assert_fails(old_tree, "the witnessed entries are not recent"))
+        self.data = self.build(self.lines[:self.first + 1])  # The department has dropped the later entries.
+        self.assert_fails(old_tree, "the witnessed entries are not recent")
         self.assertIn("withheld", self.audit(7, "report", old_tree, "--out", self.place / "page.html").error)
         self.assertFalse((self.place / "page.html").exists())
 
@@ -301,6 +315,7 @@ class Report(Witnessed):
         self.assertEqual(rows[-1], [origin, "The history was restarted after entry", "5"])
 
     def test_the_page_does_not_depend_on_the_clock(self) -> None:
+        self.write_until_now()
         now = int(time.time())
         tree = self.tree(PAPER, COURT, time_s=now - 5 * 3600)
         tree.cosigners.append((TOWN, now - 100 * 3600))
