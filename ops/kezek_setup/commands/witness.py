@@ -198,12 +198,22 @@ def confirm_restart(identity: Identity, kept: int, is_confirmed: bool) -> Identi
     return restarted
 
 
+def is_restarted(identity: Identity, kept: int) -> bool:
+    """A second restore can keep the same entries. The witnesses then refuse the restarted history as well."""
+    if not identity.origin.endswith(f"/restart-{kept}"):
+        return False
+    try:
+        return all(status.state != "fork" for status in witnesses.await_responses(identity))
+    except Failure:
+        return True  # An interrupted restart has not started the gateway with the new origin yet.
+
+
 def restart_history(is_confirmed: bool) -> int:
     identity, kept = require_identity(), witnesses.last_entry_kept()
     if kept is None:
         raise Failure("this cluster was never restored, so its history cannot be restarted. If a witness reports a "
                       f"fork, follow {paths.MANUAL}/witnesses.md#when-a-witness-refuses")
-    is_done = identity.origin.endswith(f"/restart-{kept}")
+    is_done = is_restarted(identity, kept)
     restarted = identity if is_done else confirm_restart(identity, kept, is_confirmed)
     # The lock is taken only now, so that an unanswered question does not block the upkeep.
     with locked() as state:

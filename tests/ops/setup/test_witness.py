@@ -192,7 +192,11 @@ class Commands(Town):
         self.states["one"] = {"state": "fork"}
         for _ in range(2):
             self.assertIn('"origin": "a.kz/restart-50"', self.type("restart", "--yes")[1])
+            self.states["one"] = {"state": "unknown_log"}
         self.assertEqual((self.running["origin"], self.start_count), ("a.kz/restart-50", 3))
+        self.states["one"] = {"state": "fork"}  # A second restore has kept the same entries.
+        self.type("restart", "--yes")
+        self.assertEqual(self.running["origin"], "a.kz/restart-50/restart-50")
         self.assertEqual(paths.LOG_KEY.read_bytes(), self.key)
 
     def test_check_reports_what_needs_the_operator(self) -> None:
