@@ -95,6 +95,9 @@ test("every table is shown and saved with the figures of kezek-audit", () =>
       assert.deepEqual(await page.locator(".question").evaluateAll((all) => all.map(({ id }) => id)), Object.keys(tablesOf(audited)));
       for (const [id, expected] of Object.entries(tablesOf(audited))) {
         const section = page.locator(`#${id}`);
+        await page.reload(); // Chromium drops a page's eleventh download within a second.
+        await settle(page);
+        await reloadUntil(section);
         const { heading } = await compare(section, expected);
         assert.deepEqual(heading, [[await section.locator("h2").innerText()], ["Town or village", "Ақтау"], [words.date, audited.date]]);
       }
