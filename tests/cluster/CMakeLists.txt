@@ -46,14 +46,14 @@ function(kz_witness_test name file)
 endfunction()
 
 kz_witness_test(witnesses_hanging witnesses.py HangingWitness)
-set_tests_properties(witnesses_hanging PROPERTIES COST 100) # It may have to download the witness first.
 kz_witness_test(witnesses_continuity witnesses.py Continuity)
 kz_witness_test(witnesses_lossy_restore witnesses.py LossyRestore)
 kz_witness_test(witnesses_position_proof witnesses.py PositionProof)
 kz_witness_test(witnesses_rewritten_ledger witnesses.py RewrittenLedger)
 kz_witness_test(witnesses_two_gateways witnesses.py TwoGateways)
-kz_attacks_only(witnesses_continuity witnesses_lossy_restore witnesses_position_proof witnesses_rewritten_ledger
-    witnesses_two_gateways)
+# The stock witness comes from Debian's testing suite, on which the ordinary tests must not depend.
+kz_attacks_only(witnesses_hanging witnesses_continuity witnesses_lossy_restore witnesses_position_proof
+    witnesses_rewritten_ledger witnesses_two_gateways)
 kz_witness_test(witnesses_guide guide_witness.py)
 set_tests_properties(witnesses_guide PROPERTIES LABELS release)
 
