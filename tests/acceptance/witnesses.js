@@ -119,6 +119,7 @@ async function checkForkAndRestart(staff, first, linked, witnesses) {
   await onPhone(async (page) => {
     await show(page, "fork", `/check/${first}`, ".seal ~ [role=alert]");
     await expectText(page, "The outside observers gazet.example.kz and prokuratura.example.kz report that");
+    await page.getByRole("heading", { name: "Not confirmed" }).waitFor();
   });
   await show(staff, "staff-fork", "/staff/overview", ".witnesses");
   await expectText(staff, "The observer gazet.example.kz refuses to sign: the ledger does not match");

@@ -49,7 +49,8 @@ test("every screen about witnesses is accessible and fits, also with the longest
   const troubles = statusOf([{ ...long, state: "fork" }, { ...paper, state: "unreachable", is_silent: true }], RESTART);
   const screens = [
     ["witnesses-seen", "/check/1007", () => checkWith(linkBy(...all), statusOf(all)), undefined, ".findings .witnesses h2"],
-    ["witnesses-fork", "/check/1007", () => checkWith(linkBy(paper), fork), undefined, ".card[role=alert]"],
+    ["witnesses-fork", "/check/1007", () => checkWith(linkBy(paper), fork), undefined, ".good .card[role=alert]"],
+    ["witnesses-disputed", "/check/1007", () => checkWith(linkBy(paper), troubles), undefined, ".seal.wrong ~ [role=alert]"],
     ["witnesses-staff", "/staff/overview", () => ({ witnesses: troubles }), undefined, ".witnesses + .witnesses"],
     ["witnesses-restart", "/check", () => checkWith("", statusOf(all, RESTART)), undefined, ".notice.witnesses"],
     ["witnesses-broken", "/check/1007", () => checkWith(linkBy(forged), statusOf(all)), undefined, ".seal.wrong"],

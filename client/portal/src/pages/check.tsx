@@ -19,7 +19,7 @@ import { Icon } from "../parts/icons";
 import { type Finding, mended, type Proof } from "../proof/check";
 import { findTrust, Loss, type Report, verify } from "../proof/verify";
 import type { Sighting } from "../proof/witnessLink";
-import { AboutWitnesses, ForkWarning, SightingsRow, useWitnesses } from "../witnesses/checkParts";
+import { AboutWitnesses, ForkWarning, isLedgerDisputed, SightingsRow, useWitnesses } from "../witnesses/checkParts";
 import type { Outcome } from "../witnesses/outcome";
 import { RestartNotice } from "../witnesses/restart";
 import { dayMonth, hour, nearTime } from "../words/dates";
@@ -132,10 +132,11 @@ export function Page() {
     else setMistake(check.unknown);
   }
 
-  const sky = lost ? "bad" : checked && (checked.report.right ? "good" : "bad");
-  const verdict = lost ? check.lost : checked && (checked.report.right ? check.right : check.wrong);
+  const isDisputed = isLedgerDisputed(status?.witnesses);
+  const sky = lost ? "bad" : checked && (checked.report.right && !isDisputed ? "good" : "bad");
+  const verdict = lost ? check.lost : checked && verdictOf(checked.report, isDisputed);
   const warning = <ForkWarning witnesses={status?.witnesses} />;
-  const band = checked && !lost ? <Result {...checked} warning={warning} /> : [lost ? <Lost {...lost.loss} /> : <Invitation />, warning];
+  const band = checked && !lost ? <Result {...checked} isDisputed={isDisputed} warning={warning} /> : [lost ? <Lost {...lost.loss} /> : <Invitation />, warning];
   return (
     <Frame sky={sky} band={band}>
       {lost && <GoOn {...lost} />}
@@ -204,15 +205,18 @@ function whatIs(proof: Proof) {
 
 const territoryOf = ({ report: { proof }, territory }: Checked) => (proof.kind === "position" ? proof.queue.territory : territory);
 
-function Result({ warning, ...checked }: Checked & { warning: ComponentChildren }) {
+const verdictOf = ({ right }: Report, isDisputed: boolean) => (!right ? check.wrong : isDisputed ? observers.disputed : check.right);
+
+function Result({ isDisputed, warning, ...checked }: Checked & { isDisputed: boolean; warning: ComponentChildren }) {
   const { report, time, since, sightings } = checked;
   const { proof, findings, right } = report;
+  const isGood = right && !isDisputed;
   return (
     <>
-      <span class={right ? "seal" : "seal wrong"}>
-        <Icon name={right ? "check" : "cross"} size={48} />
+      <span class={isGood ? "seal" : "seal wrong"}>
+        <Icon name={isGood ? "check" : "cross"} size={48} />
       </span>
-      <h1 class="huge verdict">{right ? check.right : check.wrong}</h1>
+      <h1 class={right && isDisputed ? "verdict" : "huge verdict"}>{verdictOf(report, isDisputed)}</h1>
       <p>
         {whatIs(proof)}{" "}
         {right ? check.by_device : check.what_now}

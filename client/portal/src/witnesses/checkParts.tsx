@@ -55,6 +55,10 @@ export function SightingsRow({ sightings, territory }: { sightings: Sighting[]; 
   );
 }
 
+/** True if a witness refuses the ledger and none cosigns it. One faulty witness among working ones is only a warning. */
+export const isLedgerDisputed = (witnesses: Witness[] = []): boolean =>
+  witnesses.some(({ state }) => state === "fork") && !witnesses.some(({ state }) => state === "cosigned");
+
 export function ForkWarning({ witnesses = [] }: { witnesses?: Witness[] }): JSX.Element | null {
   const names = witnesses.filter(({ state }) => state === "fork").map(({ name }) => name);
   if (names.length === 0) return null;
