@@ -35,12 +35,12 @@ enum kz_status kz_log_key_read(const char *path, struct kz_key **out_key, struct
 {
     enum kz_status status = kz_key_read(path, out_key, error);
 
-    if (status != KZ_NOT_FOUND) return status;
+    if (status != KZ_NOT_FOUND && status != KZ_MALFORMED) return status;
     return kz_error_set(
         error, status,
-        "the log key %s does not exist. If witnesses know this ledger, restore the key from the "
-        "backup. Otherwise, create it with `kezek --key FILE key show`",
-        path);
+        "the log key %s %s. If witnesses know this ledger, restore the key from the backup. "
+        "Otherwise, create it with `kezek --key FILE key show`",
+        path, status == KZ_NOT_FOUND ? "does not exist" : "is not an Ed25519 key in PEM format");
 }
 
 static enum kz_status read_log_key(const char *path, struct kz_error *error)
@@ -175,7 +175,7 @@ static bool check_log_key(const struct config_check *check)
 
     if (path[0] != '\0' && access(path, F_OK) != 0 && errno == ENOENT)
         return accept_option(check, "log-key", read_log_key(path, check->error));
-    return check_path(check, "log-key", path, KZ_PATH_KEY, read_key);
+    return check_path(check, "log-key", path, KZ_PATH_KEY, read_log_key);
 }
 
 static bool check_mail(const struct config_check *check)

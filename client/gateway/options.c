@@ -4,6 +4,7 @@
 #include "client/gateway/options.h"
 
 #include "client/gateway/http/cors.h"
+#include "client/replay/proof/witnessed_checkpoint.h"
 
 #include <errno.h>
 #include <string.h>
@@ -73,8 +74,12 @@ static enum kz_status parse_witness(const struct kz_option *option, const char *
     if (kz_witness_keys_add(&witnesses->keys, text, key_size, error) != KZ_OK)
         return kz_option_prefix_error(option->name, error);
     if ((size_t)snprintf(url, sizeof url, "%s", rest) >= sizeof url || !normalize_url(url))
-        return kz_option_reject(option, rest,
-                                "followed by a URL such as https://witness.example.kz", error);
+        return kz_error_set(
+            error, KZ_USAGE,
+            "%s: after the key, give a URL such as https://witness.example.kz, not \"%.60s\"",
+            option->name, rest);
+    char *last_segment = strrchr(url, '/');
+    if (strcmp(last_segment, "/add-checkpoint") == 0) *last_segment = '\0';
     memcpy(witnesses->urls[witnesses->keys.count - 1], url, sizeof url);
     return KZ_OK;
 }
@@ -235,6 +240,13 @@ static enum kz_status check_log(const struct kz_gateway_options *options, struct
     if (options->log_key[0] == '\0')
         return kz_error_set(error, KZ_USAGE, "--log-origin needs --log-key");
     if (origin[0] == '\0') return kz_error_set(error, KZ_USAGE, "--log-key needs --log-origin");
+    const char *last_segment = strrchr(origin, '/');
+    if (last_segment != NULL && strncmp(last_segment, "/restart-", 9) == 0 &&
+        kz_origin_last_kept(origin) == 0)
+        return kz_error_set(error, KZ_USAGE,
+                            "--log-origin: \"/restart-\" must be followed by the number of the "
+                            "last entry that the restore kept, not \"%.60s\"",
+                            last_segment + 9);
     if (kz_key_name_is_valid(origin, strlen(origin))) return KZ_OK;
     return kz_error_set(error, KZ_USAGE,
                         "--log-origin must have at most %d ASCII characters, without spaces, plus "

@@ -174,21 +174,30 @@ static void log_changes(struct witness_peer *peer, int64_t now_s)
 
 /* ---- Witnesses that are ahead ---- */
 
+/* Returns true if the ledger's first APPLIED entries are known to have no checkpoint that covers
+ * SIZE entries. */
+static bool lacks_checkpoint(const struct kz_mirror *mirror, uint64_t applied, uint64_t size)
+{
+    if (applied <= size) return true; /* A checkpoint comes after the entries that it covers. */
+    return kz_mirror_applied(mirror) >= applied &&
+           kz_mirror_checkpoint(mirror)->checkpoint.at < size;
+}
+
 static void on_ledger_size(void *data, const struct kezek_answer *answer)
 {
     struct witness_peer *peer = data;
 
-    if (answer->code == KEZEK_OK && answer->applied < peer->doubted_size &&
-        peer->witness->state == KZ_WITNESS_AHEAD) {
+    if (answer->code == KEZEK_OK && peer->witness->state == KZ_WITNESS_AHEAD &&
+        lacks_checkpoint(peer->submitter->mirror, answer->applied, peer->doubted_size)) {
         kz_witness_set_fork(peer->witness);
         peer->submitter->saver.has_changes = true;
     }
     peer->doubted_size = 0;
 }
 
-/* Finds out why the witness has a larger tree. If another gateway submitted it, its entries were
- * committed, and any later linearizable query reflects them. Otherwise the ledger has lost them.
- * The mirror cannot tell, because its node may be cut off from the others. */
+/* Finds out why the witness has a larger tree. If another gateway submitted it, its checkpoint was
+ * committed, and any later linearizable query reflects that entry. Otherwise the ledger has lost
+ * entries. The mirror alone cannot tell, because its node may be cut off from the others. */
 static void check_larger_tree(struct witness_peer *peer)
 {
     const struct kezek_question query = {sizeof query, .what = KEZEK_ASK_TERRITORIES, .first = 1,

@@ -34,7 +34,7 @@ class ScriptedWitness(http.server.ThreadingHTTPServer):
         public = b"\4" + self.key.public_key().public_bytes(serialization.Encoding.Raw, serialization.PublicFormat.Raw)
         self.key_id = hashlib.sha256(f"{name}\n".encode() + public).digest()[:4]
         self.vkey = f"{name}+{self.key_id.hex()}+{base64.b64encode(public).decode()}"
-        self.option = f"{self.vkey} http://127.0.0.1:{self.server_port}/prefix/"
+        self.option = f"{self.vkey} http://127.0.0.1:{self.server_port}/prefix/add-checkpoint/"
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
 
     def __exit__(self, *_):
@@ -113,6 +113,15 @@ class LargerTree(WitnessedTown):
         self.town.nodes[2].start()
         self.wait_for_states({"one": "fork"})
 
+    def test_a_witness_that_is_one_entry_ahead_of_a_quiet_ledger_reports_a_fork(self):
+        witness = self.witness("one")
+        self.start(witness)
+        self.town.wait_for(lambda: 0 < witness.size == self.town.figure("applied_index") - 1)
+        self.town.stop("gateway")
+        witness.size += 1
+        self.town.start_gateway()
+        self.wait_for_states({"one": "fork"})
+
 
 class WitnessClient(WitnessedTown):
     def test_broken_witnesses_are_reported_and_do_not_hide_a_working_one(self):
@@ -186,12 +195,16 @@ class WitnessClient(WitnessedTown):
     def test_wrong_options_are_refused(self):
         vkey = self.witness("one").vkey
         missing = self.directory / "missing"
+        wrong = self.directory / "wrong"
+        wrong.touch(0o600)
         gateway = [portal.GATEWAY, "--endpoints", "127.0.0.1:1", "--key", "key", "--data", "data"]
         for options, advice in (
                 (["--witness", f"{vkey} https://a.example"], "--witness needs --log-key and --log-origin"),
                 (self.log_options[:2], "--log-key needs --log-origin"),
                 (self.log_options[2:], "--log-origin needs --log-key"),
                 ([*self.log_options[:3], "two words"], "without spaces"),
+                ([*self.log_options[:3], "a.kz/restart-N"], "the number of the last entry"),
+                (["--log-key", wrong, *self.log_options[2:]], "restore the key from the backup"),
                 ([*self.log_options, "--witness", vkey], "a verifier key, a space and a URL"),
                 ([*self.log_options, "--witness", f"{vkey} file:///etc"], "a URL such as"),
                 ([*self.log_options, "--witness", f"x{vkey} https://a.example"], "does not match its ID"),
