@@ -166,9 +166,8 @@ enum kz_status kz_witness_statement_check_proof(const struct kz_witness_verdict 
 {
     char advice[ADVICE_SIZE];
     if (!kz_witness_verdict_fails(verdict)) return KZ_OK;
-    (void)snprintf(
-        advice, sizeof advice,
-        "append the response to the portal's GET /witnessed/link/%" PRIu64 " to the file", at);
+    (void)snprintf(advice, sizeof advice,
+                   "fetch the portal's /witnessed/link/%" PRIu64 " and append it to the file", at);
     if (verdict->outcome != KZ_WITNESSED_NOTHING) return fail(verdict, path, advice, error);
     return kz_error_set(error, KZ_CORRUPT,
                         "%s is correctly signed by the nodes, but has no witness link, and the "

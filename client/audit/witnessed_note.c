@@ -19,10 +19,10 @@ enum kz_status kz_witnessed_note_read(struct kz_witnessed_note *note, struct kz_
         (void)kz_error_set(&reason, KZ_TOO_LARGE, "it is too large");
     else if (kz_witnessed_note_parse(text.bytes, text.size, &note->checkpoint, &reason) == KZ_OK)
         return KZ_OK;
-    return kz_error_set(error, KZ_CORRUPT,
-                        "%s: %s. --witnessed needs the response to the portal's GET "
-                        "/witnessed/checkpoint",
-                        note->path, reason.text);
+    return kz_error_set(
+        error, KZ_CORRUPT,
+        "%s: %s. --witnessed needs the response to the portal's GET /witnessed/checkpoint",
+        note->path, reason.text);
 }
 
 enum kz_status kz_witnessed_note_read_pinned(struct kz_witnessed_note *note,

@@ -72,6 +72,9 @@ static enum kz_status parse_witness(const char *text, size_t size, struct kz_ver
             "%d ASCII characters and no spaces; ask its operator for the verifier key",
             KZ_KEY_NAME_SIZE_MAX);
     memcpy(name, text, name_size);
+    if (memchr(text, ' ', size) != NULL)
+        return kz_error_set(error, KZ_MALFORMED,
+                            "the key of %s is followed by other text; give only NAME+ID+KEY", name);
     if (!kz_base64_read(text + key_offset, size - key_offset, bytes, sizeof bytes, &count) ||
         count != sizeof bytes)
         return kz_error_set(error, KZ_MALFORMED,

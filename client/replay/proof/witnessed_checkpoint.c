@@ -157,10 +157,9 @@ enum kz_status kz_witnessed_note_parse(const char *text, size_t size,
 
     read_text(&reader, &checkpoint);
     if (reader.failed)
-        return kz_error_set(
-            error, KZ_MALFORMED,
-            "this is not a witnessed checkpoint: it must begin with an origin, a "
-            "size, a hash and an empty line, as GET /witnessed/checkpoint returns it");
+        return kz_error_set(error, KZ_MALFORMED,
+                            "this is not a witnessed checkpoint: it must begin with an origin, a "
+                            "size, a hash and an empty line");
     for (unsigned line = 5; reader.next != reader.end; line++) {
         kz_proof_reader_skip(&reader, KZ_SIGNATURE_LINE);
         bool is_cosignature = read_cosignature(&reader, &cosignature);
@@ -273,9 +272,12 @@ static bool read_link_head(struct kz_proof_reader *reader, struct kz_witness_lin
 bool kz_witness_link_read_line(struct kz_proof_reader *reader, struct kz_witness_link *link)
 {
     struct kz_witnessed_checkpoint *checkpoint = &link->checkpoint;
-    const char *line = reader->next;
     bool is_valid = false;
 
+    /* A link may be appended to a file that ends with an empty line, as `jq -r` writes it. */
+    if (kz_proof_reader_starts_with(reader, "\n" KZ_SIGNATURE_LINE LINK_PREFIX))
+        kz_proof_reader_skip(reader, "\n");
+    const char *line = reader->next;
     if (kz_proof_reader_starts_with(reader, KZ_SIGNATURE_LINE LINK_PREFIX)) {
         kz_proof_reader_skip(reader, KZ_SIGNATURE_LINE LINK_PREFIX);
         is_valid = read_link_head(reader, link);

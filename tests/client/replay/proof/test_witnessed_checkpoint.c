@@ -29,6 +29,7 @@ static void a_wrong_or_repeated_witness_key_is_refused(void **state)
     expect_refused_key(&keys, "", "NAME+ID+KEY");
     expect_refused_key(&keys, "a \"b\"+2faca169+BFDn", "NAME+ID+KEY");
     expect_refused_key(&keys, "witness.example.kz+2faca169+BFDn", "incomplete");
+    expect_refused_key(&keys, WITNESS " https://witness.example.kz", "followed by other text");
     expect_refused_key(&keys, LOG, "not the log's");
     expect_refused_key(&keys, "x" WITNESS, "does not match its ID");
     assert_int_equal(kz_witness_keys_add(&keys, WITNESS, strlen(WITNESS), NULL), KZ_OK);
@@ -97,6 +98,7 @@ static void the_last_link_of_a_proof_counts(void **state)
     assert_int_equal(proof.checkpoint.link.checkpoint.size, 0);
 
     size += kz_witness_link_format(&first, text + size);
+    text[size++] = '\n';
     size += kz_witness_link_format(&second, text + size);
     assert_int_equal(kz_proof_text_parse(text, size, &proof, NULL), KZ_OK);
     assert_int_equal(proof.checkpoint.link.checkpoint.size, 100000900);
@@ -105,7 +107,7 @@ static void the_last_link_of_a_proof_counts(void **state)
 
     text[size - 5] = '!';
     assert_int_equal(kz_proof_text_parse(text, size, &proof, &error), KZ_MALFORMED);
-    assert_string_equal(error.text, "line 48 is not valid in a Kezek proof");
+    assert_string_equal(error.text, "line 49 is not valid in a Kezek proof");
 }
 
 static void a_note_with_extension_lines_is_refused(void **state)
