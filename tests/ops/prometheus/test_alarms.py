@@ -37,7 +37,7 @@ ALARMS = {
     "KezekNotificationBacklog": ("kezek_notifier_backlog", "24000x5 3x24", "21x30"),
     "KezekPopulationRegisterDown": ("kezek_gateway_population_register_up", "1x14 0x5 1x9", "0x30"),
     "KezekWitnessSilent": ("kezek_gateway_witness_silent_seconds", "80000+60x30", "86000+60x30"),
-    "KezekWitnessFork": ("kezek_gateway_witness_fork", "1x5 0x24", "0x19 1x10"),
+    "KezekWitnessFork": ("kezek_gateway_witness_fork", "1x5 0x24", "0x17 1x12"),
     "KezekNotReady": ("kezek_ready", "0 1x29", "0x30"),
     "KezekDamaged": ("kezek_damaged_index", "7x3 0x26", "7x30"),
     "KezekDiffers": ("kezek_digest_differs", "0x30", "1x30"),
