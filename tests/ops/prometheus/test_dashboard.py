@@ -20,6 +20,7 @@ from notify.notifying_town import NotifyingTown  # noqa: E402
 
 PROMETHEUS = shutil.which("prometheus")
 RULES = ROOT / "ops/prometheus/alarms.yml"
+WITNESS_KEY = "witness.example.kz+2faca169+BFDnIeScAT8Axiz1nyFjVCqdjfAkZO/rYV0xBRsP3cMm"
 DASHBOARD = json.loads((ROOT / "ops/prometheus/dashboard.json").read_text())
 
 
@@ -54,7 +55,10 @@ class Dashboard(unittest.TestCase):
         queries += sorted(set(re.findall(r"\bkezek_\w+(?:{.*?})?", RULES.read_text())))
         self.assertGreater(len(queries), 20)
         town = NotifyingTown()
-        town.options += ["--population-program", "/bin/true"]
+        log_key = town.directory / "log-key"
+        subprocess.run([portal.KEZEK, "--key", log_key, "key", "show"], check=True, capture_output=True)
+        town.options += ["--population-program", "/bin/true", "--log-key", str(log_key), "--log-origin", "kezek.example.kz",
+                         "--witness", f"{WITNESS_KEY} http://127.0.0.1:{town.port}"]
         with town:
             town.start_notifier()
             self.start(town)
