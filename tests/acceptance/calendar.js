@@ -5,7 +5,7 @@ import { randomBytes } from "node:crypto";
 import { test } from "node:test";
 
 import { inspect, press, wordsOf } from "./department.js";
-import { appoint, fill, goTo, openPhone, settle, town, WORDS } from "./story.js";
+import { appoint, fill, goTo, openPhone, reloadUntil, settle, town, WORDS } from "./story.js";
 
 const { days, warning } = wordsOf("calendar");
 const { allow, desk, staff } = WORDS.en;
@@ -107,6 +107,9 @@ test("a refusal in the middle shows what was written, and the same form writes t
 test("a device asks for a second village, and then chooses the territory on the page", async () => {
   await town.write("territory", "set", 2, "--name", "Ақкөл", "--utc-offset-minutes", 300);
   await town.write("territory", "set", 3, "--name", "Бозтал", "--utc-offset-minutes", 300);
+  // The gateway caches the list of territories for a second.
+  await goTo(chief, "/en/staff/calendar");
+  await reloadUntil(chief.locator("#town"));
   villager = await openPhone({ permissions: ["clipboard-read", "clipboard-write"] });
   await appoint(villager, 60, "--role", "administrator");
   await goTo(villager, "/en/staff");
