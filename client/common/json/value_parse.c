@@ -217,3 +217,21 @@ enum kz_status kz_value_address(const char *name, const json_t *value, struct kz
     *out_text = (struct kz_text){json_string_value(value), (uint16_t)json_string_length(value)};
     return KZ_OK;
 }
+
+enum kz_status kz_value_check_names(json_t *json, const char *names, struct kz_error *error)
+{
+    const char *key;
+    json_t *value;
+
+    json_object_foreach(json, key, value)
+    {
+        const char *found = strstr(names, key);
+        size_t size = strlen(key);
+        bool is_listed = found != NULL && size > 0 && (found == names || found[-1] == ' ') &&
+                         (found[size] == ' ' || found[size] == '\0');
+        if (!is_listed)
+            return kz_error_set(error, KZ_MALFORMED,
+                                "unknown field \"%.48s\"; the valid fields are: %s", key, names);
+    }
+    return KZ_OK;
+}

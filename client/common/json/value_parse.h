@@ -56,4 +56,9 @@ enum kz_status kz_value_fail_missing(const char *name, struct kz_error *error);
 enum kz_status kz_value_fail_unknown(const char *key, enum kz_entry_type type,
                                      struct kz_error *error);
 
+/* Checks that the object JSON has only keys from the space-separated list NAMES. Several
+ * consecutive names count as a key too, which the cluster file's member "cluster nodes" relies on.
+ * Errors: KZ_MALFORMED, with a message that names the first unknown key. */
+enum kz_status kz_value_check_names(json_t *json, const char *names, struct kz_error *error);
+
 #endif

@@ -51,27 +51,6 @@ uint64_t kz_cluster_file_kept(const struct kz_trusted_cluster *file,
 
 /* ---- From JSON ---- */
 
-/* Checks that the object JSON has only keys from the space-separated list NAMES. Several
- * consecutive names count as a key too, which HISTORY relies on.
- * Errors: KZ_MALFORMED, with a message that names the first unknown key. */
-static enum kz_status check_names(json_t *json, const char *names, struct kz_error *error)
-{
-    const char *key;
-    json_t *value;
-
-    json_object_foreach(json, key, value)
-    {
-        const char *found = strstr(names, key);
-        size_t size = strlen(key);
-        bool is_listed = found != NULL && size > 0 && (found == names || found[-1] == ' ') &&
-                         (found[size] == ' ' || found[size] == '\0');
-        if (!is_listed)
-            return kz_error_set(error, KZ_MALFORMED,
-                                "unknown field \"%.48s\"; the valid fields are: %s", key, names);
-    }
-    return KZ_OK;
-}
-
 static enum kz_status read_address(const json_t *value,
                                    char out_address[static KZ_ADDRESS_SIZE_MAX + 1],
                                    struct kz_error *error)
@@ -90,7 +69,7 @@ static enum kz_status read_node(json_t *json, struct kz_trusted_node *out, struc
     int64_t until = 0;
 
     if (!json_is_object(json)) return kz_value_fail("nodes", json, "an object", error);
-    enum kz_status status = check_names(json, "id client key until", error);
+    enum kz_status status = kz_value_check_names(json, "id client key until", error);
     for (unsigned i = 0; i < 3 && status == KZ_OK; i++) {
         if (json_object_get(json, needed[i]) == NULL)
             status = kz_value_fail_missing(needed[i], error);
@@ -178,7 +157,7 @@ static enum kz_status read_cluster(json_t *json, struct kz_trusted_cluster *out,
     const json_t *nodes = json_object_get(json, "nodes");
 
     if (!json_is_object(json)) return kz_value_fail("cluster file", json, "an object", error);
-    enum kz_status status = check_names(json, "cluster nodes witnesses", error);
+    enum kz_status status = kz_value_check_names(json, "cluster nodes witnesses", error);
     if (status != KZ_OK) return status;
     if (id == NULL) return kz_value_fail_missing("cluster", error);
     if (nodes == NULL) return kz_value_fail_missing("nodes", error);

@@ -16,23 +16,6 @@ bool kz_witness_policy_is_pinned(const struct kz_witness_policy *policy)
     return policy->witnesses.count > 0;
 }
 
-static enum kz_status check_names(json_t *json, struct kz_error *error)
-{
-    const char *name;
-    json_t *value;
-
-    json_object_foreach(json, name, value)
-    {
-        if (strcmp(name, "origin") != 0 && strcmp(name, "keys") != 0 &&
-            strcmp(name, "required") != 0 && strcmp(name, "max_age_hours") != 0)
-            return kz_error_set(error, KZ_MALFORMED,
-                                "unknown field \"%.48s\"; the valid fields are: origin keys "
-                                "required max_age_hours",
-                                name);
-    }
-    return KZ_OK;
-}
-
 static enum kz_status read_origin(const json_t *value, struct kz_witness_policy *policy,
                                   struct kz_error *error)
 {
@@ -79,7 +62,7 @@ enum kz_status kz_witness_policy_read(json_t *json, struct kz_witness_policy *ou
     if (!json_is_object(json))
         return kz_error_set(error, KZ_MALFORMED,
                             "it must be an object with the fields \"origin\" and \"keys\"");
-    enum kz_status status = check_names(json, error);
+    enum kz_status status = kz_value_check_names(json, "origin keys required max_age_hours", error);
     if (status == KZ_OK) status = read_origin(json_object_get(json, "origin"), &policy, error);
     if (status == KZ_OK)
         status = read_keys(json_object_get(json, "keys"), &policy.witnesses, error);
