@@ -4,5 +4,5 @@ kz_library(kz_statemachine
     prefetch.c queue_ranking.c free_place_counts.c mover_graph.c wish_and_twin_state.c calling_order.c
     application_states.c transfers.c bulletins.c applications.c wish_and_twin_entries.c claims_and_referrals.c
     attendance.c details.c actors.c entry_authorization.c territories.c kindergartens_and_vacancies.c schedule.c
-    machine.c queries.c application_search.c
+    machine.c territory_members.c queries.c application_search.c
     LINKS kz_record kz_containers kz_image)

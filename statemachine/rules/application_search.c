@@ -4,18 +4,31 @@
 
 #include <string.h>
 
+/* Returns the slots of the applications of TERRITORY whose ID is greater than AFTER. */
+static struct kz_slots slots_after(const struct kz_machine *machine, uint32_t territory,
+                                   uint64_t after)
+{
+    struct kz_slots slots = kz_members_applications(machine, territory);
+    uint32_t first = kz_slot_map_rank(machine, after);
+
+    for (uint32_t span = slots.count; span > 0;) {
+        uint32_t half = span / 2;
+        if (slots.items[half] < first) {
+            slots.items += half + 1;
+            slots.count -= half + 1;
+            span -= half + 1;
+        } else {
+            span = half;
+        }
+    }
+    return slots;
+}
+
 uint64_t kz_machine_next_application_in(const struct kz_machine *machine, uint32_t territory,
                                         uint64_t after)
 {
-    uint32_t wanted = kz_territory_find(machine, territory);
-
-    for (uint32_t slot = kz_slot_map_rank(machine, after); slot < machine->applications.used;
-         slot++) {
-        const struct kz_application *application = kz_application_at(machine, slot);
-        if (kz_queue_at(machine, application->queue)->territory == wanted)
-            return application->number;
-    }
-    return 0;
+    struct kz_slots slots = slots_after(machine, territory, after);
+    return slots.count == 0 ? 0 : kz_application_at(machine, slots.items[0])->number;
 }
 
 static bool is_wanted(const struct kz_machine *machine, const struct kz_application_search *search,
@@ -23,8 +36,8 @@ static bool is_wanted(const struct kz_machine *machine, const struct kz_applicat
 {
     struct kz_queue_id queue = kz_queue_at(machine, application->queue)->id;
 
-    return queue.territory == search->territory && queue.birth_year >= search->born_from &&
-           queue.birth_year <= search->born_to &&
+    KZ_ASSERT(queue.territory == search->territory);
+    return queue.birth_year >= search->born_from && queue.birth_year <= search->born_to &&
            kz_is_live_or_attends(application) != search->wants_ended;
 }
 
@@ -33,17 +46,20 @@ uint32_t kz_machine_search_applications(const struct kz_machine *machine,
                                         uint64_t *out_numbers, uint32_t capacity,
                                         uint64_t *out_next)
 {
-    uint32_t slot = kz_slot_map_rank(machine, search->after);
-    uint64_t end = kz_min_u64((uint64_t)slot + search->examined_max, machine->applications.used);
+    struct kz_slots slots = slots_after(machine, search->territory, search->after);
+    uint64_t end = kz_min_u64(search->examined_max, slots.count);
+    uint32_t examined = 0;
     uint32_t count = 0;
+    uint64_t last = 0;
 
     KZ_ASSERT(capacity > 0 && search->examined_max > 0);
-    for (; slot < end && count < capacity; slot++) {
-        const struct kz_application *application = kz_application_at(machine, slot);
-        if (is_wanted(machine, search, application)) out_numbers[count++] = application->number;
+    for (; examined < end && count < capacity; examined++) {
+        const struct kz_application *application =
+            kz_application_at(machine, slots.items[examined]);
+        last = application->number;
+        if (is_wanted(machine, search, application)) out_numbers[count++] = last;
     }
-    *out_next =
-        slot < machine->applications.used ? kz_application_at(machine, slot - 1)->number : 0;
+    *out_next = examined < slots.count ? last : 0;
     KZ_ASSERT(*out_next == 0 || *out_next > search->after);
     return count;
 }

@@ -114,6 +114,19 @@ struct kz_child_key kz_child_key_of(const struct kz_machine *machine, uint32_t s
 uint32_t kz_child_find(const struct kz_machine *machine, struct kz_child_key key, unsigned matches,
                        struct kz_index_search *out_search);
 
+/* ---- territory_members.c ---- */
+
+/* Slots in ascending order. They are valid until the next entry is applied. */
+struct kz_slots {
+    const uint32_t *items;
+    uint32_t count;
+};
+
+/* These functions return the kindergartens or the applications of the territory with the number
+ * TERRITORY, or none if it does not exist. */
+struct kz_slots kz_members_kindergartens(const struct kz_machine *machine, uint32_t territory);
+struct kz_slots kz_members_applications(const struct kz_machine *machine, uint32_t territory);
+
 /* ---- digest.c: the incremental state digest ---- */
 
 enum kz_object {

@@ -12,6 +12,8 @@
  * 4. The state digest is the sum, modulo 2^128, of the hashes of all objects that affect the rules,
  *    and every change updates it. It depends only on the content of these objects, not on where
  *    they are stored or how they got that content.
+ *
+ * Some queries fill caches inside the machine, so only one thread at a time may use it.
  */
 #ifndef KZ_RULES_MACHINE_H
 #define KZ_RULES_MACHINE_H
@@ -128,6 +130,8 @@ bool kz_machine_request(const struct kz_machine *machine, const uint8_t request[
  * a queue (R6, R7). It simulates the effect of each `grant` on the next, and stops where it cannot
  * predict that effect. The grants are followed by one `transfer` for each queue in which one is due
  * (R48). Call the function again after the returned entries have been applied.
+ *
+ * It examines all territories only while a daily entry is due, and once after a territory changed.
  */
 uint32_t kz_machine_due(const struct kz_machine *machine, int64_t now, struct kz_entry *out_entries,
                         uint32_t capacity);
@@ -137,7 +141,8 @@ uint32_t kz_machine_due(const struct kz_machine *machine, int64_t now, struct kz
 bool kz_machine_is_calling(const struct kz_machine *machine);
 
 /* Returns the earliest time, not before NOW, at which one of the daily entries `publish` or
- * `morning` may be due, or INT64_MAX if none will ever be due. */
+ * `morning` may be due, or INT64_MAX if none will ever be due. It takes O(1) time until that
+ * time has come or a territory has changed, and then examines all territories once. */
 int64_t kz_machine_next_due(const struct kz_machine *machine, int64_t now);
 
 /* ---- Queries ---- */
@@ -156,8 +161,9 @@ bool kz_machine_secret(const struct kz_machine *machine, uint64_t number,
  * over all applications that were ever accepted. */
 uint64_t kz_machine_next_application(const struct kz_machine *machine, uint64_t after);
 
-/* Does the same for the applications of TERRITORY. It reads one field of each other application
- * that it passes, so a whole iteration is still linear in the applications of the cluster. */
+/* Does the same for the applications of TERRITORY, in O(log n) time. This function and
+ * kz_machine_search_applications() first add the applications that are new since their last call to
+ * an index, which takes up to 8 bytes for each. */
 uint64_t kz_machine_next_application_in(const struct kz_machine *machine, uint32_t territory,
                                         uint64_t after);
 
@@ -169,7 +175,7 @@ struct kz_application_search {
     /* False for the live and the attending applications, and true for all others. */
     bool wants_ended;
     uint64_t after;        /* The search begins after this ID. */
-    uint32_t examined_max; /* It stops after this many applications, of any territory. */
+    uint32_t examined_max; /* It stops after this many applications of the territory. */
 };
 
 /* Stores the IDs of up to CAPACITY applications that match SEARCH in OUT_NUMBERS, and returns their
@@ -194,6 +200,11 @@ bool kz_machine_queue(const struct kz_machine *machine, struct kz_queue_id id,
  * O(log n) time. */
 bool kz_machine_queue_at(const struct kz_machine *machine, uint32_t ordinal,
                          struct kz_queue_view *out_view);
+
+/* Stores the next queue of TERRITORY in OUT_VIEW, in the same order, or returns false at the end.
+ * CURSOR must start at 0, and is valid until the next entry is applied. Takes O(log n) time. */
+bool kz_machine_next_queue(const struct kz_machine *machine, uint32_t territory, uint32_t *cursor,
+                           struct kz_queue_view *out_view);
 
 /* A queue keeps its waiting applications in four sets. Three are for the categories. The fourth,
  * KZ_OWED, holds the applications that are owed an offer, for example because their place was taken
@@ -317,6 +328,13 @@ bool kz_machine_kindergarten_at(const struct kz_machine *machine, uint32_t ordin
                                 struct kz_kindergarten_fields *out_kindergarten);
 bool kz_machine_actor_at(const struct kz_machine *machine, uint32_t ordinal,
                          struct kz_actor_fields *out_actor);
+
+/* Stores the next kindergarten of TERRITORY in OUT_KINDERGARTEN, open or closed and in order of
+ * creation, or returns false at the end. CURSOR must start at 0; it counts the kindergartens that
+ * were returned. Takes O(1) time, after adding any new kindergartens to an index. */
+bool kz_machine_next_kindergarten(const struct kz_machine *machine, uint32_t territory,
+                                  uint32_t *cursor,
+                                  struct kz_kindergarten_fields *out_kindergarten);
 
 /* Returns true if at least one actor (client identity) exists. Until one does, anybody may write
  * any entry (R30a). */

@@ -110,6 +110,7 @@ struct kz_machine *kz_machine_create(const struct kz_allocator *allocator, uint6
         kz_index_init(index_at(machine, i), &machine->allocator);
     machine->ranks = kz_ranked_pool_create(&machine->allocator);
     machine->scratch = allocate(machine, sizeof *machine->scratch);
+    machine->cache = allocate(machine, sizeof *machine->cache);
     return machine;
 }
 
@@ -134,6 +135,19 @@ void *kz_vector_push(const struct kz_allocator *allocator, struct kz_vector *vec
     return items + (size_t)vector->count++ * item_size;
 }
 
+static void destroy_cache(struct kz_machine *machine)
+{
+    struct kz_query_cache *cache = machine->cache;
+    const struct kz_territory_members *members = cache->members.items;
+
+    for (uint32_t i = 0; i < cache->members.count; i++) {
+        release(machine, members[i].kindergartens.items, members[i].kindergartens.size);
+        release(machine, members[i].applications.items, members[i].applications.size);
+    }
+    release(machine, cache->members.items, cache->members.size);
+    release(machine, cache, sizeof *cache);
+}
+
 void kz_machine_destroy(struct kz_machine *machine)
 {
     if (machine == NULL) return;
@@ -146,6 +160,7 @@ void kz_machine_destroy(struct kz_machine *machine)
     for (int set = 0; set < KZ_WAITING_SETS; set++)
         release(machine, machine->scratch->firsts[set].items, machine->scratch->firsts[set].size);
     release(machine, machine->scratch, sizeof *machine->scratch);
+    destroy_cache(machine);
     kz_ranked_pool_destroy(machine->ranks);
     for (size_t i = 0; i < COUNT(indexes); i++)
         kz_index_finish(index_at(machine, i));

@@ -145,6 +145,17 @@ bool kz_machine_queue_at(const struct kz_machine *machine, uint32_t ordinal,
     return true;
 }
 
+bool kz_machine_next_queue(const struct kz_machine *machine, uint32_t territory, uint32_t *cursor,
+                           struct kz_queue_view *out_view)
+{
+    uint32_t slot = kz_queue_in_order(machine, territory, *cursor);
+    if (slot == KZ_NO_SLOT) return false;
+
+    *cursor += 1;
+    *out_view = view_of_queue(machine, slot);
+    return true;
+}
+
 static struct kz_text text_of(const struct kz_name *name)
 {
     return (struct kz_text){name->bytes, name->size};
@@ -205,6 +216,15 @@ bool kz_machine_kindergarten_at(const struct kz_machine *machine, uint32_t ordin
     *out_kindergarten = kindergarten->fields;
     out_kindergarten->name = text_of(&kindergarten->name);
     return true;
+}
+
+bool kz_machine_next_kindergarten(const struct kz_machine *machine, uint32_t territory,
+                                  uint32_t *cursor, struct kz_kindergarten_fields *out_kindergarten)
+{
+    struct kz_slots slots = kz_members_kindergartens(machine, territory);
+
+    return *cursor < slots.count &&
+           kz_machine_kindergarten_at(machine, slots.items[(*cursor)++] + 1, out_kindergarten);
 }
 
 /* ---- Iterators over bulletins and free places; a cursor is valid until the next entry ---- */

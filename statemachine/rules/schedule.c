@@ -242,6 +242,21 @@ static uint32_t due_in_territory(const struct kz_territory *territory, int64_t t
     return count;
 }
 
+/* Does the same for all territories, in order of number. */
+static uint32_t due_daily(const struct kz_machine *machine, int64_t time,
+                          struct kz_entry *out_entries, uint32_t capacity)
+{
+    struct kz_ranked_cursor cursor;
+    struct kz_rank_key key;
+    uint32_t count = 0;
+
+    kz_ranked_begin(&cursor, &machine->territory_order, 0);
+    while (count < capacity && kz_ranked_next(machine->ranks, &cursor, &key))
+        count += due_in_territory(kz_territory_at(machine, key.slot), time, out_entries + count,
+                                  capacity - count);
+    return count;
+}
+
 /* Writes up to CAPACITY `grant` entries (offers of a place) that are due in QUEUE to OUT_ENTRIES,
  * and returns their count. */
 static uint32_t due_in_queue(const struct kz_machine *machine, const struct kz_queue *queue,
@@ -267,11 +282,8 @@ uint32_t kz_machine_due(const struct kz_machine *machine, int64_t now, struct kz
 {
     int64_t time = stamp(machine, now);
     uint32_t count = 0;
-    for (uint32_t rank = 0; rank < machine->territory_order.count; rank++) {
-        uint32_t slot = kz_slot_at(machine, &machine->territory_order, rank);
-        count += due_in_territory(kz_territory_at(machine, slot), time, out_entries + count,
-                                  capacity - count);
-    }
+    if (kz_machine_next_due(machine, time) == time)
+        count = due_daily(machine, time, out_entries, capacity);
     if (count > 0) return count;
 
     for (uint32_t rank = 0; rank < machine->calling.count && count < capacity; rank++) {
@@ -312,9 +324,12 @@ static int64_t next_instant(const struct kz_territory *territory, int64_t time, 
 
 int64_t kz_machine_next_due(const struct kz_machine *machine, int64_t now)
 {
+    struct kz_query_cache *cache = machine->cache;
     int64_t time = stamp(machine, now);
+    if (time >= cache->quiet_from && time < cache->quiet_until) return cache->quiet_until;
+
     int64_t next = INT64_MAX;
-    for (uint32_t slot = 0; slot < machine->territories.used; slot++) {
+    for (uint32_t slot = 0; slot < machine->territories.used && next > time; slot++) {
         const struct kz_territory *territory = kz_territory_at(machine, slot);
         int64_t evening =
             next_instant(territory, time, territory->policy.evening, territory->last_publish);
@@ -323,5 +338,7 @@ int64_t kz_machine_next_due(const struct kz_machine *machine, int64_t now)
         if (evening < next) next = evening;
         if (morning < next) next = morning;
     }
+    cache->quiet_from = time;
+    cache->quiet_until = next;
     return next;
 }

@@ -329,6 +329,25 @@ struct kz_calling_scratch {
     struct kz_vector firsts[KZ_WAITING_SETS];
 };
 
+/* The u32 slots of one territory's objects, in ascending order (territory_members.c). */
+struct kz_territory_members {
+    struct kz_vector kindergartens;
+    struct kz_vector applications;
+};
+
+/* Values that queries derive from the state when they first need them. They are not part of the
+ * replicated state, and are not saved in a state image. */
+struct kz_query_cache {
+    struct kz_vector members; /* A struct kz_territory_members for each territory's slot. */
+    /* The number of leading records in these tables that MEMBERS covers. */
+    uint32_t kindergarten_count;
+    uint32_t application_count;
+    /* No daily entry is due from QUIET_FROM until just before QUIET_UNTIL, when one becomes due
+     * (schedule.c). Every change of a territory's record empties this interval. */
+    int64_t quiet_from;
+    int64_t quiet_until;
+};
+
 struct kz_machine {
     const struct kz_allocator *parent;
     struct kz_allocator allocator; /* A wrapper around PARENT that counts the bytes in ALLOCATED. */
@@ -370,6 +389,7 @@ struct kz_machine {
     struct kz_vector unsettled;
     struct kz_vector ended; /* The u32 slots of the bulletins that ended during this entry. */
     struct kz_calling_scratch *scratch;
+    struct kz_query_cache *cache;
     /* Scratch space for mover_graph.c: for each place record, the u32 slot of the edge from it to
      * the place that is being changed. Between changes, every element is KZ_NO_SLOT. */
     struct kz_vector entering;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What the machine answers, and what the clock makes due. */
+#include "tests/statemachine/rules/clone.h"
 #include "tests/statemachine/rules/town.h"
 
 #include <setjmp.h>
@@ -94,6 +95,111 @@ static void a_walk_through_one_territory_passes_the_others(void **state)
     assert_int_equal(kz_machine_next_application_in(town.machine, 7, first + 1), 0);
     assert_int_equal(kz_machine_next_application_in(town.machine, 2, 0), 0);
     assert_int_equal(kz_machine_next_application_in(town.machine, 1, UINT64_MAX), 0);
+    town_destroy(&town);
+}
+
+static void add_village(struct town *town, uint32_t territory)
+{
+    struct kz_entry entry = town_entry(KZ_TERRITORY);
+    entry.territory = (struct kz_territory_fields){territory, {"Village", 7}, 0};
+    assert_int_equal(town_apply(town, entry), KZ_RESULT_OK);
+}
+
+static void add_kindergarten(struct town *town, uint32_t territory, uint32_t number)
+{
+    struct kz_entry entry = town_entry(KZ_KINDERGARTEN);
+    entry.kindergarten = (struct kz_kindergarten_fields){
+        .kindergarten = number, .territory = territory, .name = {"Garden", 6}};
+    assert_int_equal(town_apply(town, entry), KZ_RESULT_OK);
+}
+
+static uint64_t add_application(struct town *town, uint32_t territory, uint16_t birth_year)
+{
+    uint64_t index = kz_machine_applied(town->machine) + 1;
+    struct kz_entry entry = town_entry(KZ_APPLICATION);
+    entry.application = (struct kz_application_fields){
+        .territory = territory, .birth_year = birth_year, .category = KZ_GENERAL};
+    memcpy(entry.application.child, &index, sizeof index);
+    assert_int_equal(town_apply(town, entry), KZ_RESULT_OK);
+    return index;
+}
+
+/* Compares the iterators over TERRITORY with a filter over the whole cluster. */
+static void expect_filtered_lists(const struct kz_machine *machine, uint32_t territory)
+{
+    struct kz_kindergarten_fields kindergarten, next_kindergarten;
+    struct kz_queue_view queue, next_queue;
+    struct kz_application_view view;
+    uint32_t cursor = 0;
+    uint64_t expected = 0;
+
+    for (uint32_t i = 1; kz_machine_kindergarten_at(machine, i, &kindergarten); i++) {
+        if (kindergarten.territory != territory) continue;
+        assert_true(kz_machine_next_kindergarten(machine, territory, &cursor, &next_kindergarten));
+        assert_int_equal(next_kindergarten.kindergarten, kindergarten.kindergarten);
+    }
+    assert_false(kz_machine_next_kindergarten(machine, territory, &cursor, &next_kindergarten));
+    cursor = 0;
+    for (uint32_t i = 1; kz_machine_queue_at(machine, i, &queue); i++) {
+        if (queue.id.territory != territory) continue;
+        assert_true(kz_machine_next_queue(machine, territory, &cursor, &next_queue));
+        assert_int_equal(next_queue.id.territory, territory);
+        assert_int_equal(next_queue.id.birth_year, queue.id.birth_year);
+    }
+    assert_false(kz_machine_next_queue(machine, territory, &cursor, &next_queue));
+    for (uint64_t after = kz_machine_applied(machine); after > 0; after--) {
+        assert_int_equal(kz_machine_next_application_in(machine, territory, after), expected);
+        if (kz_machine_application(machine, after, &view) && view.queue.territory == territory)
+            expected = after;
+    }
+}
+
+static void the_lists_of_a_territory_follow_new_entries_and_survive_an_image(void **state)
+{
+    (void)state;
+    struct town town = town_create();
+    struct kz_clone clone = {0};
+    struct kz_machine *opened = NULL;
+
+    for (uint32_t round = 0; round < 40; round++) {
+        if (round < 4) add_village(&town, 5 - round);
+        uint32_t territory = round < 4 ? 1 : 1 + round * round % 5;
+        add_kindergarten(&town, territory, 100 - round);
+        add_application(&town, territory, (uint16_t)(2024 - round % 4));
+        expect_filtered_lists(town.machine, round % 7);
+    }
+    kz_clone_save(&clone, town.machine, TOWN_SEED);
+    assert_int_equal(kz_clone_open(&clone, &opened), KZ_OK);
+    for (uint32_t territory = 0; territory < 7; territory++)
+        expect_filtered_lists(opened, territory);
+    kz_machine_destroy(opened);
+    kz_clone_finish(&clone);
+    town_destroy(&town);
+}
+
+static void a_search_examines_only_the_applications_of_its_territory(void **state)
+{
+    (void)state;
+    struct town town = town_create();
+    struct kz_application_search search = {
+        .territory = 7, .born_from = 2021, .born_to = 2021, .examined_max = 2};
+    uint64_t numbers[3];
+    uint64_t found[3];
+    uint64_t next = 0;
+
+    add_village(&town, 7);
+    for (int i = 0; i < 3; i++) {
+        numbers[i] = add_application(&town, 7, i == 1 ? 2022 : 2021);
+        for (int other = 0; other < 5; other++)
+            town_application(&town, KZ_GENERAL);
+    }
+    assert_int_equal(kz_machine_search_applications(town.machine, &search, found, 3, &next), 1);
+    assert_int_equal(found[0], numbers[0]);
+    assert_int_equal(next, numbers[1]);
+    search.after = next;
+    assert_int_equal(kz_machine_search_applications(town.machine, &search, found, 3, &next), 1);
+    assert_int_equal(found[0], numbers[2]);
+    assert_int_equal(next, 0);
     town_destroy(&town);
 }
 
@@ -308,6 +414,27 @@ static void the_clock_looks_at_the_right_hours(void **state)
     town_destroy(&town);
 }
 
+static void the_next_due_time_follows_changed_territories_and_an_earlier_clock(void **state)
+{
+    (void)state;
+    struct town town = town_create();
+    struct kz_territory_fields territory;
+    struct kz_entry entry = town_entry(KZ_POLICY);
+    int64_t tuesday = (MONDAY + 1) * DAY;
+
+    town_do_what_is_due(&town);
+    assert_int_equal(kz_machine_next_due(town.machine, tuesday + HOUR), tuesday + 7 * HOUR);
+    assert_int_equal(kz_machine_next_due(town.machine, town.time), MONDAY * DAY + 18 * HOUR);
+    assert_true(kz_machine_territory(town.machine, 1, &territory, &entry.policy));
+    entry.policy.evening = 12 * 60;
+    entry.policy.by_wishes = entry.policy.halted = entry.policy.transfers = KZ_SETTING_OMITTED;
+    assert_int_equal(town_apply(&town, entry), KZ_RESULT_OK);
+    assert_int_equal(kz_machine_next_due(town.machine, town.time), MONDAY * DAY + 12 * HOUR);
+    add_village(&town, 7);
+    assert_int_equal(town_do_what_is_due(&town), 1);
+    town_destroy(&town);
+}
+
 static void without_territories_the_clock_never_looks(void **state)
 {
     (void)state;
@@ -402,12 +529,15 @@ int main(void)
         cmocka_unit_test(an_application_is_seen_through_its_states),
         cmocka_unit_test(applications_are_walked_in_order_of_number),
         cmocka_unit_test(a_walk_through_one_territory_passes_the_others),
+        cmocka_unit_test(the_lists_of_a_territory_follow_new_entries_and_survive_an_image),
+        cmocka_unit_test(a_search_examines_only_the_applications_of_its_territory),
         cmocka_unit_test(a_queue_is_read_from_any_position),
         cmocka_unit_test(free_places_are_listed_open_then_by_bulletin_then_reported),
         cmocka_unit_test(territories_are_found_by_number),
         cmocka_unit_test(actors_are_found_by_their_key),
         cmocka_unit_test(directories_are_walked_in_the_order_of_coming),
         cmocka_unit_test(the_clock_looks_at_the_right_hours),
+        cmocka_unit_test(the_next_due_time_follows_changed_territories_and_an_earlier_clock),
         cmocka_unit_test(without_territories_the_clock_never_looks),
         cmocka_unit_test(all_calls_of_a_morning_are_foreseen_at_once),
         cmocka_unit_test(calls_by_wishes_are_played_ahead),

@@ -12,7 +12,7 @@
 #include <string.h>
 
 #define PAGE_ROWS_MAX     1000
-#define PAGE_EXAMINED_MAX 250000 /* The applications of all territories that one page examines. */
+#define PAGE_EXAMINED_MAX 250000 /* The applications of the territory that one page examines. */
 
 /* Fills SEARCH from the query. Returns NULL on success, or an error message. */
 static const char *read_search(const struct kz_call *call, struct kz_application_search *search)
