@@ -79,3 +79,14 @@ uint32_t kz_machine_applications_of_child(const struct kz_machine *machine,
     }
     return count;
 }
+
+uint64_t kz_machine_next_application_of(const struct kz_machine *machine,
+                                        const uint8_t child[static KZ_ID_SIZE], uint64_t after)
+{
+    for (uint32_t slot = kz_slot_map_rank(machine, after); slot < machine->applications.used;
+         slot++) {
+        const struct kz_application *application = kz_application_at(machine, slot);
+        if (memcmp(application->child, child, KZ_ID_SIZE) == 0) return application->number;
+    }
+    return 0;
+}

@@ -193,14 +193,28 @@ static bool register_allows(const struct kz_machine *machine, const struct kz_ru
     return !kz_territory_at(machine, context->territory)->policy.register_closed;
 }
 
+static struct kz_rule_context empty_context(const struct kz_entry *entry)
+{
+    return (struct kz_rule_context){.entry = entry,
+                                    .territory = KZ_NO_SLOT,
+                                    .kindergarten = KZ_NO_SLOT,
+                                    .application = KZ_NO_SLOT,
+                                    .twin = KZ_NO_SLOT};
+}
+
+uint32_t kz_entry_scope(const struct kz_machine *machine, const struct kz_rule *rule,
+                        const struct kz_entry *entry)
+{
+    struct kz_rule_context context = empty_context(entry);
+
+    if (find_named(machine, rule, entry, &context) != KZ_RESULT_OK) return 0;
+    return scope_of(machine, &context);
+}
+
 enum kz_result kz_entry_authorize(const struct kz_machine *machine, const struct kz_rule *rule,
                                   const struct kz_entry *entry, struct kz_rule_context *out_context)
 {
-    struct kz_rule_context context = {.entry = entry,
-                                      .territory = KZ_NO_SLOT,
-                                      .kindergarten = KZ_NO_SLOT,
-                                      .application = KZ_NO_SLOT,
-                                      .twin = KZ_NO_SLOT};
+    struct kz_rule_context context = empty_context(entry);
     bool anyone = machine->actors.count == 0;
     const struct kz_actor_fields *actor = NULL;
 

@@ -580,6 +580,11 @@ enum kz_result kz_entry_authorize(const struct kz_machine *machine, const struct
                                   const struct kz_entry *entry,
                                   struct kz_rule_context *out_context);
 
+/* Returns the ID of the territory in which the objects of ENTRY are, or 0 if it names none or an
+ * object that does not exist. */
+uint32_t kz_entry_scope(const struct kz_machine *machine, const struct kz_rule *rule,
+                        const struct kz_entry *entry);
+
 /* ---- actors.c: actors and their keys ---- */
 
 /* Returns the actor's sort key in the machine's set `key_order`. */

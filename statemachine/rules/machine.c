@@ -129,6 +129,12 @@ enum kz_result kz_machine_validate(const struct kz_machine *machine, const struc
     return validate(machine, entry, &context);
 }
 
+uint32_t kz_machine_territory_of(const struct kz_machine *machine, const struct kz_entry *entry)
+{
+    if (entry->type == KZ_TERRITORY) return entry->territory.territory;
+    return kz_entry_scope(machine, &rules[entry->type], entry);
+}
+
 /* Stores the cluster id of ENTRY, which is a `membership` entry. Returns true if the id differs
  * from that of the previous `membership` entry, which means that a new cluster was bootstrapped
  * from this ledger (R41). */

@@ -106,6 +106,12 @@ enum kz_status kz_machine_open(const struct kz_allocator *allocator, uint64_t se
  * kz_machine_is_duplicate() for that. */
 enum kz_result kz_machine_validate(const struct kz_machine *machine, const struct kz_entry *entry);
 
+/* Returns the number of the territory that ENTRY concerns, whether or not the rules accept it. It
+ * is 0 if ENTRY concerns no single territory, or names an object that does not exist. Only a
+ * `calendar` entry changes the settings, queues or places of other territories (R26). Takes O(1)
+ * time. */
+uint32_t kz_machine_territory_of(const struct kz_machine *machine, const struct kz_entry *entry);
+
 /* Returns true if an earlier entry had the same request id as ENTRY, and that id is still
  * remembered at time NOW (R29). The result in OUT_OUTCOME is then `repeated` if both entries have
  * the same type and fields, and `conflict` if they differ. */
@@ -144,6 +150,12 @@ bool kz_machine_is_calling(const struct kz_machine *machine);
  * `morning` may be due, or INT64_MAX if none will ever be due. It takes O(1) time until that
  * time has come or a territory has changed, and then examines all territories once. */
 int64_t kz_machine_next_due(const struct kz_machine *machine, int64_t now);
+
+/* These functions do the same as kz_machine_due() and kz_machine_next_due() for TERRITORY alone.
+ * Their cost does not depend on the other territories. */
+uint32_t kz_machine_due_in(const struct kz_machine *machine, uint32_t territory, int64_t now,
+                           struct kz_entry *out_entries, uint32_t capacity);
+int64_t kz_machine_next_due_in(const struct kz_machine *machine, uint32_t territory, int64_t now);
 
 /* ---- Queries ---- */
 
@@ -191,6 +203,12 @@ uint32_t kz_machine_search_applications(const struct kz_machine *machine,
 uint32_t kz_machine_applications_of_child(const struct kz_machine *machine,
                                           const uint8_t child[static KZ_ID_SIZE],
                                           uint64_t *out_numbers, uint32_t capacity);
+
+/* Returns the smallest ID greater than AFTER of an application of CHILD, even an ended one, or 0 if
+ * there is none. Ended applications have no index, so it compares the pseudonym of each application
+ * that it passes. */
+uint64_t kz_machine_next_application_of(const struct kz_machine *machine,
+                                        const uint8_t child[static KZ_ID_SIZE], uint64_t after);
 
 bool kz_machine_queue(const struct kz_machine *machine, struct kz_queue_id id,
                       struct kz_queue_view *out_view);
@@ -257,6 +275,10 @@ bool kz_machine_next_bulletin(const struct kz_machine *machine, uint32_t territo
                               uint64_t *cursor, struct kz_bulletin_view *out_view);
 bool kz_machine_next_places(const struct kz_machine *machine, uint32_t territory, uint64_t *cursor,
                             struct kz_places_view *out_view);
+
+/* Does the same as kz_machine_next_places() for one KINDERGARTEN, in O(log n) time. */
+bool kz_machine_next_places_at(const struct kz_machine *machine, uint32_t kindergarten,
+                               uint64_t *cursor, struct kz_places_view *out_view);
 
 /* The totals of one kindergarten for one queue. */
 struct kz_place_totals {
@@ -386,6 +408,10 @@ bool kz_machine_next_change(const struct kz_machine *machine, uint32_t *cursor,
  * be returned twice or although they are unchanged. A refused entry has none. */
 bool kz_machine_next_changed_totals(const struct kz_machine *machine, uint32_t *cursor,
                                     struct kz_place_totals *out_totals);
+
+/* Returns false if the last applied entry cannot have changed a territory's settings, or anything
+ * that kz_machine_next_bulletin() and kz_machine_next_places() return. */
+bool kz_machine_may_have_changed_places(const struct kz_machine *machine);
 
 /* ---- Counters for metrics and memory limits ---- */
 

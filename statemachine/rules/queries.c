@@ -302,21 +302,42 @@ static struct kz_places_view view_of_part(const struct kz_machine *machine,
 /* The cursor has two halves. The upper 32 bits are an index into the territory's sorted set of
  * place records. The lower 32 bits select a group of free places within that record, and are passed
  * to view_of_part(). */
+/* Advances CURSOR, which holds the rank of PLACE and its next part, past the next part that has
+ * free places. If there is none, it moves CURSOR to the next rank and returns false. */
+static bool next_part(const struct kz_machine *machine, const struct kz_place *place,
+                      uint64_t *cursor, struct kz_places_view *out_view)
+{
+    while ((uint32_t)*cursor <= place->shares.count + 1) {
+        struct kz_places_view view = view_of_part(machine, place, (uint32_t)(*cursor)++);
+        if (view.free_places == 0) continue;
+        *out_view = view;
+        return true;
+    }
+    *cursor = ((*cursor >> 32) + 1) << 32;
+    return false;
+}
+
 bool kz_machine_next_places(const struct kz_machine *machine, uint32_t territory, uint64_t *cursor,
                             struct kz_places_view *out_view)
 {
     const struct kz_ranked *places = &territory_or_empty(machine, territory)->places;
-    uint32_t part = (uint32_t)*cursor;
 
-    for (uint32_t rank = (uint32_t)(*cursor >> 32); rank < places->count; rank++, part = 0) {
-        const struct kz_place *place = kz_place_at(machine, kz_slot_at(machine, places, rank));
-        while (part <= place->shares.count + 1) {
-            struct kz_places_view view = view_of_part(machine, place, part++);
-            if (view.free_places == 0) continue;
-            *cursor = (uint64_t)rank << 32 | part;
-            *out_view = view;
-            return true;
-        }
+    while (*cursor >> 32 < places->count) {
+        uint32_t slot = kz_slot_at(machine, places, (uint32_t)(*cursor >> 32));
+        if (next_part(machine, kz_place_at(machine, slot), cursor, out_view)) return true;
+    }
+    return false;
+}
+
+bool kz_machine_next_places_at(const struct kz_machine *machine, uint32_t kindergarten,
+                               uint64_t *cursor, struct kz_places_view *out_view)
+{
+    uint32_t owner = kz_kindergarten_find(machine, kindergarten);
+
+    while (owner != KZ_NO_SLOT) {
+        uint32_t slot = kz_place_in_order(machine, owner, (uint32_t)(*cursor >> 32));
+        if (slot == KZ_NO_SLOT) break;
+        if (next_part(machine, kz_place_at(machine, slot), cursor, out_view)) return true;
     }
     return false;
 }
@@ -367,6 +388,20 @@ bool kz_machine_next_change(const struct kz_machine *machine, uint32_t *cursor,
 
 /* A referral that takes its place from a bulletin is the only change of the total that does not
  * touch the place record, so it is found through the application. */
+bool kz_machine_may_have_changed_places(const struct kz_machine *machine)
+{
+    const struct kz_touched *touched = machine->touched.items;
+
+    for (uint32_t i = 0; i < machine->touched.count; i++) {
+        if (touched[i].object == KZ_OBJECT_QUEUE || touched[i].object == KZ_OBJECT_ACTOR) continue;
+        /* A bulletin's view counts the applications that it has called. */
+        if (touched[i].object != KZ_OBJECT_APPLICATION || touched[i].standing.state == KZ_CALLED ||
+            kz_application_at(machine, touched[i].slot)->state == KZ_CALLED)
+            return true;
+    }
+    return false;
+}
+
 bool kz_machine_next_changed_totals(const struct kz_machine *machine, uint32_t *cursor,
                                     struct kz_place_totals *out_totals)
 {

@@ -277,6 +277,15 @@ static uint32_t due_in_queue(const struct kz_machine *machine, const struct kz_q
     return count;
 }
 
+/* A transfer changes which one is next, so only one is computed for each queue. */
+static struct kz_entry due_transfer(const struct kz_machine *machine, const struct kz_queue *queue,
+                                    int64_t time)
+{
+    struct kz_transfer transfer = kz_movers_due_transfer(machine, queue);
+    return (struct kz_entry){KZ_TRANSFER, .time = time,
+                             .transfer = kz_transfer_fields_of(machine, &transfer)};
+}
+
 uint32_t kz_machine_due(const struct kz_machine *machine, int64_t now, struct kz_entry *out_entries,
                         uint32_t capacity)
 {
@@ -291,12 +300,45 @@ uint32_t kz_machine_due(const struct kz_machine *machine, int64_t now, struct kz
         count += due_in_queue(machine, kz_queue_at(machine, slot), time, out_entries + count,
                               capacity - count);
     }
-    /* A transfer changes which one is next, so only one is computed for each queue. */
     for (uint32_t rank = 0; rank < machine->transferring.count && count < capacity; rank++) {
         uint32_t slot = kz_slot_at(machine, &machine->transferring, rank);
-        struct kz_transfer transfer = kz_movers_due_transfer(machine, kz_queue_at(machine, slot));
-        out_entries[count++] = (struct kz_entry){
-            KZ_TRANSFER, .time = time, .transfer = kz_transfer_fields_of(machine, &transfer)};
+        out_entries[count++] = due_transfer(machine, kz_queue_at(machine, slot), time);
+    }
+    return count;
+}
+
+/* Returns the queue at RANK among the queues of TERRITORY in SET, or NULL after the last one. */
+static const struct kz_queue *queue_in(const struct kz_machine *machine,
+                                       const struct kz_ranked *set, uint32_t territory,
+                                       uint32_t rank)
+{
+    struct kz_rank_key key = {territory, 0, 0};
+    uint32_t first = kz_ranked_rank(machine->ranks, set, key);
+
+    if (kz_ranked_read(machine->ranks, set, first + rank, &key, 1) == 0) return NULL;
+    const struct kz_queue *queue = kz_queue_at(machine, key.slot);
+    return queue->id.territory == territory ? queue : NULL;
+}
+
+uint32_t kz_machine_due_in(const struct kz_machine *machine, uint32_t territory, int64_t now,
+                           struct kz_entry *out_entries, uint32_t capacity)
+{
+    int64_t time = stamp(machine, now);
+    uint32_t slot = kz_territory_find(machine, territory);
+    if (slot == KZ_NO_SLOT) return 0;
+
+    uint32_t count = due_in_territory(kz_territory_at(machine, slot), time, out_entries, capacity);
+    if (count > 0) return count;
+
+    for (uint32_t rank = 0; count < capacity; rank++) {
+        const struct kz_queue *queue = queue_in(machine, &machine->calling, territory, rank);
+        if (queue == NULL) break;
+        count += due_in_queue(machine, queue, time, out_entries + count, capacity - count);
+    }
+    for (uint32_t rank = 0; count < capacity; rank++) {
+        const struct kz_queue *queue = queue_in(machine, &machine->transferring, territory, rank);
+        if (queue == NULL) break;
+        out_entries[count++] = due_transfer(machine, queue, time);
     }
     return count;
 }
@@ -322,6 +364,21 @@ static int64_t next_instant(const struct kz_territory *territory, int64_t time, 
     return instant > time ? instant : time;
 }
 
+static int64_t next_daily(const struct kz_territory *territory, int64_t time)
+{
+    const struct kz_policy_fields *policy = &territory->policy;
+    int64_t evening = next_instant(territory, time, policy->evening, territory->last_publish);
+    int64_t morning = next_instant(territory, time, policy->morning, territory->last_morning);
+    return evening < morning ? evening : morning;
+}
+
+int64_t kz_machine_next_due_in(const struct kz_machine *machine, uint32_t territory, int64_t now)
+{
+    uint32_t slot = kz_territory_find(machine, territory);
+    if (slot == KZ_NO_SLOT) return INT64_MAX;
+    return next_daily(kz_territory_at(machine, slot), stamp(machine, now));
+}
+
 int64_t kz_machine_next_due(const struct kz_machine *machine, int64_t now)
 {
     struct kz_query_cache *cache = machine->cache;
@@ -330,13 +387,8 @@ int64_t kz_machine_next_due(const struct kz_machine *machine, int64_t now)
 
     int64_t next = INT64_MAX;
     for (uint32_t slot = 0; slot < machine->territories.used && next > time; slot++) {
-        const struct kz_territory *territory = kz_territory_at(machine, slot);
-        int64_t evening =
-            next_instant(territory, time, territory->policy.evening, territory->last_publish);
-        int64_t morning =
-            next_instant(territory, time, territory->policy.morning, territory->last_morning);
-        if (evening < next) next = evening;
-        if (morning < next) next = morning;
+        int64_t instant = next_daily(kz_territory_at(machine, slot), time);
+        if (instant < next) next = instant;
     }
     cache->quiet_from = time;
     cache->quiet_until = next;

@@ -16,6 +16,7 @@
 #include "statemachine/record/date.h"
 #include "statemachine/rules/machine.h"
 #include "tests/statemachine/rules/check.h"
+#include "tests/statemachine/rules/check_territories.h"
 #include "tests/statemachine/rules/clone.h"
 
 #include <inttypes.h>
@@ -226,6 +227,7 @@ static int replay_line(struct kz_machine *machine, const struct options *options
                        size_t size)
 {
     static struct kz_line line;
+    static struct kz_territory_hashes territories;
     struct kz_error error;
     struct kz_outcome outcome;
     uint64_t index = kz_machine_applied(machine) + 1;
@@ -247,6 +249,8 @@ static int replay_line(struct kz_machine *machine, const struct options *options
         puts("");
     }
     const char *wrong = options->check ? kz_check(machine) : NULL;
+    if (wrong == NULL && options->check)
+        wrong = kz_check_territories(&territories, machine, &line.entry);
     if (judged != KZ_RESULT_NONE && judged != outcome.result) wrong = "it was judged otherwise";
     if (wrong == NULL && options->try_due && index % TRY_DUE_EACH == 0) wrong = try_due(machine);
     if (wrong != NULL) {

@@ -523,6 +523,29 @@ static void calls_by_wishes_are_played_ahead(void **state)
     town_destroy(&town);
 }
 
+static void a_child_is_found_with_its_ended_applications(void **state)
+{
+    (void)state;
+    struct town town = town_create();
+    uint64_t first = town_application(&town, KZ_GENERAL);
+    struct kz_entry withdraw = {.type = KZ_WITHDRAW, .application_only = {first}};
+    struct kz_entry again = {.type = KZ_APPLICATION,
+                             .application = {.territory = 1, .birth_year = 2021}};
+    const uint8_t *child = again.application.child;
+
+    memcpy(again.application.child, &first, sizeof first);
+    assert_int_equal(town_apply(&town, withdraw), KZ_RESULT_OK);
+    (void)town_application(&town, KZ_GENERAL);
+    assert_false(kz_machine_may_have_changed_places(town.machine));
+    assert_int_equal(town_apply(&town, again), KZ_RESULT_OK);
+    uint64_t second = kz_machine_applied(town.machine);
+
+    assert_int_equal(kz_machine_next_application_of(town.machine, child, 0), first);
+    assert_int_equal(kz_machine_next_application_of(town.machine, child, first), second);
+    assert_int_equal(kz_machine_next_application_of(town.machine, child, second), 0);
+    town_destroy(&town);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -531,6 +554,7 @@ int main(void)
         cmocka_unit_test(a_walk_through_one_territory_passes_the_others),
         cmocka_unit_test(the_lists_of_a_territory_follow_new_entries_and_survive_an_image),
         cmocka_unit_test(a_search_examines_only_the_applications_of_its_territory),
+        cmocka_unit_test(a_child_is_found_with_its_ended_applications),
         cmocka_unit_test(a_queue_is_read_from_any_position),
         cmocka_unit_test(free_places_are_listed_open_then_by_bulletin_then_reported),
         cmocka_unit_test(territories_are_found_by_number),
