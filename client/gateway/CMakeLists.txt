@@ -14,7 +14,7 @@ kz_library(kz_gateway
     api/actor_last_activity.c api/application_details.c api/authentication.c api/cluster_clock.c api/cluster_identity.c
     api/family_code_index.c api/jws.c api/load_shedding.c api/past_position_cache.c api/place_availability_times.c
     api/rate_limit.c api/read_your_writes.c api/recent_entries.c api/reply.c api/response_cache.c api/router.c
-    api/notifier_probe.c api/pseudonym_readiness.c api/signed_commands.c api/submit.c
+    api/territory_watch.c api/notifier_probe.c api/pseudonym_readiness.c api/signed_commands.c api/submit.c
     api/population_register.c api/refusal_reasons.c api/handlers/new_application.c api/handlers/overview.c
     api/handlers/decline_and_stop.c api/handlers/details_and_calendar.c api/handlers/kindergartens.c
     api/handlers/demo.c api/handlers/events.c api/handlers/family_commands.c api/handlers/health_and_metrics.c
@@ -46,7 +46,7 @@ kz_library(kz_gateway
     views/position_changes.c views/preview.c views/queue.c views/referrals.c views/territory_and_kindergarten.c
     views/kindergarten_management.c
     views/children.c views/demand.c views/demand_counts.c views/wishless_counts.c views/work_list.c
-    views/admission.c views/ending.c api/handlers/application_listing.c
+    views/queue_map.c views/admission.c views/ending.c api/handlers/application_listing.c
     whatif/family_model.c whatif/launcher.c whatif/place_statistics.c whatif/process.c whatif/recorded_timelines.c
     whatif/renumbering.c whatif/rerun.c whatif/simulation.c
     LINKS kz_process kz_mirror kz_statemachine kz_explain kz_json kz_catalogue kz_report kz_crypto kezek_client_uv

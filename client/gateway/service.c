@@ -137,6 +137,7 @@ static void on_entry(void *context, const struct kz_mirror_entry *entry)
     if (entry->entry->type == KZ_MEMBERSHIP)
         kz_voter_history_take(&service->gateway.voters, entry->index, &entry->entry->membership);
     kz_recent_add(service->gateway.recent, kz_mirror_machine(service->gateway.mirror), entry);
+    kz_events_add_entry(service->gateway.events, entry);
     kz_code_index_update(service->gateway.codes, entry);
     if (service->gateway.pseudonym_readiness != NULL)
         kz_pseudonym_readiness_update(service->gateway.pseudonym_readiness, entry);

@@ -9,14 +9,13 @@
  */
 #include "client/gateway/api/past_position_cache.h"
 
+#include "client/gateway/views/queue_map.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/record/date.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-#define BUCKETS 1024
 
 /* The past position of a child who was in another queue on the past date. Replaying this queue
  * cannot determine that position. */
@@ -38,28 +37,28 @@ struct queue {
     uint64_t applied_index;
     struct child *children; /* The children, sorted by date of application. */
     uint32_t count;
-    struct queue *next;
 };
 
 struct kz_past_positions {
-    struct queue *buckets[BUCKETS];
+    struct kz_queue_map queues; /* Of struct queue. */
 };
 
 struct kz_past_positions *kz_past_positions_create(void)
 {
-    return kz_allocator_system.allocate(NULL, sizeof(struct kz_past_positions));
+    struct kz_past_positions *cache = kz_allocator_system.allocate(NULL, sizeof *cache);
+    kz_queue_map_init(&cache->queues, sizeof(struct queue));
+    return cache;
+}
+
+static void finish_queue(void *record)
+{
+    struct queue *queue = record;
+    free(queue->children);
 }
 
 void kz_past_positions_destroy(struct kz_past_positions *cache)
 {
-    for (size_t i = 0; i < BUCKETS; i++) {
-        while (cache->buckets[i] != NULL) {
-            struct queue *queue = cache->buckets[i];
-            cache->buckets[i] = queue->next;
-            free(queue->children);
-            free(queue);
-        }
-    }
+    kz_queue_map_finish(&cache->queues, finish_queue);
     free(cache);
 }
 
@@ -182,28 +181,11 @@ static void compute_positions(struct queue *queue, struct kz_queue_history steps
 
 /* ---- Lookups ---- */
 
-/* Returns the cached data of queue ID, which is created empty if it does not exist. */
-static struct queue *find_queue(struct kz_past_positions *cache, struct kz_queue_id id)
-{
-    uint32_t bucket = (id.territory * 64 + id.birth_year * 2U + id.kind) % BUCKETS;
-    struct queue *queue = cache->buckets[bucket];
-
-    while (queue != NULL && (queue->id.territory != id.territory ||
-                             queue->id.birth_year != id.birth_year || queue->id.kind != id.kind))
-        queue = queue->next;
-    if (queue != NULL) return queue;
-    queue = kz_allocator_system.allocate(NULL, sizeof *queue);
-    queue->id = id;
-    queue->next = cache->buckets[bucket];
-    cache->buckets[bucket] = queue;
-    return queue;
-}
-
 bool kz_past_positions_find(struct kz_past_positions *cache, struct kz_mirror *mirror,
                             const struct kz_application_view *application, int32_t today,
                             struct kz_past_position *out_past)
 {
-    struct queue *queue = find_queue(cache, application->queue);
+    struct queue *queue = kz_queue_map_find_or_add(&cache->queues, application->queue);
 
     if (queue->today != today) {
         const struct kz_queue_history steps =

@@ -5,8 +5,6 @@
 
 #include <string.h>
 
-#define DUE_MAX 16
-
 static bool is_same_queue(struct kz_queue_id a, struct kz_queue_id b)
 {
     return a.territory == b.territory && a.birth_year == b.birth_year && a.kind == b.kind;
@@ -34,9 +32,8 @@ bool kz_availability_waits_for_morning(const struct kz_view *view, uint64_t appl
     bool is_published = false;
 
     if (!kz_machine_application(view->machine, application, &applied)) return false;
-    while (kz_machine_next_places(view->machine, applied.queue.territory, &cursor, &places)) {
-        bool is_match = places.kindergarten == kindergarten &&
-                        places.birth_year == applied.queue.birth_year &&
+    while (kz_machine_next_places_at(view->machine, kindergarten, &cursor, &places)) {
+        bool is_match = places.birth_year == applied.queue.birth_year &&
                         places.kind == applied.queue.kind && !places.reported;
         if (!is_match) continue;
         if (places.bulletin == 0 || places.bulletin == applied.bulletin) return false;
@@ -47,14 +44,12 @@ bool kz_availability_waits_for_morning(const struct kz_view *view, uint64_t appl
     return is_published;
 }
 
-bool kz_availability_is_opening_due(const struct kz_view *view)
+bool kz_availability_is_opening_due(const struct kz_view *view, uint32_t territory)
 {
-    struct kz_entry due[DUE_MAX];
-    uint32_t count = kz_machine_due(view->machine, view->now, due, DUE_MAX);
+    struct kz_entry next;
 
-    for (uint32_t i = 0; i < count; i++)
-        if (due[i].type == KZ_MORNING || due[i].type == KZ_GRANT) return true;
-    return false;
+    return kz_machine_due_in(view->machine, territory, view->now, &next, 1) == 1 &&
+           (next.type == KZ_MORNING || next.type == KZ_GRANT);
 }
 
 void kz_availability_add_time(const struct kz_view *view, uint64_t application,
@@ -72,9 +67,8 @@ void kz_availability_add_time(const struct kz_view *view, uint64_t application,
     problem->territory = applied.queue.territory;
     if (strcmp(problem->code, "not_yet") == 0) problem->at = local.next_morning;
     if (strcmp(problem->code, "no_access") != 0) return;
-    while (kz_machine_next_places(view->machine, applied.queue.territory, &cursor, &places)) {
-        bool is_match = places.kindergarten == kindergarten && places.bulletin != 0 &&
-                        places.birth_year == applied.queue.birth_year &&
+    while (kz_machine_next_places_at(view->machine, kindergarten, &cursor, &places)) {
+        bool is_match = places.bulletin != 0 && places.birth_year == applied.queue.birth_year &&
                         places.kind == applied.queue.kind;
         if (is_match && find_bulletin(view->machine, applied.queue, places.bulletin, &bulletin) &&
             bulletin.in_priority)

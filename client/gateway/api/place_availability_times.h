@@ -13,10 +13,10 @@
 bool kz_availability_waits_for_morning(const struct kz_view *view, uint64_t application,
                                        uint32_t kindergarten);
 
-/* Returns true if the daily opening hour has come, but the leader has not finished opening the free
- * kindergarten places. The leader opens them by appending a `morning` entry, and then one `grant`
- * entry for each family whose turn it is to choose a place. */
-bool kz_availability_is_opening_due(const struct kz_view *view);
+/* Returns true if the daily opening hour of TERRITORY has come, but the leader has not finished
+ * opening its free places. The leader opens them by appending a `morning` entry, and then one
+ * `grant` entry for each family whose turn it is to choose a place. */
+bool kz_availability_is_opening_due(const struct kz_view *view, uint32_t territory);
 
 /* Adds to the error PROBLEM the time from which APPLICATION can claim a place at KINDERGARTEN. A
  * time is added only for the error codes `not_yet` and `no_access`, which mean that the family

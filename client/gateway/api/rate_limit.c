@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Rate limit counters, in hash tables of a fixed size. Each limit has its own table. When two
- * subjects (such as IP addresses) hash to the same slot, the newer one replaces the older one and
- * starts from zero. */
+/* Rate limit counters, in hash tables of a fixed size. Each limit has its own table, and each
+ * subject (such as an IP address) hashes to one bucket of counters. In a full bucket, a new subject
+ * replaces the one with the lowest count. A subject that is near its limit therefore stays counted,
+ * however many others make a single request. */
 #include "client/gateway/api/rate_limit.h"
 
 #include "statemachine/base/allocator.h"
@@ -12,10 +13,11 @@
 #include <string.h>
 #include <sys/random.h>
 
-#define SLOTS     65536 /* The number of counters for each limit. */
-#define MINUTE_MS 60000u
-#define HOUR_MS   (60 * MINUTE_MS)
-#define DAY_MS    (24 * HOUR_MS)
+#define BUCKETS         16384 /* The number of buckets for each limit. */
+#define BUCKET_COUNTERS 4
+#define MINUTE_MS       60000u
+#define HOUR_MS         (60 * MINUTE_MS)
+#define DAY_MS          (24 * HOUR_MS)
 
 struct quota {
     uint32_t count;
@@ -44,7 +46,7 @@ struct counter {
 struct kz_rate_limit {
     uint64_t seed;
     struct quota quotas[KZ_LIMIT_END];
-    struct counter counters[KZ_LIMIT_END][SLOTS];
+    struct counter counters[KZ_LIMIT_END][BUCKETS][BUCKET_COUNTERS];
 };
 
 struct kz_rate_limit *kz_rate_limit_create(void)
@@ -72,16 +74,37 @@ uint32_t kz_rate_limit_max(const struct kz_rate_limit *limits, enum kz_limit lim
     return limits->quotas[limit].count;
 }
 
+/* Returns the count of COUNTER, which is 0 once its window has ended. */
+static uint32_t count_of(const struct counter *counter, const struct quota *quota, uint64_t now_ms)
+{
+    return now_ms - counter->since_ms < quota->window_ms ? counter->count : 0;
+}
+
 /* Returns the counter of the subject with HASH. If the subject has no counter or its window has
  * ended, returns a new counter with a count of 0. */
 static struct counter read_counter(const struct kz_rate_limit *limits, enum kz_limit limit,
                                    uint64_t hash, uint64_t now_ms)
 {
-    const struct counter *counter = &limits->counters[limit][hash % SLOTS];
-    bool is_fresh = counter->hash == hash && counter->count > 0 &&
-                    now_ms - counter->since_ms < limits->quotas[limit].window_ms;
+    const struct counter *bucket = limits->counters[limit][hash % BUCKETS];
 
-    return is_fresh ? *counter : (struct counter){.hash = hash, .since_ms = now_ms};
+    for (unsigned i = 0; i < BUCKET_COUNTERS; i++)
+        if (bucket[i].hash == hash && count_of(&bucket[i], &limits->quotas[limit], now_ms) > 0)
+            return bucket[i];
+    return (struct counter){.hash = hash, .since_ms = now_ms};
+}
+
+static void write_counter(struct kz_rate_limit *limits, enum kz_limit limit, struct counter counter,
+                          uint64_t now_ms)
+{
+    const struct quota *quota = &limits->quotas[limit];
+    struct counter *bucket = limits->counters[limit][counter.hash % BUCKETS];
+    struct counter *chosen = bucket;
+
+    for (unsigned i = 1; i < BUCKET_COUNTERS && chosen->hash != counter.hash; i++)
+        if (bucket[i].hash == counter.hash ||
+            count_of(&bucket[i], quota, now_ms) < count_of(chosen, quota, now_ms))
+            chosen = &bucket[i];
+    *chosen = counter;
 }
 
 void kz_rate_limit_count(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
@@ -91,7 +114,7 @@ void kz_rate_limit_count(struct kz_rate_limit *limits, enum kz_limit limit, cons
     struct counter counter = read_counter(limits, limit, hash, now_ms);
 
     counter.count++;
-    limits->counters[limit][hash % SLOTS] = counter;
+    write_counter(limits, limit, counter, now_ms);
 }
 
 uint32_t kz_rate_limit_take(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
@@ -103,7 +126,7 @@ uint32_t kz_rate_limit_take(struct kz_rate_limit *limits, enum kz_limit limit, c
     if (counter.count + times > limits->quotas[limit].count)
         return limits->quotas[limit].window_ms - (uint32_t)(now_ms - counter.since_ms);
     counter.count += times;
-    limits->counters[limit][hash % SLOTS] = counter;
+    write_counter(limits, limit, counter, now_ms);
     return 0;
 }
 
@@ -115,7 +138,7 @@ void kz_rate_limit_refund(struct kz_rate_limit *limits, enum kz_limit limit, con
 
     if (counter.count == 0) return;
     counter.count--;
-    limits->counters[limit][hash % SLOTS] = counter;
+    write_counter(limits, limit, counter, now_ms);
 }
 
 uint32_t kz_rate_limit_wait_ms(const struct kz_rate_limit *limits, enum kz_limit limit,

@@ -5,25 +5,23 @@
 #include "client/common/json/details_content.h"
 #include "client/gateway/details/directory.h"
 #include "client/gateway/views/demand_counts.h"
+#include "client/gateway/views/queue_map.h"
 #include "client/replay/history/wish_and_place_rows.h"
 #include "statemachine/base/infallible_allocation.h"
 #include "statemachine/record/date.h"
 
-#define BUCKETS 1024
-
 struct cached_demand {
     struct kz_queue_id queue;
-    int32_t today; /* The date for which the other fields hold. */
+    int32_t today; /* The date for which the other fields hold, or 0 in a new record. */
     struct kz_demand_counts counts;
     /* For each kindergarten, the places that it reported before today and did not take back, modulo
      * 2^32. Today's reports are left out, because they may not be published yet. */
     struct kz_count_map reported;
-    struct cached_demand *next;
 };
 
 struct kz_demand_cache {
     const struct kz_change_index *changes;
-    struct cached_demand *buckets[BUCKETS];
+    struct kz_queue_map queues; /* Of struct cached_demand. */
 };
 
 /* ---- The cache ---- */
@@ -32,25 +30,21 @@ struct kz_demand_cache *kz_demand_cache_create(const struct kz_change_index *cha
 {
     struct kz_demand_cache *cache = kz_alloc_zeroed(sizeof *cache);
     cache->changes = changes;
+    kz_queue_map_init(&cache->queues, sizeof(struct cached_demand));
     return cache;
 }
 
-static void clear(struct cached_demand *cached)
+static void clear(void *record)
 {
+    struct cached_demand *cached = record;
+
     kz_demand_counts_finish(&cached->counts);
     kz_count_map_finish(&cached->reported);
 }
 
 void kz_demand_cache_destroy(struct kz_demand_cache *cache)
 {
-    for (size_t i = 0; i < BUCKETS; i++) {
-        while (cache->buckets[i] != NULL) {
-            struct cached_demand *cached = cache->buckets[i];
-            cache->buckets[i] = cached->next;
-            clear(cached);
-            free(cached);
-        }
-    }
+    kz_queue_map_finish(&cache->queues, clear);
     free(cache);
 }
 
@@ -66,19 +60,10 @@ static struct cached_demand *find(struct kz_demand_cache *cache, struct kz_queue
                                   int32_t today)
 {
     struct kz_place_row row;
-    struct cached_demand **link =
-        &cache->buckets[(queue.territory * 61 + queue.birth_year * 2U + queue.kind) % BUCKETS];
+    struct cached_demand *cached = kz_queue_map_find_or_add(&cache->queues, queue);
 
-    while (*link != NULL &&
-           ((*link)->queue.territory != queue.territory ||
-            (*link)->queue.birth_year != queue.birth_year || (*link)->queue.kind != queue.kind))
-        link = &(*link)->next;
-    if (*link == NULL) *link = kz_alloc_zeroed(sizeof **link);
-
-    struct cached_demand *cached = *link;
-    if (cached->today == today && cached->queue.territory != 0) return cached;
+    if (cached->today == today) return cached;
     clear(cached);
-    cached->queue = queue;
     cached->today = today;
     kz_demand_counts_init(&cached->counts, cache->changes, queue, today);
     for (uint32_t i = 0;
@@ -139,8 +124,9 @@ static json_t *describe_open(const struct kz_view *view, struct cached_demand *c
     uint32_t capacity = 0;
     json_t *list = json_array();
 
-    for (uint32_t i = 1; kz_machine_kindergarten_at(view->machine, i, &fields); i++) {
-        if (fields.territory != cached->queue.territory || !fields.open) continue;
+    for (uint32_t cursor = 0;
+         kz_machine_next_kindergarten(view->machine, cached->queue.territory, &cursor, &fields);) {
+        if (!fields.open) continue;
         numbers = kz_alloc_reserve(numbers, count, &capacity, sizeof *numbers);
         numbers[count++] = fields.kindergarten;
     }

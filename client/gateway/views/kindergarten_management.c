@@ -56,15 +56,14 @@ json_t *kz_view_stored_kindergartens(const struct kz_view *view, uint32_t territ
 
 /* ---- Closing ---- */
 
-static json_int_t count_free_places(const struct kz_machine *machine,
-                                    const struct kz_kindergarten_fields *fields)
+static json_int_t count_free_places(const struct kz_machine *machine, uint32_t kindergarten)
 {
     struct kz_places_view places;
     uint64_t cursor = 0;
     json_int_t count = 0;
 
-    while (kz_machine_next_places(machine, fields->territory, &cursor, &places))
-        if (places.kindergarten == fields->kindergarten) count += places.free_places;
+    while (kz_machine_next_places_at(machine, kindergarten, &cursor, &places))
+        count += places.free_places;
     return count;
 }
 
@@ -126,7 +125,7 @@ json_t *kz_view_closure(const struct kz_view *view, uint32_t kindergarten)
     json_t *closure =
         json_pack("{sI sI sI s[] s[] s[] s[] s[] s[]}", "index",
                   (json_int_t)kz_machine_applied(machine), "kindergarten", (json_int_t)kindergarten,
-                  "free_places", count_free_places(machine, &fields), "referred", "attending",
+                  "free_places", count_free_places(machine, kindergarten), "referred", "attending",
                   "arriving", "movers", "wishing", "stranded");
     while ((number = kz_machine_next_application_in(machine, fields.territory, number)) != 0)
         if (kz_machine_application(machine, number, &application))

@@ -5,7 +5,7 @@
 
 #include "client/gateway/views/children.h"
 #include "client/gateway/views/referrals.h"
-#include "statemachine/base/allocator.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <stdlib.h>
 
@@ -67,43 +67,35 @@ static int compare(const void *a, const void *b)
     return one->view.kindergarten < other->view.kindergarten ? -1 : 1;
 }
 
-/* Returns the number of records of free places in TERRITORY, so that the caller can allocate an
- * array for them. There can be more records than kindergartens, because a kindergarten has a
- * separate record for each stage of its places and for each published list. */
-static size_t count_places(const struct kz_machine *machine, uint32_t territory)
+/* Returns the free places of one KINDERGARTEN of TERRITORY, or of all if it is 0. They are sorted
+ * in the order of the public lists. */
+static struct places read_places(const struct kz_machine *machine, uint32_t territory,
+                                 uint32_t kindergarten)
 {
+    struct kz_bulletin_view *bulletins = NULL;
+    struct kz_bulletin_view bulletin;
     struct kz_places_view view;
-    uint64_t cursor = 0;
-    size_t count = 0;
-    while (kz_machine_next_places(machine, territory, &cursor, &view))
-        count++;
-    return count;
-}
-
-/* Returns all free places of TERRITORY, sorted in the order of the public lists. */
-static struct places read_places(const struct kz_machine *machine, uint32_t territory)
-{
-    size_t inventory = kz_machine_listing_cost(machine, territory) + (size_t)1;
-    size_t count = count_places(machine, territory);
-    struct kz_bulletin_view *bulletins =
-        kz_allocator_system.allocate(NULL, inventory * sizeof *bulletins);
-    struct places places = {
-        .items = kz_allocator_system.allocate(NULL, (count + 1) * sizeof *places.items)};
+    struct places places = {.count = 0};
     uint32_t bulletin_count = 0;
+    uint32_t bulletin_capacity = 0;
+    uint32_t capacity = 0;
     uint64_t cursor = 0;
 
-    while (bulletin_count < inventory &&
-           kz_machine_next_bulletin(machine, territory, &cursor, &bulletins[bulletin_count]))
-        bulletin_count++;
+    while (kz_machine_next_bulletin(machine, territory, &cursor, &bulletin)) {
+        bulletins =
+            kz_alloc_reserve(bulletins, bulletin_count, &bulletin_capacity, sizeof *bulletins);
+        bulletins[bulletin_count++] = bulletin;
+    }
     cursor = 0;
-    while (places.count < count &&
-           kz_machine_next_places(machine, territory, &cursor, &places.items[places.count].view)) {
-        struct place *place = &places.items[places.count++];
-        place->state = place->view.reported ? PLACE_REPORTED : PLACE_OPEN;
-        if (place->view.bulletin != 0) find_bulletin(place, bulletins, bulletin_count);
+    while (kindergarten == 0 ? kz_machine_next_places(machine, territory, &cursor, &view)
+                             : kz_machine_next_places_at(machine, kindergarten, &cursor, &view)) {
+        struct place place = {.view = view, .state = view.reported ? PLACE_REPORTED : PLACE_OPEN};
+        if (view.bulletin != 0) find_bulletin(&place, bulletins, bulletin_count);
+        places.items = kz_alloc_reserve(places.items, places.count, &capacity, sizeof place);
+        places.items[places.count++] = place;
     }
     free(bulletins);
-    qsort(places.items, places.count, sizeof *places.items, compare);
+    if (places.count > 0) qsort(places.items, places.count, sizeof *places.items, compare);
     return places;
 }
 
@@ -164,38 +156,50 @@ static json_t *list_of(const struct kz_local *local, const struct places *places
     return list;
 }
 
+json_t *kz_view_place_lists(const struct kz_view *view, const struct kz_local *local)
+{
+    struct places places = read_places(view->machine, local->territory.territory, 0);
+    json_t *lists = json_array();
+
+    for (uint32_t i = 0; i < places.count;) {
+        if (places.items[i].state == PLACE_REPORTED) {
+            i++;
+        } else {
+            (void)json_array_append_new(lists, list_of(local, &places, &i));
+        }
+    }
+    free(places.items);
+    return lists;
+}
+
+json_t *kz_view_bulletins_without_lists(const struct kz_view *view, const struct kz_local *local)
+{
+    return json_pack("{sI sI so so so sb}", "index", (json_int_t)kz_machine_applied(view->machine),
+                     "territory", (json_int_t)local->territory.territory, "now",
+                     kz_json_instant(local, view->now), "next_evening",
+                     kz_json_instant(local, local->next_evening), "next_morning",
+                     kz_json_instant(local, local->next_morning), "halted",
+                     local->policy.halted == KZ_SETTING_ON);
+}
+
 json_t *kz_view_bulletins(const struct kz_view *view, uint32_t territory)
 {
     struct kz_local local;
 
     if (!kz_local_read(view, territory, &local)) return NULL;
-    struct places places = read_places(view->machine, territory);
-    json_t *lists = json_array();
-    for (uint32_t i = 0; i < places.count;) {
-        if (places.items[i].state == PLACE_REPORTED) {
-            i++;
-        } else {
-            (void)json_array_append_new(lists, list_of(&local, &places, &i));
-        }
-    }
-    free(places.items);
-    return json_pack("{sI sI so so so sb so}", "index",
-                     (json_int_t)kz_machine_applied(view->machine), "territory",
-                     (json_int_t)territory, "now", kz_json_instant(&local, view->now),
-                     "next_evening", kz_json_instant(&local, local.next_evening), "next_morning",
-                     kz_json_instant(&local, local.next_morning), "halted",
-                     local.policy.halted == KZ_SETTING_ON, "lists", lists);
+    json_t *object = kz_view_bulletins_without_lists(view, &local);
+    (void)json_object_set_new(object, "lists", kz_view_place_lists(view, &local));
+    return object;
 }
 
 /* ---- A kindergarten's own overview ---- */
 
-static json_t *own_places(const struct places *places, uint32_t kindergarten)
+static json_t *own_places(const struct places *places)
 {
     json_t *list = json_array();
 
     for (uint32_t i = 0; i < places->count; i++) {
         const struct place *place = &places->items[i];
-        if (place->view.kindergarten != kindergarten) continue;
         int32_t last_day = place->state == PLACE_PRIORITY ? place->bulletin.last_day : 0;
         (void)json_array_append_new(
             list, json_pack("{si ss ss sI so}", "birth_year", (int)place->view.birth_year, "kind",
@@ -214,8 +218,8 @@ json_t *kz_view_own_kindergarten(const struct kz_view *view, const struct kz_cha
 
     if (!kz_machine_kindergarten(view->machine, kindergarten, &fields)) return NULL;
     if (!kz_local_read(view, fields.territory, &local)) return NULL;
-    struct places places = read_places(view->machine, fields.territory);
-    json_t *own = own_places(&places, kindergarten);
+    struct places places = read_places(view->machine, fields.territory, kindergarten);
+    json_t *own = own_places(&places);
     free(places.items);
     json_t *object = json_pack(
         "{sI ss% sI sb sI so so so sb so}", "kindergarten", (json_int_t)kindergarten, "name",

@@ -95,6 +95,11 @@ char *kz_view_order_csv(const struct kz_view *view, struct kz_queue_id queue,
 
 json_t *kz_view_bulletins(const struct kz_view *view, uint32_t territory);
 
+/* These functions return the two parts of kz_view_bulletins(): its last member `lists`, and the
+ * others. The lists depend on the time only through the `next_morning` of LOCAL. */
+json_t *kz_view_place_lists(const struct kz_view *view, const struct kz_local *local);
+json_t *kz_view_bulletins_without_lists(const struct kz_view *view, const struct kz_local *local);
+
 /* An application's position on an earlier date. */
 struct kz_past_position {
     /* The date of `position`. It is 30 days ago or, for a newer application, the day on which it

@@ -3,63 +3,47 @@
  * step. Every change of an application's state, queue or wishes has a step. */
 #include "client/gateway/views/wishless_counts.h"
 
+#include "client/gateway/views/queue_map.h"
 #include "client/replay/explain/application_map.h"
 #include "statemachine/base/allocator.h"
 
 #include <stdlib.h>
-
-#define BUCKETS 1024
 
 struct wishless_queue {
     struct kz_queue_id id;
     uint32_t step_count; /* The number of steps that `count` reflects. */
     uint32_t count;
     struct kz_application_map counted; /* The value is 1 for each application in `count`. */
-    struct wishless_queue *next;
 };
 
 struct kz_wishless_counts {
     const struct kz_change_index *changes;
-    struct wishless_queue *buckets[BUCKETS];
+    struct kz_queue_map queues; /* Of struct wishless_queue. */
 };
 
 struct kz_wishless_counts *kz_wishless_counts_create(const struct kz_change_index *changes)
 {
     struct kz_wishless_counts *counts = kz_allocator_system.allocate(NULL, sizeof *counts);
     counts->changes = changes;
+    kz_queue_map_init(&counts->queues, sizeof(struct wishless_queue));
     return counts;
+}
+
+static void finish_queue(void *record)
+{
+    struct wishless_queue *queue = record;
+    kz_application_map_finish(&queue->counted);
 }
 
 void kz_wishless_counts_destroy(struct kz_wishless_counts *counts)
 {
-    for (size_t i = 0; i < BUCKETS; i++) {
-        while (counts->buckets[i] != NULL) {
-            struct wishless_queue *queue = counts->buckets[i];
-            counts->buckets[i] = queue->next;
-            kz_application_map_finish(&queue->counted);
-            free(queue);
-        }
-    }
+    kz_queue_map_finish(&counts->queues, finish_queue);
     free(counts);
 }
 
 static bool is_same(struct kz_queue_id a, struct kz_queue_id b)
 {
     return a.territory == b.territory && a.birth_year == b.birth_year && a.kind == b.kind;
-}
-
-static struct wishless_queue *find_or_add(struct kz_wishless_counts *counts, struct kz_queue_id id)
-{
-    struct wishless_queue **link =
-        &counts->buckets[(id.territory * 61 + id.birth_year * 2U + id.kind) % BUCKETS];
-
-    while (*link != NULL && !is_same((*link)->id, id))
-        link = &(*link)->next;
-    if (*link == NULL) {
-        *link = kz_allocator_system.allocate(NULL, sizeof **link);
-        (*link)->id = id;
-    }
-    return *link;
 }
 
 static void recount(struct wishless_queue *queue, const struct kz_machine *machine, uint32_t number)
@@ -79,7 +63,7 @@ uint32_t kz_wishless_counts_get(struct kz_wishless_counts *counts, const struct 
                                 struct kz_queue_id id)
 {
     struct kz_queue_history history = kz_change_index_history(counts->changes, id);
-    struct wishless_queue *queue = find_or_add(counts, id);
+    struct wishless_queue *queue = kz_queue_map_find_or_add(&counts->queues, id);
 
     for (uint32_t i = queue->step_count; i < history.count; i++) {
         const struct kz_step *step = kz_queue_history_at(history, i);

@@ -6,7 +6,7 @@
 #include "statemachine/base/assert.h"
 
 /* A page makes at most STEPS searches. Each finds at most STEP_FOUND applications among
- * STEP_EXAMINED of all territories. */
+ * STEP_EXAMINED of the territory. */
 #define STEPS         64
 #define STEP_FOUND    256
 #define STEP_EXAMINED 4096

@@ -10,14 +10,20 @@
 #include <stdlib.h>
 #include <string.h>
 
-static int32_t today(const struct kz_place_statistics *tally, const struct kz_machine *machine)
+static int32_t local_date(const struct kz_place_statistics *tally, const struct kz_machine *machine,
+                          int64_t time)
 {
     struct kz_territory_fields territory = {.utc_offset_minutes = 0};
     struct kz_policy_fields policy;
     int32_t minutes = 0;
 
     (void)kz_machine_territory(machine, tally->territory, &territory, &policy);
-    return kz_date_at(kz_machine_time(machine), territory.utc_offset_minutes, &minutes);
+    return kz_date_at(time, territory.utc_offset_minutes, &minutes);
+}
+
+static int32_t today(const struct kz_place_statistics *tally, const struct kz_machine *machine)
+{
+    return local_date(tally, machine, kz_machine_time(machine));
 }
 
 /* ---- Free places ---- */
@@ -206,9 +212,8 @@ void kz_place_statistics_begin(struct kz_place_statistics *tally, const struct k
                    (struct kz_free_place){places.kindergarten, places.birth_year, places.kind,
                                           today(tally, machine)},
                    places.free_places);
-    while ((number = kz_machine_next_application(machine, number)) != 0) {
+    while ((number = kz_machine_next_application_in(machine, territory, number)) != 0) {
         (void)kz_machine_application(machine, number, &view);
-        if (view.queue.territory != territory) continue;
         if (view.state == KZ_REFERRED) *referral_of(tally, number) = view.kindergarten;
         if (view.destination != 0) (void)note_transfer(tally, machine, number, view.destination);
     }
@@ -241,12 +246,13 @@ void kz_place_statistics_update(struct kz_place_statistics *tally, const struct 
 }
 
 int32_t kz_place_statistics_vacant_days(const struct kz_place_statistics *tally,
-                                        const struct kz_machine *machine, uint64_t tenths)
+                                        const struct kz_machine *machine, int64_t end,
+                                        uint64_t tenths)
 {
     uint64_t days[KZ_VACANT_DAYS_MAX + 1];
     uint64_t all = 0;
     uint64_t sum = 0;
-    int32_t now = today(tally, machine);
+    int32_t now = local_date(tally, machine, end);
 
     memcpy(days, tally->vacancy_histogram, sizeof days);
     for (uint32_t i = 0; i < tally->count; i++) {

@@ -38,7 +38,8 @@ struct kz_place_statistics {
 };
 
 /* Starts to collect statistics for TERRITORY. The initial free places and referrals (places
- * reserved for a child) are read from MACHINE. Takes O(applications) time. */
+ * reserved for a child) are read from MACHINE. The cost is linear in the territory's applications.
+ */
 void kz_place_statistics_begin(struct kz_place_statistics *tally, const struct kz_machine *machine,
                                uint32_t territory);
 
@@ -49,9 +50,10 @@ void kz_place_statistics_update(struct kz_place_statistics *tally, const struct 
 
 /* Returns a quantile of the number of days that kindergarten places stayed vacant. TENTHS selects
  * the quantile: 5 is the median, and 9 is the 90th percentile. Places that are still vacant count
- * with their days so far. Returns -1 if there were no places. */
+ * with their days until the time END. Returns -1 if there were no places. */
 int32_t kz_place_statistics_vacant_days(const struct kz_place_statistics *tally,
-                                        const struct kz_machine *machine, uint64_t tenths);
+                                        const struct kz_machine *machine, int64_t end,
+                                        uint64_t tenths);
 
 void kz_place_statistics_finish(struct kz_place_statistics *tally);
 

@@ -25,18 +25,24 @@ static enum kz_result append(struct kz_rerun *rerun, const struct kz_entry *entr
     return KZ_RESULT_OK;
 }
 
-/* Appends the scheduled entries that are due at TIME, as the cluster's leader would. These entries
- * publish free places in the evening, start each day in the morning, offer places to families, and
- * begin transfers. */
+static void find_next_due(struct kz_rerun *rerun, int64_t time)
+{
+    rerun->next_due = kz_machine_next_due_in(rerun->machine, rerun->timelines->territory, time);
+}
+
+/* Appends the territory's scheduled entries that are due at TIME, as the cluster's leader would.
+ * These entries publish free places in the evening, start each day in the morning, offer places to
+ * families, and begin transfers. Other territories get none, because they cannot affect it. */
 static void append_due_entries(struct kz_rerun *rerun, int64_t time)
 {
     struct kz_entry due[DUE_MAX];
+    uint32_t territory = rerun->timelines->territory;
     uint32_t count = 0;
 
-    while ((count = kz_machine_due(rerun->machine, time, due, DUE_MAX)) > 0)
+    while ((count = kz_machine_due_in(rerun->machine, territory, time, due, DUE_MAX)) > 0)
         for (uint32_t i = 0; i < count; i++)
             (void)append(rerun, &due[i]);
-    rerun->next_due = kz_machine_next_due(rerun->machine, time);
+    find_next_due(rerun, time);
 }
 
 static void append_and_call(struct kz_rerun *rerun, const struct kz_entry *entry)
@@ -48,7 +54,6 @@ static void append_and_call(struct kz_rerun *rerun, const struct kz_entry *entry
         application.destination != 0;
 
     (void)append(rerun, entry);
-    if (!kz_machine_is_calling(rerun->machine)) return;
     /* A family that stops altogether sends a `wish` of five zeros with the same time. The leader
      * did not match it again between the two entries, so neither does the rerun. */
     if (declines_transfer) {
@@ -116,8 +121,7 @@ void kz_rerun_take(struct kz_rerun *rerun, uint64_t index, const struct kz_entry
     /* A leader appends scheduled entries every day. If two real entries are more than a day apart,
      * the cluster therefore had no leader in between. Simulate the same outage by skipping the
      * scheduled entries for that time. */
-    if (real->time - rerun->last_real_time > DAY_MS)
-        rerun->next_due = kz_machine_next_due(rerun->machine, real->time);
+    if (real->time - rerun->last_real_time > DAY_MS) find_next_due(rerun, real->time);
     rerun->last_real_time = real->time;
     advance_to(rerun, real->time, index);
     if (is_skipped(rerun, index, real)) return;
@@ -127,8 +131,7 @@ void kz_rerun_take(struct kz_rerun *rerun, uint64_t index, const struct kz_entry
         kz_renumbering_add(&rerun->numbers, index, kz_machine_applied(rerun->machine));
         kz_family_model_join(&rerun->families, index, entry.time);
     }
-    if (entry.type == KZ_POLICY || entry.type == KZ_TERRITORY)
-        rerun->next_due = kz_machine_next_due(rerun->machine, entry.time);
+    if (entry.type == KZ_POLICY || entry.type == KZ_TERRITORY) find_next_due(rerun, entry.time);
 }
 
 /* ---- Starting and finishing ---- */

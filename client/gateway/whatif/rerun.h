@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A rerun of a territory's history with different settings. The state machine receives the entries
  * of the real ledger, with two exceptions. The scheduled entries that the leader appends are
- * generated from the new settings. Families' responses to offered places come from the model in
- * family_model.h. */
+ * generated from the new settings, and only for this territory. Families' responses to offered
+ * places come from the model in family_model.h. */
 #ifndef KZ_WHATIF_RERUN_H
 #define KZ_WHATIF_RERUN_H
 

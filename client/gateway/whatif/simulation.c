@@ -84,14 +84,14 @@ static enum kz_status visit_baseline(void *context, uint64_t index, const struct
 }
 
 static struct kz_whatif_results read_results(const struct kz_place_statistics *tally,
-                                             const struct kz_machine *machine)
+                                             const struct kz_machine *machine, int64_t end)
 {
     return (struct kz_whatif_results){
         .by_turn = tally->by_turn,
         .by_speed = tally->by_speed,
         .returned = tally->returned,
-        .median_vacant_days = kz_place_statistics_vacant_days(tally, machine, 5),
-        .p90_vacant_days = kz_place_statistics_vacant_days(tally, machine, 9),
+        .median_vacant_days = kz_place_statistics_vacant_days(tally, machine, end, 5),
+        .p90_vacant_days = kz_place_statistics_vacant_days(tally, machine, end, 9),
         .left = tally->count};
 }
 
@@ -132,7 +132,7 @@ static enum kz_status run_baseline(const char *data, struct kz_log *log, uint64_
             kz_error_set(error, KZ_NOT_FOUND, "the territory has less than four weeks of history");
     whatif->first_day = baseline->first_day;
     whatif->last_day = baseline->last_day;
-    whatif->was = read_results(&baseline->tally, state.machine);
+    whatif->was = read_results(&baseline->tally, state.machine, kz_machine_time(state.machine));
     kz_timelines_sort(&baseline->timelines);
     kz_history_state_close(&state);
     return status;
@@ -158,7 +158,7 @@ static enum kz_status run_with_policy(const char *data, struct kz_log *log, uint
 
     if (kz_rerun_begin(&rerun, state.machine, &baseline->timelines, policy) == KZ_RESULT_OK) {
         status = read_entries(log, baseline->first + 1, last, visit_rerun, &rerun, error);
-        *out_results = read_results(&rerun.tally, state.machine);
+        *out_results = read_results(&rerun.tally, state.machine, rerun.last_real_time);
         kz_rerun_finish(&rerun);
     } else {
         status = kz_error_set(error, KZ_USAGE, "the rules refuse these settings");

@@ -21,6 +21,10 @@ class Stream:
         self.answer = self.connection.getresponse()
         assert self.answer.status == 200, self.answer.status
 
+    def close(self) -> None:
+        self.answer.close()
+        self.connection.close()
+
     def next(self) -> tuple[str, int, dict]:
         """The next event: its name, id and data. Raises: EOFError at the stream's end."""
         fields: dict[str, str] = {}
@@ -89,6 +93,37 @@ class Events(unittest.TestCase):
             while not told["list"]["lists"]:
                 name, _, told[name] = stream.next()
             self.assertEqual(told["list"]["lists"][0]["free"], 2)
+
+    def test_listeners_of_several_territories_cost_nothing_until_their_own_changes(self) -> None:
+        with portal.Town("2026-11-24T10:00:00+05:00") as town:
+            town.kezek("territory", "set", 2, "--name", "Ақсу", "--utc-offset-minutes", 300)
+            begun = Stream(town, "?territory=2&from=1")
+            while begun.next()[2].get("type") != "morning":
+                pass
+            begun.close()
+            town.wait_for(lambda: town.figure("listeners") == 0)
+            number = self.join(town, 1)
+            before = town.figure("event_updates_total")
+            start = town.figure("applied_index") + 1
+            late = Stream(town, f"?territory=3&from={start}")  # This territory does not exist yet.
+            streams = [Stream(town, f"?territory={1 + i % 2}&application={number}&from={start}") for i in range(6)]
+            for i, stream in enumerate(streams):
+                told = {name: data for name, _, data in (stream.next(), stream.next())}
+                expected = town.get(f"/api/v1/bulletins?territory={1 + i % 2}")[1]
+                self.assertEqual([*told["list"]], [*expected])
+                self.assertEqual(told["list"] | {"now": "", "index": 0}, expected | {"now": "", "index": 0})
+            self.assertEqual(town.figure("event_updates_total") - before, 2 + len(streams))
+
+            # It is 05:00 there, so no daily entry follows. Its list shows that all listeners had their turn.
+            made = town.write("territory", "set", 3, "--name", "Шідерті", "--utc-offset-minutes", 0)["index"]
+            self.assertEqual((late.until(made), late.next()[0]), ([made], "list"))
+            self.assertEqual(town.figure("event_updates_total") - before, 3 + len(streams))
+
+            entries = self.join(town, 2), town.write("policy", "set", 2, "--access-days", 2)["index"]
+            for i, stream in enumerate(streams):
+                self.assertEqual(stream.until(entries[i % 2]), [entries[i % 2]])
+            for stream in late, *streams:
+                stream.close()
 
 
 if __name__ == "__main__":

@@ -5,9 +5,9 @@
 
 #include "client/common/process/logger.h"
 #include "client/gateway/api/application_details.h"
-#include "client/gateway/api/recent_entries.h"
+#include "client/gateway/api/territory_watch.h"
 #include "statemachine/base/allocator.h"
-#include "statemachine/base/xxh3_hash.h"
+#include "statemachine/base/assert.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -41,6 +41,11 @@ struct listener {
     uint64_t list_hash;               /* The hash of the list of free places that was sent last. */
     uint64_t application;             /* The application to watch, or 0 for none. */
     struct kz_application_view known; /* The application's state as it was sent last. */
+    /* The watches of `territory` and of the application's territory. Each is NULL until that
+     * territory or application exists. */
+    struct kz_territory_watch *watch;
+    struct kz_territory_watch *application_watch;
+    uint64_t known_version; /* The version of `application_watch` at which `known` was current. */
     uint64_t sent_ms;
     enum kz_language language;
     struct listener *next;
@@ -56,12 +61,8 @@ struct kz_events {
     bool has_diverged;
     /* The time of the last check for changes in free places and application states. */
     uint64_t states_ms;
-    /* A cache of one territory's free kindergarten places, shared by the clients that watch that
-     * territory. The three fields are the territory's ID, the hash of the JSON list, and the
-     * list. */
-    uint32_t list_territory;
-    uint64_t list_hash;
-    char *list;
+    struct kz_territory_watches watches;
+    uint64_t update_count;
 };
 
 /* ---- Listeners ---- */
@@ -78,7 +79,22 @@ static void on_gone(void *data)
         events->listeners = listener->next;
     }
     if (--events->count == 0) (void)uv_timer_stop(&events->timer);
+    kz_watch_leave(listener->watch);
+    kz_watch_leave(listener->application_watch);
     free(listener);
+}
+
+/* Joins the watches that the listener needs and does not have yet. */
+static void join_watches(struct listener *listener, const struct kz_machine *machine)
+{
+    struct kz_territory_watches *watches = &listener->events->watches;
+    struct kz_application_view application;
+
+    if (listener->watch == NULL && listener->territory != 0)
+        listener->watch = kz_watch_join(watches, machine, listener->territory);
+    if (listener->application_watch == NULL && listener->application != 0 &&
+        kz_machine_application(machine, listener->application, &application))
+        listener->application_watch = kz_watch_join(watches, machine, application.queue.territory);
 }
 
 /* Sends the server-sent event NAME with DATA. Returns false if the listener has disconnected.
@@ -161,6 +177,29 @@ static size_t write_entry(const struct kz_machine *machine, const struct kz_entr
         queue_json, application_json);
 }
 
+/* Reads the next entries that the listener may want into OUT, moves its `next_index` past them, and
+ * returns their count. It skips the entries that its watch knows to be of other territories. */
+static uint32_t read_entries(struct listener *listener,
+                             struct kz_entry_summary out[static BATCH_MAX])
+{
+    const struct kz_gateway *gateway = listener->events->gateway;
+    const struct kz_territory_watch *watch = listener->watch;
+    uint64_t end = kz_mirror_applied(gateway->mirror) + 1;
+    uint32_t count = 0;
+
+    while (count < BATCH_MAX && listener->next_index < end) {
+        bool can_skip = watch != NULL && listener->next_index >= watch->entries_from;
+        if (can_skip) listener->next_index = kz_watch_next_entry(watch, listener->next_index, end);
+        if (listener->next_index == end) break;
+        uint32_t read = kz_recent_read(gateway->recent, gateway->mirror, listener->next_index,
+                                       out + count, can_skip ? 1 : BATCH_MAX - count);
+        if (read == 0) break;
+        listener->next_index += read;
+        count += read;
+    }
+    return count;
+}
+
 /* Sends the entries that are new since the last tick. Returns false if the listener has
  * disconnected. */
 static bool send_entries(struct listener *listener)
@@ -170,8 +209,7 @@ static bool send_entries(struct listener *listener)
     struct kz_entry_summary summary[BATCH_MAX];
     char text[BATCH_MAX * 400];
     size_t size = 0;
-    uint32_t count = kz_recent_read(listener->events->gateway->recent, mirror, listener->next_index,
-                                    summary, BATCH_MAX);
+    uint32_t count = read_entries(listener, summary);
 
     for (uint32_t i = 0; i < count; i++) {
         bool is_wanted =
@@ -183,7 +221,6 @@ static bool send_entries(struct listener *listener)
         }
         size += write_entry(view.machine, &summary[i], text + size, sizeof text - size);
     }
-    listener->next_index += count;
     if (size == 0) return true;
     listener->sent_ms = uv_now(listener->events->gateway->loop);
     return kz_exchange_send(listener->exchange, text, size);
@@ -191,40 +228,36 @@ static bool send_entries(struct listener *listener)
 
 /* ---- Events about free places and queue positions ---- */
 
-static struct kz_view view_for(const struct listener *listener)
+/* Returns the allocated text of kz_view_bulletins(), made from the cached lists of WATCH. */
+static char *write_bulletins(const struct kz_territory_watch *watch, const struct kz_view *view)
 {
-    const struct kz_call call = {.gateway = listener->events->gateway,
-                                 .language = listener->language};
-    return kz_call_view(&call);
+    struct kz_local local;
+    char head[512];
+    char *text = NULL;
+
+    bool exists = kz_local_read(view, watch->id.territory, &local);
+    KZ_ASSERT(exists);
+    json_t *members = kz_view_bulletins_without_lists(view, &local);
+    size_t size = json_dumpb(members, head, sizeof head, JSON_COMPACT | JSON_EMBED);
+    json_decref(members);
+    KZ_ASSERT(size > 0 && size <= sizeof head);
+    int length = asprintf(&text, "{%.*s,\"lists\":%s}", (int)size, head, watch->lists);
+    KZ_ASSERT(length > 0);
+    return text;
 }
 
-/* Builds the list of free places for the listener's territory, unless that list is already
- * cached. */
-static void make_list(struct listener *listener)
+static bool send_list(struct listener *listener, const struct kz_view *view)
 {
-    struct kz_events *events = listener->events;
-    const struct kz_view view = view_for(listener);
+    struct kz_territory_watch *watch = listener->watch;
 
-    if (events->list != NULL && events->list_territory == listener->territory) return;
-    free(events->list);
-    json_t *json = kz_view_bulletins(&view, listener->territory);
-    char *lists = json_dumps(json_object_get(json, "lists"), JSON_COMPACT);
-    events->list = json_dumps(json, JSON_COMPACT);
-    events->list_hash = lists == NULL ? 0 : kz_hash64(lists, strlen(lists), 1);
-    events->list_territory = listener->territory;
-    free(lists);
-    json_decref(json);
-}
-
-static bool send_list(struct listener *listener)
-{
-    struct kz_events *events = listener->events;
-
-    if (listener->territory == 0) return true;
-    make_list(listener);
-    if (events->list == NULL || events->list_hash == listener->list_hash) return true;
-    listener->list_hash = events->list_hash;
-    return send_event(listener, "list", events->list);
+    if (watch == NULL) return true;
+    listener->events->update_count += kz_watch_update_lists(watch, view);
+    if (watch->lists_hash == listener->list_hash) return true;
+    listener->list_hash = watch->lists_hash;
+    char *text = write_bulletins(watch, view);
+    bool is_connected = send_event(listener, "list", text);
+    free(text);
+    return is_connected;
 }
 
 static bool is_same(const struct kz_application_view *a, const struct kz_application_view *b)
@@ -239,10 +272,14 @@ static bool send_position(struct listener *listener)
     const struct kz_call call = {.gateway = listener->events->gateway,
                                  .language = listener->language};
     const struct kz_machine *machine = kz_mirror_machine(call.gateway->mirror);
+    const struct kz_territory_watch *watch = listener->application_watch;
     struct kz_application_view now;
 
-    if (listener->application == 0 || !kz_machine_application(machine, listener->application, &now))
-        return true;
+    if (watch == NULL || watch->version == listener->known_version) return true;
+    listener->known_version = watch->version;
+    listener->events->update_count++;
+    bool exists = kz_machine_application(machine, listener->application, &now);
+    KZ_ASSERT(exists);
     /* All members of a transfer get their last day together, so an event would link them. */
     if (now.state == KZ_ENROLLED) now.last_day = 0;
     if (is_same(&now, &listener->known)) return true;
@@ -277,22 +314,37 @@ static void on_timer(uv_timer_t *timer)
     struct kz_load *load = &events->gateway->load;
     uint32_t pause_ms = kz_load_exceeds(load, BUSY_MS) ? BUSY_STATE_MS : STATE_MS;
     bool are_states_due = now - events->states_ms >= pause_ms;
+    const struct kz_view view = kz_call_view(&(struct kz_call){.gateway = events->gateway});
     struct listener *next;
 
-    if (are_states_due) {
-        events->states_ms = now;
-        free(events->list);
-        events->list = NULL;
-    }
+    if (are_states_due) events->states_ms = now;
     report_divergence(events);
     for (struct listener *listener = events->listeners; listener != NULL; listener = next) {
         next = listener->next;
+        if (are_states_due) join_watches(listener, view.machine);
         if (listener->next_index > 0 && !send_entries(listener)) continue;
-        if (are_states_due && (!send_list(listener) || !send_position(listener))) continue;
+        if (are_states_due && (!send_list(listener, &view) || !send_position(listener))) continue;
         if (now - listener->sent_ms < KEEP_ALIVE_MS) continue;
         listener->sent_ms = now;
         (void)kz_exchange_send(listener->exchange, alive, sizeof alive - 1);
     }
+}
+
+void kz_events_add_entry(struct kz_events *events, const struct kz_mirror_entry *entry)
+{
+    const struct kz_gateway *gateway = events->gateway;
+    struct kz_entry_summary summary;
+
+    if (events->count == 0) return;
+    uint32_t count = kz_recent_read(gateway->recent, gateway->mirror, entry->index, &summary, 1);
+    KZ_ASSERT(count == 1);
+    kz_watches_add_entry(&events->watches, kz_mirror_machine(gateway->mirror), entry->entry,
+                         &summary);
+}
+
+uint64_t kz_events_update_count(const struct kz_events *events)
+{
+    return events->update_count;
 }
 
 /* ---- The handler ---- */
@@ -347,6 +399,7 @@ void kz_get_events(struct kz_call *call)
     };
     if (listener->next != NULL) listener->next->previous = listener;
     events->listeners = listener;
+    join_watches(listener, kz_mirror_machine(gateway->mirror));
     if (events->count++ == 0) (void)uv_timer_start(&events->timer, on_timer, 0, TICK_MS);
     free(call);
     kz_exchange_stream(exchange, &head, on_gone, listener);
@@ -359,6 +412,7 @@ struct kz_events *kz_events_create(struct kz_gateway *gateway)
     struct kz_events *events = kz_allocator_system.allocate(NULL, sizeof *events);
 
     events->gateway = gateway;
+    kz_watches_init(&events->watches);
     (void)uv_timer_init(gateway->loop, &events->timer);
     events->timer.data = events;
     return events;
@@ -371,6 +425,6 @@ void kz_events_close(struct kz_events *events)
 
 void kz_events_destroy(struct kz_events *events)
 {
-    free(events->list);
+    kz_watches_finish(&events->watches);
     free(events);
 }

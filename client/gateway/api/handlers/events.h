@@ -15,6 +15,12 @@ void kz_events_close(struct kz_events *events);
 /* Frees EVENTS. Call this after the event loop has stopped. */
 void kz_events_destroy(struct kz_events *events);
 
+/* Notes the entry that the mirror has just applied. Call it after kz_recent_add(). */
+void kz_events_add_entry(struct kz_events *events, const struct kz_mirror_entry *entry);
+
+/* Returns how many lists of free places and positions have been computed for the streams. */
+uint64_t kz_events_update_count(const struct kz_events *events);
+
 void kz_get_events(struct kz_call *call);
 
 #endif

@@ -2,6 +2,7 @@
 /* Handlers for the monitoring endpoints /livez, /readyz and /metrics. The reverse proxy is
  * responsible for hiding /metrics from the public. */
 #include "client/gateway/api/cluster_clock.h"
+#include "client/gateway/api/handlers/events.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/notifier_probe.h"
 #include "client/gateway/api/population_register.h"
@@ -167,6 +168,9 @@ void kz_get_metrics(struct kz_call *call)
     write_metric(out, "kezek_gateway_connections", "gauge", "Open connections.", http->open);
     write_metric(out, "kezek_gateway_listeners", "gauge",
                  "Open connections that are event streams.", http->listeners);
+    write_metric(out, "kezek_gateway_event_updates_total", "counter",
+                 "Lists of free places and positions that were computed for event streams.",
+                 kz_events_update_count(gateway->events));
     write_metric(out, "kezek_gateway_connections_refused_total", "counter",
                  "Connections refused because a connection limit was reached.", http->refused);
     write_metric(out, "kezek_gateway_connections_timed_out_total", "counter",

@@ -29,6 +29,7 @@
 struct claim {
     struct kz_write *write;
     uint64_t application;
+    uint32_t territory;
     unsigned count;
     unsigned wish_index; /* The index in `wishes` of the kindergarten that is being tried. */
     uint32_t wishes[KZ_WISHES_MAX];
@@ -259,22 +260,26 @@ static bool is_morning_due(const struct claim *claim)
     struct kz_view view = kz_call_view(claim->write->call);
 
     view.now += EARLY_MS;
-    return kz_availability_is_opening_due(&view);
+    return kz_availability_is_opening_due(&view, claim->territory);
 }
 
-/* Submits the delayed requests, in order of arrival, once the leader has opened today's new
- * kindergarten places. A request that has waited for WAIT_MS is submitted even if the places have
+/* Submits the delayed requests, in order of arrival, once the leader has opened today's new places
+ * in their territory. A request that has waited for WAIT_MS is submitted even if the places have
  * not opened. */
 static void on_timer(uv_timer_t *timer)
 {
     struct kz_claims *claims = timer->data;
     struct claim *next;
-    bool is_due = claims->first != NULL && is_morning_due(claims->first);
+    uint32_t closed = 0; /* The territory that was last found not to have opened yet. */
 
     for (struct claim *claim = claims->first; claim != NULL; claim = next) {
         next = claim->next;
         if (!claim->is_delayed) continue;
-        if (is_due && uv_now(timer->loop) - claim->since_ms < WAIT_MS) continue;
+        if (uv_now(timer->loop) - claim->since_ms < WAIT_MS &&
+            (claim->territory == closed || is_morning_due(claim))) {
+            closed = claim->territory;
+            continue;
+        }
         claim->is_delayed = false;
         claims->waiting--;
         try_wish(claim);
@@ -335,9 +340,12 @@ static bool is_in_flight(const struct kz_claims *claims, uint64_t application)
 static struct claim *add(struct kz_claims *claims, struct kz_write *write, uint64_t application)
 {
     struct claim *claim = kz_allocator_system.allocate(NULL, sizeof *claim);
+    struct kz_application_view view = {.number = 0};
 
+    (void)kz_machine_application(kz_mirror_machine(claims->gateway->mirror), application, &view);
     claim->write = write;
     claim->application = application;
+    claim->territory = view.queue.territory;
     claim->since_ms = uv_now(claims->gateway->loop);
     claim->previous = claims->last;
     if (claims->last == NULL) {

@@ -37,7 +37,7 @@ static bool is_calling_near(const struct kz_call *call,
         is_published = is_published || !bulletin.in_priority;
     }
     view.now += MARGIN_MS;
-    return is_published && kz_availability_is_opening_due(&view);
+    return is_published && kz_availability_is_opening_due(&view, application->territory);
 }
 
 static void reply_unknown(struct kz_write *write)

@@ -287,9 +287,8 @@ static void on_searched(void *data, enum kz_pseudonym_result answer,
 
     if (!require_pseudonym(call, answer)) return;
     json_t *list = json_array();
-    while ((number = kz_machine_next_application(machine, number)) != 0) {
+    while ((number = kz_machine_next_application_of(machine, child, number)) != 0) {
         if (!kz_machine_application(machine, number, &view)) continue;
-        if (memcmp(view.child, child, sizeof view.child) != 0) continue;
         bool is_own = kz_auth_has_role(call, KZ_CLERK, view.queue.territory, 0);
         (void)json_array_append_new(list, kz_application_read(call, number, is_own));
         is_found = is_found || is_own;

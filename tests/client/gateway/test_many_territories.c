@@ -1,0 +1,231 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Tests that the gateway's work for one territory does not depend on the others. */
+#include "tests/statemachine/base/testing.h"
+
+#include "client/gateway/api/place_availability_times.h"
+#include "client/gateway/api/territory_watch.h"
+#include "client/gateway/whatif/rerun.h"
+#include "tests/statemachine/rules/town.h"
+
+/* The town of town.h is territory 1, and territory 2 is OFFSET_MINUTES ahead of it. */
+static struct town two_towns(int32_t offset_minutes)
+{
+    struct town town = town_create();
+    struct kz_entry second = {KZ_TERRITORY, .territory = {2, {"Other", 5}, offset_minutes}};
+
+    assert_int_equal(town_apply(&town, second), KZ_RESULT_OK);
+    (void)town_do_what_is_due(&town);
+    return town;
+}
+
+static struct kz_view view_of(const struct town *town)
+{
+    return (struct kz_view){.machine = town->machine, .now = town->time};
+}
+
+/* ---- The map of queues ---- */
+
+static unsigned finished_count;
+
+static void count_finished(void *record)
+{
+    (void)record;
+    finished_count++;
+}
+
+static void each_queue_of_a_country_keeps_its_own_record(void **state)
+{
+    (void)state;
+    struct numbered {
+        struct kz_queue_id id;
+        uint32_t number;
+    };
+    struct kz_queue_map map;
+    const uint32_t count = 60000;
+
+    kz_queue_map_init(&map, sizeof(struct numbered));
+    for (uint32_t i = 0; i < 2 * count; i++) {
+        uint32_t n = i % count;
+        struct kz_queue_id id = {n / 10 + 1, (uint16_t)(2021 + n % 5), (uint8_t)(n / 5 % 2)};
+        assert_int_equal(kz_queue_map_find(&map, id) != NULL, i >= count);
+        struct numbered *record = kz_queue_map_find_or_add(&map, id);
+        assert_int_equal(record->number, i < count ? 0 : n);
+        record->number = n;
+    }
+    kz_queue_map_finish(&map, count_finished);
+    assert_int_equal(finished_count, count);
+}
+
+/* ---- Watches ---- */
+
+static void apply_watched(struct town *town, struct kz_territory_watches *watches,
+                          struct kz_entry entry)
+{
+    struct kz_entry_summary summary = {.result = (uint8_t)town_apply(town, entry)};
+
+    summary.index = kz_machine_applied(town->machine);
+    summary.queue.territory = kz_machine_territory_of(town->machine, &entry);
+    kz_watches_add_entry(watches, town->machine, &entry, &summary);
+}
+
+static void run_clock(struct town *town, struct kz_territory_watches *watches, int days, int hour)
+{
+    struct kz_entry due;
+
+    town_set_hour(town, days, hour);
+    while (kz_machine_due(town->machine, town->time, &due, 1) == 1)
+        apply_watched(town, watches, due);
+}
+
+/* Checks that the cached lists are current, and returns true if they had to be built. */
+static bool update_lists(const struct town *town, struct kz_territory_watch *watch)
+{
+    const struct kz_view view = view_of(town);
+    bool was_built = kz_watch_update_lists(watch, &view);
+    json_t *expected = kz_view_bulletins(&view, watch->id.territory);
+    json_t *cached = json_loads(watch->lists, 0, NULL);
+
+    assert_true(json_equal(json_object_get(expected, "lists"), cached));
+    json_decref(expected);
+    json_decref(cached);
+    return was_built;
+}
+
+static void lists_are_built_again_only_after_a_change_of_their_own(void **state)
+{
+    (void)state;
+    struct town town = two_towns(0);
+    struct kz_territory_watches watches;
+    struct kz_entry application = {KZ_APPLICATION,
+                                   .application = {.territory = 1, .birth_year = 2021}};
+
+    kz_watches_init(&watches);
+    assert_null(kz_watch_join(&watches, town.machine, 3));
+    struct kz_territory_watch *one = kz_watch_join(&watches, town.machine, 1);
+    struct kz_territory_watch *two = kz_watch_join(&watches, town.machine, 2);
+    assert_true(update_lists(&town, one) && update_lists(&town, two));
+    assert_false(update_lists(&town, one) || update_lists(&town, two));
+
+    application.application.child[0] = 1;
+    apply_watched(&town, &watches, application);
+    assert_true(one->version == 2 && two->version == 1);
+    assert_false(update_lists(&town, one));
+    apply_watched(&town, &watches, application); /* It is refused as a duplicate. */
+    assert_int_equal(one->version, 2);
+
+    apply_watched(&town, &watches,
+                  (struct kz_entry){KZ_VACANCY, .places = {1, 2021, KZ_ORDINARY, 2}});
+    assert_true(update_lists(&town, one));
+    assert_false(update_lists(&town, two));
+    kz_watches_finish(&watches);
+    town_destroy(&town);
+}
+
+static void lists_follow_the_clock_and_the_general_calendar(void **state)
+{
+    (void)state;
+    struct town town = two_towns(0);
+    struct kz_territory_watches watches;
+    struct kz_entry version = {KZ_VERSION_ENTRY, .version = {5}};
+    struct kz_entry day_off = {KZ_CALENDAR, .calendar = {.date = MONDAY + 2}};
+
+    assert_int_equal(town_apply(&town, version), KZ_RESULT_OK);
+    (void)town_application(&town, KZ_GENERAL);
+    town_vacancy(&town, 1, 2);
+    kz_watches_init(&watches);
+    struct kz_territory_watch *watch = kz_watch_join(&watches, town.machine, 1);
+    run_clock(&town, &watches, 0, 18);
+    assert_true(update_lists(&town, watch));
+    town_set_hour(&town, 1, 7); /* The hour has come, but its entry has not. */
+    assert_true(update_lists(&town, watch));
+    town_set_hour(&town, 1, 6); /* A clock was set back. */
+    assert_true(update_lists(&town, watch));
+
+    run_clock(&town, &watches, 1, 7);
+    assert_true(update_lists(&town, watch));
+    uint64_t hash = watch->lists_hash;
+    apply_watched(&town, &watches, day_off);
+    assert_true(update_lists(&town, watch));
+    assert_true(watch->lists_hash != hash);
+    kz_watch_leave(watch);
+    assert_null(watch->lists);
+    kz_watches_finish(&watches);
+    town_destroy(&town);
+}
+
+static void a_watch_skips_other_territories_and_forgets_old_entries(void **state)
+{
+    (void)state;
+    struct town town = two_towns(0);
+    struct kz_territory_watches watches;
+    const struct kz_entry refused = {.type = KZ_MORNING};
+
+    kz_watches_init(&watches);
+    struct kz_territory_watch *city = kz_watch_join(&watches, town.machine, 1);
+    struct kz_territory_watch *village = kz_watch_join(&watches, town.machine, 2);
+    const uint64_t first = kz_machine_applied(town.machine) + 1;
+    const uint64_t end = first + 100000;
+    for (uint64_t index = first; index < end; index++) {
+        struct kz_entry_summary summary = {.index = index, .result = KZ_RESULT_NOT_DUE};
+        summary.queue.territory = index == 90000 ? 2 : 1;
+        kz_watches_add_entry(&watches, town.machine, &refused, &summary);
+    }
+    assert_int_equal(kz_watch_next_entry(village, first, end), 90000);
+    assert_int_equal(kz_watch_next_entry(village, 90001, end), end);
+    assert_true(city->entries_from > first && city->entry_count <= KZ_WATCH_ENTRIES_MAX);
+    for (uint64_t index = city->entries_from; index < end; index++)
+        assert_int_equal(kz_watch_next_entry(city, index, end), index == 90000 ? 90001 : index);
+    kz_watches_finish(&watches);
+    town_destroy(&town);
+}
+
+/* ---- Claims and what-if ---- */
+
+static void claims_wait_only_for_the_morning_of_their_own_territory(void **state)
+{
+    (void)state;
+    struct town town = two_towns(60);
+
+    town_set_hour(&town, 1, 6);
+    struct kz_view view = view_of(&town);
+    assert_false(kz_availability_is_opening_due(&view, 1));
+    assert_true(kz_availability_is_opening_due(&view, 2));
+    (void)town_do_what_is_due(&town);
+    assert_false(kz_availability_is_opening_due(&view, 2));
+    town_destroy(&town);
+}
+
+static void a_rerun_simulates_the_days_of_its_own_territory_only(void **state)
+{
+    (void)state;
+    struct town town = two_towns(0);
+    struct kz_timelines timelines = {.territory = 1};
+    struct kz_territory_fields territory;
+    struct kz_policy_fields policy;
+    struct kz_rerun rerun;
+
+    assert_true(kz_machine_territory(town.machine, 1, &territory, &policy));
+    assert_int_equal(kz_rerun_begin(&rerun, town.machine, &timelines, &policy), KZ_RESULT_OK);
+    uint64_t before = kz_machine_applied(town.machine);
+    for (int day = 1; day <= 10; day++) {
+        const struct kz_entry real = {KZ_MORNING, .time = town.time + day * DAY,
+                                      .clock = {2, MONDAY + day}};
+        kz_rerun_take(&rerun, before + (uint64_t)day, &real);
+    }
+    assert_int_equal(kz_machine_applied(town.machine) - before, 2 * 10);
+    kz_rerun_finish(&rerun);
+    town_destroy(&town);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(each_queue_of_a_country_keeps_its_own_record),
+        cmocka_unit_test(lists_are_built_again_only_after_a_change_of_their_own),
+        cmocka_unit_test(lists_follow_the_clock_and_the_general_calendar),
+        cmocka_unit_test(a_watch_skips_other_territories_and_forgets_old_entries),
+        cmocka_unit_test(claims_wait_only_for_the_morning_of_their_own_territory),
+        cmocka_unit_test(a_rerun_simulates_the_days_of_its_own_territory_only),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
