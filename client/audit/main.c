@@ -41,9 +41,9 @@ static const struct kz_audit_command commands[] = {
      "Summarize the queues' history in one HTML page for the public, and optionally as CSV.",
      kz_audit_report},
     {"overview",
-     "--data DIR --territory N [--at WHEN] [--by ROWS] [--contacts FILE] [--lang kk|ru|en] "
-     "[-o csv|json]",
-     "Print the figures of a territory's overview page: who waits, wishes, places and referrals.",
+     "--data DIR [--territory N] [--area district|region|country] [--at WHEN] [--by ROWS] "
+     "[--contacts FILE] [--lang kk|ru|en] [-o csv|json]",
+     "Print the figures of the department's overview: who waits, wishes, places and referrals.",
      kz_audit_overview},
     {"table", "--data DIR [--at WHEN] [--territory N] [--lang kk|ru|en]",
      "List all applications with their dates and kindergartens, as CSV for a spreadsheet.",

@@ -20,8 +20,12 @@ static const char import_help[] =
     "`kezek help load`, which needs fewer fields.\n";
 
 static const char overview_help[] =
-    "\nROWS is " KZ_OVERVIEW_TABLES ".\nThe default is queue. --contacts names the gateway's "
-    "contacts file, which is needed if it has\ndistricts or groups.\n";
+    "\n--area gives the district or the region of the territory N, or the country, which needs no\n"
+    "--territory.\n"
+    "\nROWS is " KZ_OVERVIEW_TABLES ".\nFor an area, it is " KZ_OVERVIEW_AREA_TABLES ". "
+    "The default is queue.\n"
+    "\n--contacts names the gateway's contacts file, which is needed if it has districts, regions "
+    "or groups.\n";
 
 static const char witnessed_help[] =
     "\n--witnessed names a note with the cosignatures of witnesses, which the portal serves at\n"

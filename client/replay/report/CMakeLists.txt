@@ -14,5 +14,6 @@ kz_library(kz_report
 target_include_directories(kz_report PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/include)
 
 kz_library(kz_overview
-    overview/history_counts.c overview/overview_csv.c overview/overview_json.c overview/present_state.c
+    overview/area.c overview/area_json.c overview/area_sums.c overview/history_counts.c overview/overview_csv.c
+    overview/overview_json.c overview/present_state.c overview/snapshot.c
     LINKS kz_report kz_history kz_json)

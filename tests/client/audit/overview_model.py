@@ -9,6 +9,7 @@ import json
 import pathlib
 import statistics
 import sys
+from collections.abc import Callable
 from typing import Any
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "statemachine/rules"))
@@ -60,7 +61,7 @@ class Ledger:
         for index in range(1, count + 1):
             if index % (count // 16) == 0:
                 history.time += history.random.randrange(80) * DAY_MS
-            self.take(history)
+            self.record(history.next_entry)
         for number, kindergarten in self.state.kindergartens.items():
             if self.state.rules >= 5:
                 self.details[number] = details_of(number)
@@ -82,9 +83,9 @@ class Ledger:
                 free += collections.Counter({(number, *bulletin.queue[1:]): n for number, n in bulletin.places.items()})
         return free
 
-    def take(self, history: History) -> None:
+    def record(self, apply_next: Callable[[], Json]) -> None:
         before = {number: (one.state, one.referral) for number, one in self.state.applications.items()}
-        entry = history.next_entry()
+        entry = apply_next()
         self.entries.append(entry)
         if entry["result"] != "ok":
             return

@@ -8,6 +8,7 @@ import sys
 import unittest
 from typing import Any
 
+import area_model
 import audit
 import overview_model  # It adds the model of the rules to the path.
 from model.amends import wish_fields
@@ -36,6 +37,36 @@ class Overview(audit.Case):
                 self.assertEqual(found.keys(), expected.keys())
                 for key in expected:
                     self.assertEqual(found[key], expected[key], f"seed {seed}, territory {territory}, {key}")
+
+    def test_every_figure_of_an_area_equals_a_naive_sum_of_its_territories(self) -> None:
+        for seed in range(2, SEEDS // 3 + 3):
+            country = area_model.Country(seed, ENTRIES)
+            areas = area_model.Areas(country)
+            self.assertGreater(len({one["months"][-1]["month"] for one in areas.figures.values()}), 1)
+            self.data = self.place / str(seed)
+            self.import_text(0, audit.lines_of(*country.entries))
+            for territory, level in [(106, "country"), *((number, "region") for number in (102, 105, 107)),
+                                     *((number, "district") for number in (102, 104, 105, 106, 107))]:
+                found = self.overview("--lang", "ru", "--area", level, territory=territory)
+                expected = areas.to_json(territory, level)
+                self.assertEqual(found.keys(), expected.keys())
+                for key in expected:
+                    self.assertEqual(found[key], expected[key], f"seed {seed}, {level} of {territory}, {key}")
+
+    def test_the_contacts_file_can_name_regions_and_an_area_has_its_own_tables(self) -> None:
+        self.write_village()
+        file = self.place / "contacts.json"
+        file.write_text(json.dumps({"territories": {1: {"region": "Абай", "district": 5, "name": "=Ақсу"}}}))
+        found = self.overview("--area", "district", "--contacts", file)
+        self.assertEqual([found[key] for key in ("region", "district", "from_contacts_file")], ["Абай", None, 1])
+        for rows, cells in (("queue", {"waiting": "2", "missing": "0"}), ("category", {"waiting": "2"}),
+                            ("part", {"name": "'=Ақсу", "kindergartens": "1", "reported_weeks_0_to_1": "1"}),
+                            ("part-queue", {"territory": "1", "birth_year": "2021", "free": "2"}),
+                            ("month", {"applied": "2"})):
+            text = self.expect(0, "overview", "--data", self.data, "--area", "country", "--by", rows,
+                               "--contacts", file).out
+            last = list(csv.DictReader(text.lstrip("\ufeff").splitlines()))[-1]
+            self.assertEqual({title: last[title] for title in cells}, cells)
 
     def test_lists_follow_corrections_and_declines_and_a_taken_place_restarts_the_wait(self) -> None:
         story = Told()
@@ -93,6 +124,12 @@ class Overview(audit.Case):
         for code, words, reason in ((4, ["--territory", 9], "territory 9"), (2, [], "--territory"),
                                     (2, ["--territory", 1, "--by", "year"], "--by must be queue,"),
                                     (2, ["--territory", 1, "--by", "month", "-o", "json"], "cannot be used"),
+                                    (2, ["--area", "region"], "--territory is required"),
+                                    (2, ["--territory", 1, "--area", "town"], "--area must be"),
+                                    (2, ["--area", "country", "--by", "kindergarten"], "for an area"),
+                                    (2, ["--territory", 1, "--by", "part"], "--by must be"),
+                                    (4, ["--area", "country", "--at", 1], "no territory"),
+                                    (4, ["--area", "region", "--territory", 9], "territory 9"),
                                     (2, ["--territory", 1, "-o", "xml"], "csv or json"),
                                     (2, ["--territory", 1, "--contacts", self.place / "none"], "cannot read")):
             outcome = self.expect(code, "overview", "--data", self.data, *words)

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Tests a territory's overview for staff, and the public demand in a queue."""
+"""Tests the overviews of a territory and of an area for staff, and the public demand in a queue."""
 import datetime
 import json
 import pathlib
@@ -16,6 +16,7 @@ import test_history
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "audit"))
 
+import area_model  # noqa: E402
 import overview_model  # noqa: E402
 from model.amends import wish_fields  # noqa: E402
 from model.stories import Smooth  # noqa: E402
@@ -89,6 +90,71 @@ class Overview(unittest.TestCase):
             printed = subprocess.run([portal.AUDIT, "overview", "--data", copy, "-o", "json", *words], check=True,
                                      capture_output=True).stdout
             self.assertEqual(json.loads(printed), one)
+
+
+class Areas(unittest.TestCase):
+    def serve(self, entries: list[dict[str, Any]]) -> portal.Town:
+        now = datetime.datetime.fromtimestamp(entries[-1]["time"] / 1000 + 60, datetime.timezone.utc)
+        town: portal.Town = self.enterContext(portal.Town(now.isoformat(timespec="milliseconds"), entries=entries))
+        return town
+
+    def test_only_staff_of_every_territory_read_an_area_and_get_what_an_auditor_computes(self) -> None:
+        town = self.serve(area_model.Country(SEED, 300).entries)
+        chief = office.Member(town, 10, "administrator", 0)
+        paths = {"district": "/api/v1/territories/102/district/overview", "country": "/api/v1/overview",
+                 "region": "/api/v1/territories/102/region/overview"}
+        served = {level: chief.read(f"{path}?lang=ru")[1] for level, path in paths.items()}
+        copy = town.directory / "audited"
+        town.kezek("snapshot", "save", copy, who="gateway")
+        for level, one in served.items():
+            words = ["--territory", "102", "--area", level, "--at", str(one["index"]), "--lang", "ru", "-o", "json"]
+            printed = subprocess.run([portal.AUDIT, "overview", "--data", copy, *words], check=True,
+                                     capture_output=True).stdout
+            self.assertEqual(json.loads(printed), one)
+            self.assertEqual(town.get(paths[level])[0], 401)
+        kazakh = chief.read(paths["region"] + "?lang=kk")[1]
+        self.assertEqual((kazakh["region"], served["region"]["region"]), ("Ақмола", "Акмолинская"))
+        self.assertEqual(*([(part["territory"], part["territories"]) for part in one["parts"]]
+                           for one in (kazakh, served["region"])))
+        self.assertEqual(chief.read("/api/v1/territories/99/region/overview")[0], 404)
+
+        own = office.Member(town, 11, "administrator", 105)
+        district, region = (f"/api/v1/territories/105/{level}/overview" for level in ("district", "region"))
+
+        def give_role(number: int, role: str, territory: int, kindergarten: int = 0) -> None:
+            town.kezek("actor", "set", number, "--role", role, "--territory", territory,
+                       "--kindergarten", kindergarten, "--key-hash", own.device.key_hash)
+
+        self.assertEqual([own.read(path)[0] for path in (district, region, *paths.values())], [200] + [403] * 4)
+        give_role(12, "kindergarten", 106, 106)
+        self.assertIn("territory 106", own.read(region)[1]["detail"])
+        give_role(13, "clerk", 106)
+        self.assertEqual(own.read(region)[1]["territories"], 2)
+        moved = own.write("/api/v1/details", "details", territory=105, kindergarten=0,
+                          content=json.dumps(area_model.VILLAGES[107]))
+        self.assertLess(moved[0], 300, moved)
+        self.assertEqual([own.read(path)[0] for path in (district, region)], [403, 403])
+
+    def test_many_parts_come_in_pages_and_simultaneous_requests_are_all_served(self) -> None:
+        story = Smooth()
+        for number in range(2, 251):
+            story.write("territory", territory=number, name="Ауыл", utc_offset_minutes=300)
+        story.apply_for(territory=250)
+        town = self.serve(story.entries)
+        chief = office.Member(town, 10, "administrator", 0)
+        pages = [chief.read(f"/api/v1/overview?first={first}")[1] for first in (1, 101, 201, 2**32 - 1)]
+        self.assertEqual([(len(page["parts"]), page["next"], page["waiting"]["count"]) for page in pages],
+                         [(100, 101, 1), (100, 201, 1), (50, None, 1), (0, None, 1)])
+        self.assertEqual([part["territory"] for page in pages for part in page["parts"]], [250, *range(1, 250)])
+        for first in "0", "x", "-1", str(2**32):
+            self.assertEqual(chief.read(f"/api/v1/overview?first={first}")[0], 400)
+
+        paths = ["/api/v1/overview"] * 20 + ["/api/v1/territories/250/overview"]
+        signatures = {path: chief.device.authorize("GET", path)["Authorization"] for path in set(paths)}
+        connections = [self.enterContext(town.connect()) for _ in paths]
+        for connection, path in zip(connections, paths):
+            connection.sendall(f"GET {path} HTTP/1.1\r\nHost: a\r\nAuthorization: {signatures[path]}\r\n\r\n".encode())
+        self.assertEqual([connection.recv(12) for connection in connections], [b"HTTP/1.1 200"] * len(paths))
 
 
 class Demand(test_history.Case):

@@ -1,21 +1,41 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A queue of requests for overviews, which an idle handle works through. */
+/* Two queues of requests for overviews, one for territories and one for areas, which an idle handle
+ * works through. */
 #include "client/gateway/api/handlers/overview.h"
 
 #include "client/gateway/api/territory_access.h"
 #include "client/gateway/details/directory.h"
-#include "client/replay/report/overview/overview.h"
+#include "client/replay/report/overview/area_overview.h"
 #include "statemachine/base/infallible_allocation.h"
 
-#define CALLS_MAX  64
-#define SLICE_ROWS 8192
+#include <inttypes.h>
+#include <stdio.h>
+
+#define REQUESTS_MAX  64
+#define SLICE_ROWS    8192
+#define SLICE_DETAILS 128 /* A slice reads the details of this many objects of each kind. */
+#define PAGE_PARTS    100
+
+struct overview_order {
+    struct kz_call *call;
+    enum kz_area_level level;
+    uint32_t territory;
+    uint32_t first; /* The rank of the first part to list. */
+};
+
+struct overview_backlog {
+    struct overview_order orders[REQUESTS_MAX]; /* In order of arrival. */
+    uint32_t count;
+    bool is_complete; /* True if the figures for the first order are complete. */
+};
 
 struct kz_overviews {
     uv_idle_t idle;
-    struct kz_call *calls[CALLS_MAX]; /* In order of arrival. */
-    uint32_t call_count;
-    struct kz_overview *current; /* The overview for the first call, or NULL before it begins. */
-    bool is_complete;
+    struct overview_backlog territories;
+    struct kz_overview *of_territory; /* For the first order, or NULL before it begins. */
+    struct overview_backlog areas;
+    struct kz_area_overview *of_area; /* For the first order, or NULL before it begins. */
+    uint32_t preloaded_count;         /* The ordinal up to which its details have been read. */
 };
 
 struct kz_overviews *kz_overviews_open(uv_loop_t *loop)
@@ -34,61 +54,200 @@ static void on_closed(uv_handle_t *handle)
 
 void kz_overviews_close(struct kz_overviews *overviews)
 {
-    KZ_ASSERT(overviews->call_count == 0 && overviews->current == NULL);
+    KZ_ASSERT(overviews->territories.count == 0 && overviews->of_territory == NULL);
+    KZ_ASSERT(overviews->areas.count == 0 && overviews->of_area == NULL);
     uv_close((uv_handle_t *)&overviews->idle, on_closed);
 }
 
-static const json_t *find_details(void *context, uint32_t kindergarten)
+static json_t *find_details(const struct kz_overview_source *source, uint32_t territory,
+                            uint32_t kindergarten, const char *language)
 {
-    const struct kz_call *call = context;
+    return kz_directory_find(source->context, source->machine, territory, kindergarten, language);
+}
+
+static struct kz_overview_source source_of(const struct kz_call *call)
+{
     const struct kz_view view = kz_call_view(call);
 
-    return kz_directory_find(view.directory, view.machine, (uint32_t)call->numbers[0], kindergarten,
-                             view.language);
+    return (struct kz_overview_source){view.machine, view.language, find_details, view.directory};
 }
 
-/* Responds to the first call with JSON. */
-static void finish_call(struct kz_overviews *overviews, json_t *json)
+/* Removes the first order, and returns its call. */
+static struct kz_call *take_first(struct overview_backlog *backlog)
 {
-    struct kz_call *call = overviews->calls[0];
+    struct kz_call *call = backlog->orders[0].call;
 
-    kz_overview_destroy(overviews->current);
-    overviews->current = NULL;
-    overviews->is_complete = false;
-    overviews->call_count--;
-    for (uint32_t i = 0; i < overviews->call_count; i++)
-        overviews->calls[i] = overviews->calls[i + 1];
-    if (overviews->call_count == 0) (void)uv_idle_stop(&overviews->idle);
-    kz_reply(call, 200, json);
+    backlog->is_complete = false;
+    backlog->count--;
+    memmove(backlog->orders, backlog->orders + 1, backlog->count * sizeof *backlog->orders);
+    return call;
 }
+
+/* ---- A territory ---- */
+
+static void advance_territory(struct kz_overviews *overviews)
+{
+    struct overview_backlog *backlog = &overviews->territories;
+    const struct overview_order *order = &backlog->orders[0];
+
+    if (overviews->of_territory == NULL) {
+        const struct kz_overview_source source = source_of(order->call);
+        overviews->of_territory = kz_overview_create(&source, order->territory);
+    } else if (!backlog->is_complete) {
+        backlog->is_complete = kz_overview_advance(
+            overviews->of_territory, kz_mirror_changes(order->call->gateway->mirror), SLICE_ROWS);
+    } else {
+        json_t *json = kz_overview_to_json(overviews->of_territory);
+        kz_overview_destroy(overviews->of_territory);
+        overviews->of_territory = NULL;
+        kz_reply(take_first(backlog), 200, json);
+    }
+}
+
+/* ---- An area ---- */
+
+/* Reads a slice of all details into the directory's cache, and returns true after the last one. An
+ * area is copied in a single step, which would otherwise have to parse them. */
+static bool preload_details(struct kz_overviews *overviews, const struct kz_overview_source *source)
+{
+    struct kz_kindergarten_fields kindergarten;
+    struct kz_territory_fields territory;
+    struct kz_policy_fields policy;
+
+    for (int i = 0; i < SLICE_DETAILS; i++) {
+        uint32_t ordinal = ++overviews->preloaded_count;
+        bool has_territory = kz_machine_territory_at(source->machine, ordinal, &territory, &policy);
+        bool has_kindergarten = kz_machine_kindergarten_at(source->machine, ordinal, &kindergarten);
+        if (has_territory) {
+            (void)find_details(source, territory.territory, 0, KZ_AREA_KEY_LANGUAGE);
+            (void)find_details(source, territory.territory, 0, source->language);
+        }
+        if (has_kindergarten)
+            (void)find_details(source, kindergarten.territory, kindergarten.kindergarten,
+                               source->language);
+        if (!has_territory && !has_kindergarten) return true;
+    }
+    return false;
+}
+
+/* Returns a territory of AREA in which the key of CALL is neither a clerk nor an administrator, or
+ * 0 if there is none. It reads the key's actors once, however many territories there are. */
+static uint32_t find_unserved(const struct kz_call *call, const struct kz_machine *machine,
+                              const struct kz_area *area)
+{
+    bool *is_served = kz_alloc_zeroed(area->member_count * sizeof *is_served);
+    struct kz_actor_fields actor = {.number = 0};
+    bool serves_all = false;
+    uint32_t unserved = 0;
+
+    KZ_ASSERT(call->principal.is_staff);
+    while (kz_machine_next_actor_of_key(machine, call->principal.key_hash, actor.number, &actor)) {
+        if (actor.role != KZ_CLERK && actor.role != KZ_ADMINISTRATOR) continue;
+        const struct kz_area_member *member = kz_area_find(area, actor.territory);
+        if (member != NULL) is_served[member - area->members] = true;
+        serves_all = serves_all || actor.territory == 0;
+    }
+    for (uint32_t i = 0; i < area->member_count && !serves_all && unserved == 0; i++)
+        if (!is_served[i]) unserved = area->members[i].territory;
+    free(is_served);
+    return unserved;
+}
+
+/* Begins the first order's overview, or refuses it. The roles are checked against the very list of
+ * territories that is counted, so a change of details cannot add one after the check. */
+static void begin_area(struct kz_overviews *overviews, const struct kz_overview_source *source)
+{
+    const struct overview_order *order = &overviews->areas.orders[0];
+    struct kz_area *area = kz_area_create(source, order->level, order->territory);
+    uint32_t unserved = find_unserved(order->call, source->machine, area);
+    char detail[200];
+
+    overviews->preloaded_count = 0;
+    if (unserved == 0) {
+        overviews->of_area = kz_area_overview_create(source, area);
+        return;
+    }
+    kz_area_destroy(area);
+    (void)snprintf(detail, sizeof detail,
+                   "this overview needs the role clerk or administrator in every territory of the "
+                   "%s, and the key has neither in territory %" PRIu32,
+                   kz_area_level_names[order->level], unserved);
+    kz_reply_error(take_first(&overviews->areas), "not_allowed", detail);
+}
+
+static void advance_area(struct kz_overviews *overviews)
+{
+    struct overview_backlog *backlog = &overviews->areas;
+    const struct overview_order *order = &backlog->orders[0];
+
+    if (overviews->of_area == NULL) {
+        const struct kz_overview_source source = source_of(order->call);
+        if (preload_details(overviews, &source)) begin_area(overviews, &source);
+    } else if (!backlog->is_complete) {
+        backlog->is_complete = kz_area_overview_advance(
+            overviews->of_area, kz_mirror_changes(order->call->gateway->mirror), SLICE_ROWS);
+    } else {
+        json_t *json = kz_area_overview_to_json(overviews->of_area, order->first, PAGE_PARTS);
+        kz_area_overview_destroy(overviews->of_area);
+        overviews->of_area = NULL;
+        kz_reply(take_first(backlog), 200, json);
+    }
+}
+
+/* ---- The requests ---- */
 
 static void on_idle(uv_idle_t *idle)
 {
     struct kz_overviews *overviews = idle->data;
-    struct kz_call *call = overviews->calls[0];
-    const struct kz_mirror *mirror = call->gateway->mirror;
 
-    if (overviews->current == NULL) {
-        overviews->current = kz_overview_create(kz_mirror_machine(mirror),
-                                                (uint32_t)call->numbers[0], find_details, call);
-        KZ_ASSERT(overviews->current != NULL); /* A territory is never removed. */
-    } else if (!overviews->is_complete) {
-        overviews->is_complete =
-            kz_overview_advance(overviews->current, kz_mirror_changes(mirror), SLICE_ROWS);
+    if (overviews->territories.count > 0) advance_territory(overviews);
+    if (overviews->areas.count > 0) advance_area(overviews);
+    if (overviews->territories.count + overviews->areas.count == 0) (void)uv_idle_stop(idle);
+}
+
+/* Queues the overview of LEVEL that contains TERRITORY. A client that does not even work in that
+ * territory is refused at once. */
+static void enqueue(struct kz_call *call, enum kz_area_level level, uint64_t territory)
+{
+    struct kz_overviews *overviews = call->gateway->overviews;
+    bool is_area = level != KZ_AREA_TERRITORY;
+    struct overview_backlog *backlog = is_area ? &overviews->areas : &overviews->territories;
+    int64_t first = 1;
+
+    if (!kz_territory_access_require(call, territory, KZ_CLERK)) return;
+    if (is_area && !kz_http_query_number(call->request->query, "first", 1, UINT32_MAX, &first)) {
+        kz_reply_error(call, "invalid", "first: must be the rank of a part, counted from 1");
+    } else if (backlog->count == REQUESTS_MAX) {
+        kz_reply_error(call, "busy", "too many overviews are being computed; retry later");
     } else {
-        finish_call(overviews, kz_overview_to_json(overviews->current));
+        backlog->orders[backlog->count++] =
+            (struct overview_order){call, level, (uint32_t)territory, (uint32_t)first};
+        (void)uv_idle_start(&overviews->idle, on_idle);
     }
 }
 
 void kz_get_overview(struct kz_call *call)
 {
-    struct kz_overviews *overviews = call->gateway->overviews;
+    enqueue(call, KZ_AREA_TERRITORY, call->numbers[0]);
+}
 
-    if (!kz_territory_access_require(call, call->numbers[0], KZ_CLERK)) return;
-    if (overviews->call_count == CALLS_MAX) {
-        kz_reply_error(call, "busy", "too many overviews are being computed; retry later");
-    } else {
-        overviews->calls[overviews->call_count++] = call;
-        (void)uv_idle_start(&overviews->idle, on_idle);
-    }
+void kz_get_district_overview(struct kz_call *call)
+{
+    enqueue(call, KZ_AREA_DISTRICT, call->numbers[0]);
+}
+
+void kz_get_region_overview(struct kz_call *call)
+{
+    enqueue(call, KZ_AREA_REGION, call->numbers[0]);
+}
+
+void kz_get_country_overview(struct kz_call *call)
+{
+    struct kz_territory_fields first;
+    struct kz_policy_fields policy;
+
+    if (kz_machine_territory_at(kz_mirror_machine(call->gateway->mirror), 1, &first, &policy))
+        enqueue(call, KZ_AREA_COUNTRY, first.territory);
+    else
+        kz_reply_error(call, "unknown_territory", "the ledger has no territory yet");
 }

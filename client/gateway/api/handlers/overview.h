@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Handles GET /api/v1/territories/N/overview. The overview is computed for each request, in slices
- * of a few milliseconds between which the event loop serves other requests. Only one is computed
- * at a time, which bounds the memory.
+/* Handles the requests for the overview of a territory, a district, a region or the country. An
+ * overview is computed for each request, in slices of a few milliseconds between which the event
+ * loop serves other requests. One territory and one area are computed at a time, which bounds the
+ * memory, and a territory never waits for an area.
  */
 #ifndef KZ_HANDLERS_OVERVIEW_H
 #define KZ_HANDLERS_OVERVIEW_H
@@ -16,5 +17,8 @@ struct kz_overviews *kz_overviews_open(uv_loop_t *loop);
 void kz_overviews_close(struct kz_overviews *overviews);
 
 void kz_get_overview(struct kz_call *call);
+void kz_get_district_overview(struct kz_call *call);
+void kz_get_region_overview(struct kz_call *call);
+void kz_get_country_overview(struct kz_call *call);
 
 #endif

@@ -4,7 +4,7 @@
 #define KZ_OVERVIEW_FIGURES_H
 
 #include "client/replay/history/queue_walk.h"
-#include "client/replay/report/overview/overview.h"
+#include "client/replay/report/overview/snapshot.h"
 
 #define KZ_OVERVIEW_MONTHS 12
 /* Arrays by month have an element 0 for all earlier time, and then the months, oldest first. */
@@ -91,6 +91,7 @@ struct kz_district_demand {
 struct kz_overview_queue {
     struct kz_queue_id id;
     struct kz_waiting_figures waiting;
+    struct kz_supply_figures supply;      /* The sum of the cells, once the history is counted. */
     struct kz_overview_cell *cells;       /* One for each kindergarten. */
     struct kz_district_demand *districts; /* One for each district, or NULL before its walk. */
 };
@@ -100,6 +101,7 @@ struct kz_overview_child {
     uint32_t next; /* The place of the next one in `children`, from 1, or 0 at the end. */
     uint32_t district;
     uint16_t queue;
+    uint16_t days;
     uint8_t category;
 };
 
@@ -116,6 +118,8 @@ struct kz_overview {
     uint32_t states[KZ_APPLICATION_STATE_END];
     struct kz_waiting_figures waiting;
     struct kz_waiting_figures categories[KZ_CATEGORY_END];
+    struct kz_supply_figures supply;
+    uint32_t referrals[KZ_REFERRAL_EVENT_END];
     struct kz_overview_month months[KZ_OVERVIEW_SLOTS];
     struct kz_overview_kindergarten *kindergartens; /* Sorted by number. */
     uint32_t kindergarten_count;
@@ -123,7 +127,8 @@ struct kz_overview {
     uint32_t district_count;
     struct kz_overview_queue *queues[KZ_OVERVIEW_QUEUES]; /* NULL for a queue without figures. */
 
-    /* The progress of the computation. It is complete when `queue` is KZ_OVERVIEW_QUEUES. */
+    /* The progress of the computation. The history is counted when `queue` is KZ_OVERVIEW_QUEUES.
+     */
     uint32_t queue;
     struct kz_queue_walk walk;
     uint32_t place_row_count;
@@ -131,11 +136,40 @@ struct kz_overview {
     struct kz_overview_child *children;
     uint32_t child_count;
     uint32_t child_capacity;
-    uint32_t first_child[KZ_OVERVIEW_DAYS]; /* The head of the list for each number of days. */
+    uint32_t *first_child; /* The head of the list for each number of days. */
+    uint32_t day_count;
+    uint32_t day_capacity;
+    uint32_t median_day; /* The number of days that the search for the medians has reached. */
 };
+
+/* ---- present_state.c ---- */
+
+/* Creates an overview with the index and the dates of SNAPSHOT, and nothing else. */
+struct kz_overview *kz_overview_create_empty(const struct kz_overview_snapshot *snapshot);
+
+/* Creates an overview with all that SNAPSHOT has. It does not refer to SNAPSHOT afterwards. */
+struct kz_overview *kz_overview_create_from(const struct kz_overview_snapshot *snapshot);
+
+/* Returns the queue with the birth year and the kind of ID. */
+struct kz_overview_queue *kz_overview_find_or_add_queue(struct kz_overview *overview,
+                                                        struct kz_queue_id id);
 
 /* Returns the place of the kindergarten NUMBER, which must be in the territory, in
  * `kindergartens`. */
 uint32_t kz_overview_find_kindergarten(const struct kz_overview *overview, uint32_t number);
+
+/* ---- history_counts.c ---- */
+
+/* Adds PART to SUM. Places that are taken back never cancel another kindergarten's reports. */
+void kz_overview_add_supply(struct kz_supply_figures *sum, const struct kz_supply_figures *part);
+
+/* Adds CHILD to those among which the medians are found. */
+void kz_overview_remember_wait(struct kz_overview *overview, struct kz_overview_child child);
+
+/* The two phases of a computation. Each takes up to *BUDGET rows or children, and subtracts their
+ * number. It returns true if it is complete, and must then not be called again. */
+bool kz_overview_count_history(struct kz_overview *overview, const struct kz_change_index *changes,
+                               uint32_t *budget);
+bool kz_overview_find_medians(struct kz_overview *overview, uint32_t *budget);
 
 #endif

@@ -124,16 +124,18 @@ static void count_wishes(struct kz_overview *overview, const struct kz_queue_mem
     }
 }
 
-static void remember_wait(struct kz_overview *overview, struct kz_overview_child child,
-                          int32_t days)
+void kz_overview_remember_wait(struct kz_overview *overview, struct kz_overview_child child)
 {
-    if (days < 0) days = 0; /* The UTC offset may have changed. */
-    if (days >= KZ_OVERVIEW_DAYS) days = KZ_OVERVIEW_DAYS - 1;
+    while (overview->day_count <= child.days) {
+        overview->first_child = kz_alloc_reserve(overview->first_child, overview->day_count,
+                                                 &overview->day_capacity, sizeof(uint32_t));
+        overview->first_child[overview->day_count++] = 0;
+    }
     overview->children = kz_alloc_reserve(overview->children, overview->child_count,
                                           &overview->child_capacity, sizeof child);
-    child.next = overview->first_child[days];
+    child.next = overview->first_child[child.days];
     overview->children[overview->child_count++] = child;
-    overview->first_child[days] = overview->child_count;
+    overview->first_child[child.days] = overview->child_count;
 }
 
 static void count_member(struct kz_overview *overview, const struct kz_queue_member *member)
@@ -159,26 +161,63 @@ static void count_member(struct kz_overview *overview, const struct kz_queue_mem
     }
     overview->queues[child.queue]->districts[child.district].waiting++;
     count_wishes(overview, member);
-    remember_wait(overview, child, overview->date - date);
+
+    int32_t days = overview->date - date;
+    if (days < 0) days = 0; /* The UTC offset may have changed. */
+    child.days = (uint16_t)(days < KZ_OVERVIEW_DAYS ? days : KZ_OVERVIEW_DAYS - 1);
+    kz_overview_remember_wait(overview, child);
 }
 
-/* Visits the children in the order of their waiting times, and so finds the middle of each
- * group. */
-static void find_medians(struct kz_overview *overview)
+/* Takes the children from their lists in the order of their waiting times, and so finds the middle
+ * of each group. */
+bool kz_overview_find_medians(struct kz_overview *overview, uint32_t *budget)
 {
     struct kz_waiting_figures *groups[GROUPS];
 
-    for (uint32_t days = 0; days < KZ_OVERVIEW_DAYS; days++) {
-        for (uint32_t next = overview->first_child[days]; next != 0;) {
-            struct kz_overview_child child = overview->children[next - 1];
+    for (; overview->median_day < overview->day_count; overview->median_day++) {
+        for (uint32_t *head = &overview->first_child[overview->median_day]; *head != 0; --*budget) {
+            if (*budget == 0) return false;
+            struct kz_overview_child child = overview->children[*head - 1];
             find_groups(overview, child, groups);
             for (int i = 0; i < GROUPS; i++)
                 if (++groups[i]->ranked == (groups[i]->count + 1) / 2)
-                    groups[i]->median_days = days;
-            next = child.next;
+                    groups[i]->median_days = child.days;
+            *head = child.next;
         }
     }
     KZ_ASSERT(overview->waiting.ranked == overview->waiting.count);
+    return true;
+}
+
+/* ---- The totals ---- */
+
+void kz_overview_add_supply(struct kz_supply_figures *sum, const struct kz_supply_figures *part)
+{
+    sum->first += part->first;
+    sum->any += part->any;
+    sum->free += part->free;
+    sum->open += part->open;
+    sum->reported += part->reported > 0 ? part->reported : 0;
+    sum->capacity += part->capacity;
+    sum->attending += part->attending;
+}
+
+static void sum_queue(struct kz_overview *overview, struct kz_overview_queue *queue)
+{
+    for (uint32_t place = 0; place < overview->kindergarten_count; place++)
+        kz_overview_add_supply(&queue->supply, &queue->cells[place].supply);
+    KZ_ASSERT(queue->supply.first == queue->waiting.count - queue->waiting.without_wishes);
+    queue->supply.any = queue->supply.first;
+    kz_overview_add_supply(&overview->supply, &queue->supply);
+}
+
+static void sum_kindergartens(struct kz_overview *overview)
+{
+    for (uint32_t place = 0; place < overview->kindergarten_count; place++) {
+        overview->supply.capacity += overview->kindergartens[place].mixed_capacity;
+        for (unsigned i = 0; i < KZ_REFERRAL_EVENT_END; i++)
+            overview->referrals[i] += overview->kindergartens[place].referrals[i];
+    }
 }
 
 /* ---- The progress ---- */
@@ -209,17 +248,27 @@ static bool advance_queue(struct kz_overview *overview, const struct kz_change_i
         count_member(overview, &walk->members[overview->member_count++]);
     if (*budget == 0) return false;
     kz_queue_walk_finish(walk);
+    sum_queue(overview, queue);
+    return true;
+}
+
+bool kz_overview_count_history(struct kz_overview *overview, const struct kz_change_index *changes,
+                               uint32_t *budget)
+{
+    KZ_ASSERT(overview->queue < KZ_OVERVIEW_QUEUES);
+    for (; overview->queue < KZ_OVERVIEW_QUEUES; overview->queue++)
+        if (overview->queues[overview->queue] != NULL && !advance_queue(overview, changes, budget))
+            return false;
+    sum_kindergartens(overview);
     return true;
 }
 
 bool kz_overview_advance(struct kz_overview *overview, const struct kz_change_index *changes,
                          uint32_t row_count_max)
 {
-    KZ_ASSERT(row_count_max > 0 && overview->queue < KZ_OVERVIEW_QUEUES);
-    for (; overview->queue < KZ_OVERVIEW_QUEUES; overview->queue++)
-        if (overview->queues[overview->queue] != NULL &&
-            !advance_queue(overview, changes, &row_count_max))
-            return false;
-    find_medians(overview);
-    return true;
+    KZ_ASSERT(row_count_max > 0);
+    if (overview->queue < KZ_OVERVIEW_QUEUES &&
+        !kz_overview_count_history(overview, changes, &row_count_max))
+        return false;
+    return kz_overview_find_medians(overview, &row_count_max);
 }

@@ -6,8 +6,8 @@
  * Invariants:
  * 1. The figures depend only on the entries up to one index, and on the kindergartens' details.
  *    They do not depend on the clock, or on entries that are added during the computation.
- * 2. The cost is linear in the history of the territory, and in the cluster's number of
- *    kindergartens. Nothing is kept between two computations.
+ * 2. The cost is linear in the history of the territory, and does not depend on the other
+ *    territories. Nothing is kept between two computations.
  */
 #ifndef KZ_OVERVIEW_OVERVIEW_H
 #define KZ_OVERVIEW_OVERVIEW_H
@@ -18,15 +18,22 @@
 
 struct kz_overview;
 
-/* Returns the details of KINDERGARTEN as kz_details_localize() gives them. The result is borrowed,
- * and must be valid until the next call. */
-typedef const json_t *kz_overview_details_fn(void *context, uint32_t kindergarten);
+/* What an overview is computed from, besides the queue change index. */
+struct kz_overview_source {
+    const struct kz_machine *machine;
+    const char *language; /* The language of the names. */
+    /* Returns the details of KINDERGARTEN or, if that is 0, of TERRITORY, as kz_details_localize()
+     * gives them. The result must be valid until the next call. An overview may take a reference to
+     * it, so it must never be changed. */
+    json_t *(*details)(const struct kz_overview_source *source, uint32_t territory,
+                       uint32_t kindergarten, const char *language);
+    void *context; /* For the use of `details`. */
+};
 
-/* Begins the overview of TERRITORY as of the last entry that MACHINE applied. Returns NULL if there
- * is no such territory. MACHINE, DETAILS and its CONTEXT are used only during this call. All
- * functions of this module abort the process if memory runs out. */
-struct kz_overview *kz_overview_create(const struct kz_machine *machine, uint32_t territory,
-                                       kz_overview_details_fn *details, void *context);
+/* Begins the overview of TERRITORY, which must exist, as of the last entry that the machine
+ * applied. SOURCE is used only during this call. All functions of this folder abort the process if
+ * memory runs out. */
+struct kz_overview *kz_overview_create(const struct kz_overview_source *source, uint32_t territory);
 void kz_overview_destroy(struct kz_overview *overview); /* OVERVIEW may be NULL. */
 
 /* Continues the computation with up to ROW_COUNT_MAX rows of CHANGES, which must include the

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #define COUNT(array) (sizeof(array) / sizeof(array)[0])
-#define PARTS_MAX    4
+#define PARTS_MAX    6
 
 struct overview_column {
     const char *title;  /* NULL ends a list of columns. */
@@ -33,6 +33,10 @@ struct overview_column {
     {                                         \
         "referrals_" key, "referrals", key, 0 \
     }
+#define REPORTED(title, bucket)                \
+    {                                          \
+        title, "last_reports", "weeks", bucket \
+    }
 #define END                 \
     {                       \
         NULL, NULL, NULL, 0 \
@@ -44,6 +48,14 @@ static const struct overview_column district[] = {OWN("district"), OWN("kinderga
 static const struct overview_column kindergarten[] = {OWN("kindergarten"),          OWN("name"),
                                                       {"is_open", NULL, "open", 0}, OWN("district"),
                                                       OWN("last_report"),           END};
+static const struct overview_column part[] = {OWN("territory"), OWN("name"), OWN("territories"),
+                                              END};
+static const struct overview_column missing[] = {OWN("missing"), END};
+static const struct overview_column last_reports[] = {
+    {"kindergartens", "last_reports", "count", 0},  REPORTED("reported_weeks_0_to_1", 0),
+    REPORTED("reported_weeks_2_to_3", 1),           REPORTED("reported_weeks_4_to_7", 2),
+    REPORTED("reported_weeks_8_to_12", 3),          REPORTED("reported_weeks_from_13", 4),
+    {"reported_never", "last_reports", "never", 0}, END};
 static const struct overview_column count[] = {OWN("waiting"), END};
 static const struct overview_column since[] = {OWN("free_since"), END};
 static const struct overview_column month[] = {OWN("month"),
@@ -107,10 +119,20 @@ static const struct kz_overview_table tables[] = {
     {"month", "months", false, {month, referrals}},
 };
 
-const struct kz_overview_table *kz_overview_csv_find(const char *name)
+static const struct kz_overview_table area_tables[] = {
+    {"queue", "queues", false, {queue, waiting, supply, missing}},
+    {"category", "categories", false, {category, waiting}},
+    {"part", "parts", false, {part, waiting, supply, missing, referrals, last_reports}},
+    {"part-queue", "parts", true, {part, queue, count, supply, missing}},
+    {"month", "months", false, {month, referrals}},
+};
+
+const struct kz_overview_table *kz_overview_csv_find(const char *name, bool is_area)
 {
-    for (size_t i = 0; i < COUNT(tables); i++)
-        if (strcmp(tables[i].name, name) == 0) return &tables[i];
+    const struct kz_overview_table *list = is_area ? area_tables : tables;
+
+    for (size_t i = 0; i < (is_area ? COUNT(area_tables) : COUNT(tables)); i++)
+        if (strcmp(list[i].name, name) == 0) return &list[i];
     return NULL;
 }
 

@@ -9,14 +9,16 @@
 
 #define KZ_OVERVIEW_TABLES \
     "queue, category, district, district-queue, kindergarten, kindergarten-queue or month"
+#define KZ_OVERVIEW_AREA_TABLES "queue, category, part, part-queue or month"
 
 struct kz_overview_table;
 
 /* Returns the table that has one row for each NAME, or NULL if NAME is not one of
- * KZ_OVERVIEW_TABLES. */
-const struct kz_overview_table *kz_overview_csv_find(const char *name);
+ * KZ_OVERVIEW_TABLES or, if IS_AREA, of KZ_OVERVIEW_AREA_TABLES. */
+const struct kz_overview_table *kz_overview_csv_find(const char *name, bool is_area);
 
-/* Writes TABLE of OVERVIEW, which is a result of kz_overview_to_json(). */
+/* Writes TABLE of OVERVIEW, which is a result of kz_overview_to_json() or, for a table of
+ * an area, of kz_area_overview_to_json(). */
 void kz_overview_csv_write(struct kz_csv *csv, const struct kz_overview_table *table,
                            const json_t *overview);
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Builds the JSON of an overview, and adds up the supply of each queue, district and
- * kindergarten. */
-#include "client/replay/report/overview/figures.h"
+/* Builds the JSON of an overview, and adds up the supply of each district and kindergarten. */
+#include "client/replay/report/overview/json_parts.h"
 #include "statemachine/base/infallible_allocation.h"
 #include "statemachine/record/date.h"
 
@@ -44,7 +43,7 @@ static json_t *describe_course(const struct kz_waiting_figures *waiting)
     return counts;
 }
 
-static json_t *describe_waiting(const struct kz_waiting_figures *waiting)
+json_t *kz_overview_json_waiting(const struct kz_waiting_figures *waiting)
 {
     json_t *object = json_object();
     json_t *waits = json_array();
@@ -60,26 +59,14 @@ static json_t *describe_waiting(const struct kz_waiting_figures *waiting)
     return object;
 }
 
-/* Adds PART to SUM. Places that are taken back never cancel another kindergarten's reports. */
-static void add_supply(struct kz_supply_figures *sum, const struct kz_supply_figures *part)
-{
-    sum->first += part->first;
-    sum->any += part->any;
-    sum->free += part->free;
-    sum->open += part->open;
-    sum->reported += part->reported > 0 ? part->reported : 0;
-    sum->capacity += part->capacity;
-    sum->attending += part->attending;
-}
-
 static bool is_empty(const struct kz_supply_figures *supply)
 {
     return supply->any == 0 && supply->free == 0 && supply->reported <= 0 &&
            supply->capacity == 0 && supply->attending == 0;
 }
 
-static json_t *describe_supply(const struct kz_overview *overview,
-                               const struct kz_supply_figures *supply)
+json_t *kz_overview_json_supply(const struct kz_overview *overview,
+                                const struct kz_supply_figures *supply)
 {
     json_t *object = json_object();
 
@@ -93,7 +80,7 @@ static json_t *describe_supply(const struct kz_overview *overview,
     return object;
 }
 
-static json_t *describe_referrals(const uint32_t counts[static KZ_REFERRAL_EVENT_END])
+json_t *kz_overview_json_referrals(const uint32_t counts[static KZ_REFERRAL_EVENT_END])
 {
     static const char *const names[KZ_REFERRAL_EVENT_END] = {"made",   "enrolled", "declined",
                                                              "lapsed", "revoked",  "withdrawn"};
@@ -111,9 +98,19 @@ static json_t *append_queue(json_t *list, const struct kz_overview *overview,
 {
     json_t *object = json_pack("{si ss so}", "birth_year", (int)queue->id.birth_year, "kind",
                                kz_enum_name(&kz_kind_names, queue->id.kind), "supply",
-                               describe_supply(overview, supply));
+                               kz_overview_json_supply(overview, supply));
     int failed = json_array_append_new(list, object);
     KZ_ASSERT(failed == 0);
+    return object;
+}
+
+json_t *kz_overview_json_append_demand(json_t *list, const struct kz_overview *overview,
+                                       const struct kz_overview_queue *queue,
+                                       const struct kz_supply_figures *supply, uint32_t waiting)
+{
+    if (is_empty(supply) && waiting == 0) return NULL;
+    json_t *object = append_queue(list, overview, queue, supply);
+    set_number(object, "waiting", waiting);
     return object;
 }
 
@@ -137,31 +134,24 @@ static json_t *describe_month(const struct kz_overview *overview, uint32_t slot)
     set_number(object, "placed_outside", month->placed_outside);
     set_number(object, "withdrawn", month->withdrawn);
     set_number(object, "reported", month->reported > 0 ? month->reported : 0);
-    (void)json_object_set_new(object, "referrals", describe_referrals(month->referrals));
+    (void)json_object_set_new(object, "referrals", kz_overview_json_referrals(month->referrals));
     return object;
 }
 
-/* Returns the list of queues, and adds their supply to TOTAL. */
-static json_t *describe_queues(const struct kz_overview *overview, struct kz_supply_figures *total)
+static json_t *describe_queues(const struct kz_overview *overview, const uint32_t *missing)
 {
     static const int32_t no_changes[KZ_OVERVIEW_SLOTS];
     json_t *list = json_array();
 
     for (uint32_t i = 0; i < KZ_OVERVIEW_QUEUES; i++) {
         const struct kz_overview_queue *queue = overview->queues[i];
-        struct kz_supply_figures supply = {.first = 0};
         if (queue == NULL) continue;
-        for (uint32_t place = 0; place < overview->kindergarten_count; place++)
-            add_supply(&supply, &queue->cells[place].supply);
-        KZ_ASSERT(supply.first == queue->waiting.count - queue->waiting.without_wishes);
-        supply.any = supply.first;
-        add_supply(total, &supply);
-
         bool has_waited = memcmp(queue->waiting.changes, no_changes, sizeof no_changes) != 0;
-        if (is_empty(&supply) && !has_waited) continue;
-        json_t *object = append_queue(list, overview, queue, &supply);
-        (void)json_object_set_new(object, "waiting", describe_waiting(&queue->waiting));
+        if (is_empty(&queue->supply) && !has_waited) continue;
+        json_t *object = append_queue(list, overview, queue, &queue->supply);
+        (void)json_object_set_new(object, "waiting", kz_overview_json_waiting(&queue->waiting));
         (void)json_object_set_new(object, "months", describe_course(&queue->waiting));
+        if (missing != NULL) set_number(object, "missing", missing[i]);
     }
     return list;
 }
@@ -184,17 +174,16 @@ static json_t *describe_district(const struct kz_overview *overview, uint32_t nu
         if (queue == NULL) continue;
         for (uint32_t place = 0; place < overview->kindergarten_count; place++)
             if (overview->kindergartens[place].district == number)
-                add_supply(&supply, &queue->cells[place].supply);
+                kz_overview_add_supply(&supply, &queue->cells[place].supply);
         const struct kz_district_demand *demand = &queue->districts[number];
         KZ_ASSERT(supply.first == demand->first && supply.any >= demand->any);
         supply.any = demand->any;
-        add_supply(&total, &supply);
-        if (!is_empty(&supply) || demand->waiting > 0)
-            set_number(append_queue(queues, overview, queue, &supply), "waiting", demand->waiting);
+        kz_overview_add_supply(&total, &supply);
+        (void)kz_overview_json_append_demand(queues, overview, queue, &supply, demand->waiting);
     }
     return json_pack("{sO? sI so so so so}", "district", district->name, "kindergartens",
-                     open_count, "waiting", describe_waiting(&district->waiting), "supply",
-                     describe_supply(overview, &total), "months",
+                     open_count, "waiting", kz_overview_json_waiting(&district->waiting), "supply",
+                     kz_overview_json_supply(overview, &total), "months",
                      describe_course(&district->waiting), "queues", queues);
 }
 
@@ -208,7 +197,7 @@ static json_t *describe_kindergarten(const struct kz_overview *overview, uint32_
         const struct kz_overview_queue *queue = overview->queues[i];
         if (queue == NULL || is_empty(&queue->cells[place].supply)) continue;
         const struct kz_overview_cell *cell = &queue->cells[place];
-        add_supply(&total, &cell->supply);
+        kz_overview_add_supply(&total, &cell->supply);
         (void)json_object_set_new(append_queue(queues, overview, queue, &cell->supply),
                                   "free_since", date_or_null(cell->free_since));
     }
@@ -216,14 +205,14 @@ static json_t *describe_kindergarten(const struct kz_overview *overview, uint32_
                      "name", kindergarten->name, "open", (int)kindergarten->is_open, "district",
                      kindergarten->district_name, "last_report",
                      date_or_null(kindergarten->last_report), "supply",
-                     describe_supply(overview, &total), "referrals",
-                     describe_referrals(kindergarten->referrals), "queues", queues);
+                     kz_overview_json_supply(overview, &total), "referrals",
+                     kz_overview_json_referrals(kindergarten->referrals), "queues", queues);
 }
 
 static json_t *describe_category(const struct kz_overview *overview, uint32_t category)
 {
     return json_pack("{ss so}", "category", kz_enum_name(&kz_category_names, category), "waiting",
-                     describe_waiting(&overview->categories[category]));
+                     kz_overview_json_waiting(&overview->categories[category]));
 }
 
 static json_t *describe_each(const struct kz_overview *overview, uint32_t first, uint32_t end,
@@ -235,38 +224,45 @@ static json_t *describe_each(const struct kz_overview *overview, uint32_t first,
     return list;
 }
 
-json_t *kz_overview_to_json(const struct kz_overview *overview)
+void kz_overview_json_add_totals(json_t *object, const struct kz_overview *overview,
+                                 const uint32_t *missing)
 {
-    struct kz_supply_figures supply = {.first = 0};
-    uint32_t referrals[KZ_REFERRAL_EVENT_END] = {0};
     json_t *bounds = json_array();
     json_t *states = json_object();
 
-    KZ_ASSERT(overview->queue == KZ_OVERVIEW_QUEUES);
-    json_t *queues = describe_queues(overview, &supply);
-    for (uint32_t place = 0; place < overview->kindergarten_count; place++) {
-        supply.capacity += overview->kindergartens[place].mixed_capacity;
-        for (unsigned i = 0; i < KZ_REFERRAL_EVENT_END; i++)
-            referrals[i] += overview->kindergartens[place].referrals[i];
-    }
+    KZ_ASSERT(overview->waiting.ranked == overview->waiting.count);
     for (unsigned i = 0; i < KZ_OVERVIEW_WAITS; i++)
         (void)json_array_append_new(bounds, json_integer(kz_overview_wait_months[i]));
     for (unsigned state = KZ_WAITING; state <= KZ_PAUSED; state++)
         set_number(states, kz_enum_name(&kz_application_state_names, state),
                    overview->states[state]);
 
-    json_t *object = json_pack(
-        "{sI sI so sI so so so so so sI so so so so so}", "index", (json_int_t)overview->index,
-        "territory", (json_int_t)overview->territory, "date", date_or_null(overview->date),
-        "from_contacts_file", (json_int_t)overview->from_contacts_file, "wait_months", bounds,
-        "states", states, "waiting", describe_waiting(&overview->waiting), "supply",
-        describe_supply(overview, &supply), "referrals", describe_referrals(referrals),
-        "waiting_before", (json_int_t)count_at(&overview->waiting, 0), "months",
-        describe_each(overview, 1, KZ_OVERVIEW_SLOTS, describe_month), "categories",
-        describe_each(overview, 0, KZ_CATEGORY_END, describe_category), "queues", queues,
-        "districts", describe_each(overview, 0, overview->district_count, describe_district),
-        "kindergartens",
+    json_t *totals =
+        json_pack("{so sI so so so so so sI so so so}", "date", date_or_null(overview->date),
+                  "from_contacts_file", (json_int_t)overview->from_contacts_file, "wait_months",
+                  bounds, "states", states, "waiting", kz_overview_json_waiting(&overview->waiting),
+                  "supply", kz_overview_json_supply(overview, &overview->supply), "referrals",
+                  kz_overview_json_referrals(overview->referrals), "waiting_before",
+                  (json_int_t)count_at(&overview->waiting, 0), "months",
+                  describe_each(overview, 1, KZ_OVERVIEW_SLOTS, describe_month), "categories",
+                  describe_each(overview, 0, KZ_CATEGORY_END, describe_category), "queues",
+                  describe_queues(overview, missing));
+    int failed = json_object_update_new(object, totals);
+    KZ_ASSERT(failed == 0);
+}
+
+json_t *kz_overview_to_json(const struct kz_overview *overview)
+{
+    json_t *object = json_pack("{sI sI}", "index", (json_int_t)overview->index, "territory",
+                               (json_int_t)overview->territory);
+
+    KZ_ASSERT(overview->queue == KZ_OVERVIEW_QUEUES);
+    kz_overview_json_add_totals(object, overview, NULL);
+    (void)json_object_set_new(
+        object, "districts",
+        describe_each(overview, 0, overview->district_count, describe_district));
+    (void)json_object_set_new(
+        object, "kindergartens",
         describe_each(overview, 0, overview->kindergarten_count, describe_kindergarten));
-    KZ_ASSERT(object != NULL);
     return object;
 }

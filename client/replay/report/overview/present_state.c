@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Creates an overview with all that it needs from the state machine: the dates, the kindergartens
- * with their districts and groups, and the places. */
+/* Creates an overview from a snapshot of the state machine: the dates, the kindergartens with
+ * their districts and groups, and the places. */
 #include "client/common/json/details_content.h"
 #include "client/replay/report/overview/figures.h"
 #include "statemachine/base/infallible_allocation.h"
@@ -38,34 +38,6 @@ static void set_dates(struct kz_overview *overview, int64_t time)
 
 /* ---- Kindergartens and queues ---- */
 
-static int compare_kindergartens(const void *a, const void *b)
-{
-    const struct kz_overview_kindergarten *one = a;
-    const struct kz_overview_kindergarten *other = b;
-    return (one->number > other->number) - (one->number < other->number);
-}
-
-static void list_kindergartens(struct kz_overview *overview, const struct kz_machine *machine)
-{
-    struct kz_kindergarten_fields fields;
-    uint32_t capacity = 0;
-
-    for (uint32_t ordinal = 1; kz_machine_kindergarten_at(machine, ordinal, &fields); ordinal++) {
-        if (fields.territory != overview->territory) continue;
-        overview->kindergartens =
-            kz_alloc_reserve(overview->kindergartens, overview->kindergarten_count, &capacity,
-                             sizeof *overview->kindergartens);
-        overview->kindergartens[overview->kindergarten_count++] = (struct kz_overview_kindergarten){
-            .number = fields.kindergarten,
-            .is_open = fields.open,
-            .name = json_stringn(fields.name.bytes, fields.name.size),
-        };
-    }
-    if (overview->kindergarten_count > 0)
-        qsort(overview->kindergartens, overview->kindergarten_count,
-              sizeof *overview->kindergartens, compare_kindergartens);
-}
-
 uint32_t kz_overview_find_kindergarten(const struct kz_overview *overview, uint32_t number)
 {
     uint32_t low = 0;
@@ -77,16 +49,16 @@ uint32_t kz_overview_find_kindergarten(const struct kz_overview *overview, uint3
     return low;
 }
 
-static struct kz_overview_queue *find_or_add_queue(struct kz_overview *overview,
-                                                   uint16_t birth_year, uint8_t kind)
+struct kz_overview_queue *kz_overview_find_or_add_queue(struct kz_overview *overview,
+                                                        struct kz_queue_id id)
 {
-    KZ_ASSERT(birth_year >= KZ_BIRTH_YEAR_MIN && birth_year <= KZ_BIRTH_YEAR_MAX);
+    KZ_ASSERT(id.birth_year >= KZ_BIRTH_YEAR_MIN && id.birth_year <= KZ_BIRTH_YEAR_MAX);
     struct kz_overview_queue **queue =
-        &overview->queues[(birth_year - KZ_BIRTH_YEAR_MIN) * KZ_KIND_END + kind];
+        &overview->queues[(id.birth_year - KZ_BIRTH_YEAR_MIN) * KZ_KIND_END + id.kind];
 
     if (*queue != NULL) return *queue;
     *queue = kz_alloc_zeroed(sizeof **queue);
-    (*queue)->id = (struct kz_queue_id){overview->territory, birth_year, kind};
+    (*queue)->id = id;
     (*queue)->cells =
         kz_alloc_zeroed((overview->kindergarten_count + 1) * sizeof(struct kz_overview_cell));
     return *queue;
@@ -106,35 +78,44 @@ static bool read_details(struct kz_overview *overview, uint32_t place, const jso
         if (group.birth_year == 0) {
             kindergarten->mixed_capacity += group.capacity;
         } else {
-            struct kz_overview_queue *queue =
-                find_or_add_queue(overview, group.birth_year, group.kind);
-            queue->cells[place].supply.capacity += group.capacity;
+            struct kz_queue_id id = {overview->territory, group.birth_year, group.kind};
+            kz_overview_find_or_add_queue(overview, id)->cells[place].supply.capacity +=
+                group.capacity;
         }
     }
     return kindergarten->district_name != NULL || count > 0;
 }
 
-static void read_queues(struct kz_overview *overview, const struct kz_machine *machine)
+static void read_kindergartens(struct kz_overview *overview,
+                               const struct kz_overview_snapshot *snapshot)
 {
-    struct kz_place_totals totals;
-    struct kz_calling calling;
-    uint32_t cursor = 0;
-
-    for (uint16_t year = KZ_BIRTH_YEAR_MIN; year <= KZ_BIRTH_YEAR_MAX; year++) {
-        for (unsigned kind = 0; kind < KZ_KIND_END; kind++) {
-            struct kz_queue_id id = {overview->territory, year, (uint8_t)kind};
-            if (kz_machine_calling(machine, id, &calling))
-                (void)find_or_add_queue(overview, id.birth_year, id.kind);
-        }
+    overview->kindergarten_count = snapshot->kindergarten_count;
+    overview->kindergartens =
+        kz_alloc_zeroed((snapshot->kindergarten_count + 1) * sizeof *overview->kindergartens);
+    for (uint32_t i = 0; i < snapshot->kindergarten_count; i++) {
+        const struct kz_snapshot_kindergarten *copied = &snapshot->kindergartens[i];
+        overview->kindergartens[i] = (struct kz_overview_kindergarten){
+            .number = copied->number,
+            .is_open = copied->is_open,
+            .name = json_incref(copied->name),
+        };
+        if (read_details(overview, i, copied->details) && copied->is_from_file)
+            overview->from_contacts_file++;
     }
-    while (kz_machine_next_totals(machine, overview->territory, &cursor, &totals)) {
-        struct kz_overview_queue *queue =
-            find_or_add_queue(overview, totals.queue.birth_year, totals.queue.kind);
+}
+
+static void read_queues(struct kz_overview *overview, const struct kz_overview_snapshot *snapshot)
+{
+    for (uint32_t i = 0; i < snapshot->queue_count; i++)
+        (void)kz_overview_find_or_add_queue(overview, snapshot->queues[i]);
+    for (uint32_t i = 0; i < snapshot->totals_count; i++) {
+        const struct kz_place_totals *totals = &snapshot->totals[i];
+        struct kz_overview_queue *queue = kz_overview_find_or_add_queue(overview, totals->queue);
         struct kz_supply_figures *supply =
-            &queue->cells[kz_overview_find_kindergarten(overview, totals.kindergarten)].supply;
-        supply->free = totals.free;
-        supply->open = totals.open;
-        supply->attending = totals.attending;
+            &queue->cells[kz_overview_find_kindergarten(overview, totals->kindergarten)].supply;
+        supply->free = totals->free;
+        supply->open = totals->open;
+        supply->attending = totals->attending;
     }
 }
 
@@ -174,29 +155,35 @@ static void list_districts(struct kz_overview *overview)
 
 /* ---- Public functions ---- */
 
-struct kz_overview *kz_overview_create(const struct kz_machine *machine, uint32_t territory,
-                                       kz_overview_details_fn *details, void *context)
+struct kz_overview *kz_overview_create_empty(const struct kz_overview_snapshot *snapshot)
 {
-    struct kz_territory_fields fields;
-    struct kz_policy_fields policy;
-    struct kz_text content;
-
-    if (!kz_machine_territory(machine, territory, &fields, &policy)) return NULL;
     struct kz_overview *overview = kz_alloc_zeroed(sizeof *overview);
-    overview->index = kz_machine_applied(machine);
-    overview->territory = territory;
-    overview->utc_offset_minutes = fields.utc_offset_minutes;
-    overview->has_attendance = kz_machine_rules(machine) >= KZ_RULES_WITH_ATTENDANCE;
-    set_dates(overview, kz_machine_time(machine));
-    list_kindergartens(overview, machine);
-    for (uint32_t i = 0; i < overview->kindergarten_count; i++) {
-        uint32_t number = overview->kindergartens[i].number;
-        bool has_details = read_details(overview, i, details(context, number));
-        if (has_details && kz_machine_details(machine, territory, number, &content) == 0)
-            overview->from_contacts_file++;
-    }
+
+    overview->index = snapshot->index;
+    overview->utc_offset_minutes = snapshot->utc_offset_minutes;
+    overview->has_attendance = snapshot->has_attendance;
+    set_dates(overview, snapshot->time);
+    return overview;
+}
+
+struct kz_overview *kz_overview_create_from(const struct kz_overview_snapshot *snapshot)
+{
+    struct kz_overview *overview = kz_overview_create_empty(snapshot);
+
+    overview->territory = snapshot->territory;
+    read_kindergartens(overview, snapshot);
     list_districts(overview);
-    read_queues(overview, machine);
+    read_queues(overview, snapshot);
+    return overview;
+}
+
+struct kz_overview *kz_overview_create(const struct kz_overview_source *source, uint32_t territory)
+{
+    struct kz_overview_snapshot snapshot;
+
+    kz_overview_snapshot_init(&snapshot, source, territory);
+    struct kz_overview *overview = kz_overview_create_from(&snapshot);
+    kz_overview_snapshot_finish(&snapshot);
     return overview;
 }
 
@@ -215,6 +202,7 @@ void kz_overview_destroy(struct kz_overview *overview)
     }
     kz_queue_walk_finish(&overview->walk);
     free(overview->children);
+    free(overview->first_child);
     free(overview->districts);
     free(overview->kindergartens);
     free(overview);
