@@ -29,7 +29,7 @@ kz_library(kz_gateway
     witness/add_checkpoint.c witness/state_file.c witness/submitter.c witness/witness.c api/handlers/witnesses.c
     ipc/client.c ipc/program_runner.c ipc/server.c
     notify/change_feed.c notify/dispatcher.c notify/metrics.c notify/process.c notify/push_key_check.c
-    notify/channels/external_program.c notify/channels/mail.c
+    notify/territory_pass.c notify/channels/external_program.c notify/channels/mail.c
     notify/channels/mail_format.c notify/channels/mail_login.c notify/channels/mail_reply.c
     notify/channels/mail_session.c notify/channels/mail_threads.c notify/channels/push_services.c
     notify/channels/web_push.c

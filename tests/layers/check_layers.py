@@ -84,8 +84,8 @@ FLOORS = {
     "node/core": ["diagnostics", "raft", "peers", "ledger", "repair", "clients", "step"],
     "client/gateway": ["http", "ipc", "pseudonyms", "options", "static_files", "whatif", "details", "invitations",
                        "witness", "views", "api", "notify", "config_check", "service", "main"],
-    "client/gateway/notify": ["content", "store", "channels", "push_key_check", "dispatcher", "change_feed", "metrics",
-                              "contacts", "requests", "process"],
+    "client/gateway/notify": ["content", "store", "channels", "push_key_check", "dispatcher", "territory_pass",
+                              "change_feed", "metrics", "contacts", "requests", "process"],
     "node/shell": ["base", "options", "disk", "state_images", "sockets", "admin", "signature_pool", "loop", "main"],
 }
 

@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Connects the mirror to the dispatcher. An entry about one application leads to a check at once.
- * Entries about a whole territory are collected for a second, so that the evenings of many
- * territories cost one pass over the subscriptions. */
+ * Entries about a whole territory are collected for a second, and then cost one pass over that
+ * territory's applications. */
 #include "client/gateway/notify/change_feed.h"
 
+#include "client/gateway/notify/territory_pass.h"
 #include "client/replay/explain/passed_over.h"
-#include "client/replay/report/count_map.h"
 #include "statemachine/base/allocator.h"
-#include "statemachine/base/assert.h"
 
 #include <stdlib.h>
 
@@ -17,17 +16,14 @@
  * and after a start. */
 #define EVENING_SEARCH_MS (4 * DAY_MS)
 #define START_SEARCH_MS   (30 * DAY_MS)
-#define SEARCHES_MAX      100 /* The maximum number of searches in one iteration of the event loop. */
+/* The most applications, and the most searches, in one iteration of the event loop. */
+#define APPLICATIONS_MAX 10000
+#define SEARCHES_MAX     100
 
-/* The work that is due for the subscriptions of a territory. */
-#define CHECK  1U
-#define SEARCH 2U
-
-/* One pass over all subscriptions. */
-struct pass {
-    struct kz_count_map territories; /* The work for each territory. */
-    uint32_t everywhere;             /* The work for all territories. */
-};
+/* The work that is due for the subscriptions of a territory. Each kind includes the check. */
+#define CHECK          1U
+#define EVENING_SEARCH 2U
+#define START_SEARCH   4U
 
 struct kz_change_feed {
     uv_timer_t timer;
@@ -35,9 +31,7 @@ struct kz_change_feed {
     struct kz_subscription_store *store;
     struct kz_dispatcher *dispatcher;
     bool has_started;
-    struct pass next; /* The pass whose work is being collected. */
-    struct pass running;
-    uint32_t cursor; /* The position of the running pass in the store, or 0 if none is running. */
+    struct kz_territory_pass pass;
 };
 
 /* ---- Entries about one application ---- */
@@ -112,47 +106,44 @@ static void search_passed_over(struct kz_change_feed *feed, struct kz_subscripti
     if (added != 0) (void)kz_subscription_store_put_unsynced(feed->store, subscription, &error);
 }
 
-/* Returns the work of PASS for TERRITORY, or for all territories if it is 0. */
-static uint32_t *work_of(struct pass *pass, uint32_t territory)
+/* Does WORK for the subscriptions of APPLICATION. Returns the number of searches. */
+static unsigned do_work(struct kz_change_feed *feed, uint64_t application, uint32_t work)
 {
-    uint32_t *work =
-        territory == 0 ? &pass->everywhere : kz_count_map_at(&pass->territories, territory);
+    struct kz_subscription *list[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
+    unsigned count = kz_subscription_store_list(feed->store, application, list);
+    int64_t window_ms = (work & START_SEARCH) != 0 ? START_SEARCH_MS : EVENING_SEARCH_MS;
 
-    KZ_ASSERT(work != NULL);
-    return work;
+    for (unsigned i = 0; i < count; i++) {
+        if (work != CHECK) search_passed_over(feed, list[i], window_ms);
+        kz_dispatcher_check(feed->dispatcher, list[i]);
+    }
+    return work == CHECK ? 0 : count;
 }
 
 static void on_timer(uv_timer_t *timer)
 {
     struct kz_change_feed *feed = timer->data;
-    struct pass *pass = &feed->running;
-    struct kz_subscription *subscription = NULL;
+    const struct kz_machine *machine = kz_mirror_machine(feed->mirror);
+    unsigned searches = 0;
+    uint32_t work = 0;
 
-    if (feed->cursor == 0) {
-        kz_count_map_finish(&pass->territories);
-        *pass = feed->next;
-        feed->next = (struct pass){.everywhere = 0};
-    }
-    for (unsigned searches = 0; searches < SEARCHES_MAX;) {
-        subscription = kz_subscription_store_next(feed->store, &feed->cursor);
-        if (subscription == NULL) break;
-        uint32_t work = pass->everywhere | *work_of(pass, subscription->territory);
-        if ((work & SEARCH) != 0) {
-            bool is_start = (pass->everywhere & SEARCH) != 0;
-            search_passed_over(feed, subscription, is_start ? START_SEARCH_MS : EVENING_SEARCH_MS);
-            searches++;
+    kz_territory_pass_begin(&feed->pass);
+    for (unsigned i = 0; i < APPLICATIONS_MAX && searches < SEARCHES_MAX; i++) {
+        uint64_t application = kz_territory_pass_next(&feed->pass, machine, &work);
+        if (application == 0) {
+            if (feed->pass.collected.used != 0)
+                (void)uv_timer_start(timer, on_timer, COLLECT_MS, 0);
+            return;
         }
-        if (work != 0) kz_dispatcher_check(feed->dispatcher, subscription);
+        searches += do_work(feed, application, work);
     }
-    if (subscription == NULL) feed->cursor = 0;
-    if (feed->cursor != 0 || feed->next.everywhere != 0 || feed->next.territories.used != 0)
-        (void)uv_timer_start(timer, on_timer, feed->cursor != 0 ? 1 : COLLECT_MS, 0);
+    (void)uv_timer_start(timer, on_timer, 1, 0);
 }
 
 /* Schedules WORK for the subscriptions in TERRITORY, or for all subscriptions if it is 0. */
 static void collect(struct kz_change_feed *feed, uint32_t territory, uint32_t work)
 {
-    *work_of(&feed->next, territory) |= work;
+    kz_territory_pass_add(&feed->pass, kz_mirror_machine(feed->mirror), territory, work);
     if (!uv_is_active((uv_handle_t *)&feed->timer))
         (void)uv_timer_start(&feed->timer, on_timer, COLLECT_MS, 0);
 }
@@ -168,7 +159,7 @@ void kz_change_feed_add_entry(struct kz_change_feed *feed, const struct kz_mirro
         add_step(feed, &entry->steps[i]);
     switch (fields->type) {
     /* A family that was passed over can add the kindergartens whose places were just published. */
-    case KZ_PUBLISH: collect(feed, fields->clock.territory, CHECK | SEARCH); break;
+    case KZ_PUBLISH: collect(feed, fields->clock.territory, EVENING_SEARCH); break;
     case KZ_MORNING: collect(feed, fields->clock.territory, CHECK); break;
     case KZ_POLICY: collect(feed, fields->policy.territory, CHECK); break;
     case KZ_KINDERGARTEN: collect(feed, fields->kindergarten.territory, CHECK); break;
@@ -205,7 +196,7 @@ void kz_change_feed_start(struct kz_change_feed *feed)
         for (uint32_t i = 0; i < history.count; i++)
             add_step(feed, kz_queue_history_at(history, i));
     }
-    collect(feed, 0, SEARCH);
+    collect(feed, 0, START_SEARCH);
 }
 
 struct kz_change_feed *kz_change_feed_create(uv_loop_t *loop, struct kz_mirror *mirror,
@@ -224,8 +215,7 @@ static void on_closed(uv_handle_t *handle)
 {
     struct kz_change_feed *feed = handle->data;
 
-    kz_count_map_finish(&feed->next.territories);
-    kz_count_map_finish(&feed->running.territories);
+    kz_territory_pass_finish(&feed->pass);
     free(feed);
 }
 

@@ -263,7 +263,6 @@ static struct kz_subscription *examine(struct notification_job *job,
         push(&dispatcher->waiting, job);
         return NULL;
     }
-    subscription->territory = out_situation->local.territory.territory;
     enum kz_notification due = find_due(dispatcher, subscription, out_situation, now);
     bool is_just_requested =
         due == KZ_NOTIFICATION_CONFIRM && now - subscription->requested_at < HOUR_MS;

@@ -4,6 +4,7 @@
 
 #include "client/gateway/api/place_availability_times.h"
 #include "client/gateway/api/territory_watch.h"
+#include "client/gateway/notify/territory_pass.h"
 #include "client/gateway/whatif/rerun.h"
 #include "tests/statemachine/rules/town.h"
 
@@ -217,6 +218,52 @@ static void a_rerun_simulates_the_days_of_its_own_territory_only(void **state)
     town_destroy(&town);
 }
 
+/* ---- The notifier ---- */
+
+static uint64_t join_second_town(struct town *town, uint8_t child)
+{
+    struct kz_entry entry = {KZ_APPLICATION,
+                             .application = {.territory = 2, .birth_year = 2021, .child = {child}}};
+
+    assert_int_equal(town_apply(town, entry), KZ_RESULT_OK);
+    return kz_machine_applied(town->machine);
+}
+
+static void a_pass_visits_only_the_territories_that_have_work(void **state)
+{
+    (void)state;
+    struct town town = two_towns(0);
+    struct kz_territory_pass pass = {.cell = 0};
+    uint32_t work = 0;
+    uint32_t counts[8] = {0};
+
+    uint64_t first = join_second_town(&town, 1);
+    for (int i = 0; i < 50; i++)
+        (void)town_application(&town, KZ_GENERAL);
+    kz_territory_pass_add(&pass, town.machine, 2, 1);
+    kz_territory_pass_add(&pass, town.machine, 2, 2);
+    kz_territory_pass_begin(&pass);
+    assert_int_equal(kz_territory_pass_next(&pass, town.machine, &work), first);
+
+    /* The pass continues after an interruption, and new work waits for the next one. */
+    uint64_t second = join_second_town(&town, 2);
+    kz_territory_pass_add(&pass, town.machine, 0, 4);
+    kz_territory_pass_add(&pass, town.machine, 2, 1);
+    kz_territory_pass_begin(&pass);
+    assert_int_equal(kz_territory_pass_next(&pass, town.machine, &work), second);
+    assert_int_equal(work, 3);
+    assert_int_equal(kz_territory_pass_next(&pass, town.machine, &work), 0);
+
+    for (int round = 0; round < 2; round++) {
+        kz_territory_pass_begin(&pass);
+        while (kz_territory_pass_next(&pass, town.machine, &work) != 0)
+            counts[work]++;
+        assert_true(counts[4] == 50 && counts[5] == 2);
+    }
+    kz_territory_pass_finish(&pass);
+    town_destroy(&town);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -226,6 +273,7 @@ int main(void)
         cmocka_unit_test(a_watch_skips_other_territories_and_forgets_old_entries),
         cmocka_unit_test(claims_wait_only_for_the_morning_of_their_own_territory),
         cmocka_unit_test(a_rerun_simulates_the_days_of_its_own_territory_only),
+        cmocka_unit_test(a_pass_visits_only_the_territories_that_have_work),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -55,7 +55,6 @@ struct kz_subscription {
     char *address; /* The address, allocated with malloc(). */
 
     /* ---- The remaining fields exist only in memory, and are not saved to the file ---- */
-    uint32_t territory; /* The application's territory, or 0 until the dispatcher has read it. */
     /* The bits of `notified.pending` that were set since the message in flight was written. */
     uint64_t recurred;
     bool is_queued; /* True while the dispatcher has a job for this subscription. */
