@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Lends a town (tests/client/gateway/portal.py) to the program that started this one.
 
-    lend.py INSTANT|STORY|districts:CHILDREN:KINDERGARTENS|empty OPTION…
+    lend.py INSTANT|STORY|districts:CHILDREN:KINDERGARTENS|regions|empty OPTION…
 
 STORY is one of tests/statemachine/rules/model/stories.py, and the town begins a minute after its end. An `empty`
 town has one territory and nothing else, as after its setup.
@@ -126,6 +126,8 @@ def open_town(begin: str, *options: str) -> Town:
         return Town("2026-11-23T10:00:00+05:00", 1, 0, *options)
     if begin.startswith("districts:"):
         entries = districts.Districts(*map(int, begin.split(":")[1:])).entries
+    elif begin == "regions":
+        entries = districts.Regions().entries
     elif hasattr(stories, begin):
         entries = getattr(stories, begin)().entries
     else:

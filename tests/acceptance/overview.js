@@ -10,7 +10,7 @@ import { findBarriers } from "../client/portal/chromium.js";
 import { CODE } from "../client/portal/town.js";
 import { appoint, ask, goTo, inTown, onPhone, reloadUntil, settle, town } from "./story.js";
 
-const { overview: words } = JSON.parse(readFileSync(new URL("../../client/common/i18n/overview/en.json", import.meta.url)));
+const { overview: words, area: areaWords } = JSON.parse(readFileSync(new URL("../../client/common/i18n/overview/en.json", import.meta.url)));
 const PAGE = "/en/staff/overview";
 const YEAR = 2024;
 
@@ -90,6 +90,7 @@ test("every table is shown and saved with the figures of kezek-audit", () =>
 
       const silent = tablesOf(audited).silent.filter(([, , , weeks]) => weeks === null || weeks >= 4).length;
       const keys = [audited.waiting.count, audited.waiting.median_days, audited.supply.open, silent, audited.referrals.lapsed];
+      assert.equal(await page.locator(".areas").count(), 0, "a single town has no wider overview");
       assert.deepEqual(await page.locator(".tiles b").allInnerTexts(), keys.map(String));
       assert.deepEqual(await page.locator("#waiting li text").allTextContents(), tablesOf(audited).waiting.map((row) => String(row[1])));
       assert.deepEqual(await page.locator(".question").evaluateAll((all) => all.map(({ id }) => id)), Object.keys(tablesOf(audited)));
@@ -123,6 +124,72 @@ test("every table is shown and saved with the figures of kezek-audit", () =>
         assert.doesNotMatch(await page.innerText("body"), /[{}|]|undefined|NaN|Infinity/, language);
       }
       assert.deepEqual(await findBarriers(page), []);
+    })));
+
+/** Returns the rows that the tables of an area must have which compare its parts, or which add up its missing places. */
+function areaTablesOf({ parts, queues }) {
+  const silentOf = ({ count, weeks, never }) => [never + sum(weeks.slice(2)), never, count];
+  const rowsOf = (cellsOf, some = parts) => some.map((part) => [part.name ?? areaWords.no_region, ...cellsOf(part)]);
+  return {
+    parts: rowsOf((part) => [...waitingOf(part.waiting), part.territories, part.last_reports.count]),
+    missing: queues.map((row) => [row.birth_year, row.missing, row.waiting.count, ...placesOf(row.supply)]),
+    "missing-parts": rowsOf((part) => [part.missing, part.waiting.count, ...placesOf(part.supply)]),
+    empty: rowsOf((part) => [part.supply.open], parts.filter((part) => part.supply.open > 0)),
+    silent: rowsOf((part) => silentOf(part.last_reports)),
+    "lapsed-parts": rowsOf((part) => referralsOf(part.referrals), parts.filter((part) => part.referrals.made > 0)),
+  };
+}
+
+async function follow(page, within, name) {
+  await page.locator(within).getByRole("link", { name, exact: true }).click();
+  await settle(page);
+  await reloadUntil(page.locator("#waiting"));
+}
+
+test("the country's overview has the figures of kezek-audit, and leads down to a village and up again", () =>
+  inTown("regions", () =>
+    onPhone(async (page) => {
+      await appoint(page, 3, "--role", "clerk", "--territory", 0);
+      const audited = JSON.parse(await town.audit("overview", "--area", "country", "-o", "json"));
+      await goTo(page, PAGE);
+      await follow(page, ".areas", areaWords.country);
+      for (const [id, expected] of Object.entries(areaTablesOf(audited))) {
+        const { heading } = await compare(page.locator(`#${id}`), expected);
+        assert.deepEqual(heading[1], [areaWords.area, areaWords.country]);
+      }
+      assert.deepEqual(await findBarriers(page), []);
+
+      await follow(page, "#parts", "Маңғыстау облысы");
+      await follow(page, "#parts", "Абай ауданы");
+      assert.deepEqual(await page.locator("#parts tbody th").allInnerTexts(), ["Ақтау", "Ауыл 4", "Ақсу (#3)", "Ақсу (#2)"]);
+      const district = new URL(page.url()).search;
+      await follow(page, "#parts", "Ақсу (#3)");
+      assert.equal(await page.locator(".tiles b").first().innerText(), "3");
+      assert.deepEqual(await page.locator(".areas a").allInnerTexts(), [areaWords.country, "Маңғыстау облысы", "Абай ауданы"]);
+
+      await page.setViewportSize({ width: 360, height: 800 });
+      const pages = { country: "?area=country", district, village: "?territory=3" };
+      for (const [language, name] of [["kk", "Абай ауданы"], ["ru", "Абайский район"], ["en", "Абай ауданы"]]) {
+        for (const [level, search] of Object.entries(pages)) {
+          await goTo(page, `/${language}/staff/overview${search}`);
+          await reloadUntil(page.locator("#waiting"));
+          const text = await page.innerText("body");
+          assert.equal(text.includes(name), level !== "country", language);
+          assert.doesNotMatch(text, /[{}|]|undefined|null|NaN|Infinity/, language);
+          assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 360, language);
+          if (process.env.KEZEK_PICTURES) await page.screenshot({ path: `${process.env.KEZEK_PICTURES}/overview-${level}-${language}.png`, fullPage: true });
+        }
+      }
+    })));
+
+test("a clerk of one village is told why its district's overview is refused", () =>
+  inTown("regions", () =>
+    onPhone(async (page) => {
+      await appoint(page, 3, "--role", "clerk", "--territory", 3);
+      await goTo(page, `${PAGE}?area=district&territory=3`);
+      await reloadUntil(page.getByText(areaWords.not_allowed));
+      await follow(page, "[role=alert]", areaWords.back);
+      assert.equal(await page.locator(".areas").count(), 0);
     })));
 
 test("a family sees first the kindergartens whose details name a group for its child, each with its demand", () =>

@@ -28,6 +28,8 @@ export interface Contacts {
   address?: string;
   hours?: string;
   url?: string;
+  district?: string;
+  region?: string;
   /** The birth years for which the territory takes applications, including both ends. */
   birth_years?: { from: number; to: number };
   /** It is present if the territory takes no new applications. Families then apply in `merged_into`. */

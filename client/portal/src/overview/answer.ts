@@ -7,10 +7,11 @@ import { overview as words } from "words/overview";
 
 import { fullDate } from "../words/dates";
 import { begin, t } from "../words/say";
-import type { District, Figures, Kindergarten, Month, QueueName } from "./figures";
+import type { District, Figures, Kindergarten, Month, QueueName, Totals } from "./figures";
 
-/** null is a figure that is not known. An object is shown in words, and saved as a value that Excel can sort. */
-export type Cell = string | number | null | { shown: string; saved: string | number };
+/** null is a figure that is not known. An object is shown in words, and saved as a value that Excel can sort. With
+ * `href`, it is shown as a link. */
+export type Cell = string | number | null | { shown: string; saved: string | number; href?: string };
 
 export interface Table {
   columns: string[];
@@ -46,13 +47,13 @@ export interface Answer {
   isRanked?: boolean;
 }
 
-export interface Question {
+export interface Question<F = Figures> {
   /** It names the section in the address, and the saved file. */
   id: string;
   title: string;
   /** Whether `answer` can be restricted to one queue. */
   hasFilter?: boolean;
-  answer: (figures: Figures, queue?: QueueName) => Answer;
+  answer: (figures: F, queue?: QueueName) => Answer;
 }
 
 export const sum = (values: number[]): number => values.reduce((total, value) => total + value, 0);
@@ -85,24 +86,33 @@ export function withDistinctNames(figures: Figures): Figures {
 }
 
 /** Returns how many of the 12 months passed before anything happened in the territory. */
-export function idleMonths({ months, waiting_before: before }: Figures): number {
+export function idleMonths({ months, waiting_before: before }: Totals): number {
   const isActive = (month: Month) => month.waiting + month.applied + month.imported + month.reported + month.referrals.made > 0;
   return before > 0 ? 0 : Math.max(months.findIndex(isActive), 0);
 }
 
+/** The territory or the area that the figures describe. */
+export interface Subject {
+  /** The word for its kind, in a saved file. */
+  label: string;
+  name: string;
+  /** Its part of a saved file's name. */
+  fileName: string;
+}
+
 interface Heading {
   title: string;
-  territory: string;
+  subject: Subject;
   date: string;
   queue?: QueueName;
 }
 
 /** Returns the rows of the saved file: what it is about, the whole table, and the note. */
-export function rowsToSave({ title, territory, date, queue }: Heading, { columns, rows, total }: Table, note?: string): (string | number)[][] {
+export function rowsToSave({ title, subject, date, queue }: Heading, { columns, rows, total }: Table, note?: string): (string | number)[][] {
   const saved = (cell: Cell) => (cell === null ? "" : typeof cell === "object" ? cell.saved : cell);
   const all: Cell[][] = [
     [title],
-    [tableWords.territory, territory],
+    [subject.label, subject.name],
     [words.date, date],
     ...(queue ? [[tableWords.birth_year, queueCell(queue)]] : []),
     [],

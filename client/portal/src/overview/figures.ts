@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The schema `Overview` of client/gateway/openapi.json, as far as the page reads it. */
+/** The schemas `Overview` and `AreaOverview` of client/gateway/openapi.json, as far as the page reads them. */
 import type { Category, Kind } from "../data/answers";
 
 export interface QueueName {
@@ -73,7 +73,8 @@ export interface Kindergarten {
   queues: (QueueSupply & { free_since: string | null })[];
 }
 
-export interface Figures {
+/** The figures that both a territory and an area have. */
+export interface Totals {
   date: string;
   /** The lower bounds of the ranges of waiting time. */
   wait_months: number[];
@@ -84,7 +85,52 @@ export interface Figures {
   waiting_before: number;
   months: Month[];
   categories: { category: Category; waiting: Waiting }[];
-  queues: (QueueSupply & { waiting: Waiting; months: number[] })[];
+  /** Only an area has `missing`, which is the sum over its territories. */
+  queues: (QueueSupply & { waiting: Waiting; months: number[]; missing?: number })[];
+}
+
+export interface Figures extends Totals {
   districts: District[];
   kindergartens: Kindergarten[];
+}
+
+export type AreaLevel = "district" | "region" | "country";
+export type Level = "territory" | AreaLevel;
+
+/** The open kindergartens, by the time since their last report. */
+export interface LastReports {
+  count: number;
+  weeks: number[];
+  never: number;
+}
+
+export interface Part {
+  /** The lowest number among its territories. */
+  territory: number;
+  /** It is null for the territories without a region or without a district. */
+  name: string | null;
+  territories: number;
+  waiting: Waiting;
+  supply: Supply;
+  missing: number;
+  referrals: Referrals;
+  last_reports: LastReports;
+  queues: (QueueSupply & { waiting: number; missing: number })[];
+}
+
+export interface AreaFigures extends Totals {
+  area: AreaLevel;
+  territory: number;
+  region: string | null;
+  district: string | null;
+  territories: number;
+  /** The lower bounds of the ranges in `last_reports`. */
+  report_weeks: number[];
+  last_reports: LastReports;
+  part_level: Exclude<Level, "country">;
+  part_count: number;
+  first: number;
+  next: number | null;
+  /** One page of the parts, those with the most waiting children first. */
+  parts: Part[];
 }

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { overview as words, queue_figures as queueWords, unused } from "words/overview";
+import { area, overview as words, queue_figures as queueWords, unused } from "words/overview";
 
 import { t } from "../words/say";
 import { type Answer, type Cell, rowsToSave, withDistinctNames } from "./answer";
-import type { Figures, Kindergarten, QueueName, Supply, Waiting } from "./figures";
+import { AREA_QUESTIONS } from "./areaQuestions";
+import { readAddress } from "./areas";
+import type { AreaFigures, Figures, Kindergarten, QueueName, Supply, Waiting } from "./figures";
 import { SHORTAGE_QUESTIONS } from "./shortage";
 import { UNUSED_QUESTIONS } from "./unused";
 import { WAITING_QUESTIONS } from "./waiting";
@@ -107,7 +109,36 @@ test("the months before a town began are not shown as a rise from zero", () => {
 });
 
 test("a saved table names its territory and date, and leaves an unknown figure empty instead of zero", () => {
-  const rows = rowsToSave({ title: "?", territory: "Ақтау", date: "2026-12-29" }, ask("missing", townOf(waitingOf(1200))).table!);
+  const rows = rowsToSave({ title: "?", subject: { label: "", name: "Ақтау", fileName: "1" }, date: "2026-12-29" }, ask("missing", townOf(waitingOf(1200))).table!);
   assert.deepEqual([rows[1][1], rows[2][1]], ["Ақтау", "2026-12-29"]);
   assert.deepEqual(rows[5], [2024, 1200, 1200, 0, 0, "", ""]);
+});
+
+/** Returns a country of two villages, of which the page has the first. One has 5 children, and the other 5 free places. */
+function countryOf(more: Partial<AreaFigures> = {}): AreaFigures {
+  const town = townOf(waitingOf(5));
+  const reports = { count: 0, weeks: [0, 0, 0, 0, 0], never: 0 };
+  const part = { territory: 7, name: "Ақсу", territories: 1, waiting: town.waiting, supply: supplyOf(), missing: 5, referrals, last_reports: reports, queues: [] };
+  const queues = town.queues.map((queue) => ({ ...queue, supply: supplyOf({ free: 5 }), missing: 5 }));
+  const names = { area: "country", territory: 7, region: null, district: null, territories: 2, part_level: "territory" } as const;
+  return { ...town, ...names, queues, report_weeks: [0, 2, 4, 8, 13], last_reports: reports, part_count: 2, first: 1, next: 2, parts: [part], ...more };
+}
+
+const askArea = (id: string, figures: AreaFigures): Answer => AREA_QUESTIONS.find((question) => question.id === id)!.answer(figures);
+
+test("a free place in another village does not reduce an area's shortage", () => {
+  assert.equal(askArea("missing", countryOf()).table!.total![1], 5);
+});
+
+test("a table with only some of an area's parts says so, and has no total", () => {
+  const { note, table } = askArea("parts", countryOf());
+  assert.ok(note!.endsWith(t(area.some_parts, { from: 1, to: 1, all: 2 })));
+  assert.equal(table!.total, undefined);
+  assert.ok(askArea("parts", countryOf({ part_count: 1 })).table!.total);
+  for (const { id } of AREA_QUESTIONS) assert.ok(askArea(id, countryOf({ first: 9, parts: [] })).lead, id);
+});
+
+test("a malformed address names no area", () => {
+  assert.deepEqual(readAddress("?area=region&territory=7&first=x"), { level: "region", territory: 7, first: undefined });
+  for (const search of ["?territory=7", "?area=region", "?area=town&territory=7", "?area=district&territory=7/work"]) assert.equal(readAddress(search), undefined);
 });

@@ -5,25 +5,24 @@ import { useMemo, useState } from "preact/hooks";
 import { table as tableWords } from "words";
 import { overview as words } from "words/overview";
 
-import type { Territory } from "../data/answers";
 import { save } from "../data/files";
 import { Select } from "../parts/select";
 import { sheetOf } from "../register/sheet";
 import { count, t } from "../words/say";
-import { type Cell, type Question, queueName, rowsToSave, type Table } from "./answer";
+import { type Cell, type Question, queueName, rowsToSave, type Subject, type Table } from "./answer";
 import { Bars, Line } from "./charts";
-import type { Figures } from "./figures";
+import type { Totals } from "./figures";
 
 /** A ranked table shows this many rows at first, and its chart never has more. */
 const FIRST_ROWS = 10;
 
-interface SectionProps {
-  question: Question;
-  figures: Figures;
-  territory: Territory;
+interface SectionProps<F extends Totals> {
+  question: Question<F>;
+  figures: F;
+  subject: Subject;
 }
 
-export function Section({ question, figures, territory }: SectionProps): JSX.Element {
+export function Section<F extends Totals>({ question, figures, subject }: SectionProps<F>): JSX.Element {
   const { id, title } = question;
   const [chosen, setChosen] = useState("");
   const [isWhole, setWhole] = useState(false);
@@ -33,8 +32,8 @@ export function Section({ question, figures, territory }: SectionProps): JSX.Ele
   const details = more.filter(Boolean).join(" ");
 
   function saveTable(): void {
-    const rows = rowsToSave({ title, territory: territory.name, date: figures.date, queue }, table!, note);
-    const name = ["kezek", territory.territory, id, queue?.birth_year, queue?.kind, figures.date].filter(Boolean).join("-");
+    const rows = rowsToSave({ title, subject, date: figures.date, queue }, table!, note);
+    const name = ["kezek", subject.fileName, id, queue?.birth_year, queue?.kind, figures.date].filter(Boolean).join("-");
     save(new Blob([sheetOf(rows)], { type: "text/csv" }), `${name}.csv`);
   }
   return (
@@ -86,7 +85,7 @@ const show = (cell: Cell): string => (cell === null ? "—" : typeof cell === "o
 function Row({ cells: [name, ...cells] }: { cells: Cell[] }): JSX.Element {
   return (
     <tr>
-      <th scope="row">{show(name)}</th>
+      <th scope="row">{typeof name === "object" && name?.href ? <a href={name.href}>{name.shown}</a> : show(name)}</th>
       {cells.map((cell) => (
         <td>{show(cell)}</td>
       ))}

@@ -6,7 +6,7 @@ import { column, overview as words, shortage as say } from "words/overview";
 
 import { t } from "../words/say";
 import { type Answer, type Cell, districtName, inQueue, kindergartenName, type Question, queueCell, queueName, ranked, sum } from "./answer";
-import type { Figures, QueueName, QueueSupply, Supply } from "./figures";
+import type { Figures, QueueName, QueueSupply, Supply, Totals } from "./figures";
 import { whyNoDistricts } from "./waiting";
 
 /** Demand against supply in one queue, district or kindergarten. */
@@ -18,11 +18,11 @@ interface Balance {
   supply: Supply;
 }
 
-const PLACE_COLUMNS = [column.free, column.reported, column.capacity, column.attending];
+export const PLACE_COLUMNS = [column.free, column.reported, column.capacity, column.attending];
 
-const placeCells = ({ free, reported, capacity, attending }: Supply): Cell[] => [free, reported, capacity, attending];
+export const placeCells = ({ free, reported, capacity, attending }: Supply): Cell[] => [free, reported, capacity, attending];
 const lack = (wanted: number, { free }: Supply): number => Math.max(wanted - free, 0);
-const matters = ({ wanted, supply }: Balance): boolean => wanted + supply.any + supply.free + supply.reported + (supply.capacity ?? 0) + (supply.attending ?? 0) > 0;
+export const matters = ({ wanted, supply }: Balance): boolean => wanted + supply.any + supply.free + supply.reported + (supply.capacity ?? 0) + (supply.attending ?? 0) > 0;
 
 /** Returns the balance of a district or a kindergarten in QUEUE or in all queues, or nothing if it has no figures there. */
 function balanceOf(name: string, whole: { supply: Supply; queues: QueueSupply[] }, queue?: QueueName): Balance[] {
@@ -31,15 +31,15 @@ function balanceOf(name: string, whole: { supply: Supply; queues: QueueSupply[] 
   return supply ? [{ name, supply, wanted: supply.first, missing: sum(queues.map((one) => lack(one.supply.first, one.supply))) }] : [];
 }
 
-const chartOf = (wanted: string, rows: Balance[]): Answer["chart"] => ({
+export const chartOf = (wanted: string, rows: Balance[]): Answer["chart"] => ({
   type: "grouped",
   series: [wanted, column.free, column.reported],
   bars: rows.map((row) => ({ label: row.name, values: [row.wanted, row.supply.free, row.supply.reported] })),
 });
 
-function byQueue({ queues, waiting, supply }: Figures): Answer {
+export function byQueue({ queues, waiting, supply }: Totals, note: string): Answer {
   const rows = queues
-    .map((one) => ({ name: queueName(one), cell: queueCell(one), wanted: one.waiting.count, missing: lack(one.waiting.count, one.supply), supply: one.supply }))
+    .map((one) => ({ name: queueName(one), cell: queueCell(one), wanted: one.waiting.count, missing: one.missing ?? lack(one.waiting.count, one.supply), supply: one.supply }))
     .filter(matters);
   if (rows.length === 0) return { lead: say.nothing };
   const missing = sum(rows.map((row) => row.missing));
@@ -47,7 +47,7 @@ function byQueue({ queues, waiting, supply }: Figures): Answer {
   return {
     lead: missing > 0 ? t(say.missing, { n: missing }) : say.enough,
     more: [missing > 0 && t(say.worst_queue, { name: worst.name, n: worst.missing })],
-    note: say.queue_note,
+    note,
     chart: chartOf(column.waiting, rows),
     table: {
       columns: [tableWords.birth_year, column.missing, column.waiting, ...PLACE_COLUMNS],
@@ -90,7 +90,7 @@ function byKindergarten(figures: Figures, queue?: QueueName): Answer {
 }
 
 export const SHORTAGE_QUESTIONS: Question[] = [
-  { id: "missing", title: say.by_queue, answer: byQueue },
+  { id: "missing", title: say.by_queue, answer: (figures) => byQueue(figures, say.queue_note) },
   { id: "missing-districts", title: say.by_district, hasFilter: true, answer: byDistrict },
   { id: "missing-kindergartens", title: say.by_kindergarten, hasFilter: true, answer: byKindergarten },
 ];

@@ -6,7 +6,7 @@ import { column, overview as words, unused as say } from "words/overview";
 import { daysBetween } from "../words/dates";
 import { t } from "../words/say";
 import { type Answer, type Cell, dateCell, idleMonths, inQueue, kindergartenName, monthCell, type Question, queueCell, queueName, ranked, sum } from "./answer";
-import type { Figures, Kindergarten, QueueName, Referrals } from "./figures";
+import type { Figures, Kindergarten, LastReports, QueueName, Referrals, Totals } from "./figures";
 
 /** A kindergarten counts as silent after this many weeks without a report. */
 const SILENT_WEEKS = 4;
@@ -14,7 +14,7 @@ const SILENT_WEEKS = 4;
 const WEEK_BOUNDS = [0, 2, SILENT_WEEKS, 8, 13];
 const OUTCOMES = ["enrolled", "lapsed", "declined", "revoked", "withdrawn"] as const;
 const OUTCOME_NAMES = [column.enrolled, column.lapsed, column.declined, column.revoked, column.withdrawn];
-const REFERRAL_COLUMNS = [column.made, ...OUTCOME_NAMES, column.lapsed_share];
+export const REFERRAL_COLUMNS = [column.made, ...OUTCOME_NAMES, column.lapsed_share];
 
 function emptyPlaces({ kindergartens }: Figures, queue?: QueueName): Answer {
   const all = kindergartens.flatMap((kindergarten) => inQueue(kindergarten.queues, queue).map((one) => ({ kindergarten, ...one })));
@@ -46,21 +46,29 @@ function silences({ kindergartens, date }: Figures): (Kindergarten & { weeks: nu
 
 export const countSilent = (figures: Figures): number => silences(figures).filter(({ weeks }) => weeks >= SILENT_WEEKS).length;
 
-function silentKindergartens(figures: Figures): Answer {
-  const rows = silences(figures);
-  if (rows.length === 0) return { lead: say.no_kindergartens };
-  const silent = countSilent(figures);
-  const never = rows.filter(({ weeks }) => weeks === Infinity).length;
-  const bars = WEEK_BOUNDS.map((from, i) => {
-    const next = WEEK_BOUNDS[i + 1] ?? Infinity;
-    const label = next === Infinity ? t(say.last_weeks, { from }) : t(say.weeks, { from, to: next - 1 });
-    return { label, values: [rows.filter(({ weeks }) => weeks >= from && weeks < next).length] };
-  });
+/** Returns how many REPORTS are too old. BOUNDS are the lower bounds of their ranges of weeks. */
+export const countSilentIn = (bounds: number[], { weeks, never }: LastReports): number => never + sum(weeks.filter((_, i) => bounds[i] >= SILENT_WEEKS));
+
+/** Returns the sentences and the chart about the kindergartens' last REPORTS. */
+export function silenceAnswer(bounds: number[], reports: LastReports): Answer {
+  const { count, weeks, never } = reports;
+  const silent = countSilentIn(bounds, reports);
+  const bars = bounds.map((from, i) => ({ label: i + 1 < bounds.length ? t(say.weeks, { from, to: bounds[i + 1] - 1 }) : t(say.last_weeks, { from }), values: [weeks[i]] }));
   return {
-    lead: silent > 0 ? t(say.silent, { n: silent, all: rows.length }) : say.none_silent,
+    lead: silent > 0 ? t(say.silent, { n: silent, all: count }) : say.none_silent,
     more: [never > 0 && t(say.never_reported, { n: never })],
     note: say.silent_note,
     chart: { type: "stacked", series: [column.by_last_report], bars: [...bars, { label: say.never, values: [never] }] },
+  };
+}
+
+function silentKindergartens(figures: Figures): Answer {
+  const rows = silences(figures);
+  if (rows.length === 0) return { lead: say.no_kindergartens };
+  const never = rows.filter(({ weeks }) => weeks === Infinity).length;
+  const counts = WEEK_BOUNDS.map((from, i) => rows.filter(({ weeks }) => weeks >= from && weeks < (WEEK_BOUNDS[i + 1] ?? Infinity)).length);
+  return {
+    ...silenceAnswer(WEEK_BOUNDS, { count: rows.length, weeks: counts, never }),
     table: {
       columns: [tableWords.kindergarten, column.district, column.last_report, column.weeks],
       rows: rows.map(({ name, district, last_report: last, weeks }) => [name, district, ...(last === null ? [say.never, null] : [dateCell(last), weeks])]),
@@ -69,14 +77,14 @@ function silentKindergartens(figures: Figures): Answer {
   };
 }
 
-const endedOf = (referrals: Referrals): number => sum(OUTCOMES.map((outcome) => referrals[outcome]));
+export const endedOf = (referrals: Referrals): number => sum(OUTCOMES.map((outcome) => referrals[outcome]));
 
 /** Returns the whole percentage of lapsed referrals among those that have ended. Running ones can still go either way. */
 const lapsedShare = (referrals: Referrals): number | null => (endedOf(referrals) > 0 ? Math.round((100 * referrals.lapsed) / endedOf(referrals)) : null);
 
-const referralCells = (referrals: Referrals): Cell[] => [referrals.made, ...OUTCOMES.map((outcome) => referrals[outcome]), lapsedShare(referrals)];
+export const referralCells = (referrals: Referrals): Cell[] => [referrals.made, ...OUTCOMES.map((outcome) => referrals[outcome]), lapsedShare(referrals)];
 
-function lapsedReferrals(figures: Figures): Answer {
+export function lapsedReferrals(figures: Totals): Answer {
   const { referrals } = figures;
   const ended = endedOf(referrals);
   if (referrals.made + ended === 0) return { lead: say.no_referrals };

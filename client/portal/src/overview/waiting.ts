@@ -7,14 +7,14 @@ import { column, overview as words, queue_figures as say } from "words/overview"
 import type { Category } from "../data/answers";
 import { begin, t } from "../words/say";
 import { type Answer, type Cell, districtName, idleMonths, inQueue, monthCell, type Question, queueCell, queueName, ranked, sum } from "./answer";
-import type { District, Figures, QueueName, Waiting } from "./figures";
+import type { District, Figures, QueueName, Totals, Waiting } from "./figures";
 
 const CATEGORIES: Category[] = ["out_of_turn", "first_priority", "general"];
-const CATEGORY_NAMES = CATEGORIES.map((category) => begin(categories[category]));
-const WAITING_COLUMNS = [column.waiting, ...CATEGORY_NAMES, column.without_wishes];
+export const CATEGORY_NAMES = CATEGORIES.map((category) => begin(categories[category]));
+export const WAITING_COLUMNS = [column.waiting, ...CATEGORY_NAMES, column.without_wishes];
 
-const byCategory = (counts: Record<Category, number>): number[] => CATEGORIES.map((category) => counts[category]);
-const waitingCells = (waiting: Waiting): Cell[] => [waiting.count, ...byCategory(waiting), waiting.without_wishes];
+export const byCategory = (counts: Record<Category, number>): number[] => CATEGORIES.map((category) => counts[category]);
+export const waitingCells = (waiting: Waiting): Cell[] => [waiting.count, ...byCategory(waiting), waiting.without_wishes];
 const hasChildren = ({ waiting }: { waiting: Waiting }): boolean => waiting.count > 0;
 
 /** Returns the districts in which children wait: the largest first, and the row without a district last. */
@@ -27,7 +27,7 @@ export function whyNoDistricts({ districts, waiting }: Figures): string | undefi
   return waiting.count > 0 && waiting.without_wishes === waiting.count ? words.no_wishes : undefined;
 }
 
-function howMany({ waiting, states, queues }: Figures): Answer {
+export function howMany({ waiting, states, queues }: Totals): Answer {
   const { called, referred, resting, paused } = states;
   const note = called + referred + resting + paused > 0 ? t(say.others, { called, referred, resting, paused }) : undefined;
   if (waiting.count === 0) return { lead: say.nobody, note };
@@ -65,7 +65,8 @@ function where(figures: Figures): Answer {
   };
 }
 
-function howLong(figures: Figures, queue?: QueueName): Answer {
+/** PLACES are the districts or parts that the table lists after the queues, and HEADING is the title of its first column. */
+export function howLong(figures: Totals, queue: QueueName | undefined, heading: string, places: { cell: Cell; waiting: Waiting }[]): Answer {
   const waiting = queue ? inQueue(figures.queues, queue)[0]?.waiting : figures.waiting;
   if (!waiting?.count) return { lead: say.nobody };
   const bounds = figures.wait_months;
@@ -74,7 +75,7 @@ function howLong(figures: Figures, queue?: QueueName): Answer {
   const groups = [
     ...figures.categories.filter(hasChildren).map((one) => row(begin(categories[one.category]), one.waiting)),
     ...figures.queues.filter(hasChildren).map((one) => row(queueCell(one), one.waiting)),
-    ...(whyNoDistricts(figures) ? [] : districtsOf(figures).map((one) => row(districtName(one), one.waiting))),
+    ...places.filter(hasChildren).map((one) => row(one.cell, one.waiting)),
   ];
   return {
     lead: t(say.median, { n: waiting.median_days! }),
@@ -82,13 +83,18 @@ function howLong(figures: Figures, queue?: QueueName): Answer {
     note: say.wait_note,
     chart: { type: "stacked", series: [column.waiting], bars: ranges.map((label, i) => ({ label, values: [waiting.waits[i]] })) },
     table: {
-      columns: [column.group, column.waiting, column.median, ...ranges],
+      columns: [heading, column.waiting, column.median, ...ranges],
       rows: queue ? [row(queueCell(queue), waiting)] : [row(say.everybody, waiting), ...groups],
     },
   };
 }
 
-function howChanged(figures: Figures, queue?: QueueName): Answer {
+function howLongInTerritory(figures: Figures, queue?: QueueName): Answer {
+  const districts = whyNoDistricts(figures) ? [] : districtsOf(figures);
+  return howLong(figures, queue, column.group, districts.map((one) => ({ cell: districtName(one), waiting: one.waiting })));
+}
+
+export function howChanged(figures: Totals, queue?: QueueName): Answer {
   const idle = idleMonths(figures);
   const months = figures.months.slice(idle);
   const counts = queue ? (inQueue(figures.queues, queue)[0]?.months.slice(idle) ?? []) : months.map(({ waiting }) => waiting);
@@ -117,6 +123,6 @@ function howChanged(figures: Figures, queue?: QueueName): Answer {
 export const WAITING_QUESTIONS: Question[] = [
   { id: "waiting", title: say.how_many, answer: howMany },
   { id: "districts", title: say.where, answer: where },
-  { id: "wait", title: say.how_long, hasFilter: true, answer: howLong },
+  { id: "wait", title: say.how_long, hasFilter: true, answer: howLongInTerritory },
   { id: "year", title: say.how_changed, hasFilter: true, answer: howChanged },
 ];

@@ -34,6 +34,8 @@ interface TerritoryGateProps {
   role: Role;
   title: string;
   intro?: string;
+  /** Draws something below the choice of territory. A device that serves only one territory has no such choice. */
+  belowChoice?: (chosen?: Territory) => ComponentChildren;
   /** Draws the page's body. Its state is discarded when another territory is chosen. */
   children: (scope: Scope) => ComponentChildren;
 }
@@ -55,7 +57,7 @@ function firstChoice(): number | undefined {
   return named === null ? recall<number>(REMEMBERED) : Number(named);
 }
 
-function Choice({ role, title, intro, children, session }: TerritoryGateProps & { session: Session }): JSX.Element {
+function Choice({ role, title, intro, belowChoice, children, session }: TerritoryGateProps & { session: Session }): JSX.Element {
   // A signed request is never answered from a cache.
   const asked = useAsk<Territories>("territories", { authorize: session.authorize });
   const [chosen, setChosen] = useState(firstChoice);
@@ -90,6 +92,7 @@ function Choice({ role, title, intro, children, session }: TerritoryGateProps & 
                 options={served.map((one) => ({ value: one.territory, label: one.name }))}
                 onChange={choose}
               />
+              {belowChoice?.(territory)}
             </div>
           )}
           {!asked.value && !asked.problem && <p role="status">{network.loading}</p>}

@@ -89,3 +89,25 @@ class Districts(Smooth):
         self.morning(f"{month}-21")
         for kindergarten, year in unused:  # The place is free again, and would otherwise be published next month.
             self.write("retract", kindergarten=kindergarten, birth_year=year, kind="ordinary", places=1)
+
+
+class Regions(Districts):
+    """The town with 14 villages around it. Two regions have a district of the same name, two villages of the town's
+    district have the same name, and the last village has neither a district nor a region."""
+
+    def __init__(self) -> None:
+        super().__init__(120, 6)
+        regions = [{"kk": "Маңғыстау облысы", "ru": "Мангистауская область"},
+                   {"kk": "Солтүстік Қазақстан облысы", "ru": "Северо-Казахстанская область"}]
+        districts = [{"kk": "Абай ауданы", "ru": "Абайский район"}, {"kk": "Есіл ауданы", "ru": "Есильский район"}]
+        for number in range(2, 16):
+            self.write("territory", territory=number, name="Ақсу" if number < 4 else f"Ауыл {number}",
+                       utc_offset_minutes=300)
+            self.write("kindergarten", kindergarten=100 + number, territory=number, name="№ 1", open=True)
+            if number % 2:
+                self.vacancy(number, 100 + number)
+            for _ in range(number % 6):
+                self.apply_for(territory=number)
+        for number in range(1, 15):
+            content = {"region": regions[number > 8], "district": districts[4 < number < 12]}
+            self.write("details", territory=number, kindergarten=0, content=json.dumps(content, ensure_ascii=False))

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The questions of an area's overview. Where a territory's overview compares its districts or kindergartens, these compare
+ * the area's parts, and each part's name is a link to its own overview. */
+import { table as tableWords } from "words";
+import { area as say, column, overview as words, queue_figures as queueWords, shortage, unused } from "words/overview";
+
+import { t } from "../words/say";
+import { type Answer, type Cell, inQueue, type Question, ranked, sum } from "./answer";
+import { pageOfPart, partName } from "./areas";
+import type { AreaFigures, LastReports, Part, QueueName } from "./figures";
+import { byQueue, chartOf, matters, PLACE_COLUMNS, placeCells } from "./shortage";
+import { countSilentIn, endedOf, lapsedReferrals, REFERRAL_COLUMNS, referralCells, silenceAnswer } from "./unused";
+import { byCategory, CATEGORY_NAMES, howChanged, howLong, howMany, WAITING_COLUMNS, waitingCells } from "./waiting";
+
+interface Row extends Omit<Part, "name"> {
+  name: string;
+  cell: Cell;
+}
+
+function rowsOf(figures: AreaFigures): Row[] {
+  return figures.parts.map((part) => {
+    const name = partName(figures, part);
+    return { ...part, name, cell: { shown: name, saved: name, href: pageOfPart(figures, part) } };
+  });
+}
+
+const partColumn = ({ part_level: level }: AreaFigures): string => ({ region: say.region, district: column.district, territory: tableWords.territory })[level];
+
+/** Returns which parts the page has, or "" if it has all. */
+export function sayWhichParts({ first, parts, part_count: all }: AreaFigures): string {
+  if (parts.length === all) return "";
+  return parts.length === 0 ? say.past_end : t(say.some_parts, { from: first, to: first + parts.length - 1, all });
+}
+
+/** Makes an answer that compares the parts. If the page has only some of them, its note says so and it has no total. */
+function comparing(answer: (figures: AreaFigures, queue?: QueueName) => Answer): typeof answer {
+  return (figures, queue) => {
+    const which = sayWhichParts(figures);
+    if (figures.parts.length === 0) return { lead: which };
+    const { note, table, ...rest } = answer(figures, queue);
+    return { ...rest, note: [note, which].filter(Boolean).join(" "), table: table && which ? { ...table, total: undefined } : table };
+  };
+}
+
+/** Lists every part, also one in which nobody waits, so that each can be opened. */
+function where(figures: AreaFigures): Answer {
+  const rows = rowsOf(figures);
+  const [longest] = rows;
+  const sizeOf = <T>(size: T): T[] => (figures.part_level === "territory" ? [] : [size]);
+  return {
+    lead: longest.waiting.count > 0 ? t(say.most_waiting, { name: longest.name, n: longest.waiting.count }) : queueWords.nobody,
+    note: figures.parts.some(({ name }) => name === null) ? `${say.parts_note} ${say.unnamed_note}` : say.parts_note,
+    chart: { type: "stacked", series: CATEGORY_NAMES, bars: rows.map((row) => ({ label: row.name, values: byCategory(row.waiting) })) },
+    table: {
+      columns: [partColumn(figures), ...WAITING_COLUMNS, ...sizeOf(say.territories), say.kindergartens],
+      rows: rows.map((row) => [row.cell, ...waitingCells(row.waiting), ...sizeOf(row.territories), row.last_reports.count]),
+      total: [words.total, ...waitingCells(figures.waiting), ...sizeOf(figures.territories), figures.last_reports.count],
+    },
+    isRanked: true,
+  };
+}
+
+function waitingTimes(figures: AreaFigures, queue?: QueueName): Answer {
+  return howLong(figures, queue, say.group, rowsOf(figures));
+}
+
+/** Returns each part's figures in QUEUE, or in all queues. A part without figures in QUEUE is left out. */
+function balancesOf(figures: AreaFigures, queue?: QueueName): (Pick<Row, "name" | "cell" | "supply" | "missing"> & { wanted: number })[] {
+  return rowsOf(figures).flatMap((row) =>
+    queue ? inQueue(row.queues, queue).map(({ supply, missing, waiting }) => ({ ...row, supply, missing, wanted: waiting })) : [{ ...row, wanted: row.waiting.count }],
+  );
+}
+
+function whereMissing(figures: AreaFigures, queue?: QueueName): Answer {
+  const rows = ranked(balancesOf(figures, queue).filter(matters), (row) => row.missing);
+  if (rows.length === 0) return { lead: shortage.nothing };
+  return {
+    lead: rows[0].missing > 0 ? t(shortage.worst, { name: rows[0].name, n: rows[0].missing }) : shortage.enough,
+    note: say.missing_note,
+    chart: chartOf(column.waiting, rows),
+    table: { columns: [partColumn(figures), column.missing, column.waiting, ...PLACE_COLUMNS], rows: rows.map((row) => [row.cell, row.missing, row.wanted, ...placeCells(row.supply)]) },
+    isRanked: true,
+  };
+}
+
+function whereEmpty(figures: AreaFigures, queue?: QueueName): Answer {
+  const supplies = queue ? inQueue(figures.queues, queue).map(({ supply }) => supply) : [figures.supply];
+  const open = sum(supplies.map((supply) => supply.open));
+  const offered = sum(supplies.map((supply) => supply.free)) - open;
+  const more = [offered > 0 && t(unused.offered, { n: offered })];
+  if (open === 0) return { lead: unused.none_empty, more, note: unused.empty_note };
+  const rows = ranked(balancesOf(figures, queue).filter(({ supply }) => supply.open > 0), ({ supply }) => supply.open);
+  return {
+    lead: t(unused.empty, { n: open }),
+    more,
+    note: unused.empty_note,
+    chart: { type: "stacked", series: [column.empty], bars: rows.map((row) => ({ label: row.name, values: [row.supply.open] })) },
+    table: { columns: [partColumn(figures), column.empty], rows: rows.map((row) => [row.cell, row.supply.open]), total: [words.total, open] },
+    isRanked: true,
+  };
+}
+
+function whereSilent(figures: AreaFigures): Answer {
+  if (figures.last_reports.count === 0) return { lead: unused.no_kindergartens };
+  const cells = (reports: LastReports): Cell[] => [countSilentIn(figures.report_weeks, reports), reports.never, reports.count];
+  const rows = ranked(rowsOf(figures).filter((row) => row.last_reports.count > 0), (row) => countSilentIn(figures.report_weeks, row.last_reports));
+  return {
+    ...silenceAnswer(figures.report_weeks, figures.last_reports),
+    table: {
+      columns: [partColumn(figures), words.key_silent, say.never_reported, say.kindergartens],
+      rows: rows.map((row) => [row.cell, ...cells(row.last_reports)]),
+      total: [words.total, ...cells(figures.last_reports)],
+    },
+    isRanked: true,
+  };
+}
+
+function whereLapsed(figures: AreaFigures): Answer {
+  const rows = ranked(rowsOf(figures).filter(({ referrals }) => referrals.made + endedOf(referrals) > 0), ({ referrals }) => referrals.lapsed);
+  const lapsing = rows.filter(({ referrals }) => referrals.lapsed > 0);
+  if (lapsing.length === 0) return { lead: rows.length === 0 ? unused.no_referrals : unused.none_lapsed };
+  return {
+    lead: t(say.most_lapsed, { name: rows[0].name, n: rows[0].referrals.lapsed }),
+    chart: { type: "stacked", series: [column.lapsed], bars: lapsing.map((row) => ({ label: row.name, values: [row.referrals.lapsed] })) },
+    table: { columns: [partColumn(figures), ...REFERRAL_COLUMNS], rows: rows.map((row) => [row.cell, ...referralCells(row.referrals)]) },
+    isRanked: true,
+  };
+}
+
+export const AREA_QUESTIONS: Question<AreaFigures>[] = [
+  { id: "parts", title: say.where, answer: comparing(where) },
+  { id: "waiting", title: queueWords.how_many, answer: howMany },
+  { id: "wait", title: queueWords.how_long, hasFilter: true, answer: waitingTimes },
+  { id: "year", title: queueWords.how_changed, hasFilter: true, answer: howChanged },
+  { id: "missing", title: shortage.by_queue, answer: (figures) => byQueue(figures, say.missing_note) },
+  { id: "missing-parts", title: say.where_missing, hasFilter: true, answer: comparing(whereMissing) },
+  { id: "empty", title: say.where_empty, hasFilter: true, answer: comparing(whereEmpty) },
+  { id: "silent", title: say.where_silent, answer: comparing(whereSilent) },
+  { id: "lapsed", title: unused.how_many_lapse, answer: lapsedReferrals },
+  { id: "lapsed-parts", title: say.where_lapse, answer: comparing(whereLapsed) },
+];

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The body of an overview, of a territory or of an area: the state of its request, its key figures, and its questions. */
+import type { JSX } from "preact";
+import { button, network } from "words";
+import { overview as words } from "words/overview";
+
+import type { Asked } from "../data/ask";
+import { Failed } from "../parts/failed";
+import { fullDate } from "../words/dates";
+import { count, t } from "../words/say";
+import type { Question, Subject } from "./answer";
+import { Patterns } from "./charts";
+import type { Totals } from "./figures";
+import { Section } from "./section";
+
+export function Progress({ asked }: { asked: Pick<Asked<unknown>, "value" | "problem" | "again"> }): JSX.Element {
+  return (
+    <>
+      <Failed {...asked} />
+      {asked.problem && <p class="note">{asked.value ? words.stale : words.failed}</p>}
+      {!asked.value && !asked.problem && <p role="status">{network.loading}</p>}
+    </>
+  );
+}
+
+interface AnswersProps<F extends Totals> {
+  questions: Question<F>[];
+  figures: F;
+  subject: Subject;
+  silentCount: number;
+}
+
+export function Answers<F extends Totals>({ questions, figures, subject, silentCount }: AnswersProps<F>): JSX.Element {
+  return (
+    <>
+      <KeyFigures {...{ figures, silentCount }} />
+      {questions.map((question) => (
+        <Section key={question.id} {...{ question, figures, subject }} />
+      ))}
+    </>
+  );
+}
+
+/** Leaves the address as it is, because the fragment of a staff page names the actor. */
+function goTo(event: Event, id: string): void {
+  event.preventDefault();
+  const section = document.getElementById(id)!;
+  section.focus({ preventScroll: true });
+  section.scrollIntoView();
+}
+
+/** Each key figure leads to its question. */
+function KeyFigures({ figures, silentCount }: { figures: Totals; silentCount: number }): JSX.Element {
+  const tiles: [string, number | null, string][] = [
+    ["waiting", figures.waiting.count, words.key_waiting],
+    ["wait", figures.waiting.median_days, words.key_median],
+    ["empty", figures.supply.open, words.key_empty],
+    ["silent", silentCount, words.key_silent],
+    ["lapsed", figures.referrals.lapsed, words.key_lapsed],
+  ];
+  return (
+    <div>
+      <Patterns />
+      <p class="legend">
+        <span class="whole">{t(words.as_of, { date: fullDate(figures.date) })}</span>
+        <button type="button" class="plain screen" onClick={() => print()}>
+          {button.print}
+        </button>
+      </p>
+      <p class="tiles">
+        {tiles.map(([id, value, label]) => (
+          <a class="notice" href={`#${id}`} onClick={(event) => goTo(event, id)}>
+            <b class="found">{value === null ? "—" : count(value)}</b> <small class="own-line">{label}</small>
+          </a>
+        ))}
+      </p>
+      <p class="quiet note">{words.internal}</p>
+    </div>
+  );
+}
