@@ -2,7 +2,8 @@
 /* Handles the requests for the overview of a territory, a district, a region or the country. An
  * overview is computed for each request, in slices of a few milliseconds between which the event
  * loop serves other requests. One territory and one area are computed at a time, which bounds the
- * memory, and a territory never waits for an area.
+ * memory, and a territory never waits for an area. The longest slice is the one that copies an area
+ * from the state machine, which is linear in its numbers of kindergartens and queues.
  */
 #ifndef KZ_HANDLERS_OVERVIEW_H
 #define KZ_HANDLERS_OVERVIEW_H
