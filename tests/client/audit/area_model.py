@@ -39,8 +39,9 @@ class Country(overview_model.Ledger):
         for number in VILLAGES:
             self.add(end - 20 * DAY_MS, "territory", territory=number, name=f"Ауыл {number}",
                      utc_offset_minutes=300 if number % 2 else -300)
-            self.add(self.model.time, "kindergarten", kindergarten=number, territory=number, name="№1", open=True)
-            self.add(self.model.time, "vacancy", kindergarten=number, birth_year=2022, kind="ordinary",
+            self.add(self.model.time, "kindergarten", kindergarten=9000 + number, territory=number, name="№1",
+                     open=True)
+            self.add(self.model.time, "vacancy", kindergarten=9000 + number, birth_year=2022, kind="ordinary",
                      places=number % 4 * 2 + 1)
         for number, details in self.places.items():
             self.add(self.model.time, "details", territory=number, kindergarten=0, content=json.dumps(details))

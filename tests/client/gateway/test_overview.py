@@ -126,7 +126,7 @@ class Areas(unittest.TestCase):
                        "--kindergarten", kindergarten, "--key-hash", own.device.key_hash)
 
         self.assertEqual([own.read(path)[0] for path in (district, region, *paths.values())], [200] + [403] * 4)
-        give_role(12, "kindergarten", 106, 106)
+        give_role(12, "kindergarten", 106, 9106)
         self.assertIn("territory 106", own.read(region)[1]["detail"])
         give_role(13, "clerk", 106)
         self.assertEqual(own.read(region)[1]["territories"], 2)
