@@ -1,0 +1,191 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The measurements of country.py that families notice: the latency of writes, open pages and first views.
+
+Each function takes the store of ledgers and a scale, and yields the rows of one column as pairs of title and figure.
+"""
+from __future__ import annotations
+
+import contextlib
+import json
+import math
+import pathlib
+import random
+import selectors
+import socket
+import statistics
+import time
+from collections.abc import Iterator
+
+import country_ledger
+from country_site import BIRTH_YEAR, Site, cpu_seconds, portal, run
+from country_store import Store
+
+Rows = Iterator[tuple[str, str]]
+
+EVENING, MORNING = "2026-09-01T18:00:01+05:00", "2026-09-02T07:00:00+05:00"
+OPERATOR = 3
+"""A free actor number, for moving the leadership."""
+QUIET_WRITE_COUNT = 21
+QUIET_PAUSE_S = (0.1, 0.2)
+"""The pause is random, so that the writes fall on all phases of the leader's heartbeat."""
+BEFORE_MORNING_S, AFTER_MORNING_S = 8, 7
+"""The time that the nodes have to restart before 07:00, and the time for which applications are sent after it."""
+MORNING_WRITES_PER_S = 200
+PAGE_COUNT, OPEN_PAGES_S, OPEN_PAGES_WRITES_PER_S = 2000, 10, 10
+SILENCE_S = 1.5
+"""The gateway sends changed lists once a second, so after a longer silence it has sent them all."""
+
+
+def draw_territories(scale: float, count: int) -> list[int]:
+    """Draws territories in proportion to their waiting children."""
+    territories = country_ledger.plan(scale)
+    return random.Random(1).choices([territory.number for territory in territories],
+                                    [territory.children for territory in territories], k=count)
+
+
+def quiet_write(store: Store, scale: float) -> Rows:
+    medians = []
+    with store.site(store.country(scale), 3) as site:
+        site.start_nodes()
+        site.add_actor(OPERATOR, "operator")
+        site.start_gateway()
+        for node in site.nodes:
+            if not node.is_leader():
+                site.kezek("operator", "leader", "move", node.number)
+            connection, times = site.connect(), []
+            for territory in draw_territories(scale, QUIET_WRITE_COUNT):
+                time.sleep(random.uniform(*QUIET_PAUSE_S))
+                times.append(site.apply(connection, territory)[1])
+            if not node.is_leader():
+                raise RuntimeError(f"node {node.number} lost the leadership during the measurement")
+            medians.append(statistics.median(times))
+    yield "A write through a quiet gateway while node 1, 2 or 3 leads, median", \
+        ", ".join(f"{median:.1f}" for median in medians) + " ms"
+
+
+# ---- The morning ----
+
+@contextlib.contextmanager
+def before_morning(store: Store, scale: float, has_gateway: bool) -> Iterator[tuple[Site, float]]:
+    """Yields three nodes that published the places last evening, and their 07:00 on the scale of time.monotonic()."""
+    with store.site(store.country(scale) if has_gateway else store.without_actors(scale), 3) as site:
+        site.start_nodes(EVENING)
+        site.wait_for_checkpoint()
+        if has_gateway:
+            site.start_gateway()
+        hour = site.start_nodes(MORNING, delay_s=BEFORE_MORNING_S)
+        site.wait_for_checkpoint()
+        if has_gateway:
+            site.wait_for_gateway(site.metric("applied_index"))
+        if time.monotonic() > hour - 1:
+            raise RuntimeError(f"the restart took more than {BEFORE_MORNING_S - 1} s; measure on a quieter machine")
+        time.sleep(hour - 1 - time.monotonic())
+        term = site.metric("term")
+        yield site, hour
+        if site.metric("due") or site.metric("term") != term:
+            raise RuntimeError(f"the morning took more than {AFTER_MORNING_S} s, or caused an election")
+
+
+def morning(store: Store, scale: float) -> Rows:
+    with before_morning(store, scale, has_gateway=False) as (site, hour):
+        entries = site.metric("applied_index") - site.metric("applications")
+        report = site.bench("probe", "--rate", 2 * MORNING_WRITES_PER_S, "--warmup-ms", 500,
+                            "--seconds", math.ceil(hour - time.monotonic()) + AFTER_MORNING_S)
+        entries = site.metric("applied_index") - site.metric("applications") - entries
+    yield "Entries of the morning", f"{entries:,}"
+    yield "Longest wait of an application during the morning, at the nodes", f"{report['writes']['max_ms']:.0f} ms"
+
+
+def morning_gateway(store: Store, scale: float) -> Rows:
+    with before_morning(store, scale, has_gateway=True) as (site, hour):
+        connection, longest_ms = site.connect(), 0.0
+        for territory in draw_territories(scale, (AFTER_MORNING_S + 1) * MORNING_WRITES_PER_S):
+            longest_ms = max(longest_ms, site.apply(connection, territory)[1])
+            time.sleep(1 / MORNING_WRITES_PER_S)
+            if time.monotonic() > hour + AFTER_MORNING_S:
+                break
+    yield "Longest wait of an application during the morning, through a gateway", f"{longest_ms:.0f} ms"
+
+
+# ---- Open pages ----
+
+def read_events(streams: selectors.BaseSelector, timeout_s: float) -> bool:
+    """Discards what arrives on the event streams within the timeout. Returns whether there was a list among it."""
+    has_list = False
+    for key, _ in streams.select(timeout_s):
+        if not (data := key.data.recv(1 << 20)):
+            raise RuntimeError("the gateway closed an event stream")
+        has_list |= b"event: list" in data
+    return has_list
+
+
+def open_streams(site: Site, territories: list[int], stack: contextlib.ExitStack) -> selectors.BaseSelector:
+    """Opens the event stream of each territory's page of free places, and waits until the lists have arrived."""
+    streams = stack.enter_context(selectors.DefaultSelector())
+    for territory in territories:
+        stream = stack.enter_context(socket.create_connection(("127.0.0.1", site.port)))
+        stream.sendall(f"GET /api/v1/events?territory={territory} HTTP/1.1\r\nHost: a\r\n\r\n".encode())
+        if (status := stream.recv(12, socket.MSG_WAITALL)) != b"HTTP/1.1 200":
+            raise RuntimeError(f"an event stream began with {status + stream.recv(1000)!r}")
+        streams.register(stream, selectors.EVENT_READ, stream)
+        read_events(streams, 0)
+    last_list = time.monotonic()
+    while time.monotonic() < last_list + SILENCE_S:
+        if read_events(streams, SILENCE_S):
+            last_list = time.monotonic()
+    return streams
+
+
+def watch_gateway(site: Site, streams: selectors.BaseSelector, territories: list[int]) -> str:
+    """Returns the gateway's CPU use while it serves the streams and one application for each of the territories."""
+    connection, sent = site.connect(), 0
+    begun, cpu_before = time.monotonic(), cpu_seconds(site.gateway.pid)
+    while (elapsed := time.monotonic() - begun) < OPEN_PAGES_S:
+        read_events(streams, 0.02)
+        if sent < elapsed / OPEN_PAGES_S * len(territories):
+            site.apply(connection, territories[sent])
+            sent += 1
+    return f"{(cpu_seconds(site.gateway.pid) - cpu_before) / elapsed * 1000:.0f} ms/s"
+
+
+def open_pages(store: Store, scale: float) -> Rows:
+    portal.raise_files()
+    with store.site(store.country(scale)) as site, contextlib.ExitStack() as stack:
+        site.start_nodes(EVENING)
+        site.wait_for_checkpoint()
+        site.start_gateway()
+        streams = open_streams(site, draw_territories(scale, PAGE_COUNT), stack)
+        yield f"Gateway's CPU time with {PAGE_COUNT:,} open pages", watch_gateway(site, streams, [])
+        yield (f"The same, with {OPEN_PAGES_WRITES_PER_S} applications a second",
+               watch_gateway(site, streams, draw_territories(scale, OPEN_PAGES_WRITES_PER_S * OPEN_PAGES_S)))
+
+
+# ---- First views ----
+
+def view_pages(store: Store, ledger: pathlib.Path, territories: list[int]) -> list[dict[str, int]]:
+    """Returns for each territory the uncompressed bytes of the first view of each page for families."""
+    sizes = []
+    with store.site(ledger) as site:
+        site.start_nodes(EVENING)
+        site.wait_for_checkpoint()
+        site.start_gateway("--pages", store.build / "portal")
+        for territory in territories:
+            application, _ = site.apply(site.connect(), territory)
+            paths = {name: name for name in ("apply", "check", "help", "how", "receipt")} | {
+                "home": "", "town": f"town/{territory}", "places": f"places/{territory}", "child": f"n/{application}",
+                "queue": f"queue/{territory}/{BIRTH_YEAR}/ordinary"}
+            output = run("node", pathlib.Path(__file__).with_name("first_view.mjs"),
+                         *(f"http://127.0.0.1:{site.port}/ru/{path}" for path in paths.values()))
+            sizes.append(dict(zip(paths, json.loads(output), strict=True)))
+    return sizes
+
+
+def first_view(store: Store, scale: float) -> Rows:
+    village = country_ledger.plan(scale)[-1].number
+    in_country, in_city = view_pages(store, store.country(scale), [village, 1])
+    [alone] = view_pages(store, store.town(scale, village), [village])
+    page = max(in_country, key=lambda name: in_country[name] - alone[name])
+    yield "First view of the page that the country enlarges most", f"{in_country[page] / 1000:,.0f} kB ({page})"
+    yield "The same page where its village is the only territory", f"{alone[page] / 1000:,.0f} kB"
+    page = max(in_city, key=lambda name: in_city[name])
+    yield "First view of the largest page of the largest city", f"{in_city[page] / 1000:,.0f} kB ({page})"
