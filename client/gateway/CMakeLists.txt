@@ -22,7 +22,8 @@ kz_library(kz_gateway
     api/handlers/pseudonyms.c api/handlers/queries.c api/handlers/staff.c api/handlers/subscriptions.c
     api/handlers/known_children.c api/handlers/resting_application.c api/handlers/whatif.c api/handlers/work_list.c
     api/invitation_access.c api/territory_access.c api/handlers/invitation_links.c api/handlers/invitations.c
-    details/directory.c
+    details/directory.c details/search_text.c details/territory_index.c
+    views/territory_list.c views/territory_search.c api/handlers/territories.c
     invitations/file_format.c invitations/invitation.c invitations/store.c views/invitations.c
     http/connections_per_address.c http/cors.c http/ip_address.c http/request.c http/response.c http/server.c
     http/curl_transfers.c

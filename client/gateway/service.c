@@ -19,11 +19,13 @@
 #include "client/gateway/api/router.h"
 #include "client/gateway/config_check.h"
 #include "client/gateway/details/directory.h"
+#include "client/gateway/details/territory_index.h"
 #include "client/gateway/invitations/store.h"
 #include "client/gateway/ipc/client.h"
 #include "client/gateway/pseudonyms/client.h"
 #include "client/gateway/static_files.h"
 #include "client/gateway/views/demand.h"
+#include "client/gateway/views/territory_list.h"
 #include "client/gateway/views/wishless_counts.h"
 #include "client/gateway/whatif/launcher.h"
 #include "client/gateway/witness/submitter.h"
@@ -286,8 +288,11 @@ int kz_serve(const struct kz_gateway_options *options)
                           (uint32_t)options->pseudonyms_a_day);
     kz_rate_limit_set_max(gateway->limits, KZ_LIMIT_APPLICATIONS_OF_ADDRESS,
                           (uint32_t)options->applications_an_hour);
-    for (unsigned i = 0; i < KZ_LANGUAGE_END; i++)
+    gateway->territory_index = kz_territory_index_create();
+    for (unsigned i = 0; i < KZ_LANGUAGE_END; i++) {
         gateway->catalogues[i] = kz_catalogue_open(kz_languages[i]);
+        gateway->territory_lists[i] = kz_territory_list_create();
+    }
     if (kz_event_loop_init(&service.loop, &error) != KZ_OK) {
         kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
         return 1;
@@ -332,8 +337,11 @@ int kz_serve(const struct kz_gateway_options *options)
     kz_whatif_launcher_destroy(gateway->whatif);
     kz_files_close(gateway->pages);
     kz_directory_destroy(gateway->directory);
-    for (unsigned i = 0; i < KZ_LANGUAGE_END; i++)
+    kz_territory_index_destroy(gateway->territory_index);
+    for (unsigned i = 0; i < KZ_LANGUAGE_END; i++) {
         kz_catalogue_close(gateway->catalogues[i]);
+        kz_territory_list_destroy(gateway->territory_lists[i]);
+    }
     (void)uv_loop_close(&service.loop);
     return service.exit_code;
 }

@@ -65,6 +65,8 @@ void kz_reply(struct kz_call *call, unsigned status, json_t *json);
  * cached, so that identical requests can reuse it for a second. If JSON is NULL, the response is
  * the error `not_found`. */
 void kz_reply_public(struct kz_call *call, json_t *json);
+/* Does the same for TEXT, which is serialized JSON. Frees TEXT. */
+void kz_reply_public_text(struct kz_call *call, char *text);
 
 /* Responds with TEXT, which is serialized JSON and is copied. If IS_PUBLIC, the headers allow
  * clients and proxies to cache the response. */

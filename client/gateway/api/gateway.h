@@ -33,6 +33,8 @@ struct kz_population;
 struct kz_pseudonyms;
 struct kz_pseudonym_readiness;
 struct kz_submitter;
+struct kz_territory_index;
+struct kz_territory_list;
 struct kz_whatif_launcher;
 
 enum kz_language { KZ_KAZAKH, KZ_RUSSIAN, KZ_ENGLISH, KZ_LANGUAGE_END };
@@ -75,6 +77,8 @@ struct kz_gateway {
     struct kz_whatif_launcher *whatif;
     struct kz_catalogue *catalogues[KZ_LANGUAGE_END];
     struct kz_details_directory *directory;
+    struct kz_territory_index *territory_index;
+    struct kz_territory_list *territory_lists[KZ_LANGUAGE_END];
     struct kz_write *edits; /* The list of writes that kz_write_begin_edit() has admitted. */
     /* The index and the timestamp of the ledger entry that was last read for a proof. Most proofs
      * need the timestamp of the same entry, so caching it saves a disk read. */

@@ -143,14 +143,18 @@ void kz_reply_cached(struct kz_call *call, const struct kz_cached *cached)
 
 void kz_reply_public(struct kz_call *call, json_t *json)
 {
-    struct kz_gateway *gateway = call->gateway;
-
     if (json == NULL) {
         kz_reply_error(call, "not_found", "no resource has this number");
         return;
     }
     char *text = json_dumps(json, JSON_COMPACT);
     json_decref(json);
+    kz_reply_public_text(call, text);
+}
+
+void kz_reply_public_text(struct kz_call *call, char *text)
+{
+    struct kz_gateway *gateway = call->gateway;
     const struct kz_cached *cached =
         kz_cache_put(gateway->cache, call->request, call->language, uv_now(gateway->loop),
                      kz_mirror_applied(gateway->mirror), text == NULL ? "" : text);

@@ -52,6 +52,8 @@ static const struct route routes[] = {
     {KZ_HTTP_GET, "/api/v1/config", kz_get_config, false},
     {KZ_HTTP_GET, "/api/v1/sentences", kz_get_sentences, true},
     {KZ_HTTP_GET, "/api/v1/territories", kz_get_territories, true},
+    {KZ_HTTP_GET, "/api/v1/territories/search", kz_get_territory_search, true},
+    {KZ_HTTP_GET, "/api/v1/territories/#", kz_get_territory, true},
     {KZ_HTTP_GET, "/api/v1/territories/#/kindergartens", kz_get_kindergartens, true},
     {KZ_HTTP_GET, "/api/v1/territories/#/queues", kz_get_queues, true},
     {KZ_HTTP_GET, "/api/v1/territories/#/joining", kz_get_joining, true},

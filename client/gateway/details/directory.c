@@ -7,6 +7,7 @@
 #include "client/common/process/logger.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/xxh3_hash.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -17,6 +18,7 @@ struct kz_details_directory {
     /* Maps "TERRITORY/KINDERGARTEN/LANGUAGE" to an array of the entry's index, which is 0 for the
      * file, and the localized details. */
     json_t *cache;
+    uint64_t load_count; /* How often the file has been read. */
 };
 
 struct kz_details_directory *kz_directory_create(void)
@@ -51,15 +53,40 @@ bool kz_directory_load_file(struct kz_details_directory *directory, const char *
     }
     json_decref(directory->file);
     directory->file = file;
+    directory->load_count++;
     (void)json_object_clear(directory->cache);
     return true;
+}
+
+json_t *kz_directory_parse(const struct kz_details_directory *directory,
+                           const struct kz_machine *machine, uint32_t territory,
+                           uint32_t kindergarten, bool *out_is_from_file)
+{
+    char problem[KZ_DETAILS_PROBLEM_SIZE];
+    struct kz_text text;
+
+    *out_is_from_file = kz_machine_details(machine, territory, kindergarten, &text) == 0;
+    return *out_is_from_file ? kz_details_find_in_file(directory->file, territory, kindergarten)
+                             : kz_details_parse(text, problem);
+}
+
+uint64_t kz_directory_stamp(const struct kz_details_directory *directory,
+                            const struct kz_machine *machine,
+                            const struct kz_territory_fields *territory)
+{
+    struct kz_text text;
+    uint64_t entry = kz_machine_details(machine, territory->territory, 0, &text);
+    const uint64_t source[] = {territory->territory, entry, entry == 0 ? directory->load_count : 0};
+
+    return kz_hash64(territory->name.bytes, territory->name.size,
+                     kz_hash64(source, sizeof source, 0));
 }
 
 json_t *kz_directory_find(struct kz_details_directory *directory, const struct kz_machine *machine,
                           uint32_t territory, uint32_t kindergarten, const char *language)
 {
-    char problem[KZ_DETAILS_PROBLEM_SIZE];
     char key[32];
+    bool is_from_file = false;
     struct kz_text text;
     json_int_t entry = (json_int_t)kz_machine_details(machine, territory, kindergarten, &text);
 
@@ -69,10 +96,10 @@ json_t *kz_directory_find(struct kz_details_directory *directory, const struct k
     if (cached != NULL && json_integer_value(json_array_get(cached, 0)) == entry)
         return json_array_get(cached, 1);
 
-    json_t *content = entry == 0 ? kz_details_find_in_file(directory->file, territory, kindergarten)
-                                 : kz_details_parse(text, problem);
+    json_t *content =
+        kz_directory_parse(directory, machine, territory, kindergarten, &is_from_file);
     json_t *details =
-        kz_details_localize(content, kz_details_subject_of(kindergarten), language, entry == 0);
+        kz_details_localize(content, kz_details_subject_of(kindergarten), language, is_from_file);
     json_decref(content);
     int failed = json_object_set_new(directory->cache, key, json_pack("[Io]", entry, details));
     KZ_ASSERT(failed == 0);

@@ -30,6 +30,18 @@ bool kz_directory_load_file(struct kz_details_directory *directory, const char *
 json_t *kz_directory_find(struct kz_details_directory *directory, const struct kz_machine *machine,
                           uint32_t territory, uint32_t kindergarten, const char *language);
 
+/* Returns a new reference to the unchecked content for KINDERGARTEN or, if that is 0, for
+ * TERRITORY, or NULL if there is none. It bypasses the cache. */
+json_t *kz_directory_parse(const struct kz_details_directory *directory,
+                           const struct kz_machine *machine, uint32_t territory,
+                           uint32_t kindergarten, bool *out_is_from_file);
+
+/* Returns a hash that changes whenever the number, the name or the details of TERRITORY change. It
+ * parses nothing. */
+uint64_t kz_directory_stamp(const struct kz_details_directory *directory,
+                            const struct kz_machine *machine,
+                            const struct kz_territory_fields *territory);
+
 /* Returns the details as they are stored, for editing. The result is a new object in the schema
  * StoredDetails of openapi.json. */
 json_t *kz_directory_read_stored(const struct kz_details_directory *directory,

@@ -3,6 +3,9 @@
  * completely before they are parsed. */
 #include "client/gateway/http/request.h"
 
+#include "statemachine/base/hex.h"
+#include "statemachine/base/utf8.h"
+
 #include <errno.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -326,6 +329,27 @@ bool kz_http_query_field(const char *query, const char *name, char *out, size_t 
         field += size + (field[size] == '&');
     }
     return false;
+}
+
+bool kz_http_query_text(const char *query, const char *name, char *out, size_t capacity)
+{
+    char text[KZ_HTTP_HEAD_SIZE_MAX] = "";
+    size_t size = 0;
+
+    (void)kz_http_query_field(query, name, text, sizeof text);
+    for (const char *next = text; *next != '\0'; next++) {
+        uint8_t byte = *next == '+' ? ' ' : (uint8_t)*next;
+        if (*next == '%') {
+            if (next[1] == '\0' || !kz_hex_read((char[]){next[1], next[2], '\0'}, &byte, 1))
+                return false;
+            next += 2;
+        }
+        text[size++] = (char)byte;
+    }
+    if (size >= capacity || !kz_utf8_is_printable(text, size)) return false;
+    memcpy(out, text, size);
+    out[size] = '\0';
+    return true;
 }
 
 bool kz_http_query_number(const char *query, const char *name, int64_t min, int64_t max,

@@ -67,6 +67,11 @@ bool kz_http_request_field(const struct kz_http_request *request, const char *na
 /* Does the same for the text QUERY. */
 bool kz_http_query_field(const char *query, const char *name, char *out, size_t capacity);
 
+/* Copies the parameter NAME of QUERY to OUT, decoding %XX and +. An absent parameter gives an empty
+ * string. Returns false if the value is malformed, is not UTF-8, has a control character, or needs
+ * more than CAPACITY bytes with its NUL. */
+bool kz_http_query_text(const char *query, const char *name, char *out, size_t capacity);
+
 /* Reads the parameter NAME of QUERY into VALUE, which is unchanged if the parameter is absent.
  * Returns false unless it is absent, or has only decimal digits and is between MIN and MAX. */
 bool kz_http_query_number(const char *query, const char *name, int64_t min, int64_t max,

@@ -41,22 +41,9 @@ json_t *kz_view_territory(const struct kz_view *view, uint32_t territory)
                   "contacts", contacts);
     /* The details may override the territory's name with a translation. */
     json_t *name = json_object_get(contacts, "name");
-    if (name != NULL) (void)json_object_set(object, "name", name);
+    if (json_is_string(name)) (void)json_object_set(object, "name", name);
     (void)json_object_del(contacts, "name");
     return object;
-}
-
-json_t *kz_view_territories(const struct kz_view *view)
-{
-    struct kz_territory_fields territory;
-    struct kz_policy_fields policy;
-    json_t *list = json_array();
-
-    for (uint32_t ordinal = 1; kz_machine_territory_at(view->machine, ordinal, &territory, &policy);
-         ordinal++)
-        (void)json_array_append_new(list, kz_view_territory(view, territory.territory));
-    return json_pack("{sI so}", "index", (json_int_t)kz_machine_applied(view->machine),
-                     "territories", list);
 }
 
 json_t *kz_view_kindergartens(const struct kz_view *view, uint32_t territory)

@@ -59,7 +59,6 @@ json_t *kz_view_calendar(const struct kz_view *view, uint32_t territory);
 /* ---- Public data ---- */
 
 json_t *kz_view_territory(const struct kz_view *view, uint32_t territory);
-json_t *kz_view_territories(const struct kz_view *view);
 json_t *kz_view_kindergartens(const struct kz_view *view, uint32_t territory);
 json_t *kz_view_queues(const struct kz_view *view, struct kz_wishless_counts *wishless,
                        uint32_t territory);

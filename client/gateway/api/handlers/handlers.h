@@ -15,7 +15,6 @@ void kz_get_metrics(struct kz_call *call);
 void kz_get_openapi(struct kz_call *call);
 void kz_get_config(struct kz_call *call);
 void kz_get_sentences(struct kz_call *call);
-void kz_get_territories(struct kz_call *call);
 void kz_get_kindergartens(struct kz_call *call);
 void kz_get_queues(struct kz_call *call);
 void kz_get_order(struct kz_call *call);
@@ -26,6 +25,11 @@ void kz_get_forecast(struct kz_call *call);
 void kz_get_reminder(struct kz_call *call);
 void kz_get_request(struct kz_call *call);
 void kz_get_cluster(struct kz_call *call);
+
+/* The list of territories, one territory, and the search (territories.c). */
+void kz_get_territories(struct kz_call *call);
+void kz_get_territory(struct kz_call *call);
+void kz_get_territory_search(struct kz_call *call);
 
 /* Children's pseudonyms, for importing an existing queue and for partners (pseudonyms.c). */
 void kz_post_pseudonyms(struct kz_call *call);

@@ -5,6 +5,7 @@
 #include "client/gateway/api/application_details.h"
 #include "client/gateway/api/router.h"
 #include "client/gateway/static_files.h"
+#include "client/gateway/views/territory_search.h"
 #include "statemachine/base/xxh3_hash.h"
 #include "statemachine/record/date.h"
 
@@ -122,39 +123,50 @@ static void write_escaped(const char *text, char out[static DEPARTMENT_SIZE])
 }
 
 /* Writes the name and phone number of TERRITORY's education department. If the territory does not
- * exist, the first territory is used instead. */
+ * exist, a small installation uses its default territory, and a large one writes nothing. */
 static void write_department(const struct kz_view *view, uint32_t territory,
                              char out[static DEPARTMENT_SIZE])
 {
-    struct kz_territory_fields first;
-    struct kz_policy_fields policy;
     const char *name = "";
     const char *phone = "";
     char text[DEPARTMENT_SIZE];
 
     json_t *details = kz_view_territory(view, territory);
-    if (details == NULL && kz_machine_territory_at(view->machine, 1, &first, &policy))
-        details = kz_view_territory(view, first.territory);
+    if (details == NULL) details = kz_view_territory(view, kz_view_default_territory(view));
     (void)json_unpack(details, "{s{s?s s?s}}", "contacts", "department", &name, "phone", &phone);
     (void)snprintf(text, sizeof text, "%s %s", name, phone);
     write_escaped(text, out);
     json_decref(details);
 }
 
+/* Returns the territory that the page at PATH is about, or 0. The first number in the path is an
+ * application on the pages `receipt` and `check`, and a territory on the others. */
+static uint32_t territory_of_page(const struct kz_view *view, const char *path)
+{
+    struct kz_application_view application;
+    const char *digit = strpbrk(path, "123456789");
+    uint64_t number = digit == NULL ? 0 : strtoull(digit, NULL, 10);
+
+    if (strstr(path, "/receipt/") == NULL && strstr(path, "/check/") == NULL)
+        return number > UINT32_MAX ? 0 : (uint32_t)number;
+    return kz_machine_application(view->machine, number, &application) ? application.queue.territory
+                                                                       : 0;
+}
+
 /* Responds with FILE. In an HTML page, first fills in the contact details of a territory's
- * education department. The territory's ID is the first number in the URL path, if there is one.
- * The page that shows an application's queue position is served by another function. */
+ * education department. The page that shows an application's queue position is served by another
+ * function. */
 static void serve_page(struct kz_call *call, const struct kz_file *file, unsigned status)
 {
     char department[DEPARTMENT_SIZE];
-    const char *digit = strpbrk(call->request->path, "123456789");
 
     if (strncmp(file->type, "text/html", 9) != 0 || !kz_call_is_mirror_ready(call)) {
         serve_file(call, file, status);
         return;
     }
     const struct kz_view view = kz_call_view(call);
-    write_department(&view, digit == NULL ? 0 : (uint32_t)strtoul(digit, NULL, 10), department);
+    uint32_t territory = status == 200 ? territory_of_page(&view, call->request->path) : 0;
+    write_department(&view, territory, department);
     serve_filled(call, file, status, &(struct placeholder){DEPARTMENT, department}, 1);
 }
 

@@ -130,12 +130,6 @@ void kz_get_request(struct kz_call *call)
 
 /* ---- Territories and queues ---- */
 
-void kz_get_territories(struct kz_call *call)
-{
-    const struct kz_view view = kz_call_view(call);
-    kz_reply_public(call, kz_view_territories(&view));
-}
-
 void kz_get_kindergartens(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);

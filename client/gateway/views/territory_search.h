@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Builds the response to a search for territories. */
+#ifndef KZ_VIEWS_TERRITORY_SEARCH_H
+#define KZ_VIEWS_TERRITORY_SEARCH_H
+
+#include "client/gateway/details/territory_index.h"
+#include "client/gateway/views/view.h"
+
+/* The default size of a page. An installation whose open territories fit on one page is "small":
+ * the portal lists them instead of searching, and starts with the first one. */
+#define KZ_TERRITORY_PAGE     20
+#define KZ_TERRITORY_PAGE_MAX 100
+
+/* Returns up to LIMIT matches of QUERY, starting at position FIRST, counted from 1. */
+json_t *kz_view_territory_search(const struct kz_view *view, struct kz_territory_index *index,
+                                 const struct kz_territory_query *query, uint32_t first,
+                                 uint32_t limit);
+
+/* Returns the number of the territory with which a small installation's pages start, or 0 if the
+ * installation is large or empty. */
+uint32_t kz_view_default_territory(const struct kz_view *view);
+
+#endif
