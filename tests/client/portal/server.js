@@ -40,6 +40,27 @@ function complete(html, number, answers) {
     .replace("<!--kezek:data-->", `<script type="application/json" id="first">${JSON.stringify(data)}</script>`);
 }
 
+/** Answers the routes for one territory and for the search from LIST, the answer to `territories`. */
+function fromTerritories(path, list) {
+  const [, wanted, query] = /^territories\/(\d+|search)(?:\?(.*))?$/.exec(path);
+  const all = list?.territories;
+  if (!all) return list;
+  if (wanted !== "search") return all.find(({ territory }) => territory === Number(wanted));
+  const { text = "", among, first = 1, limit = 20 } = Object.fromEntries(new URLSearchParams(query));
+  const describe = ({ territory, name, contacts: { district, region } }) => ({ territory, name, district, region });
+  const towns = all
+    .filter(({ territory }) => !among || among.split(",").includes(String(territory)))
+    .map((town) => {
+      const successor = all.find(({ territory }) => territory === town.contacts.closed?.merged_into);
+      return { ...describe(town), closed: !!town.contacts.closed, successor: successor && describe(successor) };
+    })
+    .sort((a, b) => a.closed - b.closed);
+  const matches = towns.filter(({ name, district }) => `${name} ${district}`.toLowerCase().includes(text.toLowerCase()));
+  const end = Number(first) - 1 + Number(limit);
+  const counts = { total: towns.length, open: towns.filter(({ closed }) => !closed).length, count: matches.length };
+  return { index: list.index, ...counts, next: end < matches.length ? end + 1 : null, territories: matches.slice(first - 1, end) };
+}
+
 /** Public answers may be kept for `max_age` seconds. The gateway says one, but a slow machine needs longer for a page. */
 async function answer(request, response, path, answers) {
   if (path.startsWith("events")) {
@@ -48,8 +69,11 @@ async function answer(request, response, path, answers) {
   }
   let body = "";
   for await (const chunk of request) body += chunk;
-  const found = answers[path] ?? answers[path.split("?")[0]];
-  const given = typeof found === "function" ? await found({ ...request, headers: request.headers, body }) : found;
+  const own = answers[path] ?? answers[path.split("?")[0]];
+  const isDerived = own === undefined && /^territories\/(\d+|search)(\?|$)/.test(path);
+  const found = isDerived ? answers.territories : own;
+  const answered = typeof found === "function" ? await found({ ...request, headers: request.headers, body }) : found;
+  const given = isDerived ? fromTerritories(path, answered) : answered;
   const { status = given === undefined ? 404 : 200, headers, body: value = given ?? { type: "not_found", title: "?", status: 404 } } =
     given?.status && given.body ? given : {};
   response.writeHead(status, {

@@ -7,6 +7,8 @@ import { birthOf, isAdult, readIin } from "../data/iin";
 /** What the family answers, a question a screen. */
 export interface Answers {
   territory?: number;
+  /** The territory's name as it was chosen, for the summary when there is no network. */
+  place?: string;
   iin: string;
   year?: number;
   /** The year that the family has confirmed, though the number has another one. */

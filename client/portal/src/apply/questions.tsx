@@ -4,10 +4,11 @@ import { apply } from "words/families";
 
 import type { Territory } from "../data/answers";
 import { birthOf, isAdult, readIin } from "../data/iin";
+import { fullName, type Towns } from "../data/territories";
 import { yearsOffered } from "../data/years";
 import { Choice, Field } from "../parts/field";
+import { TownChooser } from "../parts/towns";
 import { fullDate } from "../words/dates";
-import { byName } from "../words/names";
 import { begin, t } from "../words/say";
 import { type Answers, digitsOf, isOddYear, type Wrong } from "./answers";
 
@@ -19,17 +20,17 @@ interface QuestionProps {
 
 const errorOf = (errors: Wrong[], id: string) => errors.find((error) => error.id === id)?.text;
 
-export function Town({ answers, errors, onAnswer, towns }: QuestionProps & { towns: Territory[] }) {
+export function Town({ answers, errors, onAnswer, towns }: QuestionProps & { towns: Towns }) {
   return (
     <>
-      <Choice
+      <TownChooser
+        towns={towns}
         id="town"
         label={apply.town}
         value={answers.territory}
-        options={[...towns].sort((a, b) => byName(a.name, b.name)).map(({ territory, name }) => ({ value: territory, label: name }))}
-        onChange={(territory) => onAnswer({ territory })}
+        onChange={(territory, town) => onAnswer({ territory, place: fullName(town.name, town) })}
         error={errorOf(errors, "town")}
-        wide
+        buttons
       />
       <p class="quiet">{apply.town_hint}</p>
     </>
@@ -43,7 +44,7 @@ export function Iin({ answers, errors, onAnswer, town }: QuestionProps & { town?
   const adult = isWhole && isAdult(digits) ? apply.iin_adult : undefined;
   const birth = birthOf(digits);
   const named = town?.contacts.birth_years;
-  const years = yearsOffered(town?.now ?? "2026", named);
+  const years = yearsOffered(town?.now ?? new Date().toISOString(), named);
   const offered = (year?: number) => years.find((it) => it === year);
   const change = (iin: string) => onAnswer({ iin, year: readIin(iin) ? offered(birthOf(digitsOf(iin)).year) : undefined });
   return (

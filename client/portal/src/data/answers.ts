@@ -51,6 +51,29 @@ export interface Territories {
   territories: Territory[];
 }
 
+/** A territory as a search describes it. */
+export interface Town {
+  territory: number;
+  name: string;
+  district?: string;
+  region?: string;
+  closed: boolean;
+  /** The open territory into which a closed one was merged. */
+  successor?: Pick<Town, "territory" | "name" | "district" | "region">;
+  /** Up to two names. It is present only if name, district and region do not identify the territory. */
+  kindergartens?: string[];
+}
+
+export interface TownPage {
+  /** The number of all territories, and of those that take applications. */
+  total: number;
+  open: number;
+  /** The number of matches on all pages. */
+  count: number;
+  next: number | null;
+  territories: Town[];
+}
+
 export interface Waiting {
   owed: number;
   out_of_turn: number;

@@ -97,17 +97,21 @@ export function useAsk<T>(path: string | null, question: Question = {}, first?: 
   const last = useRef(0);
   const latest = useRef(question);
   latest.current = question;
+  // Effects run after painting, so the answer for an earlier path can arrive before the next question is sent.
+  const latestPath = useRef(path);
+  latestPath.current = path;
 
   const again = useCallback(() => {
     if (path === null) return;
     const turn = ++last.current;
+    const isLatest = () => turn === last.current && path === latestPath.current;
     ask<T>(path, { ...latest.current, isAgain: turn > 1 }).then(
       (answer) => {
-        if (turn !== last.current) return;
+        if (!isLatest()) return;
         setValue(answer);
         setProblem(undefined);
       },
-      (error) => turn === last.current && setProblem(error),
+      (error) => isLatest() && setProblem(error),
     );
   }, [path, question.code, question.authorize]);
 

@@ -10,17 +10,46 @@ export function recall<T>(name: string): T | undefined {
   }
 }
 
-/** Without a value, it is forgotten. Returns: whether it outlives the page. */
-export function keep(name: string, value?: unknown): boolean {
-  unkept.delete(name);
+/** The names of copies of public responses begin with this. They are removed whenever space is needed. */
+const COPY = "seen.";
+
+/** Stores TEXT, or removes NAME if there is none. Returns false if the browser refuses. */
+function write(name: string, text?: string): boolean {
   try {
-    if (value === undefined) localStorage.removeItem(`kezek.${name}`);
-    else localStorage.setItem(`kezek.${name}`, JSON.stringify(value));
+    if (text === undefined) localStorage.removeItem(`kezek.${name}`);
+    else localStorage.setItem(`kezek.${name}`, text);
     return true;
   } catch {
-    if (value !== undefined) unkept.set(name, JSON.stringify(value));
     return false;
   }
+}
+
+/** Like write(), but removes all copies if the storage is full, so that they never take the space of a family's code. */
+function writeWithRoom(name: string, text?: string): boolean {
+  if (write(name, text)) return true;
+  for (const copy of namesOf(COPY)) write(copy);
+  return write(name, text);
+}
+
+/** Without a value, it is forgotten. Returns: whether it outlives the page. */
+export function keep(name: string, value?: unknown): boolean {
+  const text = value === undefined ? undefined : JSON.stringify(value);
+  const isKept = writeWithRoom(name, text);
+  if (isKept || text === undefined) unkept.delete(name);
+  else unkept.set(name, text);
+  return isKept;
+}
+
+/** Keeps a copy of a public response, if there is room for it. */
+export function keepCopy(name: string, value: unknown): void {
+  writeWithRoom(COPY + name, JSON.stringify(value));
+}
+
+export const recallCopy = <T>(name: string): T | undefined => recall<T>(COPY + name);
+
+/** Removes the lists of all territories that earlier releases kept, which can have megabytes. */
+export function forgetOldCopies(): void {
+  for (const name of namesOf("towns.")) write(name);
 }
 
 /** Whether the browser has refused to keep something. */

@@ -1,31 +1,67 @@
 // SPDX-License-Identifier: Apache-2.0
+/** The territories that a page shows. A country has thousands, so a page asks only for one, or for one page of them. */
 import { language } from "calendar";
 
-import type { Territories, Territory } from "./answers";
-import { type Asked, useAsk } from "./ask";
+import type { Territories, Territory, Town, TownPage } from "./answers";
+import { type Asked, type Question, useAsk } from "./ask";
+import { useKept } from "./kept";
 import { keep, recall } from "./store";
 
-const NAME = `towns.${language}`;
+/** Returns all territories. Only staff pages still use it. */
+export const useTerritories = (): Asked<Territories> => useAsk<Territories>("territories");
 
-/** The towns, at once as this phone last saw them, then as they are. */
-export function useTerritories(needed = true): Asked<Territories> {
-  const asked = useAsk<Territories>(needed ? "territories" : null, {}, recall<Territories>(NAME));
-  if (asked.value) keep(NAME, asked.value);
-  return asked;
+/** Returns the territory NUMBER, first as this phone last saw it and then as it is. Requests nothing without a number. */
+export function useTerritory(number?: number, question?: Question): Asked<Territory> {
+  return useKept<Territory>(number ? `territories/${number}` : null, `territory.${language}.${number}`, question);
 }
 
-/** Returns the TOWNS among which a family chooses: those that take applications, and the one that is SHOWN. */
-export const townsOffered = (towns: Territory[], shown?: Territory): Territory[] =>
-  towns.filter(({ territory, contacts }) => !contacts.closed || territory === shown?.territory);
+interface TownsOptions {
+  /** Limits the choice to these territories, at most 200. */
+  among?: number[];
+  /** Also offers territories that take no applications. */
+  withClosed?: boolean;
+  isNeeded?: boolean;
+}
+
+export interface Towns extends Asked<TownPage> {
+  /** All that can be chosen, if they fit on one page. It is undefined in a large installation, and until that is known. */
+  few?: Town[];
+  withClosed: boolean;
+  /** The path of a search among these territories, without the value of `text`. */
+  search: string;
+}
+
+/** Returns the first page of territories, which says whether the installation is small. */
+export function useTowns({ among, withClosed = false, isNeeded = true }: TownsOptions = {}): Towns {
+  const search = `territories/search?${among ? `among=${among.join()}&` : ""}text=`;
+  const asked = useKept<TownPage>(isNeeded ? search : null, `territories.${language}${among ? ".among" : ""}`);
+  const page = asked.value;
+  // If every town is closed, the form still leads to the gateway's explanation.
+  const isAll = withClosed || page?.open === 0;
+  const listed = page?.territories.filter(({ closed }) => isAll || !closed);
+  const few = page && listed?.length === (isAll ? page.total : page.open) ? listed : undefined;
+  return { ...asked, few, withClosed, search };
+}
 
 /** Remembers which town this phone's families live in. */
-export const chooseTown = (territory: number) => keep("town", territory);
+export const chooseTown = (territory: number): boolean => keep("town", territory);
 
-/** The town that the page is about, else this phone's, else the first one. TOWNS are asked for when they are not given. */
-export function useTerritory(given?: Territory, towns?: Territory[]): Territory | undefined {
-  const asked = useTerritories(given === undefined && towns === undefined);
-  if (given) return given;
-  const all = towns ?? asked.value?.territories ?? [];
-  const town = recall<number>("town");
-  return all.find(({ territory }) => territory === town) ?? all[0];
+export const chosenTown = (): number | undefined => recall<number>("town");
+
+/** Returns this phone's town. Without one, a small installation uses its first town, and a large one uses none. */
+export function useHomeTown(isNeeded = true): Asked<Territory> & { isLoading: boolean } {
+  const number = isNeeded ? chosenTown() : undefined;
+  const chosen = useTerritory(number);
+  const isMissing = isNeeded && (!number || chosen.problem?.status === 404);
+  const towns = useTowns({ isNeeded: isMissing });
+  const first = useTerritory(towns.few?.[0]?.territory);
+  const home = isMissing ? first : chosen;
+  const awaited = isMissing && !towns.few?.length ? towns : home;
+  return { ...home, isLoading: isNeeded && !awaited.value && !awaited.problem };
 }
+
+/** Returns "district, region", as far as they are known. */
+export const areaOf = ({ district, region }: Pick<Town, "district" | "region">): string => [district, region].filter(Boolean).join(", ");
+
+/** Returns "name, district, region". */
+export const fullName = (name: string, area: Pick<Town, "district" | "region">): string => [name, areaOf(area)].filter(Boolean).join(", ");

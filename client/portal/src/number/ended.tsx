@@ -8,7 +8,7 @@ import { ended as words } from "words/families";
 import type { Application, Territory } from "../data/answers";
 import { allChildren, type Child, childOf, keepChild } from "../data/children";
 import { keep } from "../data/store";
-import { useTerritories } from "../data/territories";
+import { useTerritory } from "../data/territories";
 import { Button } from "../parts/button";
 import { Frame } from "../parts/frame";
 import { fullDate } from "../words/dates";
@@ -31,7 +31,7 @@ function carryOver({ application, code, name }: Child, number: number): void {
 
 export function Ended({ application, town, child }: EndedProps): VNode {
   const { reason, territory, application: successor } = application.ending!;
-  const newTown = useTerritories(!!territory).value?.territories.find((one) => one.territory === territory);
+  const newTown = useTerritory(territory ?? undefined).value;
   return (
     <Frame
       territory={newTown ?? town}

@@ -16,7 +16,7 @@ import { drawCode, hashCode } from "../data/code";
 import type { Config } from "../data/config";
 import { applicationsSent, APPLY, deliver, giveUp, keepWritten, useSending, type Written } from "../data/sending";
 import { isForgetful } from "../data/store";
-import { chooseTown, townsOffered, useTerritories } from "../data/territories";
+import { chooseTown, fullName, type Towns, useTerritory, useTowns } from "../data/territories";
 import { KEPT_MS, leaveFor, useTyped } from "../data/typed";
 import { yearsOffered } from "../data/years";
 import { Button } from "../parts/button";
@@ -45,7 +45,7 @@ function rowsOf(answers: Answers, questions: Question[], town?: Territory): Row[
   const at = (name: Question) => questions.indexOf(name);
   const spaced = (iin: string) => `${digitsOf(iin).slice(0, 6)} ${digitsOf(iin).slice(6)}`;
   return [
-    { name: apply.town, value: town?.name ?? "", step: at("town") },
+    { name: apply.town, value: town ? fullName(town.name, town.contacts) : (answers.place ?? ""), step: at("town") },
     { name: apply.iin, value: spaced(answers.iin), step: at("iin") },
     { name: apply.year, value: String(answers.year), step: at("iin") },
     ...(answers.parent ? [{ name: apply.parent, value: spaced(answers.parent), step: at("iin") }] : []),
@@ -58,9 +58,7 @@ export function Page() {
 }
 
 function Apply() {
-  const all = useTerritories().value?.territories ?? [];
-  // If every town is closed, the form still leads to the gateway's explanation.
-  const towns = townsOffered(all).length > 0 ? townsOffered(all) : all;
+  const towns = useTowns();
   const config = useAsk<Config>("config").value;
   const [typed, setAnswers] = useTyped("answers", NOTHING);
   const [wanted, goTo] = useStep();
@@ -79,16 +77,19 @@ function Apply() {
   }, [typed, wanted]);
 
   // Where there is one town, nobody is asked for it.
-  const isOne = towns.length === 1;
-  const questions: Question[] = isOne ? ["iin", "kind"] : ["town", "iin", "kind"];
+  const only = towns.few?.length === 1 ? towns.few[0] : undefined;
+  const questions: Question[] = only ? ["iin", "kind"] : ["town", "iin", "kind"];
   // Until the configuration arrives after a reload, a parent's number that was already typed shows that it is needed.
   const needsParent = config ? config.population_check?.parent : typed.parent !== undefined;
-  const wasClosed = all.some((one) => one.territory === typed.territory && !towns.includes(one));
-  const townNumber = (wasClosed ? undefined : typed.territory) ?? (isOne ? towns[0].territory : undefined);
-  const town = towns.find(({ territory }) => territory === townNumber);
+  const asked = useTerritory(only?.territory ?? typed.territory);
+  // The chosen town may have been closed since.
+  const isGone = towns.few ? !towns.few.some(({ territory }) => territory === typed.territory) : asked.isAnswered && !!asked.value?.contacts.closed;
+  const townNumber = only?.territory ?? (isGone ? undefined : typed.territory);
+  const town = townNumber ? asked.value : undefined;
   const answers = {
     ...typed,
     territory: townNumber,
+    place: only?.name ?? typed.place,
     // A year that was chosen for another town may not be offered in this one.
     year: town ? yearsOffered(town.now, town.contacts.birth_years).find((year) => year === typed.year) : typed.year,
     parent: needsParent ? (typed.parent ?? "") : undefined,
@@ -135,7 +136,7 @@ function Apply() {
   };
   return (
     <Frame
-      territory={town}
+      territory={town ?? (towns.few ? undefined : null)}
       band={
         <>
           <Heading step={step} all={questions.length + 1} title={question ? TITLES[question] : apply.check} onBack={() => goTo(step - 1)} />
@@ -143,7 +144,7 @@ function Apply() {
           {question ? (
             <Ask
               key={question}
-              {...{ question, answers, towns }}
+              {...{ question, answers, towns, town }}
               onAnswer={(answer) => {
                 if (step < wanted) goTo(step); // Forgotten answers are asked for again, one by one.
                 setAnswers({ ...answers, ...answer });
@@ -187,13 +188,14 @@ function Heading({ step, all, title, onBack }: { step: number; all: number; titl
 interface AskProps {
   question: Question;
   answers: Answers;
-  towns: Territory[];
+  towns: Towns;
+  town?: Territory;
   onAnswer: (answer: Partial<Answers>) => void;
   onDone: () => void;
 }
 
 /** One question. It lets nobody go on with a wrong answer. */
-function Ask({ question, answers, towns, onAnswer, onDone }: AskProps) {
+function Ask({ question, answers, towns, town, onAnswer, onDone }: AskProps) {
   const { errors, isRight } = useErrors(findErrors(question, answers));
   const next = (event: Event) => {
     event.preventDefault();
@@ -204,7 +206,7 @@ function Ask({ question, answers, towns, onAnswer, onDone }: AskProps) {
     <form class="card" onSubmit={next} noValidate>
       <Errors errors={errors} />
       {question === "town" && <Town {...asked} towns={towns} />}
-      {question === "iin" && <Iin {...asked} town={towns.find(({ territory }) => territory === answers.territory)} />}
+      {question === "iin" && <Iin {...asked} town={town} />}
       {question === "kind" && <Group {...asked} />}
       <Button filled>{button.continue}</Button>
     </form>

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { language } from "calendar";
-import { help, how, privileges, receipt } from "words/families";
+import { help, how, privileges, receipt, town_search } from "words/families";
 
 import { useRules } from "../data/config";
-import { useTerritory } from "../data/territories";
 import { Button } from "../parts/button";
 import { Frame } from "../parts/frame";
+import { useTownQuestion } from "../parts/homeTown";
 import { address } from "../words/say";
 
 export const title = help.title;
@@ -13,7 +13,7 @@ export const title = help.title;
 const PRIVILEGES = ["service", "large", "disability", "orphan", "needs"] as const;
 
 export function Page() {
-  const town = useTerritory();
+  const { town, question } = useTownQuestion(town_search.for_help);
   const { department, phone, address: place, hours, url } = town?.contacts ?? {};
   const code = <a href={`/${language}/receipt`}>{receipt.enter}</a>;
   const rules = useRules();
@@ -39,10 +39,11 @@ export function Page() {
         ];
   return (
     <Frame
-      territory={town}
+      territory={town ?? null}
       band={
         <>
           <h1>{help.title}</h1>
+          {question}
           {department && (
             <section class="card">
               <h2>{department}</h2>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The queue on one page, with the figures of this phone's town. */
 import { language } from "calendar";
-import { how } from "words/families";
+import { how, town_search } from "words/families";
 
-import { useTerritory } from "../data/territories";
 import { Frame } from "../parts/frame";
+import { useTownQuestion } from "../parts/homeTown";
 import { t } from "../words/say";
 
 export const title = how.title;
@@ -26,7 +26,7 @@ const USUAL = {
 };
 
 export function Page() {
-  const town = useTerritory();
+  const { town, question } = useTownQuestion(town_search.for_rules);
   const settings = town?.settings ?? USUAL;
   const { evening, morning, first_priority: a, general: b, access_days, access_unit, stop_list_days, unused_limit } = settings;
   const isByWishes = settings.by_wishes;
@@ -61,10 +61,11 @@ export function Page() {
   ];
   return (
     <Frame
-      territory={town}
+      territory={town ?? null}
       band={
         <>
           <h1>{how.title}</h1>
+          {question}
           <ul class="days hours">
             <li>
               <b>{evening}</b> {how.list}

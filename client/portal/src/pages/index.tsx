@@ -4,48 +4,58 @@ import { useState } from "preact/hooks";
 import { button, ending, frame, listed, network, places, state } from "words";
 import { home } from "words/families";
 
-import type { Bulletins, List, Territory } from "../data/answers";
+import type { Bulletins, List } from "../data/answers";
 import { allChildren, type Child, useChild } from "../data/children";
 import { useKept } from "../data/kept";
 import { applicationsSent, useNews } from "../data/sending";
-import { chooseTown, townsOffered, useTerritories, useTerritory } from "../data/territories";
+import { chooseTown, chosenTown, type Towns, useTerritory, useTowns } from "../data/territories";
 import { Change, Large } from "../number/number";
 import { Button, Way } from "../parts/button";
 import { ClosedTown } from "../parts/closedTown";
 import { Find } from "../parts/find";
 import { Frame, NextHour } from "../parts/frame";
 import { Icon } from "../parts/icons";
-import { Select } from "../parts/select";
+import { TownChooser } from "../parts/towns";
 import { When } from "../parts/when";
 import { dayWeekday, nearTime } from "../words/dates";
 import { begin, count, rich, t } from "../words/say";
 
 export const title = home.title;
 
-export function Page() {
-  const towns = useTerritories().value?.territories ?? [];
-  const own = allChildren();
+/** Returns the number of the town that the page shows. A large installation shows none until the family has chosen one. */
+function townShown({ few }: Towns, own: Child[]): number | undefined {
+  const ours = own.flatMap(({ seen }) => (seen && !seen.ending ? [seen.territory] : []));
+  const wanted = chosenTown() ?? ours[0];
+  if (!few || ours.includes(wanted)) return wanted;
   // A phone whose children are not in a closed town starts with an open one.
-  const offered = townsOffered(towns, towns.find(({ territory }) => own.some(({ seen }) => seen?.territory === territory && !seen.ending)));
-  const town = useTerritory(undefined, offered.length > 0 ? offered : towns);
+  return (few.find(({ territory }) => territory === wanted) ?? few[0])?.territory;
+}
+
+export function Page() {
+  const towns = useTowns();
+  const own = allChildren();
+  const number = townShown(towns, own);
+  const { value: town, problem } = useTerritory(number);
+  const suffix = number ? `/${number}` : "";
+  const hasChoice = towns.few ? towns.few.length > 1 && own.length === 0 : towns.value !== undefined;
   const waiting = applicationsSent();
   const [, draw] = useState({});
   useNews(() => draw({}));
-  const bulletins = useKept<Bulletins>(town ? `bulletins?territory=${town.territory}` : null);
+  const bulletins = useKept<Bulletins>(number ? `bulletins?territory=${number}` : null);
   const lists = bulletins.problem ? [] : (bulletins.value?.lists ?? []); // Old places are not "open now".
-  const queues = own.flatMap(({ seen }) => (seen && seen.territory === town?.territory ? [seen] : []));
+  const queues = own.flatMap(({ seen }) => (seen && seen.territory === number ? [seen] : []));
   /** A family's places are those of its children's queues. */
   const isOurs = ({ birth_year, kind }: List) =>
     queues.length === 0 || queues.some((queue) => queue.birth_year === birth_year && queue.kind === kind);
   const free = (state: List["state"]) => lists.reduce((sum, list) => sum + (list.state === state && isOurs(list) ? list.free : 0), 0);
   return (
     <Frame
-      territory={town}
+      territory={town ?? null}
       band={
         <>
           <h1>{home.title}</h1>
           {own.map((child) => (
-            <ChildCard key={child.application} child={child} towns={towns} isOne={own.length === 1} />
+            <ChildCard key={child.application} child={child} isOne={own.length === 1} />
           ))}
           {waiting.map((name) => (
             <a key={name} class="card child" href={`/${language}/apply`}>
@@ -56,13 +66,13 @@ export function Page() {
             </a>
           ))}
           {own.length + waiting.length === 0 && <Join />}
-          <ClosedTown town={town} towns={towns} />
-          {town && offered.length > 1 && own.length === 0 && (
-            <Select
+          <ClosedTown town={town} />
+          {hasChoice && (
+            <TownChooser
+              towns={towns}
               id="town"
               label={frame.town}
-              value={town.territory}
-              options={offered.map(({ territory, name }) => ({ value: territory, label: name }))}
+              value={problem?.status === 404 ? undefined : number}
               onChange={(territory) => {
                 chooseTown(territory);
                 draw({});
@@ -82,7 +92,7 @@ export function Page() {
       }
     >
       <div class="rows open">
-        <Way icon="list" href={`/${language}/places/${town?.territory ?? 1}`} detail={free("open") > 0 ? t(home.open, { n: free("open") }) : home.places}>
+        <Way icon="list" href={`/${language}/places${suffix}`} detail={free("open") > 0 ? t(home.open, { n: free("open") }) : home.places}>
           {button.places}
         </Way>
         {own.length + waiting.length > 0 && (
@@ -99,7 +109,7 @@ export function Page() {
         <Way icon="help" href={`/${language}/help`}>
           {home.help}
         </Way>
-        <Way icon="search" href={`/${language}/town/${town?.territory ?? 1}`}>
+        <Way icon="search" href={`/${language}/town${suffix}`}>
           {home.town}
         </Way>
       </div>
@@ -120,9 +130,9 @@ function Join() {
 }
 
 /** A child is known by the name that the family gave it, or, if there are several, by its application's number. */
-function ChildCard({ child, towns, isOne }: { child: Child; towns: Territory[]; isOne: boolean }) {
+function ChildCard({ child, isOne }: { child: Child; isOne: boolean }) {
   const { value, problem } = useChild(child);
-  const town = towns.find(({ territory }) => territory === value?.territory)?.name ?? "";
+  const town = useTerritory(value?.territory).value?.name ?? "";
   const transfer = value?.family?.transfer;
   const last = transfer?.last_day ?? value?.family?.last_day ?? value?.last_day;
   return (

@@ -9,7 +9,7 @@ import type { Application, Changes, Forecast, Territory } from "../data/answers"
 import { type Problem, useAsk } from "../data/ask";
 import { type Child, childOf, keepChild, takeCode } from "../data/children";
 import { useLive } from "../data/live";
-import { chooseTown, useTerritories } from "../data/territories";
+import { chooseTown, useTerritory } from "../data/territories";
 import { Acts } from "../number/acts";
 import { useFamily, useForms } from "../number/family";
 import { LastMove } from "../number/moves";
@@ -120,8 +120,8 @@ function Position() {
   const [most, setMost] = useState(LINES);
   const changes = useAsk<Changes>(number > 0 ? `applications/${number}/changes?causes=2${from}` : null, { code: childOf(number)?.code }, first?.changes);
   const { child, application, problem, again } = useApplication(opened, changes.again);
-  const towns = useTerritories(!first?.territory).value?.territories;
-  const town = first?.territory ?? towns?.find(({ territory }) => territory === application?.territory);
+  const loaded = useTerritory(first?.territory ? undefined : application?.territory).value;
+  const town = first?.territory ?? loaded;
   const forms = useForms(!!application?.ending);
 
   if (!application) {

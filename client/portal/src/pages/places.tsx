@@ -13,10 +13,9 @@ import { useKindergartens } from "../data/kindergartens";
 import { mayTake } from "../data/lists";
 import { useLive } from "../data/live";
 import { useSending } from "../data/sending";
-import { chooseTown, useTerritories } from "../data/territories";
 import { Failed } from "../parts/failed";
 import { Frame } from "../parts/frame";
-import { Towns } from "../parts/towns";
+import { usePageTown } from "../parts/pageTown";
 import { Claim } from "../places/claim";
 import { Door } from "../places/door";
 import { useFilter } from "../places/filter";
@@ -36,20 +35,15 @@ export const title = places.title;
 const ORDER: List["state"][] = ["published", "priority", "open"];
 
 export function Page() {
-  const [number] = useState(() => (typeof location === "undefined" ? 0 : Number(location.pathname.split("/")[3]) || 1));
-  const towns = useTerritories().value?.territories ?? [];
-  const town = towns.find(({ territory }) => territory === number);
+  const { number, asked: territory, choice } = usePageTown("places", children().length > 0);
+  const town = territory.value;
   const asked = useKept<Bulletins>(number ? `bulletins?territory=${number}` : null);
   const answer = asked.value;
   useLive<Bulletins>(answer ? `territory=${number}` : null, "list", asked.take, asked.again);
-  useEffect(() => {
-    if (town) chooseTown(number);
-  }, [town]);
 
-  const choice = <Towns towns={towns} town={town} page="places" onTown={() => location.reload()} />;
-  if (answer) return <Places town={town} answer={answer} asked={asked} choice={choice} />;
+  if (answer) return <Places key={number} town={town} answer={answer} asked={asked} choice={choice} />;
   return (
-    <Frame territory={town} band={<h1>{places.title}</h1>}>
+    <Frame territory={town ?? null} band={<h1>{places.title}</h1>}>
       <Failed {...asked} />
       {choice}
     </Frame>
@@ -108,7 +102,7 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
   const { fields, fitting, isAll } = useFilter(kindergartens.filter(({ kindergarten }) => listed.has(kindergarten)));
   return (
     <Frame
-      territory={town}
+      territory={town ?? null}
       band={
         <>
           <h1>{places.title}</h1>
@@ -126,7 +120,7 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
         </>
       }
     >
-      {children().length === 0 && choice}
+      {choice}
       <p class="paper">{t(queues.queue, { year: String(year), kind: kinds[kind] })}</p>
       <Children {...{ offered, child }} onChange={(application) => change({ ...whose, application })} />
       <Queues

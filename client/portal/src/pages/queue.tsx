@@ -10,7 +10,7 @@ import type { Application, Kind, Order } from "../data/answers";
 import { useAsk } from "../data/ask";
 import { useKept } from "../data/kept";
 import { readNumber } from "../data/number";
-import { useTerritories } from "../data/territories";
+import { useTerritory } from "../data/territories";
 import { useTyped } from "../data/typed";
 import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
@@ -50,7 +50,7 @@ export function Page() {
 
 function Queue() {
   const [{ territory, birth_year, kind, first, application }] = useState(readAddress);
-  const town = useTerritories().value?.territories.find((known) => known.territory === territory);
+  const town = useTerritory(territory).value;
   const searched = useAsk<Application>(application ? `applications/${application}` : null);
   const found = searched.value;
   const isHere =
@@ -64,7 +64,7 @@ function Queue() {
   const queue = t(words.of, { town: town?.name ?? "", year: String(birth_year), kind: kinds[kind] });
   return (
     <Frame
-      territory={town}
+      territory={town ?? (asked.problem ? undefined : null)}
       band={
         <>
           <p class="quiet">

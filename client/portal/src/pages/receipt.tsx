@@ -10,7 +10,7 @@ import type { Application, Territory } from "../data/answers";
 import type { Problem } from "../data/ask";
 import { type Child, childOf, keepChild, takeCode, useChild } from "../data/children";
 import { saveReminder } from "../data/files";
-import { useTerritories } from "../data/territories";
+import { useTerritory } from "../data/territories";
 import { standingOf } from "../number/number";
 import { Button, Way } from "../parts/button";
 import { CodeDigits } from "../parts/code";
@@ -54,7 +54,7 @@ const Missing = ({ title }: { title: string }) => (
 
 function Receipt({ child }: { child: Child }) {
   const { value, problem, isRefused, again } = useChild(child);
-  const town = useTerritories().value?.territories.find(({ territory }) => territory === value?.territory);
+  const town = useTerritory(value?.territory).value;
 
   const { screen, guidance } = useGuide(child, value, town, again);
 
@@ -92,7 +92,7 @@ function Slip({ child, value, problem, town, guidance }: SlipProps) {
   const { department, address: place } = town?.contacts ?? {};
   return (
     <Frame
-      territory={town}
+      territory={town ?? null}
       band={
         <>
           <h1 class="screen">{hasMovedOn ? standingOf(value) : receipt.title}</h1>

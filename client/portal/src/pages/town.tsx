@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A town's figures, open to all: its queues, the settings in words, the kindergartens. */
 import { language } from "calendar";
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { button, check, kind as kinds, network, places, speech, town as words } from "words";
 import { about } from "words/families";
 
 import type { Kindergarten, Queue, Queues, Settings, Territory } from "../data/answers";
 import { useKept } from "../data/kept";
-import { chooseTown, useTerritories } from "../data/territories";
 import { Large } from "../number/number";
 import { About } from "../parts/about";
 import { Button, Way } from "../parts/button";
@@ -16,7 +15,7 @@ import { type Fact, Facts } from "../parts/facts";
 import { Failed } from "../parts/failed";
 import { Frame } from "../parts/frame";
 import { Icon } from "../parts/icons";
-import { Towns } from "../parts/towns";
+import { usePageTown } from "../parts/pageTown";
 import { useFilter } from "../places/filter";
 import { dayMonth, hour } from "../words/dates";
 import { byName } from "../words/names";
@@ -25,36 +24,35 @@ import { address as writeAddress, count, t } from "../words/say";
 export const title = words.title;
 
 export function Page() {
-  const [number, setNumber] = useState(() => (typeof location === "undefined" ? 0 : Number(location.pathname.split("/")[3]) || 1));
-  const towns = useTerritories();
-  const known = towns.value?.territories ?? [];
-  const town = known.find(({ territory }) => territory === number);
+  const { number, asked: territory, choice } = usePageTown("town");
   const asked = useKept<Queues>(number ? `territories/${number}/queues` : null);
-  const queues = asked.value?.territory === number ? asked.value.queues : undefined;
-  const isUnknown = towns.value !== undefined && !town;
-  const problem = towns.value ? asked.problem : towns.problem;
-  useEffect(() => {
-    if (town) chooseTown(number);
-  }, [town]);
+  const isUnknown = territory.problem?.status === 404;
+  const town = isUnknown ? undefined : territory.value;
+  const queues = isUnknown ? undefined : asked.value?.queues;
+  const problem = asked.problem ?? territory.problem;
+  const again = () => {
+    asked.again();
+    territory.again();
+  };
   return (
     <Frame
-      territory={town}
+      territory={town ?? null}
       band={
         <>
           <h1>{town?.name ?? (isUnknown ? words.unknown : words.title)}</h1>
           {queues && problem && <p role="status">{problem.title}</p>}
           {town && queues && <Total town={town} queues={queues} />}
           {town?.settings.halted && !town.contacts.closed && <p class="bold">{places.halted}</p>}
-          <ClosedTown town={town} towns={known} />
-          <Towns towns={known} town={town} page="town" onTown={setNumber} />
+          <ClosedTown town={town} />
+          {choice}
         </>
       }
     >
-      {!queues && !problem && !isUnknown && <p role="status">{network.loading}</p>}
-      {!queues && !isUnknown && <Failed problem={problem} again={towns.value ? asked.again : towns.again} />}
-      {queues && <QueueList territory={number} queues={queues} />}
+      {(number || !choice) && !queues && !problem && <p role="status">{network.loading}</p>}
+      {!queues && !isUnknown && <Failed problem={problem} again={again} />}
+      {number && queues && <QueueList territory={number} queues={queues} />}
       {town && <Rules settings={town.settings} />}
-      {town && <Gardens key={number} territory={number} />}
+      {town && <Gardens key={number} territory={town.territory} />}
       <div class="rows open">
         <Way icon="check" href={`/${language}/check`} detail={check.intro}>
           {check.title}
@@ -128,11 +126,13 @@ function Rules({ settings }: { settings: Settings }) {
   );
 }
 
+/** The number of kindergartens that are shown at first, and that each press adds. */
 const FIRST = 10;
+const MORE = 100;
 
 function Gardens({ territory }: { territory: number }) {
   const { value } = useKept<{ kindergartens: Kindergarten[] }>(`territories/${territory}/kindergartens`);
-  const [isWhole, setWhole] = useState(false);
+  const [most, setMost] = useState(FIRST);
   const { fields, fitting } = useFilter(value?.kindergartens ?? []);
   if (!value) return null;
   const gardens = [...fitting].sort((a, b) => byName(a.name, b.name));
@@ -141,7 +141,7 @@ function Gardens({ territory }: { territory: number }) {
       <h2>{t(words.kindergartens, { n: value.kindergartens.length })}</h2>
       {fields}
       <ul class="rows gardens">
-        {(isWhole ? gardens : gardens.slice(0, FIRST)).map(({ kindergarten, name, open, address, phone, district, languages, ...details }) => (
+        {gardens.slice(0, most).map(({ kindergarten, name, open, address, phone, district, languages, ...details }) => (
           <li key={kindergarten}>
             <b>{name}</b>
             {!open && <span class="quiet"> · {words.closed}</span>}
@@ -152,7 +152,7 @@ function Gardens({ territory }: { territory: number }) {
           </li>
         ))}
       </ul>
-      {!isWhole && gardens.length > FIRST && <Button onClick={() => setWhole(true)}>{button.more}</Button>}
+      {gardens.length > most && <Button onClick={() => setMost(most + MORE)}>{button.more}</Button>}
     </section>
   );
 }

@@ -4,17 +4,18 @@ import type { VNode } from "preact";
 import { closure as words } from "words/families";
 
 import type { Territory } from "../data/answers";
+import { fullName, useTerritory } from "../data/territories";
 
-/** Says that TOWN takes no new applications, and links to the one among TOWNS that takes them instead. */
-export function ClosedTown({ town, towns }: { town?: Territory; towns: Territory[] }): VNode | null {
+/** Says that TOWN takes no new applications, and links to the one that takes them instead. */
+export function ClosedTown({ town }: { town?: Territory }): VNode | null {
   const closed = town?.contacts.closed;
+  const { value: other, problem } = useTerritory(closed?.merged_into);
   if (!closed) return null;
-  const other = towns.find(({ territory }) => territory === closed.merged_into);
   return (
     <div class="card">
       <p class="bold">{words.closed}</p>
       <p>
-        {other ? words.merged : words.ask} {other && <a href={`/${language}/town/${other.territory}`}>{other.name}</a>}
+        {other ? words.merged : (!closed.merged_into || problem) && words.ask} {other && <a href={`/${language}/town/${other.territory}`}>{fullName(other.name, other.contacts)}</a>}
       </p>
       <p>{words.existing}</p>
     </div>

@@ -2,7 +2,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { demo } from "words";
 
-import type { Territories, Territory } from "../data/answers";
+import type { Territory } from "../data/answers";
 import { ask } from "../data/ask";
 import { useConfig } from "../data/config";
 import { t } from "../words/say";
@@ -19,8 +19,7 @@ export function Demo({ town }: { town?: Territory }) {
     if (!until || !town) return;
     const timer = setInterval(async () => {
       // The nodes start again, so some of these are not answered.
-      const { territories } = await ask<Territories>("territories").catch(() => ({ territories: [] }));
-      const { now: time } = territories.find(({ territory }) => territory === town.territory) ?? {};
+      const time = (await ask<Territory>(`territories/${town.territory}`).catch(() => undefined))?.now;
       if (time) setNow(time);
       if (time && time > until) location.reload();
     }, SECOND_MS);

@@ -5,7 +5,7 @@ import { useLayoutEffect } from "preact/hooks";
 import { frame } from "words";
 
 import type { Contacts, Territory } from "../data/answers";
-import { useTerritory } from "../data/territories";
+import { fullName, useHomeTown } from "../data/territories";
 import { keepTyped, leaveFor } from "../data/typed";
 import { address } from "../words/say";
 import { Demo } from "./demo";
@@ -19,8 +19,8 @@ interface FrameProps {
   sky?: "turn" | "good" | "bad";
   /** What stands on the sky. It has the page's h1. */
   band: ComponentChildren;
-  /** Whose department stands at the foot; without it, that of this phone's town. */
-  territory?: Territory;
+  /** Whose department stands at the foot; without it, that of this phone's town. With null, there is none. */
+  territory?: Territory | null;
   /** The fragment that a change of language keeps, if the page has removed it from the address. */
   fragment?: string;
   /** The sections below. */
@@ -33,7 +33,8 @@ export function Frame({ sky, band, territory, fragment, children }: FrameProps) 
     const colour = getComputedStyle(document.querySelector(".top")!).backgroundColor;
     document.querySelector('meta[name="theme-color"]')?.setAttribute("content", colour);
   }, [sky]);
-  const town = useTerritory(territory);
+  const home = useHomeTown(territory === undefined).value;
+  const town = territory ?? home;
   return (
     <div class={sky ? `page ${sky}` : "page"}>
       {typeof document === "undefined" && (
@@ -105,7 +106,7 @@ export function Department({ contacts }: { contacts?: Contacts }) {
 function Foot({ town }: { town?: Territory }) {
   return (
     <footer class="foot">
-      {town && <p>{town.name}</p>}
+      {town && <p>{fullName(town.name, town.contacts)}</p>}
       <Department contacts={town?.contacts} />
       <p class="staff screen">
         <a href={`/${language}/staff`}>{frame.staff}</a>

@@ -2,11 +2,13 @@
 import { type ComponentType, render } from "preact";
 
 import { sendKept } from "../data/sending";
+import { forgetOldCopies } from "../data/store";
 import { followTranslation } from "./translated";
 
 /** Takes over what build.js wrote into the page's file. */
 export function start(Page: ComponentType) {
   const page = document.getElementById("page")!;
+  forgetOldCopies();
   sendKept();
   followTranslation(page);
   render(<Page />, page);

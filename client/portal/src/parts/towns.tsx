@@ -1,34 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
-import { language } from "calendar";
-import { frame } from "words";
+/** The choice of a territory: a list in a small installation, and a search in a large one. */
+import type { VNode } from "preact";
+import { network } from "words";
 
-import type { Territory } from "../data/answers";
-import { townsOffered } from "../data/territories";
+import type { Town } from "../data/answers";
+import { byName } from "../words/names";
+import { Failed } from "./failed";
+import { Choice } from "./field";
 import { Select } from "./select";
+import { marksOf, TownSearch, type TownSearchProps } from "./townSearch";
 
-interface TownsProps {
-  towns: Territory[];
-  /** The one that is shown. */
-  town?: Territory;
-  /** The page that each town has: /kk/PAGE/1. */
-  page: string;
-  onTown: (territory: number) => void;
+interface TownChooserProps extends TownSearchProps {
+  /** Shows a few towns as buttons instead of a drop-down list. */
+  buttons?: boolean;
 }
 
-/** Where there are other towns: the way to theirs. */
-export function Towns({ towns, town, page, onTown }: TownsProps) {
-  const offered = townsOffered(towns, town);
-  if (offered.length === (town ? 1 : 0)) return null;
-  return (
-    <Select
-      id="town"
-      label={frame.town}
-      value={town?.territory}
-      options={offered.map(({ territory, name }) => ({ value: territory, label: name }))}
-      onChange={(territory) => {
-        history.replaceState(null, "", `/${language}/${page}/${territory}`);
-        onTown(territory);
-      }}
-    />
-  );
+export function TownChooser(props: TownChooserProps): VNode | null {
+  const { towns, id, label, value, error, buttons, except } = props;
+  if (!towns.value) {
+    if (value) return null;
+    return towns.problem ? <Failed {...towns} /> : <p role="status">{network.loading}</p>;
+  }
+  if (!towns.few) return <TownSearch {...props} />;
+
+  // A closed town is listed only while it is the chosen one.
+  const { few } = towns;
+  const offered = towns.value.territories.filter((town) => town.territory !== except && (few.includes(town) || town.territory === value));
+  if (buttons) offered.sort((a, b) => byName(a.name, b.name));
+  const hasNamesake = (town: Town) => offered.some((other) => other !== town && other.name === town.name);
+  const options = offered.map((town) => ({ value: town.territory, label: [town.name, ...(hasNamesake(town) ? marksOf(town) : [])].join(", ") }));
+  const find = (number?: number) => offered.find(({ territory }) => territory === number);
+  const field = { id, label, error, options, value: find(value)?.territory, onChange: (number: number) => props.onChange(number, find(number)!) };
+  return buttons ? <Choice {...field} wide rows={offered.some(hasNamesake)} /> : <Select {...field} />;
 }

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+/** This phone's town, for pages whose text depends on it. */
+import type { VNode } from "preact";
+import { useState } from "preact/hooks";
+import { frame } from "words";
+
+import type { Territory } from "../data/answers";
+import { chooseTown, useHomeTown, useTowns } from "../data/territories";
+import { TownChooser } from "./towns";
+
+/** Returns the town, and in a large installation a card that names it or asks for it with the sentence WHY. */
+export function useTownQuestion(why: string): { town?: Territory; question?: VNode } {
+  const town = useHomeTown().value;
+  const towns = useTowns();
+  const [picked, setPicked] = useState<number>();
+  if (!towns.value || towns.few) return { town };
+  const choose = (territory: number) => {
+    chooseTown(territory);
+    setPicked(territory);
+  };
+  const value = picked ?? town?.territory;
+  const question = (
+    <section class="card screen">
+      {!value && <p>{why}</p>}
+      <TownChooser towns={towns} id="town" label={frame.town} value={value} onChange={choose} />
+    </section>
+  );
+  return { town, question };
+}
