@@ -57,7 +57,8 @@ class Store:
         shutil.copytree(site.nodes[1].directory, path, ignore=shutil.ignore_patterns("state"))
 
     def country(self, scale: float) -> pathlib.Path:
-        return self.keep(f"country-{scale:g}", lambda path: self.generate(path, scale, "--key-hashes", *self.key_hashes))
+        return self.keep(f"country-{scale:g}",
+                         lambda path: self.generate(path, scale, "--key-hashes", *self.key_hashes))
 
     def without_actors(self, scale: float) -> pathlib.Path:
         """Returns the country for kezek-bench, whose applications with a privilege would need a clerk's signature."""

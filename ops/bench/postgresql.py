@@ -1,0 +1,207 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Debian's PostgreSQL as a peer for comparison: a primary and two standbys on loopback, driven by pgbench.
+
+As in Kezek, a write is acknowledged when two of the three servers have synced it. The remaining differences favour
+PostgreSQL: it uses no TLS, does not look for a repeated request or child, and keeps no signed history. Its position
+query counts one category after the other, where Kezek's also interleaves them.
+"""
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import os
+import pathlib
+import pwd
+import re
+import secrets
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from typing import Any
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "tests/cluster"))
+
+import cluster  # noqa: E402
+
+WARM_UP_S = 1
+SETTINGS = """
+listen_addresses = '127.0.0.1'
+unix_socket_directories = ''
+max_connections = 1100
+shared_buffers = 512MB
+max_wal_size = 4GB
+wal_keep_size = 1GB
+jit = off
+synchronous_commit = on
+synchronous_standby_names = 'ANY 1 (*)'
+"""
+SCHEMA = """
+DROP TABLE IF EXISTS application;
+CREATE TABLE application (
+    number bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, applied_at timestamptz NOT NULL DEFAULT now(),
+    territory integer NOT NULL, birth_year smallint NOT NULL, kind smallint NOT NULL, category smallint NOT NULL,
+    request bytea NOT NULL, child bytea NOT NULL, secret_hash bytea NOT NULL);
+CREATE INDEX queue ON application (territory, birth_year, kind, category, number);
+"""
+# Years, kinds and categories have the shares of generate_application() in generators.c. The opaque values are
+# constants of the right size, so that the server spends no time on generating them.
+INSERT = f"""
+INSERT INTO application (territory, birth_year, kind, category, request, child, secret_hash)
+SELECT 1 + floor(random() * :territories), 2019 + floor(random() * 6), (random() < 0.1)::integer,
+       width_bucket(random(), '{{0.08, 0.33}}'::float8[]), '{"r" * 16}', '{"c" * 16}', '{"s" * 32}'
+"""
+POSITION = r"""
+\set number random(1, :children)
+SELECT count(*) FROM application own JOIN application ahead USING (territory, birth_year, kind)
+WHERE own.number = :number AND (ahead.category, ahead.number) <= (own.category, own.number);
+"""
+
+
+def find_programs(root: pathlib.Path) -> pathlib.Path | None:
+    """Returns the directory with the newest server's programs in a tree of installed or unpacked packages."""
+    found = [server.parent for server in root.glob("usr/lib/postgresql/*/bin/postgres")]
+    return max(found, key=lambda path: float(path.parent.name)) if found else None
+
+
+def fetch_tools(directory: pathlib.Path) -> pathlib.Path:
+    """Downloads and unpacks Debian's server, once, and returns the tree. Nothing is installed and no service starts."""
+    root, unfinished = directory / "postgresql", directory / "postgresql.unfinished"
+    if not root.exists():
+        depends = subprocess.run(["apt-cache", "depends", "postgresql"], capture_output=True, text=True).stdout
+        if not (match := re.search(r"Depends: postgresql-(\d+)", depends)):
+            raise RuntimeError("apt does not know the package postgresql; run `apt-get update`")
+        shutil.rmtree(unfinished, ignore_errors=True)
+        unfinished.mkdir(parents=True)
+        subprocess.run(["apt-get", "download", "-qq", f"postgresql-{match[1]}", f"postgresql-client-{match[1]}",
+                        "libpq5"], cwd=unfinished, check=True)
+        for archive in list(unfinished.glob("*.deb")):
+            subprocess.run(["dpkg", "-x", archive, unfinished], check=True)
+            archive.unlink()
+        unfinished.rename(root)
+    return root
+
+
+@dataclasses.dataclass(frozen=True)
+class Result:
+    """What the clients of any of the compared systems saw in one run."""
+
+    per_second: float
+    p50_ms: float
+    p99_ms: float
+
+
+def summarize(transactions: list[tuple[float, float]]) -> Result:
+    """Takes the end in seconds and the latency in milliseconds of each transaction, and leaves out the warm-up."""
+    begun = min(transactions, default=(0, 0))[0] + WARM_UP_S
+    latencies = sorted(latency for end, latency in transactions if end > begun)
+    if not latencies:
+        raise RuntimeError("pgbench completed no transaction after its warm-up; use a larger --seconds")
+    return Result(len(latencies) / (max(transactions)[0] - begun), latencies[len(latencies) // 2],
+                  latencies[len(latencies) * 99 // 100])
+
+
+class PostgreSQL:
+    """Runs the three servers while the context lasts. `root` is / or the result of fetch_tools()."""
+
+    def __init__(self, root: pathlib.Path, files: contextlib.ExitStack) -> None:
+        """The servers' files are deleted when `files` is closed."""
+        self.directory = pathlib.Path(files.enter_context(tempfile.TemporaryDirectory(prefix="kezek-postgresql-")))
+        self.ports: list[int] = cluster.free_ports(3)
+        self.servers: list[subprocess.Popen[bytes]] = []
+        self.password = secrets.token_hex(16)
+        environment = {"PATH": os.environ["PATH"], "PGHOST": "127.0.0.1", "PGPORT": str(self.ports[0]),
+                       "PGUSER": "postgres", "PGDATABASE": "postgres", "PGPASSWORD": self.password}
+        self.process_options: dict[str, Any] = {"cwd": self.directory, "env": environment}
+        if root != pathlib.Path("/"):  # The user nobody may be unable to reach the original.
+            root = shutil.copytree(root, self.directory / "root", symlinks=True)
+            environment["LD_LIBRARY_PATH"] = ":".join(map(str, root.glob("usr/lib/*-linux-*")))
+        if os.geteuid() == 0:  # The server refuses to run as root.
+            nobody = pwd.getpwnam("nobody")
+            os.chown(self.directory, nobody.pw_uid, nobody.pw_gid)
+            self.process_options |= {"user": nobody.pw_uid, "group": nobody.pw_gid, "extra_groups": []}
+        programs = find_programs(root)
+        assert programs is not None
+        self.programs = programs
+
+    def __enter__(self) -> PostgreSQL:
+        try:
+            self.run("initdb", "--pgdata=0", "--username=postgres", "--auth=md5", "--pwfile", self.write(self.password),
+                     "--no-locale")
+            with (self.directory / "0/postgresql.conf").open("a") as configuration:
+                configuration.write(SETTINGS)
+            self.start(0)
+            for standby in (1, 2):
+                self.run("pg_basebackup", f"--pgdata={standby}", "--write-recovery-conf", "--checkpoint=fast")
+                self.start(standby)
+            cluster.wait_for(lambda: self.query("SELECT count(*) FROM pg_stat_replication "
+                                                "WHERE sync_state = 'quorum' AND state = 'streaming'") == "2",
+                             what="two synchronous standbys")
+        except BaseException:
+            self.__exit__()
+            raise
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        for server in self.servers:
+            server.send_signal(signal.SIGQUIT)  # Unlike SIGKILL, this also ends its children and frees shared memory.
+            server.wait()
+
+    def write(self, text: str) -> pathlib.Path:
+        """Returns a file with this text, which the servers' user can read."""
+        path = self.directory / "input"
+        path.write_text(text)
+        path.chmod(0o644)
+        return path
+
+    def run(self, program: str, *words: object) -> str:
+        done = subprocess.run([self.programs / program, *map(str, words)], capture_output=True, text=True,
+                              **self.process_options)
+        if done.returncode != 0:
+            raise RuntimeError(f"{program} exited with {done.returncode}:\n{done.stdout}{done.stderr}")
+        return str(done.stdout)
+
+    def query(self, text: str) -> str:
+        return self.run("psql", "-qAtX", "-v", "ON_ERROR_STOP=1", "-f", self.write(text)).strip()
+
+    def start(self, number: int) -> None:
+        log = self.directory / f"{number}.log"
+        with log.open("wb") as output:
+            server = subprocess.Popen([self.programs / "postgres", "-D", str(number), "-p", str(self.ports[number])],
+                                      stderr=output, **self.process_options)
+        self.servers.append(server)
+        cluster.wait_for(lambda: server.poll() is not None or "ready to accept" in log.read_text(), what="PostgreSQL")
+        if server.returncode is not None:
+            raise RuntimeError(f"PostgreSQL exited with {server.returncode}:\n{log.read_text()}")
+
+    def drive(self, script: str, clients: int, seconds: int) -> list[tuple[float, float]]:
+        """Runs a script on the primary as a prepared statement, and returns its transactions for summarize()."""
+        command = ("pgbench", "--no-vacuum", "--protocol=prepared", f"--client={clients}",
+                   f"--jobs={min(clients, os.cpu_count() or 1)}", "--file")
+        begun = time.monotonic()
+        self.run(*command, self.write("SELECT 1"), "--transactions=1")
+        connecting_s = round(time.monotonic() - begun)  # pgbench's time limit includes this.
+        self.run(*command, self.write(script), "--log", f"--time={connecting_s + WARM_UP_S + seconds}")
+        transactions = []
+        for log in list(self.directory.glob("pgbench_log.*")):
+            for line in log.read_text().splitlines():
+                _, _, latency_us, _, end_s, end_us = map(int, line.split())
+                transactions.append((end_s + end_us / 1e6, latency_us / 1000))
+            log.unlink()
+        return transactions
+
+    def insert(self, clients: int, seconds: int, territories: int) -> Result:
+        """Inserts applications into an empty table, one in each transaction."""
+        self.query(SCHEMA)
+        transactions = self.drive(INSERT.replace(":territories", str(territories)), clients, seconds)
+        if int(self.query("SELECT count(*) FROM application")) < len(transactions):
+            raise RuntimeError("PostgreSQL does not have all acknowledged applications")
+        return summarize(transactions)
+
+    def position(self, clients: int, seconds: int, children: int) -> Result:
+        """Queries random positions in one territory. After VACUUM, the count reads nothing but the index."""
+        self.query(f"{SCHEMA} {INSERT.replace(':territories', '1')} FROM generate_series(1, {children});"
+                   "VACUUM (FREEZE, ANALYZE) application;")
+        return summarize(self.drive(POSITION.replace(":children", str(children)), clients, seconds))
