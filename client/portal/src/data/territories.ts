@@ -60,8 +60,8 @@ export function useHomeTown(isNeeded = true): Asked<Territory> & { isLoading: bo
   return { ...home, isLoading: isNeeded && !awaited.value && !awaited.problem };
 }
 
-/** Returns "district, region", as far as they are known. */
-export const areaOf = ({ district, region }: Pick<Town, "district" | "region">): string => [district, region].filter(Boolean).join(", ");
+/** Returns "district, region", as far as they are known. A large city can be both. */
+export const areaOf = ({ district, region }: Pick<Town, "district" | "region">): string => [...new Set([district, region])].filter(Boolean).join(", ");
 
 /** Returns "name, district, region". */
 export const fullName = (name: string, area: Pick<Town, "district" | "region">): string => [name, areaOf(area)].filter(Boolean).join(", ");

@@ -36,11 +36,12 @@ interface ListProps {
 export function PlaceList({ list, now, kindergartens, wanted, application, stars, first, onStar, onChoose }: ListProps) {
   const [most, setMost] = useState(ROWS);
   const rank = (kindergarten: number) => (first.indexOf(kindergarten) + 1 || Infinity);
+  const byNumber = new Map((wanted ?? kindergartens).map((one) => [one.kindergarten, one]));
   const rows = list.places
-    .filter((place) => !wanted || wanted.some(({ kindergarten }) => kindergarten === place.kindergarten))
+    .filter((place) => !wanted || byNumber.has(place.kindergarten))
     .map((place) => ({
       free: place.free,
-      ...(kindergartens.find(({ kindergarten }) => kindergarten === place.kindergarten) ?? {
+      ...(byNumber.get(place.kindergarten) ?? {
         kindergarten: place.kindergarten,
         name: `№ ${place.kindergarten}`,
         open: true,

@@ -5,12 +5,20 @@ const PARTS = /\d+|\p{L}/gu;
 
 /** Sorts names by the Kazakh alphabet, and numbers in them by their value. */
 export function byName(a: string, b: string): number {
-  const left = keys(a);
-  const right = keys(b);
+  const left = cachedKeys(a);
+  const right = cachedKeys(b);
   for (let i = 0; i < left.length && i < right.length; i++) {
     if (left[i] !== right[i]) return left[i] - right[i];
   }
   return left.length - right.length;
+}
+
+/** A city's kindergartens are sorted again at each typed letter, so each name is split only once. */
+const known = new Map<string, number[]>();
+
+function cachedKeys(name: string): number[] {
+  if (!known.has(name)) known.set(name, keys(name));
+  return known.get(name)!;
 }
 
 /** A figure comes before each letter, a letter of another alphabet behind them. */
