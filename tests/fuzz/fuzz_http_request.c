@@ -3,6 +3,7 @@
  * byte by byte, and a complete one has all that its readers rely on. */
 #include "client/gateway/http/request.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/utf8.h"
 
 #include <string.h>
 
@@ -18,6 +19,8 @@ static void check(const struct kz_http_request *request)
     for (unsigned i = 0; i < request->header_count; i++)
         KZ_ASSERT(strchr(request->headers[i].value, '\n') == NULL);
     (void)kz_http_request_field(request, "first", value, sizeof value);
+    if (kz_http_query_text(request->query, "text", value, sizeof value))
+        KZ_ASSERT(kz_utf8_is_printable(value, strlen(value)));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -76,8 +76,8 @@ class Territories(unittest.TestCase):
         for text in "Ақсу", "аксу", "АҚСУ", "Aksu", "aqsu", " село Аксу, ", "Ақсу ауылы":
             self.assertEqual(self.find(text), [6, 4, 3, 2, 5], text)
         for text, numbers in {"Экибастуз": [1], "Бiрлiк": [5], "уральск": [7], "oral": [7], "Кызылжар": [8, 9],
-                              "Kyzyl Zhar": [8, 9], "аксу павлодарская": [6, 3, 2], "сайрам аксу": [4], "7": [7, 107, 117, 127],
-                              "аксу алматы": [], "ю" * 127: []}.items():
+                              "Kyzyl Zhar": [8, 9], "аксу павлодарская": [6, 3, 2], "сайрам аксу": [4],
+                              "7": [7, 107, 117, 127], "аксу алматы": [], "ю" * 127: []}.items():
             self.assertEqual(self.find(text, lang="en"), numbers, text)
 
     def test_namesakes_can_be_told_apart(self) -> None:
@@ -123,7 +123,8 @@ class Territories(unittest.TestCase):
         self.town.kezek("territory", "set", 129, "--name", "Тың", "--utc-offset-minutes", 300)
         self.town.kezek("policy", "set", 2, "--evening", "19:00")
         self.load(self.details(128, {"district": "Тың ауданы"}))
-        self.contacts.write_text(json.dumps({"territories": {"1": {"phone": "phone of 1"}, "127": {"name": "Тыңдала"}}}))
+        renamed = {"1": {"phone": "phone of 1"}, "127": {"name": "Тыңдала"}}
+        self.contacts.write_text(json.dumps({"territories": renamed}))
         self.town.processes["gateway"].send_signal(signal.SIGHUP)
         self.town.wait_for(lambda: self.read("territories/127")["name"] == "Тыңдала")
         self.assertEqual(self.find("тың"), [129, 127, 128])

@@ -51,7 +51,7 @@ function fromTerritories(path, list) {
   const towns = all
     .filter(({ territory }) => !among || among.split(",").includes(String(territory)))
     .map((town) => {
-      const successor = all.find(({ territory }) => territory === town.contacts.closed?.merged_into);
+      const successor = town.contacts.closed && all.find(({ territory }) => territory === town.contacts.closed.merged_into);
       return { ...describe(town), closed: !!town.contacts.closed, successor: successor && describe(successor) };
     })
     .sort((a, b) => a.closed - b.closed);
