@@ -13,8 +13,12 @@ static_assert(KZ_FINDING_END <= 32, "`kinds` has one bit for each kind of findin
 static struct kz_finding *find(struct kz_findings *findings, enum kz_finding_kind kind,
                                const struct kz_action *action)
 {
-    for (size_t i = 0; i < findings->count; i++) {
-        struct kz_finding *finding = &findings->list[i];
+    uint32_t *newest =
+        kz_count_map_at(&findings->newest, action->actor == 0 ? UINT32_MAX : action->actor);
+    if (newest == NULL) return NULL;
+
+    for (uint32_t link = *newest; link != 0; link = findings->list[link - 1].older) {
+        struct kz_finding *finding = &findings->list[link - 1];
         const struct kz_action *first = &finding->actions[0];
         if (finding->kind == kind && first->author == action->author &&
             first->actor == action->actor && first->type == action->type &&
@@ -24,7 +28,8 @@ static struct kz_finding *find(struct kz_findings *findings, enum kz_finding_kin
     struct kz_finding *list = realloc(findings->list, (findings->count + 1) * sizeof *list);
     if (list == NULL) return NULL;
     findings->list = list;
-    list[findings->count] = (struct kz_finding){.kind = kind};
+    list[findings->count] = (struct kz_finding){.kind = kind, .older = *newest};
+    *newest = (uint32_t)findings->count + 1;
     return &list[findings->count++];
 }
 

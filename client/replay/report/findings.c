@@ -219,6 +219,7 @@ void kz_findings_clear(struct kz_findings *findings)
     free(findings->list);
     findings->list = NULL;
     findings->count = 0;
+    kz_count_map_finish(&findings->newest);
 }
 
 void kz_findings_finish(struct kz_findings *findings)

@@ -66,6 +66,7 @@ const char *kz_finding_name(enum kz_finding_kind kind);
 /* A finding: a group of entries that need review for the same reason, and that have the same entry
  * type, result and author. */
 struct kz_finding {
+    uint32_t older; /* The index, plus 1, of the same actor's previous finding, or 0. */
     enum kz_finding_kind kind;
     uint64_t count;
     /* The summaries of the first KZ_FINDING_ACTIONS_MAX of these entries. */
@@ -103,6 +104,8 @@ struct kz_findings {
     struct kz_count_map last_active;
     /* Maps an actor to the time, in minutes, at which it last wrote after being idle. */
     struct kz_count_map woken;
+    /* Maps an actor to the index, plus 1, of its newest finding. Actor 0 has the key UINT32_MAX. */
+    struct kz_count_map newest;
     struct kz_child_index children;
     uint32_t kindergarten_count;
 };
