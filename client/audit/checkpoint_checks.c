@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Verification of checkpoints during a replay. A checkpoint signs the state at an earlier marker
  * entry, called a barrier. When the replay reaches a barrier, it copies the list of waiting
- * applications. When it reaches the matching checkpoint, a background thread hashes that copy. */
+ * applications. When it reaches the matching checkpoint, a background thread hashes that copy.
+ * A queue whose list equals the one in an earlier copy has the same hash, and is not hashed again.
+ */
 #include "client/audit/checkpoint_checks.h"
 
 #include "client/replay/proof/ledger_voters.h"
 #include "log/merkle/tree.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/infallible_allocation.h"
 #include "statemachine/positions/waiting_list_copy.h"
 
 #include <inttypes.h>
@@ -31,7 +34,9 @@ struct positions_check {
     /* The hash of each queue in `waiting`. It is NULL until the replay reaches the checkpoint
      * entry. */
     uint8_t (*hashes)[KZ_HASH_SIZE];
-    atomic_uint next; /* The next queue to hash. */
+    uint32_t *changed; /* The indexes of the queues whose hash no earlier check had. */
+    uint32_t changed_count;
+    atomic_uint next; /* The element of `changed` that is to be hashed next. */
     pthread_t thread;
     bool has_thread;
 };
@@ -42,6 +47,9 @@ struct kz_checkpoint_checks {
     unsigned next;
     struct positions_check
         pending[PENDING_CHECKS_MAX]; /* A ring buffer. The element at index `next` is the oldest. */
+    /* The last finished check's copy of the waiting applications, and the hashes of its queues. */
+    struct kz_waiting_copy known;
+    uint8_t (*known_hashes)[KZ_HASH_SIZE];
 };
 
 struct kz_checkpoint_checks *kz_checkpoint_checks_create(const struct kz_trusted_cluster *trusted)
@@ -76,16 +84,25 @@ static void *hash(void *argument)
 {
     struct positions_check *check = argument;
     unsigned next = atomic_fetch_add(&check->next, 1);
-    for (; next < check->waiting.count; next = atomic_fetch_add(&check->next, 1))
-        kz_positions_hash(&check->waiting.queues[next], check->hashes[next]);
+    for (; next < check->changed_count; next = atomic_fetch_add(&check->next, 1)) {
+        uint32_t queue = check->changed[next];
+        kz_positions_hash(&check->waiting.queues[queue], check->hashes[queue]);
+    }
     return NULL;
 }
 
-static void start_hashing(struct positions_check *check)
+static void start_hashing(const struct kz_checkpoint_checks *checks, struct positions_check *check)
 {
-    const struct kz_allocator *allocator = &kz_allocator_system;
-    check->hashes =
-        allocator->allocate(allocator->context, check->waiting.count * sizeof *check->hashes);
+    uint32_t known = 0;
+
+    check->hashes = kz_alloc_resize(NULL, check->waiting.count * sizeof *check->hashes);
+    check->changed = kz_alloc_resize(NULL, check->waiting.count * sizeof *check->changed);
+    for (uint32_t i = 0; i < check->waiting.count; i++) {
+        if (kz_waiting_find_equal(&checks->known, &check->waiting.queues[i], &known))
+            memcpy(check->hashes[i], checks->known_hashes[known], KZ_HASH_SIZE);
+        else
+            check->changed[check->changed_count++] = i;
+    }
     check->has_thread = pthread_create(&check->thread, NULL, hash, check) == 0;
 }
 
@@ -106,16 +123,28 @@ static bool positions_match(struct positions_check *check)
     return memcmp(root, check->claimed, KZ_HASH_SIZE) == 0;
 }
 
-/* Waits until the queue positions in CHECK are hashed, and compares the result with the checkpoint.
- * Then clears CHECK for reuse. Errors: KZ_CORRUPT if the hashes differ. */
-static enum kz_status finish_check(struct positions_check *check, struct kz_error *error)
+static void forget_known(struct kz_checkpoint_checks *checks)
 {
-    const struct kz_allocator *allocator = &kz_allocator_system;
+    kz_waiting_release(&checks->known, &kz_allocator_system);
+    free(checks->known_hashes);
+}
+
+/* Waits until the queue positions in CHECK are hashed, and compares the result with the checkpoint.
+ * Then keeps its hashes in CHECKS, and clears CHECK for reuse.
+ * Errors: KZ_CORRUPT if the hashes differ. */
+static enum kz_status finish_check(struct kz_checkpoint_checks *checks,
+                                   struct positions_check *check, struct kz_error *error)
+{
     enum kz_status status =
         positions_match(check) ? KZ_OK : fail_positions(check->checkpoint_index, error);
-    allocator->release(allocator->context, check->hashes,
-                       check->waiting.count * sizeof *check->hashes);
-    kz_waiting_release(&check->waiting, allocator);
+    if (check->hashes == NULL) {
+        kz_waiting_release(&check->waiting, &kz_allocator_system);
+    } else {
+        forget_known(checks);
+        checks->known = check->waiting;
+        checks->known_hashes = check->hashes;
+    }
+    free(check->changed);
     *check = (struct positions_check){.barrier_index = 0};
     return status;
 }
@@ -127,7 +156,7 @@ static enum kz_status copy_positions(struct kz_checkpoint_checks *checks,
 {
     struct positions_check *check = &checks->pending[checks->next];
     if (!kz_checkpoint_verifier_wants_positions(checks->verifier, step->machine)) return KZ_OK;
-    enum kz_status status = finish_check(check, error);
+    enum kz_status status = finish_check(checks, check, error);
     if (status != KZ_OK) return status;
 
     checks->next = (checks->next + 1) % PENDING_CHECKS_MAX;
@@ -150,7 +179,7 @@ static enum kz_status compare(struct kz_checkpoint_checks *checks, uint64_t entr
               0); /* A duplicate checkpoint would have been rejected earlier. */
     check->checkpoint_index = entry;
     memcpy(check->claimed, checkpoint->positions, KZ_HASH_SIZE);
-    start_hashing(check);
+    start_hashing(checks, check);
     return KZ_OK;
 }
 
@@ -176,7 +205,7 @@ enum kz_status kz_checkpoint_checks_finish(struct kz_checkpoint_checks *checks,
     for (unsigned i = 0; i < PENDING_CHECKS_MAX; i++) {
         struct positions_check *check = &checks->pending[(checks->next + i) % PENDING_CHECKS_MAX];
         struct kz_error later;
-        enum kz_status check_status = finish_check(check, status == KZ_OK ? error : &later);
+        enum kz_status check_status = finish_check(checks, check, status == KZ_OK ? error : &later);
         if (status == KZ_OK) status = check_status;
     }
     return status;
@@ -187,6 +216,7 @@ void kz_checkpoint_checks_destroy(struct kz_checkpoint_checks *checks)
     struct kz_error error;
     if (checks == NULL) return;
     (void)kz_checkpoint_checks_finish(checks, &error);
+    forget_known(checks);
     kz_checkpoint_verifier_destroy(checks->verifier);
     free(checks);
 }

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Copying of the waiting applications. A first pass over the queues counts them, and a second pass
- * copies them. */
+/* Copying of the waiting applications, and the comparison of two copies. */
 #include "statemachine/positions/waiting_list_copy.h"
 
 #include "statemachine/base/assert.h"
+
+#include <string.h>
 
 static uint32_t count_waiting(const struct kz_queue_view *view)
 {
@@ -17,9 +18,8 @@ void kz_waiting_capture(const struct kz_machine *machine, const struct kz_alloca
     struct kz_queue_view view;
     uint64_t written = 0;
 
-    for (uint32_t ordinal = 1; kz_machine_queue_at(machine, ordinal, &view); ordinal++)
-        copy.queues_size += count_waiting(&view) > 0;
-    if (copy.queues_size > 0) {
+    if (copy.applications_count > 0) {
+        copy.queues_size = kz_machine_queue_count(machine);
         copy.queues =
             allocator->allocate(allocator->context, copy.queues_size * sizeof *copy.queues);
         copy.applications = allocator->allocate(allocator->context, copy.applications_count *
@@ -45,4 +45,24 @@ void kz_waiting_release(struct kz_waiting_copy *copy, const struct kz_allocator 
     allocator->release(allocator->context, copy->applications,
                        copy->applications_count * sizeof *copy->applications);
     *copy = (struct kz_waiting_copy){0};
+}
+
+/* Returns a number that identifies QUEUE, and sorts as the queues of a copy do. */
+static uint64_t order_of(const struct kz_positions_queue *queue)
+{
+    return (uint64_t)queue->territory << 32 |
+           (2U * queue->birth_year + (queue->kind == KZ_ORDINARY));
+}
+
+bool kz_waiting_find_equal(const struct kz_waiting_copy *copy,
+                           const struct kz_positions_queue *queue, uint32_t *cursor)
+{
+    while (*cursor < copy->count && order_of(&copy->queues[*cursor]) < order_of(queue))
+        ++*cursor;
+    if (*cursor == copy->count) return false;
+
+    const struct kz_positions_queue *found = &copy->queues[*cursor];
+    return order_of(found) == order_of(queue) && found->count == queue->count &&
+           memcmp(found->applications, queue->applications,
+                  queue->count * sizeof *queue->applications) == 0;
 }

@@ -219,6 +219,9 @@ bool kz_machine_queue(const struct kz_machine *machine, struct kz_queue_id id,
 bool kz_machine_queue_at(const struct kz_machine *machine, uint32_t ordinal,
                          struct kz_queue_view *out_view);
 
+/* Returns the number of queues, including the empty ones. */
+uint32_t kz_machine_queue_count(const struct kz_machine *machine);
+
 /* Stores the next queue of TERRITORY in OUT_VIEW, in the same order, or returns false at the end.
  * CURSOR must start at 0, and is valid until the next entry is applied. Takes O(log n) time. */
 bool kz_machine_next_queue(const struct kz_machine *machine, uint32_t territory, uint32_t *cursor,

@@ -145,6 +145,11 @@ bool kz_machine_queue_at(const struct kz_machine *machine, uint32_t ordinal,
     return true;
 }
 
+uint32_t kz_machine_queue_count(const struct kz_machine *machine)
+{
+    return machine->queue_order.count;
+}
+
 bool kz_machine_next_queue(const struct kz_machine *machine, uint32_t territory, uint32_t *cursor,
                            struct kz_queue_view *out_view)
 {

@@ -325,6 +325,21 @@ class Checkpoints(Ledger):
                 self.assert_bad(f"entry {self.first + 1} is bad: the replay {says}",
                                 self.changed(self.first + 1, **{name: value, "signatures": line["signatures"]}))
 
+    def test_positions_are_checked_when_earlier_hashes_are_reused(self) -> None:
+        """Hashes are reused from the ninth checkpoint on. The last entry reorders a queue and keeps its length."""
+        for _ in range(7):
+            last = self.checkpoint()
+        privileged = {"type": "reclassify", "application": 8, "category": "out_of_turn", "evidence": "ab" * 16}
+        self.add({"time": self.lines[-1]["time"], "request": "cd" * 16} | privileged)
+        before, since = self.lines[:], self.since
+        self.checkpoint()
+        self.assertNotEqual(self.lines[-1]["positions"], self.lines[last]["positions"])
+        self.verify(0, self.lines)
+
+        self.lines, self.since = before, since
+        stale = self.checkpoint(positions=self.lines[last]["positions"])
+        self.assert_bad(f"entry {stale + 1} is bad: the replay disagrees on the positions", self.lines)
+
     def test_a_ledger_that_was_signed_anew_by_others_is_refused(self):
         strangers = [second.Signer(node, bytes([40 + node]) * 32) for node in (1, 2, 3)]
         self.lines, self.since = [], 0

@@ -66,10 +66,36 @@ static void every_waiting_application_is_copied_at_its_position(void **state)
     town_destroy(&town);
 }
 
+static void a_queue_is_equal_only_with_the_same_id_and_the_same_order(void **state)
+{
+    static const uint64_t numbers[] = {5, 6, 7};
+    static const uint64_t swapped[] = {5, 7, 6};
+    struct kz_positions_queue earlier[] = {
+        {1, 2020, KZ_CORRECTIONAL, 3, numbers}, {1, 2020, KZ_ORDINARY, 3, numbers},
+        {1, 2021, KZ_ORDINARY, 3, numbers},     {2, 2019, KZ_ORDINARY, 3, numbers},
+        {4, 2019, KZ_ORDINARY, 3, numbers},
+    };
+    const struct kz_positions_queue later[] = {
+        {1, 2020, KZ_ORDINARY, 3, numbers}, {1, 2021, KZ_ORDINARY, 3, swapped},
+        {2, 2019, KZ_ORDINARY, 2, numbers}, {3, 2019, KZ_ORDINARY, 3, numbers},
+        {4, 2019, KZ_ORDINARY, 3, numbers}, {5, 2019, KZ_ORDINARY, 3, numbers},
+    };
+    const int expected[] = {1, -1, -1, -1, 4, -1};
+    const struct kz_waiting_copy copy = {.queues = earlier, .count = 5};
+    uint32_t cursor = 0;
+    (void)state;
+
+    for (int i = 0; i < 6; i++) {
+        bool is_found = kz_waiting_find_equal(&copy, &later[i], &cursor);
+        assert_int_equal(is_found ? (int)cursor : -1, expected[i]);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_waiting_application_is_copied_at_its_position),
+        cmocka_unit_test(a_queue_is_equal_only_with_the_same_id_and_the_same_order),
     };
     return cmocka_run_group_tests_name("waiting", tests, NULL, NULL);
 }
