@@ -91,6 +91,8 @@ def main() -> int:
         parser.error(f"--build must name a directory that has bin/kezekd, but {build} has none")
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     store = Store(build, options.ledgers.resolve())
+    if "year" in options.only:
+        store.idle_years(options.scales)
     print_row("Measurement", *(f"Scale {scale:g}" for scale in options.scales))
     print_row(*["---"] * (len(options.scales) + 1))
     return 0 if all([measure(store, name, options.scales) for name in options.only]) else 1

@@ -5,6 +5,8 @@ Each of the last three functions yields the rows for one ledger, in the form of 
 """
 from __future__ import annotations
 
+import datetime
+import json
 import pathlib
 import re
 import resource
@@ -12,10 +14,8 @@ import subprocess
 import time
 
 from country_serving import Rows
-from country_site import NOON, cpu_seconds, run
-from country_store import YEAR_END, Store
-
-AFTER_THE_YEAR = YEAR_END.replace(day=YEAR_END.day + 1).isoformat()
+from country_site import cpu_seconds, run
+from country_store import Store
 
 
 def children_cpu_seconds() -> float:
@@ -43,13 +43,14 @@ def count_checkpoints(store: Store, ledger: pathlib.Path) -> int:
     return int(count)
 
 
-def measure(store: Store, name: str, ledger: pathlib.Path, instant: str) -> Rows:
-    """Measures one ledger. `instant` must not be before its last entry."""
+def measure(store: Store, name: str, ledger: pathlib.Path) -> Rows:
+    status = json.loads(run(store.build / "bin/kezek", "snapshot", "status", ledger, "-o", "json"))
+    last_time = datetime.datetime.fromtimestamp(status["time"] / 1000, datetime.timezone.utc)
     with store.site(ledger) as site:  # Copying also brings the ledger into the page cache.
         begun, cpu_before = time.monotonic(), children_cpu_seconds()
         run(site.program("kezek-audit"), "verify", "--data", ledger)
         verify_s, verify_cpu_s = time.monotonic() - begun, children_cpu_seconds() - cpu_before
-        site.start_nodes(instant)
+        site.start_nodes(last_time.isoformat(timespec="milliseconds"))
         site.wait_for_checkpoint()
         yield f"{name}: entries", f"{site.metric('applied_index'):,}"
         yield f"{name}: waiting children", f"{site.metric('applications_waiting'):,}"
@@ -66,14 +67,14 @@ def measure(store: Store, name: str, ledger: pathlib.Path, instant: str) -> Rows
 
 
 def imported(store: Store, scale: float) -> Rows:
-    return measure(store, "The imported country", store.country(scale), NOON)
+    return measure(store, "The imported country", store.country(scale))
 
 
 def idle_year(store: Store, scale: float) -> Rows:
-    name, ledger = "After a year without activity", store.idle_year(scale)
-    yield f"{name}: checkpoints with positions, of 730", str(count_checkpoints(store, ledger))
-    yield from measure(store, name, ledger, AFTER_THE_YEAR)
+    name, ledger = "After a year without activity", store.idle_years([scale])[0]
+    yield f"{name}: checkpoints with positions (two a day)", str(count_checkpoints(store, ledger))
+    yield from measure(store, name, ledger)
 
 
 def large(store: Store, scale: float) -> Rows:
-    return measure(store, "With many more applications", store.large(scale), "2026-09-01T17:00:00+05:00")
+    return measure(store, "With many more applications", store.large(scale))

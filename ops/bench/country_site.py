@@ -116,6 +116,14 @@ class Site:
         cluster.wait_for(lambda: not self.metric("due") and
                          self.metric("digest_at_index") + 1 >= self.metric("last_index"), TIMEOUT_S, "a checkpoint")
 
+    def wait_for_time(self, instant: datetime.datetime) -> None:
+        """Waits for an entry of that time or later."""
+        cluster.wait_for(lambda: self.metric("ledger_time_seconds") >= instant.timestamp(), TIMEOUT_S, str(instant))
+
+    def save_ledger(self, path: pathlib.Path) -> None:
+        """Saves a stopped node's ledger, from which another Site can start."""
+        run(self.program("kezek"), "snapshot", "save", path, "--data", self.nodes[1].directory)
+
     def kezek(self, role: str, *words: object) -> None:
         """Runs `kezek` with the key of that role."""
         run(self.program("kezek"), *words, "--endpoints", self.nodes.endpoints,

@@ -2,15 +2,16 @@
 """The ledgers that country.py measures. Each is built when it is first needed, and kept in a directory."""
 from __future__ import annotations
 
+import contextlib
 import datetime
 import pathlib
 import shutil
 import subprocess
 import sys
-from collections.abc import Callable
+from collections.abc import Iterator
 
 import country_ledger
-from country_site import NOON, TIMEOUT_S, Site, cluster, hash_key, run
+from country_site import NOON, Site, hash_key, run
 
 LARGE_ENTRY_COUNT = 10_000_000
 """The length of the large ledger at scale 1."""
@@ -33,60 +34,66 @@ class Store:
     def site(self, ledger: pathlib.Path, node_count: int = 1) -> Site:
         return Site(self.build, self.keys, ledger, node_count)
 
-    def keep(self, name: str, make: Callable[[pathlib.Path], None]) -> pathlib.Path:
-        """Returns the ledger `name`. One that `make` did not complete never gets that name."""
-        path, unfinished = self.directory / name, self.directory / f"{name}.unfinished"
+    @contextlib.contextmanager
+    def building(self, path: pathlib.Path) -> Iterator[pathlib.Path]:
+        """Yields the place at which to build a ledger. It moves to `path` only if the context ends without an error."""
+        print(f"building {path}", file=sys.stderr, flush=True)
+        unfinished = path.with_name(f"{path.name}.unfinished")
+        shutil.rmtree(unfinished, ignore_errors=True)
+        yield unfinished
+        unfinished.rename(path)
+
+    def generated(self, name: str, scale: float, *options: str) -> pathlib.Path:
+        """Returns the ledger that country_ledger.py writes with these options."""
+        path = self.directory / name
         if not path.exists():
-            print(f"building {path}", file=sys.stderr, flush=True)
-            shutil.rmtree(unfinished, ignore_errors=True)
-            make(unfinished)
-            unfinished.rename(path)
+            command = [sys.executable, country_ledger.__file__, "--scale", str(scale), *options]
+            with self.building(path) as unfinished, subprocess.Popen(command, stdout=subprocess.PIPE) as generator:
+                subprocess.run([self.build / "bin/kezek-audit", "import", "--from", "/dev/stdin", "--data", unfinished],
+                               stdin=generator.stdout, stdout=subprocess.DEVNULL, check=True)
+                if generator.wait() != 0:
+                    raise RuntimeError(f"{country_ledger.__file__} exited with {generator.returncode}")
         return path
 
-    def generate(self, path: pathlib.Path, scale: float, *options: str) -> None:
-        with subprocess.Popen([sys.executable, country_ledger.__file__, "--scale", str(scale), *options],
-                              stdout=subprocess.PIPE) as generator:
-            subprocess.run([self.build / "bin/kezek-audit", "import", "--from", "/dev/stdin", "--data", path],
-                           stdin=generator.stdout, stdout=subprocess.DEVNULL, check=True)
-        if generator.returncode != 0:
-            raise RuntimeError(f"{country_ledger.__file__} exited with {generator.returncode}")
-
-    def save(self, site: Site, path: pathlib.Path) -> None:
-        """Stops the site's only node, and saves its ledger without the state image, which suits only one build."""
-        site.stop_nodes()
-        shutil.copytree(site.nodes[1].directory, path, ignore=shutil.ignore_patterns("state"))
-
     def country(self, scale: float) -> pathlib.Path:
-        return self.keep(f"country-{scale:g}",
-                         lambda path: self.generate(path, scale, "--key-hashes", *self.key_hashes))
+        return self.generated(f"country-{scale:g}", scale, "--key-hashes", *self.key_hashes)
 
     def without_actors(self, scale: float) -> pathlib.Path:
         """Returns the country for kezek-bench, whose applications with a privilege would need a clerk's signature."""
-        return self.keep(f"without-actors-{scale:g}", lambda path: self.generate(path, scale))
+        return self.generated(f"without-actors-{scale:g}", scale)
 
     def town(self, scale: float, territory: int) -> pathlib.Path:
         """Returns a ledger that has only this territory of the country."""
-        return self.keep(f"town-{scale:g}-{territory}", lambda path: self.generate(
-            path, scale, "--key-hashes", *self.key_hashes, "--territory", str(territory)))
+        return self.generated(f"town-{scale:g}-{territory}", scale, "--key-hashes", *self.key_hashes,
+                              "--territory", str(territory))
 
-    def idle_year(self, scale: float) -> pathlib.Path:
-        """Returns the country after a node has written a year's mornings, evenings and checkpoints by itself."""
-        def make(path: pathlib.Path) -> None:
-            with self.site(self.country(scale)) as site:
+    def idle_years(self, scales: list[float]) -> list[pathlib.Path]:
+        """Returns for each scale the country after a node has written a year's mornings, evenings and checkpoints.
+
+        The missing ones are built at the same time, because each mostly waits for its clock.
+        """
+        paths = [self.directory / f"year-{scale:g}" for scale in scales]
+        with contextlib.ExitStack() as stack:
+            missing = [(stack.enter_context(self.building(path)), stack.enter_context(self.site(self.country(scale))))
+                       for scale, path in zip(scales, paths, strict=True) if not path.exists()]
+            for _, site in missing:
                 site.start_nodes()
                 site.wait_for_checkpoint()  # The next start is from an image, and so misses no day.
+            for _, site in missing:
                 site.start_nodes(rate=YEAR_CLOCK_RATE)
-                cluster.wait_for(lambda: site.metric("ledger_time_seconds") >= YEAR_END.timestamp(), TIMEOUT_S,
-                                 "the end of the year")
-                self.save(site, path)
-        return self.keep(f"year-{scale:g}", make)
+            for _, site in missing:
+                site.wait_for_time(YEAR_END)
+                site.stop_nodes()
+            for unfinished, site in missing:
+                site.save_ledger(unfinished)
+        return paths
 
     def large(self, scale: float) -> pathlib.Path:
         """Returns the country with further applications, up to at least LARGE_ENTRY_COUNT entries times the scale."""
-        territory_count = min(len(country_ledger.plan(scale)), BENCH_TERRITORIES_MAX)
-
-        def make(path: pathlib.Path) -> None:
-            with self.site(self.without_actors(scale)) as site:
+        path = self.directory / f"large-{scale:g}"
+        if not path.exists():
+            territory_count = min(len(country_ledger.plan(scale)), BENCH_TERRITORIES_MAX)
+            with self.building(path) as unfinished, self.site(self.without_actors(scale)) as site:
                 site.start_nodes()
                 while site.metric("applied_index") < LARGE_ENTRY_COUNT * scale:
                     site.bench("append", "--territories", territory_count, "--connections", 4, "--outstanding", 1024,
@@ -94,5 +101,6 @@ class Store:
                 site.add_actor(country_ledger.ADMINISTRATOR, "administrator")
                 site.add_actor(country_ledger.PORTAL, "portal")
                 site.wait_for_checkpoint()
-                self.save(site, path)
-        return self.keep(f"large-{scale:g}", make)
+                site.stop_nodes()
+                site.save_ledger(unfinished)
+        return path
