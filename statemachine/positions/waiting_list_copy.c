@@ -15,7 +15,7 @@ void kz_waiting_capture(const struct kz_machine *machine, const struct kz_alloca
                         struct kz_waiting_copy *out_copy)
 {
     struct kz_waiting_copy copy = {.applications_count = kz_machine_waiting(machine)};
-    struct kz_queue_view view;
+    struct kz_queue_view views[KZ_QUEUE_GROUP];
     uint64_t written = 0;
 
     if (copy.applications_count > 0) {
@@ -25,15 +25,17 @@ void kz_waiting_capture(const struct kz_machine *machine, const struct kz_alloca
         copy.applications = allocator->allocate(allocator->context, copy.applications_count *
                                                                         sizeof *copy.applications);
     }
-    for (uint32_t ordinal = 1; kz_machine_queue_at(machine, ordinal, &view); ordinal++) {
-        uint32_t waiting = count_waiting(&view);
-        if (waiting == 0) continue;
-        uint64_t *numbers = copy.applications + written;
-        uint32_t read = kz_machine_queue_order(machine, view.id, 1, numbers, waiting);
-        KZ_ASSERT(read == waiting && copy.count < copy.queues_size);
-        copy.queues[copy.count++] = (struct kz_positions_queue){
-            view.id.territory, view.id.birth_year, view.id.kind, waiting, numbers};
-        written += waiting;
+    for (uint32_t ordinal = 1; ordinal <= copy.queues_size; ordinal += KZ_QUEUE_GROUP) {
+        uint32_t count =
+            kz_machine_read_queues(machine, ordinal, views, copy.applications + written);
+        for (uint32_t i = 0; i < count; i++) {
+            struct kz_queue_id id = views[i].id;
+            uint32_t waiting = count_waiting(&views[i]);
+            if (waiting == 0) continue;
+            copy.queues[copy.count++] = (struct kz_positions_queue){
+                id.territory, id.birth_year, id.kind, waiting, copy.applications + written};
+            written += waiting;
+        }
     }
     KZ_ASSERT(written == copy.applications_count);
     *out_copy = copy;

@@ -255,6 +255,10 @@ void kz_queue_schedule_bulletin_check(struct kz_machine *machine, uint32_t slot)
  * waiting. */
 uint32_t kz_queue_position(const struct kz_machine *machine, uint32_t slot);
 
+/* Does what kz_machine_queue_order() does, for the queue at SLOT. */
+uint32_t kz_queue_read_order(const struct kz_machine *machine, uint32_t slot, uint32_t first,
+                             uint64_t *out_numbers, uint32_t capacity);
+
 /* ---- free_place_counts.c: the counts of free places ---- */
 
 /* Frees a kindergarten place that was reserved for an application, so that it is published again

@@ -222,6 +222,15 @@ bool kz_machine_queue_at(const struct kz_machine *machine, uint32_t ordinal,
 /* Returns the number of queues, including the empty ones. */
 uint32_t kz_machine_queue_count(const struct kz_machine *machine);
 
+#define KZ_QUEUE_GROUP 32
+
+/* Looks up a group of queues, from ORDINAL on, and returns their count. OUT_NUMBERS receives the
+ * IDs of all their waiting applications, queue by queue and in order of position. For many small
+ * queues this is faster than kz_machine_queue_order(), because their cache misses overlap. */
+uint32_t kz_machine_read_queues(const struct kz_machine *machine, uint32_t ordinal,
+                                struct kz_queue_view out_views[static KZ_QUEUE_GROUP],
+                                uint64_t *out_numbers);
+
 /* Stores the next queue of TERRITORY in OUT_VIEW, in the same order, or returns false at the end.
  * CURSOR must start at 0, and is valid until the next entry is applied. Takes O(log n) time. */
 bool kz_machine_next_queue(const struct kz_machine *machine, uint32_t territory, uint32_t *cursor,

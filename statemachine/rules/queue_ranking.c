@@ -165,12 +165,10 @@ static uint64_t first_priority_before(const struct turns *turns, uint64_t offset
 
 /* Applications that are owed an offer come first, and then the category `out_of_turn`. After them,
  * the categories `first_priority` and `general` take turns (R8). */
-uint32_t kz_machine_queue_order(const struct kz_machine *machine, struct kz_queue_id id,
-                                uint32_t first, uint64_t *out_numbers, uint32_t capacity)
+uint32_t kz_queue_read_order(const struct kz_machine *machine, uint32_t slot, uint32_t first,
+                             uint64_t *out_numbers, uint32_t capacity)
 {
-    uint32_t slot = kz_queue_find(machine, id);
-    if (slot == KZ_NO_SLOT || first == 0) return 0;
-
+    KZ_ASSERT(first > 0);
     const struct kz_queue *queue = kz_queue_at(machine, slot);
     struct kz_calling calling = calling_of(machine, queue);
     struct turns turns = turns_of(&calling);
@@ -205,4 +203,12 @@ uint32_t kz_machine_queue_order(const struct kz_machine *machine, struct kz_queu
         out_numbers[count++] = key.number;
     }
     return count;
+}
+
+uint32_t kz_machine_queue_order(const struct kz_machine *machine, struct kz_queue_id id,
+                                uint32_t first, uint64_t *out_numbers, uint32_t capacity)
+{
+    uint32_t slot = kz_queue_find(machine, id);
+    if (slot == KZ_NO_SLOT || first == 0) return 0;
+    return kz_queue_read_order(machine, slot, first, out_numbers, capacity);
 }

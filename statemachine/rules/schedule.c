@@ -160,6 +160,8 @@ void kz_execute_morning(struct kz_machine *machine, const struct kz_rule_context
     territory->last_morning = date;
     lapse_offers(machine, territory, date);
     end_pauses_and_rests(machine, territory, date);
+    if (territory->bulletins.count == 0) return;
+
     int64_t morning = kz_local_instant(date, policy->morning, territory->utc_offset_minutes);
     int32_t last_day = access_last_day(machine, territory, date);
     uint32_t slot;

@@ -66,6 +66,29 @@ static void every_waiting_application_is_copied_at_its_position(void **state)
     town_destroy(&town);
 }
 
+static void queues_of_several_groups_are_copied(void **state)
+{
+    struct town town = town_create();
+    struct kz_waiting_copy copy;
+    (void)state;
+
+    town_vacancy(&town, 1, 1); /* It creates a queue, for 2021, that stays empty. */
+    for (uint8_t i = 0; i < 200; i++) {
+        struct kz_entry entry = town_entry(KZ_APPLICATION);
+        entry.application = (struct kz_application_fields){.territory = 1,
+                                                           .birth_year = 2000 + i % 21,
+                                                           .kind = i % 2,
+                                                           .category = KZ_GENERAL,
+                                                           .child = {1, i}};
+        assert_int_equal(town_apply(&town, entry), KZ_RESULT_OK);
+    }
+    kz_waiting_capture(town.machine, &kz_allocator_system, &copy);
+    assert_true(copy.count == 42 && copy.count > KZ_QUEUE_GROUP);
+    check_copy(&town, &copy);
+    kz_waiting_release(&copy, &kz_allocator_system);
+    town_destroy(&town);
+}
+
 static void a_queue_is_equal_only_with_the_same_id_and_the_same_order(void **state)
 {
     static const uint64_t numbers[] = {5, 6, 7};
@@ -95,6 +118,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_waiting_application_is_copied_at_its_position),
+        cmocka_unit_test(queues_of_several_groups_are_copied),
         cmocka_unit_test(a_queue_is_equal_only_with_the_same_id_and_the_same_order),
     };
     return cmocka_run_group_tests_name("waiting", tests, NULL, NULL);
