@@ -134,7 +134,8 @@ bool kz_query_answers_find(const struct kz_machine *machine, const struct kz_que
     case KZ_QUERY_TERRITORIES:
     case KZ_QUERY_ACTORS:
         *out_size = PAGE_SIZE + query->count * one;
-        return query->what != KZ_QUERY_KINDERGARTENS || has_territory(machine, query->territory);
+        return query->what != KZ_QUERY_KINDERGARTENS || query->territory == 0 ||
+               has_territory(machine, query->territory);
     case KZ_QUERY_CHILDREN:
         *out_size = PAGE_SIZE + query->count * one;
         return has_kindergarten(machine, query->kindergarten);
@@ -246,7 +247,8 @@ static bool find_item(const struct kz_machine *machine, const struct kz_query *q
     }
 }
 
-/* Writes one page of a list. Kindergartens of other territories are skipped. */
+/* Writes one page of a list. Kindergartens of other territories are skipped, unless the query names
+ * territory 0. */
 static void write_page(const struct kz_machine *machine, const struct kz_query *query,
                        struct kz_writer *writer)
 {
@@ -256,7 +258,7 @@ static void write_page(const struct kz_machine *machine, const struct kz_query *
     uint8_t *head = kz_write_reserve(writer, PAGE_SIZE);
     while (examined < query->count && find_item(machine, query, query->first + examined, &view)) {
         examined++;
-        if (query->what == KZ_QUERY_KINDERGARTENS &&
+        if (query->what == KZ_QUERY_KINDERGARTENS && query->territory != 0 &&
             view.kindergarten.territory != query->territory)
             continue;
         write_one(query, &view, writer);

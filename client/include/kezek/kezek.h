@@ -379,7 +379,8 @@ enum kezek_question_what {
      * `first` to the answer's `next` and repeat the query. The list ends only when `next` is 0,
      * because an earlier page can be empty. */
     KEZEK_ASK_TERRITORIES = 10, /* Takes `first` and `count`, and sets `territories`. */
-    /* Takes `territory`, `first` and `count`, and sets `kindergartens` in the answer. */
+    /* Takes `territory`, `first` and `count`, and sets `kindergartens` in the answer. Territory 0
+     * lists all of them; a node of an earlier release answers that with KEZEK_NOT_FOUND. */
     KEZEK_ASK_KINDERGARTENS = 11,
     KEZEK_ASK_ACTORS = 12, /* Takes `first` and `count`, and sets `actors` in the answer. */
     /* The following queries were added in version 1.2 of the library. They fail with KEZEK_PROTOCOL

@@ -305,10 +305,22 @@ class Entries(Case):
                              f"kezek: no change was specified; see: kezek help {name} set\n")
         self.assertEqual(self.node.records, [])
 
+    def test_a_kindergarten_is_found_without_asking_each_territory(self) -> None:
+        asked: list[bytes] = []
+
+        def page(question: bytes) -> object:
+            asked.append(question[:4])
+            return fake.page(0, fake.kindergarten(3001, "Балапан", 50))
+
+        self.node.contents[fake.TERRITORIES] = fake.page(0, *(fake.territory(number=i) for i in range(1, 51)))
+        self.node.contents[fake.KINDERGARTENS] = page
+        self.kezek("kindergarten", "set", "3001", "--open", "false")
+        self.assertEqual(set(asked), {bytes(4), struct.pack("<I", 50)})
+
     def test_of_a_kindergarten_only_what_is_given_changes(self):
-        """It is in the second territory. A new one needs all."""
+        """It is in the second territory, on an older node that has no list for territory 0. A new one needs all."""
         self.node.contents[fake.TERRITORIES] = fake.page(0, fake.territory(number=1), fake.territory(number=3))
-        self.node.contents[fake.KINDERGARTENS] = lambda question: fake.page(
+        self.node.contents[fake.KINDERGARTENS] = lambda question: None if question[:4] == bytes(4) else fake.page(
             0, *([fake.kindergarten(3001, "Балапан", 3)] if struct.unpack_from("<I", question)[0] == 3 else []))
         self.kezek("kindergarten", "set", "3001", "--open", "false")
         name = "Балапан".encode()

@@ -182,6 +182,7 @@ static void everything_that_can_be_asked_is_answered(void **state)
         {.what = KZ_QUERY_QUEUE, .territory = 1, .birth_year = 2050, .first = 1, .count = 10},
         {.what = KZ_QUERY_TERRITORIES, .first = 1, .count = 10},
         {.what = KZ_QUERY_KINDERGARTENS, .territory = 1, .first = 1, .count = 10},
+        {.what = KZ_QUERY_KINDERGARTENS, .territory = 0, .first = 1, .count = 10},
         {.what = KZ_QUERY_ACTORS, .first = 1, .count = 10},
     };
     struct kz_health health; /* STATUS ends with it */
@@ -197,6 +198,7 @@ static void everything_that_can_be_asked_is_answered(void **state)
         4,
         kz_item_size_min(KZ_ITEM_QUEUE, 2) + 4,
         8 + kz_item_size_min(KZ_ITEM_TERRITORY, 2) + 6 + 3,
+        8,
         8,
         8,
     };
