@@ -46,6 +46,7 @@ kz_library(kz_gateway
     views/application.c views/calendar_reminder.c views/date_text.c views/forecast.c views/local_time.c views/places.c
     views/position_changes.c views/preview.c views/queue.c views/referrals.c views/territory_and_kindergarten.c
     views/kindergarten_management.c
+    views/actors.c views/actor_search.c api/handlers/actor_listing.c
     views/children.c views/demand.c views/demand_counts.c views/wishless_counts.c views/work_list.c
     views/queue_map.c views/admission.c views/ending.c api/handlers/application_listing.c
     whatif/family_model.c whatif/launcher.c whatif/place_statistics.c whatif/process.c whatif/recorded_timelines.c

@@ -196,6 +196,17 @@ static void update(struct kz_territory_index *index, const struct kz_machine *ma
     }
 }
 
+void kz_territory_index_visit(struct kz_territory_index *index, const struct kz_machine *machine,
+                              const struct kz_details_directory *directory,
+                              void (*visit)(void *data, uint32_t territory, const char *names,
+                                            const char *area),
+                              void *data)
+{
+    update(index, machine, directory);
+    for (uint32_t i = 0; i < index->count; i++)
+        visit(data, index->rows[i].territory, index->rows[i].names, index->rows[i].area);
+}
+
 /* ---- Searching ---- */
 
 struct search_word {

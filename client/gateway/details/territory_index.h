@@ -53,4 +53,12 @@ struct kz_territory_matches kz_territory_index_search(struct kz_territory_index 
 struct kz_territory_match kz_territory_index_match(const struct kz_territory_index *index,
                                                    uint32_t position, const char *language);
 
+/* Calls VISIT for each territory, with the folded words of its NAMES and of its AREA, which is the
+ * district and the region, in all languages. It parses only details that have changed. */
+void kz_territory_index_visit(struct kz_territory_index *index, const struct kz_machine *machine,
+                              const struct kz_details_directory *directory,
+                              void (*visit)(void *data, uint32_t territory, const char *names,
+                                            const char *area),
+                              void *data);
+
 #endif

@@ -45,15 +45,20 @@ static char *number_text(uint32_t number, char out[static NUMBER_TEXT_SIZE])
     return out;
 }
 
-/* Returns an object that maps the number of a kindergarten to the count of its devices. */
-static json_t *count_devices(const struct kz_view *view)
+/* Returns an object that maps the number of a kindergarten of TERRITORY to the count of its
+ * devices. The rules do not require an actor to have its kindergarten's territory. */
+static json_t *count_devices(const struct kz_view *view, uint32_t territory)
 {
     struct kz_actor_fields actor;
+    struct kz_kindergarten_fields kindergarten;
     char key[NUMBER_TEXT_SIZE];
     json_t *counts = json_object();
 
     for (uint32_t ordinal = 1; kz_machine_actor_at(view->machine, ordinal, &actor); ordinal++) {
-        if (actor.role != KZ_ROLE_KINDERGARTEN) continue;
+        if (actor.role != KZ_ROLE_KINDERGARTEN ||
+            !kz_machine_kindergarten(view->machine, actor.kindergarten, &kindergarten) ||
+            kindergarten.territory != territory)
+            continue;
         const json_t *count = json_object_get(counts, number_text(actor.kindergarten, key));
         (void)json_object_set_new(counts, key, json_integer(json_integer_value(count) + 1));
     }
@@ -97,12 +102,13 @@ json_t *kz_view_invitations(const struct kz_view *view, const struct kz_local *l
 {
     struct kz_kindergarten_fields kindergarten;
     char key[NUMBER_TEXT_SIZE];
-    json_t *devices = count_devices(view);
+    uint32_t territory = local->territory.territory;
+    uint32_t cursor = 0;
+    json_t *devices = count_devices(view, territory);
     json_t *list = json_array();
 
-    for (uint32_t ordinal = 1; kz_machine_kindergarten_at(view->machine, ordinal, &kindergarten);
-         ordinal++) {
-        if (kindergarten.territory != local->territory.territory || !kindergarten.open) continue;
+    while (kz_machine_next_kindergarten(view->machine, territory, &cursor, &kindergarten)) {
+        if (!kindergarten.open) continue;
         uint32_t number = kindergarten.kindergarten;
         json_t *item = json_pack(
             "{sI ss% sI so}", "kindergarten", (json_int_t)number, "name", kindergarten.name.bytes,

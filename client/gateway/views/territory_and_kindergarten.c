@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Builds the JSON for territories, kindergartens and actors. */
+/* Builds the JSON for territories and kindergartens. */
 #include "client/gateway/views/view.h"
 
 #include "client/gateway/details/directory.h"
-#include "statemachine/base/hex.h"
-#include "statemachine/record/actor_request.h"
 #include "statemachine/record/date.h"
 
 static json_t *settings(const struct kz_policy_fields *policy)
@@ -70,66 +68,4 @@ json_t *kz_view_kindergartens(const struct kz_view *view, uint32_t territory)
     }
     return json_pack("{sI sI so}", "index", (json_int_t)kz_machine_applied(view->machine),
                      "territory", (json_int_t)territory, "kindergartens", list);
-}
-
-json_t *kz_view_actor(const struct kz_actor_fields *actor)
-{
-    char hash[2 * KZ_HASH_SIZE + 1];
-    return json_pack("{sI ss sI sI ss}", "number", (json_int_t)actor->number, "role",
-                     kz_enum_name(&kz_role_names, actor->role), "territory",
-                     (json_int_t)actor->territory, "kindergarten", (json_int_t)actor->kindergarten,
-                     "key_hash", kz_hex_write(actor->key_hash, KZ_HASH_SIZE, hash));
-}
-
-/* Returns the number of other actors that give a role to the key of ACTOR, in any territory. */
-static json_int_t count_other_roles(const struct kz_view *view, const struct kz_actor_fields *actor)
-{
-    struct kz_actor_fields other = {.number = 0};
-    json_int_t count = 0;
-
-    while (kz_machine_next_actor_of_key(view->machine, actor->key_hash, other.number, &other))
-        count += other.number != actor->number && other.role != KZ_ROLE_NONE;
-    return count;
-}
-
-bool kz_view_is_actor_number_free(const struct kz_view *view, uint32_t number)
-{
-    struct kz_actor_fields actor;
-    uint8_t request[KZ_ID_SIZE];
-    uint64_t index;
-    enum kz_result result;
-
-    kz_actor_request_make(number, request);
-    return number != 0 && !kz_machine_actor(view->machine, number, &actor) &&
-           !kz_machine_request(view->machine, request, view->now, &index, &result);
-}
-
-uint32_t kz_view_highest_actor_number(const struct kz_view *view)
-{
-    struct kz_actor_fields actor;
-    uint32_t highest = 0;
-
-    for (uint32_t ordinal = 1; kz_machine_actor_at(view->machine, ordinal, &actor); ordinal++)
-        if (actor.number > highest) highest = actor.number;
-    return highest;
-}
-
-json_t *kz_view_actors(const struct kz_view *view, uint32_t territory)
-{
-    struct kz_actor_fields actor;
-    json_t *list = json_array();
-
-    for (uint32_t ordinal = 1; kz_machine_actor_at(view->machine, ordinal, &actor); ordinal++) {
-        if (territory != 0 && actor.territory != territory) continue;
-        json_t *item = kz_view_actor(&actor);
-        if (actor.role != KZ_ROLE_NONE)
-            (void)json_object_set_new(item, "other_roles",
-                                      json_integer(count_other_roles(view, &actor)));
-        (void)json_array_append_new(list, item);
-    }
-    uint32_t next = kz_view_highest_actor_number(view) + 1; /* The numbers wrap around. */
-    while (!kz_view_is_actor_number_free(view, next))
-        next++;
-    return json_pack("{sI sI so}", "index", (json_int_t)kz_machine_applied(view->machine),
-                     "next_number", (json_int_t)next, "actors", list);
 }

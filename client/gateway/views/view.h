@@ -148,15 +148,5 @@ size_t kz_view_application(const struct kz_view *view, const struct kz_local *lo
 
 json_t *kz_view_own_kindergarten(const struct kz_view *view, const struct kz_change_index *changes,
                                  uint32_t kindergarten);
-json_t *kz_view_actor(const struct kz_actor_fields *actor);
-
-/* Returns true if NUMBER is not 0, no actor has it, and no entry has the request id that would
- * create it. */
-bool kz_view_is_actor_number_free(const struct kz_view *view, uint32_t number);
-uint32_t kz_view_highest_actor_number(const struct kz_view *view);
-
-/* Returns the actors (registered identities) of TERRITORY, or all actors if TERRITORY is 0. The
- * actors of a territory are those that its administrator may change. */
-json_t *kz_view_actors(const struct kz_view *view, uint32_t territory);
 
 #endif

@@ -3,6 +3,7 @@
  * staff device and move the clock forward. */
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/submit.h"
+#include "client/gateway/views/actors.h"
 #include "log/files/atomic_file.h"
 #include "log/merkle/sha256.h"
 #include "statemachine/base/base64.h"

@@ -7,6 +7,7 @@
 #include "client/gateway/views/invitations.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/invitation_access.h"
+#include "client/gateway/views/actors.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
 

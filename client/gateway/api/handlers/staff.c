@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Handlers for the staff endpoints: devices, settings, kindergartens' free places, searches by
  * identity number, and enrolment. */
-#include "client/gateway/api/actor_last_activity.h"
 #include "client/gateway/api/application_details.h"
 #include "client/gateway/api/authentication.h"
 #include "client/gateway/api/cluster_identity.h"
@@ -9,8 +8,8 @@
 #include "client/gateway/api/rate_limit.h"
 #include "client/gateway/api/signed_commands.h"
 #include "client/gateway/pseudonyms/client.h"
+#include "client/gateway/views/actors.h"
 #include "statemachine/base/hex.h"
-#include "statemachine/record/date.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -40,78 +39,20 @@ void kz_get_staff(struct kz_call *call)
         kz_reply_error(call, "busy", "the gateway has not reached any node yet");
         return;
     }
+    const struct kz_view view = kz_call_view(call);
     json_t *actors = json_array();
     (void)clock_gettime(CLOCK_REALTIME, &now);
-    while (kz_machine_next_actor_of_key(machine, call->principal.key_hash, actor.number, &actor))
-        if (actor.role != KZ_ROLE_NONE) (void)json_array_append_new(actors, kz_view_actor(&actor));
+    while (kz_machine_next_actor_of_key(machine, call->principal.key_hash, actor.number, &actor)) {
+        if (actor.role == KZ_ROLE_NONE) continue;
+        json_t *item = kz_view_actor(&actor);
+        kz_view_add_kindergarten_name(&view, &actor, item);
+        (void)json_array_append_new(actors, item);
+    }
     kz_reply(call, 200,
              json_pack("{ss ss sI so}", "key_hash",
                        kz_hex_write(call->principal.key_hash, KZ_HASH_SIZE, hash), "cluster",
                        kz_hex_write(cluster, sizeof cluster, id), "clock",
                        (json_int_t)now.tv_sec * 1000 + now.tv_nsec / 1000000, "actors", actors));
-}
-
-/* Returns the ID of the territory that the authenticated client administers, 0 if it administers
- * all territories, or UINT32_MAX if it is not an administrator. */
-static uint32_t territory_of_administrator(const struct kz_call *call)
-{
-    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
-    struct kz_actor_fields actor = {.number = 0};
-    uint32_t territory = UINT32_MAX;
-
-    while (kz_machine_next_actor_of_key(machine, call->principal.key_hash, actor.number, &actor))
-        if (actor.role == KZ_ADMINISTRATOR && actor.territory < territory)
-            territory = actor.territory;
-    return territory;
-}
-
-/* Converts TIME to a local date in the time zone of ACTOR's territory. If ACTOR is not restricted
- * to one territory, uses the time zone of the first territory. Returns JSON null if TIME is 0. */
-static json_t *day_of(const struct kz_view *view, const json_t *actor, int64_t time)
-{
-    struct kz_territory_fields first = {.territory = 0};
-    struct kz_policy_fields policy;
-    struct kz_local local = {.date = 0};
-    int32_t minutes = 0;
-
-    if (time == 0) return json_null();
-    (void)kz_machine_territory_at(view->machine, 1, &first, &policy);
-    json_int_t own = json_integer_value(json_object_get(actor, "territory"));
-    (void)kz_local_read(view, own == 0 ? first.territory : (uint32_t)own, &local);
-    return kz_json_date(kz_date_at(time, local.territory.utc_offset_minutes, &minutes));
-}
-
-static void reply_actors(struct kz_call *call)
-{
-    const struct kz_view view = kz_call_view(call);
-    json_t *response = kz_view_actors(&view, territory_of_administrator(call));
-    size_t i = 0;
-    json_t *actor = NULL;
-
-    json_array_foreach(json_object_get(response, "actors"), i, actor)
-    {
-        json_int_t number = json_integer_value(json_object_get(actor, "number"));
-        int64_t since = 0;
-        int64_t last = 0;
-        kz_actor_activity_get(call->gateway->devices, (uint32_t)number, &since, &last);
-        /* `since` is the time at which the actor was registered. It is 0 if the ledger entry of
-         * that registration is not on disk yet. The entry is then very recent, so use the current
-         * time. */
-        if (since == 0) since = view.now;
-        (void)json_object_set_new(actor, "since", day_of(&view, actor, since));
-        (void)json_object_set_new(actor, "last_entry", day_of(&view, actor, last));
-    }
-    kz_reply(call, 200, response);
-}
-
-void kz_get_actors(struct kz_call *call)
-{
-    if (!require_staff(call)) return;
-    if (territory_of_administrator(call) == UINT32_MAX) {
-        kz_reply_error(call, "not_allowed", "only administrators may use this endpoint");
-    } else {
-        kz_actor_activity_scan(call, reply_actors);
-    }
 }
 
 static void on_actor(struct kz_write *write)

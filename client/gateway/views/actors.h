@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The response bodies about actors, which are the registered keys of devices and programs. */
+#ifndef KZ_VIEWS_ACTORS_H
+#define KZ_VIEWS_ACTORS_H
+
+#include "client/gateway/views/view.h"
+
+json_t *kz_view_actor(const struct kz_actor_fields *actor);
+
+/* Adds to ITEM the number of other roles that ACTOR's key has, unless ACTOR was removed. */
+void kz_view_add_other_roles(const struct kz_view *view, const struct kz_actor_fields *actor,
+                             json_t *item);
+
+/* Adds to ITEM the name of ACTOR's kindergarten, if it has one that exists. */
+void kz_view_add_kindergarten_name(const struct kz_view *view, const struct kz_actor_fields *actor,
+                                   json_t *item);
+
+/* Adds to ITEM the name, district and region of ACTOR's territory, as far as they are known. */
+void kz_view_add_territory_names(const struct kz_view *view, const struct kz_actor_fields *actor,
+                                 json_t *item);
+
+/* Returns true if NUMBER is not 0, no actor has it, and no entry has the request id that would
+ * create it. */
+bool kz_view_is_actor_number_free(const struct kz_view *view, uint32_t number);
+
+/* These read every actor once. */
+uint32_t kz_view_highest_actor_number(const struct kz_view *view);
+uint32_t kz_view_next_actor_number(const struct kz_view *view);
+
+#endif
