@@ -228,7 +228,7 @@ const CASES = {
     await onPhone(async (page) => {
       const link = await invite();
       await accept(page, link);
-      const listed = page.waitForResponse(WRITES);
+      const listed = page.waitForResponse(/api\/v1\/actors\?/);
       await goTo(page, `/en/staff/allow#${"a".repeat(64)}-clerk-1-0`);
       const taken = (await (await listed).json()).next_number;
       await setActor(taken, "auditor", "b".repeat(64));

@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { BLANK } from "./browser.js";
 import { CONTACT, MAIL, notifier, refusal, TOLD } from "./notifier.js";
-import { actor, IIN, office, OTHER_HASH, own, work } from "./office.js";
+import { actor, devices, IIN, listing, office, OTHER_HASH, own, work } from "./office.js";
 import { inspectScreens } from "./screens.js";
 import { NUMBER, town } from "./town.js";
 
@@ -180,12 +180,11 @@ test("while a territory is halted no page promises a list, and the town's settin
 });
 
 function administration() {
-  const { actors } = office([]).actors;
   const removed = { ...actor("none", { number: 9, key_hash: OTHER_HASH }), since: "2026-11-01", last_entry: null };
   const look = (id) => ({ id, at: "2026-10-30T09:15:00+05:00", application: 700 + id });
   return office([actor("administrator")], {
     ...notifier().answers,
-    actors: { index: 1, next_number: 42, actors: [...actors, removed] },
+    actors: listing([...devices, removed]),
     "actors/3/looks": { looks: [], more: false },
     "actors/9/looks": { looks: [look(8), look(5)], more: true },
     "actors/9/looks?before=5": { looks: [look(2)], more: false },

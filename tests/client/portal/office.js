@@ -30,16 +30,28 @@ export const own = {
   ended: [],
 };
 
-const devices = [
+export const devices = [
   { ...actor("administrator"), since: "2025-09-01", last_entry: "2026-11-23" },
   { ...actor("clerk", { number: 3, key_hash: OTHER_HASH }), since: "2026-03-11", last_entry: null },
 ];
+
+/** Answers `GET actors` with a page of ALL. Its text is a part of a kindergarten's name. */
+export const listing =
+  (all, next_number = 42) =>
+  ({ url }) => {
+    const { text = "", role, key_hash, first = 1, limit } = Object.fromEntries(new URLSearchParams(url.split("?")[1]));
+    const listed = all.filter((one) => (one.role === "none") === (role === "none"));
+    const matches = listed.filter((one) => one.role === (role ?? one.role) && one.key_hash === (key_hash ?? one.key_hash) && (one.kindergarten_name ?? "").includes(text));
+    const next = Number(first) + Number(limit);
+    const actors = matches.slice(first - 1, next - 1);
+    return { index: 211904, next_number, total: listed.length, count: matches.length, next: next <= matches.length ? next : null, actors };
+  };
 
 /** Answers for a device that has these actors. */
 export const office = (actors, more = {}) =>
   town({
     staff: () => ({ key_hash: HASH, cluster: "9f1c27d05ab84e3396107be2d41f08ac", clock: Date.now(), actors }),
-    actors: { index: 211904, next_number: 42, actors: devices },
+    actors: listing(devices),
     "applications/search": { child: "b1946ac92492d2347c6235b4d2611184", applications: [found] },
     "kindergartens/3": own,
     [`applications/${NUMBER}/correct`]: { application: NUMBER, state: "waiting", position: 40, index: 211960 },

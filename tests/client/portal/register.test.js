@@ -185,9 +185,9 @@ test("a date that the queue has otherwise is offered for correction, and the let
     await page.fill("#site", "kezek.example.kz");
     await press(page, "Осы мекенжайды қолдану");
     // The department's details are changed in another tab.
-    await page.route("**/api/v1/territories", async (route) => {
-      const [town] = (await (await route.fetch()).json()).territories;
-      await route.fulfill({ json: { territories: [{ ...town, contacts: { phone: "00-00-99" } }] } });
+    await page.route("**/api/v1/territories/1", async (route) => {
+      const town = await (await route.fetch()).json();
+      await route.fulfill({ json: { ...town, contacts: { phone: "00-00-99" } } });
     });
     await press(page, "Басып шығару: 1");
     assert.match(await page.locator(".letter").textContent(), /kezek\.example\.kz сайтында.*01\.04\.2025.*00-00-99/);
@@ -210,7 +210,7 @@ test("the register is not closed while children are missing, and the question co
     await press(page, "Тізілімді жабу");
     assert.match(await textOf(page), /не орны бар балалар: 5\. Бұл файлдың қатесі бар жолдары: 1\./);
 
-    await page.route("**/api/v1/territories", (route) => route.fulfill({ status: 503, json: { type: "unavailable", title: "Қате 503." } }));
+    await page.route("**/api/v1/territories/1", (route) => route.fulfill({ status: 503, json: { type: "unavailable", title: "Қате 503." } }));
     await press(page, "Біржола жабу");
     await page.locator("section", { hasText: "Тізілімді жабу" }).getByRole("alert").waitFor();
   });

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { BLANK, findBarriers, follow, visit } from "./browser.js";
 import { settle } from "./chromium.js";
 import { languagesOf } from "./matrix.js";
-import { actor, found, foundCalled, goTo, IIN, nobody, office, OTHER_HASH, own, work } from "./office.js";
+import { actor, devices, found, foundCalled, goTo, IIN, listing, nobody, office, OTHER_HASH, own, work } from "./office.js";
 import { NUMBER, town } from "./town.js";
 
 const clerk = [actor("clerk")];
@@ -209,8 +209,8 @@ test("an administrator compares the digits that the new device shows, and allows
   const sent = [];
   const answers = office(administrator);
   const known = answers.actors;
-  answers.actors = ({ body }) => {
-    if (!body) return known;
+  answers.actors = ({ body, url }) => {
+    if (!body) return known({ url });
     sent.push(Buffer.from(JSON.parse(body).record, "base64"));
     return actor("kindergarten", { number: 42, kindergarten: 3, key_hash: OTHER_HASH });
   };
@@ -230,15 +230,16 @@ test("an administrator compares the digits that the new device shows, and allows
 test("a device gets the number that is free when it is allowed, and other roles are named when it is removed", async () => {
   const sent = [];
   const answers = office(administrator);
-  const known = { ...answers.actors, actors: answers.actors.actors.map((one) => ({ ...one, other_roles: 2 })) };
-  answers.actors = ({ body }) => {
-    if (!body) return known;
+  const known = devices.map((one) => ({ ...one, other_roles: 2 }));
+  let free = 42;
+  answers.actors = ({ body, url }) => {
+    if (!body) return listing(known, free)({ url });
     sent.push(Buffer.from(JSON.parse(body).record, "base64"));
     return actor("kindergarten", { number: 43, kindergarten: 3, key_hash: OTHER_HASH });
   };
   await work(`/en/staff/allow#${ASKED}`, answers, async (page) => {
     await page.locator(".entry").nth(1).waitFor();
-    known.next_number = 43;
+    free = 43;
     await page.click(".band .filled");
     await page.getByText("Allowed", { exact: true }).waitFor();
     await page.locator(".entry button").nth(1).click();

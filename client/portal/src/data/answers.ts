@@ -46,11 +46,6 @@ export interface Territory {
   contacts: Contacts;
 }
 
-export interface Territories {
-  index: number;
-  territories: Territory[];
-}
-
 /** A territory as a search describes it. */
 export interface Town {
   territory: number;

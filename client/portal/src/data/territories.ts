@@ -2,13 +2,10 @@
 /** The territories that a page shows. A country has thousands, so a page asks only for one, or for one page of them. */
 import { language } from "calendar";
 
-import type { Territories, Territory, Town, TownPage } from "./answers";
-import { type Asked, type Question, useAsk } from "./ask";
+import type { Territory, Town, TownPage } from "./answers";
+import type { Asked, Question } from "./ask";
 import { useKept } from "./kept";
 import { keep, recall } from "./store";
-
-/** Returns all territories. Only staff pages still use it. */
-export const useTerritories = (): Asked<Territories> => useAsk<Territories>("territories");
 
 /** Returns the territory NUMBER, first as this phone last saw it and then as it is. Requests nothing without a number. */
 export function useTerritory(number?: number, question?: Question): Asked<Territory> {

@@ -11,7 +11,7 @@ import { type Kindergartens, useKindergartens } from "../data/kindergartens";
 import { mayTake } from "../data/lists";
 import { Failed } from "../parts/failed";
 import { Field } from "../parts/field";
-import { Select } from "../parts/select";
+import { LongSelect } from "../staff/longSelect";
 import { fullDate } from "../words/dates";
 import { byName } from "../words/names";
 import { t } from "../words/say";
@@ -121,7 +121,7 @@ function Gardens({ application, kindergartens, value, onChange }: GardensProps) 
   if (gardens.length === 0 && (bulletins.problem || kindergartens.problem)) return <Failed {...(bulletins.problem ? bulletins : kindergartens)} />;
   if (gardens.length === 0) return <p>{desk.no_places}</p>;
   return (
-    <Select
+    <LongSelect
       id="garden"
       label={desk.kindergarten}
       value={value}

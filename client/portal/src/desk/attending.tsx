@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The form that records a place that a child got before Kezek or outside the queue (R43). */
-import { useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { attended, attending as words } from "words/desk";
 import { desk } from "words/staff";
 
 import { useKindergartens } from "../data/kindergartens";
 import { Failed } from "../parts/failed";
-import { Select } from "../parts/select";
+import { LongSelect } from "../staff/longSelect";
 import { byName } from "../words/names";
 import { t } from "../words/say";
 import { ActForm } from "./actForm";
@@ -23,7 +23,7 @@ export function Attending(form: FormProps) {
   const kindergartens = useKindergartens(application.territory);
   const [kindergarten, setKindergarten] = useState<number>();
   const [paper, setPaper] = useState("");
-  const open = kindergartens.all.filter((one) => one.open).sort((a, b) => byName(a.name, b.name));
+  const open = useMemo(() => kindergartens.all.filter((one) => one.open).sort((a, b) => byName(a.name, b.name)), [kindergartens.value]);
   const name = kindergarten ? kindergartens.nameOf(kindergarten) : undefined;
 
   async function write(): Promise<void> {
@@ -51,7 +51,7 @@ export function Attending(form: FormProps) {
       {(errorOf) => (
         <>
           <Failed {...kindergartens} />
-          <Select
+          <LongSelect
             id="garden"
             label={desk.kindergarten}
             value={kindergarten}

@@ -8,7 +8,7 @@ import { desk } from "words/staff";
 import type { Application, Changes, Kindergarten, Settings, Territory } from "../data/answers";
 import { useAsk } from "../data/ask";
 import { useNotifications, useRules } from "../data/config";
-import { useTerritories } from "../data/territories";
+import { fullName, useTerritory } from "../data/territories";
 import { Moves } from "../number/moves";
 import { Way } from "../parts/button";
 import { type Fact, Facts } from "../parts/facts";
@@ -68,11 +68,13 @@ interface CardProps {
   onOpen: (application: number) => void;
 }
 
+const townName = (town?: Territory): string => (town ? fullName(town.name, town.contacts) : "");
+
 /** All that a clerk sees of an application, what can be done to it, and its history. */
 export function Card({ application, born, session, actor, writing, forms, revision, onPrinted, onChanged, onOpen }: CardProps) {
   const hasNotifier = useNotifications();
   const [act, setAct] = useState<Act>();
-  const town = useTerritories().value?.territories.find(({ territory }) => territory === application.territory);
+  const town = useTerritory(application.territory).value;
   const isOurs = actor.territory === 0 || actor.territory === application.territory;
   const close = (again?: boolean) => {
     if (again || writing.problem) onChanged(); // What was refused may have been begun, or done by somebody else.
@@ -119,7 +121,7 @@ export function Card({ application, born, session, actor, writing, forms, revisi
         </section>
       ) : (
         <section class="notice screen">
-          <p>{t(desk.other_town, { town: town?.name ?? "" })}</p>
+          <p>{t(desk.other_town, { town: townName(town) })}</p>
           <p>{[town?.contacts.department, town?.contacts.phone].filter(Boolean).join(", ")}</p>
         </section>
       )}
@@ -188,7 +190,7 @@ function Known({ application, town, onOpen }: KnownProps) {
   const transfer = family?.transfer;
   const last = transfer?.last_day ?? family?.last_day ?? application.last_day;
   const facts: Fact[] = [
-    [desk.queue, `${town?.name ?? ""} · ${application.birth_year} · ${kind[application.kind]}`],
+    [desk.queue, `${townName(town)} · ${application.birth_year} · ${kind[application.kind]}`],
     [desk.state, application.ending ? ending[application.ending.reason] : begin(listed[application.state])],
     [ending.new_number, application.ending?.application && <Twin number={application.ending.application} onOpen={onOpen} />],
     [desk.position, application.position > 0 && count(application.position)],

@@ -1,18 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useState } from "preact/hooks";
+import type { ComponentChildren } from "preact";
+import { useRef, useState } from "preact/hooks";
 import { button, category as categories } from "words";
 import { contact as contactWords, outcome } from "words/desk";
 import { desk, staff, then } from "words/staff";
 
 import type { Category, Territory } from "../data/answers";
+import type { Asked } from "../data/ask";
 import { drawCode, hashCode } from "../data/code";
 import { useNotifications, useRules } from "../data/config";
 import { birthOf } from "../data/iin";
 import { useKindergartens } from "../data/kindergartens";
+import type { Towns } from "../data/territories";
 import { birthYears } from "../data/years";
 import { Button } from "../parts/button";
+import { Failed } from "../parts/failed";
 import { Errors, Field, useErrors } from "../parts/field";
-import { Select } from "../parts/select";
+import { TownChooser } from "../parts/towns";
 import { Refused } from "../staff/refused";
 import type { Writing } from "../staff/writing";
 import { fullDate } from "../words/dates";
@@ -30,9 +34,10 @@ interface NewProps {
   iin: string;
   /** The child's pseudonym, for the record. */
   child: string;
-  towns: Territory[];
+  towns: Towns;
   /** The chosen one of `towns`. `writing` signs with the device's actor for it. */
-  town: Territory;
+  territory?: number;
+  town: Asked<Territory>;
   writing: Writing;
   onTown: (territory: number) => void;
   onDone: (printed: Printed) => void;
@@ -61,13 +66,41 @@ function Wishes({ territory, birth_year, kind, ...props }: Queue & { territory: 
 }
 
 /** An application that a clerk enters for a family: with its category, and the date of a paper one. */
-export function NewApplication({ iin, child, towns, town, writing, onTown, onDone, onClose }: NewProps) {
+export function NewApplication({ towns, territory, town, onTown, ...props }: NewProps) {
+  /** The form keeps what was typed while another town is loading. */
+  const last = useRef<Territory>(undefined);
+  last.current = town.value ?? last.current;
+  const choice = (
+    <>
+      {towns.few?.length !== 1 && <TownChooser towns={towns} id="town" label={staff.town} value={territory} onChange={onTown} />}
+      {!town.value && <Failed {...town} />}
+    </>
+  );
+  if (last.current) return <Form {...props} town={last.current} isLoading={!town.value} choice={choice} />;
+  return (
+    <section class="card edged">
+      <h2>{desk.new}</h2>
+      {choice}
+      <Button onClick={props.onClose}>{button.cancel}</Button>
+    </section>
+  );
+}
+
+interface FormProps extends Omit<NewProps, "towns" | "territory" | "town" | "onTown"> {
+  town: Territory;
+  /** Another town is chosen, and `town` is still the previous one. */
+  isLoading: boolean;
+  choice: ComponentChildren;
+}
+
+function Form({ iin, child, town, isLoading, choice, writing, onDone, onClose }: FormProps) {
   const [queue, setQueue] = useState<Queue>({ birth_year: birthYears(town.now).find((year) => year === birthOf(iin).year), kind: "ordinary" });
   const [category, setCategory] = useState<Category>("general");
   const [paper, setPaper] = useState("");
   const [date, setDate] = useState("");
   const [isSeen, setSeen] = useState(false);
-  const [list, setList] = useState<number[]>([]);
+  const [wished, setWished] = useState({ territory: town.territory, list: [] as number[] });
+  const list = wished.territory === town.territory ? wished.list : [];
   const [contact, setContact] = useState(NO_CONTACT);
   const takesList = useRules() >= 4;
   const hasNotifier = useNotifications();
@@ -86,7 +119,7 @@ export function NewApplication({ iin, child, towns, town, writing, onTown, onDon
 
   function submit(event: Event) {
     event.preventDefault();
-    if (isRight()) writing.once(enter);
+    if (!isLoading && isRight()) writing.once(enter);
   }
   async function enter() {
     const { birth_year, kind } = queue;
@@ -108,31 +141,19 @@ export function NewApplication({ iin, child, towns, town, writing, onTown, onDon
     if (!entered) return;
     onDone({ application: entered.application, code, mark, unsentList: list.length > 0 ? list : undefined, unsentContact: hasContact ? contact : undefined });
   }
-  function changeTown(territory: number) {
-    onTown(territory);
-    setList([]);
-  }
 
   return (
     <form class="card edged" onSubmit={submit} noValidate>
       <h2>{desk.new}</h2>
       <Errors errors={errors} />
-      {towns.length > 1 && (
-        <Select
-          id="town"
-          label={staff.town}
-          value={town.territory}
-          options={towns.map(({ territory, name }) => ({ value: territory, label: name }))}
-          onChange={changeTown}
-        />
-      )}
+      {choice}
       <QueueChoice value={queue} now={town.now} onChange={(part) => setQueue({ ...queue, ...part })} error={errorOf("year")} />
       <CategoryChoice value={category} onChange={setCategory} />
       {needsPaper && <Paper value={paper} onInput={setPaper} error={errorOf("paper")} />}
       {!town.settings.register_closed && (
         <Field id="date" label={desk.earlier} hint={desk.date_form} value={date} onInput={setDate} error={errorOf("date")} maxLength={30} />
       )}
-      {takesList && <Wishes key={town.territory} territory={town.territory} {...queue} list={list} onChange={setList} />}
+      {takesList && <Wishes key={town.territory} territory={town.territory} {...queue} list={list} onChange={(next) => setWished({ territory: town.territory, list: next })} />}
       {hasNotifier && (
         <>
           <h3 class="note">{contactWords.optional}</h3>
@@ -146,7 +167,7 @@ export function NewApplication({ iin, child, towns, town, writing, onTown, onDon
       </Then>
       <Seen text={needsPaper ? desk.seen_privilege : desk.seen_child} value={isSeen} onChange={setSeen} error={errorOf("seen")} />
       <Refused problem={writing.problem} town={town.name} />
-      <Button filled disabled={writing.isBusy}>
+      <Button filled disabled={writing.isBusy || isLoading}>
         {desk.write}
       </Button>
       <Button disabled={writing.isBusy} onClick={onClose}>

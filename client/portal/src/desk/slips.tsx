@@ -6,10 +6,11 @@ import { position } from "words";
 import { attended } from "words/desk";
 import { desk } from "words/staff";
 
-import type { Application, Territory } from "../data/answers";
+import type { Application } from "../data/answers";
 import { useNotifications } from "../data/config";
 import { useKindergartens } from "../data/kindergartens";
 import type { Site } from "../data/site";
+import { useTerritory } from "../data/territories";
 import { Button } from "../parts/button";
 import { CodeDigits } from "../parts/code";
 import { Qr } from "../parts/qr";
@@ -26,17 +27,16 @@ interface SlipsProps {
   printed: Printed;
   /** As it is now; missing while it is asked for. The code is on paper all the same. */
   application?: Application;
-  towns: Territory[];
 }
 
 /** What is on paper only: the family's code, and the line behind a document's mark with its key. */
-export function Slips({ printed, application, towns }: SlipsProps) {
+export function Slips({ printed, application }: SlipsProps) {
   const { application: number } = printed;
   const [site, setSite] = useSite();
   const isForFamily = printed.code || printed.isForFamily;
   return (
     <section class="slips">
-      {isForFamily && <FamilySlip {...printed} known={application} towns={towns} site={site} />}
+      {isForFamily && <FamilySlip {...printed} known={application} site={site} />}
       {marksOf(printed).map((mark) => (
         <FileSlip key={mark.evidence} number={number} mark={mark} />
       ))}
@@ -49,8 +49,8 @@ export function Slips({ printed, application, towns }: SlipsProps) {
 }
 
 /** For a family that may have no phone: what the number is, what it is for, and where to ask. */
-function FamilySlip({ application: number, code, isReplaced, hasContact, known, towns, site }: Printed & { known?: Application; towns: Territory[]; site: Site }) {
-  const town = towns.find(({ territory }) => territory === known?.territory);
+function FamilySlip({ application: number, code, isReplaced, hasContact, known, site }: Printed & { known?: Application; site: Site }) {
+  const town = useTerritory(known?.territory).value;
   const [qr, setQr] = useState<Bitmap2D>();
   const hasNotifier = useNotifications();
   const kindergartens = useKindergartens(known?.territory);

@@ -9,6 +9,7 @@ import { Confirm } from "../parts/confirm";
 import { Field } from "../parts/field";
 import { Select } from "../parts/select";
 import { fullDate } from "../words/dates";
+import { hasWords } from "../words/names";
 import { count, t } from "../words/say";
 import type { Row } from "./answers";
 import { isPending, needsReview, type Stage, stageOf, STAGES } from "./rows";
@@ -36,7 +37,7 @@ export function KindergartenList({ rows, isBusy, onCreate, onCancel }: ListProps
   const [isWhole, setWhole] = useState(false);
   const [numbers, setNumbers] = useState(new Set<number>());
   const inStage = (one: Stage | "all"): Row[] => rows.filter((row) => one === "all" || stageOf(row) === one);
-  const found = inStage(stage).filter(({ name }) => name.toLowerCase().includes(search.trim().toLowerCase()));
+  const found = inStage(stage).filter(({ name }) => hasWords(name, search));
   const chosen = rows.filter(({ kindergarten }) => numbers.has(kindergarten));
 
   function choose(some: Row[], isChosen: boolean): void {

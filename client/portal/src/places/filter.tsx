@@ -5,7 +5,7 @@ import { places, speech } from "words";
 import type { Kindergarten } from "../data/answers";
 import { Field } from "../parts/field";
 import { Select } from "../parts/select";
-import { byName, fold } from "../words/names";
+import { byName, hasWords } from "../words/names";
 import { t } from "../words/say";
 
 /** Fewer are seen at a glance. */
@@ -19,9 +19,8 @@ interface Wanted {
 
 /** Whether each word is in the name, the number or the address, in any order. */
 function fits({ kindergarten, name, address, district, languages }: Kindergarten, wanted: Wanted): boolean {
-  const about = fold(`${name} ${kindergarten} ${address ?? ""} ${district ?? ""}`);
   return (
-    fold(wanted.text).split(/[\s,.№"«»]+/).every((word) => about.includes(word)) &&
+    hasWords(`${name} ${kindergarten} ${address ?? ""} ${district ?? ""}`, wanted.text) &&
     (!wanted.district || district === wanted.district) &&
     (!wanted.language || !!languages?.some((spoken) => spoken === wanted.language))
   );

@@ -5,7 +5,7 @@ import { table } from "words";
 import { ledger as words } from "words/importing";
 import { register } from "words/register";
 
-import type { Territories, Territory } from "../data/answers";
+import type { Territory } from "../data/answers";
 import { ask, Problem } from "../data/ask";
 import { groupsOf } from "../data/code";
 import { save } from "../data/files";
@@ -79,8 +79,7 @@ function useCurrent({ territory }: Territory, { authorize }: Session): { problem
   async function withCurrent(act: (town: Territory) => Promise<void>): Promise<void> {
     setProblem(undefined);
     try {
-      const { territories } = await ask<Territories>("territories", { authorize });
-      await act(territories.find((one) => one.territory === territory)!);
+      await act(await ask<Territory>(`territories/${territory}`, { authorize }));
     } catch (error) {
       if (!(error instanceof Problem)) throw error;
       setProblem(error);

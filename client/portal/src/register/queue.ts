@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads what the ledger has for the children of a register. The ledger alone says what is done, so comparing again resumes an
  * import after any failure. */
-import type { Kind, Kindergarten, Territories } from "../data/answers";
+import type { Kind, Kindergarten, Territory } from "../data/answers";
 import { ask, type Question } from "../data/ask";
 import { hashCode } from "../data/code";
 import type { Config } from "../data/config";
@@ -151,12 +151,12 @@ export async function compare(checked: Checked, job: Job): Promise<Ledger> {
   const matched = new Set(children.map(({ known }) => known?.application));
   const others = (await listActive(job)).filter(({ application }) => !matched.has(application));
   const { gone, missing } = await compareOthers(others, checked, pseudonyms, job);
-  const [{ rules }, { territories }, { kindergartens }] = await Promise.all([
+  const [{ rules }, { settings }, { kindergartens }] = await Promise.all([
     read<Config>("config", job),
-    read<Territories>("territories", job),
+    read<Territory>(`territories/${territory}`, job),
     read<{ kindergartens: Kindergarten[] }>(`territories/${territory}/kindergartens`, job),
   ]);
-  const isClosed = territories.some((one) => one.territory === territory && one.settings.register_closed);
+  const isClosed = settings.register_closed;
   const numbers = new Map(missing.length > 0 ? [...pseudonyms].map(([iin, child]) => [child, iin]) : []);
   return { children, gone, missing, now, hasAttendance: rules >= ATTENDANCE_RULES, kindergartens, isClosed, numbers };
 }

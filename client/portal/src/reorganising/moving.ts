@@ -2,7 +2,7 @@
 /** Moves a village's children into a town: reads both territories, and writes the entries of plan.ts. */
 import { move as sentences, reorganising as words } from "words/reorganising";
 
-import type { Territories, Territory } from "../data/answers";
+import type { Territory } from "../data/answers";
 import { ask, Problem } from "../data/ask";
 import { readKindergartens } from "../kindergartens/create";
 import type { StoredDetails, StoredKindergarten, StoredKindergartens } from "../kindergartens/stored";
@@ -32,18 +32,20 @@ function fixedName(village: Territory, { content: { name } }: StoredDetails): st
   return [name, kk, ru, en].find((text): text is string => typeof text === "string") ?? village.name;
 }
 
+const readBoth = ({ authorize }: Session, from: number, to: number): Promise<Territory[]> =>
+  Promise.all([from, to].map((territory) => ask<Territory>(`territories/${territory}`, { authorize })));
+
 /** Throws: a Problem. */
 export async function survey(session: Session, from: number, to: number): Promise<Survey> {
   const { authorize } = session;
-  const [{ territories }, details, old, townKindergartens, { applications }] = await Promise.all([
-    ask<Territories>("territories", { authorize }),
+  const [[village, town], details, old, townKindergartens, { applications }] = await Promise.all([
+    readBoth(session, from, to),
     ask<StoredDetails>(`territories/${from}/details`, { authorize }),
     readKindergartens(session, from),
     readKindergartens(session, to),
     readCurrent(session, from),
   ]);
   const townApplications = applications.length > 0 ? await readCurrent(session, to) : { queues: [], applications: [] };
-  const [village, town] = [from, to].map((number) => territories.find(({ territory }) => territory === number)!);
   const counterparts = findCounterparts(old.kindergartens, townKindergartens.kindergartens, fixedName(village, details));
   const destination = {
     town,
@@ -59,8 +61,7 @@ export const isVacated = (moves: Move[]): boolean => moves.every(({ obstacle }) 
 
 /** Closes the village to new applications, and stops the publication of its places. */
 async function closeVillage(job: Job, from: number, to: number): Promise<void> {
-  const { territories } = await patiently(job, () => ask<Territories>("territories", { authorize: job.session.authorize }));
-  const [village, town] = [from, to].map((number) => territories.find(({ territory }) => territory === number)!);
+  const [village, town] = await patiently(job, () => readBoth(job.session, from, to));
   // Another administrator may have begun a different move since this page was opened.
   if (town.contacts.closed || (village.contacts.closed?.merged_into ?? to) !== to) throw new Problem("other_move", sentences.other_move);
   await changeDetails(job, village, () => ({ closed: { merged_into: to } }));

@@ -8,14 +8,14 @@ import { move as words, reorganising } from "words/reorganising";
 import type { Territory } from "../data/answers";
 import { useAsk } from "../data/ask";
 import type { Config } from "../data/config";
+import { useTerritory, useTowns } from "../data/territories";
 import { Button, Way } from "../parts/button";
 import { Confirm } from "../parts/confirm";
 import { Failed } from "../parts/failed";
-import { Select } from "../parts/select";
+import { TownChooser } from "../parts/towns";
 import { Refused } from "../staff/refused";
 import { actorIn } from "../staff/scope";
 import { type Scope, staffPage } from "../staff/territoryGate";
-import { byName } from "../words/names";
 import { t } from "../words/say";
 import { changeDetails, type Job, type Refusals } from "./job";
 import { readMoved } from "./listing";
@@ -25,15 +25,18 @@ import { RefusedEntries, Running, saveSheet, useJob, useRead } from "./parts";
 
 /** The parts of the page are removed while a job runs, so each reads the ledger again afterwards. */
 export function Village(scope: Scope): JSX.Element {
-  const { session, territory: village, territories } = scope;
+  const { session, territory: village } = scope;
   const { closed } = village.contacts;
   const config = useAsk<Config>("config");
   const [chosen, choose] = useState<number>();
   const [refusals, setRefusals] = useState<Refusals>();
   const { work, isBusy, start } = useJob(scope, scope.refresh);
-  const town = territories.find(({ territory }) => territory === (closed?.merged_into ?? chosen));
+  const into = closed?.merged_into ?? chosen;
+  const asked = useTerritory(into, { authorize: session.authorize });
+  const town = asked.isAnswered ? asked.value : undefined;
   const townActor = town && actorIn(session.actors, "administrator", town.territory);
-  const towns = territories.filter((one) => one.territory !== village.territory && !one.contacts.closed).sort((a, b) => byName(a.name, b.name));
+  const towns = useTowns({ isNeeded: !closed?.merged_into });
+  const hasOthers = towns.few?.some(({ territory }) => territory !== village.territory) ?? true;
 
   function run(act: (job: Job) => Promise<Refusals | void>): void {
     setRefusals(undefined);
@@ -57,11 +60,12 @@ export function Village(scope: Scope): JSX.Element {
           {town && closed.merged_into ? t(words.is_merged, { village: village.name, town: town.name }) : t(words.is_closed, { village: village.name })}
         </p>
       )}
-      {!closed?.merged_into && towns.length > 0 && (
+      {!closed?.merged_into && hasOthers && (
         <section>
-          <Select id="into" label={words.into} value={chosen} options={towns.map(({ territory, name }) => ({ value: territory, label: name }))} onChange={choose} />
+          <TownChooser towns={towns} id="into" label={words.into} value={chosen} except={village.territory} onChange={choose} />
         </section>
       )}
+      {into !== undefined && !town && (asked.problem ? <Failed {...asked} /> : <p role="status">{network.loading}</p>)}
       {town && !townActor && <p>{t(words.needs_both, { town: town.name })}</p>}
       {town && townActor && (
         <Move key={town.territory} {...{ scope, town }} onMove={() => run((job) => moveTerritory(job, { ...job, actor: townActor }, village.territory, town.territory))} />
@@ -69,7 +73,7 @@ export function Village(scope: Scope): JSX.Element {
       {closed && <Moved scope={scope} />}
       {closed ? (
         <Ask key="reopen" act={words.reopen} question={t(words.reopen_sure, { village: village.name })} how={words.reopen_how} onYes={() => setClosed(undefined)} />
-      ) : (
+      ) : (into === undefined || town) && (
         <Ask
           key="close"
           act={words.only_close}

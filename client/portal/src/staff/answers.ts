@@ -12,21 +12,7 @@ export interface Actor {
   /** 0: none. */
   kindergarten: number;
   key_hash: string;
-}
-
-export interface Device extends Actor {
-  /** The day when it was allowed. */
-  since: string;
-  last_entry: string | null;
-  /** The number of other roles that the same key has, in any territory. */
-  other_roles?: number;
-}
-
-export interface Actors {
-  index: number;
-  /** Free for a new device. */
-  next_number: number;
-  actors: Device[];
+  kindergarten_name?: string;
 }
 
 export interface Staff {

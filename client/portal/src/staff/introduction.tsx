@@ -1,22 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 /** How a new device becomes known: its key is made here, an administrator compares 16 digits by phone and allows it. */
 import { language } from "calendar";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { role as roles, staff } from "words/staff";
 
 import type { Kindergarten } from "../data/answers";
 import { useAsk } from "../data/ask";
 import { keep, recall } from "../data/store";
-import { useTerritories } from "../data/territories";
+import { useTowns } from "../data/territories";
 import { Awaiting, keepInvited, recallInvited } from "../invitations/awaiting";
 import { Button } from "../parts/button";
 import { Choice } from "../parts/field";
-import { Select } from "../parts/select";
+import { TownChooser } from "../parts/towns";
 import { byName } from "../words/names";
 import { begin } from "../words/say";
 import type { Role } from "./answers";
 import { Digits } from "./digits";
 import { ensureKey } from "./key";
+import { LongSelect } from "./longSelect";
 import { linkOf, type Wanted } from "./wanted";
 
 const POLL_MS = 10_000;
@@ -51,12 +52,20 @@ function Who({ onReady }: { onReady: (wanted: Wanted) => void }) {
   const [chosen, setTown] = useState<number>();
   const [kindergarten, setKindergarten] = useState<number>();
   const [isUnkept, setUnkept] = useState(false);
-  const towns = useTerritories().value?.territories ?? [];
-  const town = chosen ?? (towns.length === 1 ? towns[0].territory : undefined);
+  const towns = useTowns({ withClosed: true });
+  const only = towns.few?.length === 1 ? towns.few[0].territory : undefined;
+  const town = chosen ?? only;
   const isOne = role === "kindergarten";
-  const gardens = useAsk<{ kindergartens: Kindergarten[] }>(isOne && town ? `territories/${town}/kindergartens` : null);
-  const lacksGardens = isOne && gardens.value?.kindergartens.length === 0;
+  const gardens = useAsk<{ territory: number; kindergartens: Kindergarten[] }>(isOne && town ? `territories/${town}/kindergartens` : null);
+  // The previous town's list stays in `gardens` until the next one arrives.
+  const all = gardens.value?.territory === town ? gardens.value?.kindergartens : undefined;
+  const options = useMemo(() => (all ?? []).map(({ kindergarten: value, name }) => ({ value, label: name })).sort((a, b) => byName(a.label, b.label)), [all]);
+  const lacksGardens = isOne && all?.length === 0;
 
+  function changeTown(territory: number) {
+    setTown(territory);
+    setKindergarten(undefined);
+  }
   async function submit(event: Event) {
     event.preventDefault();
     if (!town) return;
@@ -73,33 +82,15 @@ function Who({ onReady }: { onReady: (wanted: Wanted) => void }) {
         onChange={setRole}
         rows
       />
-      {towns.length > 1 && (
-        <Select
-          id="town"
-          label={staff.town}
-          value={town}
-          options={towns.map(({ territory, name }) => ({ value: territory, label: name }))}
-          onChange={setTown}
-        />
-      )}
+      {!only && <TownChooser towns={towns} id="town" label={staff.town} value={town} onChange={changeTown} />}
       {lacksGardens && <NoKindergartens />}
-      {isOne && !lacksGardens && (
-        <Select
-          id="kindergarten"
-          label={staff.kindergarten}
-          value={kindergarten}
-          options={[...(gardens.value?.kindergartens ?? [])]
-            .sort((a, b) => byName(a.name, b.name))
-            .map(({ kindergarten: value, name }) => ({ value, label: name }))}
-          onChange={setKindergarten}
-        />
-      )}
+      {isOne && !lacksGardens && <LongSelect key={town} id="kindergarten" label={staff.kindergarten} value={kindergarten} options={options} onChange={setKindergarten} />}
       {isUnkept && (
         <p class="error" role="alert">
           {staff.no_storage}
         </p>
       )}
-      <Button filled disabled={towns.length === 0 || lacksGardens}>
+      <Button filled disabled={!(town || towns.few?.length) || lacksGardens}>
         {staff.introduce}
       </Button>
     </form>

@@ -12,8 +12,6 @@ import { settings } from "words/settings";
 import { staff } from "words/staff";
 import { work } from "words/work";
 
-import type { Kindergarten } from "../data/answers";
-import { useAsk } from "../data/ask";
 import { Way } from "../parts/button";
 import type { IconName } from "../parts/icons";
 import type { Actor, Role } from "./answers";
@@ -80,11 +78,9 @@ export function Menu({ actors }: { actors: Actor[] }): JSX.Element {
 }
 
 function Link({ actor, entry: { page, icon, name, detail } }: { actor: Actor; entry: Entry }): JSX.Element {
-  const asked = useAsk<{ kindergartens: Kindergarten[] }>(actor.kindergarten && actor.territory ? `territories/${actor.territory}/kindergartens` : null);
-  const own = asked.value?.kindergartens.find(({ kindergarten }) => kindergarten === actor.kindergarten);
   return (
     <Way icon={icon} href={`/${language}/staff/${page}#${actor.number}`} detail={page === "desk" && actor.role === "administrator" ? staff.to_dates : detail}>
-      {own?.name ?? name}
+      {actor.kindergarten_name ?? name}
     </Way>
   );
 }

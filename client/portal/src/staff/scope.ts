@@ -11,3 +11,9 @@ export function actorIn(actors: Actor[], role: Role, territory: number): Actor |
   const administrators = serving.filter((actor) => actor.role === "administrator");
   return administrators.find((actor) => actor.territory === 0) ?? administrators[0] ?? serving[0];
 }
+
+/** Returns the territories in which ACTORS have ROLE, or nothing if they have it in all. */
+export function territoriesOf(actors: Actor[], role: Role): number[] | undefined {
+  const territories = new Set(actors.filter((actor) => hasRole(actor, role)).map(({ territory }) => territory));
+  return territories.has(0) ? undefined : [...territories];
+}

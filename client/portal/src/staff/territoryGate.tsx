@@ -1,21 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The frame of a staff page that works in one territory, with the choice among those that the device serves. */
 import { language } from "calendar";
-import { type ComponentChildren, Fragment, type JSX } from "preact";
-import { useState } from "preact/hooks";
+import { type ComponentChildren, type ComponentProps, Fragment, type JSX } from "preact";
+import { useEffect, useState } from "preact/hooks";
 import { network } from "words";
 import { staff } from "words/staff";
 
-import type { Territories, Territory } from "../data/answers";
-import { useAsk } from "../data/ask";
+import type { Territory } from "../data/answers";
 import { keep, recall } from "../data/store";
-import { Failed } from "../parts/failed";
+import { useTerritory } from "../data/territories";
+import { Failed, NotLoaded } from "../parts/failed";
 import { Frame } from "../parts/frame";
-import { Select } from "../parts/select";
+import type { TownChooser } from "../parts/towns";
 import type { Actor, Role } from "./answers";
 import { Gate } from "./gate";
-import { actorIn } from "./scope";
+import { actorIn, territoriesOf } from "./scope";
 import type { Session } from "./session";
+import { useServedTowns } from "./towns";
 
 const REMEMBERED = "staffTerritory";
 
@@ -24,9 +25,7 @@ export interface Scope {
   /** The actor that has the page's role in `territory`. */
   actor: Actor;
   territory: Territory;
-  /** All territories, including those that the device does not serve. */
-  territories: Territory[];
-  /** Shows CHANGED, which the page has just written, or else reads the territories again. */
+  /** Shows CHANGED, which the page has just written, or else reads the territory again. */
   refresh: (changed?: Territory) => void;
 }
 
@@ -54,53 +53,57 @@ export function TerritoryGate(props: TerritoryGateProps): JSX.Element {
 /** Returns the territory that the address names, or else the device's last choice. */
 function firstChoice(): number | undefined {
   const named = new URLSearchParams(location.search).get("territory");
-  return named === null ? recall<number>(REMEMBERED) : Number(named);
+  return named === null ? recall<number>(REMEMBERED) : /^\d{1,10}$/.test(named) ? Number(named) : undefined;
+}
+
+/** Loads the chooser after the page, because most devices serve one territory and never show it. */
+function LaterChooser(props: ComponentProps<typeof TownChooser>): JSX.Element {
+  const [loaded, setLoaded] = useState<{ TownChooser: typeof TownChooser } | null>();
+  useEffect(() => void import("../parts/towns").then(setLoaded, () => setLoaded(null)), []);
+  if (loaded === undefined) return <p role="status">{!props.value && network.loading}</p>;
+  return loaded ? <loaded.TownChooser {...props} /> : <NotLoaded />;
 }
 
 function Choice({ role, title, intro, belowChoice, children, session }: TerritoryGateProps & { session: Session }): JSX.Element {
-  // A signed request is never answered from a cache.
-  const asked = useAsk<Territories>("territories", { authorize: session.authorize });
+  const towns = useServedTowns(session.actors, role);
   const [chosen, setChosen] = useState(firstChoice);
-  const territories = asked.value?.territories ?? [];
-  const served = territories.filter(({ territory }) => actorIn(session.actors, role, territory));
-  const territory = served.length === 1 ? served[0] : served.find((one) => one.territory === chosen);
-  const actor = territory && actorIn(session.actors, role, territory.territory);
+  const served = territoriesOf(session.actors, role) ?? towns.few?.map(({ territory }) => territory);
+  const isOnly = served?.length === 1;
+  const number = isOnly ? served[0] : chosen;
+  const actor = number ? actorIn(session.actors, role, number) : undefined;
+  // A signed request is never answered from a cache, and the phone's copy is not used either.
+  const asked = useTerritory(actor && number, { authorize: session.authorize });
+  const territory = asked.isAnswered ? asked.value : undefined;
+  const isUnknown = asked.problem?.status === 404;
+  const isWanted = actor !== undefined && !isUnknown;
 
-  function choose(number: number): void {
-    history.replaceState(null, "", `?territory=${number}`);
-    keep(REMEMBERED, number);
-    setChosen(number);
+  function choose(next: number): void {
+    history.replaceState(null, "", `?territory=${next}`);
+    keep(REMEMBERED, next);
+    setChosen(next);
   }
-  function refresh(changed?: Territory): void {
-    if (changed) asked.take({ ...asked.value!, territories: territories.map((one) => (one.territory === changed.territory ? changed : one)) });
-    else asked.again();
-  }
+  const refresh = (changed?: Territory): void => (changed ? asked.take(changed) : asked.again());
   return (
     <Frame
-      territory={territory}
+      territory={territory ?? null}
       band={
         <>
           <p class="quiet">{territory?.name}</p>
           <h1>{title}</h1>
           {intro && <p class="screen">{intro}</p>}
-          {served.length > 1 && (
+          {!isOnly && (
             <div class="screen">
-              <Select
-                id="town"
-                label={staff.town}
-                value={territory?.territory}
-                options={served.map((one) => ({ value: one.territory, label: one.name }))}
-                onChange={choose}
-              />
-              {belowChoice?.(territory)}
+              <LaterChooser towns={towns} id="town" label={staff.town} value={isWanted ? number : undefined} onChange={choose} />
+              {towns.value && belowChoice?.(territory)}
             </div>
           )}
-          {!asked.value && !asked.problem && <p role="status">{network.loading}</p>}
+          {!!number && !actor && !towns.few && towns.value && <p>{staff.other_device}</p>}
+          {isWanted && !territory && !asked.problem && <p role="status">{network.loading}</p>}
         </>
       }
     >
-      {!asked.value && <Failed {...asked} />}
-      {territory && actor && <Fragment key={territory.territory}>{children({ session, actor, territory, territories, refresh })}</Fragment>}
+      {!territory && (isWanted || isOnly) && <Failed {...asked} />}
+      {territory && actor && <Fragment key={territory.territory}>{children({ session, actor, territory, refresh })}</Fragment>}
     </Frame>
   );
 }

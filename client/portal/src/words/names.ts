@@ -33,3 +33,9 @@ function keys(name: string): number[] {
 /** Kazakh letters as people type them on a Russian keyboard. */
 const RUSSIAN: Record<string, string> = { ә: "а", ғ: "г", қ: "к", ң: "н", ө: "о", ұ: "у", ү: "у", һ: "х", і: "и", ё: "е" };
 export const fold = (text = ""): string => text.toLowerCase().replace(/[әғқңөұүһіё]/g, (letter) => RUSSIAN[letter]);
+
+/** Whether each word of SEARCH is in TEXT, in any order and in either spelling. */
+export function hasWords(text: string, search: string): boolean {
+  const folded = fold(text);
+  return fold(search).split(/[\s,.№"«»]+/).every((word) => folded.includes(word));
+}

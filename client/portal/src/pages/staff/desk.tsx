@@ -4,11 +4,10 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { kind, listed } from "words";
 import { allow, desk } from "words/staff";
 
-import type { Territory } from "../../data/answers";
 import { Problem } from "../../data/ask";
 import { isAdult } from "../../data/iin";
 import { readNumber } from "../../data/number";
-import { useTerritories } from "../../data/territories";
+import { fullName, useTerritory, useTowns } from "../../data/territories";
 import { Card } from "../../desk/card";
 import { bornOn } from "../../desk/day";
 import type { Printed } from "../../desk/form";
@@ -23,6 +22,7 @@ import type { Actor } from "../../staff/answers";
 import { Gate } from "../../staff/gate";
 import { actorIn } from "../../staff/scope";
 import type { Session } from "../../staff/session";
+import { useServedTowns } from "../../staff/towns";
 import { useWriting } from "../../staff/writing";
 import { begin, t } from "../../words/say";
 
@@ -53,13 +53,14 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
   current.current = printed?.application;
   /** Counts the searches, so that a slow response cannot replace that of a later search. */
   const searches = useRef(0);
-  const all = useTerritories().value?.territories ?? [];
-  const towns = all.filter(({ territory }) => actorIn(session.actors, "clerk", territory));
-  const place = first.territory === 0 ? begin(allow.everywhere) : towns.map(({ name }) => name).join(", ");
-  const [newTerritory, setNewTerritory] = useState(first.territory);
-  const newTown = towns.find(({ territory }) => territory === newTerritory) ?? towns[0];
+  const towns = useServedTowns(session.actors, "clerk");
+  const place = first.territory === 0 ? begin(allow.everywhere) : (towns.few?.map(({ name }) => name).join(", ") ?? (towns.value ? desk.own_towns : ""));
+  const [chosenTerritory, chooseTerritory] = useState(first.territory);
+  /** A clerk of the whole country has to choose it. */
+  const newTerritory = chosenTerritory || towns.few?.[0]?.territory;
+  const newTown = useTerritory(newTerritory);
   const shown = result?.applications.find(({ application }) => application === chosen);
-  const territory = (isNew ? undefined : shown?.territory) ?? newTown?.territory ?? 0;
+  const territory = (isNew ? undefined : shown?.territory) ?? newTerritory ?? 0;
   const actor = actorIn([first], "clerk", territory) ?? actorIn(session.actors, "clerk", territory) ?? first;
   const writing = useWriting(session, actor);
 
@@ -136,13 +137,13 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
               {({ Additions }) => <Additions printed={printed} session={session} actor={actor} onAdded={(change) => added(printed.application, change)} />}
             </WithForms>
           )}
-          {(printed.code || marksOf(printed).length > 0 || printed.isForFamily) && <Slips printed={printed} application={shown} towns={all} />}
+          {(printed.code || marksOf(printed).length > 0 || printed.isForFamily) && <Slips printed={printed} application={shown} />}
         </section>
       )}
-      {result && !isNew && !result.applications.some(({ territory }) => towns.some((town) => town.territory === territory)) && (
+      {result && !isNew && !result.applications.some(({ territory }) => actorIn(session.actors, "clerk", territory)) && (
         <h2 class="screen">{t(desk.none, { town: place })}</h2>
       )}
-      {result && !shown && !isNew && <Applications {...result} towns={all} onChoose={choose} />}
+      {result && !shown && !isNew && <Applications {...result} onChoose={choose} />}
       {shown && !isNew && (
         <Card
           key={shown.application}
@@ -158,7 +159,7 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
           onOpen={open}
         />
       )}
-      {result?.iin && result.child && towns.length > 0 && !printed && (
+      {result?.iin && result.child && towns.few?.length !== 0 && !printed && (
         <section class="screen">
           {isAdult(result.iin) ? (
             <p>{desk.adult}</p>
@@ -169,9 +170,10 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
                   iin={result.iin!}
                   child={result.child!}
                   towns={towns}
+                  territory={newTerritory}
                   town={newTown}
                   writing={writing}
-                  onTown={setNewTerritory}
+                  onTown={chooseTerritory}
                   onDone={finish}
                   onClose={() => setNew(false)}
                 />
@@ -188,8 +190,13 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
   );
 }
 
-function Applications({ applications, towns, onChoose }: Result & { towns: Territory[]; onChoose: (application: number) => void }) {
-  const nameOf = (number: number) => towns.find(({ territory }) => territory === number)?.name ?? "";
+function Applications({ applications, onChoose }: Result & { onChoose: (application: number) => void }) {
+  const among = [...new Set(applications.map(({ territory }) => territory))];
+  const towns = useTowns({ among, withClosed: true, isNeeded: among.length > 0 }).value?.territories;
+  function nameOf(number: number): string {
+    const town = towns?.find(({ territory }) => territory === number);
+    return town ? fullName(town.name, town) : "";
+  }
   return (
     <div class="rows open">
       {applications.map((found) => (

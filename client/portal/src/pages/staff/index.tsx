@@ -11,7 +11,7 @@ import type { Kindergarten } from "../../data/answers";
 import { ask, Problem, useAsk } from "../../data/ask";
 import { useConfig } from "../../data/config";
 import { keep } from "../../data/store";
-import { useTerritories } from "../../data/territories";
+import { useTowns } from "../../data/territories";
 import { toBase64 } from "../../bytes";
 import { Button, Way } from "../../parts/button";
 import { Failed } from "../../parts/failed";
@@ -24,7 +24,7 @@ import { Invitation } from "../../staff/invitation";
 import { useInvitationLink } from "../../staff/invitationLink";
 import { ensureKey } from "../../staff/key";
 import { hasPages, Menu } from "../../staff/menu";
-import { actorIn } from "../../staff/scope";
+import { territoriesOf } from "../../staff/scope";
 import type { Session } from "../../staff/session";
 import { staffPage } from "../../staff/territoryGate";
 
@@ -72,15 +72,16 @@ export function Page() {
 
 /** Tells the administrator of a new town that its kindergartens are still missing. */
 function EmptyTown() {
-  const towns = useTerritories().value?.territories ?? [];
+  const towns = useTowns().few ?? [];
   const gardens = useAsk<{ kindergartens: Kindergarten[] }>(towns.length === 1 ? `territories/${towns[0].territory}/kindergartens` : null);
   return gardens.value?.kindergartens.length === 0 ? <NoKindergartens /> : null;
 }
 
 /** Warns an administrator of missing holidays. Holidays are national, so one of the device's territories is checked. */
 function Holidays({ session }: { session: Session }) {
-  const all = useTerritories().value?.territories ?? [];
-  const territory = all.find((one) => actorIn(session.actors, "administrator", one.territory))?.territory;
+  const served = territoriesOf(session.actors, "administrator");
+  const first = useTowns({ isNeeded: !served }).value?.territories[0]?.territory;
+  const territory = served ? served[0] : first;
   const days = useAsk<Calendar>(territory ? `territories/${territory}/calendar` : null, { authorize: session.authorize }).value;
   if (!days || !territory) return null;
   return (
@@ -113,7 +114,7 @@ function MoreAccess({ onChecked }: { onChecked: () => void }) {
 /** Where the gateway is a demonstration: every role at once, without an administrator. */
 function Demonstration({ onKnown }: { onKnown: () => void }) {
   const config = useConfig();
-  const town = useTerritories().value?.territories[0]?.territory;
+  const town = useTowns({ isNeeded: Boolean(config?.demo) }).value?.territories[0]?.territory;
   const gardens = useAsk<{ kindergartens: Kindergarten[] }>(config?.demo && town ? `territories/${town}/kindergartens` : null);
   const [problem, setProblem] = useState("");
   const garden = gardens.value?.kindergartens.find(({ open }) => open)?.kindergarten;

@@ -12,7 +12,7 @@ import { join as words } from "words/invitations";
 import { staff } from "words/staff";
 
 import { ask, Problem } from "../../data/ask";
-import { useTerritories } from "../../data/territories";
+import { useTerritory } from "../../data/territories";
 import type { LinkStatus } from "../../invitations/answers";
 import { Awaiting, type Invited, keepInvited, recallInvited } from "../../invitations/awaiting";
 import { readSecret } from "../../invitations/link";
@@ -31,7 +31,7 @@ export function Page(): JSX.Element {
   /** It is null if this device has used no link. */
   const [earlier, setEarlier] = useState<Invited | null>();
   const [territory, setTerritory] = useState<number>();
-  const town = useTerritories().value?.territories.find((one) => one.territory === (territory ?? earlier?.territory));
+  const town = useTerritory(territory ?? earlier?.territory).value;
   useEffect(() => setEarlier(recallInvited() ?? null), []);
 
   return (

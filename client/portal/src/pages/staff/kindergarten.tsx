@@ -7,7 +7,7 @@ import { arrival, kindergarten } from "words/staff";
 import type { Bulletins } from "../../data/answers";
 import { useAsk } from "../../data/ask";
 import { useLive } from "../../data/live";
-import { useTerritories } from "../../data/territories";
+import { useTerritory } from "../../data/territories";
 import { Way } from "../../parts/button";
 import { Failed } from "../../parts/failed";
 import { Frame } from "../../parts/frame";
@@ -57,7 +57,7 @@ function Kindergarten({ session, actor }: { session: Session; actor: Actor }) {
   const enrolling = useWriting(session, actor);
   const taking = useWriting(session, actor);
   const leaving = useWriting(session, actor);
-  const towns = useTerritories().value?.territories;
+  const town = useTerritory(asked.value?.territory).value;
 
   useOwnPlaces(actor, asked.again);
 
@@ -70,7 +70,6 @@ function Kindergarten({ session, actor }: { session: Session; actor: Actor }) {
       </Frame>
     );
   }
-  const town = towns?.find(({ territory }) => territory === own.territory);
   const arriving = own.arriving?.length ?? 0;
   const expected = own.referred.length + arriving;
   return (

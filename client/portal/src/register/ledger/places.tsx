@@ -8,7 +8,7 @@ import { places as words } from "words/importing";
 
 import type { Kindergarten } from "../../data/answers";
 import { keep, recall } from "../../data/store";
-import { Select } from "../../parts/select";
+import { LongSelect } from "../../staff/longSelect";
 import { byName } from "../../words/names";
 import { t } from "../../words/say";
 import type { Ledger } from "../queue";
@@ -72,7 +72,7 @@ const labelOf = ({ children: [first, ...others] }: Question): string =>
 function Asked({ id, question, places }: { id: string; question: Question; places: Places }): JSX.Element {
   const { similar } = question;
   const options = optionsOf([...similar, ...places.open.filter((one) => !similar.includes(one))]);
-  return <Select id={id} label={labelOf(question)} value={places.answerOf(question)} options={options} onChange={(value) => places.answer([question], value)} />;
+  return <LongSelect id={id} label={labelOf(question)} value={places.answerOf(question)} options={options} onChange={(value) => places.answer([question], value)} />;
 }
 
 /** A city has hundreds of these, so each gets its list of kindergartens only on request. */
@@ -104,7 +104,7 @@ export function PlacesForm({ places }: { places: Places }): JSX.Element | null {
         <>
           <Paged items={asked}>{(question, i) => <Asked key={question.key} id={`place-${i}`} question={question} places={places} />}</Paged>
           {unnamed.length > 1 && (
-            <Select id="place-all" label={t(words.all_unnamed, { n: unnamed.length })} value={undefined} options={optionsOf(open)} onChange={(value: number) => places.answer(unnamed, value)} />
+            <LongSelect id="place-all" label={t(words.all_unnamed, { n: unnamed.length })} value={undefined} options={optionsOf(open)} onChange={(value: number) => places.answer(unnamed, value)} />
           )}
         </>
       )}

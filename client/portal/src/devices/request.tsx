@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The request of a new device, which an administrator allows after comparing its 16 digits by phone. */
+import type { JSX } from "preact";
+import { allow } from "words/staff";
+
+import type { Kindergarten } from "../data/answers";
+import { ask, useAsk } from "../data/ask";
+import { useTerritory } from "../data/territories";
+import { Button } from "../parts/button";
+import { Failed } from "../parts/failed";
+import { actorRequest } from "../record/actorRequest";
+import type { Actor } from "../staff/answers";
+import { Digits } from "../staff/digits";
+import { Refused } from "../staff/refused";
+import type { Session } from "../staff/session";
+import type { Wanted } from "../staff/wanted";
+import { useWriting } from "../staff/writing";
+import { type DevicePage, devicesPath } from "./answers";
+import { Who } from "./who";
+
+/** The gateway's largest page. A device has fewer roles, even if it serves each village of a region. */
+const ROLES_MAX = 1000;
+
+interface RequestProps {
+  session: Session;
+  actor: Actor;
+  wanted: Wanted;
+  onAllowed: () => void;
+}
+
+export function Request({ session, actor, wanted, onAllowed }: RequestProps): JSX.Element {
+  const question = { authorize: session.authorize };
+  const path = devicesPath({ key_hash: wanted.key_hash, role: wanted.role, limit: ROLES_MAX });
+  const asked = useAsk<DevicePage>(path, question);
+  const town = useTerritory(wanted.territory || undefined).value;
+  const gardens = useAsk<{ kindergartens: Kindergarten[] }>(wanted.territory && wanted.kindergarten ? `territories/${wanted.territory}/kindergartens` : null);
+  const garden = gardens.value?.kindergartens.find(({ kindergarten }) => kindergarten === wanted.kindergarten);
+  const writing = useWriting(session, actor);
+  const isKnown = asked.value?.actors.some(({ territory, kindergarten }) => [0, wanted.territory].includes(territory) && kindergarten === wanted.kindergarten);
+
+  /** Asks for a free number only now: an entry with a number that was taken meanwhile would replace that actor. */
+  async function add(): Promise<void> {
+    const now = await ask<DevicePage>(path, question).catch(asked.again);
+    if (!now) return;
+    const number = now.next_number;
+    if (await writing.send("actors", { type: "actor", number, ...wanted }, {}, actorRequest(number))) onAllowed();
+    else asked.again();
+  }
+  if (isKnown) return <p>{allow.no_link}</p>;
+  return (
+    <section class="card">
+      <h2>{allow.asks}</h2>
+      <Who holder={{ ...wanted, kindergarten_name: garden?.name, territory_name: town?.name, district: town?.contacts.district, region: town?.contacts.region }} />
+      <Digits hash={wanted.key_hash} />
+      <p class="quiet">{allow.compare}</p>
+      <Failed {...asked} />
+      <Refused problem={writing.problem} better={{ invalid: allow.last_administrator, conflict: allow.taken }} />
+      <Button filled disabled={writing.isBusy || !asked.value} onClick={() => writing.once(add)}>
+        {allow.allow}
+      </Button>
+    </section>
+  );
+}

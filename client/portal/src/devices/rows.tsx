@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The rows of the lists of devices. */
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { button } from "words";
+import { looks } from "words/addresses";
+import { allow } from "words/staff";
+
+import { Button } from "../parts/button";
+import type { Actor, Role } from "../staff/answers";
+import { isGlobalAdministrator } from "../staff/gate";
+import { digitsOf } from "../staff/key";
+import { Looks } from "../staff/looks";
+import { Refused } from "../staff/refused";
+import type { Session } from "../staff/session";
+import { useWriting } from "../staff/writing";
+import { fullDate } from "../words/dates";
+import { t } from "../words/say";
+import type { Device } from "./answers";
+import { Where, Who } from "./who";
+
+const PROGRAMS: readonly Role[] = ["portal", "auditor", "operator"];
+
+interface RegisteredProps {
+  session: Session;
+  /** The administrator that may remove the device. */
+  actor: Actor;
+  device: Device;
+  hasLooks: boolean;
+  /** SAID is empty if the removal was refused. */
+  onChanged: (said: string) => void;
+}
+
+export function Registered({ session, actor, device, hasLooks, onChanged }: RegisteredProps): JSX.Element {
+  const [isOpen, setOpen] = useState(false);
+  const writing = useWriting(session, actor);
+  const { number, territory, key_hash, other_roles } = device;
+  const isOwn = key_hash === session.key.hash;
+  const isProgram = PROGRAMS.includes(device.role);
+
+  async function remove(): Promise<void> {
+    const isRemoved = await writing.send("actors", { type: "actor", number, role: "none", territory, kindergarten: 0, key_hash });
+    onChanged(!isRemoved ? "" : other_roles ? t(allow.removed_one, { n: other_roles }) : allow.removed);
+  }
+  return (
+    <>
+      <div class="entry">
+        <div>
+          <Who holder={device} />
+          <p class="quiet">
+            <span class="whole">{digitsOf(key_hash)}</span>
+            {isOwn && ` · ${allow.this_device}`}
+          </p>
+          <p class="quiet">
+            {t(allow.since, { date: fullDate(device.since) })}
+            <br />
+            {device.last_entry ? t(allow.last, { date: fullDate(device.last_entry) }) : allow.no_entries}
+          </p>
+        </div>
+        <button class="plain" type="button" disabled={writing.isBusy} onClick={() => setOpen(!isOpen)} aria-expanded={isOpen}>
+          {isOpen ? button.cancel : allow.remove}
+        </button>
+      </div>
+      {isOpen && (
+        <div class="opened">
+          {isProgram ? <p>{allow.sure_program}</p> : !other_roles && <p>{allow.sure}</p>}
+          {!!other_roles && <p>{t(allow.keeps, { n: other_roles })}</p>}
+          {isGlobalAdministrator(device) && !isOwn && <p class="note">{allow.sure_server}</p>}
+          <Refused problem={writing.problem} better={{ invalid: allow.last_administrator }} />
+          <Button disabled={writing.isBusy} onClick={() => writing.once(remove)}>
+            {allow.remove}
+          </Button>
+        </div>
+      )}
+      {hasLooks && !isProgram && <Looks session={session} actor={number} />}
+    </>
+  );
+}
+
+/** What a lost or misused device has seen matters most after it was removed. */
+export function Removed({ session, device }: { session: Session; device: Device }): JSX.Element {
+  return (
+    <>
+      <p class="note bold">{digitsOf(device.key_hash)}</p>
+      <Where holder={device} />
+      <p class="quiet">{t(looks.removed_on, { date: fullDate(device.since) })}</p>
+      <Looks session={session} actor={device.number} />
+    </>
+  );
+}

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { JSX } from "preact";
+import { allow, role as roles } from "words/staff";
+
+import { fullName } from "../data/territories";
+import { begin } from "../words/say";
+import type { Device } from "./answers";
+
+type Holder = Pick<Device, "role" | "territory" | "kindergarten" | "kindergarten_name" | "territory_name" | "district" | "region">;
+
+/** Names the holder of a device: the kindergarten or else the role, and the territory. A number replaces a missing name. */
+export function Who({ holder }: { holder: Holder }): JSX.Element {
+  const { role, kindergarten, kindergarten_name } = holder;
+  return (
+    <>
+      <b>{kindergarten_name ?? `${begin(roles[role])}${kindergarten ? ` (${kindergarten})` : ""}`}</b>
+      <Where holder={holder} />
+    </>
+  );
+}
+
+export function Where({ holder }: { holder: Holder }): JSX.Element {
+  const { territory, territory_name } = holder;
+  return <p class="quiet">{territory ? fullName(territory_name ?? `(${territory})`, holder) : begin(allow.everywhere)}</p>;
+}
