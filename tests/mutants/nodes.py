@@ -40,7 +40,7 @@ MUTANTS = [
     return status;
 """),
     ("commit-goes-back: libraft's commit index is believed when it falls",
-     "if (raft_commit_index(&driver->raft) > driver->commit)", "if (true)"),
+     "if (raft_commit_index(&driver->raft) <= driver->commit) return;", ""),
     ("stale-read: a leader answers reads without asking whether it still is one",
      "return core->role != KZ_LEADER || read->round <= core->reads.confirmed;", "return true;"),
     ("request-forgotten: request ids are remembered for an hour",

@@ -18,10 +18,23 @@
 
 /* ---- Steps ---- */
 
+/* Returns the time at which libraft must get its next RAFT_TIMEOUT event. */
+static uint64_t timeout_deadline(const struct kz_driver *driver)
+{
+    uint64_t due = raft_timeout(&driver->raft);
+    uint64_t earliest = driver->ticked + (driver->raft.heartbeat_timeout + HEARTBEAT_DIVISOR - 1) /
+                                             HEARTBEAT_DIVISOR;
+    return due > driver->ticked ? due : earliest;
+}
+
 void kz_driver_tick(struct kz_driver *driver, uint64_t now)
 {
     kz_driver_advance(driver, now);
-    if (now < kz_driver_deadline(driver)) return;
+    if (driver->announce_ms != 0 && now >= driver->announce_ms) {
+        driver->announce_ms = 0;
+        kz_feeds_announce_commit(driver);
+    }
+    if (now < timeout_deadline(driver)) return;
 
     driver->ticked = now;
     bool elects_itself = raft_state(&driver->raft) == RAFT_FOLLOWER &&
@@ -181,10 +194,8 @@ bool kz_driver_established(const struct kz_driver *driver)
 
 uint64_t kz_driver_deadline(const struct kz_driver *driver)
 {
-    uint64_t due = raft_timeout(&driver->raft);
-    uint64_t earliest = driver->ticked + (driver->raft.heartbeat_timeout + HEARTBEAT_DIVISOR - 1) /
-                                             HEARTBEAT_DIVISOR;
-    return due > driver->ticked ? due : earliest;
+    uint64_t due = timeout_deadline(driver);
+    return driver->announce_ms != 0 && driver->announce_ms < due ? driver->announce_ms : due;
 }
 
 const struct kz_membership_fields *kz_driver_membership(const struct kz_driver *driver)

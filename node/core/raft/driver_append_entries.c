@@ -31,10 +31,10 @@ void kz_feed_send(struct kz_driver *driver, const struct raft_message *message, 
 
 /* Sends an AppendEntries with the entries from FIRST to END − 1. The range may be empty. SIZE is
  * the size of the entries in bytes. */
-static void send_append(struct kz_driver *driver, uint64_t peer, uint64_t first, uint64_t end,
-                        size_t size)
+static void send_append(struct kz_driver *driver, struct kz_feed *feed, uint64_t first,
+                        uint64_t end, size_t size)
 {
-    struct raft_message message = {.type = RAFT_APPEND_ENTRIES, .server_id = peer};
+    struct raft_message message = {.type = RAFT_APPEND_ENTRIES, .server_id = feed->peer};
     message.append_entries = (struct raft_append_entries){
         .term = raft_current_term(&driver->raft),
         .prev_log_index = first - 1,
@@ -42,6 +42,7 @@ static void send_append(struct kz_driver *driver, uint64_t peer, uint64_t first,
         .leader_commit = raft_commit_index(&driver->raft),
         .n_entries = (unsigned)(end - first),
     };
+    feed->sent_commit = message.append_entries.leader_commit;
     kz_feed_send(driver, &message, size);
 }
 
@@ -67,18 +68,18 @@ static uint64_t end_of_run(const struct kz_batch *batch, uint64_t first, uint64_
     return batch->first_index + i;
 }
 
-/* Sends PEER one frame with as many entries as fit, starting at the index FIRST and ending before
- * the index LIMIT. The first entries come from BATCH, and the rest from the cache. Returns the
- * index after the last entry sent. */
-static uint64_t send_entries(struct kz_driver *driver, uint64_t peer, const struct kz_batch *batch,
-                             uint64_t first, uint64_t limit)
+/* Sends one frame with as many of FEED's unsent entries as fit. The first entries come from BATCH,
+ * and the rest from the cache. */
+static void send_entries(struct kz_driver *driver, struct kz_feed *feed,
+                         const struct kz_batch *batch)
 {
     uint8_t *entries = driver->frame + KZ_RAFT_APPEND_HEADER_SIZE;
     size_t size = 0;
-    uint64_t end = first;
+    uint64_t end = feed->next;
 
-    while (batch != NULL && end < limit) {
-        uint64_t next = end_of_run(batch, end, limit, KZ_RAFT_ENTRIES_SIZE_MAX - size, size == 0);
+    while (batch != NULL && end < feed->end) {
+        uint64_t next =
+            end_of_run(batch, end, feed->end, KZ_RAFT_ENTRIES_SIZE_MAX - size, size == 0);
         size_t from = kz_batch_offset(batch, (uint32_t)(end - batch->first_index));
         size_t to = kz_batch_offset(batch, (uint32_t)(next - batch->first_index));
         memcpy(entries + size, batch->bytes + from, to - from);
@@ -87,9 +88,9 @@ static uint64_t send_entries(struct kz_driver *driver, uint64_t peer, const stru
         if (next < kz_batch_end(batch)) break;
         batch = kz_tail_cache_find(&driver->cache, end);
     }
-    KZ_ASSERT(end > first);
-    send_append(driver, peer, first, end, size);
-    return end;
+    KZ_ASSERT(end > feed->next);
+    send_append(driver, feed, feed->next, end, size);
+    feed->next = end;
 }
 
 /* ---- Streams ---- */
@@ -151,7 +152,7 @@ static void send_pending(struct kz_driver *driver, struct kz_feed *feed,
             load(driver, feed);
             return;
         }
-        feed->next = send_entries(driver, feed->peer, batch, feed->next, feed->end);
+        send_entries(driver, feed, batch);
     }
 }
 
@@ -178,7 +179,19 @@ void kz_feed_append(struct kz_driver *driver, const struct raft_message *message
     }
     uint64_t unsent = feed->next;
     if (!is_silent(driver, feed)) send_pending(driver, feed, NULL);
-    if (feed->next == unsent) send_append(driver, feed->peer, unsent, unsent, 0);
+    if (feed->next == unsent) send_append(driver, feed, unsent, unsent, 0);
+}
+
+/* A follower whose stream is broken, or that is silent, is left to libraft's heartbeats. */
+void kz_feeds_announce_commit(struct kz_driver *driver)
+{
+    KZ_ASSERT(driver->led_term != 0);
+    for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
+        struct kz_feed *feed = &driver->feeds[i];
+        if (!is_member(driver, feed->peer) || feed->broken || is_silent(driver, feed)) continue;
+        if (feed->sent_commit < raft_commit_index(&driver->raft))
+            send_append(driver, feed, feed->next, feed->next, 0);
+    }
 }
 
 /* Returns true if BATCH is part of this leader's log. By Raft's Log Matching Property, all its

@@ -36,6 +36,7 @@ struct kz_feed {
     uint64_t end;
     uint64_t loading;     /* The first index of the disk read in progress, or 0 if there is none. */
     uint64_t received_ms; /* The time of the last message from the follower. */
+    uint64_t sent_commit; /* The commit index in the last AppendEntries to the follower. */
     /* True if the follower may have missed entries that were sent to it. The next time that libraft
      * asks to send entries, the feed restarts from the first of them. */
     bool broken;
@@ -49,6 +50,9 @@ struct kz_driver {
     uint32_t election_timeout_ms; /* The minimum election timeout. libraft holds the current one. */
     uint64_t commit;              /* The highest commit index seen. */
     uint64_t leader_commit;       /* The commit index in the latest message from a leader. */
+    /* The time at which a leader sends its commit index to the followers that have not received it
+     * with new entries, or 0 if no commit is waiting for that. */
+    uint64_t announce_ms;
     /* The term in which this node is the leader, or 0 if it is not the leader. */
     uint64_t led_term;
     /* The index of the first entry that this node appended as the current leader, or 0 if it has
@@ -129,6 +133,9 @@ struct kz_feed *kz_feed_of(struct kz_driver *driver, uint64_t peer);
 
 /* Sends the AppendEntries that libraft requests in MESSAGE. */
 void kz_feed_append(struct kz_driver *driver, const struct raft_message *message);
+
+/* Sends an empty AppendEntries to each follower that lacks this leader's commit index. */
+void kz_feeds_announce_commit(struct kz_driver *driver);
 
 /* ---- entry_term_history.c ---- */
 

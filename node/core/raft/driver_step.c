@@ -2,14 +2,20 @@
 /* Passes events to libraft's raft_step(), and carries out the updates that it returns. Safety
  * requires this order: store the term and vote, write the entries, and then send the messages.
  *
- * This file also does three things that libraft leaves to its caller:
+ * This file also does four things that libraft leaves to its caller:
  * - It keeps the commit index from decreasing.
+ * - It schedules the announcement of a commit to the followers.
  * - It tells libraft which membership entries are committed.
  * - It appends a barrier (an empty entry) when this node becomes the leader.
  */
 #include "node/core/raft/driver_internal.h"
 
 #include "statemachine/base/infallible_allocation.h"
+
+/* libraft sends the commit index only with entries and heartbeats, so the watchers of a follower
+ * would wait for the next heartbeat. The leader therefore announces a commit after this delay. In a
+ * busy cluster, the next entries leave earlier and carry the index at no cost. */
+#define ANNOUNCE_DELAY_MS 1
 
 /* ---- Entries passed to libraft ---- */
 
@@ -198,7 +204,16 @@ static void track_leadership(struct kz_driver *driver)
 
     driver->led_term = term;
     driver->term_first_index = 0;
+    driver->announce_ms = 0;
     if (leads) kz_feeds_reset(driver);
+}
+
+static void track_commit(struct kz_driver *driver)
+{
+    if (raft_commit_index(&driver->raft) <= driver->commit) return;
+
+    driver->commit = raft_commit_index(&driver->raft);
+    if (driver->led_term != 0) driver->announce_ms = driver->now + ANNOUNCE_DELAY_MS;
 }
 
 static void process_update(struct kz_driver *driver, const struct raft_update *update,
@@ -212,8 +227,7 @@ static void process_update(struct kz_driver *driver, const struct raft_update *u
         for (unsigned i = 0; i < update->messages.n; i++)
             send_message(driver, update->messages.batch[i]);
     }
-    if (raft_commit_index(&driver->raft) > driver->commit)
-        driver->commit = raft_commit_index(&driver->raft);
+    track_commit(driver);
 }
 
 static int step_once(struct kz_driver *driver, struct raft_event *event, struct kz_batch *batch)

@@ -121,6 +121,26 @@ static void entries_come_from_memory_and_then_live(void **state)
     assert_int_equal(empty, 1);
 }
 
+/* The pauses move the commits through the 50 ms between two heartbeats. */
+static void a_followers_watcher_does_not_wait_for_a_heartbeat(void **state)
+{
+    (void)state;
+    unsigned empty = 0;
+    uint64_t follower = leader % 3 + 1;
+    watch(follower, 1);
+    kz_sim_run(&sim, 100);
+    uint64_t next = take(follower, 1, &empty);
+
+    for (unsigned pause_ms = 0; pause_ms < 50; pause_ms += 7) {
+        kz_sim_run(&sim, pause_ms);
+        apply(1);
+        uint64_t applied = kz_sim_figures(&sim, leader).applied_index;
+        kz_sim_run(&sim, 10);
+        next = take(follower, next, &empty);
+        assert_true(next > applied);
+    }
+}
+
 static void a_watch_begins_where_it_is_told(void **state)
 {
     (void)state;
@@ -312,6 +332,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(entries_come_from_memory_and_then_live, begin, end),
+        cmocka_unit_test_setup_teardown(a_followers_watcher_does_not_wait_for_a_heartbeat, begin,
+                                        end),
         cmocka_unit_test_setup_teardown(a_watch_begins_where_it_is_told, begin, end),
         cmocka_unit_test_setup_teardown(a_watch_past_the_end_waits, begin, end),
         cmocka_unit_test_setup_teardown(who_has_the_last_entry_gets_the_next, begin, end),

@@ -279,6 +279,7 @@ static void a_joiner_gets_the_ledger_as_standby_and_then_votes(void **state)
     assert_true(kz_cluster_change(&cluster, leader, "vvvs"));
     assert_false(kz_cluster_change(&cluster, leader, "vvv-"));
     assert_true(kz_cluster_agree(&cluster, 70003, 5 * SECOND));
+    kz_cluster_pass(&cluster, SECOND); /* The joiner's acknowledgement is still on its way. */
     assert_int_equal(kz_driver_match(driver_of(leader), 4), 70003);
     assert_true(kz_cluster_change(&cluster, leader, "vvvv"));
     assert_true(kz_cluster_agree(&cluster, 70004, 5 * SECOND));

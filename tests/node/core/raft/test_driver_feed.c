@@ -95,6 +95,7 @@ static void one_load_at_a_time_and_heartbeats_meanwhile(void **state)
     kz_alone_answer(2, 1, 0); /* it has nothing */
     assert_int_equal(kz_alone.load_count, 1);
     assert_int_equal(kz_alone.load_first, 1);
+    kz_alone_tick(); /* The last commit is announced first. */
     for (unsigned i = 0; i < 4; i++) {
         unsigned frames = kz_alone.to[2].count;
         kz_alone_tick();
