@@ -215,10 +215,11 @@ test("a leak after the approval is reported, and the device is found and removed
   const digits = await rowOf(page, "review", 1).locator(".whole").innerText();
   page.requests.length = 0;
   await page.getByRole("link", { name: words.to_devices }).click();
-  await page.fill("#search", digits);
+  await page.fill("#devices-search", digits);
+  await shows(page, "Shown: 1–1 of 1");
   await shows(page, "№ 1 «Балапан»");
   await inspect(page, "devices-en");
-  assert.equal(page.requests.filter((request) => request.url().endsWith("/kindergartens")).length, 1);
+  assert.equal(page.requests.filter((request) => request.url().endsWith("/kindergartens")).length, 0);
   await button(page, WORDS.en.allow.remove).click();
   await page.locator(".opened .button").click();
   await shows(page, WORDS.en.allow.removed);
