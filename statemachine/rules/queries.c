@@ -323,9 +323,6 @@ static struct kz_places_view view_of_part(const struct kz_machine *machine,
     return view;
 }
 
-/* The cursor has two halves. The upper 32 bits are an index into the territory's sorted set of
- * place records. The lower 32 bits select a group of free places within that record, and are passed
- * to view_of_part(). */
 /* Advances CURSOR, which holds the rank of PLACE and its next part, past the next part that has
  * free places. If there is none, it moves CURSOR to the next rank and returns false. */
 static bool next_part(const struct kz_machine *machine, const struct kz_place *place,
@@ -341,6 +338,9 @@ static bool next_part(const struct kz_machine *machine, const struct kz_place *p
     return false;
 }
 
+/* The cursor has two halves. The upper 32 bits are an index into the territory's sorted set of
+ * place records. The lower 32 bits select a group of free places within that record, and are passed
+ * to view_of_part(). */
 bool kz_machine_next_places(const struct kz_machine *machine, uint32_t territory, uint64_t *cursor,
                             struct kz_places_view *out_view)
 {
@@ -410,8 +410,6 @@ bool kz_machine_next_change(const struct kz_machine *machine, uint32_t *cursor,
     return true;
 }
 
-/* A referral that takes its place from a bulletin is the only change of the total that does not
- * touch the place record, so it is found through the application. */
 bool kz_machine_may_have_changed_places(const struct kz_machine *machine)
 {
     const struct kz_touched *touched = machine->touched.items;
@@ -426,6 +424,8 @@ bool kz_machine_may_have_changed_places(const struct kz_machine *machine)
     return false;
 }
 
+/* A referral that takes its place from a bulletin is the only change of the total that does not
+ * touch the place record, so it is found through the application. */
 bool kz_machine_next_changed_totals(const struct kz_machine *machine, uint32_t *cursor,
                                     struct kz_place_totals *out_totals)
 {
