@@ -36,6 +36,7 @@ export function AreaOverview({ session, address }: { session: Session; address: 
   const refusal = asked.problem?.type === "not_allowed" ? say.not_allowed : asked.problem?.type === "unknown_territory" && asked.problem.title;
   return (
     <Frame
+      territory={null}
       band={
         <>
           <p class="quiet">{figures && areaName(figures)}</p>
