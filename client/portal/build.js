@@ -20,6 +20,7 @@ import { spoken } from "./spoken.js";
 const LANGUAGES = ["kk", "ru", "en"];
 const KIB = 1024;
 const HEAVIEST = { html: 14 * KIB, css: 8 * KIB, js: 30 * KIB };
+const GZIP = { level: constants.Z_BEST_COMPRESSION };
 const BROTLI = { params: { [constants.BROTLI_PARAM_QUALITY]: Number(process.env.BROTLI_QUALITY ?? 11) } };
 
 const here = dirname(fileURLToPath(import.meta.url));
@@ -104,7 +105,7 @@ async function bundleLook() {
 const heaviest = { html: 0, css: 0, js: 0 };
 
 function weigh(what, name, contents) {
-  const size = gzipSync(contents).length;
+  const size = gzipSync(contents, GZIP).length;
   heaviest[what] = Math.max(heaviest[what], size);
   if (size > HEAVIEST[what]) throw new Error(`${name}: ${size} bytes of ${what}, ${HEAVIEST[what]} are allowed`);
 }
@@ -115,7 +116,7 @@ async function write(path, contents) {
   await mkdir(dirname(file), { recursive: true });
   await Promise.all([
     writeFile(file, contents),
-    writeFile(`${file}.gz`, gzipSync(contents)),
+    writeFile(`${file}.gz`, gzipSync(contents, GZIP)),
     writeFile(`${file}.br`, brotliCompressSync(contents, BROTLI)),
   ]);
 }
