@@ -3,6 +3,7 @@
 #include "client/gateway/api/response_cache.h"
 
 #include "statemachine/base/allocator.h"
+#include "statemachine/base/assert.h"
 #include "statemachine/base/xxh3_hash.h"
 
 #include <stdio.h>
@@ -21,6 +22,8 @@ struct slot {
 
 struct kz_cache {
     struct slot slots[SLOTS];
+    size_t size;          /* The total size of the bodies. */
+    unsigned next_victim; /* Eviction goes through the slots in a circle, and continues here. */
 };
 
 struct kz_cache *kz_cache_create(void)
@@ -60,6 +63,14 @@ const struct kz_cached *kz_cache_find(const struct kz_cache *cache,
     return is_match && now_ms - slot->made_ms < age_ms ? &slot->cached : NULL;
 }
 
+static void evict(struct kz_cache *cache, struct slot *slot)
+{
+    KZ_ASSERT(cache->size >= slot->cached.size);
+    cache->size -= slot->cached.size;
+    free(slot->cached.body);
+    slot->cached = (struct kz_cached){.body = NULL};
+}
+
 const struct kz_cached *kz_cache_put(struct kz_cache *cache, const struct kz_http_request *request,
                                      enum kz_language language, uint64_t now_ms, uint64_t index,
                                      const char *body)
@@ -68,9 +79,15 @@ const struct kz_cached *kz_cache_put(struct kz_cache *cache, const struct kz_htt
     bool is_kept = write_target(request, language, target);
     struct slot *slot = &cache->slots[slot_of(target)];
     struct kz_cached *cached = &slot->cached;
+    size_t size = strlen(body);
 
-    free(cached->body);
-    cached->size = strlen(body);
+    evict(cache, slot);
+    while (cache->size > 0 && cache->size + size > KZ_CACHE_SIZE_MAX) {
+        evict(cache, &cache->slots[cache->next_victim]);
+        cache->next_victim = (cache->next_victim + 1) % SLOTS;
+    }
+    cache->size += size;
+    cached->size = size;
     cached->body = kz_allocator_system.allocate(NULL, cached->size + 1);
     memcpy(cached->body, body, cached->size + 1);
     cached->index = index;

@@ -6,6 +6,9 @@
 
 #include "client/gateway/api/call.h"
 
+/* The limit on the total size of the cached bodies, in bytes. */
+#define KZ_CACHE_SIZE_MAX ((size_t)64 << 20)
+
 struct kz_cache;
 
 struct kz_cached {
@@ -24,7 +27,9 @@ const struct kz_cached *kz_cache_find(const struct kz_cache *cache,
                                       const struct kz_http_request *request,
                                       enum kz_language language, uint64_t now_ms, uint32_t age_ms);
 
-/* Stores a copy of BODY, which reflects the ledger up to entry INDEX, and returns that copy. */
+/* Stores a copy of BODY, which reflects the ledger up to entry INDEX, and returns that copy. It
+ * evicts other bodies to stay within KZ_CACHE_SIZE_MAX. A body above that size evicts all others.
+ */
 const struct kz_cached *kz_cache_put(struct kz_cache *cache, const struct kz_http_request *request,
                                      enum kz_language language, uint64_t now_ms, uint64_t index,
                                      const char *body);

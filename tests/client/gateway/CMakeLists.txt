@@ -18,6 +18,7 @@ kz_test(test_gateway_mail_login notify/test_mail_login.c LINKS kz_gateway)
 kz_test(test_gateway_demand_counts test_demand_counts.c LINKS kz_gateway kz_rules_check)
 kz_test(test_gateway_many_territories test_many_territories.c LINKS kz_gateway kz_rules_check)
 kz_test(test_gateway_rate_limit test_rate_limit.c LINKS kz_gateway)
+kz_test(test_gateway_response_cache test_response_cache.c LINKS kz_gateway)
 kz_test(test_gateway_dispatcher notify/test_dispatcher.c LINKS kz_gateway kz_rules_check)
 kz_test(test_gateway_transitions notify/test_transitions.c LINKS kz_gateway kz_rules_check)
 target_compile_definitions(test_gateway_transitions PRIVATE
