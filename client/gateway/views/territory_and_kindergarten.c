@@ -48,15 +48,11 @@ json_t *kz_view_kindergartens(const struct kz_view *view, uint32_t territory)
 {
     struct kz_kindergarten_fields kindergarten;
     struct kz_local local;
-    json_t *list = json_array();
+    uint32_t cursor = 0;
 
-    if (!kz_local_read(view, territory, &local)) {
-        json_decref(list);
-        return NULL;
-    }
-    for (uint32_t ordinal = 1; kz_machine_kindergarten_at(view->machine, ordinal, &kindergarten);
-         ordinal++) {
-        if (kindergarten.territory != territory) continue;
+    if (!kz_local_read(view, territory, &local)) return NULL;
+    json_t *list = json_array();
+    while (kz_machine_next_kindergarten(view->machine, territory, &cursor, &kindergarten)) {
         json_t *item =
             json_pack("{sI ss% sb}", "kindergarten", (json_int_t)kindergarten.kindergarten, "name",
                       kindergarten.name.bytes, (size_t)kindergarten.name.size, "open",

@@ -4,6 +4,7 @@
 
 #include "client/gateway/api/place_availability_times.h"
 #include "client/gateway/api/territory_watch.h"
+#include "client/gateway/details/directory.h"
 #include "client/gateway/notify/territory_pass.h"
 #include "client/gateway/whatif/rerun.h"
 #include "tests/statemachine/rules/town.h"
@@ -55,6 +56,54 @@ static void each_queue_of_a_country_keeps_its_own_record(void **state)
     }
     kz_queue_map_finish(&map, count_finished);
     assert_int_equal(finished_count, count);
+}
+
+/* ---- Kindergartens ---- */
+
+/* The linker substitutes this for the only function that iterates over all kindergartens. */
+bool __wrap_kz_machine_kindergarten_at(const struct kz_machine *machine, uint32_t ordinal,
+                                       struct kz_kindergarten_fields *out_kindergarten);
+
+bool __wrap_kz_machine_kindergarten_at(const struct kz_machine *machine, uint32_t ordinal,
+                                       struct kz_kindergarten_fields *out_kindergarten)
+{
+    (void)machine;
+    (void)ordinal;
+    (void)out_kindergarten;
+    fail_msg("the kindergartens of all territories are read");
+    return false;
+}
+
+static void add_kindergarten(struct town *town, uint32_t number, uint32_t territory, bool is_open)
+{
+    struct kz_entry entry = {KZ_KINDERGARTEN, .kindergarten = {.kindergarten = number,
+                                                               .territory = territory,
+                                                               .name = {"Name", 4},
+                                                               .open = is_open}};
+
+    assert_int_equal(town_apply(town, entry), KZ_RESULT_OK);
+}
+
+static void the_list_of_kindergartens_reads_only_its_own_territory(void **state)
+{
+    (void)state;
+    struct town town = two_towns(0);
+
+    add_kindergarten(&town, 9, 2, false);
+    add_kindergarten(&town, 8, 1, true);
+    add_kindergarten(&town, 7, 2, true);
+    struct kz_view view = view_of(&town);
+    view.language = "en";
+    view.directory = kz_directory_create();
+    json_t *body = kz_view_kindergartens(&view, 2);
+    json_t *expected = json_pack("[{si ss sb} {si ss sb}]", "kindergarten", 9, "name", "Name",
+                                 "open", 0, "kindergarten", 7, "name", "Name", "open", 1);
+    assert_true(json_equal(json_object_get(body, "kindergartens"), expected));
+    assert_null(kz_view_kindergartens(&view, 3));
+    json_decref(expected);
+    json_decref(body);
+    kz_directory_destroy(view.directory);
+    town_destroy(&town);
 }
 
 /* ---- Watches ---- */
@@ -268,6 +317,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_queue_of_a_country_keeps_its_own_record),
+        cmocka_unit_test(the_list_of_kindergartens_reads_only_its_own_territory),
         cmocka_unit_test(lists_are_built_again_only_after_a_change_of_their_own),
         cmocka_unit_test(lists_follow_the_clock_and_the_general_calendar),
         cmocka_unit_test(a_watch_skips_other_territories_and_forgets_old_entries),
