@@ -62,6 +62,14 @@
 #define KZ_STEP_LOOKUPS_MAX 4096
 #define KZ_STEP_ENTRIES_MAX 8192
 
+/* The number of scheduled entries in one batch. A client's command waits until the batch before it
+ * is applied, so batches should be small. But only one batch is in flight at a time, so a distant
+ * quorum needs large ones. A batch therefore has PER_MS entries for each millisecond of the round
+ * trip to the nearest quorum, within the two bounds. */
+#define KZ_SCHEDULED_PER_MS    64
+#define KZ_SCHEDULED_BATCH_MIN 512
+#define KZ_SCHEDULED_BATCH_MAX 4096
+
 /* The maximum number of entries in a ledger. libraft's index wraps at 2^32, and the limit leaves a
  * margin for entries in flight. */
 #define KZ_ENTRIES_MAX ((UINT64_C(1) << 32) - (UINT64_C(1) << 20))

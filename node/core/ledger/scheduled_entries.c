@@ -7,17 +7,25 @@
 #include "node/core/ledger/scheduled_entries.h"
 
 #include "log/merkle/sha256.h"
+#include "node/core/limits.h"
+#include "node/core/peers/round_trip.h"
 #include "node/core/state.h"
 #include "statemachine/base/infallible_allocation.h"
 
 #include <string.h>
 
-#define DUE_MAX         4096 /* The most entries in one batch. */
 #define REFUSED_WAIT_MS 1000 /* The wait after a batch in which no entry was accepted. */
 
 static bool in_flight(const struct kz_core *core)
 {
     return core->scheduled.last_index > core->applied;
+}
+
+static uint32_t batch_count_max(struct kz_core *core)
+{
+    uint64_t count = (uint64_t)KZ_SCHEDULED_PER_MS * kz_round_trip_to_quorum(core);
+    if (count < KZ_SCHEDULED_BATCH_MIN) return KZ_SCHEDULED_BATCH_MIN;
+    return count < KZ_SCHEDULED_BATCH_MAX ? (uint32_t)count : KZ_SCHEDULED_BATCH_MAX;
 }
 
 /* Gives a `transfer` ENTRY an unpredictable request id, which the rules ignore (R29). Leaf hashes
@@ -39,8 +47,8 @@ uint32_t kz_scheduled_entries_due(struct kz_core *core, int64_t time)
     if (!schedule->may_be_due && time < schedule->next_due) return 0;
 
     if (schedule->entries == NULL)
-        schedule->entries = kz_alloc_resize(NULL, DUE_MAX * sizeof(schedule->entries[0]));
-    uint32_t due = kz_machine_due(core->machine, time, schedule->entries, DUE_MAX);
+        schedule->entries = kz_alloc_resize(NULL, KZ_SCHEDULED_BATCH_MAX * sizeof(struct kz_entry));
+    uint32_t due = kz_machine_due(core->machine, time, schedule->entries, batch_count_max(core));
     for (uint32_t i = 0; i < due; i++)
         if (schedule->entries[i].type == KZ_TRANSFER) salt(core, &schedule->entries[i]);
     schedule->may_be_due = due > 0;

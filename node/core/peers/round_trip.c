@@ -82,6 +82,22 @@ uint32_t kz_round_trip_to(const struct kz_core *core, uint64_t id)
     return 0;
 }
 
+uint32_t kz_round_trip_to_quorum(struct kz_core *core)
+{
+    const struct kz_membership_fields *members = kz_driver_membership(core->driver);
+    uint32_t trips_ms[KZ_MEMBERS_MAX];
+    unsigned count = 0;
+    for (unsigned i = 0; i < members->count; i++) {
+        uint64_t id = members->members[i].id;
+        if (members->members[i].role == KZ_VOTER && kz_peers_is_connected(core, id))
+            trips_ms[count++] = kz_round_trip_to(core, id);
+    }
+    unsigned quorum = kz_member_voters(members) / 2 + 1;
+    if (count < quorum) return 0;
+    qsort(trips_ms, count, sizeof(trips_ms[0]), compare_trips);
+    return trips_ms[quorum - 1];
+}
+
 /* Returns a pessimistic round-trip time to PEER in milliseconds: the longest recent sample
  * (ignoring one outlier), or the wait of the unanswered request if that is longer. Returns 0 if
  * PEER is NULL or nothing was measured. */
