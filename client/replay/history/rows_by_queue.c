@@ -4,6 +4,7 @@
 
 #include "statemachine/base/assert.h"
 #include "statemachine/base/xxh3_hash.h"
+#include "statemachine/containers/hash_index.h"
 
 #include <stdlib.h>
 
@@ -12,14 +13,20 @@ static bool is_same(struct kz_queue_id a, struct kz_queue_id b)
     return a.territory == b.territory && a.birth_year == b.birth_year && a.kind == b.kind;
 }
 
+/* Returns the slot at which the search for QUEUE begins. */
+static uint32_t home_slot(const struct kz_change_rows *lists, struct kz_queue_id queue)
+{
+    uint64_t key =
+        (uint64_t)queue.territory << 32 | (uint32_t)queue.birth_year << 8 | (uint32_t)queue.kind;
+    return (uint32_t)kz_checksum(&key, sizeof key) & (lists->capacity - 1);
+}
+
 /* Returns the slot of QUEUE, or the free slot in which it would be inserted. */
 static struct kz_change_row_list *find_slot(const struct kz_change_rows *lists,
                                             struct kz_queue_id queue)
 {
-    uint64_t key =
-        (uint64_t)queue.territory << 32 | (uint32_t)queue.birth_year << 8 | (uint32_t)queue.kind;
     uint32_t mask = lists->capacity - 1;
-    uint32_t slot = (uint32_t)kz_checksum(&key, sizeof key) & mask;
+    uint32_t slot = home_slot(lists, queue);
     while (lists->items[slot].queue.territory != 0 && !is_same(lists->items[slot].queue, queue))
         slot = (slot + 1) & mask;
     return &lists->items[slot];
@@ -55,6 +62,19 @@ void kz_change_rows_add(struct kz_change_rows *lists, struct kz_queue_id queue, 
     }
     KZ_ASSERT(list->count == 0 || list->rows[list->count - 1] < row);
     list->rows[list->count++] = row;
+}
+
+void kz_change_rows_prefetch(const struct kz_change_rows *lists, const struct kz_queue_id *queues,
+                             uint32_t count)
+{
+    if (lists->capacity == 0) return;
+    /* The second pass reads the slots that the first one has requested. */
+    for (uint32_t i = 0; i < count; i++)
+        kz_prefetch(&lists->items[home_slot(lists, queues[i])]);
+    for (uint32_t i = 0; i < count; i++) {
+        const struct kz_change_row_list *list = find_slot(lists, queues[i]);
+        if (list->rows != NULL) kz_prefetch(list->rows + list->count);
+    }
 }
 
 void kz_change_rows_cut(struct kz_change_rows *lists, uint32_t row)

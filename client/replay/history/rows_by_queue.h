@@ -25,6 +25,11 @@ struct kz_change_rows {
  * added before. Aborts the process if memory runs out. */
 void kz_change_rows_add(struct kz_change_rows *lists, struct kz_queue_id queue, uint32_t row);
 
+/* Prefetches the memory that adding a row to each of the COUNT QUEUES will access. With the queues
+ * of a whole country, that memory is rarely in the CPU cache. */
+void kz_change_rows_prefetch(const struct kz_change_rows *lists, const struct kz_queue_id *queues,
+                             uint32_t count);
+
 /* Removes ROW and all later rows from every list. The cost is O(queues + rows). */
 void kz_change_rows_cut(struct kz_change_rows *lists, uint32_t row);
 

@@ -301,7 +301,11 @@ static void on_batch(void *data, struct kz_batch *batch, const uint8_t *results)
     struct kz_error error = {.status = KZ_OK};
     clear_cluster_mismatch(mirror);
     mirror->replica.copies_waiting = mirror->receiver.is_current;
-    enum kz_status status = kz_replica_take(&mirror->replica, batch, results, NULL, &taken, &error);
+    uint8_t leaves[KZ_RECEIVER_BATCH_MAX][KZ_LEAF_HASH_SIZE];
+    kz_batch_hash(batch, leaves);
+    enum kz_status status =
+        kz_replica_take(&mirror->replica, batch, results,
+                        (const uint8_t(*)[KZ_LEAF_HASH_SIZE])leaves, &taken, &error);
     if (status == KZ_MISMATCH) {
         stop_at_divergence(mirror, batch, taken, results[taken], &error);
     } else if (status != KZ_OK) {

@@ -61,8 +61,8 @@ static void refuse(struct kz_receiver *receiver, const struct kezek_entry *entry
 static void take(struct kz_receiver *receiver, const struct kezek_entry *entries, uint32_t count)
 {
     size_t size = 0;
-    uint8_t results[256];
-    KZ_ASSERT(count <= sizeof results);
+    uint8_t results[KZ_RECEIVER_BATCH_MAX];
+    KZ_ASSERT(count <= KZ_RECEIVER_BATCH_MAX);
     uint64_t term =
         receiver->last == NULL ? 1 : kz_batch_term(receiver->last, receiver->last->count - 1);
     for (uint32_t i = 0; i < count; i++) {

@@ -13,6 +13,8 @@
 #include <kezek/kezek_uv.h>
 #include <uv.h>
 
+#define KZ_RECEIVER_BATCH_MAX 256 /* The maximum number of entries in a received batch. */
+
 struct kz_receiver {
     uv_timer_t timer; /* The timer for reconnecting. */
     struct kezek_options options;

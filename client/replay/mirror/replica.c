@@ -108,18 +108,13 @@ static void copy_waiting(struct kz_replica *replica, uint64_t index)
     replica->waiting_at = index;
 }
 
-/* Adds the entry to the Merkle tree and passes it to the checkpoint verifier. LEAF is its leaf
- * hash, or NULL to have it computed. */
+/* Adds the entry's LEAF hash to the Merkle tree, and passes the entry to the checkpoint verifier.
+ */
 static enum kz_status verify(struct kz_replica *replica, const struct kz_mirror_entry *applied,
                              const uint8_t *leaf, struct kz_error *error)
 {
-    uint8_t hash[KZ_LEAF_HASH_SIZE];
     uint8_t root[KZ_LEAF_HASH_SIZE];
     const struct kz_entry *entry = applied->entry;
-    if (leaf == NULL) {
-        kz_hash_leaf(entry->record, entry->record_size, hash);
-        leaf = hash;
-    }
     kz_tiles_add(replica->tiles, leaf);
     if (entry->type == KZ_BARRIER) kz_tiles_root(replica->tiles, root);
     const struct kz_verifier_entry examined = {
@@ -170,6 +165,22 @@ static enum kz_status decode_ahead(const struct kz_batch *batch, uint32_t from,
     return KZ_OK;
 }
 
+/* Prefetches what the state machine and the queue change index will access for COUNT ENTRIES. */
+static void prefetch(const struct kz_replica *replica, const struct kz_entry *entries,
+                     uint32_t count)
+{
+    struct kz_queue_id queues[PREFETCH_COUNT];
+    uint32_t queue_count = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        if (entries[i].type != KZ_APPLICATION) continue;
+        const struct kz_application_fields *fields = &entries[i].application;
+        queues[queue_count++] =
+            (struct kz_queue_id){fields->territory, fields->birth_year, fields->kind};
+    }
+    kz_machine_prefetch(replica->state.machine, entries, count);
+    kz_change_rows_prefetch(&replica->changes->lists, queues, queue_count);
+}
+
 enum kz_status kz_replica_take(struct kz_replica *replica, const struct kz_batch *batch,
                                const uint8_t *results, const uint8_t (*leaves)[KZ_LEAF_HASH_SIZE],
                                uint32_t *out_taken, struct kz_error *error)
@@ -182,15 +193,14 @@ enum kz_status kz_replica_take(struct kz_replica *replica, const struct kz_batch
         uint32_t from = *out_taken;
         uint32_t count = 0;
         decoded = decode_ahead(batch, from, entries, &count, error);
-        kz_machine_prefetch(replica->state.machine, entries, count);
+        prefetch(replica, entries, count);
         for (uint32_t i = from; i < from + count; i++) {
             const struct kz_mirror_entry applied = {.index = batch->first_index + i,
                                                     .term = kz_batch_term(batch, i),
                                                     .entry = &entries[i - from],
                                                     .result = results[i]};
             status = apply(replica, applied.index, applied.entry, results[i], error);
-            if (status == KZ_OK)
-                status = verify(replica, &applied, leaves == NULL ? NULL : leaves[i], error);
+            if (status == KZ_OK) status = verify(replica, &applied, leaves[i], error);
             if (status == KZ_OK) status = record_steps(replica, &applied, error);
             if (status != KZ_OK) return status;
             (*out_taken)++;

@@ -48,9 +48,8 @@ void kz_replica_init(struct kz_replica *replica, const char *data, struct kz_log
 void kz_replica_finish(struct kz_replica *replica);
 
 /* Applies BATCH, which must hold the next entries. Each entry's result is compared with the node's
- * result in RESULTS. LEAVES holds the entries' Merkle leaf hashes, or is NULL to have them
- * computed. Processing stops at the first entry that fails. OUT_TAKEN always receives the number of
- * entries that passed.
+ * result in RESULTS. LEAVES holds the entries' Merkle leaf hashes. Processing stops at the first
+ * entry that fails. OUT_TAKEN always receives the number of entries that passed.
  *
  * Errors:
  * - KZ_MISMATCH if an entry has a different result, is a checkpoint that fails verification, is
