@@ -449,6 +449,11 @@ bool kz_exchange_send(struct kz_exchange *exchange, const char *bytes, size_t si
     return false;
 }
 
+bool kz_exchange_is_drained(const struct kz_exchange *exchange)
+{
+    return uv_stream_get_write_queue_size((const uv_stream_t *)&exchange->tcp) == 0;
+}
+
 const struct kz_http_request *kz_exchange_request(const struct kz_exchange *exchange)
 {
     return exchange->request;

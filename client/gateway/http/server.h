@@ -93,4 +93,7 @@ void kz_exchange_stream(struct kz_exchange *exchange, const struct kz_http_respo
  * and returns false. */
 bool kz_exchange_send(struct kz_exchange *exchange, const char *bytes, size_t size);
 
+/* Returns true if the kernel has accepted all bytes that were sent on a stream. */
+bool kz_exchange_is_drained(const struct kz_exchange *exchange);
+
 #endif

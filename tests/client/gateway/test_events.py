@@ -4,10 +4,16 @@
 import http.client
 import json
 import os
+import pathlib
 import re
+import sys
 import unittest
 
 import portal
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "statemachine/rules"))
+
+from model.stories import Smooth  # noqa: E402
 
 QUEUE = {"territory": 1, "birth_year": 2022, "kind": "ordinary"}
 
@@ -78,6 +84,21 @@ class Events(unittest.TestCase):
             town.start_gateway()
             last = self.join(town, 2)
             self.assertEqual(Stream(town, "?from=1", first).until(last), list(range(first + 1, last + 1)))
+
+    def test_a_stream_that_reconnects_catches_up_on_thousands_of_entries_in_one_tick(self) -> None:
+        story = Smooth()
+        for _ in range(5000):
+            story.apply_for()
+        story.write("territory", territory=2, name="Ауыл", utc_offset_minutes=300)
+        own = story.entries[-1]["index"]
+        with portal.Town("2026-11-16T10:00:00+05:00", entries=story.entries) as town:
+            # The first tick ends with the list of free places.
+            village = Stream(town, "?territory=2&from=1", 10)
+            self.assertEqual(village.next()[:2], ("entry", own))
+            village.close()
+            whole = Stream(town, "?from=1", 10)
+            self.assertEqual(whole.until(own), list(range(11, own + 1)))
+            whole.close()
 
     def test_lists_and_positions_are_told_when_they_change(self):
         with portal.Town("2026-11-24T10:00:00+05:00") as town:

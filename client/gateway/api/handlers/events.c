@@ -23,8 +23,10 @@
 /* The load counts as heavy above this many milliseconds of CPU time per second. */
 #define BUSY_MS       300
 #define KEEP_ALIVE_MS 15000 /* The idle time before a keep-alive event. */
-/* The maximum number of ledger entries that one client is sent in one timer tick. */
+/* The number of ledger entries in a batch. Each listener gets one batch in each tick. */
 #define BATCH_MAX 128
+/* The number of further batches in each tick, which the listeners that are behind share equally. */
+#define CATCH_UP_BATCHES 64
 
 static const char alive[] = "event: alive\ndata:\n\n";
 
@@ -200,9 +202,8 @@ static uint32_t read_entries(struct listener *listener,
     return count;
 }
 
-/* Sends the entries that are new since the last tick. Returns false if the listener has
- * disconnected. */
-static bool send_entries(struct listener *listener)
+/* Sends the next batch of entries. Returns false if the listener has disconnected. */
+static bool send_batch(struct listener *listener)
 {
     struct kz_mirror *mirror = listener->events->gateway->mirror;
     const struct kz_view view = {.machine = kz_mirror_machine(mirror)};
@@ -224,6 +225,39 @@ static bool send_entries(struct listener *listener)
     if (size == 0) return true;
     listener->sent_ms = uv_now(listener->events->gateway->loop);
     return kz_exchange_send(listener->exchange, text, size);
+}
+
+static bool is_behind(const struct listener *listener)
+{
+    return listener->next_index > 0 &&
+           listener->next_index <= kz_mirror_applied(listener->events->gateway->mirror);
+}
+
+/* Sends up to BATCH_COUNT batches. It stops when the connection is congested, because a client with
+ * too many queued bytes is disconnected. */
+static void catch_up(struct listener *listener, uint32_t batch_count)
+{
+    for (uint32_t i = 0; i < batch_count; i++) {
+        uint64_t first = listener->next_index;
+        if (!is_behind(listener) || !kz_exchange_is_drained(listener->exchange)) return;
+        if (!send_batch(listener) || listener->next_index == first) return;
+    }
+}
+
+static void send_entries(struct kz_events *events)
+{
+    uint32_t behind_count = 0;
+    struct listener *next;
+
+    for (struct listener *listener = events->listeners; listener != NULL; listener = next) {
+        next = listener->next;
+        if (is_behind(listener) && send_batch(listener)) behind_count += is_behind(listener);
+    }
+    if (behind_count == 0) return;
+    for (struct listener *listener = events->listeners; listener != NULL; listener = next) {
+        next = listener->next;
+        catch_up(listener, CATCH_UP_BATCHES / behind_count);
+    }
 }
 
 /* ---- Events about free places and queue positions ---- */
@@ -319,10 +353,10 @@ static void on_timer(uv_timer_t *timer)
 
     if (are_states_due) events->states_ms = now;
     report_divergence(events);
+    send_entries(events);
     for (struct listener *listener = events->listeners; listener != NULL; listener = next) {
         next = listener->next;
         if (are_states_due) join_watches(listener, view.machine);
-        if (listener->next_index > 0 && !send_entries(listener)) continue;
         if (are_states_due && (!send_list(listener, &view) || !send_position(listener))) continue;
         if (now - listener->sent_ms < KEEP_ALIVE_MS) continue;
         listener->sent_ms = now;
