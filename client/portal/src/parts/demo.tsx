@@ -9,14 +9,24 @@ import { t } from "../words/say";
 
 const SECOND_MS = 1000;
 
-/** On top of a demonstration's pages: that nobody there is real, and the way to the next hour that matters. */
+/** The banner of a demonstration, which says that nobody there is real. */
 export function Demo({ town }: { town?: Territory }) {
-  const isDemo = useConfig()?.demo;
+  if (!useConfig()?.demo) return null;
+  return (
+    <aside class="demo screen">
+      <span>{demo.note}</span>
+      {town && <Clock town={town} />}
+    </aside>
+  );
+}
+
+/** The button that moves the clock to TOWN's next evening or morning. */
+function Clock({ town }: { town: Territory }) {
   const [until, setUntil] = useState("");
   const [now, setNow] = useState("");
 
   useEffect(() => {
-    if (!until || !town) return;
+    if (!until) return;
     const timer = setInterval(async () => {
       // The nodes start again, so some of these are not answered.
       const time = (await ask<Territory>(`territories/${town.territory}`).catch(() => undefined))?.now;
@@ -26,23 +36,17 @@ export function Demo({ town }: { town?: Territory }) {
     return () => clearInterval(timer);
   }, [until]);
 
-  if (!isDemo || !town) return null;
   const to = town.next_evening < town.next_morning ? "evening" : "morning";
   const move = async () => {
     setNow(town.now);
     setUntil(to === "evening" ? town.next_evening : town.next_morning);
     await ask("demo/clock", { body: { to, territory: town.territory } }).catch(() => setUntil(""));
   };
-  return (
-    <aside class="demo screen">
-      <span>{demo.note}</span>
-      {until ? (
-        <b role="status">{t(demo.moving, { hour: now.slice(11, 19) })}</b>
-      ) : (
-        <button type="button" class="plain" onClick={move}>
-          {demo[to]}
-        </button>
-      )}
-    </aside>
+  return until ? (
+    <b role="status">{t(demo.moving, { hour: now.slice(11, 19) })}</b>
+  ) : (
+    <button type="button" class="plain" onClick={move}>
+      {demo[to]}
+    </button>
   );
 }
