@@ -15,6 +15,7 @@ kz_library(kz_gateway
     api/family_code_index.c api/jws.c api/load_shedding.c api/past_position_cache.c api/place_availability_times.c
     api/rate_limit.c api/read_your_writes.c api/recent_entries.c api/reply.c api/response_cache.c api/router.c
     api/territory_watch.c api/notifier_probe.c api/pseudonym_readiness.c api/signed_commands.c api/submit.c
+    api/delayed_claims.c
     api/population_register.c api/refusal_reasons.c api/handlers/new_application.c api/handlers/overview.c
     api/handlers/decline_and_stop.c api/handlers/details_and_calendar.c api/handlers/kindergartens.c
     api/handlers/demo.c api/handlers/events.c api/handlers/family_commands.c api/handlers/health_and_metrics.c

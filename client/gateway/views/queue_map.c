@@ -27,7 +27,7 @@ void kz_queue_map_init(struct kz_queue_map *map, uint32_t record_size)
 
 void kz_queue_map_finish(struct kz_queue_map *map, void (*finish)(void *record))
 {
-    for (uint32_t slot = 0; slot < map->records.used; slot++)
+    for (uint32_t slot = 0; finish != NULL && slot < map->records.used; slot++)
         finish(kz_table_at(&map->records, slot));
     kz_index_finish(&map->index);
     kz_table_finish(&map->records);

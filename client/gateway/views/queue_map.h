@@ -14,7 +14,7 @@ struct kz_queue_map {
 
 void kz_queue_map_init(struct kz_queue_map *map, uint32_t record_size);
 
-/* Passes each record to FINISH, and then frees the map's memory. */
+/* Passes each record to FINISH, unless that is NULL, and then frees the map's memory. */
 void kz_queue_map_finish(struct kz_queue_map *map, void (*finish)(void *record));
 
 /* Returns the record of ID, or NULL if there is none. Takes O(1) time. */

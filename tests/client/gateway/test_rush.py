@@ -5,6 +5,8 @@ import collections
 import json
 import pathlib
 import secrets
+import select
+import signal
 import sys
 import unittest
 
@@ -49,6 +51,25 @@ class Rush(unittest.TestCase):
             answers |= ask_at_once(town, [claim for claim, answer in answers.items() if answer == ("504", "unknown")])
             self.assertEqual(collections.Counter(answers.values()),
                              {("200", None): PLACES, ("409", "no_place"): FAMILIES - PLACES})
+
+    def test_an_application_has_one_claim_in_flight(self):
+        entries = stories.open_places(3, 2).entries
+        numbers = [entry["index"] for entry in entries if entry["type"] == "application"]
+        code = portal.Code((2).to_bytes(16, "big"))
+        with portal.Town("2026-11-20T10:00:00+05:00", entries=entries) as town:
+            node, = town.nodes
+            lines = [self.enterContext(town.connect()) for _ in range(2)]
+            node.process.send_signal(signal.SIGSTOP)
+            try:
+                for line in lines:
+                    line.sendall(claim_of(numbers[2], code))
+                refused = select.select(lines, [], [])[0][0]
+                self.assertEqual(refused.recv(12), b"HTTP/1.1 429")
+            finally:
+                node.process.send_signal(signal.SIGCONT)
+            lines.remove(refused)
+            self.assertIn(lines[0].recv(12), (b"HTTP/1.1 200", b"HTTP/1.1 504"))
+            self.assertNotIn(("429", "too_many"), ask_at_once(town, [claim_of(numbers[2], code)]).values())
 
     def test_who_listens_too_late_is_told_to_ask_instead(self):
         with portal.Town("2026-11-20T10:00:00+05:00") as town:

@@ -7,6 +7,7 @@
  */
 #include "client/gateway/api/handlers/place_claims.h"
 
+#include "client/gateway/api/delayed_claims.h"
 #include "client/gateway/api/place_availability_times.h"
 #include "client/gateway/api/rate_limit.h"
 #include "client/gateway/api/read_your_writes.h"
@@ -14,6 +15,8 @@
 #include "client/gateway/api/submit.h"
 #include "log/merkle/sha256.h"
 #include "statemachine/base/allocator.h"
+#include "statemachine/base/assert.h"
+#include "statemachine/base/xxh3_hash.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -27,9 +30,9 @@
 #define WAIT_MS 5000
 
 struct claim {
+    struct kz_delayed_claim delayed; /* It is first, so that a pointer to it is one to the claim. */
     struct kz_write *write;
     uint64_t application;
-    uint32_t territory;
     unsigned count;
     unsigned wish_index; /* The index in `wishes` of the kindergarten that is being tried. */
     uint32_t wishes[KZ_WISHES_MAX];
@@ -38,50 +41,61 @@ struct claim {
      * example, "not open yet" is preferred to "no free place". */
     const char *refusal;
     uint32_t refused_by; /* The kindergarten to which `refusal` applies. */
-    uint64_t since_ms;
     uint8_t requests[KZ_WISHES_MAX][KZ_ID_SIZE];
     struct kezek_command command;
-    /* True while the request is delayed because today's new kindergarten places are about to
-     * open. */
-    bool is_delayed;
-    struct claim *next;
-    struct claim *previous;
 };
 
-/* The requests for a kindergarten place that are in progress, in order of arrival. */
+/* The requests for a kindergarten place that are in progress. */
 struct kz_claims {
     struct kz_gateway *gateway;
     /* Runs while any request is delayed, and checks whether today's new places have opened. */
     uv_timer_t timer;
-    struct claim *first;
-    struct claim *last;
-    unsigned waiting;
+    struct kz_delayed_claims delayed;
+    /* The set of applications that have a claim. Each slot is an application's number. */
+    struct kz_index in_flight;
 };
 
 static void try_wish(struct claim *claim);
 
-/* ---- Finishing a claim ---- */
+/* ---- Claims in flight ---- */
 
-/* Removes CLAIM from the list and frees it. Returns its struct kz_write, with which the caller must
- * send the HTTP response. */
+static uint64_t hash_of(uint64_t application)
+{
+    return kz_hash64(&application, sizeof application, 0);
+}
+
+static bool is_in_flight(const struct kz_claims *claims, uint64_t application)
+{
+    struct kz_index_search search = kz_index_begin_search(&claims->in_flight, hash_of(application));
+
+    for (uint32_t slot; (slot = kz_index_next(&search)) != KZ_NO_SLOT;)
+        if (slot == application) return true;
+    return false;
+}
+
+static struct claim *add(struct kz_claims *claims, struct kz_write *write, uint64_t application)
+{
+    struct claim *claim = kz_allocator_system.allocate(NULL, sizeof *claim);
+
+    KZ_ASSERT(application < KZ_NO_SLOT);
+    claim->write = write;
+    claim->application = application;
+    kz_index_add(&claims->in_flight, hash_of(application), (uint32_t)application);
+    return claim;
+}
+
+/* Frees CLAIM. Returns its struct kz_write, with which the caller must send the HTTP response. */
 static struct kz_write *finish(struct claim *claim)
 {
     struct kz_claims *claims = claim->write->call->gateway->claims;
     struct kz_write *write = claim->write;
 
-    if (claim->previous == NULL) {
-        claims->first = claim->next;
-    } else {
-        claim->previous->next = claim->next;
-    }
-    if (claim->next == NULL) {
-        claims->last = claim->previous;
-    } else {
-        claim->next->previous = claim->previous;
-    }
+    kz_index_remove(&claims->in_flight, hash_of(claim->application), (uint32_t)claim->application);
     free(claim);
     return write;
 }
+
+/* ---- Responses ---- */
 
 /* Sends the response for a claim that got a place at the kindergarten `wishes[AT]`. INDEX is the
  * index of the resulting ledger entry. */
@@ -255,12 +269,12 @@ static void try_wish(struct claim *claim)
 /* Returns true if the leader must open today's new kindergarten places now or within EARLY_MS, and
  * has not done so yet. EARLY_MS allows for small differences between clocks. Without that margin, a
  * request sent exactly at the opening hour could be refused as too early. */
-static bool is_morning_due(const struct claim *claim)
+static bool is_morning_due(void *gateway, uint32_t territory)
 {
-    struct kz_view view = kz_call_view(claim->write->call);
+    struct kz_view view = kz_call_view(&(struct kz_call){.gateway = gateway});
 
     view.now += EARLY_MS;
-    return kz_availability_is_opening_due(&view, claim->territory);
+    return kz_availability_is_opening_due(&view, territory);
 }
 
 /* Submits the delayed requests, in order of arrival, once the leader has opened today's new places
@@ -269,35 +283,37 @@ static bool is_morning_due(const struct claim *claim)
 static void on_timer(uv_timer_t *timer)
 {
     struct kz_claims *claims = timer->data;
-    struct claim *next;
-    uint32_t closed = 0; /* The territory that was last found not to have opened yet. */
+    struct kz_delayed_claim *next = kz_delayed_claims_take(&claims->delayed, uv_now(timer->loop),
+                                                           is_morning_due, claims->gateway);
 
-    for (struct claim *claim = claims->first; claim != NULL; claim = next) {
-        next = claim->next;
-        if (!claim->is_delayed) continue;
-        if (uv_now(timer->loop) - claim->since_ms < WAIT_MS &&
-            (claim->territory == closed || is_morning_due(claim))) {
-            closed = claim->territory;
-            continue;
-        }
-        claim->is_delayed = false;
-        claims->waiting--;
+    if (claims->delayed.waiting == NULL) (void)uv_timer_stop(timer);
+    while (next != NULL) {
+        struct claim *claim = (struct claim *)next;
+        next = next->next;
         try_wish(claim);
     }
-    if (claims->waiting == 0) (void)uv_timer_stop(timer);
 }
 
+/* A claim also waits while earlier ones of its territory do, so that it cannot overtake them
+ * between the opening and the next tick. */
 static void begin(struct claim *claim)
 {
-    struct kz_claims *claims = claim->write->call->gateway->claims;
+    struct kz_gateway *gateway = claim->write->call->gateway;
+    struct kz_claims *claims = gateway->claims;
+    struct kz_application_view application = {.number = 0};
 
-    if (!is_morning_due(claim)) {
+    (void)kz_machine_application(kz_mirror_machine(gateway->mirror), claim->application,
+                                 &application);
+    uint32_t territory = application.queue.territory;
+    if (!kz_delayed_claims_has(&claims->delayed, territory) &&
+        !is_morning_due(gateway, territory)) {
         try_wish(claim);
         return;
     }
-    claim->is_delayed = true;
-    claims->waiting++;
-    (void)uv_timer_start(&claims->timer, on_timer, POLL_MS, POLL_MS);
+    if (claims->delayed.waiting == NULL)
+        (void)uv_timer_start(&claims->timer, on_timer, POLL_MS, POLL_MS);
+    kz_delayed_claims_add(&claims->delayed, territory, &claim->delayed,
+                          uv_now(gateway->loop) + WAIT_MS);
 }
 
 /* ---- The handler ---- */
@@ -328,33 +344,6 @@ void kz_claims_request_id(const uint8_t key[static KZ_ID_SIZE], unsigned wish,
     text[KZ_ID_SIZE] = (uint8_t)wish;
     kz_sha256(text, sizeof text, hash);
     memcpy(out_request, wish == 1 ? key : hash, KZ_ID_SIZE);
-}
-
-static bool is_in_flight(const struct kz_claims *claims, uint64_t application)
-{
-    for (const struct claim *claim = claims->first; claim != NULL; claim = claim->next)
-        if (claim->application == application) return true;
-    return false;
-}
-
-static struct claim *add(struct kz_claims *claims, struct kz_write *write, uint64_t application)
-{
-    struct claim *claim = kz_allocator_system.allocate(NULL, sizeof *claim);
-    struct kz_application_view view = {.number = 0};
-
-    (void)kz_machine_application(kz_mirror_machine(claims->gateway->mirror), application, &view);
-    claim->write = write;
-    claim->application = application;
-    claim->territory = view.queue.territory;
-    claim->since_ms = uv_now(claims->gateway->loop);
-    claim->previous = claims->last;
-    if (claims->last == NULL) {
-        claims->first = claim;
-    } else {
-        claims->last->next = claim;
-    }
-    claims->last = claim;
-    return claim;
 }
 
 static void on_signed(struct kz_write *write)
@@ -421,6 +410,8 @@ struct kz_claims *kz_claims_create(struct kz_gateway *gateway)
     struct kz_claims *claims = kz_allocator_system.allocate(NULL, sizeof *claims);
 
     claims->gateway = gateway;
+    kz_delayed_claims_init(&claims->delayed);
+    kz_index_init(&claims->in_flight, &kz_allocator_system);
     (void)uv_timer_init(gateway->loop, &claims->timer);
     claims->timer.data = claims;
     return claims;
@@ -433,5 +424,7 @@ void kz_claims_close(struct kz_claims *claims)
 
 void kz_claims_destroy(struct kz_claims *claims)
 {
+    kz_delayed_claims_finish(&claims->delayed);
+    kz_index_finish(&claims->in_flight);
     free(claims);
 }
