@@ -7,6 +7,7 @@
 #include "client/gateway/details/directory.h"
 #include "client/gateway/notify/territory_pass.h"
 #include "client/gateway/whatif/rerun.h"
+#include "client/replay/report/overview/area.h"
 #include "tests/statemachine/rules/town.h"
 
 /* The town of town.h is territory 1, and territory 2 is OFFSET_MINUTES ahead of it. */
@@ -103,6 +104,55 @@ static void the_list_of_kindergartens_reads_only_its_own_territory(void **state)
     json_decref(expected);
     json_decref(body);
     kz_directory_destroy(view.directory);
+    town_destroy(&town);
+}
+
+/* ---- Areas ---- */
+
+struct recording_source {
+    json_t *details[2]; /* Of territories 1 and 2. */
+    char log[100];      /* Each request in Russian, as "TERRITORY/KINDERGARTEN ". */
+};
+
+static json_t *record_details(const struct kz_overview_source *source, uint32_t territory,
+                              uint32_t kindergarten, const char *language)
+{
+    struct recording_source *recording = source->context;
+    size_t size = strlen(recording->log);
+
+    if (strcmp(language, "ru") == 0)
+        (void)snprintf(recording->log + size, sizeof recording->log - size, "%u/%u ", territory,
+                       kindergarten);
+    return recording->details[territory - 1];
+}
+
+static void an_area_preloads_only_its_own_territories_and_kindergartens(void **state)
+{
+    (void)state;
+    struct town town = two_towns(0);
+    struct recording_source recording = {
+        .details = {json_pack("{ss}", "district", "A"), json_pack("{ss}", "district", "B")}};
+    const struct kz_overview_source source = {town.machine, "ru", record_details, &recording};
+    const struct {
+        enum kz_area_level level;
+        uint32_t territory;
+        const char *log;
+    } cases[] = {{KZ_AREA_DISTRICT, 1, "1/0 1/1 1/2 "},
+                 {KZ_AREA_DISTRICT, 2, "2/0 2/9 "},
+                 {KZ_AREA_REGION, 2, "1/0 1/1 1/2 2/0 2/9 "}};
+
+    add_kindergarten(&town, 9, 2, true);
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct kz_area_preload preload = {.ordinal = 0};
+        unsigned slice_count = 1;
+        recording.log[0] = '\0';
+        while (!kz_area_preload(&source, cases[i].level, cases[i].territory, &preload, 2))
+            slice_count++;
+        assert_string_equal(recording.log, cases[i].log);
+        assert_true(slice_count > 1);
+    }
+    json_decref(recording.details[0]);
+    json_decref(recording.details[1]);
     town_destroy(&town);
 }
 
@@ -318,6 +368,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_queue_of_a_country_keeps_its_own_record),
         cmocka_unit_test(the_list_of_kindergartens_reads_only_its_own_territory),
+        cmocka_unit_test(an_area_preloads_only_its_own_territories_and_kindergartens),
         cmocka_unit_test(lists_are_built_again_only_after_a_change_of_their_own),
         cmocka_unit_test(lists_follow_the_clock_and_the_general_calendar),
         cmocka_unit_test(a_watch_skips_other_territories_and_forgets_old_entries),

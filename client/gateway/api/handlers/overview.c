@@ -13,7 +13,7 @@
 
 #define REQUESTS_MAX  64
 #define SLICE_ROWS    8192
-#define SLICE_DETAILS 128 /* A slice reads the details of this many objects of each kind. */
+#define SLICE_DETAILS 256 /* A slice reads the details of this many objects. */
 #define PAGE_PARTS    100
 
 struct overview_order {
@@ -35,7 +35,7 @@ struct kz_overviews {
     struct kz_overview *of_territory; /* For the first order, or NULL before it begins. */
     struct overview_backlog areas;
     struct kz_area_overview *of_area; /* For the first order, or NULL before it begins. */
-    uint32_t preloaded_count;         /* The ordinal up to which its details have been read. */
+    struct kz_area_preload preload;   /* The progress of reading its details. */
 };
 
 struct kz_overviews *kz_overviews_open(uv_loop_t *loop)
@@ -106,30 +106,6 @@ static void advance_territory(struct kz_overviews *overviews)
 
 /* ---- An area ---- */
 
-/* Reads a slice of all details into the directory's cache, and returns true after the last one. An
- * area is copied in a single step, which would otherwise have to parse them. */
-static bool preload_details(struct kz_overviews *overviews, const struct kz_overview_source *source)
-{
-    struct kz_kindergarten_fields kindergarten;
-    struct kz_territory_fields territory;
-    struct kz_policy_fields policy;
-
-    for (int i = 0; i < SLICE_DETAILS; i++) {
-        uint32_t ordinal = ++overviews->preloaded_count;
-        bool has_territory = kz_machine_territory_at(source->machine, ordinal, &territory, &policy);
-        bool has_kindergarten = kz_machine_kindergarten_at(source->machine, ordinal, &kindergarten);
-        if (has_territory) {
-            (void)find_details(source, territory.territory, 0, KZ_AREA_KEY_LANGUAGE);
-            (void)find_details(source, territory.territory, 0, source->language);
-        }
-        if (has_kindergarten)
-            (void)find_details(source, kindergarten.territory, kindergarten.kindergarten,
-                               source->language);
-        if (!has_territory && !has_kindergarten) return true;
-    }
-    return false;
-}
-
 /* Returns a territory of AREA in which the key of CALL is neither a clerk nor an administrator, or
  * 0 if there is none. It reads the key's actors once, however many territories there are. */
 static uint32_t find_unserved(const struct kz_call *call, const struct kz_machine *machine,
@@ -162,7 +138,7 @@ static void begin_area(struct kz_overviews *overviews, const struct kz_overview_
     uint32_t unserved = find_unserved(order->call, source->machine, area);
     char detail[200];
 
-    overviews->preloaded_count = 0;
+    overviews->preload = (struct kz_area_preload){.ordinal = 0};
     if (unserved == 0) {
         overviews->of_area = kz_area_overview_create(source, area);
         return;
@@ -182,7 +158,9 @@ static void advance_area(struct kz_overviews *overviews)
 
     if (overviews->of_area == NULL) {
         const struct kz_overview_source source = source_of(order->call);
-        if (preload_details(overviews, &source)) begin_area(overviews, &source);
+        if (kz_area_preload(&source, order->level, order->territory, &overviews->preload,
+                            SLICE_DETAILS))
+            begin_area(overviews, &source);
     } else if (!backlog->is_complete) {
         backlog->is_complete = kz_area_overview_advance(
             overviews->of_area, kz_mirror_changes(order->call->gateway->mirror), SLICE_ROWS);

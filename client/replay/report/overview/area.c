@@ -4,10 +4,13 @@
 
 #include "statemachine/base/infallible_allocation.h"
 
+/* The language in which the names of districts and regions are compared. */
+#define KEY_LANGUAGE "kk"
+
 const char *const kz_area_level_names[KZ_AREA_LEVEL_END] = {"territory", "district", "region",
                                                             "country"};
 
-/* A territory with its details in KZ_AREA_KEY_LANGUAGE. A missing name is empty. */
+/* A territory with its details in KEY_LANGUAGE. A missing name is empty. */
 struct located_territory {
     uint32_t number;
     json_t *details; /* It owns the two names. */
@@ -17,7 +20,7 @@ struct located_territory {
 
 static struct located_territory locate(const struct kz_overview_source *source, uint32_t number)
 {
-    json_t *details = json_incref(source->details(source, number, 0, KZ_AREA_KEY_LANGUAGE));
+    json_t *details = json_incref(source->details(source, number, 0, KEY_LANGUAGE));
     const char *region = json_string_value(json_object_get(details, "region"));
     const char *district = json_string_value(json_object_get(details, "district"));
 
@@ -32,6 +35,34 @@ static enum kz_area_level common_level(const struct located_territory *one,
     if (strcmp(one->region, other->region) != 0) return KZ_AREA_COUNTRY;
     if (strcmp(one->district, other->district) != 0) return KZ_AREA_REGION;
     return one->number == other->number ? KZ_AREA_TERRITORY : KZ_AREA_DISTRICT;
+}
+
+bool kz_area_preload(const struct kz_overview_source *source, enum kz_area_level level,
+                     uint32_t territory, struct kz_area_preload *preload, uint32_t count_max)
+{
+    const struct kz_machine *machine = source->machine;
+    struct located_territory named = locate(source, territory);
+    struct kz_kindergarten_fields kindergarten;
+    struct kz_territory_fields fields;
+    struct kz_policy_fields policy;
+    uint32_t count = 0;
+
+    for (; count < count_max; count++) {
+        if (preload->member != 0 && kz_machine_next_kindergarten(machine, preload->member,
+                                                                 &preload->cursor, &kindergarten)) {
+            (void)source->details(source, preload->member, kindergarten.kindergarten,
+                                  source->language);
+            continue;
+        }
+        if (!kz_machine_territory_at(machine, preload->ordinal + 1, &fields, &policy)) break;
+        struct located_territory next = locate(source, fields.territory);
+        bool is_member = common_level(&named, &next) <= level;
+        json_decref(next.details);
+        if (is_member) (void)source->details(source, next.number, 0, source->language);
+        *preload = (struct kz_area_preload){preload->ordinal + 1, is_member ? next.number : 0, 0};
+    }
+    json_decref(named.details);
+    return count < count_max;
 }
 
 static int compare_located(const void *a, const void *b)

@@ -12,9 +12,6 @@
 
 #include "client/replay/report/overview/overview.h"
 
-/* The language in which the names of districts and regions are compared. */
-#define KZ_AREA_KEY_LANGUAGE "kk"
-
 enum kz_area_level {
     KZ_AREA_TERRITORY,
     KZ_AREA_DISTRICT,
@@ -48,6 +45,20 @@ struct kz_area {
     struct kz_area_part *parts; /* Sorted by `territory`. */
     uint32_t part_count;
 };
+
+/* The progress of kz_area_preload(). Initialize it with zeros. */
+struct kz_area_preload {
+    uint32_t ordinal; /* The last territory that was read. */
+    uint32_t member;  /* That territory's number if it is in the area, or else 0. */
+    uint32_t cursor;  /* For the member's kindergartens. */
+};
+
+/* Requests from SOURCE the details that an area's overview needs, for up to COUNT_MAX further
+ * objects, and returns true after the last one. A source with a cache can so parse them in slices.
+ * Of a territory outside the area, only the details that locate it are read. LEVEL and TERRITORY
+ * are those of kz_area_create(). */
+bool kz_area_preload(const struct kz_overview_source *source, enum kz_area_level level,
+                     uint32_t territory, struct kz_area_preload *preload, uint32_t count_max);
 
 /* Lists the area of LEVEL, which is above KZ_AREA_TERRITORY, that contains TERRITORY. That
  * territory must exist. It reads the details of every territory of the ledger once. */
