@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
 """Tests the overviews of a territory and of an area for staff, and the public demand in a queue."""
+import concurrent.futures
 import datetime
 import json
 import pathlib
@@ -155,6 +156,25 @@ class Areas(unittest.TestCase):
         for connection, path in zip(connections, paths):
             connection.sendall(f"GET {path} HTTP/1.1\r\nHost: a\r\nAuthorization: {signatures[path]}\r\n\r\n".encode())
         self.assertEqual([connection.recv(12) for connection in connections], [b"HTTP/1.1 200"] * len(paths))
+
+    def test_writes_are_applied_while_an_area_is_being_computed(self) -> None:
+        story = Smooth()
+        for number in range(2, 2001):
+            story.write("territory", territory=number, name="Ауыл", utc_offset_minutes=300)
+        town = self.serve(story.entries)
+        chief = office.Member(town, 10, "administrator", 0)
+
+        def is_overtaken() -> bool:
+            """The body has the last entry at the start of the computation, and the header that at its end."""
+            _, headers, body = town.ask("GET", "/api/v1/overview", None, chief.device.authorize("GET", "/api/v1/overview"))
+            return int(headers["Kezek-Index"]) > int(json.loads(body)["index"])
+
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            overtaken = pool.submit(town.wait_for, is_overtaken)
+            while not overtaken.done():
+                status, body = chief.write("/api/v1/details", "details", territory=1, kindergarten=0, content="{}")
+                self.assertLess(status, 300, body)
+            overtaken.result()
 
 
 class Demand(test_history.Case):
