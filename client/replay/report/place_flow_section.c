@@ -4,6 +4,7 @@
 #include "client/replay/report/charts.h"
 #include "client/replay/report/sections.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 /* The chart colour for each state of a kindergarten place. */
@@ -107,7 +108,8 @@ void kz_section_territories(const struct kz_html *html, const struct kz_report_d
         const struct kz_flow *flow = &places->territories[i].flow;
         (void)fputs("<div class=\"town\"><span>", html->out);
         kz_section_territory_name(html, data, places->territories[i].number);
-        (void)fputs("</span>", html->out);
+        /* Many villages share a name. */
+        (void)fprintf(html->out, " (№&nbsp;%" PRIu32 ")</span>", places->territories[i].number);
         kz_html_put_number(html, "span", kz_flow_total(flow));
         draw(html, flow, 12, false);
         (void)fputs("</div>\n", html->out);

@@ -253,6 +253,13 @@ class Reports(audit.Case):
             self.assertNotRegex(page, r"https?:|src=|href=|url\(|@import")
             self.assertNotRegex(body, "[{}]|abcdef")
 
+    def test_territories_with_the_same_name_can_be_distinguished(self):
+        story = Told()
+        for number in 7, 1234:
+            story.write("territory", territory=number, name="Ақсу", utc_offset_minutes=300)
+        self.import_text(0, audit.lines_of(*story.entries))
+        self.assertEqual([word for word in words_of(self.report()) if "Ақсу" in word], ["Ақсу (№ 7)", "Ақсу (№ 1234)"])
+
     def test_what_should_be_looked_at_is_told_without_a_child(self):
         self.import_text(0, (TESTS / "client/audit" / "town-with-misdeeds.jsonl").read_text())
         words = words_of(self.report())
