@@ -29,8 +29,8 @@ struct kz_territory_matches {
 
 struct kz_territory_match {
     uint32_t territory;
-    /* True if another territory has the same name, and district and region do not tell the two
-     * apart. */
+    /* True if another territory has the same name, and district and region do not distinguish
+     * the two. */
     bool is_ambiguous;
 };
 

@@ -5,7 +5,7 @@
 
 #include "client/gateway/details/search_text.h"
 #include "statemachine/base/allocator.h"
-#include "statemachine/base/assert.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -36,8 +36,8 @@ struct kz_actor_search {
     size_t word_count;
     char digits[KEY_DIGITS + 1]; /* It is empty unless the text may be a part of a key's digits. */
     struct territory_scores *territories; /* Those that match a word, sorted by number. */
-    size_t territory_count;
-    size_t territory_capacity;
+    uint32_t territory_count;
+    uint32_t territory_capacity;
 };
 
 static void read_words(struct kz_actor_search *search, const char *text)
@@ -87,12 +87,8 @@ static void score_territory(void *data, uint32_t territory, const char *names, c
         has_word = has_word || score != WORD_ABSENT;
     }
     if (!has_word) return;
-    if (search->territory_count == search->territory_capacity) {
-        search->territory_capacity = 2 * search->territory_capacity + 16;
-        search->territories =
-            realloc(search->territories, search->territory_capacity * sizeof scores);
-        KZ_ASSERT(search->territories != NULL);
-    }
+    search->territories = kz_alloc_reserve(search->territories, search->territory_count,
+                                           &search->territory_capacity, sizeof scores);
     search->territories[search->territory_count++] = scores;
 }
 

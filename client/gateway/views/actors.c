@@ -2,7 +2,7 @@
 /* Builds the JSON for actors, and finds unused actor numbers. */
 #include "client/gateway/views/actors.h"
 
-#include "client/gateway/details/directory.h"
+#include "client/gateway/views/territory_search.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/actor_request.h"
 
@@ -46,17 +46,12 @@ static void set_text(json_t *item, const char *key, json_t *value)
 void kz_view_add_territory_names(const struct kz_view *view, const struct kz_actor_fields *actor,
                                  json_t *item)
 {
-    struct kz_territory_fields fields;
-    struct kz_policy_fields policy;
+    json_t *names = kz_view_territory_names(view, actor->territory);
 
-    if (!kz_machine_territory(view->machine, actor->territory, &fields, &policy)) return;
-    const json_t *details =
-        kz_directory_find(view->directory, view->machine, actor->territory, 0, view->language);
-    (void)json_object_set_new(item, "territory_name",
-                              json_stringn(fields.name.bytes, fields.name.size));
-    set_text(item, "territory_name", json_object_get(details, "name"));
-    set_text(item, "district", json_object_get(details, "district"));
-    set_text(item, "region", json_object_get(details, "region"));
+    set_text(item, "territory_name", json_object_get(names, "name"));
+    set_text(item, "district", json_object_get(names, "district"));
+    set_text(item, "region", json_object_get(names, "region"));
+    json_decref(names);
 }
 
 bool kz_view_is_actor_number_free(const struct kz_view *view, uint32_t number)

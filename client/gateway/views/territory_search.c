@@ -12,8 +12,7 @@ static json_t *details_of(const struct kz_view *view, uint32_t territory)
     return kz_directory_find(view->directory, view->machine, territory, 0, view->language);
 }
 
-/* Returns the number, name, district and region of TERRITORY, or NULL if it does not exist. */
-static json_t *describe(const struct kz_view *view, uint32_t territory)
+json_t *kz_view_territory_names(const struct kz_view *view, uint32_t territory)
 {
     struct kz_territory_fields fields;
     struct kz_policy_fields policy;
@@ -34,7 +33,7 @@ static json_t *describe_successor(const struct kz_view *view, uint32_t territory
 {
     for (unsigned i = 0; i <= MERGERS_MAX && territory != 0; i++) {
         const json_t *closed = json_object_get(details_of(view, territory), "closed");
-        if (closed == NULL) return describe(view, territory);
+        if (closed == NULL) return kz_view_territory_names(view, territory);
         territory = (uint32_t)json_integer_value(json_object_get(closed, "merged_into"));
     }
     return NULL;
@@ -57,7 +56,7 @@ static json_t *name_first_kindergartens(const struct kz_view *view, uint32_t ter
 
 static json_t *describe_match(const struct kz_view *view, struct kz_territory_match match)
 {
-    json_t *item = describe(view, match.territory);
+    json_t *item = kz_view_territory_names(view, match.territory);
     bool is_closed = json_object_get(details_of(view, match.territory), "closed") != NULL;
     json_t *successor = is_closed ? describe_successor(view, match.territory) : NULL;
 

@@ -11,6 +11,9 @@
 #define KZ_TERRITORY_PAGE     20
 #define KZ_TERRITORY_PAGE_MAX 100
 
+/* Returns the number, name, district and region of TERRITORY, or NULL if it does not exist. */
+json_t *kz_view_territory_names(const struct kz_view *view, uint32_t territory);
+
 /* Returns up to LIMIT matches of QUERY, starting at position FIRST, counted from 1. */
 json_t *kz_view_territory_search(const struct kz_view *view, struct kz_territory_index *index,
                                  const struct kz_territory_query *query, uint32_t first,

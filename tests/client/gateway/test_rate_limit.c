@@ -31,7 +31,7 @@ static void a_limit_that_was_reached_outlasts_single_requests_of_all_other_child
     kz_rate_limit_destroy(limits);
 }
 
-static void the_counters_of_an_ended_window_give_way(void **state)
+static void the_counters_of_an_ended_window_are_reused(void **state)
 {
     (void)state;
     struct kz_rate_limit *limits = kz_rate_limit_create();
@@ -49,7 +49,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_limit_that_was_reached_outlasts_single_requests_of_all_other_children),
-        cmocka_unit_test(the_counters_of_an_ended_window_give_way),
+        cmocka_unit_test(the_counters_of_an_ended_window_are_reused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -6,9 +6,8 @@
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/views/actor_search.h"
 #include "client/gateway/views/actors.h"
-#include "statemachine/base/allocator.h"
-#include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
+#include "statemachine/base/infallible_allocation.h"
 #include "statemachine/record/date.h"
 
 #include <stdlib.h>
@@ -42,7 +41,7 @@ struct actor_match {
 
 struct actor_matches {
     struct actor_match *items;
-    size_t count;
+    uint32_t count;
     size_t total; /* The number of actors that an empty search of the same list would find. */
 };
 
@@ -90,8 +89,8 @@ static struct administered find_administered(const struct kz_call *call)
 
     while (kz_machine_next_actor_of_key(machine, call->principal.key_hash, actor.number, &actor)) {
         if (actor.role != KZ_ADMINISTRATOR) continue;
-        own.territories = realloc(own.territories, (own.count + 1) * sizeof *own.territories);
-        KZ_ASSERT(own.territories != NULL);
+        own.territories =
+            kz_alloc_resize(own.territories, (own.count + 1) * sizeof *own.territories);
         own.territories[own.count++] = actor.territory;
     }
     if (own.count > 1) qsort(own.territories, own.count, sizeof *own.territories, compare_numbers);
@@ -189,7 +188,7 @@ static struct actor_matches find_matches(const struct kz_call *call, const struc
     bool wants_removed = query->has_role && query->role == KZ_ROLE_NONE;
     struct actor_matches matches = {.count = 0};
     struct kz_actor_fields actor;
-    size_t capacity = 0;
+    uint32_t capacity = 0;
     int64_t last = 0;
 
     for (uint32_t ordinal = 1; kz_machine_actor_at(view->machine, ordinal, &actor); ordinal++) {
@@ -198,11 +197,8 @@ static struct actor_matches find_matches(const struct kz_call *call, const struc
         matches.total++;
         uint32_t score = passes_filters(query, &actor) ? kz_actor_search_score(search, &actor) : 0;
         if (score == 0) continue;
-        if (matches.count == capacity) {
-            capacity = 2 * capacity + 64;
-            matches.items = realloc(matches.items, capacity * sizeof *matches.items);
-            KZ_ASSERT(matches.items != NULL);
-        }
+        matches.items =
+            kz_alloc_reserve(matches.items, matches.count, &capacity, sizeof *matches.items);
         matches.items[matches.count++] = (struct actor_match){
             ordinal, score, wants_removed ? read_times(call, view, actor.number, &last) : 0};
     }

@@ -16,7 +16,7 @@
 #define SLICE_DETAILS 256 /* A slice reads the details of this many objects. */
 #define PAGE_PARTS    100
 
-struct overview_order {
+struct overview_job {
     struct kz_call *call;
     enum kz_area_level level;
     uint32_t territory;
@@ -24,17 +24,17 @@ struct overview_order {
 };
 
 struct overview_backlog {
-    struct overview_order orders[REQUESTS_MAX]; /* In order of arrival. */
+    struct overview_job jobs[REQUESTS_MAX]; /* In order of arrival. */
     uint32_t count;
-    bool is_complete; /* True if the figures for the first order are complete. */
+    bool is_complete; /* True if the first job's overview is complete. */
 };
 
 struct kz_overviews {
     uv_idle_t idle;
     struct overview_backlog territories;
-    struct kz_overview *of_territory; /* For the first order, or NULL before it begins. */
+    struct kz_overview *of_territory; /* For the first job, or NULL before it begins. */
     struct overview_backlog areas;
-    struct kz_area_overview *of_area; /* For the first order, or NULL before it begins. */
+    struct kz_area_overview *of_area; /* For the first job, or NULL before it begins. */
     struct kz_area_preload preload;   /* The progress of reading its details. */
 };
 
@@ -72,14 +72,14 @@ static struct kz_overview_source source_of(const struct kz_call *call)
     return (struct kz_overview_source){view.machine, view.language, find_details, view.directory};
 }
 
-/* Removes the first order, and returns its call. */
+/* Removes the first job, and returns its call. */
 static struct kz_call *take_first(struct overview_backlog *backlog)
 {
-    struct kz_call *call = backlog->orders[0].call;
+    struct kz_call *call = backlog->jobs[0].call;
 
     backlog->is_complete = false;
     backlog->count--;
-    memmove(backlog->orders, backlog->orders + 1, backlog->count * sizeof *backlog->orders);
+    memmove(backlog->jobs, backlog->jobs + 1, backlog->count * sizeof *backlog->jobs);
     return call;
 }
 
@@ -88,14 +88,14 @@ static struct kz_call *take_first(struct overview_backlog *backlog)
 static void advance_territory(struct kz_overviews *overviews)
 {
     struct overview_backlog *backlog = &overviews->territories;
-    const struct overview_order *order = &backlog->orders[0];
+    const struct overview_job *job = &backlog->jobs[0];
 
     if (overviews->of_territory == NULL) {
-        const struct kz_overview_source source = source_of(order->call);
-        overviews->of_territory = kz_overview_create(&source, order->territory);
+        const struct kz_overview_source source = source_of(job->call);
+        overviews->of_territory = kz_overview_create(&source, job->territory);
     } else if (!backlog->is_complete) {
         backlog->is_complete = kz_overview_advance(
-            overviews->of_territory, kz_mirror_changes(order->call->gateway->mirror), SLICE_ROWS);
+            overviews->of_territory, kz_mirror_changes(job->call->gateway->mirror), SLICE_ROWS);
     } else {
         json_t *json = kz_overview_to_json(overviews->of_territory);
         kz_overview_destroy(overviews->of_territory);
@@ -129,13 +129,13 @@ static uint32_t find_unserved(const struct kz_call *call, const struct kz_machin
     return unserved;
 }
 
-/* Begins the first order's overview, or refuses it. The roles are checked against the very list of
+/* Begins the first job's overview, or refuses it. The roles are checked against the very list of
  * territories that is counted, so a change of details cannot add one after the check. */
 static void begin_area(struct kz_overviews *overviews, const struct kz_overview_source *source)
 {
-    const struct overview_order *order = &overviews->areas.orders[0];
-    struct kz_area *area = kz_area_create(source, order->level, order->territory);
-    uint32_t unserved = find_unserved(order->call, source->machine, area);
+    const struct overview_job *job = &overviews->areas.jobs[0];
+    struct kz_area *area = kz_area_create(source, job->level, job->territory);
+    uint32_t unserved = find_unserved(job->call, source->machine, area);
     char detail[200];
 
     overviews->preload = (struct kz_area_preload){.ordinal = 0};
@@ -147,25 +147,25 @@ static void begin_area(struct kz_overviews *overviews, const struct kz_overview_
     (void)snprintf(detail, sizeof detail,
                    "this overview needs the role clerk or administrator in every territory of the "
                    "%s, and the key has neither in territory %" PRIu32,
-                   kz_area_level_names[order->level], unserved);
+                   kz_area_level_names[job->level], unserved);
     kz_reply_error(take_first(&overviews->areas), "not_allowed", detail);
 }
 
 static void advance_area(struct kz_overviews *overviews)
 {
     struct overview_backlog *backlog = &overviews->areas;
-    const struct overview_order *order = &backlog->orders[0];
+    const struct overview_job *job = &backlog->jobs[0];
 
     if (overviews->of_area == NULL) {
-        const struct kz_overview_source source = source_of(order->call);
-        if (kz_area_preload(&source, order->level, order->territory, &overviews->preload,
+        const struct kz_overview_source source = source_of(job->call);
+        if (kz_area_preload(&source, job->level, job->territory, &overviews->preload,
                             SLICE_DETAILS))
             begin_area(overviews, &source);
     } else if (!backlog->is_complete) {
         backlog->is_complete = kz_area_overview_advance(
-            overviews->of_area, kz_mirror_changes(order->call->gateway->mirror), SLICE_ROWS);
+            overviews->of_area, kz_mirror_changes(job->call->gateway->mirror), SLICE_ROWS);
     } else {
-        json_t *json = kz_area_overview_to_json(overviews->of_area, order->first, PAGE_PARTS);
+        json_t *json = kz_area_overview_to_json(overviews->of_area, job->first, PAGE_PARTS);
         kz_area_overview_destroy(overviews->of_area);
         overviews->of_area = NULL;
         kz_reply(take_first(backlog), 200, json);
@@ -198,8 +198,8 @@ static void enqueue(struct kz_call *call, enum kz_area_level level, uint64_t ter
     } else if (backlog->count == REQUESTS_MAX) {
         kz_reply_error(call, "busy", "too many overviews are being computed; retry later");
     } else {
-        backlog->orders[backlog->count++] =
-            (struct overview_order){call, level, (uint32_t)territory, (uint32_t)first};
+        backlog->jobs[backlog->count++] =
+            (struct overview_job){call, level, (uint32_t)territory, (uint32_t)first};
         (void)uv_idle_start(&overviews->idle, on_idle);
     }
 }

@@ -117,16 +117,16 @@ static json_t *read_name(const struct kz_overview_source *source, uint32_t terri
     return json_stringn(fields.name.bytes, fields.name.size);
 }
 
-/* Returns the place of MEMBER's part, and adds that part if it is new. PLACES maps the names of the
- * known parts to their places. A name is enough, because districts are parts only in one region. */
+/* Returns the slot of MEMBER's part, and adds that part if it is new. SLOTS maps the names of the
+ * known parts to their slots. A name is enough, because districts are parts only in one region. */
 static uint32_t find_or_add_part(struct kz_area *area, const struct kz_overview_source *source,
-                                 const struct located_territory *member, json_t *places)
+                                 const struct located_territory *member, json_t *slots)
 {
     if (area->part_level != KZ_AREA_TERRITORY) {
         const char *key = area->part_level == KZ_AREA_REGION ? member->region : member->district;
-        const json_t *place = json_object_get(places, key);
-        if (place != NULL) return (uint32_t)json_integer_value(place);
-        int failed = json_object_set_new(places, key, json_integer(area->part_count));
+        const json_t *slot = json_object_get(slots, key);
+        if (slot != NULL) return (uint32_t)json_integer_value(slot);
+        int failed = json_object_set_new(slots, key, json_integer(area->part_count));
         KZ_ASSERT(failed == 0);
     }
     area->parts[area->part_count] = (struct kz_area_part){
@@ -140,7 +140,7 @@ struct kz_area *kz_area_create(const struct kz_overview_source *source, enum kz_
                                uint32_t territory)
 {
     struct kz_area *area = kz_alloc_zeroed(sizeof *area);
-    json_t *places = json_object();
+    json_t *slots = json_object();
     struct kz_text content;
 
     KZ_ASSERT(level > KZ_AREA_TERRITORY && level < KZ_AREA_LEVEL_END);
@@ -150,7 +150,7 @@ struct kz_area *kz_area_create(const struct kz_overview_source *source, enum kz_
     area->parts = kz_alloc_zeroed(area->member_count * sizeof *area->parts);
     for (uint32_t i = 0; i < area->member_count; i++) {
         const struct located_territory *member = &members[i];
-        uint32_t part = find_or_add_part(area, source, member, places);
+        uint32_t part = find_or_add_part(area, source, member, slots);
         area->members[i] = (struct kz_area_member){member->number, part};
         area->parts[part].territory_count++;
         if ((member->region[0] != '\0' || member->district[0] != '\0') &&
@@ -161,7 +161,7 @@ struct kz_area *kz_area_create(const struct kz_overview_source *source, enum kz_
     uint32_t first = area->members[0].territory;
     if (level <= KZ_AREA_REGION) area->region = read_name(source, first, KZ_AREA_REGION);
     if (level == KZ_AREA_DISTRICT) area->district = read_name(source, first, KZ_AREA_DISTRICT);
-    json_decref(places);
+    json_decref(slots);
     free(members);
     return area;
 }

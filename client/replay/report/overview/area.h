@@ -24,7 +24,7 @@ extern const char *const kz_area_level_names[KZ_AREA_LEVEL_END];
 
 struct kz_area_member {
     uint32_t territory;
-    uint32_t part; /* The place of its part in `parts`. */
+    uint32_t part; /* The slot of its part in `parts`. */
 };
 
 struct kz_area_part {
@@ -54,9 +54,9 @@ struct kz_area_preload {
 };
 
 /* Requests from SOURCE the details that an area's overview needs, for up to COUNT_MAX further
- * objects, and returns true after the last one. A source with a cache can so parse them in slices.
- * Of a territory outside the area, only the details that locate it are read. LEVEL and TERRITORY
- * are those of kz_area_create(). */
+ * objects, and returns true after the last one. A source with a cache can therefore parse them in
+ * slices. Of a territory outside the area, only the details that locate it are read. LEVEL and
+ * TERRITORY are those of kz_area_create(). */
 bool kz_area_preload(const struct kz_overview_source *source, enum kz_area_level level,
                      uint32_t territory, struct kz_area_preload *preload, uint32_t count_max);
 

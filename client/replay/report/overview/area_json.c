@@ -6,7 +6,7 @@
 
 struct ranked_part {
     uint32_t waiting;
-    uint32_t place;
+    uint32_t slot;
 };
 
 /* Orders the parts with the most waiting children first, and equal ones by their territories. */
@@ -16,7 +16,7 @@ static int compare_parts(const void *a, const void *b)
     const struct ranked_part *other = b;
 
     if (one->waiting != other->waiting) return one->waiting > other->waiting ? -1 : 1;
-    return (one->place > other->place) - (one->place < other->place);
+    return (one->slot > other->slot) - (one->slot < other->slot);
 }
 
 static json_t *describe_ages(const struct kz_report_ages *ages)
@@ -29,23 +29,23 @@ static json_t *describe_ages(const struct kz_report_ages *ages)
                      (json_int_t)ages->never);
 }
 
-static json_t *describe_part(const struct kz_area_overview *overview, uint32_t place)
+static json_t *describe_part(const struct kz_area_overview *overview, uint32_t slot)
 {
     const struct kz_overview *sum = overview->sum;
-    const struct kz_area_part *part = &overview->area->parts[place];
-    const struct kz_part_figures *figures = &overview->parts[place];
+    const struct kz_area_part *part = &overview->area->parts[slot];
+    const struct kz_part_figures *figures = &overview->parts[slot];
     json_t *queues = json_array();
 
     for (uint32_t i = 0; i < KZ_OVERVIEW_QUEUES; i++) {
         if (overview->cells[i] == NULL) continue;
-        const struct kz_part_cell *cell = &overview->cells[i][place];
+        const struct kz_part_cell *cell = &overview->cells[i][slot];
         json_t *row = kz_overview_json_append_demand(queues, sum, sum->queues[i], &cell->supply,
                                                      cell->waiting);
         if (row != NULL) (void)json_object_set_new(row, "missing", json_integer(cell->missing));
     }
     return json_pack("{sI sO? sI so so sI so so so}", "territory", (json_int_t)part->territory,
                      "name", part->name, "territories", (json_int_t)part->territory_count,
-                     "waiting", kz_overview_json_waiting(&sum->districts[place].waiting), "supply",
+                     "waiting", kz_overview_json_waiting(&sum->districts[slot].waiting), "supply",
                      kz_overview_json_supply(sum, &figures->supply), "missing",
                      (json_int_t)figures->missing, "referrals",
                      kz_overview_json_referrals(figures->referrals), "last_reports",
@@ -63,7 +63,7 @@ static json_t *describe_parts(const struct kz_area_overview *overview, uint64_t 
         ranked[i] = (struct ranked_part){overview->sum->districts[i].waiting.count, i};
     qsort(ranked, count, sizeof *ranked, compare_parts);
     for (uint64_t rank = first; rank < end && rank <= count; rank++)
-        (void)json_array_append_new(list, describe_part(overview, ranked[rank - 1].place));
+        (void)json_array_append_new(list, describe_part(overview, ranked[rank - 1].slot));
     free(ranked);
     return list;
 }
