@@ -6,7 +6,9 @@ import { days as words, holiday as names } from "words/calendar";
 
 import { readDay } from "../desk/day";
 import { Button } from "../parts/button";
-import { Choice, Field, useErrors } from "../parts/field";
+import { Choice } from "../parts/choice";
+import { useErrors } from "../parts/errors";
+import { Field } from "../parts/field";
 import { dayMonth, fullDate } from "../words/dates";
 import { t } from "../words/say";
 import { type Calendar, nameOf, type Plan, planOf, planOfPeriod } from "./days";

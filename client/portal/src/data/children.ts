@@ -4,7 +4,7 @@ import { useEffect, useState } from "preact/hooks";
 
 import type { Application } from "./answers";
 import { ask, type Asked, useAsk } from "./ask";
-import { hashCode, readCode } from "./code";
+import { readCode } from "./code";
 import { keep, recall } from "./store";
 
 export interface Child {
@@ -91,11 +91,4 @@ async function replaceCode(application: number, code: string) {
   }
   keepChild({ application, code });
   location.reload();
-}
-
-/** Finds the application of a code and keeps it. Returns: its number. Throws: a Problem. */
-export async function findChild(code: string): Promise<number> {
-  const { application } = await ask<{ application: number }>(FIND, { body: { secret_hash: await hashCode(code) } });
-  keepChild({ application, code });
-  return application;
 }

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A family's code: 16 random bytes, which people see as 40 digits. The first 39 are the bytes as one number, the last is
  * Damm's check digit: every single wrong digit and every swap of two neighbours is found. */
-import { fromHex, sha256, toHex } from "../bytes";
 
-const DIGITS = 40;
+export const DIGITS = 40;
 const LARGEST = 2n ** 128n;
 const DAMM = [
   "0317598642",
@@ -19,25 +18,13 @@ const DAMM = [
 ];
 
 /** Returns: the check digit of these digits; 0 when the last of them is their check digit. */
-const checkDigit = (digits: string): number => [...digits].reduce((interim, digit) => Number(DAMM[interim][Number(digit)]), 0);
-
-export function drawCode(): string {
-  const bytes = crypto.getRandomValues(new Uint8Array(16));
-  const digits = BigInt(`0x${toHex(bytes)}`).toString().padStart(DIGITS - 1, "0");
-  return digits + checkDigit(digits);
-}
+export const checkDigit = (digits: string): number => [...digits].reduce((interim, digit) => Number(DAMM[interim][Number(digit)]), 0);
 
 /** Returns: the digits of a typed code, without what stands between them; nothing when it is none. */
 export function readCode(text: string): string | undefined {
   const digits = text.replace(/\D/g, "");
   const isCode = /^\d{40}$/.test(digits) && checkDigit(digits) === 0 && BigInt(digits.slice(0, -1)) < LARGEST;
   return isCode ? digits : undefined;
-}
-
-/** What the ledger has of a code: the SHA-256 of its bytes, in hex. */
-export async function hashCode(code: string): Promise<string> {
-  const bytes = BigInt(code.slice(0, -1)).toString(16).padStart(32, "0");
-  return toHex(await sha256(fromHex(bytes)));
 }
 
 /** Two rows of five groups of four. */

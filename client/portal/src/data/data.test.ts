@@ -4,8 +4,9 @@ import { test } from "node:test";
 
 import { fromHex } from "../bytes";
 import { isSignedBy } from "../proof/ed25519";
-import { drawCode, groupsOf, hashCode, readCode } from "./code";
+import { groupsOf, readCode } from "./code";
 import { birthOf, isAdult, readIin } from "./iin";
+import { drawCode, hashCode } from "./secret";
 
 test("a code has 40 digits, and reads as it is written", () => {
   for (let i = 0; i < 100; i++) {

@@ -8,7 +8,7 @@ import { desk } from "words/staff";
 import type { Application } from "../data/answers";
 import type { Problem } from "../data/ask";
 import { Button } from "../parts/button";
-import { Errors, useErrors } from "../parts/field";
+import { Errors, useErrors } from "../parts/errors";
 import { Refused } from "../staff/refused";
 import { Changed } from "./changed";
 import { Then } from "./consequence";

@@ -6,9 +6,9 @@ import { desk } from "words/staff";
 
 import type { Application, Bulletins } from "../data/answers";
 import { useAsk } from "../data/ask";
-import { drawCode, hashCode } from "../data/code";
 import { type Kindergartens, useKindergartens } from "../data/kindergartens";
 import { mayTake } from "../data/lists";
+import { drawCode, hashCode } from "../data/secret";
 import { Failed } from "../parts/failed";
 import { Field } from "../parts/field";
 import { LongSelect } from "../staff/longSelect";

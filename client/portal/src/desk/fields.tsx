@@ -5,7 +5,8 @@ import { desk, kindergarten as words } from "words/staff";
 
 import type { Category, Kind } from "../data/answers";
 import { birthYears } from "../data/years";
-import { Choice, Field } from "../parts/field";
+import { Choice } from "../parts/choice";
+import { Field } from "../parts/field";
 import { begin } from "../words/say";
 
 const CATEGORIES: Category[] = ["general", "first_priority", "out_of_turn"];

@@ -7,15 +7,16 @@ import { desk, staff, then } from "words/staff";
 
 import type { Category, Territory } from "../data/answers";
 import type { Asked } from "../data/ask";
-import { drawCode, hashCode } from "../data/code";
 import { useNotifications, useRules } from "../data/config";
 import { birthOf } from "../data/iin";
 import { useKindergartens } from "../data/kindergartens";
+import { drawCode, hashCode } from "../data/secret";
 import type { Towns } from "../data/territories";
 import { birthYears } from "../data/years";
 import { Button } from "../parts/button";
+import { Errors, useErrors } from "../parts/errors";
 import { Failed } from "../parts/failed";
-import { Errors, Field, useErrors } from "../parts/field";
+import { Field } from "../parts/field";
 import { TownChooser } from "../parts/towns";
 import { Refused } from "../staff/refused";
 import type { Writing } from "../staff/writing";

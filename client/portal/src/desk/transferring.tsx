@@ -7,7 +7,7 @@ import { desk } from "words/staff";
 
 import { newKey } from "../data/ask";
 import { useKindergartens } from "../data/kindergartens";
-import { Choice } from "../parts/field";
+import { Choice } from "../parts/choice";
 import { signCommand } from "../staff/key";
 import { ActForm } from "./actForm";
 import { seenOf } from "./acts";

@@ -7,8 +7,9 @@ import { fact, kindergartens as words } from "words/kindergartens";
 
 import { ask, Problem, useAsk } from "../data/ask";
 import { Button } from "../parts/button";
+import { Errors, useErrors } from "../parts/errors";
 import { Failed } from "../parts/failed";
-import { Errors, Field, useErrors } from "../parts/field";
+import { Field } from "../parts/field";
 import { Refused } from "../staff/refused";
 import { Conflict } from "./changes";
 import { isObject, isSame, rebase, stringOf, TERRITORY_TEXTS, territoryFaults, tidy } from "./content";

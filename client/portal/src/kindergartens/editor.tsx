@@ -6,7 +6,8 @@ import { fact, fault, kindergartens as words } from "words/kindergartens";
 
 import { Problem } from "../data/ask";
 import { Button, Way } from "../parts/button";
-import { Errors, Field, useErrors } from "../parts/field";
+import { Errors, useErrors } from "../parts/errors";
+import { Field } from "../parts/field";
 import { Refused } from "../staff/refused";
 import { t } from "../words/say";
 import { Conflict } from "./changes";

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { ComponentChildren } from "preact";
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { form } from "words/families";
+import { useLayoutEffect, useRef } from "preact/hooks";
 
 interface FieldProps {
   /** The element's id; errors of the summary link to it. */
@@ -64,90 +62,4 @@ function sendByEnter(event: KeyboardEvent) {
   if (event.key !== "Enter") return;
   event.preventDefault();
   (event.currentTarget as HTMLTextAreaElement).form!.querySelector("button")!.click();
-}
-
-interface ChoiceProps<T> {
-  id: string;
-  label: string;
-  value: T | undefined;
-  options: { value: T; label: ComponentChildren }[];
-  onChange: (value: T) => void;
-  /** For words; without it, for figures. */
-  wide?: boolean;
-  /** For sentences: one below the other. */
-  rows?: boolean;
-  error?: string;
-}
-
-/** One of a few, all seen. */
-export function Choice<T extends string | number>({ id, label, value, options, ...rest }: ChoiceProps<T>) {
-  return (
-    <fieldset class="chips" id={id}>
-      <legend>{label}</legend>
-      {rest.error && <p class="error">{rest.error}</p>}
-      <div class={rest.rows ? "below" : rest.wide ? "wide" : undefined}>
-        {options.map((option) => (
-          <label key={option.value}>
-            <input
-              type="radio"
-              name={id}
-              value={option.value}
-              checked={option.value === value}
-              onChange={() => rest.onChange(option.value)}
-            />
-            <span>{option.label}</span>
-          </label>
-        ))}
-      </div>
-    </fieldset>
-  );
-}
-
-interface Wrong {
-  /** The element's id. */
-  id: string;
-  text: string;
-}
-
-/** What is wrong in a form: told when somebody tries to send it, and each until it is corrected. `isRight` is that try. */
-export function useErrors(wrong: Wrong[]) {
-  const [told, tell] = useState<Wrong[]>([]);
-  const errors = told.filter(({ text }) => wrong.some((left) => left.text === text));
-  const isRight = () => {
-    tell(wrong);
-    return wrong.length === 0;
-  };
-  return { errors, errorOf: (id: string) => errors.find((error) => error.id === id)?.text, isRight };
-}
-
-/** What to correct, on top of a form. It takes the focus, and leads to each field. */
-export function Errors({ errors }: { errors: Wrong[] }) {
-  const box = useRef<HTMLDivElement>(null);
-  const before = useRef<string[]>([]);
-  const texts = errors.map(({ text }) => text);
-  useLayoutEffect(() => {
-    if (texts.some((text) => !before.current.includes(text))) box.current?.focus(); // Not while one is corrected.
-    before.current = texts;
-  }, [texts.join()]);
-  if (errors.length === 0) return null;
-  return (
-    <div class="summary" role="alert" tabIndex={-1} ref={box}>
-      <h2>{form.correct}</h2>
-      <ul>
-        {errors.map(({ id, text }) => (
-          <li key={id}>
-            <a href={`#${id}`} onClick={(event) => toField(event, id)}>
-              {text}
-            </a>
-          </li>
-        ))}
-      </ul>
-    </div>
-  );
-}
-
-function toField(event: Event, id: string) {
-  event.preventDefault();
-  const place = document.getElementById(id);
-  (place?.matches("fieldset") ? place.querySelector("input") : place)?.focus();
 }

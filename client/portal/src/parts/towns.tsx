@@ -5,8 +5,8 @@ import { network } from "words";
 
 import type { Town } from "../data/answers";
 import { byName } from "../words/names";
+import { Choice } from "./choice";
 import { Failed } from "./failed";
-import { Choice } from "./field";
 import { Select } from "./select";
 import { marksOf, TownSearch, type TownSearchProps } from "./townSearch";
 

@@ -2,7 +2,7 @@
 import { kind as kinds, places } from "words";
 
 import type { Bulletins, Kind } from "../data/answers";
-import { Choice } from "../parts/field";
+import { Choice } from "../parts/choice";
 import { begin } from "../words/say";
 
 /** Their years of birth are always there; others when there are places, or a child. */

@@ -6,7 +6,7 @@ import { places } from "words";
 import type { Bulletins, State } from "../data/answers";
 import { type Child, children } from "../data/children";
 import { useFragment } from "../data/fragment";
-import { Choice } from "../parts/field";
+import { Choice } from "../parts/choice";
 import { t } from "../words/say";
 import { fragmentOf, readFragment, type Whose } from "./address";
 

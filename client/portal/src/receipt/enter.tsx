@@ -4,12 +4,14 @@ import { useState } from "preact/hooks";
 import { button } from "words";
 import { form, receipt } from "words/families";
 
-import { Problem } from "../data/ask";
-import { findChild } from "../data/children";
+import { ask, Problem } from "../data/ask";
+import { FIND, keepChild } from "../data/children";
 import { readCode } from "../data/code";
+import { hashCode } from "../data/secret";
 import { useTyped } from "../data/typed";
 import { Button } from "../parts/button";
-import { Errors, Field } from "../parts/field";
+import { Errors } from "../parts/errors";
+import { Field } from "../parts/field";
 import { t } from "../words/say";
 
 /** What is wrong with a code that can not be one. */
@@ -47,4 +49,11 @@ export function Enter() {
       </p>
     </form>
   );
+}
+
+/** Finds the application of a code and keeps it. Returns: its number. Throws: a Problem. */
+async function findChild(code: string): Promise<number> {
+  const { application } = await ask<{ application: number }>(FIND, { body: { secret_hash: await hashCode(code) } });
+  keepChild({ application, code });
+  return application;
 }

@@ -3,9 +3,9 @@
  * import after any failure. */
 import type { Kind, Kindergarten, Territory } from "../data/answers";
 import { ask, type Question } from "../data/ask";
-import { hashCode } from "../data/code";
 import type { Config } from "../data/config";
 import { isAdult, readIin } from "../data/iin";
+import { hashCode } from "../data/secret";
 import type { Actor } from "../staff/answers";
 import { forAll, forParts, READS, type Tell } from "../staff/bulk";
 import type { Session } from "../staff/session";

@@ -2,7 +2,8 @@
 import { setting } from "words/settings";
 
 import type { Settings } from "../data/answers";
-import { Choice, Field } from "../parts/field";
+import { Choice } from "../parts/choice";
+import { Field } from "../parts/field";
 import { Select } from "../parts/select";
 import type { Name, Setting, Typed } from "./settings";
 

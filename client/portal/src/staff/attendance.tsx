@@ -5,8 +5,8 @@ import { button } from "words";
 import { attendance as words, kindergarten } from "words/staff";
 
 import { Button } from "../parts/button";
+import { Choice } from "../parts/choice";
 import { Facts } from "../parts/facts";
-import { Choice } from "../parts/field";
 import { dayWeekday } from "../words/dates";
 import { count, t } from "../words/say";
 import type { Attending, OwnKindergarten } from "./answers";

@@ -9,7 +9,7 @@ import { attendance as words } from "words/staff";
 
 import { newKey } from "../data/ask";
 import { Button } from "../parts/button";
-import { Choice } from "../parts/field";
+import { Choice } from "../parts/choice";
 import { t } from "../words/say";
 import type { Attending, OwnKindergarten } from "./answers";
 import { Refused } from "./refused";

@@ -10,7 +10,7 @@ import { keep, recall } from "../data/store";
 import { useTowns } from "../data/territories";
 import { Awaiting, keepInvited, recallInvited } from "../invitations/awaiting";
 import { Button } from "../parts/button";
-import { Choice } from "../parts/field";
+import { Choice } from "../parts/choice";
 import { TownChooser } from "../parts/towns";
 import { byName } from "../words/names";
 import { begin } from "../words/say";

@@ -4,7 +4,8 @@ import { button } from "words";
 import { kindergarten } from "words/staff";
 
 import { Button } from "../parts/button";
-import { Choice, Field } from "../parts/field";
+import { Choice } from "../parts/choice";
+import { Field } from "../parts/field";
 import { t } from "../words/say";
 import type { OwnKindergarten, OwnPlaces } from "./answers";
 import { Refused } from "./refused";

@@ -2,7 +2,7 @@
 /** Writes the entries of an import. The entries of one child are written in order, and each leaves a state from which the next
  * comparison continues. */
 import { newKey, type Problem } from "../../data/ask";
-import { drawCode, hashCode } from "../../data/code";
+import { drawCode, hashCode } from "../../data/secret";
 import { NO_EVIDENCE } from "../../desk/evidence";
 import type { Command } from "../../record/record";
 import { forAll, isRefusal, writeOnce, WRITES } from "../../staff/bulk";
