@@ -250,6 +250,29 @@ test("a device gets the number that is free when it is allowed, and other roles 
   assert.equal(sent[0].subarray(12, 28).toString("latin1"), "kezek/actor/\x2b\0\0\0");
 });
 
+test("a device is not allowed if the last look at the list fails, or shows that it was allowed meanwhile", async () => {
+  const known = [...devices];
+  let failures = 0;
+  let writes = 0;
+  const actors = ({ body, url }) => {
+    if (body) return { index: ++writes };
+    return failures-- > 0 ? { status: 503, body: { type: "busy", title: "Too busy." } } : listing(known)({ url });
+  };
+  await work(`/en/staff/allow#${ASKED}`, office(administrator, { actors }), async (page) => {
+    failures = 1;
+    await page.click(".band .filled");
+    await settle(page);
+    assert.match(await page.innerText(".band"), /Too busy\./);
+
+    known.push({ ...devices[1], number: 42, role: "kindergarten", kindergarten: 3 });
+    await page.click(".band .filled");
+    await settle(page);
+    assert.equal(writes, 0);
+    await page.getByText("Allowed", { exact: true }).waitFor();
+    await page.locator(".entry").nth(2).waitFor();
+  });
+});
+
 test("a link that is pasted into the administrator's open page is read", async () => {
   await work("/kk/staff/allow", office(administrator), async (page) => {
     await page.getByText("Тіркелген құрылғылар").waitFor();

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The request of a new device, which an administrator allows after comparing its 16 digits by phone. */
 import type { JSX } from "preact";
+import { useState } from "preact/hooks";
 import { allow } from "words/staff";
 
 import type { Kindergarten } from "../data/answers";
-import { ask, useAsk } from "../data/ask";
+import { ask, type Problem, useAsk } from "../data/ask";
 import { useTerritory } from "../data/territories";
 import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
@@ -36,17 +37,19 @@ export function Request({ session, actor, wanted, onAllowed }: RequestProps): JS
   const gardens = useAsk<{ kindergartens: Kindergarten[] }>(wanted.territory && wanted.kindergarten ? `territories/${wanted.territory}/kindergartens` : null);
   const garden = gardens.value?.kindergartens.find(({ kindergarten }) => kindergarten === wanted.kindergarten);
   const writing = useWriting(session, actor);
-  const isKnown = asked.value?.actors.some(({ territory, kindergarten }) => [0, wanted.territory].includes(territory) && kindergarten === wanted.kindergarten);
+  const [problem, setProblem] = useState<Problem>();
+  const isIn = ({ actors }: DevicePage) => actors.some(({ territory, kindergarten }) => [0, wanted.territory].includes(territory) && kindergarten === wanted.kindergarten);
 
   /** Asks for a free number only now: an entry with a number that was taken meanwhile would replace that actor. */
   async function add(): Promise<void> {
-    const now = await ask<DevicePage>(path, question).catch(asked.again);
+    setProblem(undefined);
+    const now = await ask<DevicePage>(path, question).catch(setProblem);
     if (!now) return;
     const number = now.next_number;
-    if (await writing.send("actors", { type: "actor", number, ...wanted }, {}, actorRequest(number))) onAllowed();
+    if (isIn(now) || (await writing.send("actors", { type: "actor", number, ...wanted }, {}, actorRequest(number)))) onAllowed();
     else asked.again();
   }
-  if (isKnown) return <p>{allow.no_link}</p>;
+  if (asked.value && isIn(asked.value)) return <p>{allow.no_link}</p>;
   return (
     <section class="card">
       <h2>{allow.asks}</h2>
@@ -54,7 +57,7 @@ export function Request({ session, actor, wanted, onAllowed }: RequestProps): JS
       <Digits hash={wanted.key_hash} />
       <p class="quiet">{allow.compare}</p>
       <Failed {...asked} />
-      <Refused problem={writing.problem} better={{ invalid: allow.last_administrator, conflict: allow.taken }} />
+      <Refused problem={problem ?? writing.problem} better={{ invalid: allow.last_administrator, conflict: allow.taken }} />
       <Button filled disabled={writing.isBusy || !asked.value} onClick={() => writing.once(add)}>
         {allow.allow}
       </Button>
