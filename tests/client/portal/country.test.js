@@ -18,6 +18,7 @@ const VILLAGES = [
 const country = (changed) => town({ territories: { index: 1, territories: [first, ...VILLAGES] }, ...changed });
 const searchFor = (text) => `territories/search?text=${text}&first=1`;
 const matches = (...territories) => ({ total: 6215, open: 6213, count: territories.length, next: null, territories });
+const busy = { status: 503, headers: { "Cache-Control": "no-store" }, body: { type: "busy", title: "Too busy.", status: 503 } };
 const status = (page, text) => page.locator(".town-search [role=status]", { hasText: text }).waitFor();
 const focused = (page) => page.evaluate(() => document.activeElement.innerText);
 
@@ -59,7 +60,7 @@ test("the form finds a village with the keyboard alone, and repeats its district
     await status(page, "We found 6,210.");
     assert.equal(await page.locator(".summary").count(), 0, "Enter must not send the form");
     await page.getByRole("button", { name: /more/i }).press("Enter");
-    await page.locator(".found li").nth(39).waitFor();
+    await page.locator(".matches li").nth(39).waitFor();
     assert.equal(await focused(page), "Көл 26");
 
     await page.fill("#town", "Ақсу");
@@ -80,10 +81,12 @@ test("a merged village leads to its town, and namesakes without details differ",
   await visit("/en/apply", country({ [searchFor("Бірлік")]: matches(namesake(8, []), namesake(9, ["Балапан"])) }), async (page) => {
     await page.fill("#town", "Бірлік");
     await status(page, "We found 2.");
-    assert.match(await page.innerText(".found"), /list:\s8[^]*Балапан[^]*list:\s9/);
+    assert.match(await page.innerText(".matches"), /list:\s8[^]*Балапан[^]*list:\s9/);
     await page.fill("#town", "Жабық");
-    await page.getByText("New applications are not taken here.").waitFor();
-    assert.equal(await page.locator(".found button").count(), 0);
+    const styleOf = (locator, name) => locator.evaluate((element, property) => getComputedStyle(element)[property], name);
+    assert.equal(await styleOf(page.getByText("New applications are not taken here."), "fontWeight"), "700");
+    assert.equal(await styleOf(page.locator(".matches b"), "fontSize"), await styleOf(page.locator("body"), "fontSize"));
+    assert.equal(await page.locator(".matches button").count(), 0);
     await page.fill("#town", "Жоқ");
     await status(page, "Nothing was found.");
     await page.fill("#town", "Ескі");
@@ -95,7 +98,6 @@ test("a merged village leads to its town, and namesakes without details differ",
 test("a late response is ignored, and a failed search can be repeated", async () => {
   let arrive;
   const arrived = new Promise((resolve) => (arrive = resolve));
-  const busy = { status: 503, headers: { "Cache-Control": "no-store" }, body: { type: "busy", title: "Too busy.", status: 503 } };
   const answers = country({ [searchFor("А")]: () => new Promise(arrive), [searchFor("Ескі")]: busy });
   await visit("/en/apply", answers, async (page, context) => {
     await page.fill("#town", "А");
@@ -111,7 +113,7 @@ test("a late response is ignored, and a failed search can be repeated", async ()
 
     await page.fill("#town", "Ескі");
     await status(page, "Too busy.");
-    assert.equal(await page.locator(".found li").count(), 0);
+    assert.equal(await page.locator(".matches li").count(), 0);
     delete answers[searchFor("Ескі")];
     await page.getByRole("button", { name: "Try again" }).click();
     await status(page, "We found 1.");

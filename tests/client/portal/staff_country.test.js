@@ -35,7 +35,7 @@ const requestsOf = (page) => page.sent.map(({ path }) => path).filter((path) => 
 
 async function chooseEsil(page, id = "#town") {
   await page.fill(id, "Aksu");
-  await page.locator(".found button", { hasText: "Esil, Zhetisu" }).click();
+  await page.locator(".matches button", { hasText: "Esil, Zhetisu" }).click();
 }
 
 test("12,000 devices take one request for each page or search", () =>

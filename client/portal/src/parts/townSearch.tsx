@@ -117,7 +117,7 @@ function Search({ towns, id, label, error, except, onChange, onKeep }: TownSearc
       <p role="status" class={problem ? "bold" : "quiet"}>
         {isSearching ? words.searching : (problem?.title ?? outcome)}
       </p>
-      <ul class="rows found" ref={list} aria-busy={isSearching}>
+      <ul class="rows matches" ref={list} aria-busy={isSearching}>
         {shown.map((town) => (
           <li key={town.territory}>
             <Result town={town} isOffered={towns.withClosed || !town.closed} except={except} onChange={onChange} />
