@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { BLANK, findBarriers, visit } from "./browser.js";
+import { settle } from "./chromium.js";
 import { CODE, NUMBER, town } from "./town.js";
 
 const [first] = town().territories.territories;
@@ -124,6 +125,22 @@ test("a late response is ignored, and a failed search can be repeated", async ()
     await context.setOffline(false);
     await status(page, "We found 11.");
   });
+});
+
+test("the help and the rules say when the chosen town could not be loaded", async () => {
+  for (const path of ["/en/help", "/en/how"]) {
+    const answers = country({ "territories/3": busy });
+    await visit(path, answers, async (page) => {
+      await page.fill("#town", "Ақсу");
+      await page.getByRole("button", { name: "Сайрам" }).click();
+      await settle(page);
+      assert.match(await page.innerText(".band"), /Too busy\./, path);
+      delete answers["territories/3"];
+      await page.getByRole("button", { name: "Try again" }).click();
+      await page.locator(".foot", { hasText: "Department 3" }).waitFor();
+      assert.equal(await page.getByRole("alert").count(), 0, path);
+    });
+  }
 });
 
 test("copies make room for a code, and the lists of an earlier release are removed", async () => {

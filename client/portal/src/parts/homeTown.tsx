@@ -6,11 +6,13 @@ import { frame } from "words";
 
 import type { Territory } from "../data/answers";
 import { chooseTown, useHomeTown, useTowns } from "../data/territories";
+import { Failed } from "./failed";
 import { TownChooser } from "./towns";
 
 /** Returns the town, and in a large installation a card that names it or asks for it with the sentence WHY. */
 export function useTownQuestion(why: string): { town?: Territory; question?: VNode } {
-  const town = useHomeTown().value;
+  const home = useHomeTown();
+  const town = home.value;
   const towns = useTowns();
   const [picked, setPicked] = useState<number>();
   if (!towns.value || towns.few) return { town };
@@ -23,6 +25,7 @@ export function useTownQuestion(why: string): { town?: Territory; question?: VNo
     <section class="card screen">
       {!value && <p>{why}</p>}
       <TownChooser towns={towns} id="town" label={frame.town} value={value} onChange={choose} />
+      {!town && <Failed {...home} />}
     </section>
   );
   return { town, question };
