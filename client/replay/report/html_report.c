@@ -135,7 +135,7 @@ void kz_html_report_write(const struct kz_html *html, const char *language,
     kz_section_transfers(html, data);
     kz_section_mornings(html, data);
     kz_section_unused(html, data);
-    kz_section_territories(html, data);
+    kz_section_territories(html, language, data);
     kz_section_findings(html, data);
     (void)fputs("</main>\n", html->out);
     write_footer(html, data);

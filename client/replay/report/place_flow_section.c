@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The report's sections on what happened to the kindergarten places, and the totals for the overall
  * result at the top of the report. */
+#include "client/common/json/details_content.h"
 #include "client/replay/report/charts.h"
 #include "client/replay/report/sections.h"
 
@@ -93,7 +94,32 @@ void kz_section_places(const struct kz_html *html, const struct kz_report_data *
     (void)fputs("</table>\n</section>\n", html->out);
 }
 
-void kz_section_territories(const struct kz_html *html, const struct kz_report_data *data)
+/* Writes what distinguishes TERRITORY from others of its name: its number, and the district and
+ * region if the ledger has them. */
+static void write_location(const struct kz_html *html, const char *language,
+                           const struct kz_machine *machine, uint32_t territory)
+{
+    static const char *const keys[] = {"district", "region"};
+    char problem[KZ_DETAILS_PROBLEM_SIZE];
+    struct kz_text text;
+    bool has_details = kz_machine_details(machine, territory, 0, &text) != 0;
+    json_t *content = has_details ? kz_details_parse(text, problem) : NULL;
+    json_t *details = kz_details_localize(content, KZ_DETAILS_OF_TERRITORY, language, false);
+
+    (void)fprintf(html->out, " (№&nbsp;%" PRIu32, territory);
+    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+        const json_t *name = json_object_get(details, keys[i]);
+        if (json_string_length(name) == 0) continue;
+        (void)fputs(", ", html->out);
+        kz_html_text(html, json_string_value(name), json_string_length(name));
+    }
+    (void)fputc(')', html->out);
+    json_decref(details);
+    json_decref(content);
+}
+
+void kz_section_territories(const struct kz_html *html, const char *language,
+                            const struct kz_report_data *data)
 {
     const struct kz_place_flow *places = &data->statistics->places;
     if (places->territory_count < 2) return;
@@ -108,8 +134,8 @@ void kz_section_territories(const struct kz_html *html, const struct kz_report_d
         const struct kz_flow *flow = &places->territories[i].flow;
         (void)fputs("<div class=\"town\"><span>", html->out);
         kz_section_territory_name(html, data, places->territories[i].number);
-        /* Many villages share a name. */
-        (void)fprintf(html->out, " (№&nbsp;%" PRIu32 ")</span>", places->territories[i].number);
+        write_location(html, language, data->machine, places->territories[i].number);
+        (void)fputs("</span>", html->out);
         kz_html_put_number(html, "span", kz_flow_total(flow));
         draw(html, flow, 12, false);
         (void)fputs("</div>\n", html->out);

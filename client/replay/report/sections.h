@@ -27,8 +27,9 @@ void kz_section_mornings(const struct kz_html *html, const struct kz_report_data
 void kz_section_unused(const struct kz_html *html, const struct kz_report_data *data);
 
 /* Writes the section on what happened to the places in each territory, if there is more than one
- * territory. */
-void kz_section_territories(const struct kz_html *html, const struct kz_report_data *data);
+ * territory. Districts and regions are named in LANGUAGE. */
+void kz_section_territories(const struct kz_html *html, const char *language,
+                            const struct kz_report_data *data);
 
 /* Writes the section on findings, which are the entries that an auditor should review. */
 void kz_section_findings(const struct kz_html *html, const struct kz_report_data *data);

@@ -8,6 +8,7 @@ import csv
 import dataclasses
 import datetime
 import html
+import json
 import os
 import pathlib
 import re
@@ -257,8 +258,12 @@ class Reports(audit.Case):
         story = Told()
         for number in 7, 1234:
             story.write("territory", territory=number, name="Ақсу", utc_offset_minutes=300)
+        story.write("version", rules=5)
+        content = {"district": {"kk": "Сайрам", "en": "Sairam"}, "region": "A &amp; B"}
+        story.write("details", territory=7, kindergarten=0, content=json.dumps(content))
         self.import_text(0, audit.lines_of(*story.entries))
-        self.assertEqual([word for word in words_of(self.report()) if "Ақсу" in word], ["Ақсу (№ 7)", "Ақсу (№ 1234)"])
+        self.assertEqual([word for word in words_of(self.report()) if "Ақсу" in word],
+                         ["Ақсу (№ 7, Sairam, A &amp; B)", "Ақсу (№ 1234)"])
 
     def test_what_should_be_looked_at_is_told_without_a_child(self):
         self.import_text(0, (TESTS / "client/audit" / "town-with-misdeeds.jsonl").read_text())
