@@ -126,9 +126,10 @@ test("every table is shown and saved with the figures of kezek-audit", () =>
       assert.deepEqual(await findBarriers(page), []);
     })));
 
+const silentOf = ({ count, weeks, never }) => [never + sum(weeks.slice(2)), never, count];
+
 /** Returns the rows that the tables of an area must have which compare its parts, or which add up its missing places. */
 function areaTablesOf({ parts, queues }) {
-  const silentOf = ({ count, weeks, never }) => [never + sum(weeks.slice(2)), never, count];
   const rowsOf = (cellsOf, some = parts) => some.map((part) => [part.name ?? areaWords.no_region, ...cellsOf(part)]);
   return {
     parts: rowsOf((part) => [...waitingOf(part.waiting), part.territories, part.last_reports.count]),
@@ -157,9 +158,24 @@ test("the country's overview has the figures of kezek-audit, and leads down to a
         const { heading } = await compare(page.locator(`#${id}`), expected);
         assert.deepEqual(heading[1], [areaWords.area, areaWords.country]);
       }
+      const { waiting, supply, last_reports: reports, referrals, parts } = audited;
+      const keys = [waiting.count, waiting.median_days, supply.open, silentOf(reports)[0], referrals.lapsed];
+      assert.deepEqual(await page.locator(".tiles b").allInnerTexts(), keys.map(String));
+      assert.deepEqual(await page.locator("#parts tfoot td").allInnerTexts(), [...waitingOf(waiting), audited.territories, reports.count].map(String));
       assert.deepEqual(await findBarriers(page), []);
 
+      await page.selectOption("#missing-parts-queue", String(YEAR));
+      const inYear = (part) => part.queues.filter(({ birth_year: year }) => year === YEAR);
+      const rows = parts.flatMap((part) => inYear(part).map((one) => [part.name ?? areaWords.no_region, one.missing, one.waiting, ...placesOf(one.supply)]));
+      await compare(page.locator("#missing-parts"), rows);
+
+      await goTo(page, `${PAGE}?area=country&first=2`);
+      await reloadUntil(page.locator("#waiting"));
+      await compare(page.locator("#parts"), areaTablesOf(audited).parts.slice(1));
+      await follow(page, ".notice .areas", areaWords.first_parts);
+
       await follow(page, "#parts", "Маңғыстау облысы");
+      const region = new URL(page.url()).search;
       await follow(page, "#parts", "Абай ауданы");
       assert.deepEqual(await page.locator("#parts tbody th").allInnerTexts(), ["Ақтау", "Ауыл 4", "Ақсу (#3)", "Ақсу (#2)"]);
       const district = new URL(page.url()).search;
@@ -168,13 +184,13 @@ test("the country's overview has the figures of kezek-audit, and leads down to a
       assert.deepEqual(await page.locator(".areas a").allInnerTexts(), [areaWords.country, "Маңғыстау облысы", "Абай ауданы"]);
 
       await page.setViewportSize({ width: 360, height: 800 });
-      const pages = { country: "?area=country", district, village: "?territory=3" };
+      const pages = { country: "?area=country", region, district, village: "?territory=3" };
       for (const [language, name] of [["kk", "Абай ауданы"], ["ru", "Абайский район"], ["en", "Абай ауданы"]]) {
         for (const [level, search] of Object.entries(pages)) {
           await goTo(page, `/${language}/staff/overview${search}`);
           await reloadUntil(page.locator("#waiting"));
           const text = await page.innerText("body");
-          assert.equal(text.includes(name), level !== "country", language);
+          assert.equal(text.includes(name), level !== "country", `${level} in ${language}`);
           assert.doesNotMatch(text, /[{}|]|undefined|null|NaN|Infinity/, language);
           assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 360, language);
           if (process.env.KEZEK_PICTURES) await page.screenshot({ path: `${process.env.KEZEK_PICTURES}/overview-${level}-${language}.png`, fullPage: true });
