@@ -69,35 +69,77 @@ static uint32_t replace(uint32_t character)
     return character >= 0xc0 && character < 0x800 ? character : SEPARATOR;
 }
 
-/* Like decode(), but returns the replacement of the character, or of a Latin pair such as "sh". */
-static uint32_t read_folded(const char *text, size_t size, size_t *out_size)
+/* Like decode(), but returns the replacement of the character, or of a Latin pair such as "sh".
+ * PREVIOUS is the last letter of the folded word so far, or SEPARATOR at its start. */
+static uint32_t read_folded(const char *text, size_t size, uint32_t previous, size_t *out_size)
 {
     uint32_t character = lower(decode(text, size, out_size));
-    bool precedes_h = *out_size < size && lower((uint8_t)text[*out_size]) == 'h';
+    uint32_t next = *out_size < size ? lower((uint8_t)text[*out_size]) : 0;
 
-    if (!precedes_h || character >= sizeof before_h / sizeof before_h[0] ||
+    if (previous == SEPARATOR && character == 'y' && next == 'e') return SILENT; /* "Yertis" */
+    if (next != 'h' || character >= sizeof before_h / sizeof before_h[0] ||
         before_h[character] == 0)
         return replace(character);
     ++*out_size;
     return before_h[character];
 }
 
+/* Writes LETTER as the one or two letters with which Latin spellings render it after PREVIOUS, as
+ * in "Koyandy", "Chapayevo" and "Tselinograd". Returns their number. Expanding a letter, unlike
+ * merging two, lets a name match while it is still being typed. */
+static size_t expand(uint32_t letter, uint32_t previous, uint32_t out[static 2])
+{
+    bool follows_vowel =
+        previous == u'а' || previous == u'е' || previous == u'о' || previous == u'у';
+
+    out[0] = letter == u'ц' ? u'т' : u'и';
+    out[1] = letter == u'ц' ? u'с' : letter == u'я' ? u'а' : letter == u'ю' ? u'у' : letter;
+    if (out[1] != letter || (letter == u'е' && follows_vowel)) return 2;
+    out[0] = letter;
+    return 1;
+}
+
+/* Returns true for the second letter of "ии" and of "шч", as in "Zhanakiya" and "Shchuchinsk". */
+static bool is_redundant(uint32_t letter, uint32_t previous)
+{
+    return (previous == u'и' && letter == u'и') || (previous == u'ш' && letter == u'ч');
+}
+
+struct folded_text {
+    char *bytes;
+    size_t size;
+    size_t capacity;
+    uint32_t previous; /* The last letter of the current word, or SEPARATOR between words. */
+};
+
+/* Appends LETTER, and before it a space if it starts a word. Returns false if it does not fit. */
+static bool append(struct folded_text *folded, uint32_t letter)
+{
+    bool starts_word = folded->previous == SEPARATOR;
+
+    if (folded->size + starts_word + (letter < 0x80 ? 1 : 2) >= folded->capacity) return false;
+    if (starts_word) folded->bytes[folded->size++] = ' ';
+    if (letter >= 0x80) folded->bytes[folded->size++] = (char)(0xc0 | letter >> 6);
+    folded->bytes[folded->size++] = (char)(letter < 0x80 ? letter : 0x80 | (letter & 0x3f));
+    folded->previous = letter;
+    return true;
+}
+
 size_t kz_search_fold(const char *text, size_t size, char *out, size_t capacity)
 {
-    size_t used = 0;
-    bool starts_word = true;
+    struct folded_text folded = {.bytes = out, .capacity = capacity, .previous = SEPARATOR};
+    bool fits = true;
 
     KZ_ASSERT(capacity > 0);
-    for (size_t i = 0, step = 0; i < size; i += step) {
-        uint32_t folded = read_folded(text + i, size - i, &step);
-        if (folded == SEPARATOR) starts_word = true;
-        if (folded == SEPARATOR || folded == SILENT) continue;
-        if (used + starts_word + (folded < 0x80 ? 1 : 2) >= capacity) break;
-        if (starts_word) out[used++] = ' ';
-        starts_word = false;
-        if (folded >= 0x80) out[used++] = (char)(0xc0 | folded >> 6);
-        out[used++] = (char)(folded < 0x80 ? folded : 0x80 | (folded & 0x3f));
+    for (size_t i = 0, step = 0; i < size && fits; i += step) {
+        uint32_t letter = read_folded(text + i, size - i, folded.previous, &step);
+        if (letter == SEPARATOR) folded.previous = SEPARATOR;
+        if (letter == SEPARATOR || letter == SILENT) continue;
+        uint32_t letters[2];
+        size_t count = expand(letter, folded.previous, letters);
+        for (size_t j = 0; j < count && fits; j++)
+            fits = is_redundant(letters[j], folded.previous) || append(&folded, letters[j]);
     }
-    out[used] = '\0';
-    return used;
+    out[folded.size] = '\0';
+    return folded.size;
 }

@@ -7,7 +7,7 @@
 #include <stddef.h>
 
 /* The capacity that holds the folded form of any text of SIZE bytes. */
-#define KZ_SEARCH_FOLD_CAPACITY(size) (2 * (size) + 2)
+#define KZ_SEARCH_FOLD_CAPACITY(size) (4 * (size) + 2)
 
 /* Writes the folded words of the SIZE bytes at TEXT to OUT, each after one space, and then a NUL.
  * Punctuation separates words. Returns the size without the NUL. Characters that do not fit into

@@ -21,6 +21,7 @@ target_link_options(test_gateway_many_territories PRIVATE -Wl,--wrap=kz_machine_
 kz_test(test_gateway_delayed_claims test_delayed_claims.c LINKS kz_gateway)
 kz_test(test_gateway_rate_limit test_rate_limit.c LINKS kz_gateway)
 kz_test(test_gateway_response_cache test_response_cache.c LINKS kz_gateway)
+kz_test(test_gateway_search_text test_search_text.c LINKS kz_gateway)
 kz_test(test_gateway_dispatcher notify/test_dispatcher.c LINKS kz_gateway kz_rules_check)
 kz_test(test_gateway_transitions notify/test_transitions.c LINKS kz_gateway kz_rules_check)
 target_compile_definitions(test_gateway_transitions PRIVATE
