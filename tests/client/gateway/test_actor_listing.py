@@ -87,6 +87,20 @@ class ActorListing(unittest.TestCase):
         self.assertEqual([row[name] for name in ("kindergarten_name", "territory_name", "district", "region")],
                          ["Қарлығаш", "Аксу", "Есильский", "Жетісу"])
 
+    def test_a_row_is_marked_if_its_names_do_not_identify_its_territory(self) -> None:
+        town = self.enterContext(portal.Town("2026-11-24T10:00:00+05:00", entries=make_ledger()))
+        for territory in 10, 11:
+            town.kezek("territory", "set", territory, "--name", "Бірлік", "--utc-offset-minutes", 300)
+        territories = [10, *[2] * 200, 11]  # The gateway looks up 200 rows at a time.
+        lines = town.directory / "clerks.jsonl"
+        lines.write_text("".join(json.dumps({
+            "request": f"{number:032x}", "type": "actor", "number": number, "role": "clerk", "territory": territory,
+            "kindergarten": 0, "key_hash": key_of(number)}) + "\n" for number, territory in enumerate(territories, 5000)))
+        town.kezek("load", lines)
+        chief = office.Member(town, 3, "administrator", 0)
+        rows = chief.read("/api/v1/actors?limit=1000")[1]["actors"]
+        self.assertEqual([row["territory"] for row in rows if row.get("territory_ambiguous")], [10, 11])
+
     def test_words_match_the_kindergarten_and_the_territory_in_any_spelling(self) -> None:
         self.assertEqual(self.found("карлыгаш ЕСИЛЬСКИЙ"), [203])
         self.assertEqual(self.found("аксу"), [203, 202, 204], "a name comes before a district")

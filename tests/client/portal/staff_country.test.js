@@ -56,6 +56,14 @@ test("12,000 devices take one request for each page or search", () =>
     assert.deepEqual(requestsOf(page).slice(before), ["/api/v1/actors?first=26&limit=25", "/api/v1/actors?text=Garden%2011999&first=1&limit=25"]);
   }));
 
+test("the devices of two territories with the same names show the territories' numbers", () => {
+  const twins = [10, 11].map((territory, i) => ({ ...heads[i], territory, territory_ambiguous: true }));
+  return work("/en/staff/allow", country(chief, { actors: listing(twins) }), async (page) => {
+    await page.getByText("Garden 2.").waitFor();
+    assert.match((await page.locator(".entry").allInnerTexts()).join(), /Aksu \(№\s10\), Esil[^]*Aksu \(№\s11\), Esil/);
+  });
+});
+
 test("an administrator of two villages removes the last device of a page with the right actor, and sees the previous page", () => {
   const left = heads.slice(0, 26);
   let author;

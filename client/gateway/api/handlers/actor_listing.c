@@ -226,6 +226,7 @@ static json_t *list_page(const struct kz_call *call, const struct kz_view *view,
         (void)json_array_append_new(rows, row);
     }
     free(matches.items);
+    kz_view_mark_ambiguous_territories(view, call->gateway->territory_index, rows);
     return json_pack("{sI sI so so}", "total", (json_int_t)matches.total, "count",
                      (json_int_t)count, "next", next <= count ? json_integer(next) : json_null(),
                      "actors", rows);

@@ -11,6 +11,8 @@ export interface Device extends Actor {
   territory_name?: string;
   district?: string;
   region?: string;
+  /** True if these names do not distinguish the territory from another one. */
+  territory_ambiguous?: boolean;
 }
 
 export interface DevicePage {

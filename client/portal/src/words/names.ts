@@ -39,3 +39,6 @@ export function hasWords(text: string, search: string): boolean {
   const folded = fold(text);
   return fold(search).split(/[\s,.№"«»]+/).every((word) => folded.includes(word));
 }
+
+/** Returns a territory's NAME with its number, which distinguishes it from others of that name. */
+export const withNumber = (name: string, territory: number): string => `${name} (№\u00a0${territory})`;
