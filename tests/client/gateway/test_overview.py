@@ -119,6 +119,8 @@ class Areas(unittest.TestCase):
                            for one in (kazakh, served["region"])))
         self.assertEqual(chief.read("/api/v1/territories/99/region/overview")[0], 404)
 
+        self.assertEqual(office.Member(town, 20, "clerk", 0).read(paths["country"])[0], 200)
+
         own = office.Member(town, 11, "administrator", 105)
         district, region = (f"/api/v1/territories/105/{level}/overview" for level in ("district", "region"))
 
@@ -127,6 +129,9 @@ class Areas(unittest.TestCase):
                        "--kindergarten", kindergarten, "--key-hash", own.device.key_hash)
 
         self.assertEqual([own.read(path)[0] for path in (district, region, *paths.values())], [200] + [403] * 4)
+        for level, path in paths.items():
+            self.assertRegex(own.read(path)[1]["detail"], rf"of the {level}, and the key has neither in territory \d+$")
+        self.assertEqual(own.read("/api/v1/territories/99/region/overview")[0], 404)
         give_role(12, "kindergarten", 106, 9106)
         self.assertIn("territory 106", own.read(region)[1]["detail"])
         give_role(13, "clerk", 106)

@@ -3,6 +3,7 @@
  * works through. */
 #include "client/gateway/api/handlers/overview.h"
 
+#include "client/gateway/api/authentication.h"
 #include "client/gateway/api/territory_access.h"
 #include "client/gateway/details/directory.h"
 #include "client/replay/report/overview/area_overview.h"
@@ -129,6 +130,18 @@ static uint32_t find_unserved(const struct kz_call *call, const struct kz_machin
     return unserved;
 }
 
+/* Sends the error response that names UNSERVED, which frees CALL. */
+static void refuse_area(struct kz_call *call, enum kz_area_level level, uint32_t unserved)
+{
+    char detail[200];
+
+    (void)snprintf(detail, sizeof detail,
+                   "this overview needs the role clerk or administrator in every territory of the "
+                   "%s, and the key has neither in territory %" PRIu32,
+                   kz_area_level_names[level], unserved);
+    kz_reply_error(call, "not_allowed", detail);
+}
+
 /* Begins the first job's overview, or refuses it. The roles are checked against the very list of
  * territories that is counted, so a change of details cannot add one after the check. */
 static void begin_area(struct kz_overviews *overviews, const struct kz_overview_source *source)
@@ -136,7 +149,6 @@ static void begin_area(struct kz_overviews *overviews, const struct kz_overview_
     const struct overview_job *job = &overviews->areas.jobs[0];
     struct kz_area *area = kz_area_create(source, job->level, job->territory);
     uint32_t unserved = find_unserved(job->call, source->machine, area);
-    char detail[200];
 
     overviews->preload = (struct kz_area_preload){.ordinal = 0};
     if (unserved == 0) {
@@ -144,11 +156,8 @@ static void begin_area(struct kz_overviews *overviews, const struct kz_overview_
         return;
     }
     kz_area_destroy(area);
-    (void)snprintf(detail, sizeof detail,
-                   "this overview needs the role clerk or administrator in every territory of the "
-                   "%s, and the key has neither in territory %" PRIu32,
-                   kz_area_level_names[job->level], unserved);
-    kz_reply_error(take_first(&overviews->areas), "not_allowed", detail);
+    enum kz_area_level level = job->level; /* take_first() overwrites the job. */
+    refuse_area(take_first(&overviews->areas), level, unserved);
 }
 
 static void advance_area(struct kz_overviews *overviews)
@@ -183,6 +192,19 @@ static void on_idle(uv_idle_t *idle)
     if (overviews->territories.count + overviews->areas.count == 0) (void)uv_idle_stop(idle);
 }
 
+/* Returns true if TERRITORY exists, and CALL has a staff key that is neither a clerk nor an
+ * administrator there. */
+static bool is_unserved(const struct kz_call *call, uint64_t territory)
+{
+    struct kz_territory_fields fields;
+    struct kz_policy_fields policy;
+
+    return call->principal.is_staff && territory <= UINT32_MAX &&
+           kz_machine_territory(kz_mirror_machine(call->gateway->mirror), (uint32_t)territory,
+                                &fields, &policy) &&
+           !kz_auth_has_role(call, KZ_CLERK, (uint32_t)territory, 0);
+}
+
 /* Queues the overview of LEVEL that contains TERRITORY. A client that does not even work in that
  * territory is refused at once. */
 static void enqueue(struct kz_call *call, enum kz_area_level level, uint64_t territory)
@@ -192,6 +214,10 @@ static void enqueue(struct kz_call *call, enum kz_area_level level, uint64_t ter
     struct overview_backlog *backlog = is_area ? &overviews->areas : &overviews->territories;
     int64_t first = 1;
 
+    if (is_area && is_unserved(call, territory)) {
+        refuse_area(call, level, (uint32_t)territory);
+        return;
+    }
     if (!kz_territory_access_require(call, territory, KZ_CLERK)) return;
     if (is_area && !kz_http_query_number(call->request->query, "first", 1, UINT32_MAX, &first)) {
         kz_reply_error(call, "invalid", "first: must be the rank of a part, counted from 1");
