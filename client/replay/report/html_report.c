@@ -23,7 +23,8 @@ static void write_head(const struct kz_html *html, const char *language)
 
 /* ---- The overall result ---- */
 
-static void write_names(const struct kz_html *html, const struct kz_report_data *data)
+static void write_names(const struct kz_html *html, const char *language,
+                        const struct kz_report_data *data)
 {
     const struct kz_place_flow *places = &data->statistics->places;
     if (places->territory_count != 1) {
@@ -31,7 +32,7 @@ static void write_names(const struct kz_html *html, const struct kz_report_data 
         return;
     }
     (void)fputs("<p>", html->out);
-    kz_section_territory_name(html, data, places->territories[0].number);
+    kz_section_territory_name(html, language, data, places->territories[0].number);
     (void)fputs("</p>\n", html->out);
 }
 
@@ -49,8 +50,8 @@ static bool is_unwitnessed(const struct kz_report_data *data)
 }
 
 /* Writes the start of the header, up to and including the headline. */
-static void write_headline(const struct kz_html *html, const struct kz_report_data *data,
-                           uint64_t lost)
+static void write_headline(const struct kz_html *html, const char *language,
+                           const struct kz_report_data *data, uint64_t lost)
 {
     bool is_signed = is_proven(data);
     const char *class = lost > 0 ? "bad" : is_signed ? "good" : "open";
@@ -66,7 +67,7 @@ static void write_headline(const struct kz_html *html, const struct kz_report_da
                   class);
     kz_html_message(html, "span", "title");
     (void)fputs("</div>\n", html->out);
-    write_names(html, data);
+    write_names(html, language, data);
     kz_html_message(html, "h1", headline);
 }
 
@@ -81,14 +82,15 @@ static void write_signed(const struct kz_html *html, const struct kz_report_data
         kz_html_check(html, "yes", KZ_ICON_CHECK_MARK, "signed", "signed_detail", signed_up_to);
 }
 
-static void write_verdict(const struct kz_html *html, const struct kz_report_data *data)
+static void write_verdict(const struct kz_html *html, const char *language,
+                          const struct kz_report_data *data)
 {
     const struct kz_statistics *statistics = data->statistics;
     uint64_t lost = 0;
     struct kz_flow flow = kz_section_flow(data, &lost);
     bool is_authentic = is_proven(data) && !is_unwitnessed(data);
     const char *passed_class = is_authentic ? "yes" : "open";
-    write_headline(html, data, lost);
+    write_headline(html, language, data, lost);
     kz_section_time(html, data, "p", "since", statistics->period.first_time);
     kz_section_time(html, data, "p", "until", statistics->last_time);
 
@@ -127,7 +129,7 @@ void kz_html_report_write(const struct kz_html *html, const char *language,
                           const struct kz_report_data *data)
 {
     write_head(html, language);
-    write_verdict(html, data);
+    write_verdict(html, language, data);
     (void)fputs("<main>\n", html->out);
     kz_section_places(html, data);
     kz_section_turns(html, data);

@@ -44,13 +44,34 @@ struct kz_flow kz_section_flow(const struct kz_report_data *data, uint64_t *out_
     return sum;
 }
 
-void kz_section_territory_name(const struct kz_html *html, const struct kz_report_data *data,
-                               uint32_t territory)
+/* Returns the details of TERRITORY in LANGUAGE, which are empty if the ledger has none. The caller
+ * releases them. */
+static json_t *read_details(const struct kz_machine *machine, uint32_t territory,
+                            const char *language)
+{
+    char problem[KZ_DETAILS_PROBLEM_SIZE];
+    struct kz_text text;
+    bool has_details = kz_machine_details(machine, territory, 0, &text) != 0;
+    json_t *content = has_details ? kz_details_parse(text, problem) : NULL;
+    json_t *details = kz_details_localize(content, KZ_DETAILS_OF_TERRITORY, language, false);
+
+    json_decref(content);
+    return details;
+}
+
+void kz_section_territory_name(const struct kz_html *html, const char *language,
+                               const struct kz_report_data *data, uint32_t territory)
 {
     struct kz_territory_fields fields;
     struct kz_policy_fields policy;
-    if (kz_machine_territory(data->machine, territory, &fields, &policy))
+    json_t *details = read_details(data->machine, territory, language);
+    const json_t *name = json_object_get(details, "name");
+
+    if (json_string_length(name) > 0)
+        kz_html_text(html, json_string_value(name), json_string_length(name));
+    else if (kz_machine_territory(data->machine, territory, &fields, &policy))
         kz_html_text(html, fields.name.bytes, fields.name.size);
+    json_decref(details);
 }
 
 static void draw(const struct kz_html *html, const struct kz_flow *flow, int height,
@@ -100,11 +121,7 @@ static void write_location(const struct kz_html *html, const char *language,
                            const struct kz_machine *machine, uint32_t territory)
 {
     static const char *const keys[] = {"district", "region"};
-    char problem[KZ_DETAILS_PROBLEM_SIZE];
-    struct kz_text text;
-    bool has_details = kz_machine_details(machine, territory, 0, &text) != 0;
-    json_t *content = has_details ? kz_details_parse(text, problem) : NULL;
-    json_t *details = kz_details_localize(content, KZ_DETAILS_OF_TERRITORY, language, false);
+    json_t *details = read_details(machine, territory, language);
 
     (void)fprintf(html->out, " (№&nbsp;%" PRIu32, territory);
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
@@ -115,7 +132,6 @@ static void write_location(const struct kz_html *html, const char *language,
     }
     (void)fputc(')', html->out);
     json_decref(details);
-    json_decref(content);
 }
 
 void kz_section_territories(const struct kz_html *html, const char *language,
@@ -133,7 +149,7 @@ void kz_section_territories(const struct kz_html *html, const char *language,
     for (uint32_t i = 0; i < places->territory_count; i++) {
         const struct kz_flow *flow = &places->territories[i].flow;
         (void)fputs("<div class=\"town\"><span>", html->out);
-        kz_section_territory_name(html, data, places->territories[i].number);
+        kz_section_territory_name(html, language, data, places->territories[i].number);
         write_location(html, language, data->machine, places->territories[i].number);
         (void)fputs("</span>", html->out);
         kz_html_put_number(html, "span", kz_flow_total(flow));

@@ -27,7 +27,7 @@ void kz_section_mornings(const struct kz_html *html, const struct kz_report_data
 void kz_section_unused(const struct kz_html *html, const struct kz_report_data *data);
 
 /* Writes the section on what happened to the places in each territory, if there is more than one
- * territory. Districts and regions are named in LANGUAGE. */
+ * territory. Territories, districts and regions are named in LANGUAGE. */
 void kz_section_territories(const struct kz_html *html, const char *language,
                             const struct kz_report_data *data);
 
@@ -46,8 +46,8 @@ int32_t kz_section_utc_offset_minutes(const struct kz_report_data *data);
 void kz_section_time(const struct kz_html *html, const struct kz_report_data *data, const char *tag,
                      const char *name, int64_t time);
 
-/* Writes the name of TERRITORY. */
-void kz_section_territory_name(const struct kz_html *html, const struct kz_report_data *data,
-                               uint32_t territory);
+/* Writes the name of TERRITORY in LANGUAGE, or its ledger name if its details have no name. */
+void kz_section_territory_name(const struct kz_html *html, const char *language,
+                               const struct kz_report_data *data, uint32_t territory);
 
 #endif

@@ -3,6 +3,11 @@
 #include "client/replay/report/statistics_csv.h"
 
 #include "client/replay/report/witness_summary.h"
+#include "statemachine/base/infallible_allocation.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
 
 #define SINGLE_ROWS 3 /* The number of counts of places that only singles change. */
 
@@ -15,6 +20,57 @@ static void write_number(struct kz_csv *csv, const char *label_key, uint64_t num
     kz_csv_end_row(csv);
 }
 
+static struct kz_text name_of(const struct kz_machine *machine, uint32_t territory)
+{
+    struct kz_territory_fields fields;
+    struct kz_policy_fields policy;
+    bool exists = kz_machine_territory(machine, territory, &fields, &policy);
+
+    KZ_ASSERT(exists);
+    return fields.name;
+}
+
+static int compare_names(const void *left_name, const void *right_name)
+{
+    const struct kz_text *left = left_name;
+    const struct kz_text *right = right_name;
+
+    if (left->size != right->size) return left->size < right->size ? -1 : 1;
+    return left->size == 0 ? 0 : memcmp(left->bytes, right->bytes, left->size);
+}
+
+/* Returns the sorted names of the report's territories, of which there must be at least one. The
+ * caller frees the array. */
+static struct kz_text *sort_names(const struct kz_report_data *data)
+{
+    const struct kz_place_flow *places = &data->statistics->places;
+    struct kz_text *names = kz_alloc_zeroed(places->territory_count * sizeof *names);
+
+    for (uint32_t i = 0; i < places->territory_count; i++)
+        names[i] = name_of(data->machine, places->territories[i].number);
+    qsort(names, places->territory_count, sizeof *names, compare_names);
+    return names;
+}
+
+/* Writes the cell with the ledger name of TERRITORY, followed by its number if the name occurs more
+ * than once in SORTED_NAMES. Programs look up rows by this cell, so a unique name stays bare. */
+static void write_territory(struct kz_csv *csv, const struct kz_report_data *data,
+                            const struct kz_text *sorted_names, uint32_t territory)
+{
+    const size_t count = data->statistics->places.territory_count;
+    const struct kz_text name = name_of(data->machine, territory);
+    const struct kz_text *found = bsearch(&name, sorted_names, count, sizeof name, compare_names);
+    char cell[KZ_TEXT_SIZE_MAX + sizeof " (№ 4294967295)"];
+    size_t size = name.size;
+
+    KZ_ASSERT(found != NULL && size <= KZ_TEXT_SIZE_MAX);
+    if (size > 0) memcpy(cell, name.bytes, size);
+    if ((found > sorted_names && compare_names(found - 1, &name) == 0) ||
+        (found + 1 < sorted_names + count && compare_names(found + 1, &name) == 0))
+        size += (size_t)snprintf(cell + size, sizeof cell - size, " (№ %" PRIu32 ")", territory);
+    kz_csv_text(csv, cell, size);
+}
+
 /* Writes six counts of kindergarten places for each territory. Two say where the places came from:
  * carried over or newly reported. Four say what became of them: used by an enrolled child,
  * reserved, free or withdrawn. Both groups have the same total. If the period had transfers, three
@@ -23,6 +79,9 @@ static void write_number(struct kz_csv *csv, const char *label_key, uint64_t num
 static void write_places(struct kz_csv *csv, const struct kz_report_data *data)
 {
     const struct kz_place_flow *places = &data->statistics->places;
+    if (places->territory_count == 0) return;
+
+    struct kz_text *names = sort_names(data);
     for (uint32_t i = 0; i < places->territory_count; i++) {
         const struct kz_flow *flow = &places->territories[i].flow;
         const struct {
@@ -39,16 +98,13 @@ static void write_places(struct kz_csv *csv, const struct kz_report_data *data)
                     {"held", flow->held}};
         size_t count = sizeof rows / sizeof rows[0];
         if (!kz_transfer_counts_any(&data->statistics->transfers)) count -= SINGLE_ROWS;
-        struct kz_territory_fields territory = {0};
-        struct kz_policy_fields policy;
-        (void)kz_machine_territory(data->machine, places->territories[i].number, &territory,
-                                   &policy);
         for (size_t j = 0; j < count; j++) {
             kz_csv_message(csv, "report", "places");
-            kz_csv_text(csv, territory.name.bytes, territory.name.size);
+            write_territory(csv, data, names, places->territories[i].number);
             write_number(csv, rows[j].what, rows[j].number);
         }
     }
+    free(names);
 }
 
 /* Writes one row about a priority category. Its cells are the translated names of SECTION, CATEGORY

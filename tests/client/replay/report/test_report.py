@@ -265,6 +265,27 @@ class Reports(audit.Case):
         self.assertEqual([word for word in words_of(self.report()) if "Ақсу" in word],
                          ["Ақсу (№ 7, Sairam, A &amp; B)", "Ақсу (№ 1234)"])
 
+    def test_a_territory_is_named_in_the_language_of_the_page(self):
+        story = Told()
+        story.write("territory", territory=7, name="Екібастұз", utc_offset_minutes=300)
+        story.write("version", rules=5)
+        content = {"name": {"kk": "Екібастұз", "ru": "Экибастуз"}}
+        story.write("details", territory=7, kindergarten=0, content=json.dumps(content))
+        self.import_text(0, audit.lines_of(*story.entries))
+        self.assertIn("Экибастуз (№ 7)", words_of(self.report(lang="ru")))
+        self.assertIn("Екібастұз", (self.place / "numbers.csv").read_text(encoding="utf-8-sig"))
+        self.assertIn("Екібастұз (№ 7)", words_of(self.report(lang="kk")))
+
+    def test_the_spreadsheet_numbers_only_territories_that_share_a_name(self):
+        story = Told()
+        for number, name in (7, "Ақсу"), (8, "Ақсуат"), (1234, "Ақсу"):
+            story.write("territory", territory=number, name=name, utc_offset_minutes=300)
+        self.import_text(0, audit.lines_of(*story.entries))
+        self.report()
+        rows = csv.reader((self.place / "numbers.csv").read_text(encoding="utf-8-sig").splitlines())
+        self.assertEqual({whose for _, whose, _, _ in rows if "Ақсу" in whose},
+                         {"Ақсу (№ 7)", "Ақсуат", "Ақсу (№ 1234)"})
+
     def test_what_should_be_looked_at_is_told_without_a_child(self):
         self.import_text(0, (TESTS / "client/audit" / "town-with-misdeeds.jsonl").read_text())
         words = words_of(self.report())
