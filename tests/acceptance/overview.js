@@ -177,9 +177,9 @@ test("the country's overview has the figures of kezek-audit, and leads down to a
       await follow(page, "#parts", "Маңғыстау облысы");
       const region = new URL(page.url()).search;
       await follow(page, "#parts", "Абай ауданы");
-      assert.deepEqual(await page.locator("#parts tbody th").allInnerTexts(), ["Ақтау", "Ауыл 4", "Ақсу (#3)", "Ақсу (#2)"]);
+      assert.deepEqual(await page.locator("#parts tbody th").allInnerTexts(), ["Ақтау", "Ауыл 4", "Ақсу (№\u00a03)", "Ақсу (№\u00a02)"]);
       const district = new URL(page.url()).search;
-      await follow(page, "#parts", "Ақсу (#3)");
+      await follow(page, "#parts", "Ақсу (№\u00a03)");
       assert.equal(await page.locator(".tiles b").first().innerText(), "3");
       assert.deepEqual(await page.locator(".areas a").allInnerTexts(), [areaWords.country, "Маңғыстау облысы", "Абай ауданы"]);
 

@@ -82,7 +82,7 @@ test("a merged village leads to its town, and namesakes without details differ",
   await visit("/en/apply", country({ [searchFor("Бірлік")]: matches(namesake(8, []), namesake(9, ["Балапан"])) }), async (page) => {
     await page.fill("#town", "Бірлік");
     await status(page, "We found 2.");
-    assert.match(await page.innerText(".matches"), /list:\s8[^]*Балапан[^]*list:\s9/);
+    assert.match(await page.innerText(".matches"), /Бірлік \(№\s8\)[^]*Бірлік \(№\s9\)[^]*Балапан/);
     await page.fill("#town", "Жабық");
     const styleOf = (locator, name) => locator.evaluate((element, property) => getComputedStyle(element)[property], name);
     assert.equal(await styleOf(page.getByText("New applications are not taken here."), "fontWeight"), "700");

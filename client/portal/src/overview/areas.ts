@@ -4,6 +4,7 @@
 import { language } from "calendar";
 import { area as words } from "words/overview";
 
+import { withNumber } from "../words/names";
 import type { AreaFigures, AreaLevel, Level, Part } from "./figures";
 
 export interface AreaAddress {
@@ -57,5 +58,5 @@ export function areaName({ area, region, district }: AreaFigures): string {
 /** Returns the name of PART, with a territory's number if another part has the same name. */
 export function partName({ part_level: level, parts }: AreaFigures, part: Part): string {
   if (part.name === null) return level === "region" ? words.no_region : words.no_district;
-  return parts.some((other) => other !== part && other.name === part.name) ? `${part.name} (#${part.territory})` : part.name;
+  return parts.some((other) => other !== part && other.name === part.name) ? withNumber(part.name, part.territory) : part.name;
 }

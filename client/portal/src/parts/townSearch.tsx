@@ -10,6 +10,7 @@ import type { Town } from "../data/answers";
 import { areaOf, fullName, type Towns, useTerritory } from "../data/territories";
 import { useTownSearch } from "../data/townSearch";
 import { useTyped } from "../data/typed";
+import { withNumber } from "../words/names";
 import { t } from "../words/say";
 import { Button } from "./button";
 import { Field } from "./field";
@@ -28,11 +29,14 @@ export interface TownSearchProps {
   except?: number;
 }
 
+/** Returns the name of TOWN, with its number if it is ambiguous. The gateway lists kindergartens only for such a town. */
+export const nameOf = ({ name, territory, kindergartens }: Town): string => (kindergartens ? withNumber(name, territory) : name);
+
 /** Returns the lines that tell TOWN from others of the same name. */
 export function marksOf(town: Town): string[] {
-  const { territory, kindergartens } = town;
+  const { kindergartens } = town;
   const gardens = kindergartens?.length ? t(words.kindergartens, { names: kindergartens.join(", ") }) : "";
-  return [areaOf(town), gardens, kindergartens ? t(words.number, { number: String(territory) }) : ""].filter(Boolean);
+  return [areaOf(town), gardens].filter(Boolean);
 }
 
 /** Shows the chosen town, or the search for one. The focus moves only after the person has acted. */
@@ -72,7 +76,7 @@ export function TownSearch(props: TownSearchProps): VNode {
 function Name({ town }: { town: Town }): VNode {
   return (
     <>
-      <b>{town.name}</b>
+      <b>{nameOf(town)}</b>
       {marksOf(town).map((line) => (
         <small key={line}> {line}</small>
       ))}

@@ -8,7 +8,7 @@ import { byName } from "../words/names";
 import { Choice } from "./choice";
 import { Failed } from "./failed";
 import { Select } from "./select";
-import { marksOf, TownSearch, type TownSearchProps } from "./townSearch";
+import { marksOf, nameOf, TownSearch, type TownSearchProps } from "./townSearch";
 
 interface TownChooserProps extends TownSearchProps {
   /** Shows a few towns as buttons instead of a drop-down list. */
@@ -28,7 +28,7 @@ export function TownChooser(props: TownChooserProps): VNode | null {
   const offered = towns.value.territories.filter((town) => town.territory !== except && (few.includes(town) || town.territory === value));
   if (buttons) offered.sort((a, b) => byName(a.name, b.name));
   const hasNamesake = (town: Town) => offered.some((other) => other !== town && other.name === town.name);
-  const options = offered.map((town) => ({ value: town.territory, label: [town.name, ...(hasNamesake(town) ? marksOf(town) : [])].join(", ") }));
+  const options = offered.map((town) => ({ value: town.territory, label: hasNamesake(town) ? [nameOf(town), ...marksOf(town)].join(", ") : town.name }));
   const find = (number?: number) => offered.find(({ territory }) => territory === number);
   const field = { id, label, error, options, value: find(value)?.territory, onChange: (number: number) => props.onChange(number, find(number)!) };
   return buttons ? <Choice {...field} wide rows={offered.some(hasNamesake)} /> : <Select {...field} />;
