@@ -144,11 +144,14 @@ static uint64_t election_ms(const struct attack *attack)
 static void recover(struct attack *attack)
 {
     bool all_are_members = attack->sim.options.founders == attack->sim.options.nodes;
-    uint64_t elections_ms = (count_out(attack) == 0 ? 5 : 10) * election_ms(attack);
-    uint64_t limit_ms = all_are_members ? elections_ms : SETTLE_MS;
+    uint64_t timeout_count = count_out(attack) == 0 ? 5 : 10;
+    uint64_t timeout_ms = election_ms(attack);
     kz_harm_heal(&attack->harm);
     for (uint64_t end = attack->sim.now_ms + NOTICING_MS; attack->sim.now_ms < end;)
         tick(attack);
+    /* Healing delivers the responses that were held back, which can raise the timeout. */
+    if (election_ms(attack) > timeout_ms) timeout_ms = election_ms(attack);
+    uint64_t limit_ms = all_are_members ? timeout_count * timeout_ms : SETTLE_MS;
     uint64_t count = attack->checks.count;
     uint64_t healed_ms = attack->sim.now_ms;
     uint64_t begun_ms = healed_ms;
