@@ -95,7 +95,8 @@ class ActorListing(unittest.TestCase):
         lines = town.directory / "clerks.jsonl"
         lines.write_text("".join(json.dumps({
             "request": f"{number:032x}", "type": "actor", "number": number, "role": "clerk", "territory": territory,
-            "kindergarten": 0, "key_hash": key_of(number)}) + "\n" for number, territory in enumerate(territories, 5000)))
+            "kindergarten": 0, "key_hash": key_of(number)}) + "\n"
+            for number, territory in enumerate(territories, 5000)))
         town.kezek("load", lines)
         chief = office.Member(town, 3, "administrator", 0)
         rows = chief.read("/api/v1/actors?limit=1000")[1]["actors"]

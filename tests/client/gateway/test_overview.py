@@ -171,7 +171,8 @@ class Areas(unittest.TestCase):
 
         def is_overtaken() -> bool:
             """The body has the last entry at the start of the computation, and the header that at its end."""
-            _, headers, body = town.ask("GET", "/api/v1/overview", None, chief.device.authorize("GET", "/api/v1/overview"))
+            path = "/api/v1/overview"
+            _, headers, body = town.ask("GET", path, None, chief.device.authorize("GET", path))
             return int(headers["Kezek-Index"]) > int(json.loads(body)["index"])
 
         with concurrent.futures.ThreadPoolExecutor() as pool:

@@ -97,7 +97,8 @@ class Territories(unittest.TestCase):
         self.assertEqual([pages[0][key] for key in ("total", "open", "count")], [TOTAL, TOTAL - 3, TOTAL])
         numbers = [item["territory"] for page in pages for item in page["territories"]]
         self.assertEqual((sorted(numbers), numbers[0], numbers[-3:]), ([1, *TERRITORIES], 1, [10, 11, 12]))
-        self.assertEqual([self.read("territories/search", limit=TOTAL - less)["next"] for less in (0, 1)], [None, TOTAL])
+        self.assertIsNone(self.read("territories/search", limit=TOTAL)["next"])
+        self.assertEqual(self.read("territories/search", limit=TOTAL - 1)["next"], TOTAL)
         self.assertEqual(self.find("", first=2**31 - 1), [])
         self.assertEqual(self.find("аксу", among="3,4,7,999", limit=1), [4])
         self.assertEqual(self.read("territories/search", among="3,10,999")["total"], 2)
