@@ -84,19 +84,23 @@ static uint32_t read_folded(const char *text, size_t size, uint32_t previous, si
     return before_h[character];
 }
 
-/* Writes LETTER as the one or two letters with which Latin spellings render it after PREVIOUS, as
- * in "Koyandy", "Chapayevo" and "Tselinograd". Returns their number. Expanding a letter, unlike
- * merging two, lets a name match while it is still being typed. */
-static size_t expand(uint32_t letter, uint32_t previous, uint32_t out[static 2])
+struct expansion {
+    uint32_t letters[2];
+};
+
+/* Returns the one or two letters with which Latin spellings render LETTER after PREVIOUS, as in
+ * "Koyandy", "Chapayevo" and "Tselinograd". An unused second letter is 0. Expanding a letter,
+ * unlike merging two, lets a name match while it is still being typed. */
+static struct expansion expand(uint32_t letter, uint32_t previous)
 {
     bool follows_vowel =
         previous == u'а' || previous == u'е' || previous == u'о' || previous == u'у';
 
-    out[0] = letter == u'ц' ? u'т' : u'и';
-    out[1] = letter == u'ц' ? u'с' : letter == u'я' ? u'а' : letter == u'ю' ? u'у' : letter;
-    if (out[1] != letter || (letter == u'е' && follows_vowel)) return 2;
-    out[0] = letter;
-    return 1;
+    if (letter == u'я') return (struct expansion){{u'и', u'а'}};
+    if (letter == u'ю') return (struct expansion){{u'и', u'у'}};
+    if (letter == u'ц') return (struct expansion){{u'т', u'с'}};
+    if (letter == u'е' && follows_vowel) return (struct expansion){{u'и', u'е'}};
+    return (struct expansion){{letter, 0}};
 }
 
 /* Returns true for the second letter of "ии" and of "шч", as in "Zhanakiya" and "Shchuchinsk". */
@@ -135,10 +139,11 @@ size_t kz_search_fold(const char *text, size_t size, char *out, size_t capacity)
         uint32_t letter = read_folded(text + i, size - i, folded.previous, &step);
         if (letter == SEPARATOR) folded.previous = SEPARATOR;
         if (letter == SEPARATOR || letter == SILENT) continue;
-        uint32_t letters[2];
-        size_t count = expand(letter, folded.previous, letters);
-        for (size_t j = 0; j < count && fits; j++)
-            fits = is_redundant(letters[j], folded.previous) || append(&folded, letters[j]);
+        const struct expansion expansion = expand(letter, folded.previous);
+        for (size_t j = 0; j < 2 && expansion.letters[j] != 0 && fits; j++) {
+            if (!is_redundant(expansion.letters[j], folded.previous))
+                fits = append(&folded, expansion.letters[j]);
+        }
     }
     out[folded.size] = '\0';
     return folded.size;

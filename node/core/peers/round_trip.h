@@ -70,8 +70,8 @@ uint64_t kz_round_trip_staleness_ms(const struct kz_round_trip *round_trip, uint
 uint32_t kz_round_trip_to(const struct kz_core *core, uint64_t id);
 
 /* Returns the round-trip time in milliseconds within which a quorum of the voters responds to this
- * node. It counts only connected voters. Returns 0 if this node alone is a
- * quorum, or if too few voters are connected. */
+ * node. It counts only connected voters. Returns 0 if this node alone is a quorum, or if too few
+ * voters are connected. */
 uint32_t kz_round_trip_to_quorum(struct kz_core *core);
 
 /* Logs a warning if the link to PEER is congested. Once per leadership, it also logs a warning if
