@@ -179,8 +179,8 @@ static void grow(struct kz_territory_index *index)
     index->capacity = capacity;
 }
 
-static void update(struct kz_territory_index *index, const struct kz_machine *machine,
-                   const struct kz_details_directory *directory)
+void kz_territory_index_update(struct kz_territory_index *index, const struct kz_machine *machine,
+                               const struct kz_details_directory *directory)
 {
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;
@@ -202,7 +202,7 @@ void kz_territory_index_visit(struct kz_territory_index *index, const struct kz_
                                             const char *area),
                               void *data)
 {
-    update(index, machine, directory);
+    kz_territory_index_update(index, machine, directory);
     for (uint32_t i = 0; i < index->count; i++)
         visit(data, index->rows[i].territory, index->rows[i].names, index->rows[i].area);
 }
@@ -318,7 +318,7 @@ struct kz_territory_matches kz_territory_index_search(struct kz_territory_index 
     struct search_words words;
 
     KZ_ASSERT(query->among_count <= KZ_TERRITORY_AMONG_MAX);
-    update(index, machine, directory);
+    kz_territory_index_update(index, machine, directory);
     split_words(query->text, &words);
     index->match_count = 0;
     uint32_t open = add_matches(index, query, &words, false);
@@ -328,21 +328,36 @@ struct kz_territory_matches kz_territory_index_search(struct kz_territory_index 
     return (struct kz_territory_matches){open + closed, open, index->match_count};
 }
 
-struct kz_territory_match kz_territory_index_match(const struct kz_territory_index *index,
-                                                   uint32_t position, const char *language)
+static bool is_ambiguous(const struct kz_territory_index *index, const struct index_row *row,
+                         const char *language)
 {
     size_t shown = 0;
 
     while (shown < LANGUAGES && strcmp(languages[shown], language) != 0)
         shown++;
-    KZ_ASSERT(shown < LANGUAGES && position < index->match_count);
-    const struct index_row *row = index->matches[position].row;
-    struct kz_territory_match match = {.territory = row->territory};
-    for (uint32_t i = 0; i < index->count && !match.is_ambiguous; i++) {
+    KZ_ASSERT(shown < LANGUAGES);
+    for (uint32_t i = 0; i < index->count; i++) {
         const struct index_row *other = &index->rows[i];
-        match.is_ambiguous =
-            other->name_hashes[shown] == row->name_hashes[shown] && other != row &&
-            (row->area_hashes[shown] == 0 || other->area_hashes[shown] == row->area_hashes[shown]);
+        if (other->name_hashes[shown] == row->name_hashes[shown] && other != row &&
+            (row->area_hashes[shown] == 0 || other->area_hashes[shown] == row->area_hashes[shown]))
+            return true;
     }
-    return match;
+    return false;
+}
+
+struct kz_territory_match kz_territory_index_match(const struct kz_territory_index *index,
+                                                   uint32_t position, const char *language)
+{
+    KZ_ASSERT(position < index->match_count);
+    const struct index_row *row = index->matches[position].row;
+    return (struct kz_territory_match){row->territory, is_ambiguous(index, row, language)};
+}
+
+bool kz_territory_index_is_ambiguous(const struct kz_territory_index *index, uint32_t territory,
+                                     const char *language)
+{
+    for (uint32_t i = 0; i < index->count; i++)
+        if (index->rows[i].territory == territory)
+            return is_ambiguous(index, &index->rows[i], language);
+    return false;
 }

@@ -61,4 +61,14 @@ void kz_territory_index_visit(struct kz_territory_index *index, const struct kz_
                                             const char *area),
                               void *data);
 
+/* Rebuilds the rows of the territories that have changed. Searches and visits do this themselves.
+ */
+void kz_territory_index_update(struct kz_territory_index *index, const struct kz_machine *machine,
+                               const struct kz_details_directory *directory);
+
+/* Returns what a match of TERRITORY would have in `is_ambiguous` as of the last update, or false if
+ * the territory does not exist. The cost is linear in the number of territories. */
+bool kz_territory_index_is_ambiguous(const struct kz_territory_index *index, uint32_t territory,
+                                     const char *language);
+
 #endif

@@ -54,30 +54,16 @@ void kz_view_add_territory_names(const struct kz_view *view, const struct kz_act
     json_decref(names);
 }
 
-/* Marks the rows from FIRST on, as many as one query of INDEX can name. */
-static void mark_batch(const struct kz_view *view, struct kz_territory_index *index, json_t *rows,
-                       size_t first)
-{
-    struct kz_territory_query query = {.among_count = 0};
-
-    for (size_t i = first; i < json_array_size(rows) && i - first < KZ_TERRITORY_AMONG_MAX; i++)
-        query.among[query.among_count++] =
-            (uint32_t)json_integer_value(json_object_get(json_array_get(rows, i), "territory"));
-    uint32_t count = kz_territory_index_search(index, view->machine, view->directory, &query).count;
-    for (uint32_t position = 0; position < count; position++) {
-        struct kz_territory_match match = kz_territory_index_match(index, position, view->language);
-        for (size_t i = 0; match.is_ambiguous && i < query.among_count; i++)
-            if (query.among[i] == match.territory)
-                (void)json_object_set_new(json_array_get(rows, first + i), "territory_ambiguous",
-                                          json_true());
-    }
-}
-
 void kz_view_mark_ambiguous_territories(const struct kz_view *view,
                                         struct kz_territory_index *index, json_t *rows)
 {
-    for (size_t first = 0; first < json_array_size(rows); first += KZ_TERRITORY_AMONG_MAX)
-        mark_batch(view, index, rows, first);
+    kz_territory_index_update(index, view->machine, view->directory);
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        json_t *row = json_array_get(rows, i);
+        uint32_t territory = (uint32_t)json_integer_value(json_object_get(row, "territory"));
+        if (kz_territory_index_is_ambiguous(index, territory, view->language))
+            (void)json_object_set_new(row, "territory_ambiguous", json_true());
+    }
 }
 
 bool kz_view_is_actor_number_free(const struct kz_view *view, uint32_t number)

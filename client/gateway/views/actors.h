@@ -21,7 +21,7 @@ void kz_view_add_territory_names(const struct kz_view *view, const struct kz_act
                                  json_t *item);
 
 /* Marks each of the actors in ROWS whose territory cannot be distinguished from another one by its
- * name, district and region. It reads every row of INDEX once for each territory in ROWS. */
+ * name, district and region. It scans INDEX for each of the ROWS. */
 void kz_view_mark_ambiguous_territories(const struct kz_view *view,
                                         struct kz_territory_index *index, json_t *rows);
 
