@@ -77,6 +77,26 @@ test("the form finds a village with the keyboard alone, and repeats its district
   });
 });
 
+test("the page of free places keeps the keyboard focus on the choice of the town", async () => {
+  await visit("/en/places", country(), async (page) => {
+    await page.fill("#town", "Ақсу");
+    await page.getByRole("button", { name: "Сайрам" }).press("Enter");
+    await page.locator(".paper").first().waitFor({ state: "attached" });
+    assert.equal(await focused(page), "Choose another");
+
+    await page.keyboard.press("Enter");
+    await page.fill("#town", "Ақсу");
+    await page.getByRole("button", { name: "Май" }).press("Enter");
+    await page.locator(".foot", { hasText: "Department 2" }).waitFor();
+    await settle(page);
+    assert.equal(await focused(page), "Choose another");
+
+    await page.show("/en/places");
+    await page.locator(".chosen").waitFor();
+    assert.equal(await page.evaluate(() => document.activeElement.tagName), "BODY", "the focus moves only after a choice");
+  });
+});
+
 test("a merged village leads to its town, and namesakes without details differ", async () => {
   const namesake = (territory, kindergartens) => ({ territory, name: "Бірлік", closed: false, kindergartens });
   await visit("/en/apply", country({ [searchFor("Бірлік")]: matches(namesake(8, []), namesake(9, ["Балапан"])) }), async (page) => {

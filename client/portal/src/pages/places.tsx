@@ -35,11 +35,13 @@ export const title = places.title;
 const ORDER: List["state"][] = ["published", "priority", "open"];
 
 export function Page() {
-  const { number, asked: territory, choice } = usePageTown("places", children().length > 0);
+  const { number, asked: territory, choice, refocus } = usePageTown("places", children().length > 0);
   const town = territory.value;
   const asked = useKept<Bulletins>(number ? `bulletins?territory=${number}` : null);
   const answer = asked.value;
   useLive<Bulletins>(answer ? `territory=${number}` : null, "list", asked.take, asked.again);
+  // The chooser's elements are replaced when the town changes, and again when its lists arrive.
+  useLayoutEffect(refocus, [number, !answer]);
 
   if (answer) return <Places key={number} town={town} answer={answer} asked={asked} choice={choice} />;
   return (
