@@ -56,6 +56,30 @@ test("12,000 devices take one request for each page or search", () =>
     assert.deepEqual(requestsOf(page).slice(before), ["/api/v1/actors?first=26&limit=25", "/api/v1/actors?text=Garden%2011999&first=1&limit=25"]);
   }));
 
+test("a failed search for devices shows no rows of the previous search, and a failed refresh keeps the rows", () => {
+  const answers = country(chief);
+  const busy = { status: 503, headers: { "Cache-Control": "no-store" }, body: { type: "busy", title: "Too busy.", status: 503 } };
+  return work("/en/staff/allow", answers, async (page) => {
+    await page.getByText("Garden 25.").waitFor();
+    answers.actors = busy;
+    await page.evaluate(() => dispatchEvent(new Event("online")));
+    await page.locator("#devices").getByText("Too busy.").waitFor();
+    assert.equal(await page.locator("#devices .entry").count(), 25);
+
+    answers.actors = listing(heads);
+    await page.locator("#devices").getByRole("button", { name: "Try again" }).click();
+    await page.locator("#devices").getByText("Too busy.").waitFor({ state: "detached" });
+    answers.actors = busy;
+    await page.fill("#devices-search", "Garden 11999");
+    await page.locator("#devices").getByText("Too busy.").waitFor();
+    assert.doesNotMatch(await page.innerText("#devices"), /Garden 1\.|25|Next page/);
+
+    answers.actors = listing(heads);
+    await page.locator("#devices").getByRole("button", { name: "Try again" }).click();
+    await page.getByText("Garden 11999.").waitFor();
+  });
+});
+
 test("the devices of two territories with the same names show the territories' numbers", () => {
   const twins = [10, 11].map((territory, i) => ({ ...heads[i], territory, territory_ambiguous: true }));
   return work("/en/staff/allow", country(chief, { actors: listing(twins) }), async (page) => {

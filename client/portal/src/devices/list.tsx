@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A list of devices with a search and pages. The gateway searches, so each page takes one request. */
 import type { ComponentChildren, JSX } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { network } from "words";
 import { device_search as words } from "words/invitations";
 import { role as roles } from "words/staff";
@@ -40,6 +40,7 @@ export function DeviceList({ session, title, isRemoved, revision, children: draw
   const asked = useAsk<DevicePage>(devicesPath({ ...search, limit: PAGE_SIZE }), { authorize: session.authorize });
   const heading = useRef<HTMLHeadingElement>(null);
   const page = asked.value;
+  const searchOfPage = useMemo(() => search, [page]);
   const text = typed.replace(/[\s\p{C}]+/gu, " ").trim();
 
   useEffect(() => {
@@ -65,6 +66,8 @@ export function DeviceList({ session, title, isRemoved, revision, children: draw
   const last = page.next ? page.next - 1 : page.count;
   const first = last - page.actors.length + 1;
   const isSearching = Boolean(typed || (search.role && !isRemoved));
+  // After a failed search, the previous rows would look like its result.
+  const hasResult = !asked.problem || searchOfPage === search;
   return (
     <section id={id}>
       <h2 tabIndex={-1} ref={heading}>
@@ -85,17 +88,13 @@ export function DeviceList({ session, title, isRemoved, revision, children: draw
             )}
           </div>
           <p class="quiet note" role="status">
-            {page.actors.length > 0 ? t(words.shown, { first, last, n: page.count }) : words.nothing}
+            {hasResult && (page.actors.length > 0 ? t(words.shown, { first, last, n: page.count }) : words.nothing)}
           </p>
         </>
       )}
       <Failed {...asked} />
-      <ul class="rows">
-        {page.actors.map((device) => (
-          <li key={device.number}>{draw(device)}</li>
-        ))}
-      </ul>
-      {page.count > PAGE_SIZE && (
+      <ul class="rows">{hasResult && page.actors.map((device) => <li key={device.number}>{draw(device)}</li>)}</ul>
+      {hasResult && page.count > PAGE_SIZE && (
         <div class="pairs">
           {first > 1 && <Button onClick={() => turnTo(Math.max(1, first - PAGE_SIZE))}>{words.previous}</Button>}
           {page.next && <Button onClick={() => turnTo(last + 1)}>{words.next}</Button>}
