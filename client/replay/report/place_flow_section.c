@@ -126,7 +126,9 @@ static void write_location(const struct kz_html *html, const char *language,
     (void)fprintf(html->out, " (№&nbsp;%" PRIu32, territory);
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
         const json_t *name = json_object_get(details, keys[i]);
-        if (json_string_length(name) == 0) continue;
+        /* A large city is its own district and region. */
+        bool is_repeated = i > 0 && json_equal(name, json_object_get(details, keys[i - 1]));
+        if (json_string_length(name) == 0 || is_repeated) continue;
         (void)fputs(", ", html->out);
         kz_html_text(html, json_string_value(name), json_string_length(name));
     }

@@ -256,14 +256,15 @@ class Reports(audit.Case):
 
     def test_territories_with_the_same_name_can_be_distinguished(self):
         story = Told()
-        for number in 7, 1234:
+        for number in 7, 8, 1234:
             story.write("territory", territory=number, name="Ақсу", utc_offset_minutes=300)
         story.write("version", rules=5)
         content = {"district": {"kk": "Сайрам", "en": "Sairam"}, "region": "A &amp; B"}
         story.write("details", territory=7, kindergarten=0, content=json.dumps(content))
+        story.write("details", territory=8, kindergarten=0, content=json.dumps({"district": "City", "region": "City"}))
         self.import_text(0, audit.lines_of(*story.entries))
         self.assertEqual([word for word in words_of(self.report()) if "Ақсу" in word],
-                         ["Ақсу (№ 7, Sairam, A &amp; B)", "Ақсу (№ 1234)"])
+                         ["Ақсу (№ 7, Sairam, A &amp; B)", "Ақсу (№ 8, City)", "Ақсу (№ 1234)"])
 
     def test_a_territory_is_named_in_the_language_of_the_page(self):
         story = Told()
