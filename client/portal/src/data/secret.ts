@@ -9,7 +9,7 @@ export function drawCode(): string {
   return digits + checkDigit(digits);
 }
 
-/** What the ledger has of a code: the SHA-256 of its bytes, in hex. */
+/** Returns the SHA-256 hash of the code's bytes in hexadecimal, which is what the ledger stores. */
 export async function hashCode(code: string): Promise<string> {
   const bytes = BigInt(code.slice(0, -1)).toString(16).padStart(32, "0");
   return toHex(await sha256(fromHex(bytes)));

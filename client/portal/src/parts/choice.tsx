@@ -7,14 +7,14 @@ interface ChoiceProps<T> {
   value: T | undefined;
   options: { value: T; label: ComponentChildren }[];
   onChange: (value: T) => void;
-  /** For words; without it, for figures. */
+  /** Makes the buttons wide enough for words. By default, they fit numbers. */
   wide?: boolean;
-  /** For sentences: one below the other. */
+  /** Puts each option on its own row, for long labels. */
   rows?: boolean;
   error?: string;
 }
 
-/** One of a few, all seen. */
+/** A group of radio buttons for a choice among a few options. */
 export function Choice<T extends string | number>({ id, label, value, options, ...rest }: ChoiceProps<T>) {
   return (
     <fieldset class="chips" id={id}>

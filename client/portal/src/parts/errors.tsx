@@ -9,7 +9,7 @@ interface Wrong {
   text: string;
 }
 
-/** What is wrong in a form: told when somebody tries to send it, and each until it is corrected. `isRight` is that try. */
+/** Tracks a form's validation errors. Call `isRight` on submission; each error is then shown until it is corrected. */
 export function useErrors(wrong: Wrong[]) {
   const [told, tell] = useState<Wrong[]>([]);
   const errors = told.filter(({ text }) => wrong.some((left) => left.text === text));
@@ -20,13 +20,13 @@ export function useErrors(wrong: Wrong[]) {
   return { errors, errorOf: (id: string) => errors.find((error) => error.id === id)?.text, isRight };
 }
 
-/** What to correct, on top of a form. It takes the focus, and leads to each field. */
+/** The error summary at the top of a form. It takes the focus when an error is added, and links to each field. */
 export function Errors({ errors }: { errors: Wrong[] }) {
   const box = useRef<HTMLDivElement>(null);
   const before = useRef<string[]>([]);
   const texts = errors.map(({ text }) => text);
   useLayoutEffect(() => {
-    if (texts.some((text) => !before.current.includes(text))) box.current?.focus(); // Not while one is corrected.
+    if (texts.some((text) => !before.current.includes(text))) box.current?.focus();
     before.current = texts;
   }, [texts.join()]);
   if (errors.length === 0) return null;

@@ -51,7 +51,7 @@ export function Enter() {
   );
 }
 
-/** Finds the application of a code and keeps it. Returns: its number. Throws: a Problem. */
+/** Finds the application of CODE, stores it on this phone and returns its number. Throws a Problem on failure. */
 async function findChild(code: string): Promise<number> {
   const { application } = await ask<{ application: number }>(FIND, { body: { secret_hash: await hashCode(code) } });
   keepChild({ application, code });
