@@ -52,9 +52,10 @@ function makeDevice() {
   const part = (value) => Buffer.from(JSON.stringify(value)).toString("base64url");
   async function use(kindergarten) {
     const path = "/api/v1/invitations/use";
-    const text = `${part({ alg: "ES256", jwk: publicKey.export({ format: "jwk" }) })}.${part({ method: "POST", path, iat: Math.floor(Date.now() / 1000) })}`;
-    const signature = sign("sha256", Buffer.from(text), { key: privateKey, dsaEncoding: "ieee-p1363" }).toString("base64url");
     const body = JSON.stringify({ secret: secrets.get(kindergarten) });
+    const payload = { method: "POST", path, iat: Math.floor(Date.now() / 1000), body_sha256: createHash("sha256").update(body).digest("base64url") };
+    const text = `${part({ alg: "ES256", jwk: publicKey.export({ format: "jwk" }) })}.${part(payload)}`;
+    const signature = sign("sha256", Buffer.from(text), { key: privateKey, dsaEncoding: "ieee-p1363" }).toString("base64url");
     const response = await fetch(town.url + path, { method: "POST", headers: { Authorization: `Staff ${text}.${signature}` }, body });
     return (await response.json()).state;
   }

@@ -83,12 +83,15 @@ public class Portal {
         return signature.sign();
     }
 
-    /** A signed line that says who sends a request. It is valid for 5 minutes. */
-    static String signedLine(KeyPair key, String method, String path) throws Exception {
+    /** Returns the token for one request, which is valid for 5 minutes. It covers the exact body of a POST. */
+    static String signedLine(KeyPair key, String method, String path, String body) throws Exception {
         byte[] der = key.getPublic().getEncoded();
         String x = url64(Arrays.copyOfRange(der, der.length - 32, der.length));
         String header = "{\"alg\":\"EdDSA\",\"jwk\":{\"kty\":\"OKP\",\"crv\":\"Ed25519\",\"x\":\"" + x + "\"}}";
-        String payload = String.format("{\"method\":\"%s\",\"path\":\"%s\",\"iat\":%d}", method, path, System.currentTimeMillis() / 1000);
+        String bodyHash = body == null ? ""
+            : ",\"body_sha256\":\"" + url64(MessageDigest.getInstance("SHA-256").digest(body.getBytes("UTF-8"))) + "\"";
+        String payload = String.format("{\"method\":\"%s\",\"path\":\"%s\",\"iat\":%d%s}",
+            method, path, System.currentTimeMillis() / 1000, bodyHash);
         String text = url64(header.getBytes()) + "." + url64(payload.getBytes());
         return text + "." + url64(sign(key, text.getBytes()));
     }
@@ -132,9 +135,9 @@ public class Portal {
 
         String path = "/api/v1/applications";
         KeyPair key = readKey();
-        String[] company = key == null ? new String[0] : new String[] {"Kezek-Partner", signedLine(key, "POST", path)};
         String child = String.format("{\"territory\":%s,\"birth_year\":%s,\"kind\":\"ordinary\",\"iin\":\"%s\",\"secret_hash\":\"%s\"}",
             territory, birthYear, iin, hash);
+        String[] company = key == null ? new String[0] : new String[] {"Kezek-Partner", signedLine(key, "POST", path, child)};
         String entered = call("POST", path, child, drawRequest(), company);
         System.out.printf("application %s, position %s, code %s%d%n", read(entered, "application"), read(entered, "position"), digits, check);
     }
@@ -166,7 +169,7 @@ public class Portal {
     static void report(String birthYear, String places) throws Exception {
         KeyPair key = readKey();
         if (key == null) throw stop("KEZEK_KEY is missing");
-        String staff = call("GET", "/api/v1/staff", null, drawRequest(), "Authorization", "Staff " + signedLine(key, "GET", "/api/v1/staff"));
+        String staff = call("GET", "/api/v1/staff", null, drawRequest(), "Authorization", "Staff " + signedLine(key, "GET", "/api/v1/staff", null));
         Matcher actor = Pattern.compile("\\{[^{}]*\"role\":\"kindergarten\"[^{}]*\\}").matcher(staff);
         if (!actor.find()) throw stop("the key is no kindergarten's");
         String request = drawRequest();

@@ -32,10 +32,11 @@ function readKey() {
   return { own, der: open.export({ type: "spki", format: "der" }), x: open.export({ format: "jwk" }).x };
 }
 
-/** A signed line that says who sends a request. It is valid for 5 minutes. */
-function signedLine(key, method, path) {
+/** Returns the token for one request, which is valid for 5 minutes. It covers the exact body of a POST. */
+function signedLine(key, method, path, body) {
   const header = { alg: "EdDSA", jwk: { kty: "OKP", crv: "Ed25519", x: key.x } };
   const payload = { method, path, iat: Math.floor(Date.now() / 1000) };
+  if (body !== undefined) payload.body_sha256 = createHash("sha256").update(body).digest("base64url");
   const text = [header, payload].map(part => Buffer.from(JSON.stringify(part)).toString("base64url")).join(".");
   return `${text}.${sign(null, Buffer.from(text), key.own).toString("base64url")}`;
 }
@@ -71,7 +72,8 @@ async function apply(territory, birthYear, iin) {
   const path = "/api/v1/applications";
   const key = readKey();
   const child = { territory: Number(territory), birth_year: Number(birthYear), kind: "ordinary", iin, secret_hash };
-  const { application, position } = await call("POST", path, child, key && { "Kezek-Partner": signedLine(key, "POST", path) });
+  const company = key && { "Kezek-Partner": signedLine(key, "POST", path, JSON.stringify(child)) };
+  const { application, position } = await call("POST", path, child, company);
   console.log(`application ${application}, position ${position}, code ${code}`);
 }
 

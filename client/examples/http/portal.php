@@ -44,11 +44,12 @@ function url64(string $bytes): string
     return rtrim(strtr(base64_encode($bytes), '+/', '-_'), '=');
 }
 
-/** A signed line that says who sends a request. It is valid for 5 minutes. */
-function signed_line(array $key, string $method, string $path): string
+/** Returns the token for one request, which is valid for 5 minutes. It covers the exact body of a POST. */
+function signed_line(array $key, string $method, string $path, ?string $body = null): string
 {
     $header = ['alg' => 'EdDSA', 'jwk' => ['kty' => 'OKP', 'crv' => 'Ed25519', 'x' => url64($key[1])]];
     $payload = ['method' => $method, 'path' => $path, 'iat' => time()];
+    if ($body !== null) $payload['body_sha256'] = url64(hash('sha256', $body, true));
     $text = url64(json_encode($header)) . '.' . url64(json_encode($payload));
     return $text . '.' . url64(sodium_crypto_sign_detached($text, $key[0]));
 }
@@ -96,7 +97,7 @@ function apply(string $territory, string $birth_year, string $iin): void
     $key = read_key();
     $child = ['territory' => (int) $territory, 'birth_year' => (int) $birth_year, 'kind' => 'ordinary', 'iin' => $iin,
         'secret_hash' => $secret_hash];
-    $entered = call('POST', $path, $child, $key ? ['Kezek-Partner: ' . signed_line($key, 'POST', $path)] : []);
+    $entered = call('POST', $path, $child, $key ? ['Kezek-Partner: ' . signed_line($key, 'POST', $path, json_encode($child))] : []);
     echo "application {$entered['application']}, position {$entered['position']}, code $code\n";
 }
 

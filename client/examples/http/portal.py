@@ -43,10 +43,12 @@ class Key:
         self.public: bytes = self.private.public_key().public_bytes(
             serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo)
 
-    def line(self, method: str, path: str) -> str:
-        """A signed line that says who sends a request. It is valid for 5 minutes."""
+    def line(self, method: str, path: str, body: str | None = None) -> str:
+        """Returns the token for one request, which is valid for 5 minutes. It covers the exact body of a POST."""
         header = {"alg": "EdDSA", "jwk": {"kty": "OKP", "crv": "Ed25519", "x": url64(self.public[-32:])}}
         payload = {"method": method, "path": path, "iat": int(time.time())}
+        if body is not None:
+            payload["body_sha256"] = url64(hashlib.sha256(body.encode()).digest())
         text = ".".join(url64(json.dumps(part).encode()) for part in (header, payload))
         return f"{text}.{url64(self.private.sign(text.encode()))}"
 
@@ -85,9 +87,9 @@ def draw_code() -> tuple[str, str]:
 def apply(territory: str, birth_year: str, iin: str) -> None:
     code, secret_hash = draw_code()
     path = "/api/v1/applications"
-    company = {"Kezek-Partner": Key(KEY_FILE).line("POST", path)} if KEY_FILE else {}
-    entered = call("POST", path, {"territory": int(territory), "birth_year": int(birth_year), "kind": "ordinary", "iin": iin,
-                                  "secret_hash": secret_hash}, **company)
+    child = {"territory": int(territory), "birth_year": int(birth_year), "kind": "ordinary", "iin": iin, "secret_hash": secret_hash}
+    company = {"Kezek-Partner": Key(KEY_FILE).line("POST", path, json.dumps(child))} if KEY_FILE else {}
+    entered = call("POST", path, child, **company)
     print(f"application {entered['application']}, position {entered['position']}, code {code}")
 
 

@@ -48,15 +48,20 @@ class Partner:
             file.flush()
             return openssl("pkeyutl", "-sign", "-inkey", self.path, "-rawin", "-in", file.name)
 
-    def introduce(self, method: str, path: str) -> dict[str, str]:
-        """The header that says whose portal asks."""
+    def introduce(self, method: str, path: str, *, body: object = None) -> dict[str, str]:
+        """The header that says whose portal asks. See join() for `body`."""
         header = {"alg": "EdDSA", "jwk": {"kty": "OKP", "crv": "Ed25519", "x": url(self.key)}}
-        return {"Kezek-Partner": join(self, header, method, path)}
+        return {"Kezek-Partner": join(self, header, method, path, body=body)}
 
 
-def join(signer: Partner | Device, header: dict, method: str, path: str, ago_s: int = 0) -> str:
-    """A signed line about a request."""
+def join(signer: Partner | Device, header: dict, method: str, path: str, ago_s: int = 0, *, body: object = None) -> str:
+    """Returns the token for a request. `body` is its exact bytes, or a value that is encoded as Town.ask() does.
+
+    Without `body`, the token has no hash, like that of a client written for version 0.2.
+    """
     payload = {"method": method, "path": path, "iat": int(time.time()) - ago_s}
+    if body is not None:
+        payload["body_sha256"] = url(hashlib.sha256(body if isinstance(body, bytes) else json.dumps(body).encode()).digest())
     text = ".".join(url(json.dumps(part).encode()) for part in (header, payload))
     return f"{text}.{url(signer.sign(text.encode()))}"
 
@@ -76,11 +81,11 @@ class Device:
         r, end = read_integer(der, 2)
         return r + read_integer(der, end)[0]
 
-    def authorize(self, method: str, path: str, ago_s: int = 0) -> dict[str, str]:
-        """The header of a question that was signed so long ago."""
+    def authorize(self, method: str, path: str, ago_s: int = 0, *, body: object = None) -> dict[str, str]:
+        """The header of a question that was signed so long ago. See join() for `body`."""
         x, y = url(self.key[-64:-32]), url(self.key[-32:])
         header = {"alg": "ES256", "jwk": {"kty": "EC", "crv": "P-256", "x": x, "y": y}}
-        return {"Authorization": f"Staff {join(self, header, method, path, ago_s)}"}
+        return {"Authorization": f"Staff {join(self, header, method, path, ago_s, body=body)}"}
 
     def command(self, kind: str, /, **fields: object) -> tuple[dict, str]:
         """The body of a staff member's write, and its key."""

@@ -7,8 +7,8 @@ import { network } from "words";
 export interface Question {
   /** The family's code, 40 digits. */
   code?: string;
-  /** Makes the header `Authorization` for a method and a path: a staff member signs each question. */
-  authorize?: (method: string, path: string) => Promise<string>;
+  /** Makes the header `Authorization` of a staff request, which covers its method, path and body. */
+  authorize?: (method: string, path: string, body?: string) => Promise<string>;
   /** Makes it a POST. */
   body?: unknown;
   /** The request id of a write: 32 hex digits, the same for each repeat. */
@@ -39,16 +39,17 @@ let newest = 0;
 /** Throws: a Problem. */
 export async function ask<T>(path: string, question: Question = {}): Promise<T> {
   const headers: Record<string, string> = { "Accept-Language": language };
-  const method = question.body === undefined ? "GET" : "POST";
+  const body = question.body === undefined ? undefined : JSON.stringify(question.body);
+  const method = body === undefined ? "GET" : "POST";
   const authorization = question.authorize
-    ? await question.authorize(method, `/api/v1/${path}`)
+    ? await question.authorize(method, `/api/v1/${path}`, body)
     : question.code && `Receipt ${question.code}`;
   if (authorization) {
     headers.Authorization = authorization;
     if (newest > 0) headers["Kezek-Index"] = String(newest);
   }
   if (question.key) headers["Idempotency-Key"] = question.key;
-  if (question.body !== undefined) headers["Content-Type"] = "application/json";
+  if (body !== undefined) headers["Content-Type"] = "application/json";
 
   let response: Response;
   let value;
@@ -57,7 +58,7 @@ export async function ask<T>(path: string, question: Question = {}): Promise<T> 
       method,
       headers,
       cache: question.isAgain ? "no-cache" : "default",
-      body: question.body === undefined ? undefined : JSON.stringify(question.body),
+      body,
     });
     value = await response.json();
   } catch {

@@ -83,10 +83,12 @@ export function digitsOf(hash: string): string {
     .replace(/\d{4}(?=\d)/g, "$& ");
 }
 
-/** The header `Authorization` of a read: METHOD and PATH with its query, at NOW (milliseconds since 1970 UTC). */
-export async function authorization(key: Key, method: string, path: string, now: number): Promise<string> {
+/** Returns the header `Authorization` for METHOD, PATH with its query, and the BODY of a POST. NOW is in milliseconds
+ * since 1970 UTC. */
+export async function authorization(key: Key, method: string, path: string, now: number, body?: string): Promise<string> {
   const part = (value: object) => toBase64url(fromText(JSON.stringify(value)));
-  const text = `${part(key.header)}.${part({ method, path, iat: Math.floor(now / 1000) })}`;
+  const body_sha256 = body === undefined ? undefined : toBase64url(await sha256(fromText(body)));
+  const text = `${part(key.header)}.${part({ method, path, iat: Math.floor(now / 1000), body_sha256 })}`;
   return `Staff ${text}.${toBase64url(await key.sign(fromText(text)))}`;
 }
 

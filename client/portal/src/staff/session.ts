@@ -15,7 +15,7 @@ export interface Session {
   actors: Actor[];
   /** What the nodes' clock is ahead of this device's, in milliseconds. */
   ahead: number;
-  authorize: (method: string, path: string) => Promise<string>;
+  authorize: (method: string, path: string, body?: string) => Promise<string>;
 }
 
 const REPEATS = 5;
@@ -30,8 +30,8 @@ async function clockDifference(): Promise<number> {
 }
 
 async function introduce(key: Key, ahead: number): Promise<Session> {
-  const authorizeAt = (difference: number) => (method: string, path: string) =>
-    authorization(key, method, path, Date.now() + difference);
+  const authorizeAt = (difference: number) => (method: string, path: string, body?: string) =>
+    authorization(key, method, path, Date.now() + difference, body);
   const staff = await ask<Staff>("staff", { authorize: authorizeAt(ahead) });
   const exactly = staff.clock - Date.now();
   return { key, cluster: staff.cluster, actors: staff.actors, ahead: exactly, authorize: authorizeAt(exactly) };
