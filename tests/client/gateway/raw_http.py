@@ -1,0 +1,31 @@
+# SPDX-License-Identifier: Apache-2.0
+"""HTTP requests as bytes, for tests and benchmarks that control when each is sent. Nothing here retries a request."""
+from __future__ import annotations
+
+import json
+import secrets
+
+import portal
+
+APPLICATIONS = "/api/v1/applications"
+Headers = dict[str, str]
+Family = tuple[int, portal.Code]
+
+
+def encode(path: str, body: object = None, headers: Headers | None = None) -> bytes:
+    """Returns a GET request or, with a body, a POST request that has a new idempotency key."""
+    method, content, fields = "GET", b"", {"Host": "a", "Accept-Language": "en"}
+    if body is not None:
+        method, content = "POST", json.dumps(body, separators=(",", ":")).encode()
+        fields |= {"Content-Length": str(len(content)), "Idempotency-Key": secrets.token_hex(16)}
+    lines = "".join(f"{name}: {value}\r\n" for name, value in (fields | (headers or {})).items())
+    return f"{method} {path} HTTP/1.1\r\n{lines}\r\n".encode() + content
+
+
+def receipt(code: portal.Code) -> Headers:
+    return {"Authorization": f"Receipt {code.digits}"}
+
+
+def application_form(child: int, code: portal.Code | None = None) -> dict[str, object]:
+    return {"territory": 1, "birth_year": 2022, "kind": "ordinary", "iin": portal.iin(child),
+            "secret_hash": (code or portal.Code()).hash}
