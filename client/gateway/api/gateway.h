@@ -6,6 +6,7 @@
 
 #include "client/common/i18n/catalogue.h"
 #include "client/gateway/api/load_shedding.h"
+#include "client/gateway/base/language.h"
 #include "client/gateway/http/server.h"
 #include "client/gateway/views/view.h"
 #include "client/lib/trust/voter_history.h"
@@ -36,11 +37,6 @@ struct kz_submitter;
 struct kz_territory_index;
 struct kz_territory_list;
 struct kz_whatif_launcher;
-
-enum kz_language { KZ_KAZAKH, KZ_RUSSIAN, KZ_ENGLISH, KZ_LANGUAGE_END };
-
-/* The language codes: "kk", "ru" and "en". */
-extern const char *const kz_languages[KZ_LANGUAGE_END];
 
 struct kz_gateway {
     uv_loop_t *loop;

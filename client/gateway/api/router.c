@@ -3,14 +3,14 @@
  * shedding, authentication and parsing of the body. */
 #include "client/gateway/api/router.h"
 
-#include "client/gateway/api/authentication.h"
-#include "client/gateway/api/handlers/events.h"
+#include "client/gateway/api/call/authentication.h"
+#include "client/gateway/api/handlers/family/place_claims.h"
 #include "client/gateway/api/handlers/handlers.h"
-#include "client/gateway/api/handlers/overview.h"
-#include "client/gateway/api/handlers/pages.h"
-#include "client/gateway/api/handlers/place_claims.h"
-#include "client/gateway/api/read_your_writes.h"
-#include "client/gateway/api/response_cache.h"
+#include "client/gateway/api/handlers/public/events.h"
+#include "client/gateway/api/handlers/public/pages.h"
+#include "client/gateway/api/handlers/staff/overview.h"
+#include "client/gateway/api/state/read_your_writes.h"
+#include "client/gateway/api/state/response_cache.h"
 #include "statemachine/base/allocator.h"
 
 #include <stdio.h>

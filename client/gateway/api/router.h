@@ -3,7 +3,7 @@
 #ifndef KZ_API_ROUTER_H
 #define KZ_API_ROUTER_H
 
-#include "client/gateway/api/call.h"
+#include "client/gateway/api/call/call.h"
 
 /* The callbacks `on_request` and `on_refused` of struct kz_http_options. GATEWAY is a struct
  * kz_gateway. */

@@ -2,7 +2,7 @@
 /* Refuses a request for an unknown territory, or from a client that does not work there. */
 #include "client/gateway/api/territory_access.h"
 
-#include "client/gateway/api/authentication.h"
+#include "client/gateway/api/call/authentication.h"
 #include "statemachine/base/assert.h"
 
 bool kz_territory_access_require(struct kz_call *call, uint64_t territory, enum kz_role role)

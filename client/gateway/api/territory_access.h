@@ -3,7 +3,7 @@
 #ifndef KZ_API_TERRITORY_ACCESS_H
 #define KZ_API_TERRITORY_ACCESS_H
 
-#include "client/gateway/api/call.h"
+#include "client/gateway/api/call/call.h"
 
 /* Returns true if TERRITORY exists and the client has ROLE there, which is KZ_CLERK or
  * KZ_ADMINISTRATOR. An administrator also counts as a clerk. Otherwise sends an error response,

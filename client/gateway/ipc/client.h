@@ -8,6 +8,8 @@
 
 #define KZ_IPC_LINE_MAX 16384 /* The maximum size of a request, in bytes. */
 
+#define KZ_NOTIFIER_METRICS_REQUEST "{\"do\":\"metrics\"}"
+
 /* Receives the RESPONSE to a request: a line without its newline, valid only during the call.
  * RESPONSE is NULL if the other process is unavailable, or has not responded within 3 seconds. */
 typedef void (*kz_ipc_client_callback)(void *data, const char *response);

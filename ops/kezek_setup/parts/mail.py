@@ -90,7 +90,7 @@ def reply_of(error: smtplib.SMTPResponseException) -> str:
 
 
 def read_login(path: Path) -> str:
-    """Returns the first line that is not blank, as client/gateway/notify/channels/mail_login.c does."""
+    """Returns the first line that is not blank, as client/notifier/channels/mail_login.c does."""
     login = path.read_text(encoding="utf-8-sig", errors="replace").lstrip(" \t\n").partition("\n")[0]
     if ":" not in login[1:]:
         raise Failure(f"{path}: the first line must be NAME:PASSWORD")

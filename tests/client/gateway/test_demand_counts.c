@@ -2,7 +2,7 @@
 /* Tests the guarantee about public demand as properties of random histories. */
 #include "tests/statemachine/base/testing.h"
 
-#include "client/gateway/views/demand_counts.h"
+#include "client/gateway/views/queues/demand_counts.h"
 #include "client/replay/history/wish_and_place_rows.h"
 #include "tests/statemachine/rules/town.h"
 

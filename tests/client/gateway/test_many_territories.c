@@ -2,11 +2,11 @@
 /* Tests that the gateway's work for one territory does not depend on the others. */
 #include "tests/statemachine/base/testing.h"
 
-#include "client/gateway/api/place_availability_times.h"
-#include "client/gateway/api/territory_watch.h"
+#include "client/gateway/api/operations/place_availability_times.h"
+#include "client/gateway/api/state/territory_watch.h"
 #include "client/gateway/details/directory.h"
-#include "client/gateway/notify/territory_pass.h"
 #include "client/gateway/whatif/rerun.h"
+#include "client/notifier/territory_pass.h"
 #include "client/replay/report/overview/area.h"
 #include "tests/statemachine/rules/town.h"
 

@@ -4,14 +4,15 @@
 #ifndef KZ_HANDLERS_HANDLERS_H
 #define KZ_HANDLERS_HANDLERS_H
 
-#include "client/gateway/api/call.h"
+#include "client/gateway/api/call/call.h"
 
 /* Health checks and metrics (health_and_metrics.c). */
 void kz_get_livez(struct kz_call *call);
 void kz_get_readyz(struct kz_call *call);
 void kz_get_metrics(struct kz_call *call);
 
-/* Public reads (queries.c). kz_get_changes() is in client/gateway/api/application_details.c. */
+/* Public reads (queries.c). kz_get_changes() is in
+ * client/gateway/api/operations/application_details.c. */
 void kz_get_openapi(struct kz_call *call);
 void kz_get_config(struct kz_call *call);
 void kz_get_sentences(struct kz_call *call);

@@ -275,7 +275,7 @@ export type TellingWay = "program" | "mail" | "push";
 export interface Delivery {
   way: TellingWay;
   confirmed: boolean;
-  /** A name from client/gateway/notify/content/notification.c. */
+  /** A name from client/notifier/content/notification.c. */
   notification: string | null;
   outcome: "told" | "trying" | "failed" | null;
   told_at: string | null;

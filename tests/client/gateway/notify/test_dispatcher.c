@@ -3,7 +3,7 @@
  * controls. */
 #include "tests/statemachine/base/testing.h"
 
-#include "client/gateway/notify/dispatcher.h"
+#include "client/notifier/dispatcher.h"
 #include "tests/statemachine/rules/town.h"
 
 #include <stdlib.h>

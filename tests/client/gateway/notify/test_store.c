@@ -2,7 +2,7 @@
 /* The subscription store on a healthy disk: round trips, erasure, migration and the push key. */
 #include "tests/client/gateway/notify/store_fixture.h"
 
-#include "client/gateway/notify/push_key_check.h"
+#include "client/notifier/push_key_check.h"
 #include "tests/client/gateway/notify/faulty_disk.h"
 
 #include <stdlib.h>

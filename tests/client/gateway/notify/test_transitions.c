@@ -3,8 +3,8 @@
  * with the table of transitions. Every notification on the way is written in all languages. */
 #include "tests/statemachine/base/testing.h"
 
-#include "client/gateway/notify/content/templates.h"
-#include "client/gateway/notify/content/transitions.h"
+#include "client/notifier/content/templates.h"
+#include "client/notifier/content/transitions.h"
 #include "tests/statemachine/rules/town.h"
 
 #include <inttypes.h>

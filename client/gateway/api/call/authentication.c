@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Authenticates families by their secret code, and staff and partners by a JSON Web Signature
+ * (JWS). The roles of a key are looked up in the gateway's mirror of the ledger. */
+#include "client/gateway/api/call/authentication.h"
+
+#include "client/gateway/base/jws.h"
+#include "log/merkle/sha256.h"
+#include "statemachine/base/hex.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+#include <time.h>
+
+static const char *read_code(struct kz_call *call, const char *code)
+{
+    uint8_t secret[KZ_ID_SIZE];
+    uint8_t hash[KZ_HASH_SIZE];
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
+
+    if (strlen(code) >= sizeof call->principal.code ||
+        kezek_hash_code(code, hash, NULL) != KEZEK_OK)
+        return "Authorization: Receipt must be followed by a family code of 40 digits, including a "
+               "valid check digit";
+    if (!kz_machine_secret(machine, call->numbers[0], secret) ||
+        !kz_sha256_is_equal(hash, secret, sizeof secret))
+        return "Authorization: the code does not belong to this application";
+    memcpy(call->principal.code, code, strlen(code) + 1);
+    call->principal.is_family = true;
+    return NULL;
+}
+
+static const char *check_signature(const struct kz_call *call, const char *token,
+                                   uint8_t out_key_hash[static KZ_HASH_SIZE])
+{
+    const struct kz_http_request *request = call->request;
+    const struct kz_jws_target target = {request->method, request->path, request->query};
+
+    return kz_jws_check(token, &target, (int64_t)time(NULL), out_key_hash);
+}
+
+static const char *read_authorization(struct kz_call *call, const char *text)
+{
+    if (strncasecmp(text, "Receipt ", 8) == 0) return read_code(call, text + 8);
+    if (strncasecmp(text, "Staff ", 6) != 0)
+        return "Authorization: must be Receipt followed by a family code, or Staff followed by a "
+               "JWS";
+    const char *failure = check_signature(call, text + 6, call->principal.key_hash);
+    call->principal.is_staff = failure == NULL;
+    return failure;
+}
+
+static const char *read_partner(struct kz_call *call, const char *text)
+{
+    const char *failure = check_signature(call, text, call->principal.partner);
+
+    if (failure != NULL) return failure;
+    call->principal.is_partner = kz_auth_key_has_role(call, call->principal.partner, KZ_PORTAL);
+    if (call->principal.is_partner) return NULL;
+
+    static char message[256]; /* The caller sends it before the next request is authenticated. */
+    char key[2 * KZ_HASH_SIZE + 1];
+    (void)snprintf(
+        message, sizeof message,
+        "Kezek-Partner: no actor with the role portal has this key; an administrator can "
+        "add one with: kezek actor add --role portal --key-hash %s",
+        kz_hex_write(call->principal.partner, KZ_HASH_SIZE, key));
+    return message;
+}
+
+const char *kz_auth_authenticate(struct kz_call *call)
+{
+    const char *authorization = kz_http_request_header(call->request, "Authorization");
+    const char *partner = kz_http_request_header(call->request, "Kezek-Partner");
+    const char *failure = authorization == NULL ? NULL : read_authorization(call, authorization);
+
+    return failure != NULL || partner == NULL ? failure : read_partner(call, partner);
+}
+
+bool kz_auth_key_has_role(const struct kz_call *call, const uint8_t key_hash[static KZ_HASH_SIZE],
+                          enum kz_role role)
+{
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
+    struct kz_actor_fields actor = {.number = 0};
+
+    while (kz_machine_next_actor_of_key(machine, key_hash, actor.number, &actor))
+        if (actor.role == role) return true;
+    return false;
+}
+
+bool kz_auth_has_role(const struct kz_call *call, enum kz_role role, uint32_t territory,
+                      uint32_t kindergarten)
+{
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
+    struct kz_actor_fields actor = {.number = 0};
+
+    if (!call->principal.is_staff) return false;
+    while (kz_machine_next_actor_of_key(machine, call->principal.key_hash, actor.number, &actor)) {
+        bool is_in_scope = actor.territory == 0 || actor.territory == territory;
+        if (actor.role == KZ_ROLE_KINDERGARTEN) {
+            if (role == KZ_ROLE_KINDERGARTEN && actor.kindergarten == kindergarten) return true;
+        } else if (is_in_scope &&
+                   (actor.role == role || (actor.role == KZ_ADMINISTRATOR && role == KZ_CLERK))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool kz_auth_is_head(const struct kz_call *call, uint32_t kindergarten)
+{
+    return kindergarten != 0 && kz_auth_has_role(call, KZ_ROLE_KINDERGARTEN, 0, kindergarten);
+}
+
+bool kz_auth_may_see_private(const struct kz_call *call, uint64_t application)
+{
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
+    struct kz_application_view view;
+
+    if (call->principal.is_family) return true;
+    if (!call->principal.is_staff || !kz_machine_application(machine, application, &view))
+        return false;
+    return kz_auth_has_role(call, KZ_CLERK, view.queue.territory, 0) ||
+           kz_auth_is_head(call, view.kindergarten) || kz_auth_is_head(call, view.attends) ||
+           kz_auth_is_head(call, view.destination);
+}

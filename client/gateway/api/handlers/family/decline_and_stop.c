@@ -1,0 +1,171 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Submits a `decline` and a `wish` of five zeros together, and merges their outcomes. */
+#include "client/gateway/api/handlers/family/decline_and_stop.h"
+
+#include "client/gateway/api/call/signed_commands.h"
+#include "client/gateway/api/handlers/family/place_claims.h"
+#include "statemachine/base/allocator.h"
+#include "statemachine/base/assert.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* The ordinal from which the request id of the `wish` is derived. It is above those of a claim, so
+ * that GET /api/v1/requests/KEY reports the `decline`. */
+#define WISH_ORDINAL (KZ_WISHES_MAX + 1)
+
+struct pair;
+
+/* One of the two commands. */
+struct half {
+    struct pair *pair;
+    struct kezek_outcome outcome;
+    uint8_t record[KZ_RECORD_SIZE_MAX]; /* The storage for the record of `outcome`. */
+};
+
+struct pair {
+    struct kz_write *write;
+    struct half decline;
+    struct half wish;
+    unsigned pending; /* The number of commands without an outcome. */
+};
+
+/* Returns the outcome that the client gets. It is a success only if both commands succeeded. A
+ * `wish` without a result takes precedence over a refused `decline`, so that the client retries. */
+static const struct kezek_outcome *merge(struct pair *pair)
+{
+    struct kezek_outcome *decline = &pair->decline.outcome;
+    struct kezek_outcome *wish = &pair->wish.outcome;
+    bool is_wish_decided = wish->code == KEZEK_OK || wish->code == KEZEK_REFUSED;
+
+    /* Any other code would promise that nothing was written. */
+    if (!is_wish_decided && decline->code == KEZEK_OK) wish->code = KEZEK_UNKNOWN;
+    return decline->code == KEZEK_OK || !is_wish_decided ? wish : decline;
+}
+
+static void on_outcome(void *data, const struct kezek_outcome *outcome)
+{
+    struct half *half = data;
+    struct pair *pair = half->pair;
+
+    KZ_ASSERT(pair->pending > 0 && outcome->record_size <= sizeof half->record);
+    half->outcome = *outcome;
+    if (outcome->record != NULL)
+        half->outcome.record = memcpy(half->record, outcome->record, outcome->record_size);
+    if (--pair->pending > 0) return;
+    kz_write_conclude(pair->write, merge(pair));
+    free(pair);
+}
+
+/* Records the outcome of a command that libkezek did not accept. */
+static void fail(struct half *half, const struct kezek_error *error)
+{
+    struct kezek_outcome outcome = {.code = error->code, .retry_ms = error->retry_ms};
+
+    memcpy(outcome.text, error->text, sizeof outcome.text);
+    on_outcome(half, &outcome);
+}
+
+/* Returns the pair of commands for WRITE. Only an enrolled application can be in a transfer, and
+ * any other one would lose its wishes although the `decline` is refused. In that case, sends an
+ * error response and returns NULL. */
+static struct pair *begin_pair(struct kz_write *write, void (*done)(struct kz_write *write))
+{
+    const struct kz_call *call = write->call;
+    struct kz_application_view application;
+
+    if (kz_machine_application(kz_mirror_machine(call->gateway->mirror), call->numbers[0],
+                               &application) &&
+        application.state != KZ_ENROLLED &&
+        !kz_write_is_in_ledger(call, write->request, NULL, NULL)) {
+        kz_write_reply_error(write, "wrong_state",
+                             "stop: is only for a child that attends a kindergarten");
+        return NULL;
+    }
+    struct pair *pair = kz_allocator_system.allocate(NULL, sizeof *pair);
+    pair->write = write;
+    pair->decline.pair = pair;
+    pair->wish.pair = pair;
+    pair->pending = 2;
+    write->done = done;
+    return pair;
+}
+
+static void submit_for_family(struct pair *pair)
+{
+    const struct kz_write *write = pair->write;
+    struct kezek_error error;
+    struct kezek_command decline = {sizeof decline, .type = "decline",
+                                    .code = write->call->principal.code,
+                                    .application = write->call->numbers[0]};
+    struct kezek_command wish = decline;
+
+    wish.type = "wish";
+    memcpy(decline.request, write->request, sizeof decline.request);
+    kz_claims_request_id(write->request, WISH_ORDINAL, wish.request);
+    bool is_started = kezek_client_submit(write->client, &decline, on_outcome, &pair->decline,
+                                          &error) == KEZEK_OK;
+    if (!is_started) fail(&pair->decline, &error);
+    if (!is_started ||
+        kezek_client_submit(write->client, &wish, on_outcome, &pair->wish, &error) != KEZEK_OK)
+        fail(&pair->wish, &error);
+}
+
+static void submit_signed(struct pair *pair, const struct kz_signed_command *decline,
+                          const struct kz_signed_command *wish)
+{
+    struct kezek_client *client = pair->write->client;
+    struct kezek_error error;
+    bool is_started = kezek_client_submit_record(client, decline->record, decline->size, on_outcome,
+                                                 &pair->decline, &error) == KEZEK_OK;
+
+    if (!is_started) fail(&pair->decline, &error);
+    if (!is_started || kezek_client_submit_record(client, wish->record, wish->size, on_outcome,
+                                                  &pair->wish, &error) != KEZEK_OK)
+        fail(&pair->wish, &error);
+}
+
+/* Reads the member `stop` of a clerk's request. Returns false unless it is a validly signed `wish`
+ * of five zeros with its own request id. */
+static bool read_stop(const struct kz_write *write, struct kz_signed_command *out_wish)
+{
+    static const uint32_t none[KZ_WISHES_MAX];
+    struct kz_call inner = *write->call;
+
+    inner.body = json_object_get(inner.body, "stop");
+    return kz_signed_read(&inner, KZ_WISH, out_wish) == NULL &&
+           kz_signed_verify(&inner, out_wish) &&
+           memcmp(out_wish->entry.wish.kindergartens, none, sizeof none) == 0 &&
+           kz_has_request(out_wish->entry.request) &&
+           memcmp(out_wish->entry.request, write->request, KZ_ID_SIZE) != 0;
+}
+
+static void stop_for_clerk(struct kz_call *call, void (*done)(struct kz_write *write))
+{
+    struct kz_signed_command decline;
+    struct kz_signed_command wish;
+    struct kz_write *write = kz_signed_begin(call, KZ_DECLINE, &decline);
+
+    if (write == NULL) return;
+    if (!read_stop(write, &wish)) {
+        kz_write_reply_error(write, "invalid",
+                             "stop: must be a signed `wish` of five zeros for this application, "
+                             "with its own request id");
+        return;
+    }
+    struct pair *pair = begin_pair(write, done);
+    if (pair != NULL) submit_signed(pair, &decline, &wish);
+}
+
+void kz_decline_and_stop(struct kz_call *call, void (*done)(struct kz_write *write))
+{
+    if (json_object_get(call->body, "record") != NULL) {
+        stop_for_clerk(call, done);
+    } else if (!json_is_true(json_object_get(call->body, "stop"))) {
+        kz_reply_error(call, "invalid", "stop: must be true or false");
+    } else {
+        struct kz_write *write = kz_signed_begin_for_family(call);
+        struct pair *pair = write == NULL ? NULL : begin_pair(write, done);
+        if (pair != NULL) submit_for_family(pair);
+    }
+}

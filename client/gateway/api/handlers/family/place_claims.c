@@ -1,0 +1,430 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Handles POST /api/v1/applications/N/claim, with which a family takes a free kindergarten place.
+ *
+ * New places open at a fixed hour each morning, when the leader appends the entries that give
+ * families access to them. A request that arrives just before those entries would be refused, so it
+ * is delayed until they have been appended.
+ */
+#include "client/gateway/api/handlers/family/place_claims.h"
+
+#include "client/gateway/api/call/signed_commands.h"
+#include "client/gateway/api/operations/place_availability_times.h"
+#include "client/gateway/api/operations/submit.h"
+#include "client/gateway/api/state/delayed_claims.h"
+#include "client/gateway/api/state/read_your_writes.h"
+#include "client/gateway/base/rate_limit.h"
+#include "log/merkle/sha256.h"
+#include "statemachine/base/allocator.h"
+#include "statemachine/base/assert.h"
+#include "statemachine/base/xxh3_hash.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* New kindergarten places open each morning, and a request that arrives just before that is
+ * delayed. This is the interval for checking whether the places have opened. */
+#define POLL_MS  10
+#define EARLY_MS 1000
+/* The longest delay of a request that waits for the morning's kindergarten places to open. After
+ * this time, the request is submitted even if they have not opened. */
+#define WAIT_MS 5000
+
+struct claim {
+    struct kz_delayed_claim delayed; /* It is first, so that a pointer to it is one to the claim. */
+    struct kz_write *write;
+    uint64_t application;
+    unsigned count;
+    unsigned wish_index; /* The index in `wishes` of the kindergarten that is being tried. */
+    uint32_t wishes[KZ_WISHES_MAX];
+    /* The error code to report if the family gets a place at none of its chosen kindergartens. It
+     * is NULL until the first attempt fails. Of several codes, the most hopeful one is kept: for
+     * example, "not open yet" is preferred to "no free place". */
+    const char *refusal;
+    uint32_t refused_by; /* The kindergarten to which `refusal` applies. */
+    uint8_t requests[KZ_WISHES_MAX][KZ_ID_SIZE];
+    struct kezek_command command;
+};
+
+/* The requests for a kindergarten place that are in progress. */
+struct kz_claims {
+    struct kz_gateway *gateway;
+    /* Runs while any request is delayed, and checks whether today's new places have opened. */
+    uv_timer_t timer;
+    struct kz_delayed_claims delayed;
+    /* The set of applications that have a claim. Each slot is an application's number. */
+    struct kz_index in_flight;
+};
+
+static void try_wish(struct claim *claim);
+
+/* ---- Claims in flight ---- */
+
+static uint64_t hash_of(uint64_t application)
+{
+    return kz_hash64(&application, sizeof application, 0);
+}
+
+static bool is_in_flight(const struct kz_claims *claims, uint64_t application)
+{
+    struct kz_index_search search = kz_index_begin_search(&claims->in_flight, hash_of(application));
+
+    for (uint32_t slot; (slot = kz_index_next(&search)) != KZ_NO_SLOT;)
+        if (slot == application) return true;
+    return false;
+}
+
+static struct claim *add(struct kz_claims *claims, struct kz_write *write, uint64_t application)
+{
+    struct claim *claim = kz_allocator_system.allocate(NULL, sizeof *claim);
+
+    KZ_ASSERT(application < KZ_NO_SLOT);
+    claim->write = write;
+    claim->application = application;
+    kz_index_add(&claims->in_flight, hash_of(application), (uint32_t)application);
+    return claim;
+}
+
+/* Frees CLAIM. Returns its struct kz_write, with which the caller must send the HTTP response. */
+static struct kz_write *finish(struct claim *claim)
+{
+    struct kz_claims *claims = claim->write->call->gateway->claims;
+    struct kz_write *write = claim->write;
+
+    kz_index_remove(&claims->in_flight, hash_of(claim->application), (uint32_t)claim->application);
+    free(claim);
+    return write;
+}
+
+/* ---- Responses ---- */
+
+/* Sends the response for a claim that got a place at the kindergarten `wishes[AT]`. INDEX is the
+ * index of the resulting ledger entry. */
+static void succeed(struct claim *claim, unsigned at, uint64_t index)
+{
+    const struct kz_machine *machine = kz_mirror_machine(claim->write->call->gateway->mirror);
+    struct kz_application_view application = {.number = 0};
+    uint32_t kindergarten = claim->wishes[at];
+
+    (void)kz_machine_application(machine, claim->application, &application);
+    bool is_still_referred = application.state == KZ_REFERRED && application.referral == index;
+    if (is_still_referred && application.kindergarten != kindergarten) {
+        kz_write_reply_error(finish(claim), "conflict",
+                             "Idempotency-Key: already used with different kindergartens");
+        return;
+    }
+    json_t *response = json_pack(
+        "{sI ss sI sI sI so}", "application", (json_int_t)claim->application, "state",
+        kz_enum_name(&kz_application_state_names, application.state), "kindergarten",
+        (json_int_t)kindergarten, "wish", (json_int_t)at + 1, "referral", (json_int_t)index,
+        "last_day", kz_json_date(is_still_referred ? application.last_day : 0));
+    kz_write_reply(finish(claim), 200, response);
+}
+
+/* Looks for a successful entry from an earlier attempt of the same claim. If there is one, sends
+ * the response and returns true. */
+static bool reply_if_succeeded_before(struct claim *claim)
+{
+    for (unsigned i = 0; i < claim->count; i++) {
+        enum kz_result result;
+        uint64_t index;
+        if (kz_write_is_in_ledger(claim->write->call, claim->requests[i], &index, &result) &&
+            result == KZ_RESULT_OK) {
+            succeed(claim, i, index);
+            return true;
+        }
+    }
+    return false;
+}
+
+static void fail(struct claim *claim, const char *code)
+{
+    struct kz_call *call = claim->write->call;
+    const struct kz_view view = kz_call_view(call);
+    struct kz_gateway *gateway = call->gateway;
+    struct kz_problem problem = {.code = code};
+
+    kz_rate_limit_count(gateway->limits, KZ_LIMIT_CLAIMS, &claim->application,
+                        sizeof claim->application, uv_now(gateway->loop));
+    kz_availability_add_time(&view, claim->application, claim->refused_by, &problem);
+    kz_write_reply_problem(finish(claim), &problem);
+}
+
+/* ---- Trying the kindergartens in order of preference ---- */
+
+/* Returns true if the refusal CODE concerns only one kindergarten, so that the family's next choice
+ * may still succeed. */
+static bool can_try_next(const char *code)
+{
+    static const char *const codes[] = {
+        "no_place", "no_access", "not_yet", "closed", "unknown_kindergarten", "wrong_territory"};
+    for (size_t i = 0; i < sizeof codes / sizeof codes[0]; i++)
+        if (strcmp(codes[i], code) == 0) return true;
+    return false;
+}
+
+/* Ranks the error CODE of a refused request for a place. A higher rank means that the family has a
+ * better chance of getting the place later. */
+static int refusal_rank(const char *code)
+{
+    if (strcmp(code, "not_yet") == 0) return 2;
+    return strcmp(code, "no_access") == 0;
+}
+
+static void refuse_wish(struct claim *claim, const char *code)
+{
+    bool is_last = !can_try_next(code) || claim->wish_index + 1 == claim->count;
+
+    if (claim->refusal == NULL || !can_try_next(code) ||
+        refusal_rank(code) > refusal_rank(claim->refusal)) {
+        claim->refusal = code;
+        claim->refused_by = claim->wishes[claim->wish_index];
+    }
+    if (is_last) {
+        fail(claim, claim->refusal);
+    } else {
+        claim->wish_index++;
+        try_wish(claim);
+    }
+}
+
+/* Responds with the error `unknown`. Called when the gateway's mirror has not caught up with the
+ * cluster in time, so that the gateway cannot report the outcome of CLAIM. */
+static void reply_outcome_unknown(struct claim *claim)
+{
+    kz_write_reply_error(finish(claim), "unknown",
+                         "the cluster stored the entry, but the gateway has not received it yet");
+}
+
+static void on_claim_applied(void *data, bool is_applied)
+{
+    struct claim *claim = data;
+
+    if (is_applied) {
+        succeed(claim, claim->wish_index, claim->write->index);
+    } else {
+        reply_outcome_unknown(claim);
+    }
+}
+
+/* Called after the leader has refused a claim with `wrong_state`, when the wait for the mirror to
+ * catch up has ended. The application's state may be wrong only because an earlier attempt of this
+ * HTTP request already got a place. If the mirror shows such an attempt, report its success. */
+static void on_refusal_applied(void *data, bool is_applied)
+{
+    struct claim *claim = data;
+
+    if (!is_applied) {
+        reply_outcome_unknown(claim);
+    } else if (!reply_if_succeeded_before(claim)) {
+        refuse_wish(claim, "wrong_state");
+    }
+}
+
+static void on_outcome(void *data, const struct kezek_outcome *outcome)
+{
+    struct claim *claim = data;
+    struct kz_gateway *gateway = claim->write->call->gateway;
+
+    if (outcome->code == KEZEK_OK) {
+        claim->write->index = outcome->index;
+        kz_await_written(gateway, outcome, on_claim_applied, claim);
+    } else if (outcome->code != KEZEK_REFUSED || outcome->result == NULL) {
+        kz_write_reply_outcome(finish(claim), outcome);
+    } else if (strcmp(outcome->result, "wrong_state") == 0) {
+        kz_await_entry(gateway, outcome->as_of, on_refusal_applied, claim);
+    } else {
+        refuse_wish(claim, outcome->result);
+    }
+}
+
+static void try_wish(struct claim *claim)
+{
+    struct kz_call *call = claim->write->call;
+    struct kezek_client *client = kezek_uv_client(call->gateway->kezek);
+    const struct kz_view view = kz_call_view(call);
+    struct kezek_error error;
+    uint32_t kindergarten = claim->wishes[claim->wish_index];
+
+    if (kz_availability_waits_for_morning(&view, claim->application, kindergarten)) {
+        refuse_wish(claim, "not_yet");
+        return;
+    }
+    claim->command = (struct kezek_command){
+        .size = sizeof claim->command,
+        .type = "claim",
+        .application = claim->application,
+        .kindergarten = kindergarten,
+        .code = call->principal.code,
+        .independent = true,
+    };
+    memcpy(claim->command.request, claim->requests[claim->wish_index], KZ_ID_SIZE);
+    if (kezek_client_submit(client, &claim->command, on_outcome, claim, &error) == KEZEK_OK) return;
+    struct kezek_outcome outcome = {.code = error.code, .retry_ms = error.retry_ms};
+    memcpy(outcome.text, error.text, sizeof outcome.text);
+    kz_write_reply_outcome(finish(claim), &outcome);
+}
+
+/* ---- Waiting for the morning ---- */
+
+/* Returns true if the leader must open today's new kindergarten places now or within EARLY_MS, and
+ * has not done so yet. EARLY_MS allows for small differences between clocks. Without that margin, a
+ * request sent exactly at the opening hour could be refused as too early. */
+static bool is_morning_due(void *gateway, uint32_t territory)
+{
+    struct kz_view view = kz_call_view(&(struct kz_call){.gateway = gateway});
+
+    view.now += EARLY_MS;
+    return kz_availability_is_opening_due(&view, territory);
+}
+
+/* Submits the delayed requests, in order of arrival, once the leader has opened today's new places
+ * in their territory. A request that has waited for WAIT_MS is submitted even if the places have
+ * not opened. */
+static void on_timer(uv_timer_t *timer)
+{
+    struct kz_claims *claims = timer->data;
+    struct kz_delayed_claim *next = kz_delayed_claims_take(&claims->delayed, uv_now(timer->loop),
+                                                           is_morning_due, claims->gateway);
+
+    if (claims->delayed.waiting == NULL) (void)uv_timer_stop(timer);
+    while (next != NULL) {
+        struct claim *claim = (struct claim *)next;
+        next = next->next;
+        try_wish(claim);
+    }
+}
+
+/* A claim also waits while earlier ones of its territory do, so that it cannot overtake them
+ * between the opening and the next tick. */
+static void begin(struct claim *claim)
+{
+    struct kz_gateway *gateway = claim->write->call->gateway;
+    struct kz_claims *claims = gateway->claims;
+    struct kz_application_view application = {.number = 0};
+
+    (void)kz_machine_application(kz_mirror_machine(gateway->mirror), claim->application,
+                                 &application);
+    uint32_t territory = application.queue.territory;
+    if (!kz_delayed_claims_has(&claims->delayed, territory) &&
+        !is_morning_due(gateway, territory)) {
+        try_wish(claim);
+        return;
+    }
+    if (claims->delayed.waiting == NULL)
+        (void)uv_timer_start(&claims->timer, on_timer, POLL_MS, POLL_MS);
+    kz_delayed_claims_add(&claims->delayed, territory, &claim->delayed,
+                          uv_now(gateway->loop) + WAIT_MS);
+}
+
+/* ---- The handler ---- */
+
+int kz_claims_read_wishes(const json_t *body, uint32_t out_wishes[static KZ_WISHES_MAX])
+{
+    const json_t *list = json_object_get(body, "kindergartens");
+    size_t count = json_array_size(list);
+
+    if (!json_is_array(list) || count > KZ_WISHES_MAX) return -1;
+    for (size_t i = 0; i < count; i++) {
+        json_int_t number = json_integer_value(json_array_get(list, i));
+        if (number < 1 || number > UINT32_MAX) return -1;
+        for (size_t j = 0; j < i; j++)
+            if (out_wishes[j] == number) return -1;
+        out_wishes[i] = (uint32_t)number;
+    }
+    return (int)count;
+}
+
+void kz_claims_request_id(const uint8_t key[static KZ_ID_SIZE], unsigned wish,
+                          uint8_t out_request[static KZ_ID_SIZE])
+{
+    uint8_t text[KZ_ID_SIZE + 1];
+    uint8_t hash[KZ_SHA256_SIZE];
+
+    memcpy(text, key, KZ_ID_SIZE);
+    text[KZ_ID_SIZE] = (uint8_t)wish;
+    kz_sha256(text, sizeof text, hash);
+    memcpy(out_request, wish == 1 ? key : hash, KZ_ID_SIZE);
+}
+
+static void on_signed(struct kz_write *write)
+{
+    struct kz_call *call = write->call;
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
+    struct kz_application_view application = {.number = 0};
+
+    (void)kz_machine_application(machine, call->numbers[0], &application);
+    kz_write_reply(write, 200,
+                   json_pack("{sI ss sI si sI so}", "application", (json_int_t)application.number,
+                             "state", kz_enum_name(&kz_application_state_names, application.state),
+                             "kindergarten", (json_int_t)application.kindergarten, "wish", 1,
+                             "referral", (json_int_t)write->index, "last_day",
+                             kz_json_date(application.last_day)));
+}
+
+void kz_post_claim(struct kz_call *call)
+{
+    struct kz_gateway *gateway = call->gateway;
+    uint64_t application = call->numbers[0];
+    uint32_t wishes[KZ_WISHES_MAX];
+
+    if (json_object_get(call->body, "record") != NULL) {
+        kz_signed_submit(call, KZ_CLAIM, on_signed);
+        return;
+    }
+    if (!call->principal.is_family) {
+        kz_reply_error(call, "unauthorized",
+                       "Authorization: Receipt followed by the family code is required");
+        return;
+    }
+    int count = kz_claims_read_wishes(call->body, wishes);
+    if (count <= 0) {
+        kz_reply_error(call, "invalid",
+                       "kindergartens: must be an array of 1 to 5 distinct numbers");
+        return;
+    }
+    struct kz_write *write = kz_write_begin(call);
+    if (write == NULL) return;
+    struct kz_problem problem = {
+        .code = "too_many",
+        .detail =
+            "the limit is one claim at a time and 20 refused claims per minute for an application",
+        .retry_ms = kz_rate_limit_wait_ms(gateway->limits, KZ_LIMIT_CLAIMS, &application,
+                                          sizeof application, uv_now(gateway->loop)),
+    };
+    if (problem.retry_ms > 0 || is_in_flight(gateway->claims, application)) {
+        kz_write_reply_problem(write, &problem);
+        return;
+    }
+    struct claim *claim = add(gateway->claims, write, application);
+    claim->count = (unsigned)count;
+    memcpy(claim->wishes, wishes, claim->count * sizeof *wishes);
+    for (unsigned i = 0; i < claim->count; i++)
+        kz_claims_request_id(write->request, i + 1, claim->requests[i]);
+    if (!reply_if_succeeded_before(claim)) begin(claim);
+}
+
+/* ---- Setup and teardown ---- */
+
+struct kz_claims *kz_claims_create(struct kz_gateway *gateway)
+{
+    struct kz_claims *claims = kz_allocator_system.allocate(NULL, sizeof *claims);
+
+    claims->gateway = gateway;
+    kz_delayed_claims_init(&claims->delayed);
+    kz_index_init(&claims->in_flight, &kz_allocator_system);
+    (void)uv_timer_init(gateway->loop, &claims->timer);
+    claims->timer.data = claims;
+    return claims;
+}
+
+void kz_claims_close(struct kz_claims *claims)
+{
+    uv_close((uv_handle_t *)&claims->timer, NULL);
+}
+
+void kz_claims_destroy(struct kz_claims *claims)
+{
+    kz_delayed_claims_finish(&claims->delayed);
+    kz_index_finish(&claims->in_flight);
+    free(claims);
+}

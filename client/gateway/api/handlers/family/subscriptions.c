@@ -1,0 +1,239 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Handlers for families' notification addresses, names and telephone numbers. Each request is
+ * forwarded to the notifier, which stores that data and authorizes the request itself (see
+ * client/notifier/requests/handler.h). The gateway keeps none of it. */
+#include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/ipc/client.h"
+#include "statemachine/base/allocator.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* The notifier's mirror may receive an entry a moment after the gateway's. The request is then sent
+ * again, after a delay that doubles each time, until the delay would exceed RETRY_MAX_MS. */
+#define RETRY_FIRST_MS 25
+#define RETRY_MAX_MS   1600
+
+/* A request that waits for the notifier's response. */
+struct forwarded_request {
+    uv_timer_t timer;
+    struct kz_call *call;
+    uint64_t retry_ms;
+    char *line;
+};
+
+static void on_closed(uv_handle_t *timer)
+{
+    struct forwarded_request *forwarded = timer->data;
+
+    explicit_bzero(forwarded->line, strlen(forwarded->line));
+    free(forwarded->line);
+    free(forwarded);
+}
+
+/* Relays the notifier's RESPONSE, which is NULL if there was none, and takes ownership of it. */
+static void relay(struct kz_call *call, json_t *response)
+{
+    struct kz_problem problem = {
+        .code = json_string_value(json_object_get(response, "problem")),
+        .detail = json_string_value(json_object_get(response, "detail")),
+        .retry_ms = (uint32_t)json_integer_value(json_object_get(response, "retry_ms")),
+    };
+
+    if (response == NULL) {
+        kz_reply_error(call, "busy", "the notifier does not respond");
+    } else if (problem.code == NULL) {
+        kz_reply(call, 200, response);
+    } else {
+        /* All limits of the notifier are daily. */
+        if (strcmp(problem.code, "too_many") == 0) problem.title_key = "too_many_today";
+        kz_reply_problem(call, &problem);
+        json_decref(response);
+    }
+}
+
+static void on_retry(uv_timer_t *timer);
+
+static void on_response(void *data, const char *line)
+{
+    struct forwarded_request *forwarded = data;
+    json_t *response = line == NULL ? NULL : json_loads(line, 0, NULL);
+
+    if (json_is_true(json_object_get(response, "behind")) && forwarded->retry_ms <= RETRY_MAX_MS) {
+        json_decref(response);
+        (void)uv_timer_start(&forwarded->timer, on_retry, forwarded->retry_ms, 0);
+        forwarded->retry_ms *= 2;
+        return;
+    }
+    uv_close((uv_handle_t *)&forwarded->timer, on_closed);
+    relay(forwarded->call, response);
+}
+
+static void on_retry(uv_timer_t *timer)
+{
+    struct forwarded_request *forwarded = timer->data;
+    const struct kz_gateway *gateway = forwarded->call->gateway;
+
+    if (gateway->is_stopping) {
+        on_response(forwarded, NULL);
+    } else {
+        kz_ipc_client_send(gateway->notifier, forwarded->line, on_response, forwarded);
+    }
+}
+
+/* Returns the allocated line that asks the notifier for ACTION, or NULL if the request has text
+ * that is not UTF-8. */
+static char *write_request(const struct kz_call *call, const char *action)
+{
+    const char *authorization = kz_http_request_header(call->request, "Authorization");
+    json_t *request = json_pack(
+        "{ss sI sI ss ss ss}", "do", action, "application", (json_int_t)call->numbers[0], "index",
+        (json_int_t)kz_mirror_applied(call->gateway->mirror), "code", call->principal.code, "staff",
+        call->principal.is_staff ? authorization + strlen("Staff ") : "", "query",
+        call->request->query);
+
+    if (call->body != NULL) (void)json_object_update_missing(request, call->body);
+    char *line = json_dumps(request, JSON_COMPACT);
+    json_decref(request);
+    return line;
+}
+
+/* Forwards the request to the notifier as ACTION, and relays the response to the client. */
+static void forward(struct kz_call *call, const char *action)
+{
+    const struct kz_gateway *gateway = call->gateway;
+
+    if (gateway->notifier == NULL) {
+        kz_reply_error(call, "not_found", "this gateway has no notifier");
+        return;
+    }
+    char *line = write_request(call, action);
+    if (line == NULL || strlen(line) > KZ_IPC_LINE_MAX) {
+        free(line);
+        kz_reply_error(call, "invalid", "the request must be UTF-8 text of at most 15,000 bytes");
+        return;
+    }
+    struct forwarded_request *forwarded = kz_allocator_system.allocate(NULL, sizeof *forwarded);
+    (void)uv_timer_init(gateway->loop, &forwarded->timer);
+    forwarded->timer.data = forwarded;
+    forwarded->call = call;
+    forwarded->retry_ms = RETRY_FIRST_MS;
+    forwarded->line = line;
+    kz_ipc_client_send(gateway->notifier, line, on_response, forwarded);
+}
+
+static void forward_for_family(struct kz_call *call, const char *action)
+{
+    if (call->principal.is_family) {
+        forward(call, action);
+    } else {
+        kz_reply_error(call, "unauthorized",
+                       "Authorization: Receipt followed by the family code is required");
+    }
+}
+
+static void forward_for_staff(struct kz_call *call, const char *action)
+{
+    if (call->principal.is_staff) {
+        forward(call, action);
+    } else {
+        kz_reply_error(call, "unauthorized", "Authorization: Staff followed by a JWS is required");
+    }
+}
+
+static void forward_for_either(struct kz_call *call, const char *action)
+{
+    if (call->principal.is_staff) {
+        forward(call, action);
+    } else {
+        forward_for_family(call, action);
+    }
+}
+
+/* ---- Notification addresses ---- */
+
+/* Responds with whether this gateway has a notifier. Unlike `config`, this path is one that a proxy
+ * routes to the gateway with the notifier, so the answer is true for the whole portal. */
+void kz_get_addresses_offered(struct kz_call *call)
+{
+    kz_reply(call, 200, json_pack("{sb}", "notifications", call->gateway->notifier != NULL));
+}
+
+void kz_get_addresses(struct kz_call *call)
+{
+    forward_for_family(call, "list");
+}
+
+void kz_post_address(struct kz_call *call)
+{
+    forward_for_family(call, "add");
+}
+
+void kz_post_address_erase(struct kz_call *call)
+{
+    forward_for_family(call, "erase");
+}
+
+/* The next three requests need no family code, because they have a subscription's secret token. */
+
+void kz_post_address_confirm(struct kz_call *call)
+{
+    forward(call, "confirm");
+}
+
+void kz_post_address_renew(struct kz_call *call)
+{
+    forward(call, "renew");
+}
+
+/* The token is in the query, because a mail program posts a fixed form to the URL (RFC 8058). */
+void kz_post_address_unsubscribe(struct kz_call *call)
+{
+    char token[2 * KZ_ID_SIZE + 1];
+
+    if (kz_http_request_field(call->request, "token", token, sizeof token))
+        call->body = json_pack("{ss}", "token", token);
+    forward(call, "unsubscribe");
+}
+
+void kz_get_address_status(struct kz_call *call)
+{
+    forward_for_staff(call, "status");
+}
+
+void kz_get_unreached(struct kz_call *call)
+{
+    forward_for_staff(call, "unreached");
+}
+
+void kz_post_remind(struct kz_call *call)
+{
+    forward_for_staff(call, "remind");
+}
+
+/* ---- Names and telephone numbers ---- */
+
+void kz_post_contact(struct kz_call *call)
+{
+    forward_for_either(call, "contact");
+}
+
+void kz_post_contact_erase(struct kz_call *call)
+{
+    forward_for_either(call, "erase_contact");
+}
+
+void kz_post_contact_import(struct kz_call *call)
+{
+    forward_for_staff(call, "import");
+}
+
+void kz_post_look(struct kz_call *call)
+{
+    forward_for_staff(call, "look");
+}
+
+void kz_get_looks(struct kz_call *call)
+{
+    forward_for_staff(call, "looks");
+}

@@ -1,0 +1,199 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Handlers for the monitoring endpoints /livez, /readyz and /metrics. The reverse proxy is
+ * responsible for hiding /metrics from the public. */
+#include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/api/handlers/public/events.h"
+#include "client/gateway/api/services/notifier_probe.h"
+#include "client/gateway/api/services/population_register.h"
+#include "client/gateway/api/services/pseudonym_readiness.h"
+#include "client/gateway/base/cluster_clock.h"
+#include "client/gateway/witness/submitter.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+static void reply_text(struct kz_call *call, unsigned status, const char *text)
+{
+    kz_reply_bytes(call,
+                   &(struct kz_http_response){.status = status,
+                                              .type = "text/plain; version=0.0.4; charset=utf-8",
+                                              .headers = "Cache-Control: no-store\r\n",
+                                              .body = text,
+                                              .size = strlen(text)});
+}
+
+void kz_get_livez(struct kz_call *call)
+{
+    reply_text(call, 200, "alive\n");
+}
+
+/* Responds to /readyz for a gateway whose mirror and clock are in order. */
+static void reply_pseudonym_readiness(struct kz_call *call)
+{
+    const struct kz_pseudonym_readiness *readiness = call->gateway->pseudonym_readiness;
+    const char *problem = readiness == NULL ? NULL : kz_pseudonym_readiness_problem(readiness);
+    char text[4096];
+
+    (void)snprintf(text, sizeof text, "%s\n", problem == NULL ? "ready" : problem);
+    reply_text(call, problem == NULL ? 200 : 503, text);
+}
+
+void kz_get_readyz(struct kz_call *call)
+{
+    const struct kz_gateway *gateway = call->gateway;
+    const char *reason = NULL;
+
+    if (gateway->is_stopping) {
+        reply_text(call, 503, "stopping\n");
+    } else if (kz_mirror_stopped(gateway->mirror, &reason) != KZ_OK ||
+               kz_mirror_cluster_mismatch(gateway->mirror, &reason) != KZ_OK) {
+        reply_text(call, 503, reason);
+    } else if (!kz_mirror_is_current(gateway->mirror)) {
+        reply_text(
+            call, 503,
+            "the mirror of the ledger is not current yet; see `journalctl -u kezek-gateway`\n");
+    } else if (!kz_cluster_clock_is_known(gateway->clock)) {
+        reply_text(call, 503, "no node has reported its time yet\n");
+    } else {
+        reply_pseudonym_readiness(call);
+    }
+}
+
+static void write_metric(FILE *out, const char *name, const char *type, const char *help,
+                         uint64_t value)
+{
+    (void)fprintf(out, "# HELP %s %s\n# TYPE %s %s\n%s %" PRIu64 "\n", name, help, name, type, name,
+                  value);
+}
+
+static void write_local_services(FILE *out, const struct kz_gateway *gateway)
+{
+    const struct kz_pseudonym_readiness *readiness = gateway->pseudonym_readiness;
+
+    if (readiness != NULL)
+        write_metric(
+            out, "kezek_gateway_pseudonyms_ready", "gauge",
+            "1 if the pseudonym server responds and has the keys that the ledger records. If "
+            "0, nobody can apply, and /readyz gives the reason.",
+            kz_pseudonym_readiness_problem(readiness) == NULL);
+    if (gateway->notifier_probe == NULL) return;
+    write_metric(out, "kezek_gateway_notifier_up", "gauge",
+                 "1 if the notifier responds, otherwise 0. Present only with the option messages.",
+                 kz_notifier_probe_is_up(gateway->notifier_probe));
+    (void)fputs(kz_notifier_probe_metrics(gateway->notifier_probe), out);
+}
+
+static void write_population(FILE *out, const struct kz_population_metrics *metrics)
+{
+    static const char *const results[KZ_POPULATION_RESULT_END] = {
+        [KZ_POPULATION_CONFIRMED] = "confirmed",   [KZ_POPULATION_REFUSED] = "refused",
+        [KZ_POPULATION_LIMITED] = "limited",       [KZ_POPULATION_FAILED] = "failed",
+        [KZ_POPULATION_OVERLOADED] = "overloaded", [KZ_POPULATION_NO_PARENT] = "no_parent",
+    };
+    const char *name = "kezek_gateway_population_checks_total";
+
+    write_metric(out, "kezek_gateway_population_register_up", "gauge",
+                 "0 if the last run of the population register's program gave no answer, otherwise "
+                 "1. Present only with the option population-program.",
+                 metrics->is_up);
+    (void)fprintf(out,
+                  "# HELP %s Checks in the population register by result. After failed, overloaded "
+                  "and no_parent, the application is accepted unchecked.\n# TYPE %s counter\n",
+                  name, name);
+    for (unsigned i = 0; i < KZ_POPULATION_RESULT_END; i++)
+        (void)fprintf(out, "%s{result=\"%s\"} %" PRIu64 "\n", name, results[i],
+                      metrics->results[i]);
+}
+
+static void write_witness_gauge(FILE *out, const char *name, const char *help,
+                                const struct kz_submitter *submitter,
+                                uint64_t (*value_of)(const struct kz_witness *witness))
+{
+    unsigned count = 0;
+    const struct kz_witness *witnesses = kz_submitter_witnesses(submitter, &count);
+
+    if (count > 0) (void)fprintf(out, "# HELP %s %s\n# TYPE %s gauge\n", name, help, name);
+    /* A witness's name has no character that a label would have to escape. */
+    for (unsigned i = 0; i < count; i++)
+        (void)fprintf(out, "%s{witness=\"%s\"} %" PRIu64 "\n", name, witnesses[i].key.name,
+                      value_of(&witnesses[i]));
+}
+
+static uint64_t silence_of(const struct kz_witness *witness)
+{
+    return (uint64_t)kz_witness_silent_s(witness, time(NULL));
+}
+
+static uint64_t fork_of(const struct kz_witness *witness)
+{
+    return witness->state == KZ_WITNESS_FORK;
+}
+
+static uint64_t cosigned_size_of(const struct kz_witness *witness)
+{
+    return witness->cosigned_size;
+}
+
+static void write_witnesses(FILE *out, const struct kz_submitter *submitter)
+{
+    write_witness_gauge(out, "kezek_gateway_witness_silent_seconds",
+                        "Time since the witness last cosigned, or since it was configured. Present "
+                        "only with the option witness.",
+                        submitter, silence_of);
+    write_witness_gauge(
+        out, "kezek_gateway_witness_fork",
+        "1 if the witness has seen a history that this ledger does not continue, otherwise 0.",
+        submitter, fork_of);
+    write_witness_gauge(out, "kezek_gateway_witness_size",
+                        "Number of entries that the witness last cosigned.", submitter,
+                        cosigned_size_of);
+}
+
+void kz_get_metrics(struct kz_call *call)
+{
+    const struct kz_gateway *gateway = call->gateway;
+    const struct kz_http_metrics *http = kz_http_server_metrics(gateway->server);
+    const char *name = "kezek_gateway_answers_total";
+    char *text = NULL;
+    size_t size = 0;
+    FILE *out = open_memstream(&text, &size);
+
+    if (out == NULL) {
+        reply_text(call, 503, "out of memory\n");
+        return;
+    }
+    write_metric(out, "kezek_gateway_connections", "gauge", "Open connections.", http->open);
+    write_metric(out, "kezek_gateway_listeners", "gauge",
+                 "Open connections that are event streams.", http->listeners);
+    write_metric(out, "kezek_gateway_event_updates_total", "counter",
+                 "Lists of free places and positions that were computed for event streams.",
+                 kz_events_update_count(gateway->events));
+    write_metric(out, "kezek_gateway_connections_refused_total", "counter",
+                 "Connections refused because a connection limit was reached.", http->refused);
+    write_metric(out, "kezek_gateway_connections_timed_out_total", "counter",
+                 "Connections closed because the client was too slow.", http->timed_out);
+    (void)fprintf(out, "# HELP %s HTTP responses by status class.\n# TYPE %s counter\n", name,
+                  name);
+    for (unsigned i = 2; i < 6; i++)
+        (void)fprintf(out, "%s{status=\"%uxx\"} %" PRIu64 "\n", name, i, http->responses[i]);
+    write_metric(out, "kezek_gateway_applied_index", "gauge",
+                 "Index of the last entry that the gateway's mirror has applied.",
+                 kz_mirror_applied(gateway->mirror));
+    write_metric(out, "kezek_gateway_current", "gauge",
+                 "1 if the gateway's mirror is up to date with the cluster, otherwise 0.",
+                 kz_mirror_is_current(gateway->mirror));
+    write_metric(
+        out, "kezek_gateway_disk_errors_total", "counter",
+        "Failed reads, writes and syncs in the data directory that did not stop the gateway.",
+        kz_mirror_disk_error_count(gateway->mirror));
+    write_local_services(out, gateway);
+    if (gateway->population != NULL)
+        write_population(out, kz_population_metrics(gateway->population));
+    if (gateway->submitter != NULL) write_witnesses(out, gateway->submitter);
+    (void)fclose(out);
+    reply_text(call, 200, text);
+    free(text);
+}

@@ -1,0 +1,274 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Handles GET /checkpoint, GET /tile/... and GET /api/v1/applications/N/proof. */
+#include "client/gateway/api/handlers/public/proofs.h"
+
+#include "client/gateway/api/call/authentication.h"
+#include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/witness/submitter.h"
+#include "log/tlog_tiles.h"
+#include "statemachine/base/allocator.h"
+#include "statemachine/base/assert.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define READ_SIZE 4096
+
+/* A tile of the Merkle tree can be cached forever. Its URL includes the number of hashes in it, so
+ * a tile that grows gets a new URL. */
+#define CACHE_FOREVER "Cache-Control: max-age=31536000, immutable\r\n"
+
+/* ---- Checkpoints ---- */
+
+/* The last result is cached, because nearly all calls ask for the same entry: the last one that the
+ * latest checkpoint covers. */
+int64_t kz_proofs_time_of(struct kz_gateway *gateway, uint64_t index)
+{
+    struct kz_log *log = kz_mirror_log(gateway->mirror);
+    struct kz_batch *batch = NULL;
+    struct kz_error error;
+    uint32_t size = 0;
+
+    if (index == 0) return 0; /* No checkpoint has been signed yet. */
+    if (gateway->cached_entry_index == index) return gateway->cached_entry_time;
+    enum kz_status status = kz_log_read(log, index, 1, READ_SIZE, &batch, &error);
+    if (status != KZ_OK) {
+        /* KZ_NOT_FOUND only means that the entry is not on disk yet, so it is not a disk error. */
+        if (status != KZ_NOT_FOUND) kz_mirror_note_disk_error(gateway->mirror, &error);
+        return 0;
+    }
+    gateway->cached_entry_time = kz_record_time(kz_batch_record(batch, 0, &size));
+    gateway->cached_entry_index = index;
+    kz_batch_release(batch);
+    return gateway->cached_entry_time;
+}
+
+uint64_t kz_proofs_last_covered(struct kz_gateway *gateway, const struct kz_application_view *view,
+                                int64_t *out_time)
+{
+    const struct kz_verified_checkpoint *verified =
+        view->state == KZ_WAITING ? kz_mirror_positions_checkpoint(gateway->mirror)
+                                  : kz_mirror_checkpoint(gateway->mirror);
+    uint64_t at = verified->checkpoint.at;
+
+    if (verified->entry == 0 || at < view->number) return 0;
+    *out_time = kz_proofs_time_of(gateway, at);
+    return *out_time == 0 ? 0 : at;
+}
+
+void kz_get_checkpoint(struct kz_call *call)
+{
+    const struct kz_verified_checkpoint *verified = kz_mirror_checkpoint(call->gateway->mirror);
+    char text[KZ_SIGNED_CHECKPOINT_SIZE];
+
+    if (verified->entry == 0) {
+        kz_reply_error(call, "busy", "the nodes have not signed a checkpoint yet");
+        return;
+    }
+    size_t size = kz_signed_checkpoint_format(verified->cluster, &verified->checkpoint, text);
+    kz_reply_bytes(call, &(struct kz_http_response){.status = 200,
+                                                    .type = "text/plain; charset=utf-8",
+                                                    .headers = "Cache-Control: max-age=1\r\n",
+                                                    .body = text,
+                                                    .size = size});
+}
+
+/* ---- Tiles ---- */
+
+/* Returns true if CALL may read complete entries, which contain children's pseudonyms. */
+static bool may_read_entries(const struct kz_call *call)
+{
+    return call->gateway->has_public_entries || kz_auth_has_role(call, KZ_AUDITOR, 0, 0);
+}
+
+static void reply_tile(struct kz_call *call, enum kz_status status, const void *bytes, size_t size)
+{
+    if (status == KZ_NOT_FOUND) {
+        kz_reply_error(call, "not_found", "the ledger has no such tile yet");
+    } else if (status != KZ_OK) {
+        kz_reply_error(call, "busy", "cannot read the gateway's mirror of the ledger");
+    } else {
+        kz_reply_bytes(call, &(struct kz_http_response){.status = 200,
+                                                        .type = "application/octet-stream",
+                                                        .headers = CACHE_FOREVER,
+                                                        .body = bytes,
+                                                        .size = size});
+    }
+}
+
+static void reply_bundle(struct kz_call *call, const struct kz_tile *tile)
+{
+    struct kz_log *log = kz_mirror_log(call->gateway->mirror);
+    uint8_t *bytes = kz_allocator_system.allocate(NULL, KZ_BUNDLE_SIZE_MAX);
+    size_t size = 0;
+    enum kz_status status = kz_tlog_bundle(log, tile, bytes, &size, NULL);
+
+    reply_tile(call, status, bytes, size);
+    free(bytes);
+}
+
+void kz_get_tile(struct kz_call *call)
+{
+    const struct kz_mirror *mirror = call->gateway->mirror;
+    uint8_t hashes[KZ_TILE_WIDTH][KZ_LEAF_HASH_SIZE];
+    struct kz_tile tile;
+
+    if (!kz_tile_parse(call->texts[0], strlen(call->texts[0]), &tile)) {
+        kz_reply_error(call, "not_found",
+                       "the path must be /tile/LEVEL/NNN, as specified by C2SP tlog-tiles");
+    } else if (!tile.is_bundle) {
+        enum kz_status status = kz_tiles_read(kz_mirror_tiles(mirror), &tile, hashes);
+        reply_tile(call, status, hashes, (size_t)tile.width * KZ_LEAF_HASH_SIZE);
+    } else if (!may_read_entries(call)) {
+        kz_reply_error(
+            call, call->principal.is_staff ? "not_allowed" : "unauthorized",
+            "only auditors may read complete entries; send Authorization: Staff followed by a JWS");
+    } else {
+        reply_bundle(call, &tile);
+    }
+}
+
+/* ---- Proofs ---- */
+
+/* Extracts two numbers from the proof TEXT, whose format is in client/replay/proof/proof_text.h.
+ * - OUT_POSITION receives the queue position that TEXT proves. It is 0 if TEXT proves a ledger
+ *   entry instead of a position.
+ * - OUT_LAST_INDEX receives the index of the last entry that the signed checkpoint in TEXT covers.
+ *   This index is on the line after the cluster id. */
+static bool read_proof(const char *text, uint64_t *out_position, uint64_t *out_last_index)
+{
+    const char *line = strchr(text, '\n');
+    const char *position = line == NULL ? NULL : strchr(line, ' ');
+    const char *checkpoint = strstr(text, "\nkezek/");
+    const char *at = checkpoint == NULL ? NULL : strchr(checkpoint + 1, '\n');
+
+    if (position == NULL || at == NULL) return false;
+    *out_position = strtoull(position, NULL, 10);
+    *out_last_index = strtoull(at, NULL, 10);
+    return true;
+}
+
+static void find_call(void *context, const struct kz_step *step, const struct kz_move *move)
+{
+    uint32_t *index = context;
+
+    if (move->cause == KZ_CAUSE_OWN_CALLED) *index = step->index;
+}
+
+/* Appends a witness link to the proof TEXT, if witnesses have cosigned the entries of its
+ * checkpoint. A proof is valid without one. */
+static void append_link(const struct kz_gateway *gateway, char text[static KZ_PROOF_TEXT_SIZE])
+{
+    struct kz_witness_link link;
+    uint64_t position = 0;
+    uint64_t at = 0;
+    size_t size = strlen(text);
+
+    KZ_ASSERT(size + KZ_WITNESS_LINK_SIZE <= KZ_PROOF_TEXT_SIZE);
+    if (gateway->submitter != NULL && read_proof(text, &position, &at) &&
+        kz_submitter_link(gateway->submitter, at, &link) == KZ_OK)
+        (void)kz_witness_link_format(&link, text + size);
+}
+
+/* Writes a proof of the entry INDEX. It prefers the witnessed checkpoint to the last one, which in
+ * a busy cluster is always too new to be witnessed. */
+static enum kz_status prove_entry(const struct kz_gateway *gateway, uint64_t index,
+                                  char out_text[static KZ_PROOF_TEXT_SIZE])
+{
+    struct kz_mirror *mirror = gateway->mirror;
+    const struct kz_published_note *note =
+        gateway->submitter == NULL ? NULL : kz_submitter_published(gateway->submitter);
+
+    if (note == NULL || note->checkpoint.count == 0 || index > note->source.checkpoint.at)
+        return kz_mirror_prove_entry(mirror, index, out_text, NULL);
+    return kz_prove_entry(kz_mirror_log(mirror), kz_mirror_tiles(mirror), note->source.cluster,
+                          &note->source.checkpoint, index, out_text, NULL);
+}
+
+/* Writes a proof of the queue position of the application VIEW. When it is a family's turn to
+ * choose a place (state KZ_CALLED), its application has no position any more. In that case, the
+ * function instead proves the ledger entry that gave the family its turn. */
+static enum kz_status prove(const struct kz_gateway *gateway,
+                            const struct kz_application_view *view,
+                            char out_text[static KZ_PROOF_TEXT_SIZE])
+{
+    const struct kz_mirror *mirror = gateway->mirror;
+    uint32_t call = 0;
+    enum kz_status status = kz_mirror_prove_position(mirror, view->number, out_text, NULL);
+
+    if (status == KZ_OK || view->state != KZ_CALLED) return status;
+    (void)kz_mirror_explain(mirror, view->number, find_call, &call);
+    return prove_entry(gateway, call, out_text);
+}
+
+/* Returns the time of entry INDEX in TERRITORY's local time, or JSON null if it cannot be read. */
+static json_t *instant_of(const struct kz_call *call, uint64_t index, uint32_t territory)
+{
+    const struct kz_view view = kz_call_view(call);
+    int64_t time = kz_proofs_time_of(call->gateway, index);
+    struct kz_local local;
+
+    if (time == 0 || !kz_local_read(&view, territory, &local)) return json_null();
+    return kz_json_instant(&local, time);
+}
+
+/* Sends the error response for an application that has no proof. Proofs are based on signed
+ * checkpoints. In the states KZ_WAITING and KZ_CALLED, the next checkpoint will provide a proof.
+ * The error is then `busy`, and includes the time of the latest checkpoint. In any other state, the
+ * error is `wrong_state`. */
+static void refuse_proof(struct kz_call *call, const struct kz_application_view *view)
+{
+    struct kz_gateway *gateway = call->gateway;
+    const struct kz_verified_checkpoint *last =
+        view->state == KZ_CALLED ? kz_mirror_checkpoint(gateway->mirror)
+                                 : kz_mirror_positions_checkpoint(gateway->mirror);
+
+    if (view->state != KZ_CALLED && view->state != KZ_WAITING) {
+        kz_reply_error(call, "wrong_state",
+                       "the application was not waiting when the last checkpoint was signed");
+        return;
+    }
+    kz_reply_problem(call,
+                     &(struct kz_problem){.code = "busy",
+                                          .detail = "the nodes have not signed this position yet",
+                                          .at = kz_proofs_time_of(gateway, last->checkpoint.at),
+                                          .territory = view->queue.territory});
+}
+
+void kz_get_proof(struct kz_call *call)
+{
+    struct kz_gateway *gateway = call->gateway;
+    const struct kz_machine *machine = kz_mirror_machine(gateway->mirror);
+    uint64_t number = call->numbers[0];
+    struct kz_application_view view;
+    char text[KZ_PROOF_TEXT_SIZE];
+    uint64_t position = 0;
+    uint64_t at = 0;
+
+    if (!kz_machine_application(machine, number, &view)) {
+        kz_reply_error(call, "unknown_application", NULL);
+        return;
+    }
+    if (kz_mirror_checkpoint(gateway->mirror)->entry == 0) {
+        kz_reply_error(call, "busy", "the nodes have not signed a checkpoint yet");
+        return;
+    }
+    if (prove(gateway, &view, text) != KZ_OK || !read_proof(text, &position, &at)) {
+        refuse_proof(call, &view);
+        return;
+    }
+    append_link(gateway, text);
+    json_t *time = instant_of(call, at, view.queue.territory);
+    json_t *response =
+        json_pack("{sI sI sI so ss}", "application", (json_int_t)number, "position",
+                  (json_int_t)position, "at", (json_int_t)at, "time", time, "proof", text);
+    if (!kz_auth_may_see_private(call, number)) {
+        kz_reply_public(call, response);
+        return;
+    }
+    if (prove_entry(gateway, number, text) == KZ_OK) {
+        append_link(gateway, text);
+        (void)json_object_set_new(response, "entry", json_string(text));
+    }
+    kz_reply(call, 200, response);
+}

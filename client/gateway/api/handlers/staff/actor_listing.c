@@ -1,0 +1,283 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The handler of GET /api/v1/actors, which lists actors for an administrator. With one of its
+ * parameters it returns a page of the matching actors, with their names. A page reads every actor
+ * once, but builds JSON only for its own rows. */
+#include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/api/operations/actor_last_activity.h"
+#include "client/gateway/views/staff/actor_search.h"
+#include "client/gateway/views/staff/actors.h"
+#include "statemachine/base/hex.h"
+#include "statemachine/base/infallible_allocation.h"
+#include "statemachine/record/date.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define PAGE_ROWS_DEFAULT 50
+#define PAGE_ROWS_MAX     1000
+
+struct actor_query {
+    bool is_paged;
+    char text[KZ_TERRITORY_TEXT_SIZE];
+    bool has_role;
+    uint8_t role;
+    bool has_key;
+    uint8_t key_hash[KZ_HASH_SIZE];
+    int64_t first; /* The position of the page's first row, counted from 1. */
+    int64_t limit;
+};
+
+/* The territories that a key administers, in ascending order. The territory 0 means all. */
+struct administered {
+    uint32_t *territories;
+    size_t count;
+};
+
+struct actor_match {
+    uint32_t ordinal;
+    uint32_t score;
+    int64_t removed_at; /* It is 0 for an actor that has a role. */
+};
+
+struct actor_matches {
+    struct actor_match *items;
+    uint32_t count;
+    size_t total; /* The number of actors that an empty search of the same list would find. */
+};
+
+/* ---- The request ---- */
+
+/* Returns NULL on success, or an error message. */
+static const char *read_query(const struct kz_http_request *request, struct actor_query *out)
+{
+    static const char *const names[] = {"text", "role", "key_hash", "first", "limit"};
+    char value[KZ_HTTP_HEAD_SIZE_MAX];
+
+    *out = (struct actor_query){.first = 1, .limit = PAGE_ROWS_DEFAULT};
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
+        if (kz_http_request_field(request, names[i], value, sizeof value)) out->is_paged = true;
+    if (!kz_http_query_text(request->query, "text", out->text, sizeof out->text))
+        return "text: must be at most 255 bytes of percent-encoded, printable UTF-8";
+    out->has_role = kz_http_request_field(request, "role", value, sizeof value);
+    if (out->has_role && !kz_enum_name_find(&kz_role_names, value, strlen(value), &out->role))
+        return "role: must be administrator, clerk, kindergarten, portal, auditor, operator or "
+               "none";
+    out->has_key = kz_http_request_field(request, "key_hash", value, sizeof value);
+    if (out->has_key && !kz_hex_read(value, out->key_hash, KZ_HASH_SIZE))
+        return "key_hash: must be 64 hexadecimal digits";
+    if (!kz_http_query_number(request->query, "first", 1, UINT32_MAX, &out->first))
+        return "first: must be 1 or the value of `next` in the previous page";
+    if (!kz_http_query_number(request->query, "limit", 1, PAGE_ROWS_MAX, &out->limit))
+        return "limit: must be between 1 and 1000";
+    return NULL;
+}
+
+static int compare_numbers(const void *left_number, const void *right_number)
+{
+    uint32_t left = *(const uint32_t *)left_number;
+    uint32_t right = *(const uint32_t *)right_number;
+
+    return (left > right) - (left < right);
+}
+
+/* The caller frees `territories`. */
+static struct administered find_administered(const struct kz_call *call)
+{
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
+    struct kz_actor_fields actor = {.number = 0};
+    struct administered own = {.count = 0};
+
+    while (kz_machine_next_actor_of_key(machine, call->principal.key_hash, actor.number, &actor)) {
+        if (actor.role != KZ_ADMINISTRATOR) continue;
+        own.territories =
+            kz_alloc_resize(own.territories, (own.count + 1) * sizeof *own.territories);
+        own.territories[own.count++] = actor.territory;
+    }
+    if (own.count > 1) qsort(own.territories, own.count, sizeof *own.territories, compare_numbers);
+    return own;
+}
+
+static bool administers(const struct administered *own, uint32_t territory)
+{
+    return own->territories[0] == 0 || bsearch(&territory, own->territories, own->count,
+                                               sizeof territory, compare_numbers) != NULL;
+}
+
+/* ---- Rows ---- */
+
+/* Returns the time of the actor's registration or last change, and in OUT_LAST that of the last
+ * entry that it wrote. An entry that is not on disk yet is very recent. */
+static int64_t read_times(const struct kz_call *call, const struct kz_view *view, uint32_t number,
+                          int64_t *out_last)
+{
+    int64_t since = 0;
+
+    kz_actor_activity_get(call->gateway->devices, number, &since, out_last);
+    return since == 0 ? view->now : since;
+}
+
+/* Converts TIME to a local date of TERRITORY or, if that is 0, of the first territory. Returns JSON
+ * null if TIME is 0. */
+static json_t *day_of(const struct kz_view *view, uint32_t territory, int64_t time)
+{
+    struct kz_territory_fields fields = {.territory = 0};
+    struct kz_policy_fields policy;
+    int32_t minutes = 0;
+
+    if (time == 0) return json_null();
+    if (territory == 0) {
+        (void)kz_machine_territory_at(view->machine, 1, &fields, &policy);
+    } else {
+        (void)kz_machine_territory(view->machine, territory, &fields, &policy);
+    }
+    return kz_json_date(kz_date_at(time, fields.utc_offset_minutes, &minutes));
+}
+
+static json_t *describe(const struct kz_call *call, const struct kz_view *view,
+                        const struct kz_actor_fields *actor)
+{
+    json_t *row = kz_view_actor(actor);
+    int64_t last = 0;
+    int64_t since = read_times(call, view, actor->number, &last);
+
+    kz_view_add_other_roles(view, actor, row);
+    (void)json_object_set_new(row, "since", day_of(view, actor->territory, since));
+    (void)json_object_set_new(row, "last_entry", day_of(view, actor->territory, last));
+    return row;
+}
+
+/* ---- Lists ---- */
+
+/* Lists the actors of TERRITORY, or all actors if it is 0. */
+static json_t *list_whole(const struct kz_call *call, const struct kz_view *view,
+                          uint32_t territory)
+{
+    struct kz_actor_fields actor;
+    json_t *rows = json_array();
+
+    for (uint32_t ordinal = 1; kz_machine_actor_at(view->machine, ordinal, &actor); ordinal++)
+        if (territory == 0 || actor.territory == territory)
+            (void)json_array_append_new(rows, describe(call, view, &actor));
+    return json_pack("{so}", "actors", rows);
+}
+
+/* The best match comes first, then the latest removal, and then the earliest registration. */
+static int compare_matches(const void *left_match, const void *right_match)
+{
+    const struct actor_match *left = left_match;
+    const struct actor_match *right = right_match;
+
+    if (left->score != right->score) return left->score > right->score ? -1 : 1;
+    if (left->removed_at != right->removed_at) return left->removed_at > right->removed_at ? -1 : 1;
+    return compare_numbers(&left->ordinal, &right->ordinal);
+}
+
+static bool passes_filters(const struct actor_query *query, const struct kz_actor_fields *actor)
+{
+    return (!query->has_role || actor->role == query->role) &&
+           (!query->has_key || memcmp(actor->key_hash, query->key_hash, KZ_HASH_SIZE) == 0);
+}
+
+/* Returns the matches in order. The caller frees `items`. */
+static struct actor_matches find_matches(const struct kz_call *call, const struct kz_view *view,
+                                         const struct administered *own,
+                                         const struct actor_query *query)
+{
+    struct kz_actor_search *search =
+        kz_actor_search_create(view, call->gateway->territory_index, query->text);
+    bool wants_removed = query->has_role && query->role == KZ_ROLE_NONE;
+    struct actor_matches matches = {.count = 0};
+    struct kz_actor_fields actor;
+    uint32_t capacity = 0;
+    int64_t last = 0;
+
+    for (uint32_t ordinal = 1; kz_machine_actor_at(view->machine, ordinal, &actor); ordinal++) {
+        if ((actor.role == KZ_ROLE_NONE) != wants_removed || !administers(own, actor.territory))
+            continue;
+        matches.total++;
+        uint32_t score = passes_filters(query, &actor) ? kz_actor_search_score(search, &actor) : 0;
+        if (score == 0) continue;
+        matches.items =
+            kz_alloc_reserve(matches.items, matches.count, &capacity, sizeof *matches.items);
+        matches.items[matches.count++] = (struct actor_match){
+            ordinal, score, wants_removed ? read_times(call, view, actor.number, &last) : 0};
+    }
+    kz_actor_search_destroy(search);
+    if (matches.count > 1)
+        qsort(matches.items, matches.count, sizeof *matches.items, compare_matches);
+    return matches;
+}
+
+static json_t *list_page(const struct kz_call *call, const struct kz_view *view,
+                         const struct administered *own, const struct actor_query *query)
+{
+    struct actor_matches matches = find_matches(call, view, own, query);
+    int64_t count = (int64_t)matches.count;
+    int64_t next = query->first + query->limit;
+    json_t *rows = json_array();
+
+    for (size_t i = (size_t)query->first - 1; i < matches.count && i < (size_t)next - 1; i++) {
+        struct kz_actor_fields actor;
+        bool exists = kz_machine_actor_at(view->machine, matches.items[i].ordinal, &actor);
+        KZ_ASSERT(exists);
+        json_t *row = describe(call, view, &actor);
+        kz_view_add_kindergarten_name(view, &actor, row);
+        kz_view_add_territory_names(view, &actor, row);
+        (void)json_array_append_new(rows, row);
+    }
+    free(matches.items);
+    kz_view_mark_ambiguous_territories(view, call->gateway->territory_index, rows);
+    return json_pack("{sI sI so so}", "total", (json_int_t)matches.total, "count",
+                     (json_int_t)count, "next", next <= count ? json_integer(next) : json_null(),
+                     "actors", rows);
+}
+
+/* ---- The endpoint ---- */
+
+/* Returns true if CALL is a valid request of an administrator. Otherwise sends an error response.
+ * After success, the caller frees the territories of OUT_OWN. */
+static bool read_request(struct kz_call *call, struct administered *out_own,
+                         struct actor_query *out_query)
+{
+    if (!call->principal.is_staff) {
+        kz_reply_error(call, "unauthorized", "Authorization: Staff followed by a JWS is required");
+        return false;
+    }
+    *out_own = find_administered(call);
+    const char *failure = read_query(call->request, out_query);
+    if (out_own->count > 0 && failure == NULL) return true;
+    if (out_own->count == 0) {
+        kz_reply_error(call, "not_allowed", "only administrators may use this endpoint");
+    } else {
+        kz_reply_error(call, "invalid", failure);
+    }
+    free(out_own->territories);
+    return false;
+}
+
+/* The request is read again, because the administrator may have been removed during the scan. */
+static void reply_actors(struct kz_call *call)
+{
+    const struct kz_view view = kz_call_view(call);
+    struct administered own;
+    struct actor_query query;
+
+    if (!read_request(call, &own, &query)) return;
+    json_t *response = json_pack("{sI sI}", "index", (json_int_t)kz_machine_applied(view.machine),
+                                 "next_number", (json_int_t)kz_view_next_actor_number(&view));
+    (void)json_object_update_new(response, query.is_paged
+                                               ? list_page(call, &view, &own, &query)
+                                               : list_whole(call, &view, own.territories[0]));
+    free(own.territories);
+    kz_reply(call, 200, response);
+}
+
+void kz_get_actors(struct kz_call *call)
+{
+    struct administered own;
+    struct actor_query query;
+
+    if (!read_request(call, &own, &query)) return;
+    free(own.territories);
+    kz_actor_activity_scan(call, reply_actors);
+}

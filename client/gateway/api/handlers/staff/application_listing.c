@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The handler of GET /api/v1/territories/T/applications, which lists a territory's applications for
+ * its administrators. A page has a bounded cost, however large the cluster is. It can therefore be
+ * empty although more pages follow. */
+#include "client/gateway/api/call/authentication.h"
+#include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/api/territory_access.h"
+#include "client/gateway/views/applications/ending.h"
+#include "statemachine/base/assert.h"
+#include "statemachine/base/hex.h"
+
+#include <string.h>
+
+#define PAGE_ROWS_MAX     1000
+#define PAGE_EXAMINED_MAX 250000 /* The applications of the territory that one page examines. */
+
+/* Fills SEARCH from the query. Returns NULL on success, or an error message. */
+static const char *read_search(const struct kz_call *call, struct kz_application_search *search)
+{
+    const char *query = call->request->query;
+    char ended[KZ_HTTP_HEAD_SIZE_MAX] = "false";
+    int64_t from = KZ_BIRTH_YEAR_MIN;
+    int64_t to = KZ_BIRTH_YEAR_MAX;
+    int64_t after = 0;
+
+    if (!kz_http_query_number(query, "born_from", KZ_BIRTH_YEAR_MIN, KZ_BIRTH_YEAR_MAX, &from))
+        return "born_from: must be a year between 2000 and 2199";
+    if (!kz_http_query_number(query, "born_to", from, KZ_BIRTH_YEAR_MAX, &to))
+        return "born_to: must be a year between 2000 and 2199, and not before born_from";
+    if (!kz_http_query_number(query, "after", 0, UINT32_MAX, &after))
+        return "after: must be the value of `next` in the previous page";
+    (void)kz_http_request_field(call->request, "ended", ended, sizeof ended);
+    if (strcmp(ended, "true") != 0 && strcmp(ended, "false") != 0)
+        return "ended: must be true or false";
+    search->born_from = (uint16_t)from;
+    search->born_to = (uint16_t)to;
+    search->after = (uint64_t)after;
+    search->wants_ended = ended[0] == 't';
+    return NULL;
+}
+
+static json_t *number_or_null(uint64_t number)
+{
+    return number == 0 ? json_null() : json_integer((json_int_t)number);
+}
+
+/* Describes a live or attending application with everything that a move to another territory has to
+ * preserve. A transfer is only a flag, so that its members cannot be linked. */
+static json_t *describe_current(const struct kz_machine *machine,
+                                const struct kz_application_view *application)
+{
+    char child[2 * KZ_ID_SIZE + 1];
+    char code[2 * KZ_ID_SIZE + 1];
+    uint8_t secret[KZ_ID_SIZE] = {0};
+    json_t *wishes = json_array();
+
+    (void)kz_machine_secret(machine, application->number, secret);
+    for (unsigned i = 0; i < KZ_WISHES_MAX && application->wishes[i] != 0; i++)
+        (void)json_array_append_new(wishes, json_integer(application->wishes[i]));
+    return json_pack(
+        "{ss ss ss sI sb so so so sb so so}", "child",
+        kz_hex_write(application->child, KZ_ID_SIZE, child), "secret",
+        kz_hex_write(secret, sizeof secret, code), "category",
+        kz_enum_name(&kz_category_names, application->category), "applied_ms",
+        (json_int_t)application->applied_at, "owed", (int)application->owed, "wishes", wishes,
+        "twin", number_or_null(application->twin), "attends", number_or_null(application->attends),
+        "in_transfer", application->destination != 0, "until", kz_json_date(application->until),
+        "paused_until", kz_json_date(application->state == KZ_PAUSED ? application->last_day : 0));
+}
+
+static json_t *describe_ended(const struct kz_call *call, const struct kz_view *view,
+                              const struct kz_application_view *application)
+{
+    struct kz_ending ending = kz_ending_find(view, application);
+    bool may_see = ending.has_same_code || kz_auth_has_role(call, KZ_CLERK, ending.territory, 0);
+
+    return json_pack("{so}", "moved_to", number_or_null(may_see ? ending.successor : 0));
+}
+
+static json_t *describe(const struct kz_call *call, const struct kz_view *view, uint64_t number,
+                        bool has_ended)
+{
+    struct kz_application_view application;
+    bool exists = kz_machine_application(view->machine, number, &application);
+
+    KZ_ASSERT(exists);
+    json_t *row = json_pack("{sI si ss ss}", "application", (json_int_t)number, "birth_year",
+                            (int)application.queue.birth_year, "kind",
+                            kz_enum_name(&kz_kind_names, application.queue.kind), "state",
+                            kz_enum_name(&kz_application_state_names, application.state));
+    (void)json_object_update_new(row, has_ended ? describe_ended(call, view, &application)
+                                                : describe_current(view->machine, &application));
+    return row;
+}
+
+/* Returns the cycle position (R7) of each queue in SEARCH, which determines its order. */
+static json_t *describe_queues(const struct kz_machine *machine,
+                               const struct kz_application_search *search)
+{
+    json_t *list = json_array();
+
+    for (uint16_t year = search->born_from; year <= search->born_to; year++) {
+        for (unsigned kind = 0; kind < KZ_KIND_END; kind++) {
+            struct kz_queue_id id = {search->territory, year, (uint8_t)kind};
+            struct kz_queue_view queue;
+            if (!kz_machine_queue(machine, id, &queue)) continue;
+            (void)json_array_append_new(list, json_pack("{si ss sI}", "birth_year", (int)year,
+                                                        "kind", kz_enum_name(&kz_kind_names, kind),
+                                                        "cycle", (json_int_t)queue.cycle));
+        }
+    }
+    return list;
+}
+
+static json_t *read_page(const struct kz_call *call, const struct kz_application_search *search)
+{
+    const struct kz_view view = kz_call_view(call);
+    uint64_t numbers[PAGE_ROWS_MAX];
+    uint64_t next = 0;
+    uint32_t count =
+        kz_machine_search_applications(view.machine, search, numbers, PAGE_ROWS_MAX, &next);
+    json_t *rows = json_array();
+
+    for (uint32_t i = 0; i < count; i++)
+        (void)json_array_append_new(rows, describe(call, &view, numbers[i], search->wants_ended));
+    return json_pack("{sI so so so}", "index", (json_int_t)kz_machine_applied(view.machine),
+                     "queues", describe_queues(view.machine, search), "applications", rows, "next",
+                     number_or_null(next));
+}
+
+void kz_get_applications(struct kz_call *call)
+{
+    struct kz_application_search search = {.territory = (uint32_t)call->numbers[0],
+                                           .examined_max = PAGE_EXAMINED_MAX};
+
+    if (!kz_territory_access_require(call, call->numbers[0], KZ_ADMINISTRATOR)) return;
+    const char *failure = read_search(call, &search);
+    if (failure != NULL) {
+        kz_reply_error(call, "invalid", failure);
+    } else {
+        kz_reply(call, 200, read_page(call, &search));
+    }
+}

@@ -1,0 +1,240 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The handler of POST /api/v1/territories/T/known. It describes applications so that an import can
+ * compare them with a register, including which of their facts somebody else has changed. */
+#include "client/gateway/api/call/authentication.h"
+#include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/api/state/recent_entries.h"
+#include "statemachine/base/allocator.h"
+#include "statemachine/base/assert.h"
+#include "statemachine/base/hex.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define CHILDREN_MAX 1000
+#define PAGE_MAX     1000
+
+/* The facts of an application that a register can correct. */
+enum fact { FACT_DATE, FACT_CATEGORY, FACT_QUEUE, FACT_PLACE, FACT_END };
+
+struct known {
+    struct kz_application_view view;
+    /* For each fact, the index of the last entry that changed it, or 0. */
+    uint32_t changed_at[FACT_END];
+};
+
+/* Applications in ascending order of their numbers. */
+struct selection {
+    struct known *items;
+    size_t count;
+    size_t capacity;
+};
+
+/* ---- Selecting applications ---- */
+
+static void add(struct selection *selection, const struct kz_application_view *view)
+{
+    if (selection->count == selection->capacity) {
+        selection->capacity = selection->capacity == 0 ? 64 : 2 * selection->capacity;
+        selection->items = realloc(selection->items, selection->capacity * sizeof(struct known));
+        KZ_ASSERT(selection->items != NULL);
+    }
+    selection->items[selection->count++] = (struct known){.view = *view};
+}
+
+/* Reads the first application of CALL's territory whose number is greater than AFTER. */
+static bool read_next(const struct kz_call *call, uint64_t after,
+                      struct kz_application_view *out_view)
+{
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
+
+    if (call->numbers[0] > UINT32_MAX) return false;
+    uint64_t number = kz_machine_next_application_in(machine, (uint32_t)call->numbers[0], after);
+    return number != 0 && kz_machine_application(machine, number, out_view);
+}
+
+static int compare_children(const void *a, const void *b)
+{
+    return memcmp(a, b, KZ_ID_SIZE);
+}
+
+/* Selects all applications of the children in LIST. Returns false if the list is invalid. */
+static bool select_children(const struct kz_call *call, const json_t *list,
+                            struct selection *selection)
+{
+    uint8_t children[CHILDREN_MAX][KZ_ID_SIZE];
+    struct kz_application_view view = {.number = 0};
+    size_t count = json_array_size(list);
+
+    if (count == 0 || count > CHILDREN_MAX) return false;
+    for (size_t i = 0; i < count; i++) {
+        const char *text = json_string_value(json_array_get(list, i));
+        if (text == NULL || !kz_hex_read(text, children[i], KZ_ID_SIZE)) return false;
+    }
+    qsort(children, count, KZ_ID_SIZE, compare_children);
+    while (read_next(call, view.number, &view))
+        if (bsearch(view.child, children, count, KZ_ID_SIZE, compare_children) != NULL)
+            add(selection, &view);
+    return true;
+}
+
+/* Selects a page of the applications after the number AFTER that are live or attend. */
+static void select_page(const struct kz_call *call, uint64_t after, struct selection *selection)
+{
+    struct kz_application_view view = {.number = after};
+
+    while (selection->count < PAGE_MAX && read_next(call, view.number, &view))
+        if (view.attends != 0 || (view.state != KZ_ENROLLED && view.state != KZ_WITHDRAWN))
+            add(selection, &view);
+}
+
+/* ---- Finding the last change of each fact ---- */
+
+/* Returns the fact that STEP changes, or FACT_END for none. */
+static enum fact fact_of(const struct kz_step *step)
+{
+    switch (step->type) {
+    case KZ_REDATE: return FACT_DATE;
+    case KZ_RECLASSIFY: return FACT_CATEGORY;
+    case KZ_CORRECT: return FACT_QUEUE;
+    case KZ_WITHDRAW:
+    case KZ_REINSTATE:
+    case KZ_ATTEND:
+    case KZ_LEAVE:
+    case KZ_ENROL: return FACT_PLACE;
+    default: return FACT_END;
+    }
+}
+
+static int compare_number(const void *number, const void *known)
+{
+    uint64_t one = *(const uint32_t *)number;
+    uint64_t other = ((const struct known *)known)->view.number;
+    return (one > other) - (one < other);
+}
+
+static void scan_history(struct kz_queue_history history, struct selection *selection)
+{
+    for (uint32_t i = 0; i < history.count; i++) {
+        const struct kz_step *step = kz_queue_history_at(history, i);
+        enum fact fact = fact_of(step);
+        if (fact == FACT_END) continue;
+        struct known *known = bsearch(&step->application, selection->items, selection->count,
+                                      sizeof *known, compare_number);
+        if (known != NULL && known->changed_at[fact] < step->index)
+            known->changed_at[fact] = step->index;
+    }
+}
+
+/* An application may have been in any queue of its territory, so the cost is linear in the
+ * territory's history. */
+static void find_changes(const struct kz_call *call, struct selection *selection)
+{
+    const struct kz_change_index *changes = kz_mirror_changes(call->gateway->mirror);
+    struct kz_queue_id queue = {.territory = (uint32_t)call->numbers[0]};
+
+    if (selection->count == 0) return;
+    for (queue.birth_year = KZ_BIRTH_YEAR_MIN; queue.birth_year <= KZ_BIRTH_YEAR_MAX;
+         queue.birth_year++)
+        for (queue.kind = 0; queue.kind < KZ_KIND_END; queue.kind++)
+            scan_history(kz_change_index_history(changes, queue), selection);
+}
+
+/* ---- The response ---- */
+
+static bool read_entry(const struct kz_call *call, uint64_t index, struct kz_entry_summary *out)
+{
+    return kz_recent_read(call->gateway->recent, call->gateway->mirror, index, out, 1) == 1;
+}
+
+/* Returns the names of the facts whose last change no import made, or NULL after a read error. */
+static json_t *describe_changes(const struct kz_call *call, const struct known *known)
+{
+    static const char *const names[FACT_END] = {"date", "category", "queue", "place"};
+    struct kz_entry_summary entry;
+    json_t *changed = json_array();
+
+    for (enum fact fact = 0; fact < FACT_END; fact++) {
+        if (known->changed_at[fact] == 0) continue;
+        if (!read_entry(call, known->changed_at[fact], &entry)) {
+            json_decref(changed);
+            return NULL;
+        }
+        if (!entry.is_by_import) (void)json_array_append_new(changed, json_string(names[fact]));
+    }
+    return changed;
+}
+
+/* Returns NULL after a read error. */
+static json_t *describe(const struct kz_call *call, const struct known *known)
+{
+    const struct kz_application_view *view = &known->view;
+    char child[2 * KZ_ID_SIZE + 1];
+    char code[2 * KZ_ID_SIZE + 1];
+    uint8_t secret[KZ_ID_SIZE] = {0};
+    struct kz_entry_summary first;
+
+    if (!read_entry(call, view->number, &first)) return NULL;
+    json_t *changed = describe_changes(call, known);
+    if (changed == NULL) return NULL;
+    (void)kz_machine_secret(kz_mirror_machine(call->gateway->mirror), view->number, secret);
+    const char *origin = first.is_by_import ? "import" : first.has_applied_at ? "dated" : "new";
+    json_t *attends = view->attends == 0 ? NULL : json_integer(view->attends);
+    return json_pack(
+        "{sI ss ss ss sI ss so* si ss ss so so*}", "application", (json_int_t)view->number, "child",
+        kz_hex_write(view->child, KZ_ID_SIZE, child), "kind",
+        kz_enum_name(&kz_kind_names, view->queue.kind), "state",
+        kz_enum_name(&kz_application_state_names, view->state), "applied_ms",
+        (json_int_t)view->applied_at, "secret", kz_hex_write(secret, sizeof secret, code),
+        "attends", attends, "birth_year", (int)view->queue.birth_year, "category",
+        kz_enum_name(&kz_category_names, view->category), "origin", origin, "changed", changed,
+        "in_transfer", view->transfer == 0 ? NULL : json_true());
+}
+
+/* NEXT is the value of `after` for the next page, or 0 if there is none. */
+static void reply(struct kz_call *call, const struct selection *selection, uint64_t next)
+{
+    json_t *found = json_array();
+
+    for (size_t i = 0; i < selection->count; i++) {
+        json_t *application = describe(call, &selection->items[i]);
+        if (application == NULL) {
+            json_decref(found);
+            kz_reply_error(call, "busy", "cannot read the gateway's mirror of the ledger");
+            return;
+        }
+        (void)json_array_append_new(found, application);
+    }
+    kz_reply(call, 200,
+             json_pack("{so so*}", "applications", found, "next",
+                       next == 0 ? NULL : json_integer((json_int_t)next)));
+}
+
+void kz_post_known(struct kz_call *call)
+{
+    const json_t *after = json_object_get(call->body, "after");
+    const json_t *children = json_object_get(call->body, "child");
+    struct selection selection = {0};
+    uint64_t next = 0;
+
+    if (!kz_auth_has_role(call, KZ_ADMINISTRATOR, (uint32_t)call->numbers[0], 0)) {
+        kz_reply_error(call, call->principal.is_staff ? "not_allowed" : "unauthorized",
+                       "only administrators of this territory may use this endpoint");
+        return;
+    }
+    if (children == NULL && after != NULL) {
+        if (!json_is_integer(after) || json_integer_value(after) < 0) {
+            kz_reply_error(call, "invalid", "after: must be 0 or the number of an application");
+            return;
+        }
+        select_page(call, (uint64_t)json_integer_value(after), &selection);
+        if (selection.count == PAGE_MAX) next = selection.items[PAGE_MAX - 1].view.number;
+    } else if (!select_children(call, children, &selection)) {
+        kz_reply_error(call, "invalid",
+                       "child: must be an array of 1 to 1000 pseudonyms of 32 hexadecimal digits");
+        return;
+    }
+    find_changes(call, &selection);
+    reply(call, &selection, next);
+    free(selection.items);
+}

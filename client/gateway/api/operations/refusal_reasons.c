@@ -1,0 +1,106 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the cause of a refusal that concerns attendance or transfers (R42 to R52). */
+#include "client/gateway/api/operations/refusal_reasons.h"
+
+#include <string.h>
+
+static bool is_zero(const uint8_t evidence[static KZ_ID_SIZE])
+{
+    static const uint8_t zero[KZ_ID_SIZE];
+    return memcmp(evidence, zero, sizeof zero) == 0;
+}
+
+static const char *why_invalid(const struct kz_entry *command,
+                               const struct kz_application_view *application)
+{
+    switch (command->type) {
+    case KZ_WISH:
+        for (unsigned i = 0; i < KZ_WISHES_MAX && application->attends != 0; i++)
+            if (command->wish.kindergartens[i] == application->attends) return "same_kindergarten";
+        return NULL;
+    case KZ_POSTPONE: return "bad_until";
+    case KZ_ATTEND: return is_zero(command->attend.evidence) ? "no_evidence" : NULL;
+    case KZ_IDENTIFY: return is_zero(command->identify.evidence) ? "no_evidence" : NULL;
+    default: return NULL;
+    }
+}
+
+static const char *why_wrong_state(const struct kz_entry *command,
+                                   const struct kz_application_view *application)
+{
+    bool is_member = application->destination != 0;
+
+    if (application->state != KZ_ENROLLED) return NULL;
+    if (application->attends == 0)
+        return command->type == KZ_WISH || command->type == KZ_LEAVE ? "not_attending" : NULL;
+    switch (command->type) {
+    case KZ_WISH: return is_member ? "in_transfer" : "transfers_off";
+    case KZ_LEAVE:
+    case KZ_REINSTATE: return is_member ? "in_transfer" : NULL;
+    case KZ_ATTEND: return "attends_already";
+    case KZ_ENROL: return is_member ? "already_confirmed" : "transfer_ended";
+    case KZ_REVOKE: return is_member ? "not_single" : "transfer_ended";
+    case KZ_DECLINE:
+    case KZ_EXTEND: return is_member ? NULL : "transfer_ended";
+    default: return NULL;
+    }
+}
+
+/* Returns true if R46 makes an application of CHILD in QUEUE a duplicate. */
+static bool has_place(const struct kz_machine *machine, struct kz_queue_id queue,
+                      const uint8_t child[static KZ_ID_SIZE])
+{
+    struct kz_territory_fields territory;
+    struct kz_policy_fields policy;
+
+    return kz_machine_territory(machine, queue.territory, &territory, &policy) &&
+           policy.transfers == KZ_SETTING_ON &&
+           kz_machine_has_place(machine, queue.territory, queue.kind, child);
+}
+
+static const char *why_duplicate(const struct kz_machine *machine, const struct kz_entry *command,
+                                 const struct kz_application_view *application)
+{
+    struct kz_queue_id queue = application->queue;
+    const uint8_t *child = application->child;
+
+    if (command->type == KZ_IDENTIFY) return "child_known";
+    if (command->type == KZ_ATTEND) return "attends_already";
+    /* An attending application that is reinstated is no duplicate of itself. */
+    if (application->attends != 0) return NULL;
+    if (command->type == KZ_CORRECT) queue.kind = command->correct.kind;
+    if (command->type == KZ_APPLICATION) {
+        queue.territory = command->application.territory;
+        queue.kind = command->application.kind;
+        child = command->application.child;
+    }
+    return has_place(machine, queue, child) ? "has_place" : NULL;
+}
+
+static bool lacks_wishes(const struct kz_machine *machine, const struct kz_policy_fields *wanted)
+{
+    struct kz_territory_fields territory;
+    struct kz_policy_fields now;
+
+    if (!kz_machine_territory(machine, wanted->territory, &territory, &now)) return false;
+    uint8_t transfers = wanted->transfers == KZ_SETTING_OMITTED ? now.transfers : wanted->transfers;
+    uint8_t by_wishes = wanted->by_wishes == KZ_SETTING_OMITTED ? now.by_wishes : wanted->by_wishes;
+    return transfers == KZ_SETTING_ON && by_wishes != KZ_SETTING_ON;
+}
+
+const char *kz_refusal_reason(const struct kz_machine *machine, const struct kz_entry *command,
+                              const char *result)
+{
+    struct kz_application_view application = {.number = 0};
+    bool is_invalid = strcmp(result, "invalid") == 0;
+
+    if (command->type == KZ_POLICY)
+        return is_invalid && lacks_wishes(machine, &command->policy) ? "needs_wishes" : NULL;
+    if (command->type != KZ_APPLICATION &&
+        !kz_machine_application(machine, kz_record_application(command), &application))
+        return NULL;
+    if (is_invalid) return why_invalid(command, &application);
+    if (strcmp(result, "wrong_state") == 0) return why_wrong_state(command, &application);
+    if (strcmp(result, "duplicate") == 0) return why_duplicate(machine, command, &application);
+    return NULL;
+}

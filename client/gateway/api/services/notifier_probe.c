@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Probes the notifier with a request for its metrics. An older notifier refuses that request,
+ * which still shows that it is running. */
+#include "client/gateway/api/services/notifier_probe.h"
+
+#include "client/common/process/logger.h"
+#include "statemachine/base/allocator.h"
+
+#include <jansson.h>
+#include <stdlib.h>
+
+#define INTERVAL_MS 1000
+
+struct kz_notifier_probe {
+    uv_timer_t timer;
+    struct kz_ipc_client *notifier;
+    json_t *response; /* The last one, or NULL. */
+    bool is_up;
+    bool is_failure_logged;
+};
+
+static void on_timer(uv_timer_t *timer);
+
+static void on_response(void *data, const char *line)
+{
+    struct kz_notifier_probe *probe = data;
+
+    if (uv_is_closing((uv_handle_t *)&probe->timer)) return;
+    json_decref(probe->response);
+    probe->response = line == NULL ? NULL : json_loads(line, 0, NULL);
+    probe->is_up = line != NULL;
+    if (probe->is_up && probe->is_failure_logged) kz_logger_write(KZ_LEVEL_INFO, "notifier_up");
+    if (!probe->is_up && !probe->is_failure_logged)
+        kz_logger_write(KZ_LEVEL_WARNING,
+                        "notifier_down reason=the notifier %s; see `systemctl status "
+                        "kezek-messages`",
+                        kz_ipc_client_failure(probe->notifier));
+    probe->is_failure_logged = !probe->is_up;
+    (void)uv_timer_start(&probe->timer, on_timer, INTERVAL_MS, 0);
+}
+
+static void on_timer(uv_timer_t *timer)
+{
+    struct kz_notifier_probe *probe = timer->data;
+    kz_ipc_client_send(probe->notifier, KZ_NOTIFIER_METRICS_REQUEST, on_response, probe);
+}
+
+struct kz_notifier_probe *kz_notifier_probe_open(uv_loop_t *loop, struct kz_ipc_client *notifier)
+{
+    struct kz_notifier_probe *probe = kz_allocator_system.allocate(NULL, sizeof *probe);
+
+    probe->notifier = notifier;
+    (void)uv_timer_init(loop, &probe->timer);
+    probe->timer.data = probe;
+    (void)uv_timer_start(&probe->timer, on_timer, 0, 0);
+    return probe;
+}
+
+static void on_closed(uv_handle_t *handle)
+{
+    struct kz_notifier_probe *probe = handle->data;
+
+    json_decref(probe->response);
+    free(probe);
+}
+
+void kz_notifier_probe_close(struct kz_notifier_probe *probe)
+{
+    uv_close((uv_handle_t *)&probe->timer, on_closed);
+}
+
+bool kz_notifier_probe_is_up(const struct kz_notifier_probe *probe)
+{
+    return probe->is_up;
+}
+
+const char *kz_notifier_probe_metrics(const struct kz_notifier_probe *probe)
+{
+    const char *text = json_string_value(json_object_get(probe->response, "metrics"));
+    return text == NULL ? "" : text;
+}

@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The entry point of kezek-gateway. It runs the HTTP server, the pseudonym server (subcommand
+ * `keys`) or the notifier (subcommand `messages`). The subcommand `trial DIR` is internal: the HTTP
+ * server starts it as a child process to run a what-if simulation. */
+#include "client/gateway/program/config_check.h"
+#include "client/gateway/program/service.h"
+#include "client/gateway/pseudonyms/key_file.h"
+#include "client/gateway/pseudonyms/server.h"
+#include "client/gateway/whatif/process.h"
+#include "client/notifier/process.h"
+#include "log/files/standard_streams.h"
+
+#include <string.h>
+
+static enum kz_status print_fingerprint(const char *path, struct kz_error *error)
+{
+    static struct kz_key_file keys;
+    char text[KZ_FINGERPRINT_TEXT_SIZE + 1];
+    enum kz_status status = kz_key_file_read(path, &keys, error);
+
+    if (status == KZ_OK) (void)puts(kz_fingerprint_format(&keys.fingerprint, text));
+    return status;
+}
+
+static int run_keys(const struct kz_gateway_options *options)
+{
+    const char *path = options->pseudonym_keys;
+    struct kz_error error = {.text = ""};
+
+    if (!options->generate && !options->fingerprint)
+        return kz_pseudonym_server_run(options->pseudonyms, path,
+                                       (uint32_t)options->pseudonym_rate);
+    if ((options->generate ? kz_key_file_generate(path, &error)
+                           : print_fingerprint(path, &error)) == KZ_OK)
+        return 0;
+    (void)fprintf(stderr, "kezek-gateway: %s\n", error.text);
+    return 1;
+}
+
+static enum kz_gateway_command read_command(int argc, char *const *argv)
+{
+    if (argc > 1 && strcmp(argv[1], "keys") == 0) return KZ_COMMAND_KEYS;
+    if (argc > 1 && strcmp(argv[1], "messages") == 0) return KZ_COMMAND_MESSAGES;
+    return KZ_COMMAND_SERVE;
+}
+
+/* Reports an error in the options or their files. Exit code 2 means that they are invalid, and
+ * systemd then does not restart the service. An I/O error exits with 1 instead, so that the service
+ * is restarted. */
+static int refuse(const struct kz_error *error)
+{
+    (void)fprintf(stderr, "kezek-gateway: %s\n", error->text);
+    return error->status == KZ_IO ? 1 : 2;
+}
+
+static int run(int argc, char **argv)
+{
+    static struct kz_gateway_options options;
+    struct kz_error error = {.text = ""};
+    enum kz_gateway_command command = read_command(argc, argv);
+    if (argc == 3 && strcmp(argv[1], "trial") == 0) return kz_whatif_process_run(argv[2]);
+    int skipped = command == KZ_COMMAND_SERVE ? 1 : 2;
+
+    if (kz_gateway_options_read(argc - skipped, argv + skipped, command, &options, &error) != KZ_OK)
+        return refuse(&error);
+    if (options.help) {
+        kz_gateway_options_print_help(stdout);
+        return 0;
+    }
+    if (options.version) {
+        (void)puts("kezek-gateway " KZ_VERSION);
+        return 0;
+    }
+    if (options.check_config)
+        return kz_config_check(command, &options, &error) == KZ_OK ? 0 : refuse(&error);
+    if (command == KZ_COMMAND_KEYS) return run_keys(&options);
+    return command == KZ_COMMAND_MESSAGES ? kz_notifier_run(&options) : kz_serve(&options);
+}
+
+int main(int argc, char **argv)
+{
+    kz_streams_ensure_open();
+    return kz_streams_finish("kezek-gateway", run(argc, argv));
+}

@@ -1,0 +1,347 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Starts the gateway's components, reloads its files on SIGHUP, and shuts it down gracefully. */
+#include "client/gateway/program/service.h"
+
+#include "client/common/process/logger.h"
+#include "client/gateway/api/handlers/family/place_claims.h"
+#include "client/gateway/api/handlers/public/events.h"
+#include "client/gateway/api/handlers/staff/overview.h"
+#include "client/gateway/api/operations/actor_last_activity.h"
+#include "client/gateway/api/router.h"
+#include "client/gateway/api/services/notifier_probe.h"
+#include "client/gateway/api/services/population_register.h"
+#include "client/gateway/api/services/pseudonym_readiness.h"
+#include "client/gateway/api/state/family_code_index.h"
+#include "client/gateway/api/state/past_position_cache.h"
+#include "client/gateway/api/state/recent_entries.h"
+#include "client/gateway/api/state/response_cache.h"
+#include "client/gateway/base/cluster_clock.h"
+#include "client/gateway/base/rate_limit.h"
+#include "client/gateway/details/directory.h"
+#include "client/gateway/details/territory_index.h"
+#include "client/gateway/invitations/store.h"
+#include "client/gateway/ipc/client.h"
+#include "client/gateway/program/config_check.h"
+#include "client/gateway/pseudonyms/client.h"
+#include "client/gateway/static_files.h"
+#include "client/gateway/views/queues/demand.h"
+#include "client/gateway/views/queues/wishless_counts.h"
+#include "client/gateway/views/territories/territory_list.h"
+#include "client/gateway/whatif/launcher.h"
+#include "client/gateway/witness/submitter.h"
+#include "client/replay/mirror/libuv_loop_setup.h"
+#include "client/replay/proof/ledger_voters.h"
+
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/resource.h>
+
+struct service {
+    const struct kz_gateway_options *options;
+    uv_loop_t loop;
+    struct kz_gateway gateway;
+    struct kz_key *log_key; /* NULL if there is none. */
+    uv_signal_t signals[3];
+    uv_timer_t stopping;
+    int exit_code;
+};
+
+/* ---- Reloadable files ---- */
+
+/* Loads the portal's files and the contacts file. If either cannot be loaded, its previous version
+ * stays in use. Returns true if both were loaded. */
+static bool read_files(struct service *service)
+{
+    struct kz_gateway *gateway = &service->gateway;
+    const struct kz_gateway_options *options = service->options;
+    struct kz_error error = {.text = ""};
+    struct kz_files *pages = NULL;
+    bool is_loaded = true;
+
+    if (options->pages[0] != '\0') {
+        if (kz_files_open(options->pages, &pages, &error) == KZ_OK) {
+            kz_files_close(gateway->pages);
+            gateway->pages = pages;
+        } else {
+            kz_logger_write(KZ_LEVEL_ERROR, "pages_failed reason=%s", error.text);
+            is_loaded = false;
+        }
+    }
+    return kz_directory_load_file(gateway->directory, options->contacts) && is_loaded;
+}
+
+/* ---- Shutdown ---- */
+
+static void on_closed(void *data)
+{
+    (void)data;
+}
+
+static void close_all(struct service *service)
+{
+    struct kz_gateway *gateway = &service->gateway;
+
+    if (gateway->pseudonyms != NULL) {
+        kz_pseudonym_readiness_close(gateway->pseudonym_readiness);
+        gateway->pseudonym_readiness = NULL; /* The mirror may still deliver entries. */
+        kz_pseudonyms_close(gateway->pseudonyms);
+    }
+    if (gateway->notifier != NULL) {
+        kz_notifier_probe_close(gateway->notifier_probe);
+        kz_ipc_client_close(gateway->notifier);
+    }
+    kz_submitter_close(gateway->submitter);
+    kz_claims_close(gateway->claims);
+    kz_overviews_close(gateway->overviews);
+    kz_events_close(gateway->events);
+    kz_cluster_clock_close(gateway->clock);
+    kz_mirror_close(gateway->mirror, on_closed, NULL);
+    kezek_uv_close(gateway->kezek, NULL, NULL);
+    if (gateway->administrator != NULL) kezek_uv_close(gateway->administrator, NULL, NULL);
+    for (size_t i = 0; i < sizeof service->signals / sizeof service->signals[0]; i++)
+        uv_close((uv_handle_t *)&service->signals[i], NULL);
+    uv_close((uv_handle_t *)&service->stopping, NULL);
+}
+
+/* Polls until all pending responses have been sent, and then closes the remaining components. */
+static void on_stopping(uv_timer_t *timer)
+{
+    struct service *service = timer->data;
+
+    if (!kz_http_server_is_empty(service->gateway.server)) return;
+    (void)uv_timer_stop(timer);
+    close_all(service);
+}
+
+static void on_signal(uv_signal_t *signal, int number)
+{
+    struct service *service = signal->data;
+
+    if (number == SIGHUP) {
+        if (read_files(service)) kz_logger_write(KZ_LEVEL_INFO, "files_read");
+        return;
+    }
+    if (service->gateway.is_stopping) return;
+    service->gateway.is_stopping = true;
+    kz_logger_write(KZ_LEVEL_INFO, "stopping signal=%d", number);
+    kz_http_server_stop(service->gateway.server);
+    kz_population_stop(service->gateway.population);
+    kz_whatif_launcher_stop(service->gateway.whatif);
+    (void)uv_timer_start(&service->stopping, on_stopping, 0, 20);
+}
+
+/* ---- Startup ---- */
+
+static void on_entry(void *context, const struct kz_mirror_entry *entry)
+{
+    struct service *service = context;
+    if (entry->entry->type == KZ_MEMBERSHIP)
+        kz_voter_history_take(&service->gateway.voters, entry->index, &entry->entry->membership);
+    kz_recent_add(service->gateway.recent, kz_mirror_machine(service->gateway.mirror), entry);
+    kz_events_add_entry(service->gateway.events, entry);
+    kz_code_index_update(service->gateway.codes, entry);
+    if (service->gateway.pseudonym_readiness != NULL)
+        kz_pseudonym_readiness_update(service->gateway.pseudonym_readiness, entry);
+}
+
+static void on_event(void *context, enum kz_logger_level level, const char *text)
+{
+    const struct service *service = context;
+    const struct kz_mirror *mirror = service->gateway.mirror;
+
+    kz_logger_write(level, "ledger text=%s", text);
+    if (mirror != NULL && kz_mirror_stopped(mirror, NULL) == KZ_CORRUPT)
+        kz_logger_write(KZ_LEVEL_ERROR,
+                        "ledger_damaged help=stop the gateway, delete %s, and start it "
+                        "again; it will download the ledger from the nodes",
+                        service->options->data);
+}
+
+/* Opens a second libkezek client, which uses the administrator's key from --demo-key. In demo mode,
+ * this client registers visitors' browsers as staff, so that they can try the staff pages. */
+static bool open_administrator(struct service *service, const struct kezek_options *options)
+{
+    struct kezek_options demo_options = *options;
+    struct kezek_error error;
+
+    demo_options.key_file = service->options->demo_key;
+    service->gateway.administrator = kezek_uv_open(&service->loop, &demo_options, &error);
+    if (service->gateway.administrator != NULL) return true;
+    kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
+    return false;
+}
+
+static bool open_cluster(struct service *service)
+{
+    const struct kz_gateway_options *options = service->options;
+    struct kz_gateway *gateway = &service->gateway;
+    struct kezek_error error;
+    struct kz_error mirror_error = {.text = ""};
+    const struct kezek_options client = kz_gateway_client_options(options);
+    struct kz_mirror_options mirror = kz_gateway_mirror_options(options);
+
+    mirror.is_portal = true;
+    mirror.on_entry = on_entry;
+    mirror.on_event = on_event;
+    mirror.context = service;
+    gateway->kezek = kezek_uv_open(&service->loop, &client, &error);
+    if (gateway->kezek == NULL) {
+        kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
+        return false;
+    }
+    if (options->demo_key[0] != '\0' && !open_administrator(service, &client)) return false;
+    if (kz_mirror_open(&service->loop, &mirror, &gateway->mirror, &mirror_error) == KZ_OK &&
+        kz_ledger_voters_read(kz_mirror_log(gateway->mirror), &gateway->voters, &mirror_error) ==
+            KZ_OK)
+        return true;
+    kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", mirror_error.text);
+    return false;
+}
+
+/* Connects to the pseudonym server and the notifier, if they are configured. */
+static void open_local_services(struct kz_gateway *gateway,
+                                const struct kz_gateway_options *options)
+{
+    if (options->pseudonyms[0] != '\0') {
+        gateway->pseudonyms = kz_pseudonyms_open(gateway->loop, options->pseudonyms);
+        gateway->pseudonym_readiness = kz_pseudonym_readiness_open(gateway);
+    }
+    if (options->messages[0] != '\0') {
+        gateway->notifier = kz_ipc_client_open(gateway->loop, options->messages);
+        gateway->notifier_probe = kz_notifier_probe_open(gateway->loop, gateway->notifier);
+    }
+}
+
+static bool listen_for_browsers(struct service *service)
+{
+    struct kz_gateway *gateway = &service->gateway;
+    const struct kz_http_options http = {
+        .loop = &service->loop,
+        .origins = service->options->origins,
+        .trusted_proxies = &service->options->trusted_proxies,
+        .connections_per_address_max = (uint16_t)service->options->connections_per_address,
+        .context = gateway,
+        .on_request = kz_router_dispatch,
+        .on_refused = kz_router_refuse,
+    };
+
+    gateway->server = kz_http_server_create(&http);
+    int failed = kz_http_server_listen(gateway->server,
+                                       (const struct sockaddr *)&service->options->listen.socket);
+    if (failed == 0) {
+        kz_logger_write(KZ_LEVEL_INFO, "listening address=%s port=%u",
+                        service->options->listen.text, kz_http_server_port(gateway->server));
+        return true;
+    }
+    kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=cannot listen on %s: %s%s",
+                    service->options->listen.text, uv_strerror(failed),
+                    failed == UV_EADDRINUSE ? "; choose another port with --listen" : "");
+    return false;
+}
+
+/* Raises the limit on open files to its maximum. The usual default of 1,024 is too low for the
+ * number of connections. */
+static void raise_file_limit(void)
+{
+    struct rlimit limit;
+
+    if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
+    limit.rlim_cur = limit.rlim_max;
+    (void)setrlimit(RLIMIT_NOFILE, &limit);
+}
+
+static void watch_signals(struct service *service)
+{
+    static const int numbers[] = {SIGTERM, SIGINT, SIGHUP};
+
+    for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
+        (void)uv_signal_init(&service->loop, &service->signals[i]);
+        service->signals[i].data = service;
+        (void)uv_signal_start(&service->signals[i], on_signal, numbers[i]);
+    }
+    (void)uv_timer_init(&service->loop, &service->stopping);
+    service->stopping.data = service;
+    (void)signal(SIGPIPE, SIG_IGN);
+}
+
+int kz_serve(const struct kz_gateway_options *options)
+{
+    static struct service service;
+    struct kz_gateway *gateway = &service.gateway;
+    struct kz_error error = {.text = ""};
+
+    if (options->log_key[0] != '\0' &&
+        kz_log_key_read(options->log_key, &service.log_key, &error) != KZ_OK) {
+        kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
+        return error.status == KZ_IO ? 1 : 2;
+    }
+    service.options = options;
+    gateway->is_demo = options->demo;
+    gateway->has_public_entries = options->open_entries;
+    gateway->demo_clock_file = kz_option_or_null(options->demo_clock_file);
+    gateway->cache = kz_cache_create();
+    gateway->directory = kz_directory_create();
+    gateway->past_positions = kz_past_positions_create();
+    gateway->limits = kz_rate_limit_create();
+    kz_rate_limit_set_max(gateway->limits, KZ_LIMIT_PSEUDONYMS,
+                          (uint32_t)options->pseudonyms_a_day);
+    kz_rate_limit_set_max(gateway->limits, KZ_LIMIT_APPLICATIONS_OF_ADDRESS,
+                          (uint32_t)options->applications_an_hour);
+    gateway->territory_index = kz_territory_index_create();
+    for (unsigned i = 0; i < KZ_LANGUAGE_END; i++) {
+        gateway->catalogues[i] = kz_catalogue_open(kz_languages[i]);
+        gateway->territory_lists[i] = kz_territory_list_create();
+    }
+    if (kz_event_loop_init(&service.loop, &error) != KZ_OK) {
+        kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
+        return 1;
+    }
+    gateway->loop = &service.loop;
+    gateway->recent = kz_recent_create();
+    gateway->events = kz_events_create(gateway);
+    gateway->codes = kz_code_index_create();
+    gateway->population = kz_population_create(&service.loop, gateway->limits, options);
+    gateway->whatif = kz_whatif_launcher_create(&service.loop, options->data);
+    watch_signals(&service);
+    raise_file_limit();
+    if (!read_files(&service) || !open_cluster(&service)) return 1;
+    gateway->clock = kz_cluster_clock_open(&service.loop, kezek_uv_client(gateway->kezek));
+    open_local_services(gateway, options);
+    if (service.log_key != NULL)
+        gateway->submitter = kz_submitter_open(&service.loop, options, service.log_key,
+                                               gateway->mirror, kezek_uv_client(gateway->kezek));
+    gateway->claims = kz_claims_create(gateway);
+    gateway->devices = kz_actor_activity_create();
+    gateway->invitations = kz_invitation_store_create(options->data);
+    gateway->wishless = kz_wishless_counts_create(kz_mirror_changes(gateway->mirror));
+    gateway->demand = kz_demand_cache_create(kz_mirror_changes(gateway->mirror));
+    gateway->overviews = kz_overviews_open(&service.loop);
+    if (!listen_for_browsers(&service)) return 1;
+    (void)uv_run(&service.loop, UV_RUN_DEFAULT);
+
+    kz_http_server_destroy(gateway->server);
+    kz_submitter_destroy(gateway->submitter);
+    kz_cache_destroy(gateway->cache);
+    kz_past_positions_destroy(gateway->past_positions);
+    kz_wishless_counts_destroy(gateway->wishless);
+    kz_demand_cache_destroy(gateway->demand);
+    kz_population_destroy(gateway->population);
+    kz_rate_limit_destroy(gateway->limits);
+    kz_claims_destroy(gateway->claims);
+    kz_actor_activity_destroy(gateway->devices);
+    kz_invitation_store_destroy(gateway->invitations);
+    kz_events_destroy(gateway->events);
+    kz_recent_destroy(gateway->recent);
+    kz_code_index_destroy(gateway->codes);
+    kz_whatif_launcher_destroy(gateway->whatif);
+    kz_files_close(gateway->pages);
+    kz_directory_destroy(gateway->directory);
+    kz_territory_index_destroy(gateway->territory_index);
+    for (unsigned i = 0; i < KZ_LANGUAGE_END; i++) {
+        kz_catalogue_close(gateway->catalogues[i]);
+        kz_territory_list_destroy(gateway->territory_lists[i]);
+    }
+    (void)uv_loop_close(&service.loop);
+    return service.exit_code;
+}

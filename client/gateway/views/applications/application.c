@@ -1,0 +1,330 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Serializes an application as JSON: its position, its state and what happens next. */
+#include "client/gateway/views/view.h"
+
+#include "client/common/json/json_writer.h"
+#include "client/gateway/views/applications/ending.h"
+#include "statemachine/base/assert.h"
+#include "statemachine/record/date.h"
+
+#include <string.h>
+
+/* The maximum number of siblings that are placed in the same kindergarten together with one child
+ * (rule R35). */
+#define TWINS_MAX 2
+
+/* Returns how many waiting applications of one group are ahead of POSITION in the queue. SET
+ * selects the group, which is usually a category. CALLING holds the size of each group. */
+static uint32_t count_before(const struct kz_calling *calling, unsigned set, uint32_t position)
+{
+    uint32_t low = 0;
+    uint32_t high = calling->waiting[set];
+
+    while (low < high) {
+        uint32_t middle = low + (high - low) / 2;
+        if (kz_calling_position(calling, set, middle) < position) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
+/* Returns how many families in QUEUE will be offered a place on the next morning, which is one
+ * family for each newly published place. */
+static uint32_t calls_tomorrow(const struct kz_machine *machine, struct kz_queue_id queue)
+{
+    struct kz_bulletin_view bulletin;
+    uint64_t cursor = 0;
+    uint32_t count = 0;
+
+    while (kz_machine_next_bulletin(machine, queue.territory, &cursor, &bulletin)) {
+        bool is_match = bulletin.queue.birth_year == queue.birth_year &&
+                        bulletin.queue.kind == queue.kind && !bulletin.in_priority;
+        if (is_match) count += bulletin.free_places;
+    }
+    return count;
+}
+
+/* Returns the catalogue key of the message that explains to the family what happens next. */
+static const char *next_message_key(const struct kz_machine *machine,
+                                    const struct kz_application_view *view, bool by_wishes)
+{
+    if (view->state != KZ_WAITING) return kz_enum_name(&kz_application_state_names, view->state);
+    if (view->owed) return "owed";
+    /* If places are assigned by families' preferred kindergartens, a good position does not
+     * guarantee an offer tomorrow, so do not announce one. */
+    if (by_wishes) return "waiting";
+    return view->position <= calls_tomorrow(machine, view->queue) ? "first_tomorrow" : "waiting";
+}
+
+/* ---- JSON output. Each put function appends one JSON field and returns the new end ---- */
+
+static char *put_number(char *out, const char *name, uint64_t number)
+{
+    return kz_put_unsigned(kz_put_key(out, name), number);
+}
+
+static char *put_bool(char *out, const char *name, bool value)
+{
+    return stpcpy(kz_put_key(out, name), value ? "true" : "false");
+}
+
+static char *put_string(char *out, const char *name, const char *word)
+{
+    return kz_put_quoted(kz_put_key(out, name), word);
+}
+
+static char *put_null(char *out, const char *name)
+{
+    return stpcpy(kz_put_key(out, name), "null");
+}
+
+/* Writes DATE, or null if it is 0. */
+static char *put_date(char *out, const char *name, int32_t date)
+{
+    char text[KZ_DATE_TEXT_SIZE];
+
+    if (date == 0) return put_null(out, name);
+    kz_date_format(date, text);
+    return put_string(out, name, text);
+}
+
+static char *put_instant(char *out, const char *name, const struct kz_local *local, int64_t time)
+{
+    char text[KZ_INSTANT_SIZE];
+    return put_string(out, name, kz_instant_write(time, local->territory.utc_offset_minutes, text));
+}
+
+/* Begins a nested JSON object called NAME. The opening brace is not written yet. Every field is
+ * written with a leading comma, and end_object() later overwrites the first field's comma with the
+ * brace. OUT_BRACE receives the address of that comma. */
+static char *begin_object(char *out, const char *name, char **out_brace)
+{
+    return *out_brace = kz_put_key(out, name);
+}
+
+static char *end_object(char *out, char *brace)
+{
+    *brace = '{';
+    *out++ = '}';
+    return out;
+}
+
+static char *put_ahead(char *out, const struct kz_machine *machine,
+                       const struct kz_application_view *application)
+{
+    static const char *const names[KZ_WAITING_SETS] = {
+        [KZ_OWED] = "owed",
+        [KZ_OUT_OF_TURN] = "out_of_turn",
+        [KZ_FIRST_PRIORITY] = "first_priority",
+        [KZ_GENERAL] = "general",
+    };
+    struct kz_calling calling;
+    char *brace;
+
+    if (application->state != KZ_WAITING ||
+        !kz_machine_calling(machine, application->queue, &calling))
+        return put_null(out, "ahead");
+    out = begin_object(out, "ahead", &brace);
+    for (unsigned set = 0; set < KZ_WAITING_SETS; set++)
+        out = put_number(out, names[set], count_before(&calling, set, application->position));
+    return end_object(out, brace);
+}
+
+static char *put_change(char *out, const struct kz_application_view *application,
+                        const struct kz_past_position *past, int32_t today)
+{
+    char *brace;
+
+    if (application->position == 0 || past->position == 0 || past->date == today)
+        return put_null(out, "change");
+    out = begin_object(out, "change", &brace);
+    out = put_number(out, "days", (uint64_t)(today - past->date));
+    out = put_number(out, "before", past->position);
+    out = put_number(out, "after", application->position);
+    out = kz_put_signed(kz_put_key(out, "by"), (int64_t)application->position - past->position);
+    return end_object(out, brace);
+}
+
+static char *put_proven(char *out, const struct kz_local *local,
+                        const struct kz_view_history *history)
+{
+    char *brace;
+
+    if (history->proven == 0) return put_null(out, "proven");
+    out = begin_object(out, "proven", &brace);
+    out = put_number(out, "index", history->proven);
+    out = put_instant(out, "time", local, history->proven_time);
+    return end_object(out, brace);
+}
+
+/* Writes the member `ending`, if the department ended the application in a reorganization. */
+static char *put_ending(char *out, const struct kz_view *view,
+                        const struct kz_application_view *application)
+{
+    struct kz_ending ending = kz_ending_find(view, application);
+    char *brace;
+
+    if (ending.reason == KZ_ENDING_NONE) return out;
+    out = begin_object(out, "ending", &brace);
+    out = put_string(out, "reason", kz_ending_name(ending.reason));
+    if (ending.reason == KZ_ENDING_MOVED) out = put_number(out, "territory", ending.territory);
+    if (ending.has_same_code) out = put_number(out, "application", ending.successor);
+    return end_object(out, brace);
+}
+
+bool kz_view_has_wishes(const struct kz_view *view)
+{
+    return kz_machine_rules(view->machine) >= KZ_RULES_WITH_WISHES;
+}
+
+bool kz_view_has_attendance(const struct kz_view *view)
+{
+    return kz_machine_rules(view->machine) >= KZ_RULES_WITH_ATTENDANCE;
+}
+
+static char *put_wishes(char *out, const struct kz_application_view *application)
+{
+    out = stpcpy(kz_put_key(out, "wishes"), "[");
+    for (unsigned i = 0; i < KZ_WISHES_MAX && application->wishes[i] != 0; i++) {
+        if (i > 0) *out++ = ',';
+        out = kz_put_unsigned(out, application->wishes[i]);
+    }
+    return stpcpy(out, "]");
+}
+
+static char *put_passed_over(char *out, const struct kz_passed_over *passed_over)
+{
+    char *brace;
+
+    if (passed_over->index == 0) return put_null(out, "passed_over");
+    out = begin_object(out, "passed_over", &brace);
+    out = put_date(out, "date", passed_over->date);
+    out = stpcpy(kz_put_key(out, "kindergartens"), "[");
+    for (uint32_t i = 0; i < passed_over->kindergarten_count; i++) {
+        if (i > 0) *out++ = ',';
+        out = kz_put_unsigned(out, passed_over->kindergartens[i]);
+    }
+    return end_object(stpcpy(out, "]"), brace);
+}
+
+static bool is_same_queue(const struct kz_queue_id *a, const struct kz_queue_id *b)
+{
+    return a->territory == b->territory && a->birth_year == b->birth_year && a->kind == b->kind;
+}
+
+/* Writes the JSON array "twins": the application IDs of the siblings that should get the same
+ * kindergarten as APPLICATION (rule R35). The first sibling is the one in APPLICATION's `twin`
+ * field, and the second is the one in the first sibling's `twin` field. */
+static char *put_twins(char *out, const struct kz_machine *machine,
+                       const struct kz_application_view *application)
+{
+    struct kz_application_view twin = *application;
+    bool is_first = true;
+
+    out = stpcpy(kz_put_key(out, "twins"), "[");
+    for (unsigned i = 0; i < TWINS_MAX; i++) {
+        uint64_t number = twin.twin;
+        if (number == 0 || number == application->number) break;
+        if (!kz_machine_application(machine, number, &twin)) break;
+        if (!is_same_queue(&twin.queue, &application->queue)) continue;
+        if (!is_first) *out++ = ',';
+        out = kz_put_unsigned(out, number);
+        is_first = false;
+    }
+    return stpcpy(out, "]");
+}
+
+/* Writes the application's own part of its transfer. The transfer's number and its other members
+ * are never written. */
+static char *put_transfer(char *out, const struct kz_machine *machine,
+                          const struct kz_application_view *application, enum kz_audience audience)
+{
+    struct kz_transfer_fields members;
+    char *brace;
+
+    if (application->destination == 0) return put_null(out, "transfer");
+    out = begin_object(out, "transfer", &brace);
+    out = put_number(out, "destination", application->destination);
+    out = put_date(out, "last_day", application->last_day);
+    out = put_bool(out, "confirmed", application->confirmed);
+    out = put_bool(out, "extended", application->extended);
+    if (audience == KZ_ITS_CLERK && kz_machine_transfer(machine, application->number, &members))
+        out = put_bool(out, "single", members.partner == 0);
+    return end_object(out, brace);
+}
+
+static char *put_family(char *out, const struct kz_view *view,
+                        const struct kz_application_view *application,
+                        const struct kz_view_history *history, enum kz_audience audience)
+{
+    bool is_referred = application->state == KZ_REFERRED;
+    char *brace;
+
+    out = begin_object(out, "family", &brace);
+    out = put_number(out, "unused", application->unused);
+    if (is_referred) {
+        out = put_number(out, "kindergarten", application->kindergarten);
+        out = put_number(out, "referral", application->referral);
+    } else {
+        out = put_null(put_null(out, "kindergarten"), "referral");
+    }
+    out = put_date(out, "last_day", is_referred ? application->last_day : 0);
+    out = put_bool(out, "by_grant", application->by_grant);
+    if (history->population != NULL) out = put_string(out, "population", history->population);
+    if (kz_view_has_wishes(view)) {
+        out = put_bool(out, "extended", is_referred && application->extended);
+        out = put_twins(out, view->machine, application);
+        if (audience >= KZ_ITS_FAMILY)
+            out = put_passed_over(put_wishes(out, application), &history->passed_over);
+    }
+    if (kz_view_has_attendance(view)) {
+        out = application->attends == 0 ? put_null(out, "attends")
+                                        : put_number(out, "attends", application->attends);
+        out = put_transfer(out, view->machine, application, audience);
+        out = put_date(out, "until", application->until);
+    }
+    return end_object(out, brace);
+}
+
+size_t kz_view_application(const struct kz_view *view, const struct kz_local *local,
+                           const struct kz_application_view *application,
+                           const struct kz_view_history *history, enum kz_audience audience,
+                           char out[static KZ_APPLICATION_TEXT_SIZE])
+{
+    const struct kz_queue_id *queue = &application->queue;
+    bool has_public_day = application->state == KZ_CALLED || application->state == KZ_PAUSED;
+    char *next = out;
+
+    next = put_number(next, "application", application->number);
+    next = put_number(next, "territory", queue->territory);
+    next = put_number(next, "birth_year", queue->birth_year);
+    next = put_string(next, "kind", kz_enum_name(&kz_kind_names, queue->kind));
+    next = put_string(next, "category", kz_enum_name(&kz_category_names, application->category));
+    next = put_instant(next, "applied_at", local, application->applied_at);
+    next = put_string(next, "state", kz_enum_name(&kz_application_state_names, application->state));
+    next = put_string(
+        next, "sentence",
+        next_message_key(view->machine, application, local->policy.by_wishes == KZ_SETTING_ON));
+    next = put_number(next, "position", application->position);
+    next = put_bool(next, "owed", application->owed);
+    next = put_ahead(next, view->machine, application);
+    next = put_change(next, application, &history->past, local->date);
+    next = application->bulletin == 0 ? put_null(next, "bulletin")
+                                      : put_number(next, "bulletin", application->bulletin);
+    next = put_date(next, "last_day", has_public_day ? application->last_day : 0);
+    next = put_instant(next, "as_of", local, view->now);
+    next = put_number(next, "index", kz_machine_applied(view->machine));
+    next = put_instant(next, "next_evening", local, local->next_evening);
+    next = put_instant(next, "next_morning", local, local->next_morning);
+    next = put_bool(next, "halted", local->policy.halted == KZ_SETTING_ON);
+    next = put_proven(next, local, history);
+    next = put_ending(next, view, application);
+    if (audience != KZ_ANYBODY) next = put_family(next, view, application, history, audience);
+    next = end_object(next, out);
+    *next = '\0';
+    KZ_ASSERT(next - out < KZ_APPLICATION_TEXT_SIZE);
+    return (size_t)(next - out);
+}

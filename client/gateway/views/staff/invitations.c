@@ -1,0 +1,153 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Builds the response bodies about invitations. They never contain the hash of a secret. */
+#include "client/gateway/views/staff/invitations.h"
+
+#include "log/merkle/sha256.h"
+#include "statemachine/base/assert.h"
+#include "statemachine/base/bytes.h"
+#include "statemachine/base/hex.h"
+#include "statemachine/record/date.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define NUMBER_TEXT_SIZE 11
+
+char *kz_view_invitation_version(const struct kz_invitation *invitation,
+                                 char out[static KZ_INVITATION_VERSION_SIZE])
+{
+    uint8_t bytes[2 * KZ_HASH_SIZE + 8 + 4];
+    uint8_t hash[KZ_SHA256_SIZE];
+    struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
+
+    kz_write_bytes(&writer, invitation->secret_hash, KZ_HASH_SIZE);
+    kz_write_bytes(&writer, invitation->key_hash, KZ_HASH_SIZE);
+    kz_write_u64(&writer, (uint64_t)invitation->tried_again_at);
+    kz_write_u32(&writer, invitation->other_link_count);
+    kz_sha256(bytes, sizeof bytes, hash);
+    return kz_hex_write(hash, KZ_INVITATION_VERSION_SIZE / 2, out);
+}
+
+json_t *kz_view_invitation_last_day(const struct kz_local *local,
+                                    const struct kz_invitation *invitation)
+{
+    int32_t minutes = 0;
+
+    return kz_json_date(
+        kz_date_at(invitation->expires_at - 1, local->territory.utc_offset_minutes, &minutes));
+}
+
+/* ---- For administrators ---- */
+
+static char *number_text(uint32_t number, char out[static NUMBER_TEXT_SIZE])
+{
+    (void)snprintf(out, NUMBER_TEXT_SIZE, "%" PRIu32, number);
+    return out;
+}
+
+/* Returns an object that maps the number of a kindergarten of TERRITORY to the count of its
+ * devices. The rules do not require an actor to have its kindergarten's territory. */
+static json_t *count_devices(const struct kz_view *view, uint32_t territory)
+{
+    struct kz_actor_fields actor;
+    struct kz_kindergarten_fields kindergarten;
+    char key[NUMBER_TEXT_SIZE];
+    json_t *counts = json_object();
+
+    for (uint32_t ordinal = 1; kz_machine_actor_at(view->machine, ordinal, &actor); ordinal++) {
+        if (actor.role != KZ_ROLE_KINDERGARTEN ||
+            !kz_machine_kindergarten(view->machine, actor.kindergarten, &kindergarten) ||
+            kindergarten.territory != territory)
+            continue;
+        const json_t *count = json_object_get(counts, number_text(actor.kindergarten, key));
+        (void)json_object_set_new(counts, key, json_integer(json_integer_value(count) + 1));
+    }
+    return counts;
+}
+
+static json_t *describe_device(const struct kz_view *view, const struct kz_local *local,
+                               const struct kz_invitation *invitation)
+{
+    char key[2 * KZ_HASH_SIZE + 1];
+    const struct kz_invited_device device =
+        kz_invitation_device(view->machine, invitation->key_hash, invitation->kindergarten);
+    int64_t tried = invitation->tried_again_at;
+
+    return json_pack(
+        "{ss so so sI sI sb}", "key_hash", kz_hex_write(invitation->key_hash, KZ_HASH_SIZE, key),
+        "used_at", kz_json_instant(local, invitation->used_at), "tried_again_at",
+        tried == 0 ? json_null() : kz_json_instant(local, tried), "other_links",
+        (json_int_t)invitation->other_link_count, "other_roles",
+        (json_int_t)device.role_count - device.is_head, "was_removed", device.removed_count > 0);
+}
+
+/* Returns JSON null if INVITATION is NULL or has ended. */
+static json_t *describe(const struct kz_view *view, const struct kz_local *local,
+                        const struct kz_invitation *invitation)
+{
+    char version[KZ_INVITATION_VERSION_SIZE];
+
+    if (invitation == NULL) return json_null();
+    enum kz_invitation_state state = kz_invitation_state(invitation, view->machine, view->now);
+    if (state == KZ_INVITATION_ENDED) return json_null();
+    return json_pack("{ss ss so so}", "state", kz_invitation_state_name(state), "version",
+                     kz_view_invitation_version(invitation, version), "last_day",
+                     kz_view_invitation_last_day(local, invitation), "device",
+                     invitation->used_at == 0 ? json_null()
+                                              : describe_device(view, local, invitation));
+}
+
+json_t *kz_view_invitations(const struct kz_view *view, const struct kz_local *local,
+                            struct kz_invitations *invitations)
+{
+    struct kz_kindergarten_fields kindergarten;
+    char key[NUMBER_TEXT_SIZE];
+    uint32_t territory = local->territory.territory;
+    uint32_t cursor = 0;
+    json_t *devices = count_devices(view, territory);
+    json_t *list = json_array();
+
+    while (kz_machine_next_kindergarten(view->machine, territory, &cursor, &kindergarten)) {
+        if (!kindergarten.open) continue;
+        uint32_t number = kindergarten.kindergarten;
+        json_t *item = json_pack(
+            "{sI ss% sI so}", "kindergarten", (json_int_t)number, "name", kindergarten.name.bytes,
+            (size_t)kindergarten.name.size, "devices",
+            json_integer_value(json_object_get(devices, number_text(number, key))), "invitation",
+            describe(view, local, kz_invitations_find(invitations, number)));
+        (void)json_array_append_new(list, item);
+    }
+    json_decref(devices);
+    return json_pack("{sI so}", "index", (json_int_t)kz_machine_applied(view->machine),
+                     "kindergartens", list);
+}
+
+/* ---- For heads ---- */
+
+json_t *kz_view_invitation_link(const struct kz_view *view, const struct kz_invitation *invitation,
+                                const uint8_t *key_hash)
+{
+    struct kz_kindergarten_fields kindergarten;
+    struct kz_local local;
+    enum kz_invitation_state state = kz_invitation_state(invitation, view->machine, view->now);
+    const char *name = kz_invitation_state_name(state);
+
+    if (state == KZ_INVITATION_ENDED) return NULL;
+    bool exists = kz_machine_kindergarten(view->machine, invitation->kindergarten, &kindergarten) &&
+                  kz_local_read(view, kindergarten.territory, &local);
+    KZ_ASSERT(exists);
+    if (key_hash != NULL &&
+        kz_invitation_device(view->machine, key_hash, invitation->kindergarten).is_head) {
+        name = kz_invitation_state_name(KZ_INVITATION_APPROVED);
+    } else if (!kindergarten.open) {
+        name = "closed";
+    } else if (invitation->used_at != 0 &&
+               (key_hash == NULL || memcmp(key_hash, invitation->key_hash, KZ_HASH_SIZE) != 0)) {
+        name = "used";
+    }
+    return json_pack("{ss sI sI ss% so}", "state", name, "territory",
+                     (json_int_t)kindergarten.territory, "kindergarten",
+                     (json_int_t)kindergarten.kindergarten, "name", kindergarten.name.bytes,
+                     (size_t)kindergarten.name.size, "last_day",
+                     kz_view_invitation_last_day(&local, invitation));
+}

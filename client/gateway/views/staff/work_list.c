@@ -1,0 +1,140 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Pages through a territory's applications, and selects those that the ledger alone shows to need
+ * attention. The notifier adds the families that it cannot reach. */
+#include "client/gateway/views/staff/work_list.h"
+
+#include "statemachine/base/assert.h"
+
+/* A page makes at most STEPS searches. Each finds at most STEP_FOUND applications among
+ * STEP_EXAMINED of the territory. */
+#define STEPS         64
+#define STEP_FOUND    256
+#define STEP_EXAMINED 4096
+#define ROWS_MAX      1000
+#define YEARS         (KZ_BIRTH_YEAR_MAX - KZ_BIRTH_YEAR_MIN + 1)
+/* The search for the next working day ends after this many days off. */
+#define DAYS_OFF_MAX 366
+
+/* ---- Paging ---- */
+
+/* Appends the rows of one page to ROWS. Returns the `after` of the next page, or 0 at the end. */
+static uint64_t collect(const struct kz_machine *machine, const struct kz_work_page *page,
+                        json_t *rows)
+{
+    struct kz_application_search search = {.territory = page->territory,
+                                           .born_from = KZ_BIRTH_YEAR_MIN,
+                                           .born_to = KZ_BIRTH_YEAR_MAX,
+                                           .after = page->after,
+                                           .examined_max = STEP_EXAMINED};
+
+    for (unsigned step = 0; step < STEPS; step++) {
+        uint64_t numbers[STEP_FOUND];
+        uint64_t next = 0;
+        uint32_t count =
+            kz_machine_search_applications(machine, &search, numbers, STEP_FOUND, &next);
+        for (uint32_t i = 0; i < count; i++) {
+            struct kz_application_view application;
+            bool exists = kz_machine_application(machine, numbers[i], &application);
+            KZ_ASSERT(exists);
+            json_t *row = page->describe(page->context, &application);
+            if (row != NULL) (void)json_array_append_new(rows, row);
+            if (json_array_size(rows) == page->rows_max) return numbers[i];
+        }
+        search.after = next;
+        if (next == 0) break;
+    }
+    return search.after;
+}
+
+json_t *kz_work_page_read(const struct kz_machine *machine, const struct kz_work_page *page)
+{
+    KZ_ASSERT(page->rows_max > 0);
+    json_t *rows = json_array();
+    uint64_t next = collect(machine, page, rows);
+
+    return json_pack("{so so}", "applications", rows, "next",
+                     next == 0 ? json_null() : json_integer((json_int_t)next));
+}
+
+json_t *kz_work_row(const struct kz_application_view *application, const char *reason)
+{
+    uint32_t expecting =
+        application->state == KZ_REFERRED ? application->kindergarten : application->destination;
+
+    return json_pack("{sI si ss ss so so}", "application", (json_int_t)application->number,
+                     "birth_year", (int)application->queue.birth_year, "state",
+                     kz_enum_name(&kz_application_state_names, application->state), "reason",
+                     reason, "kindergarten", expecting == 0 ? json_null() : json_integer(expecting),
+                     "last_day",
+                     kz_json_date(application->state == KZ_PAUSED ? 0 : application->last_day));
+}
+
+/* ---- What the ledger shows ---- */
+
+struct work_selection {
+    const struct kz_machine *machine;
+    int32_t due_by;
+    uint32_t live[YEARS]; /* The number of live applications of each birth year. */
+};
+
+static bool is_closed(const struct kz_machine *machine, uint32_t number)
+{
+    struct kz_kindergarten_fields kindergarten;
+
+    return kz_machine_kindergarten(machine, number, &kindergarten) && !kindergarten.open;
+}
+
+static bool has_only_closed_wishes(const struct kz_machine *machine,
+                                   const struct kz_application_view *application)
+{
+    for (unsigned i = 0; i < KZ_WISHES_MAX && application->wishes[i] != 0; i++)
+        if (!is_closed(machine, application->wishes[i])) return false;
+    return application->wishes[0] != 0;
+}
+
+/* Returns why APPLICATION needs attention, or NULL if it does not. */
+static const char *reason_of(const struct work_selection *selection,
+                             const struct kz_application_view *application)
+{
+    bool is_due = application->last_day <= selection->due_by;
+
+    if (application->state == KZ_REFERRED) {
+        if (is_closed(selection->machine, application->kindergarten)) return "closed_referral";
+        return is_due ? "deadline" : NULL;
+    }
+    if (application->destination != 0) return is_due && !application->confirmed ? "deadline" : NULL;
+    return has_only_closed_wishes(selection->machine, application) ? "closed_list" : NULL;
+}
+
+static json_t *describe(void *context, const struct kz_application_view *application)
+{
+    struct work_selection *selection = context;
+    const char *reason = reason_of(selection, application);
+
+    if (application->state != KZ_ENROLLED)
+        selection->live[application->queue.birth_year - KZ_BIRTH_YEAR_MIN]++;
+    return reason == NULL ? NULL : kz_work_row(application, reason);
+}
+
+json_t *kz_view_work_list(const struct kz_view *view, uint32_t territory, uint64_t after)
+{
+    struct kz_local local;
+
+    if (!kz_local_read(view, territory, &local)) return NULL;
+    struct work_selection selection = {.machine = view->machine, .due_by = local.date + 1};
+    while (selection.due_by < local.date + DAYS_OFF_MAX &&
+           !kz_machine_is_working_day(view->machine, territory, selection.due_by))
+        selection.due_by++;
+
+    const struct kz_work_page page = {territory, after, ROWS_MAX, describe, &selection};
+    json_t *list = kz_work_page_read(view->machine, &page);
+    json_t *years = json_array();
+    for (int i = 0; i < YEARS; i++) {
+        if (selection.live[i] == 0) continue;
+        (void)json_array_append_new(years, json_pack("{si sI}", "birth_year", KZ_BIRTH_YEAR_MIN + i,
+                                                     "count", (json_int_t)selection.live[i]));
+    }
+    (void)json_object_set_new(list, "due_by", kz_json_date(selection.due_by));
+    (void)json_object_set_new(list, "live", years);
+    return list;
+}

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reads the keys `closed` and `birth_years` of a territory's details. */
+#include "client/gateway/views/territories/admission.h"
+
+#include "client/gateway/details/directory.h"
+#include "statemachine/record/date.h"
+
+/* A child starts school in September of the year in which it turns six. Some stay a year longer,
+ * and a few children with special needs stay longer still. */
+#define SCHOOL_AGE       6
+#define SCHOOL_MONTH     9
+#define OFFERED_AGE_MAX  7
+#define ACCEPTED_AGE_MAX 10
+
+bool kz_admission_read(const struct kz_view *view, uint32_t territory,
+                       struct kz_admission *out_admission)
+{
+    struct kz_local local;
+    int year = 0;
+    int month = 0;
+    int day = 0;
+
+    if (!kz_local_read(view, territory, &local)) return false;
+    kz_date_to_civil(local.date, &year, &month, &day);
+    const json_t *details =
+        kz_directory_find(view->directory, view->machine, territory, 0, view->language);
+    const json_t *closed = json_object_get(details, "closed");
+    const json_t *years = json_object_get(details, "birth_years");
+    struct kz_admission admission = {
+        .is_closed = closed != NULL,
+        .merged_into = (uint32_t)json_integer_value(json_object_get(closed, "merged_into")),
+        .from = year - OFFERED_AGE_MAX,
+        .to = KZ_BIRTH_YEAR_MAX,
+        .oldest = year - ACCEPTED_AGE_MAX,
+        .this_year = year,
+    };
+    if (years != NULL) {
+        int at_school = year - SCHOOL_AGE - (month < SCHOOL_MONTH);
+        admission.from = (int)json_integer_value(json_object_get(years, "from"));
+        admission.to = (int)json_integer_value(json_object_get(years, "to"));
+        admission.oldest = admission.from;
+        admission.closed_until = admission.from <= at_school ? admission.from - 1 : at_school;
+    }
+    *out_admission = admission;
+    return true;
+}

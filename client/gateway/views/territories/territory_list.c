@@ -1,0 +1,120 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps each territory as JSON text, and overwrites the three times in it, which have a fixed
+ * width. */
+#include "client/gateway/views/territories/territory_list.h"
+
+#include "client/gateway/details/directory.h"
+#include "statemachine/base/allocator.h"
+#include "statemachine/base/assert.h"
+#include "statemachine/base/xxh3_hash.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define TIMES     3
+#define HEAD_SIZE 64
+
+struct listed_territory {
+    uint64_t stamp;
+    char *text;
+    size_t size;
+    char *times[TIMES]; /* The values of `now`, `next_evening` and `next_morning` in `text`. */
+};
+
+struct kz_territory_list {
+    struct listed_territory *items; /* In order of creation. */
+    uint32_t capacity;
+};
+
+struct kz_territory_list *kz_territory_list_create(void)
+{
+    return kz_allocator_system.allocate(NULL, sizeof(struct kz_territory_list));
+}
+
+void kz_territory_list_destroy(struct kz_territory_list *list)
+{
+    if (list == NULL) return;
+    for (uint32_t i = 0; i < list->capacity; i++)
+        free(list->items[i].text);
+    free(list->items);
+    free(list);
+}
+
+static void grow(struct kz_territory_list *list)
+{
+    uint32_t capacity = 2 * list->capacity + 16;
+    struct listed_territory *items = kz_allocator_system.allocate(NULL, capacity * sizeof *items);
+
+    if (list->capacity > 0) memcpy(items, list->items, list->capacity * sizeof *items);
+    free(list->items);
+    list->items = items;
+    list->capacity = capacity;
+}
+
+/* Only a number and the name precede the times. The keys cannot occur inside the name, where a
+ * quotation mark is escaped. */
+static void serialize(struct listed_territory *item, const struct kz_view *view, uint32_t territory)
+{
+    static const char *const keys[TIMES] = {",\"now\":\"", ",\"next_evening\":\"",
+                                            ",\"next_morning\":\""};
+    json_t *json = kz_view_territory(view, territory);
+
+    free(item->text);
+    item->text = json_dumps(json, JSON_COMPACT);
+    json_decref(json);
+    KZ_ASSERT(item->text != NULL);
+    item->size = strlen(item->text);
+    for (size_t i = 0; i < TIMES; i++) {
+        char *key = strstr(item->text, keys[i]);
+        KZ_ASSERT(key != NULL);
+        item->times[i] = key + strlen(keys[i]);
+    }
+}
+
+static void update(struct listed_territory *item, const struct kz_view *view, uint32_t territory)
+{
+    struct kz_local local;
+    char text[KZ_INSTANT_SIZE];
+    bool exists = kz_local_read(view, territory, &local);
+
+    KZ_ASSERT(exists);
+    /* A difference in the policy's padding would only serialize the item again. */
+    uint64_t stamp =
+        kz_hash64(&local.policy, sizeof local.policy,
+                  kz_directory_stamp(view->directory, view->machine, &local.territory));
+    if (item->text == NULL || item->stamp != stamp) serialize(item, view, territory);
+    item->stamp = stamp;
+
+    const int64_t times[TIMES] = {view->now, local.next_evening, local.next_morning};
+    for (size_t i = 0; i < TIMES; i++) {
+        size_t size = strlen(kz_instant_write(times[i], local.territory.utc_offset_minutes, text));
+        KZ_ASSERT(item->times[i][size] == '"');
+        memcpy(item->times[i], text, size);
+    }
+}
+
+char *kz_territory_list_write(struct kz_territory_list *list, const struct kz_view *view)
+{
+    struct kz_territory_fields territory;
+    struct kz_policy_fields policy;
+    size_t size = HEAD_SIZE + sizeof "]}";
+    uint32_t count = 0;
+
+    for (; kz_machine_territory_at(view->machine, count + 1, &territory, &policy); count++) {
+        if (count == list->capacity) grow(list);
+        update(&list->items[count], view, territory.territory);
+        size += list->items[count].size + 1;
+    }
+    char *text = kz_allocator_system.allocate(NULL, size);
+    char *end = text + snprintf(text, HEAD_SIZE, "{\"index\":%" PRIu64 ",\"territories\":[",
+                                kz_machine_applied(view->machine));
+    for (uint32_t i = 0; i < count; i++) {
+        if (i > 0) *end++ = ',';
+        memcpy(end, list->items[i].text, list->items[i].size);
+        end += list->items[i].size;
+    }
+    memcpy(end, "]}", sizeof "]}");
+    return text;
+}

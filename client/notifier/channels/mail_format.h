@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Formats a notification as an e-mail (RFC 5322 and MIME). It performs no I/O. */
+#ifndef KZ_NOTIFY_CHANNELS_MAIL_FORMAT_H
+#define KZ_NOTIFY_CHANNELS_MAIL_FORMAT_H
+
+#include "client/notifier/content/templates.h"
+
+/* Formats MESSAGE from the address FROM, dated NOW_S in seconds since 1970. ID must be unique for
+ * each message. Returns a string that the caller must free. */
+char *kz_mail_format(const struct kz_notification_text *message, const char *from, int64_t now_s,
+                     const char *id);
+
+#endif

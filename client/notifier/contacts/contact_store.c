@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reads, writes and deletes the rows of the table `contacts`. */
+#include "client/notifier/contacts/contact_store.h"
+
+#include "client/notifier/content/due_notification.h"
+
+#include <stdio.h>
+
+#define DELETIONS_MAX 256 /* The number of contacts that one transaction deletes. */
+
+enum { APPLICATION, CODE_HASH, NAME, PHONE, AT, IS_BY_STAFF, COLUMNS };
+
+static bool is_obsolete(const struct kz_machine *machine, const struct kz_sql_value *columns)
+{
+    uint64_t number = (uint64_t)columns[APPLICATION].integer;
+    struct kz_application_view application;
+    uint8_t code_hash[KZ_ID_SIZE];
+
+    if (!kz_machine_application(machine, number, &application) ||
+        kz_application_has_ended(&application) || !kz_machine_secret(machine, number, code_hash) ||
+        columns[CODE_HASH].size != sizeof code_hash)
+        return true;
+    /* The record of an erasure outlives the code, so that an import does not undo the erasure. */
+    return columns[PHONE].size > 0 &&
+           memcmp(columns[CODE_HASH].bytes, code_hash, sizeof code_hash) != 0;
+}
+
+struct contact_query {
+    const struct kz_machine *machine;
+    struct kz_family_contact contact;
+};
+
+static void copy_text(const struct kz_sql_value *column, char *out, size_t capacity)
+{
+    if (column->type == KZ_SQL_TEXT)
+        (void)snprintf(out, capacity, "%s", (const char *)column->bytes);
+}
+
+static void on_contact(void *context, const struct kz_sql_value *columns)
+{
+    struct contact_query *query = context;
+    struct kz_family_contact *contact = &query->contact;
+
+    if (is_obsolete(query->machine, columns)) return;
+    contact->application = (uint64_t)columns[APPLICATION].integer;
+    memcpy(contact->code_hash, columns[CODE_HASH].bytes, KZ_ID_SIZE);
+    copy_text(&columns[NAME], contact->name, sizeof contact->name);
+    copy_text(&columns[PHONE], contact->phone, sizeof contact->phone);
+    contact->at = columns[AT].integer;
+    contact->is_by_staff = columns[IS_BY_STAFF].integer != 0;
+}
+
+enum kz_status kz_contact_read(struct kz_database *database, const struct kz_machine *machine,
+                               uint64_t application, struct kz_family_contact *out,
+                               struct kz_error *error)
+{
+    struct contact_query query = {.machine = machine};
+    enum kz_status status =
+        kz_database_select(database, "SELECT * FROM contacts WHERE application = ?",
+                           &KZ_SQL_INTEGER_OF(application), 1, on_contact, &query, error);
+
+    if (status == KZ_OK) *out = query.contact;
+    return status;
+}
+
+enum kz_status kz_contact_write(struct kz_database *database,
+                                const struct kz_family_contact *contacts, size_t count,
+                                struct kz_error *error)
+{
+    enum kz_status status = kz_database_begin(database, KZ_COMMIT_DURABLE, error);
+
+    for (size_t i = 0; i < count && status == KZ_OK; i++) {
+        const struct kz_family_contact *contact = &contacts[i];
+        const struct kz_sql_value columns[COLUMNS] = {
+            [APPLICATION] = KZ_SQL_INTEGER_OF(contact->application),
+            [CODE_HASH] = KZ_SQL_BLOB_OF(contact->code_hash, KZ_ID_SIZE),
+            [NAME] = KZ_SQL_TEXT_OF(contact->name),
+            [PHONE] = KZ_SQL_TEXT_OF(contact->phone),
+            [AT] = KZ_SQL_INTEGER_OF(contact->at),
+            [IS_BY_STAFF] = KZ_SQL_INTEGER_OF(contact->is_by_staff),
+        };
+        status = kz_database_put(database, "contacts", columns, COLUMNS, error);
+    }
+    return kz_database_end(database, status, error);
+}
+
+/* The obsolete contacts among at most DELETIONS_MAX rows. */
+struct obsolete_contacts {
+    const struct kz_machine *machine;
+    uint64_t last_read; /* The application of the last row, or 0 if there was no row. */
+    size_t count;
+    struct kz_sql_value applications[DELETIONS_MAX];
+};
+
+static void on_candidate(void *context, const struct kz_sql_value *columns)
+{
+    struct obsolete_contacts *found = context;
+
+    found->last_read = (uint64_t)columns[APPLICATION].integer;
+    if (is_obsolete(found->machine, columns))
+        found->applications[found->count++] = columns[APPLICATION];
+}
+
+static enum kz_status delete_all(struct kz_database *database,
+                                 const struct obsolete_contacts *found, struct kz_error *error)
+{
+    enum kz_status status = kz_database_begin(database, KZ_COMMIT_UNSYNCED, error);
+
+    for (size_t i = 0; i < found->count && status == KZ_OK; i++)
+        status = kz_database_delete(database, "DELETE FROM contacts WHERE application = ?",
+                                    &found->applications[i], 1, error);
+    return kz_database_end(database, status, error);
+}
+
+enum kz_status kz_contact_delete_obsolete(struct kz_database *database,
+                                          const struct kz_machine *machine, uint64_t first,
+                                          uint64_t last, struct kz_error *error)
+{
+    enum kz_status status = KZ_OK;
+
+    while (status == KZ_OK && first <= last) {
+        const struct kz_sql_value parameters[] = {KZ_SQL_INTEGER_OF(first), KZ_SQL_INTEGER_OF(last),
+                                                  KZ_SQL_INTEGER_OF(DELETIONS_MAX)};
+        struct obsolete_contacts found = {.machine = machine};
+        status = kz_database_select(
+            database,
+            "SELECT * FROM contacts WHERE application BETWEEN ? AND ? ORDER BY application LIMIT ?",
+            parameters, 3, on_candidate, &found, error);
+        if (status == KZ_OK && found.count > 0) status = delete_all(database, &found, error);
+        if (found.last_read == 0) break;
+        first = found.last_read + 1;
+    }
+    return status;
+}

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The table of contacts. A contact is the name and the telephone number by which staff can reach
+ * the family of one application. The functions fail as those of database.h do. */
+#ifndef KZ_NOTIFY_CONTACTS_CONTACT_STORE_H
+#define KZ_NOTIFY_CONTACTS_CONTACT_STORE_H
+
+#include "client/notifier/contacts/typed_text.h"
+#include "client/notifier/store/database.h"
+#include "statemachine/rules/machine.h"
+
+struct kz_family_contact {
+    uint64_t application;
+    uint8_t code_hash[KZ_ID_SIZE]; /* The application's code when the contact was written. */
+    /* An erased contact keeps its row with both texts empty, so that the family's page can say who
+     * erased it and when. */
+    char name[KZ_NAME_SIZE];
+    char phone[KZ_PHONE_SIZE];
+    int64_t at; /* When it was written or erased, on the cluster's clock. */
+    bool is_by_staff;
+};
+
+/* Reads the contact of APPLICATION into OUT. OUT is all zeros if there is none, or if it is
+ * obsolete in MACHINE because the application has ended or has another code. */
+enum kz_status kz_contact_read(struct kz_database *database, const struct kz_machine *machine,
+                               uint64_t application, struct kz_family_contact *out,
+                               struct kz_error *error);
+
+/* Writes COUNT CONTACTS durably, all or none. Each replaces its application's earlier contact. */
+enum kz_status kz_contact_write(struct kz_database *database,
+                                const struct kz_family_contact *contacts, size_t count,
+                                struct kz_error *error);
+
+/* Deletes the contacts of the applications FIRST to LAST that are obsolete in MACHINE. The deletion
+ * is durable after the next kz_database_maintain(). */
+enum kz_status kz_contact_delete_obsolete(struct kz_database *database,
+                                          const struct kz_machine *machine, uint64_t first,
+                                          uint64_t last, struct kz_error *error);
+
+#endif

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Deletes contacts as soon as they are obsolete, and the staff log as it expires.
+ *
+ * An entry that ends an application or replaces its code deletes the contact at once. A sweep over
+ * all contacts catches everything else. It runs at startup, once a day, and after a failure. */
+#ifndef KZ_NOTIFY_CONTACTS_RETENTION_H
+#define KZ_NOTIFY_CONTACTS_RETENTION_H
+
+#include "client/notifier/store/database.h"
+#include "statemachine/rules/machine.h"
+
+#include <uv.h>
+
+/* The owner sets the first three fields and zeroes the others. */
+struct kz_retention {
+    struct kz_database *database;
+    /* Writes the cluster's current time to OUT_NOW. Returns the mirror's state machine, or NULL
+     * while the mirror is behind the cluster. */
+    const struct kz_machine *(*current_state)(void *context, int64_t *out_now);
+    void *context;
+
+    uv_timer_t timer;
+    int64_t swept_at;   /* The time of the last sweep, or 0 if one is due. */
+    uint64_t io_errors; /* The database's count at that time. */
+    bool is_failure_logged;
+};
+
+void kz_retention_open(struct kz_retention *retention, uv_loop_t *loop);
+void kz_retention_close(struct kz_retention *retention);
+
+/* Deletes the contacts that ENTRY made obsolete. MACHINE must have just accepted that entry. */
+void kz_retention_entry_applied(struct kz_retention *retention, const struct kz_machine *machine,
+                                const struct kz_entry *entry);
+
+#endif

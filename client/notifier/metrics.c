@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Formats the notifier's Prometheus metrics. */
+#include "client/notifier/metrics.h"
+
+#include "statemachine/base/assert.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+static void write_head(FILE *out, const char *name, const char *type, const char *help)
+{
+    (void)fprintf(out, "# HELP %s %s\n# TYPE %s %s\n", name, help, name, type);
+}
+
+static void write_gauge(FILE *out, const char *name, const char *help, uint64_t value)
+{
+    write_head(out, name, "gauge", help);
+    (void)fprintf(out, "%s %" PRIu64 "\n", name, value);
+}
+
+static void write_channels(FILE *out, const struct kz_channel_metrics *channels)
+{
+    static const char *const results[KZ_DELIVERY_END] = {[KZ_DELIVERY_ACCEPTED] = "accepted",
+                                                         [KZ_DELIVERY_RETRY] = "refused",
+                                                         [KZ_DELIVERY_REJECTED] = "no_recipient"};
+    const char *name = "kezek_notifier_attempts_total";
+
+    write_head(out, name, "counter", "Attempts to send a notification. A refused one is retried.");
+    for (unsigned i = KZ_CHANNEL_NONE + 1; i < KZ_CHANNEL_END; i++)
+        for (unsigned result = 0; result < KZ_DELIVERY_END; result++)
+            (void)fprintf(out, "%s{channel=\"%s\",result=\"%s\"} %" PRIu64 "\n", name,
+                          kz_channel_name(i), results[result], channels[i].attempts[result]);
+    name = "kezek_notifier_backlog";
+    write_head(out, name, "gauge",
+               "Addresses with a notification that is due and not yet accepted, except those that "
+               "wait for daytime.");
+    for (unsigned i = KZ_CHANNEL_NONE + 1; i < KZ_CHANNEL_END; i++)
+        (void)fprintf(out, "%s{channel=\"%s\"} %" PRIu64 "\n", name, kz_channel_name(i),
+                      channels[i].backlog);
+    name = "kezek_notifier_failing";
+    write_head(out, name, "gauge",
+               "1 if the channel refused a new notification and has accepted none since, "
+               "otherwise 0.");
+    for (unsigned i = KZ_CHANNEL_NONE + 1; i < KZ_CHANNEL_END; i++)
+        (void)fprintf(out, "%s{channel=\"%s\"} %d\n", name, kz_channel_name(i),
+                      channels[i].is_failing);
+}
+
+void kz_notifier_metrics_write(const struct kz_dispatcher *dispatcher,
+                               const struct kz_subscription_store *store,
+                               char out[KZ_IPC_RESPONSE_SIZE])
+{
+    const struct kz_dispatcher_metrics metrics = kz_dispatcher_metrics(dispatcher);
+    char text[KZ_IPC_RESPONSE_SIZE / 2];
+    FILE *file = fmemopen(text, sizeof text, "w");
+
+    KZ_ASSERT(file != NULL);
+    write_gauge(
+        file, "kezek_notifier_sending",
+        "1 if the notifier's mirror is up to date and its store can be written, otherwise 0.",
+        metrics.is_sending);
+    write_gauge(file, "kezek_notifier_subscriptions", "Addresses in the notifier's store.",
+                kz_subscription_store_count(store));
+    write_gauge(file, "kezek_notifier_store_damage",
+                "Damaged copies of the store that have not been removed, plus the damaged records "
+                "and pages that were read since the start.",
+                kz_subscription_store_damage(store));
+    write_channels(file, metrics.channels);
+    (void)fclose(file);
+
+    json_t *response = json_pack("{ss}", "metrics", text);
+    size_t size = json_dumpb(response, out, KZ_IPC_RESPONSE_SIZE - 2, JSON_COMPACT);
+    KZ_ASSERT(size > 0 && size <= KZ_IPC_RESPONSE_SIZE - 2);
+    out[size] = '\0';
+    json_decref(response);
+}

@@ -1,0 +1,208 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The actions that write, import, erase and show contacts, and that list an actor's looks. */
+#include "client/notifier/requests/contacts.h"
+
+#include "client/gateway/http/request.h"
+#include "client/notifier/contacts/contact_store.h"
+#include "client/notifier/contacts/staff_log.h"
+#include "client/notifier/content/due_notification.h"
+#include "client/notifier/requests/responses.h"
+
+#define IMPORTED_MAX    20  /* The maximum number of contacts in one request. */
+#define LOOKS_A_DAY_MAX 300 /* The maximum number of one actor's looks on one local day. */
+
+/* ---- Writing and erasing ---- */
+
+/* Reads the name and the telephone number of the JSON OBJECT into OUT. Returns why they are
+ * invalid, or NULL. The reason never quotes them. */
+static const char *read_contact(const json_t *object, struct kz_family_contact *out)
+{
+    const json_t *name = json_object_get(object, "name");
+
+    if ((name != NULL && !json_is_string(name)) ||
+        !kz_name_normalize(kz_request_text(object, "name"), out->name))
+        return "name: must be text of at most 100 characters, without control characters or "
+               "invisible ones";
+    if (!kz_phone_normalize(kz_request_text(object, "phone"), out->phone))
+        return "phone: must be a complete telephone number, such as +7 701 000 00 00";
+    return NULL;
+}
+
+static json_t *respond(const struct kz_notifier_request *request)
+{
+    return request->actor.number != 0 ? kz_response_for_staff(request)
+                                      : kz_response_for_family(request);
+}
+
+/* Stores the texts of CONTACT as the contact of the request's application, and responds. */
+static json_t *write_contact(const struct kz_notifier_request *request,
+                             struct kz_family_contact *contact)
+{
+    struct kz_error error;
+
+    contact->application = request->number;
+    memcpy(contact->code_hash, request->code_hash, KZ_ID_SIZE);
+    contact->at = request->view.now;
+    contact->is_by_staff = request->actor.number != 0;
+    if (kz_contact_write(request->handler->database, contact, 1, &error) != KZ_OK)
+        return kz_request_failure(&error);
+    return respond(request);
+}
+
+json_t *kz_request_set_contact(const struct kz_notifier_request *request)
+{
+    struct kz_family_contact contact = {.application = 0};
+    const char *invalid = read_contact(request->json, &contact);
+
+    if (invalid == NULL && contact.name[0] == '\0') invalid = "name: must not be empty";
+    if (invalid != NULL) return kz_request_problem("invalid", invalid);
+    json_t *refusal = kz_request_refuse_ended(request);
+    return refusal != NULL ? refusal : write_contact(request, &contact);
+}
+
+json_t *kz_request_erase_contact(const struct kz_notifier_request *request)
+{
+    struct kz_family_contact contact;
+    struct kz_error error;
+
+    if (kz_contact_read(request->handler->database, request->view.machine, request->number,
+                        &contact, &error) != KZ_OK)
+        return kz_request_failure(&error);
+    if (contact.phone[0] == '\0') return respond(request);
+    return write_contact(request, &(struct kz_family_contact){.application = 0});
+}
+
+/* ---- Importing ---- */
+
+/* Reads one imported ROW into OUT. Returns why it is refused, or NULL. */
+static const char *read_row(const struct kz_notifier_request *request, const json_t *row,
+                            struct kz_family_contact *out)
+{
+    const struct kz_machine *machine = request->view.machine;
+    struct kz_application_view application;
+
+    *out = (struct kz_family_contact){
+        .application = (uint64_t)json_integer_value(json_object_get(row, "application")),
+        .at = request->view.now,
+        .is_by_staff = true,
+    };
+    if (!kz_machine_application(machine, out->application, &application) ||
+        application.queue.territory != request->number)
+        return "application: this territory has no application with this number";
+    if (kz_application_has_ended(&application)) return "application: it is enrolled or withdrawn";
+    (void)kz_machine_secret(machine, out->application, out->code_hash);
+    return read_contact(row, out);
+}
+
+/* The contacts of one import that are to be stored, and the response so far. */
+struct contact_import {
+    struct kz_family_contact contacts[IMPORTED_MAX];
+    size_t count;
+    json_t *response;
+};
+
+static enum kz_status import_row(const struct kz_notifier_request *request, const json_t *row,
+                                 struct contact_import *import, struct kz_error *error)
+{
+    struct kz_family_contact *contact = &import->contacts[import->count];
+    struct kz_family_contact existing;
+    const char *refusal = read_row(request, row, contact);
+    json_int_t number = (json_int_t)contact->application;
+
+    if (refusal != NULL) {
+        (void)json_array_append_new(json_object_get(import->response, "refused"),
+                                    json_pack("{sI ss}", "application", number, "detail", refusal));
+        return KZ_OK;
+    }
+    enum kz_status status = kz_contact_read(request->handler->database, request->view.machine,
+                                            contact->application, &existing, error);
+    if (status != KZ_OK) return status;
+    /* A repeated import must not bring back a contact that was erased. */
+    bool is_kept = existing.application != 0;
+    for (size_t i = 0; i < import->count; i++)
+        is_kept = is_kept || import->contacts[i].application == contact->application;
+    if (!is_kept) import->count++;
+    (void)json_array_append_new(json_object_get(import->response, is_kept ? "kept" : "stored"),
+                                json_integer(number));
+    return KZ_OK;
+}
+
+json_t *kz_request_import_contacts(const struct kz_notifier_request *request)
+{
+    const json_t *rows = json_object_get(request->json, "contacts");
+    enum kz_status status = KZ_OK;
+    struct kz_error error;
+
+    if (!json_is_array(rows) || json_array_size(rows) > IMPORTED_MAX)
+        return kz_request_problem("invalid", "contacts: must be an array of at most 20 contacts");
+    struct contact_import import = {.response =
+                                        json_pack("{s[] s[] s[]}", "stored", "kept", "refused")};
+    for (size_t i = 0; i < json_array_size(rows) && status == KZ_OK; i++)
+        status = import_row(request, json_array_get(rows, i), &import, &error);
+    if (status == KZ_OK && import.count > 0)
+        status =
+            kz_contact_write(request->handler->database, import.contacts, import.count, &error);
+    if (status == KZ_OK) return import.response;
+    json_decref(import.response);
+    return kz_request_failure(&error);
+}
+
+/* ---- Looks ---- */
+
+json_t *kz_request_look(const struct kz_notifier_request *request)
+{
+    struct kz_database *database = request->handler->database;
+    const struct kz_look look = {
+        .application = request->number,
+        .territory = request->application.queue.territory,
+        .actor = request->actor.number,
+        .role = request->actor.role,
+        .kindergarten = request->actor.kindergarten,
+        .at = request->view.now,
+    };
+    struct kz_family_contact contact;
+    struct kz_error error;
+    unsigned today = 0;
+
+    if (kz_contact_read(database, request->view.machine, request->number, &contact, &error) !=
+            KZ_OK ||
+        kz_looks_count(database, look.actor, kz_request_midnight(request, 0), &today, &error) !=
+            KZ_OK)
+        return kz_request_failure(&error);
+    if (contact.phone[0] == '\0')
+        return kz_request_problem("not_found", "this family has left no telephone number");
+    if (today >= LOOKS_A_DAY_MAX)
+        return kz_request_too_many("a device may look at 300 contacts a day",
+                                   kz_request_midnight(request, 1) - request->view.now);
+    if (kz_look_record(database, &look, request->code_hash, &error) != KZ_OK)
+        return kz_request_failure(&error);
+    return json_pack("{ss ss}", "name", contact.name, "phone", contact.phone);
+}
+
+json_t *kz_request_list_looks(const struct kz_notifier_request *request)
+{
+    struct kz_actor_fields actor;
+    struct kz_looks list;
+    struct kz_error error;
+    const char *query = kz_request_text(request->json, "query");
+    int64_t before = INT64_MAX;
+
+    if (request->number > UINT32_MAX ||
+        !kz_machine_actor(request->view.machine, (uint32_t)request->number, &actor))
+        return kz_request_problem("not_found", "no actor has this number");
+    if (!kz_http_query_number(query, "before", 0, INT64_MAX, &before))
+        return kz_request_problem("invalid", "before: must be the id of a look");
+    if (kz_looks_of_actor(request->handler->database, actor.number, before, &list, &error) != KZ_OK)
+        return kz_request_failure(&error);
+
+    json_t *looks = json_array();
+    for (const struct kz_look *look = list.looks; look < list.looks + list.count; look++) {
+        /* The time is in UTC if a restored ledger lacks the territory. */
+        struct kz_local local = {.date = 0};
+        (void)kz_local_read(&request->view, look->territory, &local);
+        (void)json_array_append_new(looks, json_pack("{sI so sI}", "id", (json_int_t)look->id, "at",
+                                                     kz_json_instant(&local, look->at),
+                                                     "application", (json_int_t)look->application));
+    }
+    return json_pack("{so sb}", "looks", looks, "more", list.has_more);
+}

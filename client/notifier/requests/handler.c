@@ -1,0 +1,188 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The table of the notifier's actions, and the authentication and authorization that precede
+ * them. */
+#include "client/notifier/requests/handler.h"
+
+#include "client/gateway/base/jws.h"
+#include "client/notifier/requests/contacts.h"
+#include "client/notifier/requests/reminders.h"
+#include "client/notifier/requests/responses.h"
+#include "client/notifier/requests/subscriptions.h"
+#include "client/notifier/requests/unreached.h"
+#include "log/merkle/sha256.h"
+
+#include <inttypes.h>
+#include <kezek/kezek.h>
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+/* Who may request an action. */
+enum {
+    TOKEN = 1,  /* Anybody. The action itself verifies the token of a subscription. */
+    FAMILY = 2, /* The holder of the application's present code. */
+    CLERK = 4,  /* A clerk or an administrator of the application's territory. */
+    HEAD = 8,   /* The kindergarten to which the child is referred or being transferred now. */
+    TERRITORY_ADMINISTRATOR = 16, /* An administrator of the territory in the path. */
+    ACTOR_ADMINISTRATOR = 32,     /* An administrator who may change the actor in the path. */
+    TERRITORY_CLERK = 64,         /* A clerk or an administrator of the territory in the path. */
+};
+
+struct notifier_action {
+    const char *name;
+    json_t *(*run)(const struct kz_notifier_request *request);
+    unsigned callers;
+    /* The request that staff must have signed: its method, and its path before and after the
+     * number. A signature is thus valid for only one action and one number. */
+    enum kz_http_method method;
+    const char *collection;
+    const char *resource;
+};
+
+static const struct notifier_action actions[] = {
+    {"list", kz_response_for_family, .callers = FAMILY},
+    {"add", kz_request_add_address, .callers = FAMILY},
+    {"erase", kz_request_erase_address, .callers = FAMILY},
+    {"confirm", kz_request_confirm_address, .callers = TOKEN},
+    {"renew", kz_request_renew_address, .callers = TOKEN},
+    {"unsubscribe", kz_request_unsubscribe, .callers = TOKEN},
+    {"contact", kz_request_set_contact, FAMILY | CLERK, KZ_HTTP_POST, "applications",
+     "addresses/contact"},
+    {"erase_contact", kz_request_erase_contact, FAMILY | CLERK, KZ_HTTP_POST, "applications",
+     "addresses/contact/erase"},
+    {"status", kz_response_for_staff, CLERK | HEAD, KZ_HTTP_GET, "applications",
+     "addresses/status"},
+    {"look", kz_request_look, CLERK | HEAD, KZ_HTTP_POST, "applications", "addresses/look"},
+    {"remind", kz_request_remind, CLERK | HEAD, KZ_HTTP_POST, "applications", "addresses/remind"},
+    {"import", kz_request_import_contacts, TERRITORY_ADMINISTRATOR, KZ_HTTP_POST, "territories",
+     "contacts"},
+    {"unreached", kz_request_list_unreached, TERRITORY_CLERK, KZ_HTTP_GET, "territories",
+     "contacts/unreached"},
+    {"looks", kz_request_list_looks, ACTOR_ADMINISTRATOR, KZ_HTTP_GET, "actors", "looks"},
+};
+
+static bool is_family(const struct kz_notifier_request *request)
+{
+    uint8_t hash[KZ_HASH_SIZE];
+
+    return request->application.number != 0 &&
+           kezek_hash_code(kz_request_text(request->json, "code"), hash, NULL) == KEZEK_OK &&
+           kz_sha256_is_equal(hash, request->code_hash, sizeof request->code_hash);
+}
+
+/* Returns true if ADMINISTRATOR may change the actor in the request's path (R30b). */
+static bool may_change_actor(const struct kz_notifier_request *request,
+                             const struct kz_actor_fields *administrator)
+{
+    struct kz_actor_fields actor;
+
+    if (administrator->territory == 0) return true;
+    return request->number <= UINT32_MAX &&
+           kz_machine_actor(request->view.machine, (uint32_t)request->number, &actor) &&
+           actor.territory == administrator->territory &&
+           (actor.role == KZ_CLERK || actor.role == KZ_ROLE_KINDERGARTEN ||
+            actor.role == KZ_ROLE_NONE);
+}
+
+static bool is_allowed(const struct kz_notifier_request *request, unsigned callers,
+                       const struct kz_actor_fields *actor)
+{
+    const struct kz_application_view *application = &request->application;
+    uint32_t expecting =
+        application->state == KZ_REFERRED ? application->kindergarten : application->destination;
+
+    if (actor->role == KZ_ROLE_KINDERGARTEN)
+        return (callers & HEAD) != 0 && expecting != 0 && expecting == actor->kindergarten;
+    if (actor->role != KZ_CLERK && actor->role != KZ_ADMINISTRATOR) return false;
+    if ((callers & CLERK) != 0)
+        return actor->territory == 0 || actor->territory == application->queue.territory;
+    if (actor->role != KZ_ADMINISTRATOR && callers != TERRITORY_CLERK) return false;
+    if (callers == ACTOR_ADMINISTRATOR) return may_change_actor(request, actor);
+    return actor->territory == 0 || actor->territory == request->number;
+}
+
+/* Verifies the staff signature of REQUEST, and sets its actor. Returns an error response, or NULL
+ * if the signing key has a role that allows ACTION. */
+static json_t *authorize_staff(struct kz_notifier_request *request,
+                               const struct notifier_action *action)
+{
+    char path[100];
+    uint8_t key_hash[KZ_HASH_SIZE];
+    struct kz_actor_fields actor = {.number = 0};
+
+    (void)snprintf(path, sizeof path, "/api/v1/%s/%" PRIu64 "/%s", action->collection,
+                   request->number, action->resource);
+    const struct kz_jws_target target = {action->method, path,
+                                         kz_request_text(request->json, "query")};
+    const char *failure = kz_jws_check(kz_request_text(request->json, "staff"), &target,
+                                       (int64_t)time(NULL), key_hash);
+    if (failure != NULL) return kz_request_problem("unauthorized", failure);
+    if ((action->callers & CLERK) != 0 && request->application.number == 0)
+        return kz_request_problem("unknown_application", "no application has this number");
+    while (kz_machine_next_actor_of_key(request->view.machine, key_hash, actor.number, &actor)) {
+        if (!is_allowed(request, action->callers, &actor)) continue;
+        request->actor = actor;
+        return NULL;
+    }
+    return kz_request_problem(
+        "not_allowed",
+        "this device has no role in this territory that allows the request; "
+        "a kindergarten has one only while the child is referred or being transferred to it");
+}
+
+static json_t *authorize(struct kz_notifier_request *request, const struct notifier_action *action)
+{
+    bool is_signed = kz_request_text(request->json, "staff")[0] != '\0';
+
+    if (action->callers == TOKEN) return NULL;
+    if ((action->callers & FAMILY) == 0 || (is_signed && action->callers != FAMILY))
+        return authorize_staff(request, action);
+    if (is_family(request)) return NULL;
+    return kz_request_problem("unauthorized", "this is not the application's code");
+}
+
+static json_t *run(struct kz_notifier_request *request, const struct notifier_action *action)
+{
+    const struct kz_machine *machine = request->view.machine;
+    json_int_t index = json_integer_value(json_object_get(request->json, "index"));
+
+    /* An older state would not know a new application, and would still accept a revoked key. */
+    if (machine == NULL || (json_int_t)kz_machine_applied(machine) < index)
+        return json_pack("{ss ss sb}", "problem", "busy", "detail",
+                         "the notifier's mirror is behind the cluster; try again later", "behind",
+                         1);
+    if ((action->callers & (TERRITORY_ADMINISTRATOR | ACTOR_ADMINISTRATOR | TERRITORY_CLERK)) ==
+            0 &&
+        kz_machine_application(machine, request->number, &request->application)) {
+        (void)kz_machine_secret(machine, request->number, request->code_hash);
+        (void)kz_local_read(&request->view, request->application.queue.territory, &request->local);
+    }
+    json_t *refusal = authorize(request, action);
+    return refusal != NULL ? refusal : action->run(request);
+}
+
+static json_t *handle(const struct kz_request_handler *handler, const json_t *json)
+{
+    struct kz_notifier_request request = {
+        .handler = handler,
+        .json = json,
+        .number = (uint64_t)json_integer_value(json_object_get(json, "application")),
+    };
+
+    request.view.machine = handler->current_state(handler->context, &request.view.now);
+    for (size_t i = 0; i < sizeof actions / sizeof actions[0]; i++)
+        if (strcmp(actions[i].name, kz_request_text(json, "do")) == 0)
+            return run(&request, &actions[i]);
+    return kz_request_problem("invalid", "do: the notifier does not know this action");
+}
+
+void kz_request_handle(void *context, const char *line, char out[KZ_IPC_RESPONSE_SIZE])
+{
+    json_t *json = json_loads(line, JSON_REJECT_DUPLICATES, NULL);
+    json_t *response = handle(context, json);
+    size_t size = json_dumpb(response, out, KZ_IPC_RESPONSE_SIZE - 2, JSON_COMPACT);
+
+    out[size < KZ_IPC_RESPONSE_SIZE - 1 ? size : 0] = '\0';
+    json_decref(response);
+    json_decref(json);
+}

@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The functions that all actions of the notifier share. */
+#include "client/notifier/requests/request.h"
+
+#include "client/common/process/logger.h"
+#include "client/notifier/content/due_notification.h"
+
+#include <string.h>
+
+const char *kz_request_text(const json_t *object, const char *name)
+{
+    const char *text = json_string_value(json_object_get(object, name));
+    return text == NULL ? "" : text;
+}
+
+json_t *kz_request_problem(const char *code, const char *detail)
+{
+    return json_pack("{ss ss}", "problem", code, "detail", detail);
+}
+
+json_t *kz_request_too_many(const char *detail, int64_t retry_ms)
+{
+    return json_pack("{ss ss sI}", "problem", "too_many", "detail", detail, "retry_ms",
+                     (json_int_t)retry_ms);
+}
+
+json_t *kz_request_failure(const struct kz_error *error)
+{
+    kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error->text);
+    return kz_request_problem("busy", "the notifier cannot use its database; try again later");
+}
+
+json_t *kz_request_refuse_ended(const struct kz_notifier_request *request)
+{
+    if (!kz_application_has_ended(&request->application)) return NULL;
+    return kz_request_problem("wrong_state",
+                              "the application is withdrawn, or is enrolled and has no wishes; an "
+                              "enrolled child needs wishes for a transfer first");
+}
+
+int64_t kz_request_midnight(const struct kz_notifier_request *request, int32_t days)
+{
+    return kz_local_time(&request->local, request->local.date + days, 0);
+}
+
+bool kz_request_is_today(const struct kz_notifier_request *request, int64_t time)
+{
+    return time >= kz_request_midnight(request, 0) && time < kz_request_midnight(request, 1);
+}
+
+unsigned
+kz_request_subscriptions(const struct kz_notifier_request *request,
+                         struct kz_subscription *out[static KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX])
+{
+    unsigned stored = kz_subscription_store_list(request->handler->store, request->number, out);
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < stored; i++)
+        if (memcmp(out[i]->code_hash, request->code_hash, KZ_ID_SIZE) == 0) out[count++] = out[i];
+    return count;
+}

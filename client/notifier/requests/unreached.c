@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Selects the families for the clerks' work list. A family is listed if the last notification to
+ * each of its addresses was not delivered. A family without an address is listed only while it has
+ * a deadline, because many families never add one. */
+#include "client/notifier/requests/unreached.h"
+
+#include "client/gateway/http/request.h"
+#include "client/gateway/ipc/server.h"
+#include "client/gateway/views/staff/work_list.h"
+#include "client/notifier/content/due_notification.h"
+#include "client/notifier/requests/responses.h"
+
+#include <assert.h>
+
+#define ROWS_MAX     100
+#define ROW_SIZE_MAX 160 /* A row as compact JSON. */
+
+static_assert(ROWS_MAX * ROW_SIZE_MAX + 100 < KZ_IPC_RESPONSE_SIZE, "a page must fit a response");
+
+/* Returns why the family of REQUEST's application is not reached, or NULL if it is. */
+static const char *reason_of(const struct kz_notifier_request *request)
+{
+    const struct kz_application_view *application = &request->application;
+    enum kz_reach reach = kz_response_reach(request);
+
+    if (reach == KZ_REACH_WORKS) return NULL;
+    if (reach != KZ_REACH_NO_ADDRESS) return reach == KZ_REACH_TRYING ? "trying" : "failed";
+    bool has_deadline =
+        application->state == KZ_CALLED || kz_application_owes_documents(application);
+    return has_deadline ? "no_address" : NULL;
+}
+
+static json_t *describe(void *context, const struct kz_application_view *application)
+{
+    struct kz_notifier_request *request = context;
+
+    request->number = application->number;
+    request->application = *application;
+    (void)kz_machine_secret(request->view.machine, application->number, request->code_hash);
+    const char *reason = kz_application_has_ended(application) ? NULL : reason_of(request);
+    return reason == NULL ? NULL : kz_work_row(application, reason);
+}
+
+json_t *kz_request_list_unreached(const struct kz_notifier_request *request)
+{
+    struct kz_notifier_request of_application = *request;
+    struct kz_work_page page = {.territory = (uint32_t)request->number,
+                                .rows_max = ROWS_MAX,
+                                .describe = describe,
+                                .context = &of_application};
+    struct kz_local local;
+    const char *query = kz_request_text(request->json, "query");
+    int64_t after = 0;
+
+    if (page.territory != request->number || !kz_local_read(&request->view, page.territory, &local))
+        return kz_request_problem("unknown_territory", "no territory has this number");
+    if (!kz_http_query_number(query, "after", 0, UINT32_MAX, &after))
+        return kz_request_problem("invalid", "after: must be the `next` of the previous page");
+    page.after = (uint64_t)after;
+    return kz_work_page_read(request->view.machine, &page);
+}
