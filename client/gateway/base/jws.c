@@ -113,6 +113,18 @@ static bool matches_request(const json_t *payload, const struct kz_jws_target *r
     return path[path_size] == '?' && strcmp(path + path_size + 1, request->query) == 0;
 }
 
+/* Returns false if PAYLOAD has a `body_sha256` that is not the hash of REQUEST's body. */
+static bool matches_body(const json_t *payload, const struct kz_jws_target *request)
+{
+    uint8_t signed_hash[KZ_SHA256_SIZE];
+    uint8_t hash[KZ_SHA256_SIZE];
+
+    if (request->body == NULL || json_object_get(payload, "body_sha256") == NULL) return true;
+    kz_sha256(request->body, request->body_size, hash);
+    return read_number(payload, "body_sha256", signed_hash) &&
+           memcmp(signed_hash, hash, sizeof hash) == 0;
+}
+
 /* Verifies a JSON Web Signature (JWS) token, whose HEADER and PAYLOAD are already decoded. TOKEN is
  * the whole token, and SIGNATURE_TEXT points to its last part, the signature. Returns NULL if the
  * token is valid for REQUEST, or else an error message. */
@@ -137,6 +149,9 @@ static const char *check_parts(const json_t *header, const json_t *payload, cons
     if (!matches_request(payload, request))
         return "the JWS was signed for another request: its method and path, including the query, "
                "must match this request";
+    if (!matches_body(payload, request))
+        return "the JWS was signed for another body: body_sha256 must be the SHA-256 of the body's "
+               "bytes, in base64url";
     if (issued_s <= now_s - KZ_JWS_VALID_S || issued_s >= now_s + KZ_JWS_VALID_S)
         return "iat is not within 5 minutes of this response's Date; correct your clock, or "
                "compute iat from the Date header";

@@ -2,7 +2,7 @@
 /* Verification of signed requests. Staff and partners sign a request with a compact JSON Web
  * Signature (JWS, RFC 7515). Browsers use the algorithm ES256, and keys made by `kezek` use EdDSA
  * (RFC 8037). The JWS header contains the public key, and the payload contains the request's
- * method, path and time. */
+ * method, path and time, and optionally the hash of its body. */
 #ifndef KZ_API_JWS_H
 #define KZ_API_JWS_H
 
@@ -17,11 +17,13 @@ struct kz_jws_target {
     enum kz_http_method method;
     const char *path;
     const char *query;
+    const char *body; /* It is NULL if the body is unknown, so that its hash cannot be checked. */
+    size_t body_size;
 };
 
-/* Verifies that TOKEN is a valid JWS for REQUEST's method, path and query. NOW_S is the real time,
- * in seconds since 1970. On success, returns NULL and writes the hash that identifies the signing
- * key in the ledger to OUT_KEY_HASH. Otherwise returns an error message for developers. */
+/* Verifies that TOKEN is a valid JWS for REQUEST's method, path, query and body. NOW_S is the real
+ * time, in seconds since 1970. On success, returns NULL and writes the hash that identifies the
+ * signing key in the ledger to OUT_KEY_HASH. Otherwise returns an error message for developers. */
 const char *kz_jws_check(const char *token, const struct kz_jws_target *request, int64_t now_s,
                          uint8_t out_key_hash[static 32]);
 

@@ -113,7 +113,7 @@ static json_t *authorize_staff(struct kz_notifier_request *request,
     (void)snprintf(path, sizeof path, "/api/v1/%s/%" PRIu64 "/%s", action->collection,
                    request->number, action->resource);
     const struct kz_jws_target target = {action->method, path,
-                                         kz_request_text(request->json, "query")};
+                                         kz_request_text(request->json, "query"), NULL, 0};
     const char *failure = kz_jws_check(kz_request_text(request->json, "staff"), &target,
                                        (int64_t)time(NULL), key_hash);
     if (failure != NULL) return kz_request_problem("unauthorized", failure);

@@ -34,7 +34,9 @@ static const char *check_signature(const struct kz_call *call, const char *token
                                    uint8_t out_key_hash[static KZ_HASH_SIZE])
 {
     const struct kz_http_request *request = call->request;
-    const struct kz_jws_target target = {request->method, request->path, request->query};
+    const struct kz_jws_target target = {request->method, request->path, request->query,
+                                         request->body == NULL ? "" : request->body,
+                                         request->body_size};
 
     return kz_jws_check(token, &target, (int64_t)time(NULL), out_key_hash);
 }
