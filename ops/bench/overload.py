@@ -7,7 +7,7 @@ this machine as a trusted proxy. All families share one address. They arrive at 
 claim a place (overload_families.py). Meanwhile each load comes from an address of its own (overload_loads.py).
 
 The cap is RLIMIT_DATA, which covers the heap and the threads' stacks. `peak_rss_mib` also includes mapped files, such
-as the mirror. The exit status is 1 if the gateway died.
+as the mirror. Percentiles cover only what was served. The exit status is 1 if the gateway died.
 """
 from __future__ import annotations
 
@@ -90,20 +90,20 @@ def measure(city: City, loads: list[overload_loads.Load], seconds: int) -> bool:
     first_index = city.figure("applied_index")
     first_cpu_seconds = cpu_seconds = gateway.cpu_seconds(process)
     peaks: collections.Counter[str] = collections.Counter()
+    generator, own_cpu_seconds = overload_loads.Generator(city.port, loads), time.process_time()
     begun = last_alive = time.monotonic()
-    with concurrent.futures.ProcessPoolExecutor(2, multiprocessing.get_context("fork")) as pool:
-        generator = pool.submit(overload_loads.run, city.port, loads, seconds + overload_families.VISIT_S)
+    with concurrent.futures.ProcessPoolExecutor(1, multiprocessing.get_context("fork")) as pool:
         families = pool.submit(overload_families.run, city.port, city.families, seconds)
-        while not (generator.done() and families.done()) and process.poll() is None:
+        while not families.done() and process.poll() is None:
             with contextlib.suppress(IndexError):  # A process that is exiting has no memory figures.
                 for name, field in MEMORY_FIGURES.items():
                     peaks[name] = max(peaks[name], overview.memory_kib(city, field) // 1024)
             cpu_seconds, last_alive = gateway.cpu_seconds(process), time.monotonic()
-            time.sleep(0.1)
-    tallies, generator_cpu_seconds = generator.result()
-    for name, tally in tallies.items():
-        gateway.say(name, requests=sum(tally.values()), statuses=dict(sorted(tally.items())))
-    gateway.say("loads", client_cpu_seconds=generator_cpu_seconds)
+            generator.run(0.1)
+        generator.stop()
+    for load in loads:
+        gateway.say(load.name, requests=sum(load.tally.values()), statuses=dict(sorted(load.tally.items())))
+    gateway.say("loads", client_cpu_seconds=time.process_time() - own_cpu_seconds)
     print_families(families.result())
     has_died = process.poll() is not None
     gateway.say("gateway", died=has_died, seconds=last_alive - begun, cpu_seconds=cpu_seconds - first_cpu_seconds,

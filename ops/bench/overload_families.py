@@ -21,9 +21,8 @@ import raw_http
 from raw_http import APPLICATIONS
 
 HEADERS = {"X-Real-IP": "198.51.100.1", "Accept-Encoding": "gzip"}
-# How long a family looks at a page, and how long its whole visit takes if the gateway is prompt.
+# How long a family looks at a page.
 READING_S = 1
-VISIT_S = 2 * READING_S + 1
 TIMEOUT_S = 15
 # The `keepalive` of ops/nginx/kezek.conf.
 IDLE_CONNECTIONS_MAX = 64

@@ -1,15 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """The loads of overload.py, and the generator that sends them to its local gateway.
 
-A load repeats a wave of simultaneous connections. The next wave starts when the last one is answered and the load's
-period has passed. The generator shares the cores with the gateway, so it sends prebuilt bytes and parses only statuses.
+A load has a number of simultaneous connections. Once in each period, it reopens all those that have ended. The
+generator shares the cores with the gateway, so it sends prebuilt bytes and parses only statuses.
 """
 from __future__ import annotations
 
 import collections
 import dataclasses
 import errno
-import gc
 import itertools
 import math
 import random
@@ -17,6 +16,7 @@ import re
 import select
 import socket
 import time
+import typing
 
 import device
 import office
@@ -48,7 +48,7 @@ SHAPES = {
     "changed-wishes": Shape(100, 1),
     "incomplete-forms": Shape(100, 0.15, pipeline_depth=10),
     "bloated-forms": Shape(250, 5),
-    "idle-streams": Shape(5000, math.inf),
+    "idle-streams": Shape(5000, 5),
     "forms-of-one-address": Shape(2000, 5),
     "forms-for-one-child": Shape(250, 5),
     "foreign-searches": Shape(1000, 5),
@@ -56,7 +56,7 @@ SHAPES = {
     "histories": Shape(500, 5),
     "anonymous-lists": Shape(500, 5),
     "strangers-lists": Shape(500, 5),
-    "unread-responses": Shape(250, math.inf, pipeline_depth=40, is_read=False),
+    "unread-responses": Shape(250, 5, pipeline_depth=40, is_read=False),
 }
 
 
@@ -64,11 +64,11 @@ SHAPES = {
 class Load:
     name: str
     shape: Shape
-    # The bytes for each connection of a wave, split at NEW_KEY.
-    wave: list[list[bytes]]
+    # The bytes for each next connection, split at NEW_KEY.
+    pipelines: typing.Iterator[list[bytes]]
+    closed_count: int
     tally: Tally = dataclasses.field(default_factory=collections.Counter)
-    open_count: int = 0
-    next_wave_at: float = 0
+    reopen_at: float = 0
 
 
 def list_requests(town: portal.Town, family: raw_http.Family, waiting: list[int]) -> dict[str, list[Request]]:
@@ -115,7 +115,7 @@ def prepare(town: portal.Town, family: raw_http.Family, waiting: list[int], scal
         shape = SHAPES[name]
         count = math.ceil(shape.connection_count * scale)
         pipelines = [encode_pipeline(request, f"192.0.2.{host}", shape.pipeline_depth) for request in requests[:count]]
-        loads.append(Load(name, shape, list(itertools.islice(itertools.cycle(pipelines), count))))
+        loads.append(Load(name, shape, itertools.cycle(pipelines), count))
     return loads
 
 
@@ -130,28 +130,30 @@ class Connection:
 
 
 class Generator:
-    def __init__(self, port: int) -> None:
+    def __init__(self, port: int, loads: list[Load]) -> None:
+        self.loads = loads
         self.port = port
         self.poll = select.epoll()
         self.connections: dict[int, Connection] = {}
 
-    def open(self, load: Load, parts: list[bytes]) -> None:
+    def open(self, load: Load) -> None:
+        parts = next(load.pipelines)
         data = parts[0] + b"".join(b"%032x%b" % (random.getrandbits(128), part) for part in parts[1:])
         peer = socket.socket(type=socket.SOCK_STREAM | socket.SOCK_NONBLOCK)
         if not load.shape.is_read:
-            peer.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
+            raw_http.shrink_buffers(peer)
         error = peer.connect_ex(("127.0.0.1", self.port))
         if error not in (0, errno.EINPROGRESS, errno.ECONNREFUSED):
             raise OSError(error, f"cannot open a connection for {load.name}; try a lower --scale")
         self.connections[peer.fileno()] = Connection(peer, load, data, load.shape.pipeline_depth)
         self.poll.register(peer, select.EPOLLIN | select.EPOLLOUT)
-        load.open_count += 1
+        load.closed_count -= 1
 
     def close(self, connection: Connection, outcome: str) -> None:
         """Counts the connection's unanswered requests as OUTCOME."""
         if connection.unanswered_count > 0:
             connection.load.tally[outcome] += connection.unanswered_count
-        connection.load.open_count -= 1
+        connection.load.closed_count += 1
         del self.connections[connection.socket.fileno()]
         connection.socket.close()
 
@@ -184,19 +186,17 @@ class Generator:
             except (ConnectionError, TimeoutError):
                 self.close(connection, "closed")
 
+    def run(self, seconds: float) -> None:
+        end = time.monotonic() + seconds
+        while time.monotonic() < end:
+            for load in self.loads:
+                if time.monotonic() >= load.reopen_at:
+                    load.reopen_at = time.monotonic() + load.shape.period_s
+                    for _ in range(load.closed_count):
+                        self.open(load)
+                    self.serve(0)
+            self.serve(0.01)
 
-def run(port: int, loads: list[Load], seconds: float) -> tuple[dict[str, Tally], float]:
-    """Returns the statuses of each load, and the generator's CPU seconds."""
-    gc.freeze()
-    generator, end = Generator(port), time.monotonic() + seconds
-    while time.monotonic() < end:
-        for load in loads:
-            if load.open_count == 0 and time.monotonic() >= load.next_wave_at:
-                load.next_wave_at = time.monotonic() + load.shape.period_s
-                for parts in load.wave:
-                    generator.open(load, parts)
-                generator.serve(0)
-        generator.serve(0.01)
-    for connection in list(generator.connections.values()):
-        generator.close(connection, "pending")
-    return {load.name: load.tally for load in loads}, time.process_time()
+    def stop(self) -> None:
+        for connection in list(self.connections.values()):
+            self.close(connection, "pending")

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""HTTP requests as bytes, for tests and benchmarks that control when each is sent. Nothing here retries a request."""
+"""HTTP requests as bytes, for tests and benchmarks that control when each is sent."""
 from __future__ import annotations
 
 import json
 import secrets
+import socket
 
 import portal
 
@@ -20,6 +21,12 @@ def encode(path: str, body: object = None, headers: Headers | None = None) -> by
         fields |= {"Content-Length": str(len(content)), "Idempotency-Key": secrets.token_hex(16)}
     lines = "".join(f"{name}: {value}\r\n" for name, value in (fields | (headers or {})).items())
     return f"{method} {path} HTTP/1.1\r\n{lines}\r\n".encode() + content
+
+
+def shrink_buffers(unconnected: socket.socket) -> None:
+    """Makes unread responses stay in the gateway. With loopback's large segments, the kernel would hold megabytes."""
+    unconnected.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
+    unconnected.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, 536)
 
 
 def receipt(code: portal.Code) -> Headers:
