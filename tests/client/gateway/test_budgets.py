@@ -1,0 +1,157 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""Each budget holds for parallel requests, and no caller can use up the ledger's quota or the pseudonyms."""
+import socket
+import time
+import unittest
+
+import office
+import portal
+import raw_http
+from crowded_town import CROWD, NEIGHBOUR, CrowdedTown, application, command, count_statuses, staff_request
+from raw_http import APPLICATIONS
+
+CHANGES_MAX, MISSES_MAX, PSEUDONYM_BURST = 60, 50, 100_000
+FIRST_KINDERGARTEN = {"kindergartens": [1]}
+SEARCH = f"{APPLICATIONS}/search"
+
+
+class Changes(unittest.TestCase):
+    def test_a_family_that_repeats_a_refused_command_limits_only_its_own_changes(self):
+        town = self.enterContext(CrowdedTown(2))
+        family, other = town.families
+        responses = town.send_together([command(family, "ready", {}) for _ in range(100)])
+        self.assertEqual(count_statuses(responses), {409: CHANGES_MAX, 429: 100 - CHANGES_MAX})
+
+        bodies = {"ready": {}, "rest": {}, "decline": {}, "withdraw": {}, "wish": FIRST_KINDERGARTEN,
+                  "postpone": {"until": "2027-01-01"}}
+        for name, body in bodies.items():
+            with self.subTest(name):
+                response = town.send(command(family, name, body, NEIGHBOUR))
+                self.assertEqual(response.status, 429, response.body)
+                self.assertGreater(int(response.headers["Retry-After"]), 0)
+
+        self.assertEqual(town.send(command(other, "wish", FIRST_KINDERGARTEN)).status, 200)
+        self.assertEqual(town.send(command(family, "claim", FIRST_KINDERGARTEN)).status, 200)
+        clerk = office.Member(town, 10, "clerk")
+        self.assertEqual(clerk.write(f"{APPLICATIONS}/{family[0]}/decline", "decline", application=family[0])[0], 200)
+
+    def test_accepted_changes_count_but_retries_invalid_bodies_and_wrong_codes_do_not(self):
+        town = self.enterContext(CrowdedTown(1))
+        family, = town.families
+        for _ in range(CHANGES_MAX):
+            self.assertEqual(town.send(command((family[0], portal.Code()), "wish", FIRST_KINDERGARTEN)).status, 401)
+            self.assertEqual(town.send(command(family, "wish", {"kindergartens": "all"})).status, 400)
+        wishes = [command(family, "wish", {"kindergartens": [1 + i % 2]}) for i in range(CHANGES_MAX + 1)]
+        statuses = [town.send(wish).status for wish in wishes for _ in range(2)]
+        self.assertEqual(statuses, [200] * 2 * CHANGES_MAX + [429] * 2)
+        self.assertEqual(town.send(wishes[0]).status, 200)
+
+    def test_many_families_together_add_about_1000_refused_entries_a_minute(self):
+        town = self.enterContext(CrowdedTown(50))
+        first_index, begun = town.figure("applied_index"), time.monotonic()
+        for _ in range(28):
+            responses = town.send_together([command(family, "ready", {}) for family in town.families])
+            self.assertEqual({(status, body["type"]) for status, _, body in responses}, {(409, "wrong_state")})
+        window_count = 1 + (time.monotonic() - begun) // 60
+        # The margin is for the commands in flight, and for the node's own entries.
+        self.assertLess(town.figure("applied_index") - first_index, 1200 * window_count)
+        self.assertEqual(town.send(command(town.families[0], "wish", FIRST_KINDERGARTEN)).status, 200)
+        self.assertEqual(town.send(command(town.families[1], "claim", FIRST_KINDERGARTEN)).status, 200)
+
+
+class ParallelRequests(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.town = cls.enterClassContext(CrowdedTown(3, "--applications-an-hour", "20"))
+
+    def assert_misses_are_limited(self, request):
+        responses = self.town.send_together([request] * 80)
+        self.assertEqual(count_statuses(responses), {200: MISSES_MAX, 429: 80 - MISSES_MAX})
+
+    def test_an_address_sends_no_more_applications_than_its_limit(self):
+        responses = self.town.send_together([application(child) for child in range(100, 160)])
+        self.assertEqual(count_statuses(responses), {201: 20, 429: 40})
+        self.assertEqual(self.town.send(application(160, NEIGHBOUR)).status, 201)
+
+    def test_a_child_has_five_attempts_from_all_addresses(self):
+        responses = self.town.send_together([application(1, {"X-Real-IP": f"203.0.113.{host}"}) for host in range(40)])
+        self.assertEqual(count_statuses(responses), {201: 1, 409: 4, 429: 35})
+
+    def test_a_clerks_searches_count_only_in_another_territory(self):
+        town, child = self.town, {"iin": portal.iin(2)}
+        town.kezek("territory", "set", 2, "--name", "Ақсу", "--utc-offset-minutes", 300)
+        self.assertEqual(town.send(application(2, NEIGHBOUR)).status, 201)
+        own = staff_request(office.Member(town, 10, "clerk", 1), SEARCH, child)
+        self.assertEqual({town.send(own).status for _ in range(MISSES_MAX + 1)}, {200})
+        self.assert_misses_are_limited(staff_request(office.Member(town, 11, "clerk", 2), SEARCH, child))
+
+    def test_a_heads_searches_are_limited(self):
+        head = office.Member(self.town, 12, "kindergarten", kindergarten=1)
+        self.assert_misses_are_limited(staff_request(head, "/api/v1/kindergartens/1/search", {"iin": portal.iin(3)}))
+
+    def test_a_familys_wrong_comparisons_do_not_block_staff(self):
+        family, child = self.town.families[0], {"iin": portal.iin(3)}
+        self.assert_misses_are_limited(command(family, "compare", child))
+        clerk = office.Member(self.town, 13, "clerk")
+        self.assertEqual(self.town.send(staff_request(clerk, f"{APPLICATIONS}/{family[0]}/compare", child)).status, 200)
+
+    def test_a_clerks_wrong_comparisons_block_that_clerk_everywhere_and_nobody_else(self):
+        town, child = self.town, {"iin": portal.iin(3)}
+        clerk = office.Member(town, 14, "clerk")
+        first, second = (staff_request(clerk, f"{APPLICATIONS}/{number}/compare", child)
+                         for number, _ in town.families[1:])
+        self.assertEqual({town.send(first).status for _ in range(MISSES_MAX)}, {200})
+        self.assertEqual(town.send(command(town.families[1], "compare", child)).status, 200)
+        self.assertEqual(town.send(second).status, 429)
+
+
+class Pseudonyms(unittest.TestCase):
+    """The server refills while a test runs, so a slow machine only leaves more pseudonyms."""
+
+    def take_pseudonyms(self, town, count):
+        """Requests COUNT pseudonyms, in thousands, from the town's server. Returns how many it refused."""
+        refused_count = 0
+        with socket.socket(socket.AF_UNIX) as server, server.makefile("rb") as responses:
+            server.settimeout(portal.cluster.PATIENCE_S)
+            server.connect(str(town.directory / "keys.socket"))
+            for _ in range(count // 1000):
+                server.sendall(f"{portal.iin(1)}\n".encode() * 1000)
+                refused_count += sum(len(responses.readline()) <= 32 for _ in range(1000))
+        return refused_count
+
+    def test_invalid_forms_spend_no_pseudonyms(self):
+        town = self.enterContext(CrowdedTown(1, "--applications-an-hour", "1"))
+        forms = [application(1, **{name: "?"}) for name in ("territory", "birth_year", "kind", "secret_hash")]
+        for form in *forms, raw_http.encode(APPLICATIONS, {"iin": portal.iin(1)}, CROWD):
+            self.assertEqual(count_statuses(town.send(form) for _ in range(40)), {400: 40})
+        self.assertEqual(town.send(application(1)).status, 201)
+        self.assertLess(self.take_pseudonyms(town, PSEUDONYM_BURST), 10)
+
+    def test_the_pseudonyms_of_refused_forms_are_charged_to_their_sender(self):
+        town = self.enterContext(CrowdedTown(1, "--applications-an-hour", "10"))
+        for _ in range(1000 + 2 * 10):
+            town.send(application(1))
+        self.assertEqual(town.send(application(2)).status, 429)
+        self.assertEqual(town.send(application(2, NEIGHBOUR)).status, 201)
+
+    def test_scarce_pseudonyms_are_rationed_and_the_last_are_for_staff(self):
+        town = self.enterContext(CrowdedTown(1))
+        search = staff_request(office.Member(town, 10, "clerk"), SEARCH, {"iin": portal.iin(1)})
+        self.assertEqual(self.take_pseudonyms(town, PSEUDONYM_BURST - 10_000), 0)
+        # The gateway learns from the server's responses how many pseudonyms are left.
+        self.assertEqual(town.send(search).status, 200)
+        self.assertEqual(town.send(application(1)).status, 201)
+        for _ in range(99):
+            town.send_once(application(1))
+        self.assertEqual(town.send_once(application(2)).status, 503)
+        self.assertEqual(town.send(application(2, NEIGHBOUR)).status, 201)
+
+        self.assertEqual(self.take_pseudonyms(town, 9000), 0)
+        self.assertEqual(town.send(search).status, 200)
+        self.assertEqual(town.send_once(application(3, NEIGHBOUR)).status, 503)
+        self.assertEqual(town.send(search).status, 200)
+
+
+if __name__ == "__main__":
+    unittest.main()

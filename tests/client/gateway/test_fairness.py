@@ -1,0 +1,165 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""No address can take the gateway's memory, its event streams or its event loop, or prevent its shutdown."""
+import contextlib
+import select
+import unittest
+
+import device
+import office
+import portal
+import raw_http
+from crowded_town import CROWD, NEIGHBOUR, CrowdedTown, application, command, count_statuses, paused, staff_request
+from raw_http import APPLICATIONS, encode
+
+KIB, MIB = 1024, 1024 * 1024
+EVENTS, KINDERGARTENS = "/api/v1/events", "/api/v1/territories/1/kindergartens"
+
+
+def page_of(family):
+    """Returns the path of the position page or, in a build without the portal, of its data."""
+    return f"/en/n/{family[0]}" if portal.PAGES else f"{APPLICATIONS}/{family[0]}"
+
+
+def pad(request, body_size):
+    """Returns the request with its body extended by spaces."""
+    head, _, body = request.partition(b"\r\n\r\n")
+    head = head.replace(b"\r\nContent-Length: %d" % len(body), b"")
+    return b"%b\r\nContent-Length: %d\r\n\r\n%b" % (head, body_size, body.ljust(body_size))
+
+
+def read_to_end(connection):
+    """Returns what arrives until the gateway closes the connection, or nothing if it resets it."""
+    with contextlib.suppress(ConnectionResetError):
+        return connection.file.read()
+    return b""
+
+
+class Memory(unittest.TestCase):
+    def setUp(self):
+        self.town = self.enterContext(CrowdedTown(1))
+
+    def test_each_route_limits_its_body(self):
+        town, family = self.town, self.town.families[0]
+        administrator = office.Member(town, 10, "administrator", 0)
+        for request, size_max, status in (
+            (encode(KINDERGARTENS), 256, 200),
+            (application(1), 8 * KIB, 201),
+            (command(family, "wish", {"kindergartens": [1]}), 8 * KIB, 200),
+            (command(family, "claim", {"kindergartens": [1]}), 8 * KIB, 200),
+            (encode(f"{APPLICATIONS}/find", {"secret_hash": family[1].hash}), 8 * KIB, 200),
+            (staff_request(administrator, f"{APPLICATIONS}/search", {"iin": portal.iin(1)}), 8 * KIB, 200),
+            (staff_request(administrator, "/api/v1/details", {}), 16 * KIB, 400),
+            (staff_request(administrator, "/api/v1/territories/1/known", {}), 64 * KIB, 400),
+        ):
+            with self.subTest(request.split()[1]):
+                self.assertEqual(town.send(pad(request, size_max)).status, status)
+                self.assertEqual(town.send(pad(request, size_max + 1)).status, 413)
+
+    def test_one_address_cannot_fill_the_memory_with_parsed_bodies(self):
+        town, filler = self.town, [{}] * 2600  # It takes over half a megabyte when it is parsed.
+        forms = [application(child, x=filler) for child in range(150)]
+        neighbours_form = application(150, NEIGHBOUR, x=filler)
+        node, = town.nodes
+        with paused(node.process), select.epoll() as poll:
+            connections = town.deliver_together([*forms, neighbours_form])
+            for connection in connections:
+                poll.register(connection.socket, select.EPOLLIN)
+            poll.poll(portal.cluster.PATIENCE_S)
+        *crowds, neighbours = (connection.read() for connection in connections)
+        self.assertIn(503, count_statuses(crowds))
+        form, refusal = next(pair for pair in zip(forms, crowds) if pair[1].status == 503)
+        self.assertNotEqual(neighbours.body, refusal.body)
+        self.assertEqual([town.send(request).status for request in (neighbours_form, form)], [201, 201])
+
+    def test_an_address_that_does_not_read_its_responses_loses_the_oldest(self):
+        town, path = self.town, "/api/v1/openapi.json"
+        size = int(town.send(encode(path)).headers["Content-Length"])
+        request, connections = encode(path, None, CROWD | {"Connection": "close"}), []
+        for _ in range(128 * MIB // size):
+            connections.append(town.open(has_small_buffers=True).send(request))
+            connections[-1].file.peek(1)
+        self.assertGreater(len(read_to_end(connections[-1])), size)
+        self.assertLess(len(read_to_end(connections[0])), size)
+        self.assertEqual(town.send(encode(path, None, NEIGHBOUR)).status, 200)
+
+
+class Streams(unittest.TestCase):
+    def test_families_behind_one_address_get_their_pages_streams_and_places(self):
+        town, responses = self.enterContext(CrowdedTown(300)), []
+        for family in town.families:
+            responses.append(town.send(encode(page_of(family), None, CROWD)))
+            responses.append(town.open().send(encode(f"{EVENTS}?application={family[0]}", None, CROWD)).read())
+        responses += town.send_together([encode("/api/v1/bulletins?territory=1", None, CROWD)] * 300)
+        responses += town.send_together([command(family, "claim", {"kindergartens": [1]}) for family in town.families])
+        self.assertEqual(count_statuses(responses), {200: 4 * 300})
+
+    def test_a_newcomer_displaces_the_oldest_stream_of_the_address_that_has_most(self):
+        town, streams = self.enterContext(CrowdedTown(1)), []
+        for address in [NEIGHBOUR] + [CROWD] * (portal.LISTENERS_MAX - 1):
+            streams.append(town.open().send(encode(EVENTS, None, address)))
+            self.assertEqual(streams[-1].file.read(12), b"HTTP/1.1 200")
+        self.assertEqual(town.send_once(encode(EVENTS, None, CROWD)).status, 503)
+        self.assertEqual(town.send(encode(page_of(town.families[0]), None, CROWD)).status, 200)
+
+        with select.epoll() as poll:
+            for stream in streams:
+                poll.register(stream.socket, select.EPOLLRDHUP)
+            self.assertEqual(town.open().send(encode(EVENTS, None, NEIGHBOUR)).read().status, 200)
+            closed = [descriptor for descriptor, _ in poll.poll(portal.cluster.PATIENCE_S)]
+        self.assertEqual(closed, [streams[1].socket.fileno()])
+
+    def test_a_stream_that_waits_for_an_entry_does_not_begin_during_shutdown(self):
+        town = self.enterContext(CrowdedTown(1))
+        gateway, (node,) = town.processes["gateway"], town.nodes
+        ahead = {"Last-Event-ID": str(town.figure("applied_index") + 1000)}
+        with paused(node.process):
+            waiting, begun = town.deliver_together([encode(EVENTS, None, ahead), encode(EVENTS)])
+            self.assertEqual(begun.read().status, 200)
+            gateway.terminate()
+            read_to_end(begun)
+        self.assertEqual(waiting.read().status, 503)
+        self.assertEqual(gateway.wait(portal.cluster.PATIENCE_S), 0)
+
+
+class EventLoop(unittest.TestCase):
+    BURST_COUNT = 200
+
+    @classmethod
+    def setUpClass(cls):
+        cls.town = cls.enterClassContext(CrowdedTown(2))
+        family = cls.town.families[0]
+        cls.reads = {
+            "pages": encode(page_of(family), None, CROWD),
+            "histories": encode(f"{APPLICATIONS}/{family[0]}/changes", None, CROWD | raw_http.receipt(family[1])),
+            "a stranger's lists": encode(KINDERGARTENS, None,
+                                         CROWD | device.Device(999).authorize("GET", KINDERGARTENS)),
+        }
+
+    def assert_overtakes(self, request, status, bursts):
+        """Sends REQUEST behind each burst. epoll returns the connections in the order in which they became readable."""
+        for name, repeated in bursts.items():
+            with self.subTest(name), select.epoll() as poll:
+                *earlier, last = self.town.open_accepted(self.BURST_COUNT + 1)
+                with paused(self.town.processes["gateway"]):
+                    for connection in *earlier, last:
+                        poll.register(connection.socket, select.EPOLLIN | select.EPOLLONESHOT)
+                        connection.send(request if connection is last else repeated)
+                order = []
+                while len(order) <= self.BURST_COUNT and (events := poll.poll(portal.cluster.PATIENCE_S)):
+                    order += [descriptor for descriptor, _ in events]
+                self.assertEqual(last.read().status, status)
+                self.assertLess(order.index(last.socket.fileno()), self.BURST_COUNT / 2)
+
+    def test_a_claim_overtakes_the_other_requests_of_its_address(self):
+        # The gateway itself refuses an empty list, so the order does not depend on the node's speed.
+        family, body = self.town.families[1], {"kindergartens": []}
+        forged = {"claims with a wrong code": command((family[0], portal.Code()), "claim", body)}
+        self.assert_overtakes(command(family, "claim", body), 400, self.reads | forged)
+
+    def test_a_page_overtakes_the_reads_of_another_address(self):
+        self.assert_overtakes(encode(page_of(self.town.families[1]), None, NEIGHBOUR), 200, self.reads)
+
+
+if __name__ == "__main__":
+    unittest.main()
