@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Connects the mirror to the dispatcher. It notes each step of a subscribed application, and
  * schedules a check of every subscription that an entry can affect (see transitions.h). */
-#ifndef KZ_NOTIFY_CHANGE_FEED_H
-#define KZ_NOTIFY_CHANGE_FEED_H
+#ifndef KZ_NOTIFIER_CHANGE_FEED_H
+#define KZ_NOTIFIER_CHANGE_FEED_H
 
 #include "client/notifier/dispatcher.h"
 #include "client/replay/mirror/mirror.h"

@@ -12,8 +12,8 @@
  * 4. Each channel has its own queue, so a slow channel delays no other.
  * 5. Nothing is sent while the mirror is behind the cluster, or at night.
  */
-#ifndef KZ_NOTIFY_DISPATCHER_H
-#define KZ_NOTIFY_DISPATCHER_H
+#ifndef KZ_NOTIFIER_DISPATCHER_H
+#define KZ_NOTIFIER_DISPATCHER_H
 
 #include "client/gateway/details/directory.h"
 #include "client/notifier/channels/sender.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The notifier's Prometheus metrics. The notifier has no HTTP server, so the gateway asks for them
  * every second and appends them to its own. */
-#ifndef KZ_NOTIFY_METRICS_H
-#define KZ_NOTIFY_METRICS_H
+#ifndef KZ_NOTIFIER_METRICS_H
+#define KZ_NOTIFIER_METRICS_H
 
 #include "client/gateway/ipc/server.h"
 #include "client/notifier/dispatcher.h"

@@ -3,8 +3,8 @@
  * it is their turn to get a kindergarten place. It is a separate process because it stores
  * families' addresses, which must never be in the ledger. Browsers cannot connect to it, and the
  * cluster never waits for it. */
-#ifndef KZ_NOTIFY_PROCESS_H
-#define KZ_NOTIFY_PROCESS_H
+#ifndef KZ_NOTIFIER_PROCESS_H
+#define KZ_NOTIFIER_PROCESS_H
 
 #include "client/gateway/options.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Detects that the Web Push key was lost or replaced. A browser's subscription is bound to the key
  * with which it was made, so a push service refuses notifications that another key signs. */
-#ifndef KZ_NOTIFY_PUSH_KEY_CHECK_H
-#define KZ_NOTIFY_PUSH_KEY_CHECK_H
+#ifndef KZ_NOTIFIER_PUSH_KEY_CHECK_H
+#define KZ_NOTIFIER_PUSH_KEY_CHECK_H
 
 #include "client/notifier/store/subscription_store.h"
 

@@ -2,8 +2,8 @@
 /* A pass over the applications of the territories for which work is due. Its cost does not depend
  * on the other territories. It can be interrupted at any point, even by new entries, and work that
  * is added meanwhile is kept for the next pass. */
-#ifndef KZ_NOTIFY_TERRITORY_PASS_H
-#define KZ_NOTIFY_TERRITORY_PASS_H
+#ifndef KZ_NOTIFIER_TERRITORY_PASS_H
+#define KZ_NOTIFIER_TERRITORY_PASS_H
 
 #include "client/replay/report/count_map.h"
 #include "statemachine/rules/machine.h"

@@ -18,7 +18,7 @@ import time
 from typing import Any
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-FOLDERS = ("cluster", "client/gateway", "client/notifier", "statemachine/rules")
+FOLDERS = ("cluster", "client/gateway", "client/gateway/notify", "statemachine/rules")
 sys.path[:0] = [str(ROOT / "tests" / folder) for folder in FOLDERS]
 
 import cluster  # noqa: E402

@@ -12,7 +12,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    static const struct kz_jws_target request = {KZ_HTTP_GET, "/api/v1/staff", ""};
+    static const struct kz_jws_target request = {KZ_HTTP_GET, "/api/v1/staff", "", "", 0};
     uint8_t key_hash[32];
 
     char *token = malloc(size + 1);

@@ -3,8 +3,8 @@
  * Signature (JWS, RFC 7515). Browsers use the algorithm ES256, and keys made by `kezek` use EdDSA
  * (RFC 8037). The JWS header contains the public key, and the payload contains the request's
  * method, path and time, and optionally the hash of its body. */
-#ifndef KZ_API_JWS_H
-#define KZ_API_JWS_H
+#ifndef KZ_GATEWAY_BASE_JWS_H
+#define KZ_GATEWAY_BASE_JWS_H
 
 #include "client/gateway/http/request.h"
 

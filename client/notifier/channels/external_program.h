@@ -9,8 +9,8 @@
  * address does not exist. If the program exits in any other way, or runs for more than a minute,
  * the message is retried later.
  */
-#ifndef KZ_NOTIFY_CHANNELS_EXTERNAL_PROGRAM_H
-#define KZ_NOTIFY_CHANNELS_EXTERNAL_PROGRAM_H
+#ifndef KZ_NOTIFIER_CHANNELS_EXTERNAL_PROGRAM_H
+#define KZ_NOTIFIER_CHANNELS_EXTERNAL_PROGRAM_H
 
 #include "client/notifier/channels/sender.h"
 

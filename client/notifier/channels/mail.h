@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The e-mail channel, which sends through the operator's SMTP server. A server on this machine is
  * contacted without encryption. Any other server must offer TLS with a valid certificate. */
-#ifndef KZ_NOTIFY_CHANNELS_MAIL_H
-#define KZ_NOTIFY_CHANNELS_MAIL_H
+#ifndef KZ_NOTIFIER_CHANNELS_MAIL_H
+#define KZ_NOTIFIER_CHANNELS_MAIL_H
 
 #include "client/notifier/channels/sender.h"
 #include "statemachine/base/status.h"

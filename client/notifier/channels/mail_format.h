@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Formats a notification as an e-mail (RFC 5322 and MIME). It performs no I/O. */
-#ifndef KZ_NOTIFY_CHANNELS_MAIL_FORMAT_H
-#define KZ_NOTIFY_CHANNELS_MAIL_FORMAT_H
+#ifndef KZ_NOTIFIER_CHANNELS_MAIL_FORMAT_H
+#define KZ_NOTIFIER_CHANNELS_MAIL_FORMAT_H
 
 #include "client/notifier/content/templates.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The file with the name and the password for the mail server. */
-#ifndef KZ_NOTIFY_CHANNELS_MAIL_LOGIN_H
-#define KZ_NOTIFY_CHANNELS_MAIL_LOGIN_H
+#ifndef KZ_NOTIFIER_CHANNELS_MAIL_LOGIN_H
+#define KZ_NOTIFIER_CHANNELS_MAIL_LOGIN_H
 
 #include "statemachine/base/status.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Interprets a mail server's replies, which are untrusted text. It performs no I/O. */
-#ifndef KZ_NOTIFY_CHANNELS_MAIL_REPLY_H
-#define KZ_NOTIFY_CHANNELS_MAIL_REPLY_H
+#ifndef KZ_NOTIFIER_CHANNELS_MAIL_REPLY_H
+#define KZ_NOTIFIER_CHANNELS_MAIL_REPLY_H
 
 #include <stdbool.h>
 #include <stddef.h>

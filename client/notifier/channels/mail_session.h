@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* One SMTP connection. Its functions block, because libcurl waits for the confirmation of an e-mail
  * without returning to its caller, so a session needs a thread of its own. */
-#ifndef KZ_NOTIFY_CHANNELS_MAIL_SESSION_H
-#define KZ_NOTIFY_CHANNELS_MAIL_SESSION_H
+#ifndef KZ_NOTIFIER_CHANNELS_MAIL_SESSION_H
+#define KZ_NOTIFIER_CHANNELS_MAIL_SESSION_H
 
 #include "client/notifier/channels/mail_login.h"
 #include "client/notifier/channels/mail_reply.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The threads that send e-mails, one for each connection. They are separate from libuv's thread
  * pool, which the mirror needs. All functions and callbacks run on the event loop's thread. */
-#ifndef KZ_NOTIFY_CHANNELS_MAIL_THREADS_H
-#define KZ_NOTIFY_CHANNELS_MAIL_THREADS_H
+#ifndef KZ_NOTIFIER_CHANNELS_MAIL_THREADS_H
+#define KZ_NOTIFIER_CHANNELS_MAIL_THREADS_H
 
 #include "client/notifier/channels/mail_session.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The operator's list of push services, and the check of endpoints against it. Endpoints come from
  * untrusted clients. This module performs no I/O. */
-#ifndef KZ_NOTIFY_CHANNELS_PUSH_SERVICES_H
-#define KZ_NOTIFY_CHANNELS_PUSH_SERVICES_H
+#ifndef KZ_NOTIFIER_CHANNELS_PUSH_SERVICES_H
+#define KZ_NOTIFIER_CHANNELS_PUSH_SERVICES_H
 
 #include "statemachine/base/status.h"
 

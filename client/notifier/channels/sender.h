@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The interface between the dispatcher and a delivery channel, such as e-mail or Web Push. */
-#ifndef KZ_NOTIFY_CHANNELS_SENDER_H
-#define KZ_NOTIFY_CHANNELS_SENDER_H
+#ifndef KZ_NOTIFIER_CHANNELS_SENDER_H
+#define KZ_NOTIFIER_CHANNELS_SENDER_H
 
 #include "client/notifier/content/templates.h"
 

@@ -3,8 +3,8 @@
  * endpoints come from untrusted clients. The channel therefore contacts only the services on the
  * operator's list, uses only HTTPS, follows no redirects, and refuses host names that resolve to a
  * local address. */
-#ifndef KZ_NOTIFY_CHANNELS_WEB_PUSH_H
-#define KZ_NOTIFY_CHANNELS_WEB_PUSH_H
+#ifndef KZ_NOTIFIER_CHANNELS_WEB_PUSH_H
+#define KZ_NOTIFIER_CHANNELS_WEB_PUSH_H
 
 #include "client/gateway/http/curl_transfers.h"
 #include "client/notifier/channels/sender.h"

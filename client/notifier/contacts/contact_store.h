@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The table of contacts. A contact is the name and the telephone number by which staff can reach
  * the family of one application. The functions fail as those of database.h do. */
-#ifndef KZ_NOTIFY_CONTACTS_CONTACT_STORE_H
-#define KZ_NOTIFY_CONTACTS_CONTACT_STORE_H
+#ifndef KZ_NOTIFIER_CONTACTS_CONTACT_STORE_H
+#define KZ_NOTIFIER_CONTACTS_CONTACT_STORE_H
 
 #include "client/notifier/contacts/typed_text.h"
 #include "client/notifier/store/database.h"

@@ -3,8 +3,8 @@
  *
  * An entry that ends an application or replaces its code deletes the contact at once. A sweep over
  * all contacts catches everything else. It runs at startup, once a day, and after a failure. */
-#ifndef KZ_NOTIFY_CONTACTS_RETENTION_H
-#define KZ_NOTIFY_CONTACTS_RETENTION_H
+#ifndef KZ_NOTIFIER_CONTACTS_RETENTION_H
+#define KZ_NOTIFIER_CONTACTS_RETENTION_H
 
 #include "client/notifier/store/database.h"
 #include "statemachine/rules/machine.h"

@@ -2,8 +2,8 @@
 /* The record of what staff did to reach families: their looks at contacts, and their reminders. It
  * holds no personal data, outlives the contacts, and is kept for KZ_STAFF_LOG_KEPT_MS. Times are on
  * the cluster's clock. The functions fail as those of database.h do. */
-#ifndef KZ_NOTIFY_CONTACTS_STAFF_LOG_H
-#define KZ_NOTIFY_CONTACTS_STAFF_LOG_H
+#ifndef KZ_NOTIFIER_CONTACTS_STAFF_LOG_H
+#define KZ_NOTIFIER_CONTACTS_STAFF_LOG_H
 
 #include "client/notifier/store/database.h"
 #include "statemachine/record/state_views.h"

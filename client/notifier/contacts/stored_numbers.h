@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Normalizes the telephone numbers that earlier versions stored as they were typed. */
-#ifndef KZ_NOTIFY_CONTACTS_STORED_NUMBERS_H
-#define KZ_NOTIFY_CONTACTS_STORED_NUMBERS_H
+#ifndef KZ_NOTIFIER_CONTACTS_STORED_NUMBERS_H
+#define KZ_NOTIFIER_CONTACTS_STORED_NUMBERS_H
 
 #include "client/notifier/store/subscription_store.h"
 

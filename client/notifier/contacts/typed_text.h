@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The validation and normalization of the names and telephone numbers that people type. */
-#ifndef KZ_NOTIFY_CONTACTS_TYPED_TEXT_H
-#define KZ_NOTIFY_CONTACTS_TYPED_TEXT_H
+#ifndef KZ_NOTIFIER_CONTACTS_TYPED_TEXT_H
+#define KZ_NOTIFIER_CONTACTS_TYPED_TEXT_H
 
 #include <stdbool.h>
 

@@ -9,8 +9,8 @@
  *   family has not been told of it.
  * - A *final* notification ends the subscription, and replaces all others.
  */
-#ifndef KZ_NOTIFY_CONTENT_DUE_NOTIFICATION_H
-#define KZ_NOTIFY_CONTENT_DUE_NOTIFICATION_H
+#ifndef KZ_NOTIFIER_CONTENT_DUE_NOTIFICATION_H
+#define KZ_NOTIFIER_CONTENT_DUE_NOTIFICATION_H
 
 #include "client/gateway/views/view.h"
 #include "client/notifier/content/notification.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The kinds of notifications, and the record of what one address has been notified of. */
-#ifndef KZ_NOTIFY_CONTENT_NOTIFICATION_H
-#define KZ_NOTIFY_CONTENT_NOTIFICATION_H
+#ifndef KZ_NOTIFIER_CONTENT_NOTIFICATION_H
+#define KZ_NOTIFIER_CONTENT_NOTIFICATION_H
 
 #include <stdbool.h>
 #include <stdint.h>

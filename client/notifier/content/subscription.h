@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A subscription: one address that receives notifications about one application, together with the
  * last state that was reported to it. */
-#ifndef KZ_NOTIFY_CONTENT_SUBSCRIPTION_H
-#define KZ_NOTIFY_CONTENT_SUBSCRIPTION_H
+#ifndef KZ_NOTIFIER_CONTENT_SUBSCRIPTION_H
+#define KZ_NOTIFIER_CONTENT_SUBSCRIPTION_H
 
 #include "client/common/crypto/web_push.h"
 #include "client/notifier/content/notification.h"

@@ -2,8 +2,8 @@
 /* The texts of notifications. Each says what happened, what to do and by when, and links to the
  * application's page. Only an e-mail names a kindergarten, because a stranger can read a text
  * message or a push message on a locked screen. */
-#ifndef KZ_NOTIFY_CONTENT_TEMPLATES_H
-#define KZ_NOTIFY_CONTENT_TEMPLATES_H
+#ifndef KZ_NOTIFIER_CONTENT_TEMPLATES_H
+#define KZ_NOTIFIER_CONTENT_TEMPLATES_H
 
 #include "client/common/i18n/catalogue.h"
 #include "client/gateway/details/directory.h"

@@ -2,8 +2,8 @@
 /* The table of transitions. For each type of ledger entry, and each change that such an entry can
  * make to an application's state or outlook, it names the notification that the family gets. A test
  * walks the rules and fails if they make a change that the table lacks, or the other way round. */
-#ifndef KZ_NOTIFY_CONTENT_TRANSITIONS_H
-#define KZ_NOTIFY_CONTENT_TRANSITIONS_H
+#ifndef KZ_NOTIFIER_CONTENT_TRANSITIONS_H
+#define KZ_NOTIFIER_CONTENT_TRANSITIONS_H
 
 #include "client/notifier/content/notification.h"
 #include "client/replay/explain/entry_queue_changes.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The actions on families' names and telephone numbers, and on the looks at them. openapi.json
  * describes their requests and responses. */
-#ifndef KZ_NOTIFY_REQUESTS_CONTACTS_H
-#define KZ_NOTIFY_REQUESTS_CONTACTS_H
+#ifndef KZ_NOTIFIER_REQUESTS_CONTACTS_H
+#define KZ_NOTIFIER_REQUESTS_CONTACTS_H
 
 #include "client/notifier/requests/request.h"
 

@@ -19,8 +19,8 @@
  * {"problem": "…", "detail": "…", "retry_ms": 0}. An error also has "behind": true if the notifier
  * has not applied the entry "index" yet. Nothing was done then, and the gateway asks again.
  */
-#ifndef KZ_NOTIFY_REQUESTS_HANDLER_H
-#define KZ_NOTIFY_REQUESTS_HANDLER_H
+#ifndef KZ_NOTIFIER_REQUESTS_HANDLER_H
+#define KZ_NOTIFIER_REQUESTS_HANDLER_H
 
 #include "client/gateway/ipc/server.h"
 #include "client/notifier/requests/request.h"

@@ -2,8 +2,8 @@
 /* Masks personal data for the family's page. Two parents who live apart may share the family code,
  * so the page shows only enough of an entry for its owner to recognize it. Each function returns a
  * new JSON string. */
-#ifndef KZ_NOTIFY_REQUESTS_MASK_H
-#define KZ_NOTIFY_REQUESTS_MASK_H
+#ifndef KZ_NOTIFIER_REQUESTS_MASK_H
+#define KZ_NOTIFIER_REQUESTS_MASK_H
 
 #include "client/notifier/content/subscription.h"
 

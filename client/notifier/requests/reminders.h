@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The action "Remind this family". */
-#ifndef KZ_NOTIFY_REQUESTS_REMINDERS_H
-#define KZ_NOTIFY_REQUESTS_REMINDERS_H
+#ifndef KZ_NOTIFIER_REQUESTS_REMINDERS_H
+#define KZ_NOTIFIER_REQUESTS_REMINDERS_H
 
 #include "client/notifier/requests/request.h"
 

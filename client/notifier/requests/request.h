@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A request that the notifier is handling, and what all of its actions share. An action is a
  * function that takes the request and returns the response as a new JSON value. */
-#ifndef KZ_NOTIFY_REQUESTS_REQUEST_H
-#define KZ_NOTIFY_REQUESTS_REQUEST_H
+#ifndef KZ_NOTIFIER_REQUESTS_REQUEST_H
+#define KZ_NOTIFIER_REQUESTS_REQUEST_H
 
 #include "client/gateway/views/view.h"
 #include "client/notifier/dispatcher.h"

@@ -2,8 +2,8 @@
 /* The two descriptions of how an application's family can be reached. Most actions respond with one
  * of them. Neither has unmasked personal data. If the database cannot be read, the result is an
  * error response. */
-#ifndef KZ_NOTIFY_REQUESTS_RESPONSES_H
-#define KZ_NOTIFY_REQUESTS_RESPONSES_H
+#ifndef KZ_NOTIFIER_REQUESTS_RESPONSES_H
+#define KZ_NOTIFIER_REQUESTS_RESPONSES_H
 
 #include "client/notifier/requests/request.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The actions that add, confirm, renew and erase subscriptions. openapi.json describes their
  * requests and responses. */
-#ifndef KZ_NOTIFY_REQUESTS_SUBSCRIPTIONS_H
-#define KZ_NOTIFY_REQUESTS_SUBSCRIPTIONS_H
+#ifndef KZ_NOTIFIER_REQUESTS_SUBSCRIPTIONS_H
+#define KZ_NOTIFIER_REQUESTS_SUBSCRIPTIONS_H
 
 #include "client/notifier/requests/request.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The action that lists the families of a territory whom notifications do not reach. */
-#ifndef KZ_NOTIFY_REQUESTS_UNREACHED_H
-#define KZ_NOTIFY_REQUESTS_UNREACHED_H
+#ifndef KZ_NOTIFIER_REQUESTS_UNREACHED_H
+#define KZ_NOTIFIER_REQUESTS_UNREACHED_H
 
 #include "client/notifier/requests/request.h"
 

@@ -19,8 +19,8 @@
  *        1    8 the value of an integer, the size n of a text or blob, or 0 for NULL
  *        9    n the bytes of a text or blob
  */
-#ifndef KZ_NOTIFY_STORE_DATABASE_H
-#define KZ_NOTIFY_STORE_DATABASE_H
+#ifndef KZ_NOTIFIER_STORE_DATABASE_H
+#define KZ_NOTIFIER_STORE_DATABASE_H
 
 #include "statemachine/base/status.h"
 

@@ -9,8 +9,8 @@
  *    left as it is. A file with damaged rows is copied to DIR/addresses.damaged-N before they are
  *    dropped.
  */
-#ifndef KZ_NOTIFY_STORE_DATABASE_FILE_H
-#define KZ_NOTIFY_STORE_DATABASE_FILE_H
+#ifndef KZ_NOTIFIER_STORE_DATABASE_FILE_H
+#define KZ_NOTIFIER_STORE_DATABASE_FILE_H
 
 #include "client/notifier/store/database.h"
 

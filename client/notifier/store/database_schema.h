@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The tables and indexes of the notifier's database. */
-#ifndef KZ_NOTIFY_STORE_DATABASE_SCHEMA_H
-#define KZ_NOTIFY_STORE_DATABASE_SCHEMA_H
+#ifndef KZ_NOTIFIER_STORE_DATABASE_SCHEMA_H
+#define KZ_NOTIFIER_STORE_DATABASE_SCHEMA_H
 
 /* The version of the store, which the database has as its user_version. Version 1 was not a
  * database (store_v1.h). A change to a released schema needs a new version and a migration. */

@@ -27,8 +27,8 @@
  *       78      address: an e-mail address, a phone number or a push endpoint
  *               Web Push only: the browser's public key (65) and secret (16), see RFC 8291
  */
-#ifndef KZ_NOTIFY_STORE_STORE_V1_H
-#define KZ_NOTIFY_STORE_STORE_V1_H
+#ifndef KZ_NOTIFIER_STORE_STORE_V1_H
+#define KZ_NOTIFIER_STORE_STORE_V1_H
 
 #include "client/notifier/content/subscription.h"
 

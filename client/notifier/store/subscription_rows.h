@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The conversion between subscriptions and rows of the database. Writes need a transaction, and the
  * errors are those of database.h. */
-#ifndef KZ_NOTIFY_STORE_SUBSCRIPTION_ROWS_H
-#define KZ_NOTIFY_STORE_SUBSCRIPTION_ROWS_H
+#ifndef KZ_NOTIFIER_STORE_SUBSCRIPTION_ROWS_H
+#define KZ_NOTIFIER_STORE_SUBSCRIPTION_ROWS_H
 
 #include "client/notifier/content/subscription.h"
 #include "client/notifier/store/database.h"

@@ -9,8 +9,8 @@
  *    that an I/O error may have undone.
  * 3. A subscription number is never used twice.
  */
-#ifndef KZ_NOTIFY_STORE_SUBSCRIPTION_STORE_H
-#define KZ_NOTIFY_STORE_SUBSCRIPTION_STORE_H
+#ifndef KZ_NOTIFIER_STORE_SUBSCRIPTION_STORE_H
+#define KZ_NOTIFIER_STORE_SUBSCRIPTION_STORE_H
 
 #include "client/notifier/content/subscription.h"
 #include "client/notifier/store/database.h"

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Runs a migration and a series of writes with a crash or a failure at every write and sync. */
-#include "tests/client/gateway/notify/store_fixture.h"
+#include "tests/client/notifier/store_fixture.h"
 
 #include "log/files/directory.h"
-#include "tests/client/gateway/notify/faulty_disk.h"
+#include "tests/client/notifier/faulty_disk.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The subscription store on a healthy disk: round trips, erasure, migration and the push key. */
-#include "tests/client/gateway/notify/store_fixture.h"
+#include "tests/client/notifier/store_fixture.h"
 
 #include "client/notifier/push_key_check.h"
-#include "tests/client/gateway/notify/faulty_disk.h"
+#include "tests/client/notifier/faulty_disk.h"
 
 #include <stdlib.h>
 #include <sys/stat.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A damaged store is served in part with a report, or refused. It never loses data silently.
  * KZ_EVERY_BYTE in the environment flips a bit in every byte, instead of in a sample. */
-#include "tests/client/gateway/notify/store_fixture.h"
+#include "tests/client/notifier/store_fixture.h"
 
 #include "client/notifier/store/store_v1.h"
 #include "log/files/directory.h"

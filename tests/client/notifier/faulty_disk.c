@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The model of a disk. Files are identified by their inodes, which it keeps open. */
-#include "tests/client/gateway/notify/faulty_disk.h"
+#include "tests/client/notifier/faulty_disk.h"
 
 #include "tests/statemachine/base/testing.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The helpers of the subscription store's tests. */
-#include "tests/client/gateway/notify/store_fixture.h"
+#include "tests/client/notifier/store_fixture.h"
 
 #include "log/files/directory.h"
 #include "statemachine/base/xxh3_hash.h"
