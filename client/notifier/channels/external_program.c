@@ -5,6 +5,7 @@
 
 #include "client/common/process/logger.h"
 #include "client/gateway/ipc/program_runner.h"
+#include "client/notifier/content/recipient.h"
 #include "statemachine/base/allocator.h"
 
 #include <stdlib.h>
@@ -43,6 +44,13 @@ static void send_message(void *context, const struct kz_notification_text *messa
 {
     static const char *const languages[] = {"kk", "ru", "en"};
     const struct kz_program *program = context;
+    const char *refusal = kz_recipient_refusal(message->to->address);
+
+    /* An earlier version may have stored a recipient that is no longer accepted. */
+    if (refusal != NULL) {
+        sent(data, &(struct kz_delivery){.result = KZ_DELIVERY_REJECTED, .reason = refusal});
+        return;
+    }
     struct program_delivery *pending = kz_allocator_system.allocate(NULL, sizeof *pending);
     json_t *input = json_pack("{ss ss ss}", "to", message->to->address, "language",
                               languages[message->to->language], "text", message->short_text);

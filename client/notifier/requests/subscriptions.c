@@ -10,6 +10,7 @@
 #include "client/notifier/channels/web_push.h"
 #include "client/notifier/contacts/typed_text.h"
 #include "client/notifier/content/due_notification.h"
+#include "client/notifier/content/recipient.h"
 #include "client/notifier/requests/responses.h"
 #include "log/merkle/sha256.h"
 #include "statemachine/base/allocator.h"
@@ -93,10 +94,11 @@ static const char *read_address(const struct kz_notifier_request *request, enum 
     if (channel == KZ_CHANNEL_PROGRAM && kz_phone_is_meant(text)) {
         out->text = out->phone;
         return kz_phone_normalize(text, out->phone)
-                   ? NULL
+                   ? kz_recipient_refusal(out->phone)
                    : "address: must be a complete telephone number, such as +7 701 000 00 00";
     }
-    if (kz_subscription_address_is_valid(channel, text)) return NULL;
+    if (kz_subscription_address_is_valid(channel, text))
+        return channel == KZ_CHANNEL_PROGRAM ? kz_recipient_refusal(text) : NULL;
     return channel == KZ_CHANNEL_MAIL
                ? "address: must have the form name@example.kz, without spaces"
                : "address: must have 3 to 64 characters from letters, digits and +@_.-";
@@ -200,6 +202,31 @@ static void clear_outcome(struct kz_subscription *subscription)
 
 /* ---- Adding ---- */
 
+/* Counts a confirmation for the application and for the recipient of ADDRESS. Returns 0, or the
+ * milliseconds to wait. An address that IS_CONFIRMED costs nothing. If the list IS_FULL, nothing is
+ * sent, so only the application pays for its guess. */
+static uint32_t take_confirmation(const struct kz_notifier_request *request,
+                                  const struct new_address *address, bool is_confirmed,
+                                  bool is_full)
+{
+    struct kz_rate_limit *limits = request->handler->limits;
+    const enum kz_limit limit = KZ_LIMIT_CONFIRMATIONS;
+    const uint64_t *application = &request->number;
+    uint64_t now_ms = uv_now(request->handler->loop);
+    uint32_t wait_ms =
+        kz_rate_limit_take(limits, limit, application, sizeof *application, 1, now_ms);
+
+    if (wait_ms > 0 || is_full) return wait_ms;
+    if (!is_confirmed) {
+        char recipient[KZ_RECIPIENT_KEY_SIZE];
+        kz_recipient_key(address->channel, address->text, recipient);
+        wait_ms = kz_rate_limit_take(limits, limit, recipient, strlen(recipient), 1, now_ms);
+    }
+    if (is_confirmed || wait_ms > 0)
+        kz_rate_limit_refund(limits, limit, application, sizeof *application, now_ms);
+    return wait_ms;
+}
+
 /* Applies the limits to adding ADDRESS, which is the listed subscription EXISTING, or new if that
  * is NULL. Returns an error response, or NULL. */
 static json_t *apply_limits(const struct kz_notifier_request *request,
@@ -207,25 +234,16 @@ static json_t *apply_limits(const struct kz_notifier_request *request,
                             const struct kz_subscription *existing)
 {
     struct kz_subscription *listed[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
-    struct kz_rate_limit *limits = request->handler->limits;
-    const enum kz_limit limit = KZ_LIMIT_CONFIRMATIONS;
-    const uint64_t *application = &request->number;
-    uint64_t now_ms = uv_now(request->handler->loop);
     bool is_full = existing == NULL && kz_request_subscriptions(request, listed) >= ADDRESSES_MAX;
+    bool is_confirmed = existing != NULL && existing->is_confirmed;
+    uint32_t wait_ms = address->channel == KZ_CHANNEL_PUSH
+                           ? 0
+                           : take_confirmation(request, address, is_confirmed, is_full);
 
-    if (address->channel != KZ_CHANNEL_PUSH) {
-        uint32_t wait_ms =
-            kz_rate_limit_wait_ms(limits, limit, application, sizeof *application, now_ms);
-        if (wait_ms == 0 && existing != NULL && existing->is_confirmed) return NULL;
-        if (wait_ms == 0 && !is_full)
-            wait_ms =
-                kz_rate_limit_take(limits, limit, address->text, strlen(address->text), 1, now_ms);
-        if (wait_ms > 0)
-            return kz_request_too_many("at most 3 confirmation messages a day are sent per address "
-                                       "and per application",
-                                       wait_ms);
-        kz_rate_limit_count(limits, limit, application, sizeof *application, now_ms);
-    }
+    if (wait_ms > 0)
+        return kz_request_too_many(
+            "at most 3 confirmation messages a day are sent per address and per application",
+            wait_ms);
     return is_full ? kz_request_problem("invalid", "an application has at most 5 addresses") : NULL;
 }
 

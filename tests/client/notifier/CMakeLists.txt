@@ -12,3 +12,12 @@ target_compile_definitions(test_notifier_channels PRIVATE
     EXAMPLE_PATH="${PROJECT_SOURCE_DIR}/ops/systemd/messages.conf.example")
 target_compile_definitions(test_notifier_transitions PRIVATE
     KZ_NOTIFICATIONS_PAGE="${PROJECT_SOURCE_DIR}/docs/reference/notifications.md")
+
+if(NOT TARGET kezekd)
+    return()
+endif()
+foreach(name recipients)
+    add_test(NAME notifier_${name} COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
+    set_tests_properties(notifier_${name} PROPERTIES ENVIRONMENT
+        "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")
+endforeach()
