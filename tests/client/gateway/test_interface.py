@@ -4,6 +4,8 @@
 
 test_interface.py FOLDER, where npm installs what checks it.
 """
+import base64
+import hashlib
 import json
 import os
 import pathlib
@@ -15,6 +17,7 @@ import unittest
 
 import contract
 import portal
+import route_table
 
 HERE = pathlib.Path(__file__).resolve().parent
 NODE_LEAST = (20, 19)
@@ -42,7 +45,49 @@ class Interface(unittest.TestCase):
                               env=os.environ | {"REDOCLY_TELEMETRY": "off", "REDOCLY_SUPPRESS_UPDATE_NOTICE": "true"},
                               capture_output=True, text=True)
         said = done.stdout + done.stderr
-        self.assertEqual((done.returncode, re.findall("Warning was generated .*", said)), (0, []), said)
+        # The linter does not see that `lang` is one of three values, none of which is "consistency".
+        self.assertIn("ambiguous paths: `/consistency/{old}/{new}` and `/{lang}/n/{n}`", said)
+        self.assertEqual((done.returncode, said.count("Warning was generated")), (0, 1), said)
+
+    def test_the_router_and_the_description_have_the_same_routes(self):
+        described = [(method.upper(), re.sub(r"\{\w+\}", "#", path))
+                     for path, calls in contract.DESCRIBED["paths"].items()
+                     for method, call in calls.items() if call["operationId"] != "getPage"]  # Pages have no route.
+        self.assertCountEqual([(method, re.sub("[*+]", "#", path)) for method, path in route_table.routes()], described)
+
+    def test_each_call_lists_the_refusals_of_the_router(self):
+        for calls in contract.DESCRIBED["paths"].values():
+            for method, call in calls.items():
+                expected = {"400", "401", "429", "503"}
+                expected |= {"413"} if method == "post" else set()
+                expected |= {"403"} if any(call.get("security", [])) else set()
+                self.assertEqual(expected - set(call["responses"]), set(), call["operationId"])
+
+    def test_a_response_that_differs_from_the_description_is_detected(self):
+        body = {"index": 1, "date": "2026-11-24", "position": 1, "back": 0, "forward": 0}
+
+        def check(path="/api/v1/territories/1/joining", status=200, kind="application/json", body=body):
+            contract.check("GET", path, status, kind, json.dumps(body).encode())
+
+        check()
+        changed = {"application": 1, "state": "flying", "position": 1, "index": 1}
+        with self.assertRaisesRegex(AssertionError, "flying"):
+            contract.check("POST", "/api/v1/applications/1/rest", 200, "application/json", json.dumps(changed).encode())
+        for message, change in [("route is not described", {"path": "/api/v1/other"}),
+                                ("route is not described", {"path": "/api/v1/territories/other"}),
+                                ("status is not described", {"status": 409}),
+                                ("text/csv", {"kind": "text/csv"}),
+                                ("application/json", {"path": "/tile/0/000"}),
+                                ("required", {"body": {}}),
+                                ("'iin' was unexpected", {"body": body | {"iin": "1"}}),
+                                ("integer", {"body": body | {"back": True}}),
+                                ("does not match", {"body": body | {"date": "24.11.2026"}})]:
+            with self.subTest(change), self.assertRaisesRegex(AssertionError, message):
+                check(**change)
+
+    def test_the_hash_of_a_body_has_a_right_test_value(self):
+        digest = base64.urlsafe_b64encode(hashlib.sha256(b"{}").digest()).decode().rstrip("=")
+        self.assertIn(f"`{{}}`, it is {digest}.", contract.DESCRIBED["components"]["securitySchemes"]["staff"]["description"])
 
     def test_each_call_has_a_name_of_its_own(self):
         names = [call["operationId"] for call in CALLS]
