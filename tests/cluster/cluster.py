@@ -29,6 +29,8 @@ import time
 
 import tls
 
+os.environ["PATH"] += ":/usr/sbin:/sbin"  # An ordinary user's PATH lacks tools such as tc.
+
 PROGRAM = os.environ.get("KEZEKD", "kezekd")
 CLUSTER_ID = "6b657a656b" + "00" * 10 + "01"
 HELLO, WELCOME, GOODBYE = 1, 2, 9
@@ -71,16 +73,21 @@ def is_free(port: int) -> bool:
 
 
 _ports: set[int] = set()
-_port_locks = (pathlib.Path(tempfile.gettempdir()) / f"kezek-test-ports-{os.getuid()}").open("ab")
+_port_locks = os.open("/proc/self/ns/net", os.O_RDONLY)
+"""All processes that share these ports can open this file, whatever their user and their /tmp are."""
+_FLOCK = struct.Struct("hhqqi4x")
 
 
 def _take_port(port: int) -> bool:
-    """Locks the byte of that number in a file that all tests of this machine share."""
-    try:
-        fcntl.lockf(_port_locks, fcntl.LOCK_EX | fcntl.LOCK_NB, 1, port)
-    except OSError:
-        return False
-    return True
+    """Locks the byte with that number. A read-only file allows only shared locks, so this then looks for another holder."""
+    def request(command: int, kind: int) -> int:
+        return _FLOCK.unpack(fcntl.fcntl(_port_locks, command, _FLOCK.pack(kind, os.SEEK_SET, port, 1, 0)))[0]
+
+    request(fcntl.F_OFD_SETLK, fcntl.F_RDLCK)
+    if request(fcntl.F_OFD_GETLK, fcntl.F_WRLCK) == fcntl.F_UNLCK:
+        return True
+    request(fcntl.F_OFD_SETLK, fcntl.F_UNLCK)
+    return False
 
 
 def free_ports(count: int) -> list[int]:

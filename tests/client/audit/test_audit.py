@@ -289,7 +289,9 @@ class Reading(audit.Case):
 
     def run_as_a_stranger(self, *arguments):
         """Runs kezek-audit as somebody who may read everything here and write nothing."""
-        program = shutil.copy(audit.PROGRAM, self.place)
+        program = self.place / "kezek-audit"
+        if not program.exists():
+            shutil.copy(audit.PROGRAM, program)
         subprocess.run(["chmod", "-R", "a+rX,a-w", str(self.place)], check=True)
         self.addCleanup(subprocess.run, ["chmod", "-R", "u+w", str(self.place)], check=True)
         drop = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"] if os.geteuid() == 0 else []
@@ -301,9 +303,9 @@ class Reading(audit.Case):
             expected = self.expect(0, command, "--data", self.data)
             for name in (None, "lock", "ledger/lock.mdb"):  # a copy may lack these
                 if name is not None:
-                    subprocess.run(["chmod", "-R", "u+w", str(self.place)], check=True)
                     (self.data / name).unlink(missing_ok=True)
                 found = self.run_as_a_stranger(command, "--data", self.data)
+                subprocess.run(["chmod", "-R", "u+w", str(self.place)], check=True)
                 self.assertEqual((found.code, found.out, found.error), (0, expected.out, ""), (command, name))
 
     def test_a_directory_without_a_ledger_fails(self):
