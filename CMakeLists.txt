@@ -4,6 +4,7 @@ cmake_minimum_required(VERSION 3.25)
 foreach(suffix "" _MAJOR _MINOR _PATCH _TWEAK)
     set(CMAKE_PROJECT_VERSION${suffix} "${CMAKE_PROJECT_VERSION${suffix}}")
 endforeach()
+# This is the latest release. ops/version derives the version of a build from it.
 project(kezek VERSION 0.2.0 LANGUAGES C)
 
 # As a subproject, Kezek builds only libkezek, unless the parent project sets KZ_BUILD_ALL.
@@ -20,6 +21,7 @@ list(APPEND CMAKE_MODULE_PATH ${PROJECT_SOURCE_DIR}/ops/cmake)
 
 option(KZ_WERROR "Treat compiler warnings as errors when building on Debian 12 (all presets enable this)" OFF)
 option(KZ_TESTS "Build the tests, the benchmark and the demonstration" ON)
+option(KZ_REQUIRE_PORTAL "Fail if the portal cannot be built (the package enables this)" OFF)
 option(KZ_FUZZ "Build the libFuzzer targets (clang only)" OFF)
 option(KZ_COVERAGE "Instrument for line coverage (clang only)" OFF)
 set(KZ_SANITIZE "" CACHE STRING "Comma-separated list of sanitizers, such as address,undefined or thread")
@@ -37,6 +39,10 @@ foreach(part ${parts})
         add_subdirectory(${part})
     endif()
 endforeach()
+include(KezekVersion)
+if(KZ_REQUIRE_PORTAL AND NOT TARGET kezek-portal)
+    message(FATAL_ERROR "This build must include the portal, but npm was not found. Install it: apt install npm")
+endif()
 
 install(CODE "
     set(SOURCE \"${PROJECT_SOURCE_DIR}/docs\")

@@ -18,7 +18,7 @@ function head(title) {
 }
 
 NR == 1 && command == "" {
-    sub(/ [0-9.]+:/, ":")
+    sub(/ [0-9][^ ]*:/, ":")
     sub(/: /, " - ")
     print ".SH NAME\n" plain($0)
     next

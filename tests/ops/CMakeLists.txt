@@ -8,3 +8,5 @@ if(TARGET kezekd)
     add_test(NAME docs_reference COMMAND ${PROJECT_SOURCE_DIR}/ops/reference --check ${PROJECT_BINARY_DIR}/bin)
 endif()
 add_test(NAME docs_installed COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_installed_docs.py)
+
+add_test(NAME version COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_version.py)

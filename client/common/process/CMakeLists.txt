@@ -1,4 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_library(kz_process
-    addresses.c config_file.c ini_lines.c logger.c option_parser.c service_access.c
+    addresses.c config_file.c ini_lines.c logger.c option_parser.c service_access.c version.c
     LINKS kz_record kz_fs PkgConfig::inih)
