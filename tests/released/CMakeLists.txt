@@ -17,11 +17,11 @@ endfunction()
 
 kz_program(kezek-year year.c LINKS kz_statemachine kz_json)
 
-set(both change_index directory health mixed new_rules proofs restore stored_data watching)
+set(every change_index directory health mixed proofs restore stored_data watching)
 if(NOT KZ_SANITIZE) # A program without a sanitizer can not load a library with one.
-    list(APPEND both library)
+    list(APPEND every library)
 endif()
-kz_released_tests(released 623385f "" ${both} actors members older_rules subscriptions)
-# The first release runs in the attacks, so that ops/test builds only one old commit.
-kz_released_tests(released_9111fb5 9111fb5 release ${both} addresses leaders)
-set_property(TEST released_new_rules APPEND PROPERTY LABELS release)
+kz_released_tests(released 58186e3 "" ${every} actors members)
+# The earlier releases run in the long suite, so that ops/test builds only one old commit.
+kz_released_tests(released_623385f 623385f release ${every} actors members new_rules older_rules subscriptions)
+kz_released_tests(released_9111fb5 9111fb5 release ${every} addresses leaders new_rules)
