@@ -21,6 +21,7 @@ kz_fuzz(fuzz_tls fuzz_tls.c DECODER client/common/crypto/tls.c LINKS kz_tls_pair
 kz_fuzz(fuzz_http_request fuzz_http_request.c DECODER client/gateway/http/request.c LINKS kz_gateway)
 kz_fuzz(fuzz_ip_networks fuzz_ip_networks.c DECODER client/gateway/http/ip_address.c LINKS kz_gateway)
 kz_fuzz(fuzz_jws fuzz_jws.c DECODER client/gateway/base/jws.c LINKS kz_gateway)
+kz_fuzz(fuzz_notifier_line fuzz_notifier_line.c DECODER client/gateway/ipc/notifier_line.c LINKS kz_notifier)
 kz_fuzz(fuzz_address fuzz_address.c DECODER client/notifier/store/store_v1.c LINKS kz_notifier)
 kz_fuzz(fuzz_mail_reply fuzz_mail_reply.c DECODER client/notifier/channels/mail_reply.c LINKS kz_notifier)
 kz_fuzz(fuzz_typed_text fuzz_typed_text.c DECODER client/notifier/contacts/typed_text.c LINKS kz_notifier)

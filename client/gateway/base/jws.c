@@ -119,7 +119,7 @@ static bool matches_body(const json_t *payload, const struct kz_jws_target *requ
     uint8_t signed_hash[KZ_SHA256_SIZE];
     uint8_t hash[KZ_SHA256_SIZE];
 
-    if (request->body == NULL || json_object_get(payload, "body_sha256") == NULL) return true;
+    if (json_object_get(payload, "body_sha256") == NULL) return true;
     kz_sha256(request->body, request->body_size, hash);
     return read_number(payload, "body_sha256", signed_hash) &&
            memcmp(signed_hash, hash, sizeof hash) == 0;
@@ -173,4 +173,14 @@ const char *kz_jws_check(const char *token, const struct kz_jws_target *request,
     json_decref(header);
     json_decref(payload);
     return failure;
+}
+
+bool kz_jws_covers_body(const char *token)
+{
+    const char *dot = strchr(token, '.');
+    json_t *payload = dot == NULL ? NULL : read_json(dot + 1, strcspn(dot + 1, "."));
+    bool has_hash = json_object_get(payload, "body_sha256") != NULL;
+
+    json_decref(payload);
+    return has_hash;
 }

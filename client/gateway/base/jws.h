@@ -17,7 +17,7 @@ struct kz_jws_target {
     enum kz_http_method method;
     const char *path;
     const char *query;
-    const char *body; /* It is NULL if the body is unknown, so that its hash cannot be checked. */
+    const char *body; /* The exact bytes, or "" if the request has no body. */
     size_t body_size;
 };
 
@@ -26,5 +26,8 @@ struct kz_jws_target {
  * signing key in the ledger to OUT_KEY_HASH. Otherwise returns an error message for developers. */
 const char *kz_jws_check(const char *token, const struct kz_jws_target *request, int64_t now_s,
                          uint8_t out_key_hash[static 32]);
+
+/* Returns true if TOKEN has a `body_sha256`. It does not verify TOKEN. */
+bool kz_jws_covers_body(const char *token);
 
 #endif

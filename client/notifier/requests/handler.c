@@ -4,6 +4,7 @@
 #include "client/notifier/requests/handler.h"
 
 #include "client/gateway/base/jws.h"
+#include "client/gateway/ipc/notifier_line.h"
 #include "client/notifier/requests/contacts.h"
 #include "client/notifier/requests/reminders.h"
 #include "client/notifier/requests/responses.h"
@@ -14,6 +15,7 @@
 #include <inttypes.h>
 #include <kezek/kezek.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
@@ -101,21 +103,36 @@ static bool is_allowed(const struct kz_notifier_request *request, unsigned calle
     return actor->territory == 0 || actor->territory == request->number;
 }
 
+/* Returns the reason why the staff token of REQUEST is not valid for ACTION, or NULL. */
+static const char *check_token(const struct kz_notifier_request *request,
+                               const struct notifier_action *action,
+                               uint8_t out_key_hash[static KZ_HASH_SIZE])
+{
+    char path[100];
+    char *body = kz_notifier_line_decode(request->line, request->json);
+    /* The action of a GET reads only the envelope. */
+    size_t body_size = action->method == KZ_HTTP_POST ? strlen(body) : 0;
+
+    (void)snprintf(path, sizeof path, "/api/v1/%s/%" PRIu64 "/%s", action->collection,
+                   request->number, action->resource);
+    const struct kz_jws_target target = {action->method, path,
+                                         kz_request_text(request->json, "query"), body, body_size};
+    const char *failure = kz_jws_check(kz_request_text(request->json, "staff"), &target,
+                                       (int64_t)time(NULL), out_key_hash);
+    explicit_bzero(body, strlen(body));
+    free(body);
+    return failure;
+}
+
 /* Verifies the staff signature of REQUEST, and sets its actor. Returns an error response, or NULL
  * if the signing key has a role that allows ACTION. */
 static json_t *authorize_staff(struct kz_notifier_request *request,
                                const struct notifier_action *action)
 {
-    char path[100];
     uint8_t key_hash[KZ_HASH_SIZE];
     struct kz_actor_fields actor = {.number = 0};
+    const char *failure = check_token(request, action, key_hash);
 
-    (void)snprintf(path, sizeof path, "/api/v1/%s/%" PRIu64 "/%s", action->collection,
-                   request->number, action->resource);
-    const struct kz_jws_target target = {action->method, path,
-                                         kz_request_text(request->json, "query"), NULL, 0};
-    const char *failure = kz_jws_check(kz_request_text(request->json, "staff"), &target,
-                                       (int64_t)time(NULL), key_hash);
     if (failure != NULL) return kz_request_problem("unauthorized", failure);
     if ((action->callers & CLERK) != 0 && request->application.number == 0)
         return kz_request_problem("unknown_application", "no application has this number");
@@ -161,14 +178,19 @@ static json_t *run(struct kz_notifier_request *request, const struct notifier_ac
     return refusal != NULL ? refusal : action->run(request);
 }
 
-static json_t *handle(const struct kz_request_handler *handler, const json_t *json)
+static json_t *handle(const struct kz_request_handler *handler, const char *line,
+                      const json_t *json)
 {
     struct kz_notifier_request request = {
         .handler = handler,
+        .line = line,
         .json = json,
         .number = (uint64_t)json_integer_value(json_object_get(json, "application")),
     };
 
+    if (json == NULL)
+        return kz_request_problem("invalid", "the body must be a JSON object without the members "
+                                             "do, application, index, code, staff and query");
     request.view.machine = handler->current_state(handler->context, &request.view.now);
     for (size_t i = 0; i < sizeof actions / sizeof actions[0]; i++)
         if (strcmp(actions[i].name, kz_request_text(json, "do")) == 0)
@@ -179,7 +201,7 @@ static json_t *handle(const struct kz_request_handler *handler, const json_t *js
 void kz_request_handle(void *context, const char *line, char out[KZ_IPC_RESPONSE_SIZE])
 {
     json_t *json = json_loads(line, JSON_REJECT_DUPLICATES, NULL);
-    json_t *response = handle(context, json);
+    json_t *response = handle(context, line, json);
     size_t size = json_dumpb(response, out, KZ_IPC_RESPONSE_SIZE - 2, JSON_COMPACT);
 
     out[size < KZ_IPC_RESPONSE_SIZE - 1 ? size : 0] = '\0';

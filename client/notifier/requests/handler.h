@@ -4,7 +4,8 @@
  * The notifier verifies family codes, staff signatures and roles itself, instead of trusting the
  * gateway. An attacker who controls the gateway therefore cannot list the stored data. The attacker
  * can act only as the families that send their codes during the attack, and can repeat only the
- * requests that staff sign during it.
+ * requests that staff sign during it. It can alter the body of such a request only if the token has
+ * no `body_sha256`.
  *
  * A request is the HTTP request's body, as a JSON object on one line, with these further members:
  *
@@ -14,6 +15,8 @@
  *   "code"         the family code, or an empty string
  *   "staff"        the JWS of a member of staff, or an empty string
  *   "query"        the query of the URL
+ *
+ * client/gateway/ipc/notifier_line.h describes how the line preserves the bytes of a signed body.
  *
  * The response is the body that the HTTP API returns (see openapi.json), or an error of the form
  * {"problem": "…", "detail": "…", "retry_ms": 0}. An error also has "behind": true if the notifier

@@ -29,7 +29,8 @@ struct kz_request_handler {
 
 struct kz_notifier_request {
     const struct kz_request_handler *handler;
-    const json_t *json;
+    const char *line;
+    const json_t *json; /* The parsed line. */
     struct kz_view view;
     uint64_t number; /* The number in the path. */
     /* The application NUMBER, the truncated hash of its present family code, and its territory.

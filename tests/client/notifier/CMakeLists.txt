@@ -16,7 +16,7 @@ target_compile_definitions(test_notifier_transitions PRIVATE
 if(NOT TARGET kezekd)
     return()
 endif()
-foreach(name recipients)
+foreach(name recipients signed_bodies)
     add_test(NAME notifier_${name} COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
     set_tests_properties(notifier_${name} PROPERTIES ENVIRONMENT
         "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")

@@ -3,7 +3,9 @@
  * forwarded to the notifier, which stores that data and authorizes the request itself (see
  * client/notifier/requests/handler.h). The gateway keeps none of it. */
 #include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/base/jws.h"
 #include "client/gateway/ipc/client.h"
+#include "client/gateway/ipc/notifier_line.h"
 #include "statemachine/base/allocator.h"
 
 #include <stdlib.h>
@@ -86,14 +88,20 @@ static void on_retry(uv_timer_t *timer)
 static char *write_request(const struct kz_call *call, const char *action)
 {
     const char *authorization = kz_http_request_header(call->request, "Authorization");
-    json_t *request = json_pack(
-        "{ss sI sI ss ss ss}", "do", action, "application", (json_int_t)call->numbers[0], "index",
-        (json_int_t)kz_mirror_applied(call->gateway->mirror), "code", call->principal.code, "staff",
-        call->principal.is_staff ? authorization + strlen("Staff ") : "", "query",
-        call->request->query);
+    const char *token = call->principal.is_staff ? authorization + strlen("Staff ") : "";
+    json_t *request =
+        json_pack("{ss sI sI ss ss ss}", "do", action, "application", (json_int_t)call->numbers[0],
+                  "index", (json_int_t)kz_mirror_applied(call->gateway->mirror), "code",
+                  call->principal.code, "staff", token, "query", call->request->query);
+    char *line = NULL;
 
-    if (call->body != NULL) (void)json_object_update_missing(request, call->body);
-    char *line = json_dumps(request, JSON_COMPACT);
+    /* The body of "unsubscribe" is made from the query, and is not the one that the client sent. */
+    if (call->body != NULL && kz_jws_covers_body(token) && strcmp(action, "unsubscribe") != 0) {
+        line = kz_notifier_line_encode(request, call->request->body, call->request->body_size);
+    } else {
+        if (call->body != NULL) (void)json_object_update_missing(request, call->body);
+        line = json_dumps(request, JSON_COMPACT);
+    }
     json_decref(request);
     return line;
 }

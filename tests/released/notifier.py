@@ -1,0 +1,53 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""Tests a gateway and a notifier of different versions, and the recipients that the released notifier stored."""
+import json
+import sys
+import unittest
+
+from released import ROOT
+from stored_data import use_programs
+
+sys.path.append(str(ROOT / "tests/client/notifier"))
+
+from test_signed_bodies import SHOWN, SigningCase, compact  # noqa: E402
+
+
+class MixedVersions(SigningCase):
+    @classmethod
+    def setUpClass(cls):
+        use_programs("then")
+        super().setUpClass()
+
+    def run_versions(self, gateway, notifier):
+        use_programs(notifier)
+        self.restart_notifier()
+        use_programs(gateway)
+        self.town.stop("gateway")
+        self.town.start_gateway()
+
+    def test_signed_contacts_are_stored_with_either_process_upgraded(self):
+        indented = json.dumps(SHOWN, indent=1).encode() + b"\r\n"
+        for gateway, notifier, hashed in ("then", "now", compact(SHOWN)), ("now", "then", indented):
+            self.run_versions(gateway, notifier)
+            for body, has_hash in (hashed, True), (indented, False):
+                family = self.join()
+                status, answer = self.send(f"{family.path}/contact", body, has_hash=has_hash)
+                self.assertEqual(status, 200, (gateway, answer))
+                self.assertEqual(self.look(self.clerk, family), (200, SHOWN))
+
+    def test_refused_recipients_stay_stored_and_get_nothing(self):
+        self.messenger.use_program("failing", 1)
+        self.run_versions("then", "then")
+        family = self.join()
+        for address in "--help", "+88213000000", "+77010000001":
+            self.add(family, address)
+        self.messenger.use_program("working")
+        self.run_versions("now", "now")
+        self.town.wait_for(lambda: [address["outcome"] for address in self.page(family)["addresses"]]
+                           == ["failed", "failed", "told"])
+        self.assertEqual([message["to"] for message in self.messenger.told()], ["+77010000001"])
+
+
+if __name__ == "__main__":
+    unittest.main()
