@@ -20,7 +20,7 @@ RESULT_WORDS = ["ok", "repeated", "conflict", "not_allowed", "unknown_territory"
                 "no_place", "not_due", "not_next"]
 KINDS = ["ordinary", "correctional"]
 CATEGORIES = ["out_of_turn", "first_priority", "general"]
-ROLES = ["none", "administrator", "clerk", "kindergarten"]
+ROLES = ["none", "administrator", "clerk", "kindergarten", "portal", "auditor", "operator"]
 STATES = ["waiting", "called", "resting", "referred", "paused", "enrolled", "withdrawn"]
 PAUSE_S = 0.02
 ANSWER_TIMEOUT_S = 5.0
@@ -47,6 +47,7 @@ RECORDS: dict[str, tuple[int, list[tuple[str, object]]]] = {
     "retract": (15, [("kindergarten", "I"), ("birth_year", "H"), ("kind", KINDS), ("places", "i")]),
     "enrol": (16, [("application", "Q")]),
     "secret": (24, [("application", "Q"), ("secret_hash", "hex32")]),
+    "rest": (25, [("application", "Q")]),
     "twin": (28, [("application", "Q"), ("twin", "Q"), ("evidence", "hex16")]),
     "extend": (29, [("application", "Q"), ("last_day", "i")]),
     "revoke": (30, [("application", "Q")]),

@@ -20,7 +20,7 @@ add_test(NAME gateway_interface COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test
 if(NOT TARGET kezekd)
     return()
 endif()
-foreach(name actor_listing budgets caching check_config contacts demo details events examples fairness families faults history history_model http invitations logging lost_keys mail_channel mail_confirmation mail_servers messages nginx notifications notifications_year number_ranges overview page_paths partners past population proxies pseudonym_keys published push_channel put_back register rejections reorganising rush sample settings staff territories town transfer_history transfer_notifications transfers wishes work_list)
+foreach(name actor_listing budgets caching check_config contacts demo details disconnections events examples fairness families faults history history_model http invitations logging lost_keys mail_channel mail_confirmation mail_servers messages nginx notifications notifications_year number_ranges overview page_paths partners past population proxies pseudonym_keys published push_channel put_back register rejections reorganising rights rush sample settings staff territories town transfer_history transfer_notifications transfers wishes work_list)
     add_test(NAME gateway_${name} COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
     set_tests_properties(gateway_${name} PROPERTIES SKIP_RETURN_CODE 77 ENVIRONMENT
         "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>;GOCACHE=${PROJECT_BINARY_DIR}/go;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>;KEZEK_VILLAGE=$<TARGET_FILE:kezek-village>;KEZEK_PAGES=$<$<TARGET_EXISTS:kezek-portal>:${PROJECT_BINARY_DIR}/portal>")
@@ -33,7 +33,7 @@ set_tests_properties(gateway_notifications_year_long PROPERTIES LABELS release T
     "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")
 kz_shorten(gateway_invitations gateway_transfer_notifications)
 kz_attacks_only(gateway_history_model)
-set_tests_properties(gateway_put_back PROPERTIES COST 20)
+set_tests_properties(gateway_disconnections gateway_put_back gateway_rights PROPERTIES COST 20)
 add_test(NAME gateway_witness_client COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_witness_client.py WitnessClient)
 add_test(NAME gateway_witness_ahead COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_witness_client.py LargerTree)
 set_tests_properties(gateway_witness_client gateway_witness_ahead PROPERTIES ENVIRONMENT
