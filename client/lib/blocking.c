@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The blocking API. A connection combines a client with a socket. The socket is registered in an
- * epoll instance, so the descriptor that callers poll stays the same across reconnections. */
+ * epoll instance, so the descriptor that callers poll stays the same across reconnections.
+ *
+ * Invariant: only a blocking call's own response writes the memory of its result. Other requests
+ * may complete between that response and the call's return.
+ */
 #include "client/lib/client.h"
 #include "client/lib/dial.h"
 
@@ -18,6 +22,7 @@
 #define IDLE_MS   50
 
 #define NO_CONNECTION "the connection is NULL"
+#define IN_CALLBACK   "a blocking function was called from a callback; use kezek_client.h there"
 /* The placeholder result code of a request that has not completed yet. KEZEK_CLOSED is free for
  * this purpose, because no blocking function ever returns it. */
 #define WAITING KEZEK_CLOSED
@@ -26,12 +31,14 @@ struct kezek_connection {
     struct kezek_client *client;
     int socket;            /* The connected socket, or -1 if there is none. */
     bool is_full;          /* True while waiting for the socket to become writable. */
+    bool is_blocked;       /* True while a blocking call waits for its result. */
     struct kz_dials dials; /* The connection attempts in progress. */
     /* The results of the most recent command, query and cluster change are stored in `outcome`,
      * `answer` and `changed`, respectively. */
     struct kezek_outcome outcome;
     uint8_t record[KZ_RECORD_SIZE_MAX]; /* The record that `outcome` points to. */
     struct kezek_answer answer;
+    struct kz_answer_storage storage; /* The memory that `answer` points to. */
     struct kezek_changed changed;
     /* The function that answers queries in this process, or NULL if queries are sent to the
      * nodes. */
@@ -94,6 +101,7 @@ void kezek_disconnect(struct kezek_connection *connection)
     close_socket(connection);
     if (connection->dials.events >= 0) (void)close(connection->dials.events);
     kezek_client_destroy(connection->client);
+    kz_answer_storage_finish(&connection->storage);
     free(connection);
 }
 
@@ -267,8 +275,10 @@ static void wait_for_result(struct kezek_connection *connection, const struct ke
         *retry_ms = error->retry_ms;
         memcpy(text, error->text, sizeof error->text);
     }
+    connection->is_blocked = true;
     while (*code == WAITING)
         kezek_connection_turn(connection, TURN_MS);
+    connection->is_blocked = false;
 }
 
 static void store_outcome(void *data, const struct kezek_outcome *outcome)
@@ -285,8 +295,10 @@ const struct kezek_outcome *kezek_submit(struct kezek_connection *connection,
                                          struct kezek_command *command)
 {
     static const struct kezek_outcome none = {.code = KEZEK_USAGE, .text = NO_CONNECTION};
+    static const struct kezek_outcome nested = {.code = KEZEK_USAGE, .text = IN_CALLBACK};
     struct kezek_error error = {.code = KEZEK_OK};
     if (connection == NULL) return &none;
+    if (connection->is_blocked) return &nested;
 
     struct kezek_outcome *outcome = &connection->outcome;
     *outcome = (struct kezek_outcome){.code = WAITING};
@@ -305,14 +317,17 @@ const struct kezek_answer *kezek_ask(struct kezek_connection *connection,
                                      const struct kezek_question *question)
 {
     static const struct kezek_answer none = {.code = KEZEK_USAGE, .text = NO_CONNECTION};
+    static const struct kezek_answer nested = {.code = KEZEK_USAGE, .text = IN_CALLBACK};
     struct kezek_error error = {.code = KEZEK_OK};
     if (connection == NULL) return &none;
+    if (connection->is_blocked) return &nested;
     if (connection->local_handler != NULL)
         return connection->local_handler(connection->local_handler_data, question);
 
     struct kezek_answer *answer = &connection->answer;
     *answer = (struct kezek_answer){.code = WAITING};
-    (void)kezek_client_ask(connection->client, question, store_answer, answer, &error);
+    (void)kz_queries_start(connection->client, question, &connection->storage, store_answer, answer,
+                           &error);
     wait_for_result(connection, &error, &answer->code, &answer->retry_ms, answer->text);
     return answer;
 }
@@ -326,8 +341,10 @@ const struct kezek_changed *kezek_change_cluster(struct kezek_connection *connec
                                                  const struct kezek_change *change)
 {
     static const struct kezek_changed none = {.code = KEZEK_USAGE, .text = NO_CONNECTION};
+    static const struct kezek_changed nested = {.code = KEZEK_USAGE, .text = IN_CALLBACK};
     struct kezek_error error = {.code = KEZEK_OK};
     if (connection == NULL) return &none;
+    if (connection->is_blocked) return &nested;
 
     struct kezek_changed *changed = &connection->changed;
     *changed = (struct kezek_changed){.code = WAITING};

@@ -201,7 +201,8 @@ struct kezek_client {
     uint64_t earliest_ms;
     uint32_t waiting; /* The number of pending requests. */
     struct watch watch;
-    struct kz_answer_storage contents; /* The memory that the most recent answer points to. */
+    /* The memory of an answer to kezek_client_ask(), which is valid only during its callback. */
+    struct kz_answer_storage contents;
 };
 
 /* ---- errors_and_versioning.c ---- */
@@ -335,6 +336,11 @@ void kz_commands_on_results(struct kezek_client *client, const struct kz_frame *
 
 /* ---- queries.c, membership_changes.c, watch.c ---- */
 
+/* Starts a query as kezek_client_ask() does. Its answer will point into STORAGE, which must outlive
+ * the query. */
+enum kezek_code kz_queries_start(struct kezek_client *client, const struct kezek_question *given,
+                                 struct kz_answer_storage *storage, kezek_answer_callback callback,
+                                 void *data, struct kezek_error *error);
 void kz_queries_on_answer(struct kezek_client *client, const struct kz_frame *frame);
 void kz_changes_on_changed(struct kezek_client *client, const struct kz_frame *frame);
 void kz_watch_send(struct kezek_client *client);

@@ -10,6 +10,7 @@
 struct question {
     struct pending_request pending;
     kezek_answer_callback callback;
+    struct kz_answer_storage *storage; /* The memory that the answer will point to. */
     uint8_t what;
     uint32_t count; /* The number of items that the query requested. */
     uint8_t frame[];
@@ -95,13 +96,13 @@ enum kezek_code kz_client_query_read(const struct kezek_question *given,
     return KEZEK_OK;
 }
 
-enum kezek_code kezek_client_ask(struct kezek_client *client, const struct kezek_question *given,
-                                 kezek_answer_callback callback, void *data,
-                                 struct kezek_error *error)
+enum kezek_code kz_queries_start(struct kezek_client *client, const struct kezek_question *given,
+                                 struct kz_answer_storage *storage, kezek_answer_callback callback,
+                                 void *data, struct kezek_error *error)
 {
     struct kz_client_query parsed;
 
-    if (client == NULL || given == NULL || callback == NULL) return kz_fail_null(error);
+    if (given == NULL || callback == NULL) return kz_fail_null(error);
     enum kezek_code code = kz_pending_check(client, error);
     if (code == KEZEK_OK) code = kz_client_query_read(given, &parsed, error);
     if (code != KEZEK_OK) return code;
@@ -119,6 +120,7 @@ enum kezek_code kezek_client_ask(struct kezek_client *client, const struct kezek
                     .data = data,
                     .fail = fail},
         .callback = callback,
+        .storage = storage,
         .what = parsed.query.what,
         .count = parsed.query.count,
     };
@@ -127,6 +129,14 @@ enum kezek_code kezek_client_ask(struct kezek_client *client, const struct kezek
     question->pending.size = kz_writer_size(&writer);
     kz_pending_add(client, &question->pending);
     return KEZEK_OK;
+}
+
+enum kezek_code kezek_client_ask(struct kezek_client *client, const struct kezek_question *given,
+                                 kezek_answer_callback callback, void *data,
+                                 struct kezek_error *error)
+{
+    if (client == NULL) return kz_fail_null(error);
+    return kz_queries_start(client, given, &client->contents, callback, data, error);
 }
 
 /* ---- Answers ---- */
@@ -156,7 +166,7 @@ static void handle_answer(struct kezek_client *client, struct question *question
     }
     enum kezek_code code =
         kz_answer_storage_decode(question->what, question->count, client->welcome.version, reader,
-                                 &client->contents, &answer);
+                                 question->storage, &answer);
     if (code == KEZEK_OK) {
         complete(question, &answer);
     } else if (code == KEZEK_NO_MEMORY) {
