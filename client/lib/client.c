@@ -137,7 +137,7 @@ static void on_frame(struct kezek_client *client, const struct kz_frame *frame)
     case KZ_MESSAGE_GOODBYE:
         kz_link_on_goodbye(client, frame);
         if (client->watch.on && client->watch.sent && frame->tag == client->watch.tag)
-            kz_watch_refuse(client);
+            kz_watch_refuse(client, frame);
         return;
     case KZ_MESSAGE_ENTRIES: kz_watch_on_entries(client, frame); return;
     case KZ_MESSAGE_RESULTS: kz_commands_on_results(client, frame); return;

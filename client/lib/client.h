@@ -95,7 +95,7 @@ struct watch {
     kezek_entries_callback callback;
     void *data;
     struct kezek_watch_end end; /* The reason why the watch ended. */
-    char text[200];             /* The storage for the string `end.text`. */
+    char text[320];             /* The storage for the string `end.text`. */
 };
 
 struct kezek_client {
@@ -345,8 +345,8 @@ void kz_queries_on_answer(struct kezek_client *client, const struct kz_frame *fr
 void kz_changes_on_changed(struct kezek_client *client, const struct kz_frame *frame);
 void kz_watch_send(struct kezek_client *client);
 /* Ends the watch (the subscription to new entries) with KEZEK_REFUSED, because the node does not
- * authorize this client to receive them. */
-void kz_watch_refuse(struct kezek_client *client);
+ * authorize this client to receive them. GOODBYE is the message with its reason. */
+void kz_watch_refuse(struct kezek_client *client, const struct kz_frame *goodbye);
 void kz_watch_on_entries(struct kezek_client *client, const struct kz_frame *frame);
 
 #endif

@@ -249,6 +249,25 @@ static void copy_reason(const struct kz_answer *answer, struct kezek_outcome *ou
     (void)snprintf(outcome->text, sizeof outcome->text, "%s", kz_reason_text(answer->reason));
 }
 
+/* Sets the text of OUTCOME if ANSWER denies the right to the command. */
+static void explain_denial(const struct kezek_client *client, const struct pending_request *pending,
+                           const struct kz_answer *answer, struct kezek_outcome *outcome)
+{
+    const char *text = kz_reason_text_or_null(answer->reason);
+    /* A node does not give an unauthorized client the result of an earlier attempt. */
+    bool may_be_executed = text != NULL && pending->uncertain;
+    bool lacks_role = answer->reason == KZ_REASON_ROLE &&
+                      kz_record_actor(pending->bytes) == client->welcome.actor;
+
+    if (answer->result == KZ_RESULT_NOT_ALLOWED && client->welcome.role == KZ_PORTAL &&
+        (text == NULL || lacks_role))
+        text = "the role portal can only submit general applications and act for a family with its "
+               "code, in its own territory; staff must sign all other commands";
+    if (text == NULL) return;
+    (void)snprintf(outcome->text, sizeof outcome->text, "%s%s", text,
+                   may_be_executed ? " (an earlier attempt may have been executed)" : "");
+}
+
 /* Decides whether to give up on a command after a BUSY response, in which the node suggests a retry
  * delay. If the command would time out during that delay, fills OUTCOME and returns true. Returns
  * false if the command should be retried. */
@@ -294,13 +313,7 @@ static bool is_final(const struct kezek_client *client, const struct pending_req
             outcome->index = answer->index;
         }
         outcome->time = answer->time;
-        if (answer->reason != KZ_REASON_NONE) {
-            copy_reason(answer, outcome);
-        } else if (answer->result == KZ_RESULT_NOT_ALLOWED && client->welcome.role == KZ_PORTAL) {
-            (void)snprintf(outcome->text, sizeof outcome->text, "%s",
-                           "the role portal can only submit general applications and act for a "
-                           "family with its code; staff must sign all other commands");
-        }
+        explain_denial(client, pending, answer, outcome);
         return true;
     case KZ_ANSWER_MALFORMED:
         outcome->code = KEZEK_USAGE;

@@ -83,9 +83,15 @@ static void end(struct kezek_client *client, const struct kezek_watch_end *why)
     watch->end.other = NULL;
 }
 
-void kz_watch_refuse(struct kezek_client *client)
+void kz_watch_refuse(struct kezek_client *client, const struct kz_frame *goodbye)
 {
-    const char *text = "the cluster does not let this key watch its entries";
+    char *text = client->watch.text;
+    struct kz_text reason;
+
+    if (kz_goodbye_decode(goodbye, &reason) != KZ_OK) reason = (struct kz_text){"", 0};
+    (void)snprintf(text, sizeof client->watch.text,
+                   "the cluster does not let this key watch its entries: %.*s", (int)reason.size,
+                   reason.bytes);
     end(client, &(struct kezek_watch_end){.code = KEZEK_REFUSED, .text = text});
 }
 

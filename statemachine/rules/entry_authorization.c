@@ -211,6 +211,22 @@ uint32_t kz_entry_scope(const struct kz_machine *machine, const struct kz_rule *
     return scope_of(machine, &context);
 }
 
+bool kz_entry_is_covered(const struct kz_machine *machine, const struct kz_rule *rule,
+                         const struct kz_entry *entry)
+{
+    struct kz_rule_context context = empty_context(entry);
+    uint32_t slot = kz_actor_find(machine, entry->actor);
+
+    if (slot == KZ_NO_SLOT) return machine->actors.count == 0;
+    const struct kz_actor_fields *actor = &kz_actor_at(machine, slot)->fields;
+    if (!role_allows(machine, rule, entry, actor)) return false;
+    if (find_named(machine, rule, entry, &context) != KZ_RESULT_OK) return false;
+    if (actor->role != KZ_ROLE_KINDERGARTEN || context.application == KZ_NO_SLOT)
+        return scope_allows(machine, actor, &context);
+    uint32_t own = kz_kindergarten_find(machine, actor->kindergarten);
+    return kz_kindergarten_at(machine, own)->fields.territory == scope_of(machine, &context);
+}
+
 enum kz_result kz_entry_authorize(const struct kz_machine *machine, const struct kz_rule *rule,
                                   const struct kz_entry *entry, struct kz_rule_context *out_context)
 {

@@ -589,6 +589,10 @@ enum kz_result kz_entry_authorize(const struct kz_machine *machine, const struct
 uint32_t kz_entry_scope(const struct kz_machine *machine, const struct kz_rule *rule,
                         const struct kz_entry *entry);
 
+/* Implements kz_machine_actor_covers(). */
+bool kz_entry_is_covered(const struct kz_machine *machine, const struct kz_rule *rule,
+                         const struct kz_entry *entry);
+
 /* ---- actors.c: actors and their keys ---- */
 
 /* Returns the actor's sort key in the machine's set `key_order`. */

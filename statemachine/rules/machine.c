@@ -129,6 +129,16 @@ enum kz_result kz_machine_validate(const struct kz_machine *machine, const struc
     return validate(machine, entry, &context);
 }
 
+bool kz_machine_role_may_write(enum kz_role role, enum kz_entry_type type)
+{
+    return (rules[type].roles >> role & 1) != 0;
+}
+
+bool kz_machine_actor_covers(const struct kz_machine *machine, const struct kz_entry *entry)
+{
+    return kz_entry_is_covered(machine, &rules[entry->type], entry);
+}
+
 uint32_t kz_machine_territory_of(const struct kz_machine *machine, const struct kz_entry *entry)
 {
     if (entry->type == KZ_TERRITORY) return entry->territory.territory;

@@ -106,6 +106,14 @@ enum kz_status kz_machine_open(const struct kz_allocator *allocator, uint64_t se
  * kz_machine_is_duplicate() for that. */
 enum kz_result kz_machine_validate(const struct kz_machine *machine, const struct kz_entry *entry);
 
+/* Returns true if the rules let ROLE write any entry of TYPE (R30). */
+bool kz_machine_role_may_write(enum kz_role role, enum kz_entry_type type);
+
+/* Returns true if the present role and scope of ENTRY's actor cover ENTRY. Unlike R30, this ignores
+ * whether the register is closed and where a child has its place, so an entry that was accepted
+ * stays covered until an `actor` entry changes that. */
+bool kz_machine_actor_covers(const struct kz_machine *machine, const struct kz_entry *entry);
+
 /* Returns the number of the territory that ENTRY concerns, whether or not the rules accept it. It
  * is 0 if ENTRY concerns no single territory, or names an object that does not exist. Only a
  * `calendar` entry changes the settings, queues or places of other territories (R26). Takes O(1)
@@ -163,6 +171,10 @@ int64_t kz_machine_next_due_in(const struct kz_machine *machine, uint32_t territ
  * false if there is no such application. Takes O(log n) time. */
 bool kz_machine_application(const struct kz_machine *machine, uint64_t number,
                             struct kz_application_view *out_view);
+
+/* Returns the territory of an application, or 0 if there is no such application. Takes O(1)
+ * time. */
+uint32_t kz_machine_application_territory(const struct kz_machine *machine, uint64_t number);
 
 /* Stores in OUT_SECRET the first 16 bytes of the hash of the secret code with which the family
  * accesses its application. Returns false if there is no such application. Takes O(1) time. */

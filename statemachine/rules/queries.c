@@ -95,6 +95,13 @@ uint32_t kz_machine_children(const struct kz_machine *machine, uint32_t kinderga
     return total;
 }
 
+uint32_t kz_machine_application_territory(const struct kz_machine *machine, uint64_t number)
+{
+    uint32_t slot = kz_slot_map_find(machine, number);
+    if (slot == KZ_NO_SLOT) return 0;
+    return kz_queue_at(machine, kz_application_at(machine, slot)->queue)->id.territory;
+}
+
 bool kz_machine_secret(const struct kz_machine *machine, uint64_t number,
                        uint8_t out_secret[static KZ_ID_SIZE])
 {

@@ -44,8 +44,9 @@ enum kz_message_type {
  * - The ID of the affected node in an UNAVAILABLE response.
  * - In a WATCH, the hash of the entry before the first requested one.
  *
- * Version 3 adds the queries CHILDREN and DETAILS. */
-#define KZ_PROTOCOL_VERSION 3
+ * Version 3 adds the queries CHILDREN and DETAILS, and version 4 adds KZ_REASON_TERRITORY. */
+#define KZ_PROTOCOL_VERSION              4
+#define KZ_VERSION_WITH_TERRITORY_REASON 4
 
 struct kz_hello {
     uint8_t cluster[KZ_ID_SIZE]; /* The required cluster id, or all zeros for any cluster. */
@@ -161,6 +162,7 @@ enum kz_reason {
     /* The command needs a version of the rules that is not active yet. This reason accompanies the
      * answer code UNAVAILABLE. */
     KZ_REASON_RULES = 26,
+    KZ_REASON_TERRITORY = 27, /* The read goes beyond the territories of a confined key. */
     KZ_REASON_END,
 };
 

@@ -38,6 +38,9 @@ const char *kz_reason_text(uint8_t reason)
         [KZ_REASON_OTHER_KEY] = "this key is not the actor's; use the key of the specified actor, "
                                 "or specify the actor that has this key",
         [KZ_REASON_ROLE] = "the actor's role does not permit this request",
+        [KZ_REASON_TERRITORY] =
+            "this key may read only its own territory; to read another one or the "
+            "whole ledger, ask an administrator for a role that covers it",
         [KZ_REASON_NOT_SIGNED] = "commands of this actor must be signed with its key",
         [KZ_REASON_SIGNATURE] = "the signature does not match this command, key and cluster",
         [KZ_REASON_SIGNED_AT] =

@@ -247,10 +247,18 @@ static bool find_item(const struct kz_machine *machine, const struct kz_query *q
     }
 }
 
+static uint32_t territory_of_item(const struct kz_query *query, const union kz_item_view *view)
+{
+    if (query->what == KZ_QUERY_TERRITORIES) return view->territory.territory.territory;
+    if (query->what == KZ_QUERY_ACTORS) return view->actor.territory;
+    KZ_ASSERT(query->what == KZ_QUERY_KINDERGARTENS);
+    return view->kindergarten.territory;
+}
+
 /* Writes one page of a list. Kindergartens of other territories are skipped, unless the query names
- * territory 0. */
+ * territory 0. So are the objects that FILTER rejects. */
 static void write_page(const struct kz_machine *machine, const struct kz_query *query,
-                       struct kz_writer *writer)
+                       const struct kz_page_filter *filter, struct kz_writer *writer)
 {
     union kz_item_view view;
     uint32_t count = 0;
@@ -260,6 +268,8 @@ static void write_page(const struct kz_machine *machine, const struct kz_query *
         examined++;
         if (query->what == KZ_QUERY_KINDERGARTENS && query->territory != 0 &&
             view.kindergarten.territory != query->territory)
+            continue;
+        if (filter != NULL && !filter->includes(filter->data, territory_of_item(query, &view)))
             continue;
         write_one(query, &view, writer);
         count++;
@@ -296,7 +306,7 @@ static void write_details(const struct kz_machine *machine, const struct kz_quer
 }
 
 void kz_query_answers_write(const struct kz_machine *machine, const struct kz_query *query,
-                            struct kz_writer *writer)
+                            const struct kz_page_filter *filter, struct kz_writer *writer)
 {
     switch ((enum kz_query_what)query->what) {
     case KZ_QUERY_APPLICATION: write_application(machine, query, writer); break;
@@ -308,7 +318,7 @@ void kz_query_answers_write(const struct kz_machine *machine, const struct kz_qu
     case KZ_QUERY_PLACES: write_list(machine, query, writer); break;
     case KZ_QUERY_TERRITORIES:
     case KZ_QUERY_KINDERGARTENS:
-    case KZ_QUERY_ACTORS: write_page(machine, query, writer); break;
+    case KZ_QUERY_ACTORS: write_page(machine, query, filter, writer); break;
     case KZ_QUERY_CHILDREN: write_children(machine, query, writer); break;
     case KZ_QUERY_DETAILS: write_details(machine, query, writer); break;
     case KZ_QUERY_STATUS:

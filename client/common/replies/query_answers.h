@@ -15,9 +15,15 @@
 bool kz_query_answers_find(const struct kz_machine *machine, const struct kz_query *query,
                            size_t *out_size);
 
+/* Selects the objects that a page of territories, kindergartens or actors shows. */
+struct kz_page_filter {
+    bool (*includes)(const void *data, uint32_t territory);
+    const void *data;
+};
+
 /* Writes the content of the answer. kz_query_answers_find() must have returned true, and WRITER
- * must have space for the size that it reported. */
+ * must have space for the size that it reported. If FILTER is NULL, pages are complete. */
 void kz_query_answers_write(const struct kz_machine *machine, const struct kz_query *query,
-                            struct kz_writer *writer);
+                            const struct kz_page_filter *filter, struct kz_writer *writer);
 
 #endif

@@ -34,7 +34,7 @@ static enum kezek_code reply(struct kz_state_query *session, size_t size)
     session->content = malloc(size + 1);
     if (session->content == NULL) return KEZEK_NO_MEMORY;
     struct kz_writer writer = kz_writer_init(session->content, size);
-    kz_query_answers_write(session->machine, query, &writer);
+    kz_query_answers_write(session->machine, query, NULL, &writer);
     struct kz_reader reader = kz_reader_init(session->content, kz_writer_size(&writer));
     return kz_answer_storage_decode(query->what, query->count, query->version, &reader,
                                     &session->contents, &session->answer);

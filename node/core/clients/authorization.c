@@ -20,7 +20,7 @@
 #include <string.h>
 
 static const uint8_t rights_of[KZ_ROLE_END] = {
-    [KZ_ADMINISTRATOR] = KZ_MAY_QUERY | KZ_MAY_SEE_MEMBERS,
+    [KZ_ADMINISTRATOR] = KZ_MAY_QUERY | KZ_MAY_SEE_MEMBERS | KZ_MAY_LIST_ALL_ACTORS,
     [KZ_CLERK] = KZ_MAY_QUERY | KZ_MAY_SEE_MEMBERS,
     [KZ_ROLE_KINDERGARTEN] = KZ_MAY_QUERY | KZ_MAY_SEE_MEMBERS,
     [KZ_PORTAL] = KZ_MAY_QUERY | KZ_MAY_SEE_MEMBERS | KZ_MAY_WATCH,
@@ -47,6 +47,19 @@ static int role_priority(uint8_t role)
     return role == KZ_AUDITOR || role == KZ_OPERATOR ? 1 : 2;
 }
 
+/* Returns the only territory that ACTOR may read, or 0 if it is not confined. An operator cannot be
+ * confined, because it can add a node, which receives the whole ledger. */
+static uint32_t confinement_of(const struct kz_core *core, const struct kz_actor_fields *actor)
+{
+    struct kz_kindergarten_fields kindergarten;
+
+    if (!core->options.confines_reads || actor->role == KZ_OPERATOR) return 0;
+    if (actor->role != KZ_ROLE_KINDERGARTEN) return actor->territory;
+    bool exists = kz_machine_kindergarten(core->machine, actor->kindergarten, &kindergarten);
+    KZ_ASSERT(exists);
+    return kindergarten.territory;
+}
+
 static struct kz_principal look_up(const struct kz_core *core,
                                    const uint8_t key_hash[static KZ_HASH_SIZE])
 {
@@ -59,6 +72,7 @@ static struct kz_principal look_up(const struct kz_core *core,
             principal.role = actor.role;
         }
         principal.rights |= rights_of[actor.role];
+        if (confinement_of(core, &actor) == 0) principal.unconfined_rights |= rights_of[actor.role];
         if (actor.role == KZ_OPERATOR && principal.operator_number == 0)
             principal.operator_number = actor.number;
         if (!is_global_administrator(&actor)) continue;
@@ -105,13 +119,30 @@ enum kz_reason kz_authorization_require(struct kz_core *core, struct kz_link_sta
 {
     const struct kz_principal *principal = kz_authorization_principal(core, link);
     if (core->phase != KZ_RUNNING) return KZ_REASON_STARTING; /* Not all actors are known yet. */
-    if (principal->has_actors ? (principal->rights & right) != 0 : link->is_local)
-        return KZ_REASON_NONE;
+    /* A watch delivers the whole ledger, because its hashes cover all territories together. */
+    uint8_t rights = right == KZ_MAY_WATCH ? principal->unconfined_rights : principal->rights;
+    if (principal->has_actors ? (rights & right) != 0 : link->is_local) return KZ_REASON_NONE;
 
     enum kz_reason reason = principal->actors == 0 ? KZ_REASON_NO_ACTOR : KZ_REASON_ROLE;
+    if ((principal->rights & right) != 0) reason = KZ_REASON_TERRITORY;
     if (!principal->has_actors) reason = KZ_REASON_NOT_LOCAL;
     kz_authorization_refused(core, link, principal->actor, reason);
     return reason;
+}
+
+bool kz_authorization_may_read(const struct kz_core *core, struct kz_link_state *link,
+                               uint32_t territory)
+{
+    const struct kz_principal *principal = kz_authorization_principal(core, link);
+    struct kz_actor_fields actor = {.number = 0};
+
+    if (!principal->has_actors) return link->is_local;
+    if ((principal->unconfined_rights & KZ_MAY_QUERY) != 0) return true;
+    while (kz_machine_next_actor_of_key(core->machine, link->key_hash, actor.number, &actor))
+        if ((rights_of[actor.role] & KZ_MAY_QUERY) != 0 &&
+            confinement_of(core, &actor) == territory)
+            return true;
+    return false;
 }
 
 /* ---- Commands ---- */
@@ -141,21 +172,13 @@ static bool signed_by(const struct kz_signature *signature, const struct kz_acto
     return memcmp(hash, actor->key_hash, KZ_HASH_SIZE) == 0;
 }
 
-/* Returns true if the gateway (the role `portal`) may submit ENTRY only together with the family
- * code, the secret on the family's receipt. */
-static bool needs_code(const struct kz_entry *entry)
-{
-    switch (entry->type) {
-    case KZ_CLAIM:
-    case KZ_WITHDRAW:
-    case KZ_DECLINE:
-    case KZ_READY:
-    case KZ_REST:
-    case KZ_WISH:
-    case KZ_POSTPONE: return true;
-    default: return false;
-    }
-}
+/* The types that the role `portal` may submit without a family code. */
+static const bool is_exempt_from_code[KZ_ENTRY_TYPE_END] = {
+    [KZ_APPLICATION] = true, /* This entry sets the code. */
+    /* The rules refuse this entry. A gateway records the fingerprint of its pseudonym keys in it.
+     */
+    [KZ_TERRITORY] = true,
+};
 
 /* Checks CODE, the family's secret, against the application that ENTRY refers to.
  *
@@ -168,7 +191,8 @@ static struct kz_denial check_family_code(const struct kz_core *core, const stru
 {
     uint8_t secret[KZ_ID_SIZE]; /* The stored prefix of the hash of the correct family code. */
     uint8_t hash[KZ_SHA256_SIZE];
-    if (!needs_code(entry)) return allowed;
+    if (is_exempt_from_code[entry->type]) return allowed;
+    if (!kz_machine_role_may_write(KZ_PORTAL, entry->type)) return deny(KZ_REASON_ROLE);
     if (!kz_machine_secret(core->machine, kz_record_application(entry), secret))
         return (struct kz_denial){KZ_REASON_NONE, KZ_RESULT_UNKNOWN_APPLICATION, true};
     if (code == NULL) return deny(KZ_REASON_CODE);
@@ -192,8 +216,12 @@ static struct kz_denial check_actor(const struct kz_core *core, const struct kz_
         if (memcmp(link->key_hash, actor.key_hash, KZ_HASH_SIZE) != 0)
             return deny(KZ_REASON_OTHER_KEY);
         return check_family_code(core, entry, code);
-    default: return deny(KZ_REASON_ROLE);
+    case KZ_AUDITOR:
+    case KZ_OPERATOR:
+    case KZ_ROLE_NONE:
+    case KZ_ROLE_END: break;
     }
+    return deny(KZ_REASON_ROLE);
 }
 
 struct kz_denial kz_authorization_check_command(const struct kz_core *core,
@@ -208,6 +236,36 @@ struct kz_denial kz_authorization_check_command(const struct kz_core *core,
     if (principal->has_actors) denial = check_actor(core, link, entry, submitted->command.code);
     if (denial.result != KZ_RESULT_OK || entry->signature.key_size == 0) return denial;
     return check_signature(entry, submitted->checked);
+}
+
+/* Returns true if the rules reach RESULT without examining the state of the objects concerned. */
+static bool is_impersonal(uint8_t result)
+{
+    return result == KZ_RESULT_CONFLICT || result == KZ_RESULT_NOT_ALLOWED ||
+           result == KZ_RESULT_UNKNOWN_TERRITORY || result == KZ_RESULT_UNKNOWN_KINDERGARTEN ||
+           result == KZ_RESULT_UNKNOWN_APPLICATION;
+}
+
+/* Two kinds of honest retry cannot prove their author: one whose signature has expired, and one
+ * from before the first actor. They are answered if the connection could query the result anyway.
+ * The client that created the first actor may have lost that right by doing so. */
+struct kz_denial kz_authorization_check_retry(const struct kz_core *core,
+                                              struct kz_link_state *link,
+                                              const struct kz_submitted *submitted,
+                                              const struct kz_entry *entry, uint8_t result)
+{
+    bool may_read =
+        kz_authorization_may_read(core, link, kz_machine_territory_of(core->machine, entry));
+    bool has_no_author = entry->actor == 0 && entry->signature.key_size == 0;
+    bool may_be_first_actor =
+        link->is_local && entry->type == KZ_ACTOR && is_global_administrator(&entry->actor_entry);
+    if (has_no_author && (may_read || may_be_first_actor)) return allowed;
+
+    const struct kz_denial denial = kz_authorization_check_command(core, link, submitted, entry);
+    bool is_only_late = denial.reason == KZ_REASON_SIGNED_AT && may_read;
+    if (denial.result != KZ_RESULT_OK && !is_only_late) return denial;
+    if (is_impersonal(result) || kz_machine_actor_covers(core->machine, entry)) return allowed;
+    return deny(KZ_REASON_ROLE);
 }
 
 /* ---- Logging of refusals ---- */

@@ -20,6 +20,7 @@ enum kz_right {
     KZ_MAY_WATCH = 4,
     KZ_MAY_CHANGE = 8,
     KZ_MAY_ACCEPT_CLOCKS = 16,
+    KZ_MAY_LIST_ALL_ACTORS = 32, /* This right matters only for a confined key. */
 };
 
 /* Returns the identity and the rights of the client on LINK. The pointer is valid until the next
@@ -33,6 +34,11 @@ const struct kz_principal *kz_authorization_principal(const struct kz_core *core
  * - The reason why the client lacks the right. The failure is also counted and logged. */
 enum kz_reason kz_authorization_require(struct kz_core *core, struct kz_link_state *link,
                                         enum kz_right right);
+
+/* Returns true if the client on LINK may query TERRITORY, or all territories if that is 0. For a
+ * confined key, it takes time in proportion to the number of its actors. */
+bool kz_authorization_may_read(const struct kz_core *core, struct kz_link_state *link,
+                               uint32_t territory);
 
 /* Returns how full a shared resource may be before the client on LINK is refused. LIMIT is the
  * total size of the resource. A known client is refused at LIMIT. An unknown client is already
@@ -61,6 +67,13 @@ struct kz_denial kz_authorization_check_command(const struct kz_core *core,
                                                 struct kz_link_state *link,
                                                 const struct kz_submitted *submitted,
                                                 const struct kz_entry *entry);
+
+/* The same check for a command whose request id is in the ledger: may the client learn RESULT? The
+ * rules do not see such a command, so its actor's role and scope are checked here too. */
+struct kz_denial kz_authorization_check_retry(const struct kz_core *core,
+                                              struct kz_link_state *link,
+                                              const struct kz_submitted *submitted,
+                                              const struct kz_entry *entry, uint8_t result);
 
 /* The state of the rate limit on log messages about refused requests, which keeps clients from
  * flooding the service log. */

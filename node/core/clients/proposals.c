@@ -6,6 +6,7 @@
  *    2. It is not exactly one record, or it has a type that       MALFORMED
  *       only the leader may append.
  *    3. It duplicates an applied entry (rule R29).                REPEATED or REFUSED
+ *       A client without the present right is treated as in 6.
  *    4. It duplicates a command in flight.                        deferred until that is applied
  *    5. It needs a version of the rules that is not in force.     UNAVAILABLE
  *    6. The client is not authorized (see authorization.h).       REFUSED, after confirmation
@@ -174,7 +175,7 @@ static struct kz_answer append_command(struct kz_core *core, struct proposal *pr
 
 /* Postpones the decision on COMMAND until a quorum has confirmed that this node is still the
  * leader. In two cases, the command also waits until all entries in flight are applied:
- * - REPEATS is true, which means that the command duplicates an entry in flight.
+ * - REPEATS is true, which means that the command duplicates another entry.
  * - An `actor` entry is in flight, which may change the client's rights. */
 static struct kz_answer defer(struct kz_core *core, const struct proposal *proposal,
                               const struct proposed_command *command, bool repeats)
@@ -210,9 +211,22 @@ static struct kz_denial find_denial(struct kz_core *core, const struct proposed_
     return (struct kz_denial){KZ_REASON_NONE, kz_machine_validate(core->machine, entry), true};
 }
 
-static struct kz_answer refused(struct kz_core *core, const struct proposed_command *command,
-                                const struct kz_entry *entry, struct kz_denial denial)
+/* Refuses COMMAND with DENIAL, unless that decision could still change. REPEATS is true if the
+ * command's request id is in the ledger. */
+static struct kz_answer refuse(struct kz_core *core, const struct proposal *proposal,
+                               const struct proposed_command *command, const struct kz_entry *entry,
+                               struct kz_denial denial, bool repeats)
 {
+    /* To save work, the node does not verify signatures from clients whose key it does not know. If
+     * the client's key was registered after the command arrived, the signature is therefore still
+     * unverified (KZ_CHECK_END). Answer BUSY, so that the client sends the command again. */
+    if (denial.reason == KZ_REASON_SIGNATURE && command->submitted.checked == KZ_CHECK_END)
+        return answer_with(KZ_ANSWER_BUSY, KZ_REASON_PENDING, KZ_RETRY_MS);
+    /* The state may be stale, if another node has become the leader without this node's knowledge.
+     */
+    if (denial.depends_on_state && !command->confirmed)
+        return defer(core, proposal, command, repeats);
+
     core->metrics.refused_without_entry++;
     if (denial.reason != KZ_REASON_NONE)
         kz_authorization_refused(core, command->link, entry->actor, denial.reason);
@@ -245,27 +259,21 @@ static struct kz_answer decide(struct kz_core *core, struct proposal *proposal,
         return answer_with(KZ_ANSWER_MALFORMED, KZ_REASON_TYPE, 0);
     if (kz_has_request(entry->request)) {
         struct kz_answer repeated;
-        if (kz_answers_find_duplicate(core, entry, proposal->time, &repeated)) return repeated;
+        if (kz_answers_find_duplicate(core, entry, proposal->time, &repeated)) {
+            const struct kz_denial denial = kz_authorization_check_retry(
+                core, command->link, &command->submitted, entry, repeated.result);
+            if (denial.result == KZ_RESULT_OK) return repeated;
+            return refuse(core, proposal, command, entry, denial, true);
+        }
         if (kz_inflight_has(inflight, entry->request)) return defer(core, proposal, command, true);
     }
     if (kz_machine_rules(core->machine) < kz_record_rules(entry))
         return answer_with(KZ_ANSWER_UNAVAILABLE, KZ_REASON_RULES, KZ_RETRY_MS);
 
-    /* To save work, the node does not verify signatures from clients whose key it does not know. If
-     * the client's key was registered after the command arrived, the signature is therefore still
-     * unverified (KZ_CHECK_END). Answer BUSY, so that the client sends the command again. */
     const struct kz_denial denial = find_denial(core, command, entry);
-    if (denial.reason == KZ_REASON_SIGNATURE && command->submitted.checked == KZ_CHECK_END)
-        return answer_with(KZ_ANSWER_BUSY, KZ_REASON_PENDING, KZ_RETRY_MS);
-
-    /* Defer the command if the decision could still change. A refusal may be based on stale state,
-     * if another node has become the leader without this node's knowledge. An acceptance may become
-     * wrong if an `actor` entry in flight changes the actor's key. */
-    bool is_refused = denial.result != KZ_RESULT_OK;
-    bool may_change = is_refused ? denial.depends_on_state && !command->confirmed
-                                 : kz_inflight_changes(inflight, entry->actor);
-    if (may_change) return defer(core, proposal, command, false);
-    if (is_refused) return refused(core, command, entry, denial);
+    if (denial.result != KZ_RESULT_OK) return refuse(core, proposal, command, entry, denial, false);
+    /* An acceptance may become wrong if an `actor` entry in flight changes the actor's key. */
+    if (kz_inflight_changes(inflight, entry->actor)) return defer(core, proposal, command, false);
     if (entry->type == KZ_APPLICATION ? proposal->lacks_memory : proposal->lacks_reserve)
         return answer_with(KZ_ANSWER_UNAVAILABLE, KZ_REASON_MEMORY_FULL, MEMORY_RETRY_MS);
 

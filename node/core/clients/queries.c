@@ -5,7 +5,7 @@
 
 #include "client/common/replies/query_answers.h"
 #include "node/core/clients/answers.h"
-#include "node/core/clients/authorization.h"
+#include "node/core/clients/read_access.h"
 #include "node/core/core.h"
 #include "node/core/ledger/extent.h"
 #include "node/core/limits.h"
@@ -91,6 +91,26 @@ static void write_members(struct kz_core *core, uint32_t version, struct kz_writ
     kz_item_write_members(writer, version, &all);
 }
 
+struct page_request {
+    const struct kz_core *core;
+    struct kz_link_state *link;
+    const struct kz_query *query;
+};
+
+static bool may_list(const void *data, uint32_t territory)
+{
+    const struct page_request *page = data;
+    return kz_read_access_may_list(page->core, page->link, page->query, territory);
+}
+
+static void write_state(const struct kz_core *core, struct kz_link_state *link,
+                        const struct kz_query *query, struct kz_writer *writer)
+{
+    const struct page_request page = {core, link, query};
+    const struct kz_page_filter filter = {may_list, &page};
+    kz_query_answers_write(core->machine, query, &filter, writer);
+}
+
 /* Returns true if the item that QUERY asks for exists, and sets OUT_SIZE to an upper bound on the
  * answer's size. The node's status and the list of members always exist. All other items are looked
  * up in the state machine. */
@@ -125,7 +145,7 @@ static void reply(struct kz_core *core, struct kz_link_state *link, uint64_t tag
         switch (query->what) {
         case KZ_QUERY_STATUS: write_status(core, query->version, &writer); break;
         case KZ_QUERY_MEMBERS: write_members(core, query->version, &writer); break;
-        default: kz_query_answers_write(core->machine, query, &writer); break;
+        default: write_state(core, link, query, &writer); break;
         }
     }
     kz_message_finish(&answer, tag);
@@ -153,10 +173,7 @@ void kz_queries_answer(struct kz_core *core, struct kz_link_state *link, uint64_
         kz_queries_refuse(core, link, tag, query.what, KZ_ANSWER_BUSY, KZ_REASON_PENDING);
         return;
     }
-    enum kz_right right = query.what == KZ_QUERY_MEMBERS ? KZ_MAY_SEE_MEMBERS : KZ_MAY_QUERY;
-    enum kz_reason reason = query.what == KZ_QUERY_STATUS
-                                ? KZ_REASON_NONE
-                                : kz_authorization_require(core, link, right);
+    enum kz_reason reason = kz_read_access_check(core, link, &query);
     if (reason == KZ_REASON_NONE) {
         const struct kz_answer_header header = {.code = KZ_ANSWER_APPLIED, .what = query.what};
         reply(core, link, tag, header, &query);

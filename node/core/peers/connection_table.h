@@ -61,6 +61,7 @@ struct kz_principal {
     uint8_t role;    /* The role of `actor`. */
     uint8_t rights;  /* The combined rights (enum kz_right) of all actors with the client's key. */
     bool has_actors; /* True if the ledger has any actors. */
+    uint8_t unconfined_rights; /* Those of `rights` that extend to all territories. */
 };
 
 struct kz_link_state {

@@ -60,7 +60,11 @@ static void write_denials(const struct kz_core_metrics *core, FILE *out)
         [KZ_REASON_NO_REQUEST] = "no_request",
         [KZ_REASON_CODE] = "code",
         [KZ_REASON_NOT_LOCAL] = "not_local",
+        [KZ_REASON_TERRITORY] = "territory",
     };
+    gauge(out, "kezek_reads_confined",
+          "1 if a key of one territory can read only that territory at this node.",
+          core->confines_reads);
     const char *name = "kezek_askers_refused_total";
     write_header(out, name, "counter",
                  "Commands, queries and membership changes that failed authorization, by reason.");

@@ -60,6 +60,7 @@ struct kz_node_options {
     char config[KZ_PATH_SIZE];
     bool key; /* True for the subcommand `kezekd key`. */
     bool join;
+    bool confine_reads;
     bool check_config;
     bool help;
     bool version;

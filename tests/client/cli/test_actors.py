@@ -34,8 +34,10 @@ def request_of(number: int) -> str:
 class Case(unittest.TestCase):
     """One node with two territories. The user "chief" is actor 1, an administrator of all territories."""
 
+    node_options = ()
+
     def setUp(self):
-        self.nodes = self.enterContext(cluster.Cluster(1)).start()
+        self.nodes = self.enterContext(cluster.Cluster(1, *self.node_options)).start()
         self.nodes.wait_ready()
         self.endpoints = ",".join(f"127.0.0.1:{node.client}" for node in self.nodes)
         self.assertEqual(self.add(self.key("chief"), "administrator"), 1)
@@ -266,6 +268,33 @@ class Files(Case):
         self.assertEqual(self.add(made_up(1), "portal", by="root"), 2)
         link.resolve().unlink()
         self.assertIn("link to a file that does not exist", self.kezek("key", "show", by="root", code=2).stderr)
+
+
+class Confined(Case):
+    node_options = ("--confine-reads",)
+
+    def grant(self, user: str, role: str, territory: int, by: str = "chief") -> None:
+        self.kezek("actor", "add", "--role", role, "--territory", territory, "--key-hash", self.key(user), by=by)
+
+    def test_a_partner_reads_only_its_territory_until_it_is_granted_more(self):
+        child, copy = "c4" * 16, self.nodes.directory / "copy"
+        own, other = (json.loads(self.kezek("apply", "--territory", territory, "--birth-year", 2021, "--kind",
+                                            "ordinary", "--category", "general", "--child", child, "-o",
+                                            "json").stdout)["index"] for territory in (1, 2))
+        self.grant("partner", "portal", 1)
+        self.assertEqual(self.nodes[1].metrics()["kezek_reads_confined"], 1)
+        self.assertIn(child, self.kezek("show", own, "-o", "json", by="partner").stdout)
+        self.assertIn("may read only its own territory", self.kezek("show", other, by="partner", code=6).stderr)
+        for words in ("snapshot", "save", copy), ("watch", "--from", 1):
+            self.assertIn("must cover all territories", self.kezek(*words, by="partner", code=6).stderr)
+        self.assertEqual(list(copy.glob("*")), [])
+        self.grant("partner", "auditor", 0)
+        self.kezek("snapshot", "save", copy, by="partner")
+
+    def test_the_administrator_of_one_territory_still_finds_an_unused_number(self):
+        self.grant("local", "administrator", 1)
+        self.kezek("actor", "set", 3, "--role", "clerk", "--territory", 2, "--key-hash", made_up(3))
+        self.grant("clerk", "clerk", 1, by="local")
 
 
 if __name__ == "__main__":

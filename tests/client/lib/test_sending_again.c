@@ -21,6 +21,20 @@ static void a_lost_connection_sends_the_same_records_again(void **state)
     scripted_finish(&script);
 }
 
+static void a_denied_retry_says_that_the_first_attempt_may_have_been_executed(void **state)
+{
+    const struct kz_answer denied = {
+        .code = KZ_ANSWER_REFUSED, .result = KZ_RESULT_NOT_ALLOWED, .reason = KZ_REASON_CODE};
+    (void)begin_with(1);
+    (void)state;
+    scripted_lose(&script);
+    scripted_begin(&script, B);
+    scripted_answer(&script, scripted_expect_submit(&script, 1, 1), 1, denied);
+    assert_non_null(
+        strstr(scripted_outcome(&script, 0, 1, KEZEK_REFUSED)->text, "earlier attempt"));
+    scripted_finish(&script);
+}
+
 static void what_a_node_is_too_busy_for_is_sent_when_it_says(void **state)
 {
     uint64_t tag = begin_with(2);
@@ -289,6 +303,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_lost_connection_sends_the_same_records_again),
+        cmocka_unit_test(a_denied_retry_says_that_the_first_attempt_may_have_been_executed),
         cmocka_unit_test(what_a_node_is_too_busy_for_is_sent_when_it_says),
         cmocka_unit_test(too_busy_for_longer_than_its_time_is_an_answer),
         cmocka_unit_test(too_busy_after_an_unanswered_sending_is_unknown),

@@ -89,6 +89,20 @@ static void say_entries(uint64_t first, unsigned count)
     scripted_say(&script, &writer);
 }
 
+static void a_refused_watch_has_the_reason_that_the_node_gave(void **state)
+{
+    uint8_t bytes[512];
+    struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
+    const char *reason = kz_reason_text(KZ_REASON_TERRITORY);
+    (void)state;
+    begin_watch(1);
+    kz_goodbye_encode(&writer, scripted_expect(&script, KZ_MESSAGE_WATCH).tag, reason);
+    scripted_say(&script, &writer);
+    assert_int_equal(seen.end.code, KEZEK_REFUSED);
+    assert_non_null(strstr(seen.end.text, reason));
+    scripted_finish(&script);
+}
+
 static void every_entry_comes_with_its_term_and_result(void **state)
 {
     (void)state;
@@ -372,6 +386,7 @@ static void one_watch_a_client_from_entry_1_or_later(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_refused_watch_has_the_reason_that_the_node_gave),
         cmocka_unit_test(every_entry_comes_with_its_term_and_result),
         cmocka_unit_test(a_frame_of_thousands_is_given_whole),
         cmocka_unit_test(an_empty_frame_says_that_all_was_given),

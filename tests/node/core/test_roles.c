@@ -50,8 +50,22 @@ static const struct {
     {KZ_WISH, A | C | P, true},     {KZ_POSTPONE, A | C | P, true},
     {KZ_ATTEND, A | C, false},      {KZ_LEAVE, A | C | K, false},
     {KZ_IDENTIFY, A, false},        {KZ_LOCAL_CALENDAR, A, false},
-    {KZ_DETAILS, A | K, false},
+    {KZ_DETAILS, A | K, false},     {KZ_TWIN, A | C, false},
+    {KZ_EXTEND, A | C, false},      {KZ_REVOKE, A | C, false},
+    {KZ_REDATE, A, false},
 };
+
+static void the_table_has_every_type_that_a_client_can_submit(void **state)
+{
+    (void)state;
+    for (enum kz_entry_type type = KZ_TERRITORY; type < KZ_ENTRY_TYPE_END; type++) {
+        unsigned rows = 0;
+        for (size_t i = 0; i < COUNT(commands); i++)
+            rows += commands[i].type == type;
+        if (rows != (kz_type_is_clock(type) || kz_type_is_cluster(type) ? 0 : 1))
+            fail_msg("the table of commands has %u rows for entry type %d", rows, type);
+    }
+}
 
 static uint64_t requests;
 static uint64_t application;
@@ -172,11 +186,15 @@ static struct message message_of(enum kz_role role, enum kz_entry_type type, enu
 }
 
 /* Returns: why a command of an actor with ROLE is refused; NONE: the rules judge it. */
-static enum kz_reason expected(enum kz_role role, enum way way)
+static enum kz_reason expected(enum kz_role role, size_t command, enum way way)
 {
+    /* A gateway records the fingerprint of its keys in a `territory` entry that the rules refuse.
+     */
+    bool is_for_portal =
+        (commands[command].writers & P) != 0 || commands[command].type == KZ_TERRITORY;
     bool is_staff = role == KZ_ADMINISTRATOR || role == KZ_CLERK || role == KZ_ROLE_KINDERGARTEN;
     if (way == WITH_ANOTHER_KEY) return KZ_REASON_OTHER_KEY;
-    if (!is_staff && role != KZ_PORTAL) return KZ_REASON_ROLE;
+    if (!is_staff && !(role == KZ_PORTAL && is_for_portal)) return KZ_REASON_ROLE;
     if (way == UNSIGNED) return is_staff ? KZ_REASON_NOT_SIGNED : KZ_REASON_NONE;
     if (way == SIX_MINUTES_OLD) return KZ_REASON_SIGNED_AT;
     if (way == RIGHTLY || way == AGAIN) return KZ_REASON_NONE;
@@ -190,7 +208,7 @@ static void is_judged(enum kz_role role, size_t command, enum way way)
     uint64_t last = kz_sim_figures(&sim, 1).last_index;
     const struct message message = message_of(role, commands[command].type, way);
     struct kz_answer answer = send(&message);
-    enum kz_reason reason = expected(role, way);
+    enum kz_reason reason = expected(role, command, way);
     if (answer.reason != reason)
         fail_msg("role %d, type %d, way %d: reason %d, not %d", role, commands[command].type, way,
                  answer.reason, reason);
@@ -354,6 +372,105 @@ static void a_key_is_nobody_s_from_the_entry_on_that_replaces_it(void **state)
     assert_int_equal(answer.code, KZ_ANSWER_REFUSED);
     assert_int_equal(answer.reason, KZ_REASON_NO_ACTOR);
     kz_sim_disconnect(&clerk);
+}
+
+/* ---- Retries ---- */
+
+/* Sends ENTRY as a command of ACTOR, signed in the given WAY. */
+static struct kz_answer send_as(struct kz_entry entry, uint32_t actor, enum way way)
+{
+    struct message message = {.code = code};
+    entry.actor = actor;
+    message.size = kz_record_encode(&entry, message.record, sizeof(message.record));
+    if (way != UNSIGNED) sign(&message, actor, way);
+    return send(&message);
+}
+
+static void assert_denied(struct kz_answer answer, enum kz_reason reason)
+{
+    assert_int_equal(answer.code, KZ_ANSWER_REFUSED);
+    assert_int_equal(answer.result, KZ_RESULT_NOT_ALLOWED);
+    assert_int_equal(answer.reason, reason);
+}
+
+static void a_retry_needs_the_present_right_of_its_actor(void **state)
+{
+    (void)state;
+    const struct kz_entry vacancy = entry_of(KZ_VACANCY);
+    struct kz_entry other = entry_of(KZ_KINDERGARTEN);
+    other.kindergarten.kindergarten = CITY + 1;
+    struct kz_entry move = kz_sim_actor(++requests, KZ_ROLE_KINDERGARTEN, KZ_ROLE_KINDERGARTEN);
+    move.actor_entry.kindergarten = CITY + 1;
+
+    go_as(KZ_PORTAL, true, leader);
+    const struct kz_answer first = send_as(vacancy, KZ_ROLE_KINDERGARTEN, RIGHTLY);
+    assert_int_equal(first.result, KZ_RESULT_OK);
+    assert_denied(send_as(vacancy, KZ_ROLE_KINDERGARTEN, WITH_ANOTHER_KEY), KZ_REASON_OTHER_KEY);
+    assert_denied(send_as(vacancy, 0, WITH_ANOTHER_KEY), KZ_REASON_OTHER_KEY);
+    assert_denied(send_as(vacancy, KZ_ROLE_KINDERGARTEN, FOR_ANOTHER_CLUSTER), KZ_REASON_SIGNATURE);
+    assert_denied(send_as(vacancy, KZ_CLERK, RIGHTLY), KZ_REASON_ROLE);
+
+    assert_int_equal(send_as(other, SAFE, RIGHTLY).result, KZ_RESULT_OK);
+    assert_int_equal(send_as(move, SAFE, RIGHTLY).result, KZ_RESULT_OK);
+    assert_denied(send_as(vacancy, KZ_ROLE_KINDERGARTEN, RIGHTLY), KZ_REASON_ROLE);
+    assert_denied(send_as(vacancy, KZ_ROLE_KINDERGARTEN, SIX_MINUTES_OLD), KZ_REASON_ROLE);
+    add_actor(KZ_ROLE_KINDERGARTEN, KZ_ROLE_NONE);
+    assert_denied(send_as(vacancy, KZ_ROLE_KINDERGARTEN, RIGHTLY), KZ_REASON_ROLE);
+
+    const struct kz_answer again = send_as(vacancy, SAFE, RIGHTLY);
+    assert_int_equal(again.code, KZ_ANSWER_REPEATED);
+    assert_int_equal(again.index, first.index);
+}
+
+static void a_retry_needs_the_family_code(void **state)
+{
+    (void)state;
+    struct message message = message_of(KZ_PORTAL, KZ_WITHDRAW, UNSIGNED);
+    go_as(KZ_PORTAL, true, leader);
+    assert_int_equal(send(&message).result, KZ_RESULT_OK);
+    message.code = NULL;
+    assert_denied(send(&message), KZ_REASON_CODE);
+}
+
+static void a_stranger_does_not_learn_that_a_request_id_is_used(void **state)
+{
+    (void)state;
+    struct kz_entry entry = entry_of(KZ_APPLICATION);
+    assert_int_equal(send_as(entry, SAFE, RIGHTLY).result, KZ_RESULT_OK);
+    go_as(STRANGER, true, leader);
+    assert_denied(send_as(entry, 0, UNSIGNED), KZ_REASON_NO_ACTOR);
+    entry.application.birth_year--;
+    assert_denied(send_as(entry, 0, UNSIGNED), KZ_REASON_NO_ACTOR);
+}
+
+static void a_late_retry_is_answered_only_on_a_connection_that_may_read(void **state)
+{
+    (void)state;
+    const struct kz_entry entry = entry_of(KZ_APPLICATION);
+    struct kz_entry before_actors = entry_of(KZ_TERRITORY);
+    kz_sim_set_request(&before_actors, 1);
+
+    go_as(KZ_PORTAL, true, leader);
+    assert_int_equal(send_as(entry, KZ_CLERK, RIGHTLY).result, KZ_RESULT_OK);
+    assert_int_equal(send_as(entry, KZ_CLERK, SIX_MINUTES_OLD).code, KZ_ANSWER_REPEATED);
+    assert_int_equal(send_as(before_actors, 0, UNSIGNED).code, KZ_ANSWER_REPEATED);
+    go_as(actor_of(KZ_ROLE_NONE), true, leader);
+    assert_denied(send_as(entry, KZ_CLERK, SIX_MINUTES_OLD), KZ_REASON_SIGNED_AT);
+    assert_denied(send_as(before_actors, 0, UNSIGNED), KZ_REASON_OTHER_KEY);
+}
+
+static void an_import_can_be_repeated_after_the_register_is_closed(void **state)
+{
+    (void)state;
+    struct kz_entry imported = entry_of(KZ_APPLICATION);
+    struct kz_entry closure = entry_of(KZ_POLICY);
+    imported.application.has_applied_at = true;
+    imported.application.applied_at = KZ_SIM_WALL_MS - 1000;
+    closure.policy.register_closed = true;
+
+    assert_int_equal(send_as(imported, SAFE, RIGHTLY).result, KZ_RESULT_OK);
+    assert_int_equal(send_as(closure, SAFE, RIGHTLY).result, KZ_RESULT_OK);
+    assert_int_equal(send_as(imported, SAFE, RIGHTLY).code, KZ_ANSWER_REPEATED);
 }
 
 /* ---- Questions ---- */
@@ -534,6 +651,7 @@ static void before_the_first_actor_the_node_s_own_machine_may_do_all(void **stat
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(the_table_has_every_type_that_a_client_can_submit),
         IN_CITY(every_command_is_judged_by_who_asks),
         IN_CITY(a_portal_acts_on_an_application_with_its_family_s_code_alone),
         IN_CITY(a_portal_can_not_act_on_an_application_before_it_is_there),
@@ -542,6 +660,11 @@ int main(void)
         IN_CITY(a_signed_command_needs_a_request_id),
         IN_CITY(a_key_that_was_replaced_is_nobody_s),
         IN_CITY(a_key_is_nobody_s_from_the_entry_on_that_replaces_it),
+        IN_CITY(a_retry_needs_the_present_right_of_its_actor),
+        IN_CITY(a_retry_needs_the_family_code),
+        IN_CITY(a_stranger_does_not_learn_that_a_request_id_is_used),
+        IN_CITY(a_late_retry_is_answered_only_on_a_connection_that_may_read),
+        IN_CITY(an_import_can_be_repeated_after_the_register_is_closed),
         IN_CITY(questions_follow_the_table_of_roles),
         IN_CITY(operators_change_the_cluster_and_chief_administrators_accept_its_clocks),
         IN_CITY(a_node_that_reads_its_ledger_refuses_nobody_for_good),

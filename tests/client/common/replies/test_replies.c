@@ -45,7 +45,7 @@ static void places_of_all_kinds_fit(void **state)
     assert_true(kz_query_answers_find(town.machine, &query, &size));
     content = malloc(size);
     struct kz_writer writer = kz_writer_init(content, size);
-    kz_query_answers_write(town.machine, &query, &writer);
+    kz_query_answers_write(town.machine, &query, NULL, &writer);
     assert_false(writer.failed);
     assert_true(kz_get_u32(content) > kz_machine_listing_cost(town.machine, 1));
     free(content);

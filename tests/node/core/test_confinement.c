@@ -1,0 +1,261 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* With the option --confine-reads, a key reads only the territories of its actors. */
+#include "client/common/protocol/common_fields.h"
+#include "client/common/protocol/result_fields.h"
+#include "tests/node/core/serving.h"
+#include "tests/simulation/sim_network.h"
+
+#include <string.h>
+
+#define COUNT(table) (sizeof(table) / sizeof((table)[0]))
+
+enum { OWN = 1, OTHER = 2 }; /* Each territory has a kindergarten with the same number. */
+enum { CHIEF = 90, READER = 20, SECOND_ROLE = 21, OTHER_CLERK = 30 };
+
+static const enum kz_role roles[] = {KZ_ADMINISTRATOR, KZ_CLERK, KZ_ROLE_KINDERGARTEN, KZ_PORTAL,
+                                     KZ_AUDITOR};
+
+static uint64_t requests;
+static struct kz_entry applications[OTHER + 1];
+static uint8_t numbers[8 * OTHER]; /* The numbers of those applications, as a query lists them. */
+
+static uint64_t write_as_chief(struct kz_entry *entry)
+{
+    struct kz_sim_client chief;
+    entry->actor = requests == 0 ? 0 : CHIEF;
+    kz_sim_set_request(entry, ++requests);
+    kz_sim_connect_as(&sim, &chief, leader, CHIEF, false);
+    chief.portal = UINT32_MAX;
+    const struct kz_answer answer = kz_sim_ask(&chief, entry);
+    kz_sim_disconnect(&chief);
+    assert_int_equal(answer.code, KZ_ANSWER_APPLIED);
+    assert_int_equal(answer.result, KZ_RESULT_OK);
+    return answer.index;
+}
+
+/* The actor SECOND_ROLE has the key of READER. A head's entry names only its kindergarten. */
+static void grant(uint32_t number, enum kz_role role, uint32_t territory)
+{
+    struct kz_entry entry = kz_sim_actor(0, number == SECOND_ROLE ? READER : number, role);
+    entry.actor_entry.number = number;
+    entry.actor_entry.territory = role == KZ_ROLE_KINDERGARTEN ? 0 : territory;
+    entry.actor_entry.kindergarten = role == KZ_ROLE_KINDERGARTEN ? territory : 0;
+    write_as_chief(&entry);
+}
+
+static int begin(bool confines_reads)
+{
+    requests = 0;
+    serve(&(struct kz_sim_options){.seed = 4, .nodes = 1, .confines_reads = confines_reads});
+    assert_true(kz_sim_converge(&sim, 5000));
+    grant(CHIEF, KZ_ADMINISTRATOR, 0);
+    for (uint32_t at = OWN; at <= OTHER; at++) {
+        write_as_chief(
+            &(struct kz_entry){.type = KZ_TERRITORY, .territory = {at, {"Aksu", 4}, 300}});
+        write_as_chief(&(struct kz_entry){
+            .type = KZ_KINDERGARTEN,
+            .kindergarten = {.kindergarten = at, .territory = at, .name = {"Balapan", 7}}});
+        write_as_chief(&(struct kz_entry){.type = KZ_DETAILS, .details = {at, at, {"{}", 2}}});
+        applications[at] = kz_sim_application(0, at);
+        applications[at].application.territory = at;
+        kz_put_u64(numbers + 8 * (size_t)(at - 1), write_as_chief(&applications[at]));
+    }
+    grant(OTHER_CLERK, KZ_CLERK, OTHER);
+    grant(READER, KZ_PORTAL, OWN);
+    go_as(READER, true, leader);
+    return 0;
+}
+
+static int begin_confined(void **state)
+{
+    (void)state;
+    return begin(true);
+}
+
+static int begin_unconfined(void **state)
+{
+    (void)state;
+    return begin(false);
+}
+
+/* Asks about the objects of TERRITORY. For OTHER, a list of positions has both applications. */
+static struct kz_answer_header ask(enum kz_query_what what, uint32_t territory,
+                                   struct kz_reader *out_content)
+{
+    struct kz_answer_header header;
+    struct kz_query query = {.what = (uint8_t)what,
+                             .territory = territory,
+                             .kindergarten = territory,
+                             .birth_year = 2021,
+                             .first = 1,
+                             .count = what == KZ_QUERY_POSITIONS ? territory : 100,
+                             .number = kz_get_u64(numbers + (territory == OTHER ? 8 : 0)),
+                             .numbers = numbers};
+    memcpy(query.request, applications[territory].request, KZ_ID_SIZE);
+    assert_true(
+        kz_sim_await_answer(&client, kz_sim_query(&client, &query), 3000, &header, out_content));
+    return header;
+}
+
+static bool may_ask(enum kz_query_what what, uint32_t territory)
+{
+    struct kz_reader content;
+    const struct kz_answer_header header = ask(what, territory, &content);
+    assert_int_equal(header.code, header.found ? KZ_ANSWER_APPLIED : KZ_ANSWER_REFUSED);
+    assert_int_equal(header.reason, header.found ? KZ_REASON_NONE : KZ_REASON_TERRITORY);
+    return header.found;
+}
+
+static bool lists_other_territory(enum kz_query_what what, enum kz_item item)
+{
+    struct kz_reader content;
+    union kz_item_view view;
+    assert_true(ask(what, 0, &content).found);
+    assert_int_equal(kz_read_u32(&content), 0);
+    uint32_t count = kz_read_u32(&content);
+    assert_true(count > 0);
+    while (count-- > 0) {
+        kz_item_read(&content, item, KZ_PROTOCOL_VERSION, &view);
+        if (item == KZ_ITEM_ACTOR && view.actor.territory == OTHER) return true;
+        if (item == KZ_ITEM_KINDERGARTEN && view.kindergarten.territory == OTHER) return true;
+        if (item == KZ_ITEM_TERRITORY && view.territory.territory.territory == OTHER) return true;
+    }
+    return false;
+}
+
+static void check_every_query(bool reads_other, bool is_administrator)
+{
+    static const enum {
+        MISSING,
+        ANSWERED,
+        REFUSED,
+        FILTERED
+    } expected[KZ_QUERY_END] = {
+        [KZ_QUERY_STATUS] = ANSWERED,      [KZ_QUERY_MEMBERS] = ANSWERED,
+        [KZ_QUERY_APPLICATION] = REFUSED,  [KZ_QUERY_POSITIONS] = REFUSED,
+        [KZ_QUERY_QUEUE] = REFUSED,        [KZ_QUERY_BULLETINS] = REFUSED,
+        [KZ_QUERY_REQUEST] = REFUSED,      [KZ_QUERY_TERRITORY] = REFUSED,
+        [KZ_QUERY_PLACES] = REFUSED,       [KZ_QUERY_KINDERGARTENS] = REFUSED,
+        [KZ_QUERY_CHILDREN] = REFUSED,     [KZ_QUERY_DETAILS] = REFUSED,
+        [KZ_QUERY_TERRITORIES] = FILTERED, [KZ_QUERY_ACTORS] = FILTERED,
+    };
+    for (enum kz_query_what what = KZ_QUERY_STATUS; what < KZ_QUERY_END; what++) {
+        if (expected[what] == MISSING) fail_msg("the table has no row for query %d", what);
+        if (expected[what] == FILTERED) continue;
+        if (!may_ask(what, OWN) ||
+            may_ask(what, OTHER) != (reads_other || expected[what] == ANSWERED))
+            fail_msg("query %d has the wrong scope", what);
+    }
+    assert_int_equal(lists_other_territory(KZ_QUERY_TERRITORIES, KZ_ITEM_TERRITORY), reads_other);
+    assert_int_equal(lists_other_territory(KZ_QUERY_KINDERGARTENS, KZ_ITEM_KINDERGARTEN),
+                     reads_other);
+    assert_int_equal(lists_other_territory(KZ_QUERY_ACTORS, KZ_ITEM_ACTOR),
+                     reads_other || is_administrator);
+}
+
+static bool receives_entries(void)
+{
+    uint8_t bytes[64];
+    struct kz_writer writer = kz_writer_init(bytes, sizeof(bytes));
+    struct kz_frame frame;
+    go_as(READER, true, leader);
+    kz_watch_encode(&writer, 7, 1, NULL);
+    kz_sim_send(&client, &writer);
+    kz_sim_run(&sim, 3000);
+    return kz_sim_take(&client, KZ_MESSAGE_ENTRIES, &frame);
+}
+
+static void every_role_reads_only_its_territory(void **state)
+{
+    (void)state;
+    for (size_t i = 0; i < COUNT(roles); i++) {
+        grant(READER, roles[i], OWN);
+        go_as(READER, true, leader);
+        check_every_query(false, roles[i] == KZ_ADMINISTRATOR);
+        assert_false(receives_entries());
+    }
+}
+
+static void without_the_option_a_partner_reads_everything(void **state)
+{
+    (void)state;
+    check_every_query(true, false);
+    assert_true(receives_entries());
+}
+
+static void a_key_has_the_territories_of_its_present_actors(void **state)
+{
+    (void)state;
+    grant(SECOND_ROLE, KZ_PORTAL, OTHER);
+    check_every_query(true, false);
+    grant(SECOND_ROLE, KZ_ROLE_NONE, OTHER);
+    check_every_query(false, false);
+    grant(SECOND_ROLE, KZ_ROLE_NONE, 0);
+    check_every_query(false, false);
+}
+
+static void a_watch_needs_a_watching_role_for_all_territories(void **state)
+{
+    (void)state;
+    grant(SECOND_ROLE, KZ_CLERK, 0);
+    assert_false(receives_entries());
+    grant(SECOND_ROLE, KZ_AUDITOR, 0);
+    assert_true(receives_entries());
+    grant(SECOND_ROLE, KZ_AUDITOR, OWN);
+    assert_true(kz_sim_await_close(&client, 100));
+}
+
+static void a_watch_that_arrives_during_the_start_gets_no_entries(void **state)
+{
+    (void)state;
+    kz_sim_crash(&sim, leader);
+    sim.nodes[leader].disk.slow_ms = 100;
+    kz_sim_start(&sim, leader);
+    assert_false(receives_entries());
+    assert_true(kz_sim_await_close(&client, 100));
+}
+
+static void commands_do_not_reveal_a_child_of_another_territory(void **state)
+{
+    (void)state;
+    applications[OWN].actor = applications[OTHER].actor = READER;
+    assert_int_equal(kz_sim_ask(&client, &applications[OWN]).code, KZ_ANSWER_REPEATED);
+    assert_int_equal(kz_sim_ask(&client, &applications[OTHER]).result, KZ_RESULT_NOT_ALLOWED);
+    kz_sim_set_request(&applications[OTHER], ++requests);
+    assert_int_equal(kz_sim_ask(&client, &applications[OTHER]).result, KZ_RESULT_NOT_ALLOWED);
+}
+
+static void an_older_client_gets_a_reason_that_it_knows(void **state)
+{
+    struct kz_reader content;
+    uint8_t bytes[64];
+    struct kz_writer writer = kz_writer_init(bytes, sizeof(bytes));
+    (void)state;
+    uint8_t *hello = kz_wire_begin_frame(&writer);
+    kz_write_bytes(&writer, (const uint8_t[KZ_ID_SIZE]){0}, KZ_ID_SIZE);
+    kz_write_u32(&writer, 3);
+    kz_wire_seal_frame(&writer, hello, KZ_MESSAGE_HELLO, 0);
+
+    kz_sim_disconnect(&client);
+    client = (struct kz_sim_client){.sim = &sim, .next_tag = 1, .actor = READER};
+    client.connection = kz_sim_network_connect(&sim, 0, leader, &client);
+    kz_sim_send(&client, &writer);
+    assert_int_equal(ask(KZ_QUERY_APPLICATION, OTHER, &content).reason, KZ_REASON_ROLE);
+}
+
+#define CONFINED(name) cmocka_unit_test_setup_teardown(name, begin_confined, end)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        CONFINED(every_role_reads_only_its_territory),
+        cmocka_unit_test_setup_teardown(without_the_option_a_partner_reads_everything,
+                                        begin_unconfined, end),
+        CONFINED(a_key_has_the_territories_of_its_present_actors),
+        CONFINED(a_watch_needs_a_watching_role_for_all_territories),
+        CONFINED(a_watch_that_arrives_during_the_start_gets_no_entries),
+        CONFINED(commands_do_not_reveal_a_child_of_another_territory),
+        CONFINED(an_older_client_gets_a_reason_that_it_knows),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
