@@ -16,7 +16,8 @@ from kezek_setup.backup import links, store
 from kezek_setup.base import paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure, say
-from kezek_setup.parts import cluster, history, holidays, log_identity, mail, node, portal, recovery, web, witnesses
+from kezek_setup.parts import (cluster, confinement, history, holidays, log_identity, mail, node, portal, recovery, web,
+                               witnesses)
 
 SUMMARY = "Check each part of the town, and say how to fix what is wrong."
 USAGE = "[--key FILE]"
@@ -283,10 +284,28 @@ def check_holidays(machine: Machine) -> Finding:
                          "Constitution Day, Kurban Ait and moved days off are not checked")
 
 
+def check_reads(machine: Machine) -> Finding:
+    if not paths.NODE_CONFIG.exists():
+        return ELSEWHERE
+    if not machine.has_quorum:
+        return UNREACHABLE
+    if confinement.is_in_effect():
+        return Finding("ok", "this node confines keys to their territories; the other nodes are not checked")
+    advice = [f"If this key is a gateway's, notifier's or backup's, first: {cluster.typed_command()} actor add "
+              f"--role auditor --key-hash {key}" for key in confinement.keys_that_lose_the_ledger(machine.cluster)]
+    if not confinement.is_configured():
+        advice.append(f"sudo sed -i '1i {confinement.OPTION} = yes' {paths.NODE_CONFIG}")
+    advice += [f"sudo systemctl restart {node.UNIT}", "Repeat this on the other nodes, one at a time."]
+    if len(machine.cluster.rows("territory", "list")) > 1:
+        return wrong("a key of one territory can read the children of all territories at this node", *advice)
+    return Finding("-", "keys are not confined to their territories, which is recommended before you add a second one",
+                   advice)
+
+
 CHECKS: dict[str, Callable[[Machine], Finding]] = {
     "services": check_services, "quorum": check_quorum, "clocks": check_clocks, "disks": check_disks,
     "certificate": check_certificate, "keys": check_keys, "mail": check_mail, "backup": check_backup,
-    "witnesses": check_witnesses, "holidays": check_holidays,
+    "witnesses": check_witnesses, "holidays": check_holidays, "reads": check_reads,
 }
 
 

@@ -12,7 +12,7 @@ from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
 from kezek_setup.commands import questions
-from kezek_setup.parts import alerts, cluster, guests, history, recovery, web
+from kezek_setup.parts import alerts, cluster, confinement, guests, history, recovery, web
 from kezek_setup.transfer import client, mailbox, ticket
 
 SUMMARY = "Invite another machine, or an administrator's browser."
@@ -78,7 +78,8 @@ def node_parcel(state: State, administrator: cluster.Cluster, replaces: int | No
         raise Failure(f"node {replaces} is {'connected, so it is not lost' if replaces in members else 'not a member'}"
                       f"; `{cluster.typed_command()} member list` shows the nodes")
     highest = max(history.scan(administrator).highest_node_id, *members, *(guest.node_id for guest in state.guests))
-    return {"node_id": highest + 1, "replaces": replaces or 0}
+    return {"node_id": highest + 1, "replaces": replaces or 0,
+            "confines_reads": confinement.is_wanted_for_new_node(administrator)}
 
 
 def invite_machine(state: State, administrator: cluster.Cluster, kind: str, address: str,

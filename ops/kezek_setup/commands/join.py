@@ -7,7 +7,7 @@ from kezek_setup.backup import links, store
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
-from kezek_setup.parts import cluster, further_gateway, node, portal
+from kezek_setup.parts import cluster, confinement, further_gateway, node, portal
 from kezek_setup.transfer import client, mailbox, ticket
 
 SUMMARY = "Join a town as a node, a further gateway or the backup."
@@ -47,7 +47,8 @@ def join_as_node(state: State, parcel: ticket.Parcel, given_address: str | None)
     if not node.is_configured_as(parcel["node_id"], cluster_id):
         node.require_room(state)
         node.configure(state, parcel["node_id"], cluster_id,
-                       network.own_address(given_address or parcel["local_address"]), is_joining=True)
+                       network.own_address(given_address or parcel["local_address"]), is_joining=True,
+                       tuning=confinement.node_options(parcel.get("confines_reads", False)))
     cluster.install_cluster_file(state, parcel["cluster_file"])
     if not is_first_machine():
         install_key(state, paths.MACHINE_KEY, parcel)

@@ -33,13 +33,13 @@ def require_room(state: State) -> None:
 
 
 def configure(state: State, node_id: int, cluster_id: str, address: str, is_joining: bool,
-              tuning: dict[str, str] | None = None) -> None:
-    """Writes kezekd.conf. TUNING has the options of an earlier node, of which those that identify it are ignored."""
+              tuning: dict[str, str]) -> None:
+    """Writes kezekd.conf. TUNING has further options, of which those that identify an earlier node are ignored."""
     peer = network.endpoint(address, PEER_PORT)
     lines = ["# Written by kezek-setup. You may edit this file; kezekd.conf.example explains the options.",
              f"id = {node_id}", f"data = {paths.NODE_DATA}", f"client = {network.endpoint(address, CLIENT_PORT)}",
              f"peer = {peer}", f"admin = 127.0.0.1:{ADMIN_PORT}", f"cluster-id = {cluster_id}",
-             *(f"{name} = {value}" for name, value in (tuning or {}).items() if name not in IDENTITY_OPTIONS),
+             *(f"{name} = {value}" for name, value in tuning.items() if name not in IDENTITY_OPTIONS),
              *(["join = yes"] if is_joining else ["[cluster]", f"{node_id} = {peer}"])]
     files.make_directory(paths.NODE_DATA, owner=USER)
     state.write_configuration(paths.NODE_CONFIG, "".join(f"{line}\n" for line in lines).encode())
