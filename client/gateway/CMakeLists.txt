@@ -13,8 +13,8 @@ kz_library(kz_gateway_base
     options.c static_files.c
     base/cluster_clock.c base/jws.c base/language.c base/rate_limit.c
     details/directory.c details/search_text.c details/territory_index.c
-    http/connections_per_address.c http/cors.c http/curl_transfers.c http/ip_address.c http/request.c http/response.c
-    http/server.c
+    http/admission.c http/connection.c http/cors.c http/curl_transfers.c http/exchange.c http/fair_queue.c
+    http/ip_address.c http/request.c http/response.c http/server.c http/shares.c http/stream.c
     invitations/file_format.c invitations/invitation.c invitations/store.c
     ipc/client.c ipc/notifier_line.c ipc/program_runner.c ipc/server.c
     pseudonyms/client.c pseudonyms/iin.c pseudonyms/key_file.c pseudonyms/recorded_fingerprint.c pseudonyms/server.c
@@ -36,22 +36,25 @@ kz_library(kz_gateway_base
 
 # The rest of kezek-gateway except main(), so that tests can link it.
 kz_library(kz_gateway
-    api/load_shedding.c api/router.c api/territory_access.c
-    api/call/authentication.c api/call/reply.c api/call/signed_commands.c
+    api/router.c api/routes.c
+    api/call/access.c api/call/authentication.c api/call/body.c api/call/budget.c api/call/call.c api/call/problem.c
+    api/call/reply.c api/call/signed_commands.c
     api/handlers/family/decline_and_stop.c api/handlers/family/family_commands.c api/handlers/family/new_application.c
     api/handlers/family/place_claims.c api/handlers/family/resting_application.c api/handlers/family/subscriptions.c
-    api/handlers/public/demo.c api/handlers/public/events.c api/handlers/public/health_and_metrics.c
-    api/handlers/public/pages.c api/handlers/public/preview.c api/handlers/public/proofs.c api/handlers/public/queries.c
-    api/handlers/public/territories.c api/handlers/public/witnesses.c
+    api/handlers/public/demo.c api/handlers/public/entry_events.c api/handlers/public/events.c
+    api/handlers/public/health_and_metrics.c api/handlers/public/pages.c api/handlers/public/preview.c
+    api/handlers/public/proofs.c api/handlers/public/queries.c api/handlers/public/territories.c
+    api/handlers/public/witnesses.c
     api/handlers/staff/actor_listing.c api/handlers/staff/application_listing.c
-    api/handlers/staff/details_and_calendar.c api/handlers/staff/invitation_links.c api/handlers/staff/invitations.c
-    api/handlers/staff/kindergartens.c api/handlers/staff/known_children.c api/handlers/staff/overview.c
-    api/handlers/staff/pseudonyms.c api/handlers/staff/staff.c api/handlers/staff/whatif.c
-    api/handlers/staff/work_list.c
-    api/operations/actor_last_activity.c api/operations/application_details.c api/operations/invitation_access.c
-    api/operations/place_availability_times.c api/operations/refusal_reasons.c api/operations/submit.c
+    api/handlers/staff/details_and_calendar.c api/handlers/staff/identity_numbers.c
+    api/handlers/staff/invitation_links.c api/handlers/staff/invitations.c api/handlers/staff/kindergartens.c
+    api/handlers/staff/known_children.c api/handlers/staff/overview.c api/handlers/staff/pseudonyms.c
+    api/handlers/staff/staff.c api/handlers/staff/whatif.c api/handlers/staff/work_list.c
+    api/operations/actor_last_activity.c api/operations/application_details.c api/operations/child_lookup.c
+    api/operations/invitation_access.c api/operations/place_availability_times.c api/operations/preconditions.c
+    api/operations/refusal_reasons.c api/operations/submit.c
     api/services/notifier_probe.c api/services/population_register.c api/services/pseudonym_readiness.c
-    api/state/cluster_identity.c api/state/delayed_claims.c api/state/family_code_index.c
+    api/state/cluster_identity.c api/state/delayed_claims.c api/state/entry_times.c api/state/family_code_index.c
     api/state/past_position_cache.c api/state/read_your_writes.c api/state/recent_entries.c api/state/response_cache.c
     api/state/territory_watch.c
     program/config_check.c program/service.c

@@ -97,10 +97,10 @@ static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command
          .help = "Reverse proxies that pass the client's address in X-Real-IP. The limits per "
                  "address then apply to that address. May be repeated"},
         {"--connections-per-address", kz_option_number, &options->connections_per_address, .min = 1,
-         .max = KZ_HTTP_CONNECTIONS_MAX, .commands = SERVE, .default_value = "256",
-         .value_name = "N",
-         .help = "Maximum number of connections from one IP address. It does not apply behind a "
-                 "proxy on this machine, unless --trusted-proxies lists that proxy"},
+         .max = KZ_HTTP_CONNECTIONS_MAX, .commands = SERVE, .value_name = "N",
+         .help = "Maximum number of connections from one IP address that uses no proxy (default: "
+                 "256). If it is given, it also limits the event streams of one address behind a "
+                 "proxy that --trusted-proxies lists"},
         {"--cluster-file", TEXT(cluster_file), .commands = SERVE | MESSAGES, .value_name = "FILE",
          .help = "Addresses and keys of the nodes, from `kezek cluster describe`"},
         {"--endpoints", TEXT(endpoints), .commands = SERVE | MESSAGES, .value_name = "HOST:PORT,…",

@@ -89,6 +89,7 @@ FLOORS = {
     "node/core": ["diagnostics", "raft", "peers", "ledger", "repair", "clients", "step"],
     "client/gateway": ["http", "base", "ipc", "pseudonyms", "options", "static_files", "whatif", "details",
                        "invitations", "witness", "views", "api", "program"],
+    "client/gateway/api": ["services", "state", "call", "operations", "handlers", "routes", "router"],
     "client/gateway/views": ["base", "territories", "queues", "applications", "kindergartens", "staff"],
     "client/notifier": ["content", "store", "channels", "push_key_check", "dispatcher", "territory_pass",
                         "change_feed", "metrics", "contacts", "requests", "process"],

@@ -5,7 +5,6 @@
 #define KZ_API_GATEWAY_H
 
 #include "client/common/i18n/catalogue.h"
-#include "client/gateway/api/load_shedding.h"
 #include "client/gateway/base/language.h"
 #include "client/gateway/http/server.h"
 #include "client/gateway/views/view.h"
@@ -16,6 +15,7 @@
 
 struct kz_ipc_client;
 struct kz_cache;
+struct kz_call;
 struct kz_claims;
 struct kz_actor_activity;
 struct kz_code_index;
@@ -58,7 +58,6 @@ struct kz_gateway {
     struct kz_submitter *submitter;   /* The witness client, or NULL if there is no log key. */
     struct kz_cluster_clock *clock;
     struct kz_cache *cache;
-    struct kz_load load;
     struct kz_rate_limit *limits;
     struct kz_claims *claims;
     struct kz_actor_activity *devices;
@@ -75,7 +74,9 @@ struct kz_gateway {
     struct kz_details_directory *directory;
     struct kz_territory_index *territory_index;
     struct kz_territory_list *territory_lists[KZ_LANGUAGE_END];
-    struct kz_write *edits; /* The list of writes that kz_write_begin_edit() has admitted. */
+    struct kz_call *edits;       /* The calls that kz_write_begin_edit() has admitted. */
+    struct kz_call *ended_calls; /* The calls that `sweeper` is about to free. */
+    uv_prepare_t sweeper;
     /* The index and the timestamp of the ledger entry that was last read for a proof. Most proofs
      * need the timestamp of the same entry, so caching it saves a disk read. */
     uint64_t cached_entry_index;

@@ -35,6 +35,15 @@ static const struct quota defaults[KZ_LIMIT_END] = {
     [KZ_LIMIT_PSEUDONYMS] = {100000, DAY_MS},
     [KZ_LIMIT_CONFIRMATIONS] = {3, DAY_MS},
     [KZ_LIMIT_UNKNOWN_LINKS] = {60, MINUTE_MS},
+    [KZ_LIMIT_CHANGES] = {60, HOUR_MS},
+    [KZ_LIMIT_CONTACT_CHANGES] = {60, HOUR_MS},
+    [KZ_LIMIT_REFUSED_COMMANDS] = {6000, MINUTE_MS},
+    [KZ_LIMIT_REFUSED_ENTRIES] = {1000, MINUTE_MS},
+    [KZ_LIMIT_PRIORITY_CLAIMS] = {30, MINUTE_MS},
+    [KZ_LIMIT_LOOKUPS] = {3000, HOUR_MS},
+    [KZ_LIMIT_SCARCE_PSEUDONYMS] = {100, HOUR_MS},
+    [KZ_LIMIT_MIRROR_WAITS] = {512, DAY_MS},
+    [KZ_LIMIT_NOTIFIER_WAITS] = {512, DAY_MS},
 };
 
 struct counter {
@@ -74,7 +83,7 @@ uint32_t kz_rate_limit_max(const struct kz_rate_limit *limits, enum kz_limit lim
     return limits->quotas[limit].count;
 }
 
-/* Returns the count of COUNTER, which is 0 once its window has ended. */
+/* Returns the count of COUNTER, which is 0 outside its window. */
 static uint32_t count_of(const struct counter *counter, const struct quota *quota, uint64_t now_ms)
 {
     return now_ms - counter->since_ms < quota->window_ms ? counter->count : 0;
@@ -107,16 +116,6 @@ static void write_counter(struct kz_rate_limit *limits, enum kz_limit limit, str
     *chosen = counter;
 }
 
-void kz_rate_limit_count(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
-                         size_t size, uint64_t now_ms)
-{
-    uint64_t hash = kz_hash64(subject, size, limits->seed);
-    struct counter counter = read_counter(limits, limit, hash, now_ms);
-
-    counter.count++;
-    write_counter(limits, limit, counter, now_ms);
-}
-
 uint32_t kz_rate_limit_take(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
                             size_t size, uint32_t times, uint64_t now_ms)
 {
@@ -131,22 +130,12 @@ uint32_t kz_rate_limit_take(struct kz_rate_limit *limits, enum kz_limit limit, c
 }
 
 void kz_rate_limit_refund(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
-                          size_t size, uint64_t now_ms)
+                          size_t size, uint64_t taken_ms)
 {
     uint64_t hash = kz_hash64(subject, size, limits->seed);
-    struct counter counter = read_counter(limits, limit, hash, now_ms);
+    struct counter counter = read_counter(limits, limit, hash, taken_ms);
 
     if (counter.count == 0) return;
     counter.count--;
-    write_counter(limits, limit, counter, now_ms);
-}
-
-uint32_t kz_rate_limit_wait_ms(const struct kz_rate_limit *limits, enum kz_limit limit,
-                               const void *subject, size_t size, uint64_t now_ms)
-{
-    uint64_t hash = kz_hash64(subject, size, limits->seed);
-    struct counter counter = read_counter(limits, limit, hash, now_ms);
-
-    if (counter.count < limits->quotas[limit].count) return 0;
-    return limits->quotas[limit].window_ms - (uint32_t)(now_ms - counter.since_ms);
+    write_counter(limits, limit, counter, taken_ms);
 }

@@ -16,13 +16,24 @@ enum kz_limit {
     KZ_LIMIT_REFUSALS_OF_PARENT,
     KZ_LIMIT_REFUSALS_OF_SENDER,
     KZ_LIMIT_CLAIMS, /* Refused attempts to claim a kindergarten place, per application. */
-    /* Failed lookups of a child's identity number. They are counted for each application and for
-     * each staff key, to prevent guessing. */
+    /* Failed lookups of a child's identity number. They are counted for each caller, to prevent
+       guessing. */
     KZ_LIMIT_MISSES,
     KZ_LIMIT_PSEUDONYMS, /* Pseudonyms computed for an administrator or a partner. */
     /* Messages that ask a family to confirm an address, per address and per application. */
     KZ_LIMIT_CONFIRMATIONS,
-    KZ_LIMIT_UNKNOWN_LINKS, /* Links that belong to no invitation, per address. */
+    KZ_LIMIT_UNKNOWN_LINKS,     /* Links that belong to no invitation, per address. */
+    KZ_LIMIT_CHANGES,           /* Commands other than claims, per family. */
+    KZ_LIMIT_CONTACT_CHANGES,   /* Changes of addresses and contacts, per family or token. */
+    KZ_LIMIT_REFUSED_COMMANDS,  /* Signed commands that the cluster refused, per staff key. */
+    KZ_LIMIT_REFUSED_ENTRIES,   /* Refused entries of all families together. */
+    KZ_LIMIT_PRIORITY_CLAIMS,   /* Claims that bypass the queue of requests, per application. */
+    KZ_LIMIT_LOOKUPS,           /* Pseudonyms for single identity numbers, per key or address. */
+    KZ_LIMIT_SCARCE_PSEUDONYMS, /* Pseudonyms while few are left, per partner or address. */
+    /* Requests of one address that wait for the mirror, or for the notifier. Each is refunded when
+       it ends. */
+    KZ_LIMIT_MIRROR_WAITS,
+    KZ_LIMIT_NOTIFIER_WAITS,
     KZ_LIMIT_END,
 };
 
@@ -37,24 +48,14 @@ void kz_rate_limit_set_max(struct kz_rate_limit *limits, enum kz_limit limit, ui
 /* Returns the maximum number of uses per window. */
 uint32_t kz_rate_limit_max(const struct kz_rate_limit *limits, enum kz_limit limit);
 
-/* Counts one use against LIMIT for SUBJECT, which is SIZE bytes that identify, for example, a
- * client. Call this only for a request that was actually processed. If unprocessed attempts were
- * counted too, a client could lock itself out by retrying. */
-void kz_rate_limit_count(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
-                         size_t size, uint64_t now_ms);
-
 /* Tries to count TIMES uses against LIMIT for SUBJECT. If all of them fit within the limit, counts
  * them and returns 0. If they do not, counts none of them, and returns the milliseconds until the
  * subject's count is reset. */
 uint32_t kz_rate_limit_take(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
                             size_t size, uint32_t times, uint64_t now_ms);
 
-/* Refunds one use that was counted for SUBJECT. */
+/* Refunds one use that was counted for SUBJECT at TAKEN_MS, unless a new window has begun since. */
 void kz_rate_limit_refund(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
-                          size_t size, uint64_t now_ms);
-
-/* Returns the milliseconds that SUBJECT must wait before its next use, or 0 if it need not wait. */
-uint32_t kz_rate_limit_wait_ms(const struct kz_rate_limit *limits, enum kz_limit limit,
-                               const void *subject, size_t size, uint64_t now_ms);
+                          size_t size, uint64_t taken_ms);
 
 #endif

@@ -16,7 +16,17 @@
 #define KZ_HTTP_WRITE_MS  30000 /* The timeout for sending a response. */
 #define KZ_HTTP_LINGER_MS 1000  /* The time for the client to close after the last response. */
 
-#define KZ_HTTP_CONNECTIONS_MAX 10000
+/* A client that has waited this long for its turn gets older data, which is cheaper. */
+#define KZ_HTTP_DELAYED_MS 250
+
+/* The bytes of bodies that wait for their turn, of pipelined requests and of unsent responses. */
+#define KZ_HTTP_BUFFERS_SIZE_MAX (64u << 20)
+/* The bytes that handlers hold for the bodies of requests in progress. */
+#define KZ_HTTP_PARSED_SIZE_MAX (64u << 20)
+
+#define KZ_HTTP_DIRECT_CONNECTIONS_DEFAULT 256 /* For one address that uses no proxy. */
+
+#define KZ_HTTP_CONNECTIONS_MAX 10000 /* Event streams are counted separately. */
 #define KZ_HTTP_LISTENERS_MAX   5000
 /* An event stream is closed if more than this many bytes are waiting to be sent. */
 #define KZ_HTTP_QUEUED_BYTES_MAX 262144

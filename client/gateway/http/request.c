@@ -248,6 +248,9 @@ static unsigned feed_chunks(struct kz_http_request *request, const char *bytes, 
     *out_used += is_complete ? (size_t)(llhttp_get_error_pos(parser) - bytes) : size;
     if (ended == HPE_OK) return 0;
     if (!is_complete) return ended == HPE_USER ? 413 : 400;
+    /* A request that waits for the cluster must not keep the largest possible buffer. */
+    char *fitted = realloc(request->body, request->body_size + 1);
+    if (fitted != NULL) request->body = fitted;
     request->body[request->body_size] = '\0';
     request->body_size_expected = request->body_size;
     return 200;
@@ -364,4 +367,10 @@ bool kz_http_query_number(const char *query, const char *name, int64_t min, int6
     if (errno != 0 || number < min || number > max) return false;
     *value = number;
     return true;
+}
+
+bool kz_http_request_accepts_csv(const struct kz_http_request *request)
+{
+    const char *accepted = kz_http_request_header(request, "Accept");
+    return accepted != NULL && strncasecmp(accepted, "text/csv", 8) == 0;
 }

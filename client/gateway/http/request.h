@@ -59,6 +59,9 @@ unsigned kz_http_request_feed(struct kz_http_request *request, const char *bytes
 /* Returns the value of the first header called NAME, ignoring case, or NULL if there is none. */
 const char *kz_http_request_header(const struct kz_http_request *request, const char *name);
 
+/* Returns true if the first choice of the header Accept is CSV. */
+bool kz_http_request_accepts_csv(const struct kz_http_request *request);
+
 /* Copies the value of the query parameter NAME to OUT as a NUL-terminated string, without
  * percent-decoding it. Returns false if the parameter is absent or needs more than CAPACITY
  * bytes. */

@@ -7,12 +7,13 @@
  *    response has been sent, so responses stay in order.
  * 2. The handler must respond to each exchange exactly once, immediately or later. This holds even
  *    if the client has disconnected, which the handler does not need to check. The request stays
- *    valid until then.
+ *    valid until the callback that responds has returned.
  * 3. A connection is closed after a malformed request, because the bytes that follow cannot be
  *    trusted.
- * 4. A connection counts towards the limit of at most one address. A direct client's connection
- *    counts for as long as it is open. A trusted proxy reuses its connections for many clients, so
- *    each of them counts only during an exchange, for the client of that exchange.
+ * 4. A claim reaches its handler as soon as it is read. All other work waits in a fair queue, which
+ *    runs in slices of a millisecond. Each class of each client address gets the same time.
+ * 5. Connections, streams and buffers are bounded. When one of them runs out, the address that
+ *    holds most of it loses its oldest connection (shares.h).
  */
 #ifndef KZ_HTTP_SERVER_H
 #define KZ_HTTP_SERVER_H
@@ -27,14 +28,20 @@
 struct kz_http_server;
 struct kz_exchange;
 
+enum kz_request_class { KZ_CLASS_READ, KZ_CLASS_WRITE, KZ_CLASS_CLAIM, KZ_CLASS_STREAM };
+
 struct kz_http_options {
     uv_loop_t *loop;
     const char *origins; /* The origins that may send cross-origin requests. See cors.h. */
     const struct kz_ip_networks *trusted_proxies;
+    /* The limit on the connections of a direct client, and on the streams of an address behind a
+     * trusted proxy. With 0, the first has its default and the second does not apply. */
     uint16_t connections_per_address_max;
     void *context;
+    /* Called once for each request, as soon as it is complete. It must be cheap. */
+    enum kz_request_class (*classify)(void *context, const struct kz_http_request *request);
     void (*on_request)(void *context, struct kz_exchange *exchange);
-    /* Called to send the error response, with STATUS, for a request that the parser refused. */
+    /* Must respond at once with STATUS, to a malformed request or, with 503, to an evicted one. */
     void (*on_refused)(void *context, struct kz_exchange *exchange, unsigned status);
 };
 
@@ -58,10 +65,13 @@ uint16_t kz_http_server_port(const struct kz_http_server *server);
 
 /* Begins a graceful shutdown. The server stops accepting connections, closes event streams and
  * connections without a complete request, and closes each remaining connection after its response.
- * Keep the loop running until kz_http_server_is_empty() returns true. */
-void kz_http_server_stop(struct kz_http_server *server);
+ * If IS_OVERDUE, it closes all connections that no handler is working on. It can be repeated. */
+void kz_http_server_stop(struct kz_http_server *server, bool is_overdue);
 bool kz_http_server_is_empty(const struct kz_http_server *server);
-void kz_http_server_destroy(struct kz_http_server *server); /* Frees SERVER, which must be empty. */
+
+/* Close SERVER once it is stopped and empty, and destroy it after the event loop has ended. */
+void kz_http_server_close(struct kz_http_server *server);
+void kz_http_server_destroy(struct kz_http_server *server);
 
 const struct kz_http_metrics *kz_http_server_metrics(const struct kz_http_server *server);
 
@@ -74,22 +84,52 @@ const struct kz_http_request *kz_exchange_request(const struct kz_exchange *exch
  * that holds an IP address. The result is valid until the response is sent. */
 const char *kz_exchange_address(const struct kz_exchange *exchange);
 
-/* Applies the connection limit to the client of a request that a trusted proxy forwarded. Returns
- * false if the client has reached the limit. The refusal is then logged and counted, and the
- * handler must respond with an error. Call this at most once for each exchange. */
-bool kz_exchange_admit(struct kz_exchange *exchange);
+/* How a request, or a stream's update, got its present turn. */
+struct kz_exchange_turn {
+    enum kz_request_class request_class;
+    uint64_t waited_ms;
+    bool was_requeued;
+};
+
+struct kz_exchange_turn kz_exchange_turn_of(const struct kz_exchange *exchange);
+
+/* Gives a request back without a response, so that `on_request` receives it again in its turn. A
+ * request can be given back only once. */
+void kz_exchange_requeue(struct kz_exchange *exchange);
+
+/* Accounts SIZE bytes, which the handler holds until it responds, to the client. Returns false if
+ * the client may not have that much now. */
+bool kz_exchange_reserve_memory(struct kz_exchange *exchange, size_t size);
 
 void kz_exchange_respond(struct kz_exchange *exchange, const struct kz_http_response *response);
 
 /* ---- Streams ---- */
 
-/* Responds with a stream that stays open. A HEAD request gets only the headers. ON_DISCONNECT is
- * called once with DATA when the stream ends, for example because the client disconnected or read
- * too slowly. The exchange must not be used after that. */
-void kz_exchange_stream(struct kz_exchange *exchange, const struct kz_http_response *head,
-                        void (*on_disconnect)(void *data), void *data);
+enum kz_stream_admission {
+    KZ_STREAM_ADMITTED,
+    KZ_STREAM_ADDRESS_FULL, /* The address has reached `connections_per_address_max`. */
+    KZ_STREAM_FULL, /* All streams are taken, and no other address has more than its share. */
+    KZ_STREAM_STOPPING,
+};
 
-/* Sends SIZE bytes on a stream. If the stream has to be closed, calls its ON_DISCONNECT callback
+struct kz_stream_callbacks {
+    void (*on_turn)(void *data);
+    /* Called once when the stream ends. The exchange must not be used after that. */
+    void (*on_end)(void *data);
+    void *data;
+};
+
+/* Decides whether EXCHANGE may become a stream during this turn. */
+enum kz_stream_admission kz_exchange_admit_stream(struct kz_exchange *exchange);
+
+/* Responds with a stream that stays open. A HEAD request gets only the headers. */
+void kz_exchange_stream(struct kz_exchange *exchange, const struct kz_http_response *head,
+                        const struct kz_stream_callbacks *callbacks);
+
+/* Has the stream's `on_turn` called in its next turn, unless that is already requested. */
+void kz_exchange_request_turn(struct kz_exchange *exchange);
+
+/* Sends SIZE bytes on a stream. If the stream has to be closed, calls its callback `on_end`
  * and returns false. */
 bool kz_exchange_send(struct kz_exchange *exchange, const char *bytes, size_t size);
 

@@ -37,6 +37,9 @@
 #include <string.h>
 #include <sys/resource.h>
 
+#define GRACE_MS    10000 /* After this time, a shutdown closes the connections of slow clients. */
+#define DEADLINE_MS 40000 /* After this time, it no longer waits for handlers either. */
+
 struct service {
     const struct kz_gateway_options *options;
     uv_loop_t loop;
@@ -44,7 +47,7 @@ struct service {
     struct kz_key *log_key; /* NULL if there is none. */
     uv_signal_t signals[3];
     uv_timer_t stopping;
-    int exit_code;
+    uint64_t stopped_ms;
 };
 
 /* ---- Reloadable files ---- */
@@ -91,6 +94,8 @@ static void close_all(struct service *service)
         kz_notifier_probe_close(gateway->notifier_probe);
         kz_ipc_client_close(gateway->notifier);
     }
+    kz_http_server_close(gateway->server);
+    kz_calls_close(gateway);
     kz_submitter_close(gateway->submitter);
     kz_claims_close(gateway->claims);
     kz_overviews_close(gateway->overviews);
@@ -108,7 +113,15 @@ static void close_all(struct service *service)
 static void on_stopping(uv_timer_t *timer)
 {
     struct service *service = timer->data;
+    uint64_t elapsed_ms = uv_now(timer->loop) - service->stopped_ms;
 
+    if (elapsed_ms >= GRACE_MS) kz_http_server_stop(service->gateway.server, true);
+    if (elapsed_ms >= DEADLINE_MS) {
+        kz_logger_write(
+            KZ_LEVEL_ERROR,
+            "stop_failed reason=a request is still waiting for the disk or the cluster");
+        _Exit(1);
+    }
     if (!kz_http_server_is_empty(service->gateway.server)) return;
     (void)uv_timer_stop(timer);
     close_all(service);
@@ -125,7 +138,8 @@ static void on_signal(uv_signal_t *signal, int number)
     if (service->gateway.is_stopping) return;
     service->gateway.is_stopping = true;
     kz_logger_write(KZ_LEVEL_INFO, "stopping signal=%d", number);
-    kz_http_server_stop(service->gateway.server);
+    service->stopped_ms = uv_now(&service->loop);
+    kz_http_server_stop(service->gateway.server, false);
     kz_population_stop(service->gateway.population);
     kz_whatif_launcher_stop(service->gateway.whatif);
     (void)uv_timer_start(&service->stopping, on_stopping, 0, 20);
@@ -222,10 +236,12 @@ static bool listen_for_browsers(struct service *service)
         .trusted_proxies = &service->options->trusted_proxies,
         .connections_per_address_max = (uint16_t)service->options->connections_per_address,
         .context = gateway,
+        .classify = kz_router_classify,
         .on_request = kz_router_dispatch,
         .on_refused = kz_router_refuse,
     };
 
+    kz_calls_open(gateway);
     gateway->server = kz_http_server_create(&http);
     int failed = kz_http_server_listen(gateway->server,
                                        (const struct sockaddr *)&service->options->listen.socket);
@@ -288,6 +304,9 @@ int kz_serve(const struct kz_gateway_options *options)
                           (uint32_t)options->pseudonyms_a_day);
     kz_rate_limit_set_max(gateway->limits, KZ_LIMIT_APPLICATIONS_OF_ADDRESS,
                           (uint32_t)options->applications_an_hour);
+    /* Retries and refused applications need pseudonyms too. */
+    kz_rate_limit_set_max(gateway->limits, KZ_LIMIT_LOOKUPS,
+                          1000 + 2 * (uint32_t)options->applications_an_hour);
     gateway->territory_index = kz_territory_index_create();
     for (unsigned i = 0; i < KZ_LANGUAGE_END; i++) {
         gateway->catalogues[i] = kz_catalogue_open(kz_languages[i]);
@@ -343,5 +362,5 @@ int kz_serve(const struct kz_gateway_options *options)
         kz_territory_list_destroy(gateway->territory_lists[i]);
     }
     (void)uv_loop_close(&service.loop);
-    return service.exit_code;
+    return 0;
 }

@@ -19,6 +19,8 @@ struct kz_pseudonyms {
     struct kz_fingerprint allowed;
     kz_pseudonym_status_callback on_status; /* It is NULL unless a status request is pending. */
     void *status_data;
+    uint32_t supply;
+    uint32_t requested_count; /* The pseudonyms requested since the last check began. */
 };
 
 struct pseudonym_request {
@@ -30,6 +32,7 @@ struct kz_pseudonyms *kz_pseudonyms_open(uv_loop_t *loop, const char *path)
 {
     struct kz_pseudonyms *pseudonyms = kz_allocator_system.allocate(NULL, sizeof *pseudonyms);
     pseudonyms->client = kz_ipc_client_open(loop, path);
+    pseudonyms->supply = KZ_PSEUDONYM_SERVER_BURST;
     return pseudonyms;
 }
 
@@ -85,12 +88,29 @@ static void on_status(void *data, const char *line)
     callback(pseudonyms->status_data, &status);
 }
 
+static void on_supply(void *data, const char *line)
+{
+    struct kz_pseudonyms *pseudonyms = data;
+    const char *text = line == NULL ? NULL : after(line, "supply ");
+    uint32_t count = text == NULL ? KZ_PSEUDONYM_SERVER_BURST : (uint32_t)strtoul(text, NULL, 10);
+
+    pseudonyms->supply =
+        count > pseudonyms->requested_count ? count - pseudonyms->requested_count : 0;
+}
+
+uint32_t kz_pseudonyms_supply(const struct kz_pseudonyms *pseudonyms)
+{
+    return pseudonyms->supply;
+}
+
 void kz_pseudonyms_check(struct kz_pseudonyms *pseudonyms, bool may_generate,
                          kz_pseudonym_status_callback callback, void *data)
 {
     KZ_ASSERT(pseudonyms->on_status == NULL);
     pseudonyms->on_status = callback;
     pseudonyms->status_data = data;
+    pseudonyms->requested_count = 0;
+    kz_ipc_client_send(pseudonyms->client, "supply", on_supply, pseudonyms);
     kz_ipc_client_send(pseudonyms->client, may_generate ? "generate" : "status", on_status,
                        pseudonyms);
 }
@@ -134,6 +154,8 @@ void kz_pseudonyms_request(struct kz_pseudonyms *pseudonyms, const char *iin,
                  line + KZ_IIN_DIGITS + 1);
     struct pseudonym_request *request = kz_allocator_system.allocate(NULL, sizeof *request);
     *request = (struct pseudonym_request){callback, data};
+    pseudonyms->requested_count++;
+    if (pseudonyms->supply > 0) pseudonyms->supply--;
     kz_ipc_client_send(pseudonyms->client, line, on_response, request);
     explicit_bzero(line, sizeof line);
 }

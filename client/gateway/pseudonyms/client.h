@@ -63,6 +63,11 @@ void kz_pseudonyms_allow(struct kz_pseudonyms *pseudonyms,
 void kz_pseudonyms_request(struct kz_pseudonyms *pseudonyms, const char *iin,
                            kz_pseudonym_callback callback, void *data);
 
+/* Returns how many pseudonyms the server's rate limit still allows, as of the last check and less
+ * the requests since. An older server does not report this, and is assumed to have its whole burst.
+ */
+uint32_t kz_pseudonyms_supply(const struct kz_pseudonyms *pseudonyms);
+
 /* Parses LINE, the server's response to a status request. */
 void kz_pseudonym_status_parse(const char *line, struct kz_pseudonym_status *out_status);
 

@@ -31,13 +31,19 @@ struct server {
     uint64_t warned_ms; /* The time of the last rate limit warning, or 0 if none was logged. */
 };
 
-static bool take_token(struct server *server)
+static void refill(struct server *server)
 {
     uint64_t now = uv_now(&server->loop);
 
     server->tokens += (double)(now - server->counted_ms) * server->rate / 1000;
     server->counted_ms = now;
     if (server->tokens > KZ_PSEUDONYM_SERVER_BURST) server->tokens = KZ_PSEUDONYM_SERVER_BURST;
+}
+
+static bool take_token(struct server *server)
+{
+    uint64_t now = uv_now(&server->loop);
+
     if (server->tokens >= 1) {
         server->tokens--;
         return true;
@@ -121,13 +127,17 @@ static void write_pseudonym(struct server *server, const char *line, char out[KZ
 
 static void handle_request(void *context, const char *line, char out[KZ_IPC_RESPONSE_SIZE])
 {
+    struct server *server = context;
     bool may_generate = strcmp(line, "generate") == 0;
 
-    if (may_generate || strcmp(line, "status") == 0) {
-        load_keys(context, may_generate);
-        write_status(context, out);
+    refill(server);
+    if (strcmp(line, "supply") == 0) {
+        (void)snprintf(out, KZ_IPC_RESPONSE_SIZE, "supply %u", (unsigned)server->tokens);
+    } else if (may_generate || strcmp(line, "status") == 0) {
+        load_keys(server, may_generate);
+        write_status(server, out);
     } else {
-        write_pseudonym(context, line, out);
+        write_pseudonym(server, line, out);
     }
 }
 

@@ -8,12 +8,14 @@
  *   status            The server reads its key file again, and responds "keys FINGERPRINT PATH",
  *                     "missing PATH" or "unusable REASON".
  *   generate          The same, but the server first creates the file if it is missing.
+ *   supply            "supply COUNT", the number of pseudonyms that the rate limit allows now.
  *   IIN FINGERPRINT   The pseudonym as 32 hexadecimal digits, or "busy" if the rate limit is
  *                     exceeded or no keys are loaded. The response is "none" if the number is
  *                     invalid, or if its year has no key with this fingerprint of 8 hex digits.
  *   IIN               The same for any key. Only older gateways send this request.
  *
- * An older server responds "none" to the first two requests, and disconnects after the third.
+ * An older server responds "none" to a word that it does not know. One that does not know "status"
+ * disconnects after a request with a fingerprint.
  *
  * An attacker who controls a gateway has the ledger, and could identify the child of every
  * application by trying all identity numbers. A birth year has about 7 million possible numbers.

@@ -3,8 +3,8 @@
 import pathlib
 import re
 
-SOURCE = pathlib.Path(__file__).resolve().parents[3] / "client/gateway/api/router.c"
-ROW = re.compile(r'\{KZ_HTTP_(GET|POST),\s*"([^"]+)"')
+SOURCE = pathlib.Path(__file__).resolve().parents[3] / "client/gateway/api/routes.c"
+ROW = re.compile(r'ROUTE\((GET|POST),\s*"([^"]+)"')
 
 
 def routes() -> list[tuple[str, str]]:

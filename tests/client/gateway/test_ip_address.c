@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tests of IP networks and of the limit on connections per address. */
-#include "client/gateway/http/connections_per_address.h"
+/* Tests of IP networks. */
 #include "client/gateway/http/ip_address.h"
 #include "tests/statemachine/base/testing.h"
 
@@ -54,23 +53,12 @@ static void an_invalid_value_is_returned(void **state)
     assert_string_equal(kz_ip_networks_add(&full, "::1, ::2"), "::2");
 }
 
-static void each_table_has_its_own_seed(void **state)
-{
-    static struct kz_address_limits one;
-    static struct kz_address_limits two;
-    (void)state;
-    kz_address_limits_init(&one, 1);
-    kz_address_limits_init(&two, 1);
-    assert_int_not_equal(one.seed, two.seed);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_range_ends_at_its_boundaries),
         cmocka_unit_test(ipv4_and_ipv6_ranges_are_separate),
         cmocka_unit_test(an_invalid_value_is_returned),
-        cmocka_unit_test(each_table_has_its_own_seed),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -12,22 +12,54 @@
 #include <strings.h>
 #include <time.h>
 
-static const char *read_code(struct kz_call *call, const char *code)
+/* Returns NULL if CODE is the present family code of APPLICATION, or else an error message. */
+static const char *check_code(const struct kz_gateway *gateway, uint64_t application,
+                              const char *code)
 {
     uint8_t secret[KZ_ID_SIZE];
     uint8_t hash[KZ_HASH_SIZE];
-    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
 
-    if (strlen(code) >= sizeof call->principal.code ||
-        kezek_hash_code(code, hash, NULL) != KEZEK_OK)
+    if (strlen(code) >= KEZEK_CODE_SIZE || kezek_hash_code(code, hash, NULL) != KEZEK_OK)
         return "Authorization: Receipt must be followed by a family code of 40 digits, including a "
                "valid check digit";
-    if (!kz_machine_secret(machine, call->numbers[0], secret) ||
+    if (!kz_machine_secret(kz_mirror_machine(gateway->mirror), application, secret) ||
         !kz_sha256_is_equal(hash, secret, sizeof secret))
         return "Authorization: the code does not belong to this application";
+    return NULL;
+}
+
+bool kz_auth_has_family_code(const struct kz_gateway *gateway,
+                             const struct kz_http_request *request, uint64_t application)
+{
+    const char *text = kz_http_request_header(request, "Authorization");
+
+    return text != NULL && strncasecmp(text, "Receipt ", 8) == 0 &&
+           check_code(gateway, application, text + 8) == NULL;
+}
+
+static const char *read_code(struct kz_call *call, const char *code)
+{
+    uint64_t application = call->route->scope == KZ_SCOPE_APPLICATION ? call->numbers[0] : 0;
+    const char *failure = check_code(call->gateway, application, code);
+
+    if (failure != NULL) return failure;
     memcpy(call->principal.code, code, strlen(code) + 1);
     call->principal.is_family = true;
     return NULL;
+}
+
+void kz_auth_set_key(struct kz_call *call, const uint8_t key_hash[static KZ_HASH_SIZE])
+{
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
+    struct kz_api_principal *principal = &call->principal;
+    struct kz_actor_fields actor = {.number = 0};
+
+    memcpy(principal->key_hash, key_hash, KZ_HASH_SIZE);
+    principal->has_key = true;
+    principal->is_staff = false;
+    while (!principal->is_staff &&
+           kz_machine_next_actor_of_key(machine, key_hash, actor.number, &actor))
+        principal->is_staff = actor.role != KZ_ROLE_NONE;
 }
 
 static const char *check_signature(const struct kz_call *call, const char *token,
@@ -47,8 +79,9 @@ static const char *read_authorization(struct kz_call *call, const char *text)
     if (strncasecmp(text, "Staff ", 6) != 0)
         return "Authorization: must be Receipt followed by a family code, or Staff followed by a "
                "JWS";
-    const char *failure = check_signature(call, text + 6, call->principal.key_hash);
-    call->principal.is_staff = failure == NULL;
+    uint8_t key_hash[KZ_HASH_SIZE];
+    const char *failure = check_signature(call, text + 6, key_hash);
+    if (failure == NULL) kz_auth_set_key(call, key_hash);
     return failure;
 }
 
@@ -57,7 +90,7 @@ static const char *read_partner(struct kz_call *call, const char *text)
     const char *failure = check_signature(call, text, call->principal.partner);
 
     if (failure != NULL) return failure;
-    call->principal.is_partner = kz_auth_key_has_role(call, call->principal.partner, KZ_PORTAL);
+    call->principal.is_partner = kz_auth_is_partner_of(call, 0);
     if (call->principal.is_partner) return NULL;
 
     static char message[256]; /* The caller sends it before the next request is authenticated. */
@@ -79,14 +112,15 @@ const char *kz_auth_authenticate(struct kz_call *call)
     return failure != NULL || partner == NULL ? failure : read_partner(call, partner);
 }
 
-bool kz_auth_key_has_role(const struct kz_call *call, const uint8_t key_hash[static KZ_HASH_SIZE],
-                          enum kz_role role)
+bool kz_auth_is_partner_of(const struct kz_call *call, int64_t territory)
 {
     const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     struct kz_actor_fields actor = {.number = 0};
 
-    while (kz_machine_next_actor_of_key(machine, key_hash, actor.number, &actor))
-        if (actor.role == role) return true;
+    while (kz_machine_next_actor_of_key(machine, call->principal.partner, actor.number, &actor))
+        if (actor.role == KZ_PORTAL &&
+            (territory == 0 || actor.territory == 0 || actor.territory == territory))
+            return true;
     return false;
 }
 

@@ -12,9 +12,16 @@
  * response. */
 const char *kz_auth_authenticate(struct kz_call *call);
 
-/* Returns true if the ledger registers the key with KEY_HASH for ROLE, in any territory. */
-bool kz_auth_key_has_role(const struct kz_call *call, const uint8_t key_hash[static KZ_HASH_SIZE],
-                          enum kz_role role);
+/* Returns true if REQUEST has the present family code of APPLICATION. It costs one hash. */
+bool kz_auth_has_family_code(const struct kz_gateway *gateway,
+                             const struct kz_http_request *request, uint64_t application);
+
+/* Records that the key with KEY_HASH has signed CALL. */
+void kz_auth_set_key(struct kz_call *call, const uint8_t key_hash[static KZ_HASH_SIZE]);
+
+/* Returns true if the key that signed the header Kezek-Partner has the role `portal` in TERRITORY
+ * or, if that is 0, in any territory. */
+bool kz_auth_is_partner_of(const struct kz_call *call, int64_t territory);
 
 /* Returns true if the staff key that signed the request has ROLE. An administrator also counts as a
  * clerk.

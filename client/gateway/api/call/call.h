@@ -1,29 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An API call in progress (struct kz_call), and the functions that send its response. A call holds
- * an HTTP request, its parsed parameters and the client's identity.
+/* An API call in progress: an HTTP request, its route, its caller and what it has reserved.
  *
  * Invariants:
- * 1. Each call gets exactly one response, from one of the kz_reply functions. That function frees
- *    the call.
- * 2. Every operation that a call waits for finishes or times out, so no call waits forever.
+ * 1. A call ends exactly once, normally through one of the functions in reply.h.
+ * 2. Ending a call frees nothing. The call, its body and its request stay valid until control
+ * returns to the event loop, where one function frees all calls that have ended.
+ * 3. Every operation that a call waits for finishes or times out, so no call waits forever.
  */
 #ifndef KZ_API_CALL_H
 #define KZ_API_CALL_H
 
+#include "client/gateway/api/call/route.h"
 #include "client/gateway/api/gateway.h"
+#include "client/gateway/base/rate_limit.h"
 
-#define KZ_CALL_PARAMETERS_MAX 3
-
-struct kz_cached;
+#define KZ_CALL_PARAMETERS_MAX   3
+#define KZ_CALL_RESERVATIONS_MAX 8
 
 /* The identity that the client of a request has proved. It is all zeros for an anonymous client. */
 struct kz_api_principal {
     /* True if the client presented the secret code of the application that the URL path names. */
     bool is_family;
-    /* True if a valid signature authenticates the request, either in an "Authorization: Staff"
-     * header or on a command in the body. Any key can sign, so its role must be checked
-     * separately. */
-    bool is_staff;
+    /* True if the key with `key_hash` signed the request or its record. Anybody can make a key. */
+    bool has_key;
+    bool is_staff; /* True if that key has a role. */
     /* True if a registered partner sent the request, possibly on behalf of a family. */
     bool is_partner;
     char code[KEZEK_CODE_SIZE];
@@ -31,55 +31,76 @@ struct kz_api_principal {
     uint8_t partner[KZ_HASH_SIZE]; /* The hash of the partner's public key. */
 };
 
+/* A command that staff have signed. */
+struct kz_signed_command {
+    size_t size;
+    /* The record with its signature trailer, as it is sent to the cluster. */
+    uint8_t record[KZ_RECORD_SIZE_MAX];
+    struct kz_entry entry; /* The decoded record, which points into `record`. */
+};
+
+/* Whom a rate limit counts. All its bytes are hashed, so unused ones must be zero. */
+struct kz_subject {
+    uint8_t name[48]; /* An address, or the hash of a key or a code. */
+    uint64_t number;  /* It separates several counters of one name. */
+};
+
+/* Uses of a rate limit. Those that are not spent are refunded when the call ends. */
+struct kz_reservation {
+    enum kz_limit limit;
+    uint16_t count;
+    uint16_t spent_count;
+    uint64_t taken_ms;
+    struct kz_subject subject;
+};
+
+/* The state of a call that submits a command. */
+struct kz_write {
+    struct kezek_client *client; /* The libkezek client that submits the command. */
+    uint8_t request[KZ_ID_SIZE];
+    uint64_t index;   /* The index of the ledger entry that the command produced. */
+    bool is_repeated; /* True if this is a retry, and the entry already existed. */
+    void (*done)(struct kz_call *call);
+    /* An optional callback that takes over if the request id belongs to a different command. It
+     * runs at most once, and must submit again or respond. */
+    void (*on_conflict)(struct kz_call *call);
+    /* For resting_application.h, the callback that responds once the application rests. */
+    void (*after_rest)(struct kz_call *call);
+    bool is_confirmed;  /* True if the new application carries KZ_POPULATION_MARKER. */
+    uint32_t new_actor; /* The actor that a demonstration's visitor registers. */
+    /* The object that kz_write_begin_edit() named, and the next call in the gateway's `edits`. */
+    uint32_t edited_territory;
+    uint32_t edited_kindergarten;
+    struct kz_call *next_edit;
+};
+
 struct kz_call {
     struct kz_gateway *gateway;
     struct kz_exchange *exchange;
     const struct kz_http_request *request;
+    const struct kz_route *route; /* It is NULL if the request has no route. */
     enum kz_language language;
     /* True if the client requested `language`, and false if it is the default. */
     bool has_explicit_language;
     /* The parameters in the URL path. If the i-th parameter is numeric, it is `numbers[i]`.
-     * Otherwise it is `texts[i]`. */
+     * Otherwise it is `texts[i]`. The number of a territory or a kindergarten fits in 32 bits. */
     uint64_t numbers[KZ_CALL_PARAMETERS_MAX];
     const char *texts[KZ_CALL_PARAMETERS_MAX];
+    /* True if the mirror has the entries that the client has seen, or if it need not have them. */
+    bool is_caught_up;
     struct kz_api_principal principal;
-    json_t *body; /* The parsed request body, or NULL if there is none. */
-    void (*run)(struct kz_call *call);
+    uint64_t authorized_index; /* The mirror's last entry when the rights were checked, or 0. */
+    json_t *body;              /* The parsed request body, or NULL if there is none. */
+    struct kz_signed_command *command; /* The verified record in the body, or NULL. */
+    struct kz_reservation reservations[KZ_CALL_RESERVATIONS_MAX];
+    unsigned reservation_count;
+    /* The result of kz_child_lookup(), and its callback. */
+    uint8_t child[KZ_ID_SIZE];
+    void (*on_child)(struct kz_call *call);
+    struct kz_write write;
+    bool has_ended;
+    struct kz_call *next_ended;
 };
-
-/* Returns the inputs for building CALL's response: the mirror's current state machine, the
- * cluster's time, the language and the contact details. */
-struct kz_view kz_call_view(const struct kz_call *call);
-
-/* Returns true if the gateway can respond from its mirror. This requires that the mirror has been
- * up to date at least once since the start, and has not diverged from the cluster's ledger. */
-bool kz_call_is_mirror_ready(const struct kz_call *call);
-
-/* ---- Responses ---- */
-
-/* Responds with STATUS and JSON, and takes ownership of JSON. If JSON is NULL, the response is the
- * error `not_found`. */
-void kz_reply(struct kz_call *call, unsigned status, json_t *json);
-
-/* Responds with status 200 and the public data JSON, and takes ownership of JSON. The body is
- * cached, so that identical requests can reuse it for a second. If JSON is NULL, the response is
- * the error `not_found`. */
-void kz_reply_public(struct kz_call *call, json_t *json);
-/* Does the same for TEXT, which is serialized JSON. Frees TEXT. */
-void kz_reply_public_text(struct kz_call *call, char *text);
-
-/* Responds with TEXT, which is serialized JSON and is copied. If IS_PUBLIC, the headers allow
- * clients and proxies to cache the response. */
-void kz_reply_text(struct kz_call *call, char *text, size_t size, bool is_public);
-
-/* Responds with the body in CACHED, or with 304 if the client already has that version. */
-void kz_reply_cached(struct kz_call *call, const struct kz_cached *cached);
-
-void kz_reply_bytes(struct kz_call *call, const struct kz_http_response *answer);
-
-/* Responds with TEXT as a file download named NAME, with the content type TYPE. Frees TEXT. */
-void kz_reply_file(struct kz_call *call, const char *type, const char *name, char *text,
-                   size_t size);
 
 /* The contents of an error response (application/problem+json). Only `code` is required; the other
  * fields may be zero. */
@@ -97,8 +118,6 @@ struct kz_problem {
     const char *allow;  /* The value of the Allow header, or NULL to omit that header. */
     const char *detail; /* An explanation in English, for developers. */
     uint32_t retry_ms;
-    /* The request id with which the client can look up the outcome of its write. */
-    const uint8_t *request;
     /* A time that the error's title mentions, in milliseconds since 1970, or 0 if there is none. It
      * replaces the placeholders {date} and {hour} in the title. */
     int64_t at;
@@ -109,8 +128,31 @@ struct kz_problem {
     json_t *current_version;
 };
 
-/* Each of these functions sends an error response. DETAIL may be NULL. */
-void kz_reply_problem(struct kz_call *call, const struct kz_problem *problem);
-void kz_reply_error(struct kz_call *call, const char *code, const char *detail);
+/* These functions start and stop the freeing of GATEWAY's calls. */
+void kz_calls_open(struct kz_gateway *gateway);
+void kz_calls_close(struct kz_gateway *gateway);
+
+struct kz_call *kz_call_create(struct kz_gateway *gateway, struct kz_exchange *exchange);
+
+/* Ends CALL, and refunds what it has reserved and not spent. Returns its exchange, which must now
+ * get its response or be queued again. Handlers use reply.h instead. */
+struct kz_exchange *kz_call_end(struct kz_call *call);
+
+/* Returns the inputs for building CALL's response: the mirror's current state machine, the
+ * cluster's time, the language and the contact details. */
+struct kz_view kz_call_view(const struct kz_call *call);
+
+/* Returns true if the gateway can respond from its mirror. This requires that the mirror has been
+ * up to date at least once since the start, and has not diverged from the cluster's ledger. */
+bool kz_call_is_mirror_ready(const struct kz_call *call);
+
+/* Returns true if the mirror has an entry with the request id REQUEST. It then writes the entry's
+ * index and result to OUT_INDEX and OUT_RESULT, each of which may be NULL. */
+bool kz_call_find_request(const struct kz_call *call, const uint8_t request[static KZ_ID_SIZE],
+                          uint64_t *out_index, enum kz_result *out_result);
+
+/* Returns true if the mirror has an earlier attempt of CALL: an entry with the same request id,
+ * type, application and signer. */
+bool kz_call_is_retry(const struct kz_call *call);
 
 #endif

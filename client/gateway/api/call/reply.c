@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Builds the responses to API calls: JSON bodies, downloads, cached bodies and error responses.
- * call.h declares these functions. */
-#include "client/gateway/api/call/call.h"
+/* Sends the responses to calls, with the headers that govern their caching. */
+#include "client/gateway/api/call/reply.h"
+
+#include "client/gateway/api/call/access.h"
+#include "client/gateway/api/call/problem.h"
 #include "client/gateway/api/state/response_cache.h"
-#include "client/gateway/base/cluster_clock.h"
-#include "client/gateway/views/base/date_text.h"
-#include "statemachine/base/hex.h"
+#include "statemachine/base/assert.h"
 #include "statemachine/base/xxh3_hash.h"
-#include "statemachine/record/date.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -16,102 +15,127 @@
 
 #define HEADERS_SIZE 512
 
-struct kz_view kz_call_view(const struct kz_call *call)
-{
-    const struct kz_gateway *gateway = call->gateway;
-    const struct kz_machine *machine = kz_mirror_machine(gateway->mirror);
+static const char *const cache_controls[] = {
+    [KZ_CACHING_NEVER] = "no-store",
+    [KZ_CACHING_SHARED] = "max-age=1",
+    [KZ_CACHING_SECOND] = "max-age=1",
+    [KZ_CACHING_HOUR] = "max-age=3600",
+    [KZ_CACHING_FOREVER] = "max-age=31536000, immutable",
+};
 
-    return (struct kz_view){
-        .machine = machine,
-        .now = kz_cluster_clock_now(gateway->clock, kz_machine_time(machine)),
-        .language = kz_languages[call->language],
-        .directory = gateway->directory,
-    };
+static enum kz_route_caching caching_of(const struct kz_call *call, unsigned status)
+{
+    bool is_public = status == 200 && !call->principal.is_family && !call->principal.is_staff;
+    return is_public ? call->route->caching : KZ_CACHING_NEVER;
 }
 
-bool kz_call_is_mirror_ready(const struct kz_call *call)
+/* Writes the headers that say how current a response is, and returns their length. A client must
+ * never see Kezek-Index decrease, so only a call that has waited for the mirror reports it. */
+static size_t write_headers(const struct kz_call *call, unsigned status,
+                            enum kz_route_caching caching, char out[static HEADERS_SIZE])
 {
-    struct kz_gateway *gateway = call->gateway;
+    int size = snprintf(out, HEADERS_SIZE, "Cache-Control: %s\r\n", cache_controls[caching]);
 
-    gateway->was_current = gateway->was_current || kz_mirror_is_current(gateway->mirror);
-    return gateway->was_current && kz_mirror_cluster_mismatch(gateway->mirror, NULL) == KZ_OK;
+    if (caching == KZ_CACHING_NEVER && call->is_caught_up && status < 500)
+        size += snprintf(out + size, HEADERS_SIZE - (size_t)size, "Kezek-Index: %" PRIu64 "\r\n",
+                         kz_mirror_applied(call->gateway->mirror));
+    return (size_t)size;
 }
 
-void kz_reply_bytes(struct kz_call *call, const struct kz_http_response *response)
-{
-    struct kz_exchange *exchange = call->exchange;
-
-    json_decref(call->body);
-    free(call);
-    kz_exchange_respond(exchange, response);
-}
-
-static void reply_json(struct kz_call *call, unsigned status, const char *type, const char *headers,
-                       json_t *json)
+/* Returns JSON as allocated text, and releases it. */
+static char *serialize(json_t *json)
 {
     char *text = json_dumps(json, JSON_COMPACT);
-    const struct kz_http_response response = {
-        .status = status,
-        .type = type,
-        .headers = headers,
-        .body = text,
-        .size = text == NULL ? 0 : strlen(text),
-    };
+
+    KZ_ASSERT(text != NULL);
     json_decref(json);
-    kz_reply_bytes(call, &response);
+    return text;
+}
+
+/* ---- Errors ---- */
+
+static void send_problem(struct kz_call *call, const struct kz_problem *problem)
+{
+    char headers[HEADERS_SIZE];
+    unsigned status = kz_problem_status(problem);
+    size_t size = write_headers(call, status, KZ_CACHING_NEVER, headers);
+    char *text = serialize(kz_problem_to_json(call, problem));
+    const struct kz_http_response response = {status, "application/problem+json", headers, text,
+                                              strlen(text)};
+
+    if (problem->allow != NULL) {
+        (void)snprintf(headers + size, sizeof headers - size, "Allow: %s\r\n", problem->allow);
+    } else if (problem->retry_ms > 0 || status == 503 || status == 429) {
+        (void)snprintf(headers + size, sizeof headers - size, "Retry-After: %" PRIu32 "\r\n",
+                       problem->retry_ms / 1000 + 1);
+    }
+    kz_exchange_respond(kz_call_end(call), &response);
     free(text);
 }
 
-/* Writes the headers of a private response, which must not be cached. */
-static void write_private_headers(const struct kz_call *call, char out[static HEADERS_SIZE])
+/* If the caller has lost its right since the router checked it, refuses CALL and returns true. */
+static bool refuse_if_revoked(struct kz_call *call)
 {
-    (void)snprintf(out, HEADERS_SIZE, "Cache-Control: no-store\r\nKezek-Index: %" PRIu64 "\r\n",
-                   kz_mirror_applied(call->gateway->mirror));
+    const struct kz_entry *entry = call->command == NULL ? NULL : &call->command->entry;
+    char detail[KZ_ACCESS_DETAIL_SIZE];
+
+    if (call->authorized_index == 0 ||
+        call->authorized_index == kz_mirror_applied(call->gateway->mirror))
+        return false;
+    /* An administrator who hands over its own actor gets back only what it has signed. */
+    if (entry != NULL && entry->type == KZ_ACTOR && entry->actor_entry.number == entry->actor)
+        return false;
+    const struct kz_problem refusal = kz_access_check(call, detail);
+    if (refusal.code != NULL) send_problem(call, &refusal);
+    return refusal.code != NULL;
 }
 
-void kz_reply(struct kz_call *call, unsigned status, json_t *json)
+void kz_reply_problem(struct kz_call *call, const struct kz_problem *problem)
+{
+    if (refuse_if_revoked(call)) {
+        json_decref(problem->current_version);
+    } else {
+        send_problem(call, problem);
+    }
+}
+
+void kz_reply_error(struct kz_call *call, const char *code, const char *detail)
+{
+    const struct kz_problem problem = {.code = code, .detail = detail};
+    kz_reply_problem(call, &problem);
+}
+
+/* ---- Bodies ---- */
+
+static void send_response(struct kz_call *call, const struct kz_http_response *response)
+{
+    if (!refuse_if_revoked(call)) kz_exchange_respond(kz_call_end(call), response);
+}
+
+void kz_reply_unrouted(struct kz_call *call, const struct kz_http_response *response)
+{
+    KZ_ASSERT(call->route == NULL);
+    send_response(call, response);
+}
+
+void kz_reply_bytes(struct kz_call *call, unsigned status, const char *type, const void *bytes,
+                    size_t size)
 {
     char headers[HEADERS_SIZE];
 
-    if (json == NULL) {
-        kz_reply_error(call, "not_found", "no resource has this number");
-        return;
-    }
-    write_private_headers(call, headers);
-    reply_json(call, status, "application/json", headers, json);
-}
-
-void kz_reply_text(struct kz_call *call, char *text, size_t size, bool is_public)
-{
-    char headers[HEADERS_SIZE];
-
-    if (is_public) {
-        kz_reply_cached(call, &(struct kz_cached){.index = kz_mirror_applied(call->gateway->mirror),
-                                                  .hash = kz_hash64(text, size, 0),
-                                                  .size = size,
-                                                  .body = text});
-        return;
-    }
-    write_private_headers(call, headers);
-    kz_reply_bytes(call, &(struct kz_http_response){.status = 200,
-                                                    .type = "application/json",
-                                                    .headers = headers,
-                                                    .body = text,
-                                                    .size = size});
+    (void)write_headers(call, status, caching_of(call, status), headers);
+    send_response(call, &(struct kz_http_response){status, type, headers, bytes, size});
 }
 
 void kz_reply_file(struct kz_call *call, const char *type, const char *name, char *text,
                    size_t size)
 {
     char headers[HEADERS_SIZE];
+    size_t used = write_headers(call, 200, KZ_CACHING_NEVER, headers);
 
-    write_private_headers(call, headers);
-    size_t used = strlen(headers);
     (void)snprintf(headers + used, sizeof headers - used,
                    "Content-Disposition: attachment; filename=\"%s\"\r\n", name);
-    kz_reply_bytes(
-        call, &(struct kz_http_response){
-                  .status = 200, .type = type, .headers = headers, .body = text, .size = size});
+    send_response(call, &(struct kz_http_response){200, type, headers, text, size});
     free(text);
 }
 
@@ -124,9 +148,9 @@ void kz_reply_cached(struct kz_call *call, const struct kz_cached *cached)
     (void)snprintf(tag, sizeof tag, "\"%016" PRIx64 "\"", cached->hash);
     (void)snprintf(
         headers, sizeof headers,
-        "Cache-Control: max-age=1\r\nETag: %s\r\nVary: Accept-Language, Authorization\r\n"
+        "Cache-Control: %s\r\nETag: %s\r\nVary: Accept, Accept-Language, Authorization\r\n"
         "Kezek-Index: %" PRIu64 "\r\n",
-        tag, cached->index);
+        cache_controls[caching_of(call, 200)], tag, cached->index);
     /* Search for a substring, because a proxy may turn the ETag into a weak one by prefixing W/. */
     bool is_unmodified = client_tags != NULL && strstr(client_tags, tag) != NULL;
     const struct kz_http_response response = {
@@ -136,150 +160,47 @@ void kz_reply_cached(struct kz_call *call, const struct kz_cached *cached)
         .body = cached->body,
         .size = is_unmodified ? 0 : cached->size,
     };
-    kz_reply_bytes(call, &response);
+    send_response(call, &response);
 }
 
-void kz_reply_public(struct kz_call *call, json_t *json)
+void kz_reply_text(struct kz_call *call, char *text, size_t size)
+{
+    const struct kz_gateway *gateway = call->gateway;
+    enum kz_route_caching caching = caching_of(call, 200);
+    uint64_t index = kz_mirror_applied(gateway->mirror);
+
+    if (caching == KZ_CACHING_NEVER) {
+        kz_reply_bytes(call, 200, "application/json", text, size);
+    } else if (caching == KZ_CACHING_SHARED) {
+        kz_reply_cached(call, kz_cache_put(gateway->cache, call->request, call->language,
+                                           uv_now(gateway->loop), index, text));
+    } else {
+        kz_reply_cached(call, &(struct kz_cached){index, kz_hash64(text, size, 0), size, text});
+    }
+}
+
+void kz_reply(struct kz_call *call, unsigned status, json_t *json)
 {
     if (json == NULL) {
         kz_reply_error(call, "not_found", "no resource has this number");
         return;
     }
-    char *text = json_dumps(json, JSON_COMPACT);
-    json_decref(json);
-    kz_reply_public_text(call, text);
-}
-
-void kz_reply_public_text(struct kz_call *call, char *text)
-{
-    struct kz_gateway *gateway = call->gateway;
-    const struct kz_cached *cached =
-        kz_cache_put(gateway->cache, call->request, call->language, uv_now(gateway->loop),
-                     kz_mirror_applied(gateway->mirror), text == NULL ? "" : text);
-    free(text);
-    kz_reply_cached(call, cached);
-}
-
-/* ---- Error responses ---- */
-
-static unsigned status_of(const char *code)
-{
-    static const struct {
-        const char *code;
-        unsigned status;
-    } table[] = {
-        {"invalid", 400},  {"unauthorized", 401}, {"not_allowed", 403}, {"not_found", 404},
-        {"changed", 412},  {"conflict", 422},     {"too_many", 429},    {"busy", 503},
-        {"checking", 503}, {"unknown", 504},
-    };
-    for (size_t i = 0; i < sizeof table / sizeof table[0]; i++)
-        if (strcmp(table[i].code, code) == 0) return table[i].status;
-    return strncmp(code, "unknown_", 8) == 0 ? 404 : 409;
-}
-
-/* Returns the default `detail` for the error CODE, or NULL if it has none. */
-static const char *detail_of(const char *code)
-{
-    static const struct {
-        const char *code;
-        const char *detail;
-    } table[] = {
-        {"unauthorized", "Authorization: the code does not belong to this application, or the JWS "
-                         "was signed for another request or more than 5 minutes ago"},
-        {"not_allowed", "this device lacks the required role; /api/v1/staff lists its roles"},
-        {"unknown_application", "no application has this number"},
-        {"unknown_territory", "no territory has this number; see /api/v1/territories"},
-        {"unknown_kindergarten",
-         "no kindergarten has this number; see /api/v1/territories/NUMBER/kindergartens"},
-        {"conflict", "Idempotency-Key: already used with a different body; generate a new key"},
-    };
-    for (size_t i = 0; i < sizeof table / sizeof table[0]; i++)
-        if (strcmp(table[i].code, code) == 0) return table[i].detail;
-    return NULL;
-}
-
-/* Writes the title of the error CODE in the client's language. The translations are grouped into
- * sections. The section `answer` has the four errors that families commonly see, and the section
- * `problem` has all others. */
-static void write_title(const struct kz_call *call, const char *code, const char *date,
-                        const char *hour, char *out, size_t capacity)
-{
-    static const char *const answers[] = {"not_yet", "no_access", "no_place", "duplicate"};
-    const struct kz_placeholder fillings[] = {{"date", date}, {"hour", hour}};
-    const char *group = "problem";
-
-    for (size_t i = 0; i < sizeof answers / sizeof answers[0]; i++)
-        if (strcmp(answers[i], code) == 0) group = "answer";
-    if (strncmp(code, "unknown_", 8) == 0) code = "not_found";
-    kz_catalogue_format(call->gateway->catalogues[call->language], group, code, fillings, 2, out,
-                        capacity);
-}
-
-/* Adds the localized title of PROBLEM to the response body JSON. If PROBLEM has a time, its date
- * and hour appear in the title. They are also added as the fields `date` and `hour`, for pages that
- * build their own text. */
-static void add_title(const struct kz_call *call, const struct kz_problem *problem, json_t *json)
-{
-    const struct kz_view view = kz_call_view(call);
-    char title[512];
-    char date[KZ_LONG_DATE_SIZE] = "";
-    char hour[KZ_HOUR_TEXT_SIZE] = "";
-    struct kz_local local;
-
-    if (problem->at != 0 && kz_local_read(&view, problem->territory, &local)) {
-        int32_t minutes = 0;
-        int32_t day = kz_date_at(problem->at, local.territory.utc_offset_minutes, &minutes);
-        kz_hour_format(minutes, hour);
-        kz_long_date_text(call->gateway->catalogues[call->language], day, date);
-        (void)json_object_set_new(json, "date", kz_json_date(day));
-        (void)json_object_set_new(json, "hour", json_string(hour));
-    }
-    if (problem->title != NULL) {
-        (void)snprintf(title, sizeof title, "%s", problem->title);
-    } else if (problem->reason != NULL) {
-        kz_catalogue_format(call->gateway->catalogues[call->language], "refusal", problem->reason,
-                            NULL, 0, title, sizeof title);
-        (void)json_object_set_new(json, "reason", json_string(problem->reason));
+    char *text = serialize(json);
+    if (status == 200) {
+        kz_reply_text(call, text, strlen(text));
     } else {
-        write_title(call, problem->title_key != NULL ? problem->title_key : problem->code, date,
-                    hour, title, sizeof title);
+        kz_reply_bytes(call, status, "application/json", text, strlen(text));
     }
-    (void)json_object_set_new(json, "title", json_string(title));
+    free(text);
 }
 
-void kz_reply_problem(struct kz_call *call, const struct kz_problem *problem)
+void kz_reply_stream(struct kz_call *call, const struct kz_stream_callbacks *callbacks)
 {
-    char headers[HEADERS_SIZE] = "Cache-Control: no-store\r\n";
-    char request[2 * KZ_ID_SIZE + 1];
-    unsigned status = problem->status != 0 ? problem->status : status_of(problem->code);
-    json_t *json = json_pack("{ss si}", "type", problem->code, "status", (int)status);
+    static const struct kz_http_response head = {
+        .status = 200,
+        .type = "text/event-stream",
+        .headers = "Cache-Control: no-store\r\nX-Accel-Buffering: no\r\n",
+    };
 
-    add_title(call, problem, json);
-    const char *detail = problem->detail != NULL ? problem->detail : detail_of(problem->code);
-    if (detail != NULL) (void)json_object_set_new(json, "detail", json_string(detail));
-    if (problem->request != NULL) {
-        kz_hex_write(problem->request, KZ_ID_SIZE, request);
-        (void)json_object_set_new(json, "request", json_string(request));
-    }
-    if (problem->current_version != NULL)
-        (void)json_object_set_new(json, "now", problem->current_version);
-    /* The Kezek-Index header gives the index of the mirror's last entry, and a client must never
-     * see it decrease. A request that reaches a handler has first waited for the mirror to reach
-     * the client's last index, so the header is safe. Any other request has not waited, so its
-     * response omits the header. */
-    if (call->run != NULL && status < 500) write_private_headers(call, headers);
-    size_t size = strlen(headers);
-    if (problem->allow != NULL)
-        (void)snprintf(headers + size, sizeof headers - size, "Allow: %s\r\n", problem->allow);
-    if (problem->retry_ms > 0 || status == 503 || status == 429) {
-        (void)snprintf(headers + size, sizeof headers - size, "Retry-After: %" PRIu32 "\r\n",
-                       problem->retry_ms / 1000 + 1);
-    }
-    reply_json(call, status, "application/problem+json", headers, json);
-}
-
-void kz_reply_error(struct kz_call *call, const char *code, const char *detail)
-{
-    const struct kz_problem problem = {.code = code, .detail = detail};
-    kz_reply_problem(call, &problem);
+    kz_exchange_stream(kz_call_end(call), &head, callbacks);
 }

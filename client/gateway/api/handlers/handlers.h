@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The handlers of the endpoints in openapi.json, grouped by source file. Each handler responds to
- * CALL, either immediately or from a later callback. */
+ * CALL, either immediately or from a later callback. The router has already applied what the route
+ * declares in routes.c. */
 #ifndef KZ_HANDLERS_HANDLERS_H
 #define KZ_HANDLERS_HANDLERS_H
 
-#include "client/gateway/api/call/call.h"
+#include "client/gateway/api/call/reply.h"
 
 /* Health checks and metrics (health_and_metrics.c). */
 void kz_get_livez(struct kz_call *call);
 void kz_get_readyz(struct kz_call *call);
 void kz_get_metrics(struct kz_call *call);
 
-/* Public reads (queries.c). kz_get_changes() is in
- * client/gateway/api/operations/application_details.c. */
+/* Public reads (queries.c). */
 void kz_get_openapi(struct kz_call *call);
 void kz_get_config(struct kz_call *call);
 void kz_get_sentences(struct kz_call *call);
@@ -51,6 +51,7 @@ void kz_post_trial(struct kz_call *call);
 /* Checkpoints, Merkle tiles and proofs (proofs.c). */
 void kz_get_checkpoint(struct kz_call *call);
 void kz_get_tile(struct kz_call *call);
+void kz_get_entry_bundle(struct kz_call *call);
 void kz_get_proof(struct kz_call *call);
 
 /* Witnessed checkpoints, consistency proofs and the state of the witnesses (witnesses.c). */
@@ -69,23 +70,10 @@ void kz_post_application(struct kz_call *call);
 /* Commands that change an application (family_commands.c). The handler for claiming a kindergarten
  * place is in place_claims.h. */
 void kz_post_find(struct kz_call *call);
+void kz_post_change(struct kz_call *call); /* For commands in which a family sets no field. */
 void kz_post_decline(struct kz_call *call);
-void kz_post_withdraw(struct kz_call *call);
-void kz_post_ready(struct kz_call *call);
-void kz_post_rest(struct kz_call *call);
 void kz_post_postpone(struct kz_call *call);
 void kz_post_wish(struct kz_call *call);
-void kz_post_reclassify(struct kz_call *call);
-void kz_post_correct(struct kz_call *call);
-void kz_post_reinstate(struct kz_call *call);
-void kz_post_secret(struct kz_call *call);
-void kz_post_twin(struct kz_call *call);
-void kz_post_extend(struct kz_call *call);
-void kz_post_revoke(struct kz_call *call);
-void kz_post_redate(struct kz_call *call);
-void kz_post_attend(struct kz_call *call);
-void kz_post_leave(struct kz_call *call);
-void kz_post_identify(struct kz_call *call);
 
 /* The clerks' work list (work_list.c). */
 void kz_get_work_list(struct kz_call *call);
@@ -95,7 +83,6 @@ void kz_get_territory_details(struct kz_call *call);
 void kz_get_kindergarten_details(struct kz_call *call);
 void kz_post_details(struct kz_call *call);
 void kz_get_calendar(struct kz_call *call);
-void kz_post_general_calendar(struct kz_call *call);
 void kz_post_calendar(struct kz_call *call);
 
 /* A department's kindergartens (kindergartens.c). */
@@ -131,13 +118,16 @@ void kz_get_own_invitations(struct kz_call *call);
 
 /* Endpoints for staff (staff.c). */
 void kz_get_staff(struct kz_call *call);
-void kz_get_actors(struct kz_call *call);
 void kz_post_actor(struct kz_call *call);
-void kz_post_policy(struct kz_call *call);
+void kz_post_setting(struct kz_call *call);
 void kz_get_own_kindergarten(struct kz_call *call);
+void kz_post_places(struct kz_call *call);
+
+/* The list of devices (actor_listing.c). */
+void kz_get_actors(struct kz_call *call);
+
+/* Requests that compare an identity number with applications (identity_numbers.c). */
 void kz_post_kindergarten_search(struct kz_call *call);
-void kz_post_vacancy(struct kz_call *call);
-void kz_post_retraction(struct kz_call *call);
 void kz_post_enrol(struct kz_call *call);
 void kz_post_search(struct kz_call *call);
 void kz_post_compare(struct kz_call *call);

@@ -9,7 +9,7 @@
 #ifndef KZ_API_ACTOR_LAST_ACTIVITY_H
 #define KZ_API_ACTOR_LAST_ACTIVITY_H
 
-#include "client/gateway/api/call/call.h"
+#include "client/gateway/api/call/reply.h"
 
 struct kz_actor_activity;
 

@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Builds the details and the position history of an application, and handles GET
- * /api/v1/applications/N/changes. */
+/* Builds the details and the position history of an application. */
 #include "client/gateway/api/operations/application_details.h"
 
 #include "client/gateway/api/call/authentication.h"
-#include "client/gateway/api/handlers/handlers.h"
-#include "client/gateway/api/handlers/public/proofs.h"
+#include "client/gateway/api/state/entry_times.h"
 #include "client/gateway/api/state/past_position_cache.h"
 #include "client/gateway/api/state/recent_entries.h"
 #include "client/gateway/views/applications/position_changes.h"
@@ -16,7 +14,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#define DEFAULT_DAYS 90
 /* How long a family is shown that it was passed over. It bounds the search of each request. */
 #define PASSED_OVER_MS (31 * INT64_C(86400000))
 
@@ -112,7 +109,7 @@ size_t kz_application_write(const struct kz_call *call, uint64_t number, bool wi
                                   view.now - PASSED_OVER_MS, &history.passed_over);
     }
     history.past = find_past_position(call->gateway, &application, local.date);
-    history.proven = kz_proofs_last_covered(call->gateway, &application, &history.proven_time);
+    history.proven = kz_entry_last_proved(call->gateway, &application, &history.proven_time);
     if (audience == KZ_ITS_CLERK && call->gateway->population != NULL)
         history.population = read_population_check(call->gateway, number);
     return kz_view_application(&view, &local, &application, &history, audience, out);
@@ -156,50 +153,6 @@ json_t *kz_application_changes(const struct kz_call *call, uint64_t number, int3
     return json_pack("{sI sI so sb so}", "application", (json_int_t)number, "index",
                      (json_int_t)kz_machine_applied(view.machine), "from", kz_json_date(from),
                      "more", (int)has_more, "days", list);
-}
-
-void kz_get_changes(struct kz_call *call)
-{
-    const struct kz_view view = kz_call_view(call);
-    struct kz_application_view application;
-    struct kz_local local;
-    char from[16] = "";
-    char causes[16] = "1";
-    int32_t date = 0;
-    int32_t days = DEFAULT_DAYS;
-
-    if (!kz_machine_application(view.machine, call->numbers[0], &application) ||
-        !kz_local_read(&view, application.queue.territory, &local)) {
-        kz_reply_error(call, "unknown_application", NULL);
-        return;
-    }
-    bool has_from = kz_http_request_field(call->request, "from", from, sizeof from);
-    bool has_causes = kz_http_request_field(call->request, "causes", causes, sizeof causes);
-    if (strcmp(call->request->query, "") != 0 && !has_from && !has_causes) {
-        kz_reply_error(call, "invalid",
-                       "the only supported query parameters are `from` and `causes`");
-        return;
-    }
-    if (strcmp(causes, "1") != 0 && strcmp(causes, "2") != 0) {
-        kz_reply_error(call, "invalid", "causes: must be 1 or 2");
-        return;
-    }
-    if (strcmp(from, "all") == 0) {
-        days = 0;
-    } else if (from[0] != '\0') {
-        if (!kz_date_parse(from, strlen(from), &date)) {
-            kz_reply_error(call, "invalid", "from: must be a date such as 2026-11-24, or `all`");
-            return;
-        }
-        days = date > local.date ? 1 : local.date - date + 1;
-    }
-    json_t *changes = kz_application_changes(call, call->numbers[0], days, causes[0] == '2');
-    /* A private response must not enter the cache from which anonymous requests are answered. */
-    if (is_family_or_clerk(call, &application)) {
-        kz_reply(call, 200, changes);
-    } else {
-        kz_reply_public(call, changes);
-    }
 }
 
 /* ---- Localized text ---- */

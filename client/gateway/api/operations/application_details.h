@@ -4,7 +4,7 @@
 #ifndef KZ_API_APPLICATION_DETAILS_H
 #define KZ_API_APPLICATION_DETAILS_H
 
-#include "client/gateway/api/call/call.h"
+#include "client/gateway/api/call/reply.h"
 
 /* Writes the application with the ID NUMBER to OUT as NUL-terminated JSON, in the schema
  * Application of openapi.json. If WITH_FAMILY is true, the JSON includes the private details in its

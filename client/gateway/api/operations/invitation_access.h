@@ -4,7 +4,7 @@
 #ifndef KZ_API_INVITATION_ACCESS_H
 #define KZ_API_INVITATION_ACCESS_H
 
-#include "client/gateway/api/call/call.h"
+#include "client/gateway/api/call/reply.h"
 #include "client/gateway/invitations/store.h"
 
 struct kz_invitations *kz_invitation_access_load(struct kz_call *call);

@@ -4,7 +4,7 @@
 #ifndef KZ_API_PLACE_AVAILABILITY_TIMES_H
 #define KZ_API_PLACE_AVAILABILITY_TIMES_H
 
-#include "client/gateway/api/call/call.h"
+#include "client/gateway/api/call/reply.h"
 
 /* Returns true if APPLICATION must wait until the next morning to claim a place at KINDERGARTEN.
  * Free places are published in the evening, but can be claimed only from the next morning. The

@@ -15,13 +15,15 @@
 #include <sys/queue.h>
 #include <sysexits.h>
 
-#define RUNNING_MAX 16
+#define RUNNING_MAX  16
+#define SUBJECTS_MAX 3
 
 struct population_check {
     STAILQ_ENTRY(population_check) link;
     struct kz_population *population;
     struct kz_population_question question;
     uint64_t deadline_ms;
+    uint64_t reserved_ms;
     kz_population_callback callback;
     void *data;
 };
@@ -91,7 +93,7 @@ struct limit_subject {
 
 /* Writes the subjects whose limits apply to CHECK, and returns their number. */
 static unsigned list_subjects(const struct population_check *check,
-                              struct limit_subject out[static 3])
+                              struct limit_subject out[static SUBJECTS_MAX])
 {
     const struct kz_population_question *question = &check->question;
 
@@ -103,32 +105,33 @@ static unsigned list_subjects(const struct population_check *check,
     return check->population->needs_parent ? 3 : 2;
 }
 
-static bool is_limited(const struct population_check *check)
+/* Refunds the first COUNT_MAX subjects of CHECK. */
+static void refund(const struct population_check *check, unsigned count_max)
 {
-    const struct kz_population *population = check->population;
-    struct limit_subject subjects[3];
+    struct limit_subject subjects[SUBJECTS_MAX];
     unsigned count = list_subjects(check, subjects);
 
-    for (unsigned i = 0; i < count; i++) {
-        if (kz_rate_limit_wait_ms(population->limits, subjects[i].limit, subjects[i].bytes,
-                                  subjects[i].size, uv_now(population->loop)) > 0)
-            return true;
-    }
-    return false;
+    for (unsigned i = 0; i < count && i < count_max; i++)
+        kz_rate_limit_refund(check->population->limits, subjects[i].limit, subjects[i].bytes,
+                             subjects[i].size, check->reserved_ms);
 }
 
-/* Calls UPDATE, which counts or refunds one use, for each subject of CHECK. */
-static void update_limits(const struct population_check *check,
-                          void (*update)(struct kz_rate_limit *limits, enum kz_limit limit,
-                                         const void *subject, size_t size, uint64_t now_ms))
+/* Counts CHECK for all its subjects. If one has reached its limit, counts none and returns false.
+ */
+static bool reserve(struct population_check *check)
 {
-    const struct kz_population *population = check->population;
-    struct limit_subject subjects[3];
+    struct limit_subject subjects[SUBJECTS_MAX];
     unsigned count = list_subjects(check, subjects);
 
-    for (unsigned i = 0; i < count; i++)
-        update(population->limits, subjects[i].limit, subjects[i].bytes, subjects[i].size,
-               uv_now(population->loop));
+    check->reserved_ms = uv_now(check->population->loop);
+    for (unsigned i = 0; i < count; i++) {
+        if (kz_rate_limit_take(check->population->limits, subjects[i].limit, subjects[i].bytes,
+                               subjects[i].size, 1, check->reserved_ms) == 0)
+            continue;
+        refund(check, i);
+        return false;
+    }
+    return true;
 }
 
 /* ---- Checks ---- */
@@ -163,7 +166,7 @@ static void on_program_ended(void *data, const struct kz_run_result *run)
     if (run->exit_code == EX_DATAERR) result = KZ_POPULATION_REFUSED;
     KZ_ASSERT(population->running_count > 0);
     population->running_count--;
-    if (result != KZ_POPULATION_REFUSED) update_limits(check, kz_rate_limit_refund);
+    if (result != KZ_POPULATION_REFUSED) refund(check, SUBJECTS_MAX);
     note_availability(population, result != KZ_POPULATION_FAILED, run->reason);
     finish(check, result);
     start_waiting(population);
@@ -178,7 +181,6 @@ static void run_program(struct population_check *check)
                   "parent_iin", population->needs_parent ? question->parent_iin : NULL);
 
     population->running_count++;
-    update_limits(check, kz_rate_limit_count);
     kz_runner_run(population->runner, input, check->deadline_ms - uv_now(population->loop),
                   on_program_ended, check);
     json_decref(input);
@@ -190,10 +192,11 @@ static void start_waiting(struct kz_population *population)
         struct population_check *check = STAILQ_FIRST(&population->waiting);
 
         STAILQ_REMOVE_HEAD(&population->waiting, link);
-        if (is_limited(check)) {
+        if (!reserve(check)) {
             finish(check, KZ_POPULATION_LIMITED);
         } else if (uv_now(population->loop) + population->timeout_ms / 4 >= check->deadline_ms) {
             /* With so little time left, the program would only keep a later check waiting. */
+            refund(check, SUBJECTS_MAX);
             finish(check, KZ_POPULATION_OVERLOADED);
         } else {
             run_program(check);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A direct-mapped cache of response bodies, keyed by language, path and query. */
+/* A direct-mapped cache of response bodies, keyed by language, format, path and query. */
 #include "client/gateway/api/state/response_cache.h"
 
 #include "statemachine/base/allocator.h"
@@ -15,7 +15,7 @@
 #define TARGET_SIZE 160
 
 struct slot {
-    char target[TARGET_SIZE]; /* The cache key: language, path and query. */
+    char target[TARGET_SIZE]; /* The cache key: language, format, path and query. */
     uint64_t made_ms;
     struct kz_cached cached;
 };
@@ -42,7 +42,8 @@ void kz_cache_destroy(struct kz_cache *cache)
 static bool write_target(const struct kz_http_request *request, enum kz_language language,
                          char out[static TARGET_SIZE])
 {
-    int size = snprintf(out, TARGET_SIZE, "%d %s?%s", (int)language, request->path, request->query);
+    int size = snprintf(out, TARGET_SIZE, "%d%d %s?%s", (int)language,
+                        (int)kz_http_request_accepts_csv(request), request->path, request->query);
     return size < TARGET_SIZE;
 }
 

@@ -4,7 +4,10 @@
 #ifndef KZ_API_RESPONSE_CACHE_H
 #define KZ_API_RESPONSE_CACHE_H
 
-#include "client/gateway/api/call/call.h"
+#include "client/gateway/base/language.h"
+#include "client/gateway/http/request.h"
+
+#include <stdint.h>
 
 /* The limit on the total size of the cached bodies, in bytes. */
 #define KZ_CACHE_SIZE_MAX ((size_t)64 << 20)

@@ -15,6 +15,7 @@ static void clear(void *record)
     struct kz_territory_watch *watch = record;
 
     free(watch->lists);
+    free(watch->event);
     free(watch->entries);
     *watch = (struct kz_territory_watch){.id = watch->id};
 }

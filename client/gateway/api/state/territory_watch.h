@@ -24,6 +24,9 @@ struct kz_territory_watch {
     char *lists;
     uint64_t lists_hash;
     int64_t lists_morning; /* The `next_morning` for which `lists` was built. */
+    /* The allocated data of the event `list`, or NULL, and the round whose streams share it. */
+    char *event;
+    uint64_t event_round_ms;
     /* The indexes of all entries since `entries_from` whose summary names the territory. */
     uint32_t *entries;
     uint32_t entry_count;

@@ -24,7 +24,7 @@ struct half {
 };
 
 struct pair {
-    struct kz_write *write;
+    struct kz_call *call;
     struct half decline;
     struct half wish;
     unsigned pending; /* The number of commands without an outcome. */
@@ -53,7 +53,7 @@ static void on_outcome(void *data, const struct kezek_outcome *outcome)
     if (outcome->record != NULL)
         half->outcome.record = memcpy(half->record, outcome->record, outcome->record_size);
     if (--pair->pending > 0) return;
-    kz_write_conclude(pair->write, merge(pair));
+    kz_write_conclude(pair->call, merge(pair));
     free(pair);
 }
 
@@ -66,55 +66,52 @@ static void fail(struct half *half, const struct kezek_error *error)
     on_outcome(half, &outcome);
 }
 
-/* Returns the pair of commands for WRITE. Only an enrolled application can be in a transfer, and
+/* Returns the pair of commands for CALL. Only an enrolled application can be in a transfer, and
  * any other one would lose its wishes although the `decline` is refused. In that case, sends an
  * error response and returns NULL. */
-static struct pair *begin_pair(struct kz_write *write, void (*done)(struct kz_write *write))
+static struct pair *begin_pair(struct kz_call *call, void (*done)(struct kz_call *call))
 {
-    const struct kz_call *call = write->call;
     struct kz_application_view application;
 
     if (kz_machine_application(kz_mirror_machine(call->gateway->mirror), call->numbers[0],
                                &application) &&
-        application.state != KZ_ENROLLED &&
-        !kz_write_is_in_ledger(call, write->request, NULL, NULL)) {
-        kz_write_reply_error(write, "wrong_state",
-                             "stop: is only for a child that attends a kindergarten");
+        application.state != KZ_ENROLLED && !kz_call_is_retry(call)) {
+        kz_reply_error(call, "wrong_state",
+                       "stop: is only for a child that attends a kindergarten");
         return NULL;
     }
     struct pair *pair = kz_allocator_system.allocate(NULL, sizeof *pair);
-    pair->write = write;
+    pair->call = call;
     pair->decline.pair = pair;
     pair->wish.pair = pair;
     pair->pending = 2;
-    write->done = done;
+    call->write.done = done;
     return pair;
 }
 
 static void submit_for_family(struct pair *pair)
 {
-    const struct kz_write *write = pair->write;
+    const struct kz_call *call = pair->call;
     struct kezek_error error;
-    struct kezek_command decline = {sizeof decline, .type = "decline",
-                                    .code = write->call->principal.code,
-                                    .application = write->call->numbers[0]};
+    struct kezek_command decline = {sizeof decline, .type = "decline", .code = call->principal.code,
+                                    .application = call->numbers[0]};
     struct kezek_command wish = decline;
 
     wish.type = "wish";
-    memcpy(decline.request, write->request, sizeof decline.request);
-    kz_claims_request_id(write->request, WISH_ORDINAL, wish.request);
-    bool is_started = kezek_client_submit(write->client, &decline, on_outcome, &pair->decline,
+    memcpy(decline.request, call->write.request, sizeof decline.request);
+    kz_claims_request_id(call->write.request, WISH_ORDINAL, wish.request);
+    bool is_started = kezek_client_submit(call->write.client, &decline, on_outcome, &pair->decline,
                                           &error) == KEZEK_OK;
     if (!is_started) fail(&pair->decline, &error);
     if (!is_started ||
-        kezek_client_submit(write->client, &wish, on_outcome, &pair->wish, &error) != KEZEK_OK)
+        kezek_client_submit(call->write.client, &wish, on_outcome, &pair->wish, &error) != KEZEK_OK)
         fail(&pair->wish, &error);
 }
 
 static void submit_signed(struct pair *pair, const struct kz_signed_command *decline,
                           const struct kz_signed_command *wish)
 {
-    struct kezek_client *client = pair->write->client;
+    struct kezek_client *client = pair->call->write.client;
     struct kezek_error error;
     bool is_started = kezek_client_submit_record(client, decline->record, decline->size, on_outcome,
                                                  &pair->decline, &error) == KEZEK_OK;
@@ -127,45 +124,41 @@ static void submit_signed(struct pair *pair, const struct kz_signed_command *dec
 
 /* Reads the member `stop` of a clerk's request. Returns false unless it is a validly signed `wish`
  * of five zeros with its own request id. */
-static bool read_stop(const struct kz_write *write, struct kz_signed_command *out_wish)
+static bool read_stop(const struct kz_call *call, struct kz_signed_command *out_wish)
 {
     static const uint32_t none[KZ_WISHES_MAX];
-    struct kz_call inner = *write->call;
+    const json_t *stop = json_object_get(call->body, "stop");
+    uint8_t key_hash[KZ_HASH_SIZE];
 
-    inner.body = json_object_get(inner.body, "stop");
-    return kz_signed_read(&inner, KZ_WISH, out_wish) == NULL &&
-           kz_signed_verify(&inner, out_wish) &&
+    return kz_signed_read(stop, KZ_WISH, call->numbers[0], out_wish) == NULL &&
+           kz_signed_verify(call->gateway, out_wish, key_hash) &&
            memcmp(out_wish->entry.wish.kindergartens, none, sizeof none) == 0 &&
            kz_has_request(out_wish->entry.request) &&
-           memcmp(out_wish->entry.request, write->request, KZ_ID_SIZE) != 0;
+           memcmp(out_wish->entry.request, call->write.request, KZ_ID_SIZE) != 0;
 }
 
-static void stop_for_clerk(struct kz_call *call, void (*done)(struct kz_write *write))
+static void stop_for_clerk(struct kz_call *call, void (*done)(struct kz_call *call))
 {
-    struct kz_signed_command decline;
     struct kz_signed_command wish;
-    struct kz_write *write = kz_signed_begin(call, KZ_DECLINE, &decline);
 
-    if (write == NULL) return;
-    if (!read_stop(write, &wish)) {
-        kz_write_reply_error(write, "invalid",
-                             "stop: must be a signed `wish` of five zeros for this application, "
-                             "with its own request id");
+    if (!read_stop(call, &wish)) {
+        kz_reply_error(call, "invalid",
+                       "stop: must be a signed `wish` of five zeros for this application, "
+                       "with its own request id");
         return;
     }
-    struct pair *pair = begin_pair(write, done);
-    if (pair != NULL) submit_signed(pair, &decline, &wish);
+    struct pair *pair = begin_pair(call, done);
+    if (pair != NULL) submit_signed(pair, call->command, &wish);
 }
 
-void kz_decline_and_stop(struct kz_call *call, void (*done)(struct kz_write *write))
+void kz_decline_and_stop(struct kz_call *call, void (*done)(struct kz_call *call))
 {
-    if (json_object_get(call->body, "record") != NULL) {
+    if (call->command != NULL) {
         stop_for_clerk(call, done);
     } else if (!json_is_true(json_object_get(call->body, "stop"))) {
         kz_reply_error(call, "invalid", "stop: must be true or false");
     } else {
-        struct kz_write *write = kz_signed_begin_for_family(call);
-        struct pair *pair = write == NULL ? NULL : begin_pair(write, done);
+        struct pair *pair = begin_pair(call, done);
         if (pair != NULL) submit_for_family(pair);
     }
 }

@@ -15,6 +15,6 @@
 
 /* Submits both commands for CALL, which comes from a family or has a clerk's two signed records. On
  * success, calls DONE, which must respond. On failure, sends an error response. */
-void kz_decline_and_stop(struct kz_call *call, void (*done)(struct kz_write *write));
+void kz_decline_and_stop(struct kz_call *call, void (*done)(struct kz_call *call));
 
 #endif

@@ -2,7 +2,6 @@
 /* Handlers for the commands that change an application. A family authenticates them with its secret
  * code, and staff send them as signed records. Claims of kindergarten places are handled in
  * place_claims.c. */
-#include "client/gateway/api/call/signed_commands.h"
 #include "client/gateway/api/handlers/family/decline_and_stop.h"
 #include "client/gateway/api/handlers/family/place_claims.h"
 #include "client/gateway/api/handlers/handlers.h"
@@ -48,45 +47,39 @@ void kz_post_find(struct kz_call *call)
 
 /* ---- Changing an application ---- */
 
-static void on_changed(struct kz_write *write)
+static void on_changed(struct kz_call *call)
 {
-    const struct kz_machine *machine = kz_mirror_machine(write->call->gateway->mirror);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     struct kz_application_view application;
 
-    if (!kz_machine_application(machine, write->call->numbers[0], &application)) {
-        kz_write_reply_error(write, "unknown_application", NULL);
+    if (!kz_machine_application(machine, call->numbers[0], &application)) {
+        kz_reply_error(call, "unknown_application", NULL);
         return;
     }
-    kz_write_reply(write, 200,
-                   json_pack("{sI ss sI sI}", "application", (json_int_t)application.number,
-                             "state", kz_enum_name(&kz_application_state_names, application.state),
-                             "position", (json_int_t)application.position, "index",
-                             (json_int_t)write->index));
+    kz_reply(call, 200,
+             json_pack("{sI ss sI sI}", "application", (json_int_t)application.number, "state",
+                       kz_enum_name(&kz_application_state_names, application.state), "position",
+                       (json_int_t)application.position, "index", (json_int_t)call->write.index));
 }
 
-/* Submits a command of TYPE for the application that the URL path names. If staff sent the request,
- * its body contains a complete signed command, and COMMAND is ignored. If a family sent it, COMMAND
- * is submitted. The caller must have set the fields of COMMAND that are specific to TYPE. */
-static void write_change(struct kz_call *call, enum kz_entry_type type,
-                         struct kezek_command *command)
+/* Submits the record that staff have signed or, for a family, COMMAND. The caller must have set the
+ * fields of COMMAND that are specific to the route's type of entry. */
+static void write_change(struct kz_call *call, struct kezek_command *command)
 {
+    if (call->command != NULL) {
+        kz_write_submit_signed(call, on_changed);
+        return;
+    }
     command->size = sizeof *command;
-    command->type = kz_enum_name(&kz_entry_type_names, type);
+    command->type = kz_enum_name(&kz_entry_type_names, call->route->body.entry_type);
     command->application = call->numbers[0];
     command->code = call->principal.code;
-    if (json_object_get(call->body, "record") != NULL) {
-        kz_signed_submit(call, type, on_changed);
-    } else {
-        struct kz_write *write = kz_signed_begin_for_family(call);
-        if (write != NULL) kz_write_submit(write, command, on_changed);
-    }
+    kz_write_submit(call, command, on_changed);
 }
 
-/* Submits a command of TYPE whose only field is the application number. */
-static void change(struct kz_call *call, enum kz_entry_type type)
+void kz_post_change(struct kz_call *call)
 {
-    struct kezek_command command = {.size = 0};
-    write_change(call, type, &command);
+    write_change(call, &(struct kezek_command){.size = 0});
 }
 
 void kz_post_decline(struct kz_call *call)
@@ -94,32 +87,17 @@ void kz_post_decline(struct kz_call *call)
     const json_t *stop = json_object_get(call->body, "stop");
 
     if (stop == NULL || json_is_false(stop)) {
-        change(call, KZ_DECLINE);
+        kz_post_change(call);
     } else {
         kz_decline_and_stop(call, on_changed);
     }
-}
-
-void kz_post_withdraw(struct kz_call *call)
-{
-    change(call, KZ_WITHDRAW);
-}
-
-void kz_post_ready(struct kz_call *call)
-{
-    change(call, KZ_READY);
-}
-
-void kz_post_rest(struct kz_call *call)
-{
-    change(call, KZ_REST);
 }
 
 void kz_post_postpone(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
     const char *until = json_string_value(json_object_get(call->body, "until"));
-    bool is_signed = json_object_get(call->body, "record") != NULL;
+    bool is_signed = call->command != NULL;
     struct kezek_command command = {.size = 0};
 
     if (!kz_view_has_attendance(&view)) {
@@ -127,7 +105,7 @@ void kz_post_postpone(struct kz_call *call)
                        "this command needs newer rules; all nodes must be upgraded first");
     } else if (is_signed || (until != NULL && kz_date_parse(until, strlen(until), &command.until) &&
                              command.until >= KZ_DATE_MIN && command.until <= KZ_DATE_MAX)) {
-        write_change(call, KZ_POSTPONE, &command);
+        write_change(call, &command);
     } else {
         kz_reply_problem(
             call, &(struct kz_problem){.code = "invalid",
@@ -140,7 +118,7 @@ void kz_post_wish(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
     uint32_t wishes[KZ_WISHES_MAX] = {0};
-    bool is_signed = json_object_get(call->body, "record") != NULL;
+    bool is_signed = call->command != NULL;
 
     if (!kz_view_has_wishes(&view)) {
         kz_reply_problem(
@@ -163,64 +141,5 @@ void kz_post_wish(struct kz_call *call)
         .fourth = wishes[3],
         .fifth = wishes[4],
     };
-    write_change(call, KZ_WISH, &command);
-}
-
-/* The following handlers are only for clerks and administrators, so each one requires a command
- * with a staff signature. */
-void kz_post_reclassify(struct kz_call *call)
-{
-    kz_signed_submit(call, KZ_RECLASSIFY, on_changed);
-}
-
-void kz_post_correct(struct kz_call *call)
-{
-    kz_signed_submit(call, KZ_CORRECT, on_changed);
-}
-
-void kz_post_reinstate(struct kz_call *call)
-{
-    kz_signed_submit(call, KZ_REINSTATE, on_changed);
-}
-
-void kz_post_secret(struct kz_call *call)
-{
-    kz_signed_submit(call, KZ_SECRET, on_changed);
-}
-
-void kz_post_twin(struct kz_call *call)
-{
-    kz_signed_submit(call, KZ_TWIN, on_changed);
-}
-
-void kz_post_extend(struct kz_call *call)
-{
-    kz_signed_submit(call, KZ_EXTEND, on_changed);
-}
-
-void kz_post_revoke(struct kz_call *call)
-{
-    kz_signed_submit(call, KZ_REVOKE, on_changed);
-}
-
-void kz_post_attend(struct kz_call *call)
-{
-    kz_signed_submit(call, KZ_ATTEND, on_changed);
-}
-
-/* The kindergarten that the child attends may send this command too. */
-void kz_post_leave(struct kz_call *call)
-{
-    kz_signed_submit(call, KZ_LEAVE, on_changed);
-}
-
-/* Only an administrator may send the next two commands. */
-void kz_post_identify(struct kz_call *call)
-{
-    kz_signed_submit(call, KZ_IDENTIFY, on_changed);
-}
-
-void kz_post_redate(struct kz_call *call)
-{
-    kz_signed_submit(call, KZ_REDATE, on_changed);
+    write_change(call, &command);
 }

@@ -7,12 +7,11 @@
  */
 #include "client/gateway/api/handlers/family/place_claims.h"
 
-#include "client/gateway/api/call/signed_commands.h"
+#include "client/gateway/api/call/budget.h"
 #include "client/gateway/api/operations/place_availability_times.h"
 #include "client/gateway/api/operations/submit.h"
 #include "client/gateway/api/state/delayed_claims.h"
 #include "client/gateway/api/state/read_your_writes.h"
-#include "client/gateway/base/rate_limit.h"
 #include "log/merkle/sha256.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
@@ -31,7 +30,7 @@
 
 struct claim {
     struct kz_delayed_claim delayed; /* It is first, so that a pointer to it is one to the claim. */
-    struct kz_write *write;
+    struct kz_call *call;
     uint64_t application;
     unsigned count;
     unsigned wish_index; /* The index in `wishes` of the kindergarten that is being tried. */
@@ -73,26 +72,26 @@ static bool is_in_flight(const struct kz_claims *claims, uint64_t application)
     return false;
 }
 
-static struct claim *add(struct kz_claims *claims, struct kz_write *write, uint64_t application)
+static struct claim *add(struct kz_claims *claims, struct kz_call *call, uint64_t application)
 {
     struct claim *claim = kz_allocator_system.allocate(NULL, sizeof *claim);
 
     KZ_ASSERT(application < KZ_NO_SLOT);
-    claim->write = write;
+    claim->call = call;
     claim->application = application;
     kz_index_add(&claims->in_flight, hash_of(application), (uint32_t)application);
     return claim;
 }
 
-/* Frees CLAIM. Returns its struct kz_write, with which the caller must send the HTTP response. */
-static struct kz_write *finish(struct claim *claim)
+/* Frees CLAIM. Returns its call, which still needs a response. */
+static struct kz_call *finish(struct claim *claim)
 {
-    struct kz_claims *claims = claim->write->call->gateway->claims;
-    struct kz_write *write = claim->write;
+    struct kz_claims *claims = claim->call->gateway->claims;
+    struct kz_call *call = claim->call;
 
     kz_index_remove(&claims->in_flight, hash_of(claim->application), (uint32_t)claim->application);
     free(claim);
-    return write;
+    return call;
 }
 
 /* ---- Responses ---- */
@@ -101,15 +100,15 @@ static struct kz_write *finish(struct claim *claim)
  * index of the resulting ledger entry. */
 static void succeed(struct claim *claim, unsigned at, uint64_t index)
 {
-    const struct kz_machine *machine = kz_mirror_machine(claim->write->call->gateway->mirror);
+    const struct kz_machine *machine = kz_mirror_machine(claim->call->gateway->mirror);
     struct kz_application_view application = {.number = 0};
     uint32_t kindergarten = claim->wishes[at];
 
     (void)kz_machine_application(machine, claim->application, &application);
     bool is_still_referred = application.state == KZ_REFERRED && application.referral == index;
     if (is_still_referred && application.kindergarten != kindergarten) {
-        kz_write_reply_error(finish(claim), "conflict",
-                             "Idempotency-Key: already used with different kindergartens");
+        kz_reply_error(finish(claim), "conflict",
+                       "Idempotency-Key: already used with different kindergartens");
         return;
     }
     json_t *response = json_pack(
@@ -117,7 +116,7 @@ static void succeed(struct claim *claim, unsigned at, uint64_t index)
         kz_enum_name(&kz_application_state_names, application.state), "kindergarten",
         (json_int_t)kindergarten, "wish", (json_int_t)at + 1, "referral", (json_int_t)index,
         "last_day", kz_json_date(is_still_referred ? application.last_day : 0));
-    kz_write_reply(finish(claim), 200, response);
+    kz_reply(finish(claim), 200, response);
 }
 
 /* Looks for a successful entry from an earlier attempt of the same claim. If there is one, sends
@@ -127,7 +126,7 @@ static bool reply_if_succeeded_before(struct claim *claim)
     for (unsigned i = 0; i < claim->count; i++) {
         enum kz_result result;
         uint64_t index;
-        if (kz_write_is_in_ledger(claim->write->call, claim->requests[i], &index, &result) &&
+        if (kz_call_find_request(claim->call, claim->requests[i], &index, &result) &&
             result == KZ_RESULT_OK) {
             succeed(claim, i, index);
             return true;
@@ -138,15 +137,13 @@ static bool reply_if_succeeded_before(struct claim *claim)
 
 static void fail(struct claim *claim, const char *code)
 {
-    struct kz_call *call = claim->write->call;
+    struct kz_call *call = claim->call;
     const struct kz_view view = kz_call_view(call);
-    struct kz_gateway *gateway = call->gateway;
     struct kz_problem problem = {.code = code};
 
-    kz_rate_limit_count(gateway->limits, KZ_LIMIT_CLAIMS, &claim->application,
-                        sizeof claim->application, uv_now(gateway->loop));
+    kz_budget_spend(call, KZ_LIMIT_CLAIMS);
     kz_availability_add_time(&view, claim->application, claim->refused_by, &problem);
-    kz_write_reply_problem(finish(claim), &problem);
+    kz_reply_problem(finish(claim), &problem);
 }
 
 /* ---- Trying the kindergartens in order of preference ---- */
@@ -191,8 +188,8 @@ static void refuse_wish(struct claim *claim, const char *code)
  * cluster in time, so that the gateway cannot report the outcome of CLAIM. */
 static void reply_outcome_unknown(struct claim *claim)
 {
-    kz_write_reply_error(finish(claim), "unknown",
-                         "the cluster stored the entry, but the gateway has not received it yet");
+    kz_reply_error(finish(claim), "unknown",
+                   "the cluster stored the entry, but the gateway has not received it yet");
 }
 
 static void on_claim_applied(void *data, bool is_applied)
@@ -200,7 +197,7 @@ static void on_claim_applied(void *data, bool is_applied)
     struct claim *claim = data;
 
     if (is_applied) {
-        succeed(claim, claim->wish_index, claim->write->index);
+        succeed(claim, claim->wish_index, claim->call->write.index);
     } else {
         reply_outcome_unknown(claim);
     }
@@ -223,10 +220,10 @@ static void on_refusal_applied(void *data, bool is_applied)
 static void on_outcome(void *data, const struct kezek_outcome *outcome)
 {
     struct claim *claim = data;
-    struct kz_gateway *gateway = claim->write->call->gateway;
+    struct kz_gateway *gateway = claim->call->gateway;
 
     if (outcome->code == KEZEK_OK) {
-        claim->write->index = outcome->index;
+        claim->call->write.index = outcome->index;
         kz_await_written(gateway, outcome, on_claim_applied, claim);
     } else if (outcome->code != KEZEK_REFUSED || outcome->result == NULL) {
         kz_write_reply_outcome(finish(claim), outcome);
@@ -239,7 +236,7 @@ static void on_outcome(void *data, const struct kezek_outcome *outcome)
 
 static void try_wish(struct claim *claim)
 {
-    struct kz_call *call = claim->write->call;
+    struct kz_call *call = claim->call;
     struct kezek_client *client = kezek_uv_client(call->gateway->kezek);
     const struct kz_view view = kz_call_view(call);
     struct kezek_error error;
@@ -298,7 +295,7 @@ static void on_timer(uv_timer_t *timer)
  * between the opening and the next tick. */
 static void begin(struct claim *claim)
 {
-    struct kz_gateway *gateway = claim->write->call->gateway;
+    struct kz_gateway *gateway = claim->call->gateway;
     struct kz_claims *claims = gateway->claims;
     struct kz_application_view application = {.number = 0};
 
@@ -346,19 +343,18 @@ void kz_claims_request_id(const uint8_t key[static KZ_ID_SIZE], unsigned wish,
     memcpy(out_request, wish == 1 ? key : hash, KZ_ID_SIZE);
 }
 
-static void on_signed(struct kz_write *write)
+static void on_signed(struct kz_call *call)
 {
-    struct kz_call *call = write->call;
     const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     struct kz_application_view application = {.number = 0};
 
     (void)kz_machine_application(machine, call->numbers[0], &application);
-    kz_write_reply(write, 200,
-                   json_pack("{sI ss sI si sI so}", "application", (json_int_t)application.number,
-                             "state", kz_enum_name(&kz_application_state_names, application.state),
-                             "kindergarten", (json_int_t)application.kindergarten, "wish", 1,
-                             "referral", (json_int_t)write->index, "last_day",
-                             kz_json_date(application.last_day)));
+    kz_reply(call, 200,
+             json_pack("{sI ss sI si sI so}", "application", (json_int_t)application.number,
+                       "state", kz_enum_name(&kz_application_state_names, application.state),
+                       "kindergarten", (json_int_t)application.kindergarten, "wish", 1, "referral",
+                       (json_int_t)call->write.index, "last_day",
+                       kz_json_date(application.last_day)));
 }
 
 void kz_post_claim(struct kz_call *call)
@@ -367,13 +363,8 @@ void kz_post_claim(struct kz_call *call)
     uint64_t application = call->numbers[0];
     uint32_t wishes[KZ_WISHES_MAX];
 
-    if (json_object_get(call->body, "record") != NULL) {
-        kz_signed_submit(call, KZ_CLAIM, on_signed);
-        return;
-    }
-    if (!call->principal.is_family) {
-        kz_reply_error(call, "unauthorized",
-                       "Authorization: Receipt followed by the family code is required");
+    if (call->command != NULL) {
+        kz_write_submit_signed(call, on_signed);
         return;
     }
     int count = kz_claims_read_wishes(call->body, wishes);
@@ -382,24 +373,15 @@ void kz_post_claim(struct kz_call *call)
                        "kindergartens: must be an array of 1 to 5 distinct numbers");
         return;
     }
-    struct kz_write *write = kz_write_begin(call);
-    if (write == NULL) return;
-    struct kz_problem problem = {
-        .code = "too_many",
-        .detail =
-            "the limit is one claim at a time and 20 refused claims per minute for an application",
-        .retry_ms = kz_rate_limit_wait_ms(gateway->limits, KZ_LIMIT_CLAIMS, &application,
-                                          sizeof application, uv_now(gateway->loop)),
-    };
-    if (problem.retry_ms > 0 || is_in_flight(gateway->claims, application)) {
-        kz_write_reply_problem(write, &problem);
+    if (is_in_flight(gateway->claims, application)) {
+        kz_reply_error(call, "too_many", "the limit is one claim at a time for an application");
         return;
     }
-    struct claim *claim = add(gateway->claims, write, application);
+    struct claim *claim = add(gateway->claims, call, application);
     claim->count = (unsigned)count;
     memcpy(claim->wishes, wishes, claim->count * sizeof *wishes);
     for (unsigned i = 0; i < claim->count; i++)
-        kz_claims_request_id(write->request, i + 1, claim->requests[i]);
+        kz_claims_request_id(call->write.request, i + 1, claim->requests[i]);
     if (!reply_if_succeeded_before(claim)) begin(claim);
 }
 

@@ -16,7 +16,7 @@
 #ifndef KZ_HANDLERS_PLACE_CLAIMS_H
 #define KZ_HANDLERS_PLACE_CLAIMS_H
 
-#include "client/gateway/api/call/call.h"
+#include "client/gateway/api/call/reply.h"
 
 struct kz_claims;
 

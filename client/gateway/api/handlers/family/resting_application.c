@@ -40,74 +40,71 @@ static bool is_calling_near(const struct kz_call *call,
     return is_published && kz_availability_is_opening_due(&view, application->territory);
 }
 
-static void reply_unknown(struct kz_write *write)
+static void reply_unknown(struct kz_call *call)
 {
-    kz_write_reply_error(write, "unknown",
-                         "the application exists, but may not rest yet; repeat the request");
+    kz_reply_error(call, "unknown",
+                   "the application exists, but may not rest yet; repeat the request");
 }
 
 static void on_rest_applied(void *data, bool is_applied)
 {
-    struct kz_write *write = data;
+    struct kz_call *call = data;
 
     if (is_applied) {
-        write->after_rest(write);
+        call->write.after_rest(call);
     } else {
-        reply_unknown(write);
+        reply_unknown(call);
     }
 }
 
 static void on_rest_outcome(void *data, const struct kezek_outcome *outcome)
 {
-    struct kz_write *write = data;
+    struct kz_call *call = data;
 
     if (outcome->code == KEZEK_OK) {
-        kz_await_written(write->call->gateway, outcome, on_rest_applied, write);
+        kz_await_written(call->gateway, outcome, on_rest_applied, call);
     } else if (outcome->code == KEZEK_REFUSED) {
-        write->after_rest(write); /* A retry would be refused too, and delay the `attend`. */
+        call->write.after_rest(call); /* A retry would be refused too, and delay the `attend`. */
     } else {
-        reply_unknown(write);
+        reply_unknown(call);
     }
 }
 
-static void on_application(struct kz_write *write)
+static void on_application(struct kz_call *call)
 {
     struct kz_application_view application;
-    struct kezek_command rest = {sizeof rest, .type = "rest", .code = code_of(write->call),
-                                 .application = write->index};
+    struct kezek_command rest = {sizeof rest, .type = "rest", .code = code_of(call),
+                                 .application = call->write.index};
 
-    if (!kz_machine_application(kz_mirror_machine(write->call->gateway->mirror), write->index,
+    if (!kz_machine_application(kz_mirror_machine(call->gateway->mirror), call->write.index,
                                 &application) ||
         (application.state != KZ_WAITING && application.state != KZ_CALLED)) {
-        write->after_rest(write);
+        call->write.after_rest(call);
         return;
     }
-    kz_claims_request_id(write->request, REST_ORDINAL, rest.request);
-    if (kezek_client_submit(write->client, &rest, on_rest_outcome, write, NULL) != KEZEK_OK)
-        reply_unknown(write);
+    kz_claims_request_id(call->write.request, REST_ORDINAL, rest.request);
+    if (kezek_client_submit(call->write.client, &rest, on_rest_outcome, call, NULL) != KEZEK_OK)
+        reply_unknown(call);
 }
 
-void kz_resting_application_submit(struct kz_write *write, const struct kz_signed_command *command,
-                                   void (*done)(struct kz_write *write))
+void kz_resting_application_submit(struct kz_call *call, void (*done)(struct kz_call *call))
 {
     static const struct kz_problem calling = {
         .code = "busy",
         .detail = "children of this queue are about to be called; retry in a few seconds",
         .retry_ms = RETRY_MS,
     };
-    const struct kz_call *call = write->call;
-    const struct kz_application_fields *application = &command->entry.application;
+    const struct kz_application_fields *application = &call->command->entry.application;
     uint8_t hash[KZ_HASH_SIZE];
 
     if (code_of(call) == NULL || kezek_hash_code(code_of(call), hash, NULL) != KEZEK_OK ||
         memcmp(hash, application->secret_hash, sizeof hash) != 0) {
-        kz_write_reply_error(write, "invalid",
-                             "rest_with_code: must be the family code whose hash the record has");
-    } else if (!kz_write_is_in_ledger(call, write->request, NULL, NULL) &&
-               is_calling_near(call, application)) {
-        kz_write_reply_problem(write, &calling);
+        kz_reply_error(call, "invalid",
+                       "rest_with_code: must be the family code whose hash the record has");
+    } else if (!kz_call_is_retry(call) && is_calling_near(call, application)) {
+        kz_reply_problem(call, &calling);
     } else {
-        write->after_rest = done;
-        kz_write_submit_record(write, command->record, command->size, on_application);
+        call->write.after_rest = done;
+        kz_write_submit_signed(call, on_application);
     }
 }

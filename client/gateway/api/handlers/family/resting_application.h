@@ -8,12 +8,11 @@
 #ifndef KZ_HANDLERS_RESTING_APPLICATION_H
 #define KZ_HANDLERS_RESTING_APPLICATION_H
 
-#include "client/gateway/api/call/signed_commands.h"
+#include "client/gateway/api/operations/submit.h"
 
-/* Submits COMMAND, a signed `application` whose request has the member `rest_with_code`. Calls DONE
+/* Submits the signed `application` of CALL, whose body has the member `rest_with_code`. Calls DONE
  * when the application exists and no longer waits, or if the gateway's key may not make it rest.
  * DONE must respond. On failure, sends an error response and does not call DONE. */
-void kz_resting_application_submit(struct kz_write *write, const struct kz_signed_command *command,
-                                   void (*done)(struct kz_write *write));
+void kz_resting_application_submit(struct kz_call *call, void (*done)(struct kz_call *call));
 
 #endif

@@ -2,6 +2,7 @@
 /* Handlers for families' notification addresses, names and telephone numbers. Each request is
  * forwarded to the notifier, which stores that data and authorizes the request itself (see
  * client/notifier/requests/handler.h). The gateway keeps none of it. */
+#include "client/gateway/api/call/budget.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/base/jws.h"
 #include "client/gateway/ipc/client.h"
@@ -45,6 +46,7 @@ static void relay(struct kz_call *call, json_t *response)
     if (response == NULL) {
         kz_reply_error(call, "busy", "the notifier does not respond");
     } else if (problem.code == NULL) {
+        kz_budget_spend(call, KZ_LIMIT_CONTACT_CHANGES);
         kz_reply(call, 200, response);
     } else {
         /* All limits of the notifier are daily. */
@@ -130,34 +132,6 @@ static void forward(struct kz_call *call, const char *action)
     kz_ipc_client_send(gateway->notifier, line, on_response, forwarded);
 }
 
-static void forward_for_family(struct kz_call *call, const char *action)
-{
-    if (call->principal.is_family) {
-        forward(call, action);
-    } else {
-        kz_reply_error(call, "unauthorized",
-                       "Authorization: Receipt followed by the family code is required");
-    }
-}
-
-static void forward_for_staff(struct kz_call *call, const char *action)
-{
-    if (call->principal.is_staff) {
-        forward(call, action);
-    } else {
-        kz_reply_error(call, "unauthorized", "Authorization: Staff followed by a JWS is required");
-    }
-}
-
-static void forward_for_either(struct kz_call *call, const char *action)
-{
-    if (call->principal.is_staff) {
-        forward(call, action);
-    } else {
-        forward_for_family(call, action);
-    }
-}
-
 /* ---- Notification addresses ---- */
 
 /* Responds with whether this gateway has a notifier. Unlike `config`, this path is one that a proxy
@@ -169,17 +143,17 @@ void kz_get_addresses_offered(struct kz_call *call)
 
 void kz_get_addresses(struct kz_call *call)
 {
-    forward_for_family(call, "list");
+    forward(call, "list");
 }
 
 void kz_post_address(struct kz_call *call)
 {
-    forward_for_family(call, "add");
+    forward(call, "add");
 }
 
 void kz_post_address_erase(struct kz_call *call)
 {
-    forward_for_family(call, "erase");
+    forward(call, "erase");
 }
 
 /* The next three requests need no family code, because they have a subscription's secret token. */
@@ -206,42 +180,42 @@ void kz_post_address_unsubscribe(struct kz_call *call)
 
 void kz_get_address_status(struct kz_call *call)
 {
-    forward_for_staff(call, "status");
+    forward(call, "status");
 }
 
 void kz_get_unreached(struct kz_call *call)
 {
-    forward_for_staff(call, "unreached");
+    forward(call, "unreached");
 }
 
 void kz_post_remind(struct kz_call *call)
 {
-    forward_for_staff(call, "remind");
+    forward(call, "remind");
 }
 
 /* ---- Names and telephone numbers ---- */
 
 void kz_post_contact(struct kz_call *call)
 {
-    forward_for_either(call, "contact");
+    forward(call, "contact");
 }
 
 void kz_post_contact_erase(struct kz_call *call)
 {
-    forward_for_either(call, "erase_contact");
+    forward(call, "erase_contact");
 }
 
 void kz_post_contact_import(struct kz_call *call)
 {
-    forward_for_staff(call, "import");
+    forward(call, "import");
 }
 
 void kz_post_look(struct kz_call *call)
 {
-    forward_for_staff(call, "look");
+    forward(call, "look");
 }
 
 void kz_get_looks(struct kz_call *call)
 {
-    forward_for_staff(call, "looks");
+    forward(call, "looks");
 }

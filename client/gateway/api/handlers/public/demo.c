@@ -17,13 +17,13 @@
 
 /* ---- Devices ---- */
 
-static void on_actor_added(struct kz_write *write)
+static void on_actor_added(struct kz_call *call)
 {
-    const struct kz_machine *machine = kz_mirror_machine(write->call->gateway->mirror);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     struct kz_actor_fields actor;
-    bool is_found = kz_machine_actor(machine, write->new_actor, &actor);
+    bool is_found = kz_machine_actor(machine, call->write.new_actor, &actor);
 
-    kz_write_reply(write, 201, is_found ? kz_view_actor(&actor) : NULL);
+    kz_reply(call, 201, is_found ? kz_view_actor(&actor) : NULL);
 }
 
 /* Fills COMMAND from BODY. Returns NULL on success, or an error message. */
@@ -95,10 +95,9 @@ void kz_post_demo_staff(struct kz_call *call)
     } else if (find_same(gateway, &command, &actor)) {
         kz_reply(call, 201, kz_view_actor(&actor));
     } else {
-        struct kz_write *write =
-            kz_write_begin_random(call, kezek_uv_client(gateway->administrator));
-        command.number = write->new_actor = next_number(gateway);
-        kz_write_submit(write, &command, on_actor_added);
+        call->write.client = kezek_uv_client(gateway->administrator);
+        command.number = call->write.new_actor = next_number(gateway);
+        kz_write_submit(call, &command, on_actor_added);
     }
 }
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Handles GET /api/v1/events. A listener is a client with an open event stream. On each tick, a
- * timer sends every listener the new entries and any state that has changed. */
+/* Handles GET /api/v1/events. A listener is a client with an open event stream. A timer finds the
+ * listeners that have something due. Each gets it in its turn of the server's fair queue. */
 #include "client/gateway/api/handlers/public/events.h"
 
-#include "client/common/process/logger.h"
+#include "client/gateway/api/handlers/public/entry_events.h"
 #include "client/gateway/api/operations/application_details.h"
 #include "client/gateway/api/state/territory_watch.h"
 #include "statemachine/base/allocator.h"
@@ -18,15 +18,11 @@
 /* The interval for sending changed lists of free places and changed application states. */
 #define STATE_MS 1000
 
-/* Under heavy load, changes in free places and applications are sent only at this interval. */
-#define BUSY_STATE_MS 5000
-/* The load counts as heavy above this many milliseconds of CPU time per second. */
-#define BUSY_MS       300
-#define KEEP_ALIVE_MS 15000 /* The idle time before a keep-alive event. */
-/* The number of ledger entries in a batch. Each listener gets one batch in each tick. */
+/* That interval for a listener that had to wait for its turn. */
+#define DELAYED_STATE_MS 5000
+#define KEEP_ALIVE_MS    15000 /* The idle time before a keep-alive event. */
+/* The number of ledger entries in a batch. Each listener gets one batch in each turn. */
 #define BATCH_MAX 128
-/* The number of further batches in each tick, which the listeners that are behind share equally. */
-#define CATCH_UP_BATCHES 64
 
 static const char alive[] = "event: alive\ndata:\n\n";
 
@@ -49,6 +45,7 @@ struct listener {
     struct kz_territory_watch *application_watch;
     uint64_t known_version; /* The version of `application_watch` at which `known` was current. */
     uint64_t sent_ms;
+    uint64_t states_due_ms; /* Its states are checked in the first round from this time on. */
     enum kz_language language;
     struct listener *next;
     struct listener *previous;
@@ -61,7 +58,7 @@ struct kz_events {
     uint32_t count;
     /* Whether the mirror had diverged from the cluster's ledger at the last tick. */
     bool has_diverged;
-    /* The time of the last check for changes in free places and application states. */
+    /* The time of the last round of checks for changes in free places and application states. */
     uint64_t states_ms;
     struct kz_territory_watches watches;
     uint64_t update_count;
@@ -122,63 +119,6 @@ static bool send_event(struct listener *listener, const char *name, const char *
 
 /* ---- Entries ---- */
 
-/* Returns true if the public must not learn which application the entry SUMMARY concerns. These are
- * a `transfer`, and every command with which an enrolled application can begin, confirm, extend or
- * end one. Close together, such entries would show who exchanges with whom. A refused command has
- * no step that says in which state the application was, so it is always private. */
-static bool is_private(const struct kz_mirror *mirror, const struct kz_entry_summary *summary)
-{
-    switch (summary->type) {
-    case KZ_TRANSFER:
-    case KZ_LEAVE: return true;
-    case KZ_WISH:
-    case KZ_ENROL:
-    case KZ_EXTEND:
-    case KZ_DECLINE:
-    case KZ_REVOKE: break;
-    default: return false;
-    }
-    if (summary->application == 0) return false;
-    const struct kz_change_index *changes = kz_mirror_changes(mirror);
-    const struct kz_step *step =
-        kz_change_index_step(changes, summary->index, summary->application);
-    return step == NULL || step->state_before == KZ_ENROLLED;
-}
-
-/* Formats the event for an entry into OUT, and returns its length. */
-static size_t write_entry(const struct kz_machine *machine, const struct kz_entry_summary *summary,
-                          char *out, size_t capacity)
-{
-    struct kz_territory_fields territory;
-    struct kz_policy_fields policy;
-    char time[KZ_INSTANT_SIZE];
-    char queue_json[120] = "";
-    char application_json[40] = "";
-    const struct kz_queue_id *queue = &summary->queue;
-    bool is_local = queue->territory != 0 &&
-                    kz_machine_territory(machine, queue->territory, &territory, &policy);
-
-    if (queue->birth_year != 0) {
-        (void)snprintf(queue_json, sizeof queue_json,
-                       ",\"territory\":%" PRIu32 ",\"birth_year\":%u,\"kind\":\"%s\"",
-                       queue->territory, queue->birth_year,
-                       kz_enum_name(&kz_kind_names, queue->kind));
-    } else if (queue->territory != 0) {
-        (void)snprintf(queue_json, sizeof queue_json, ",\"territory\":%" PRIu32, queue->territory);
-    }
-    if (summary->application != 0)
-        (void)snprintf(application_json, sizeof application_json, ",\"application\":%" PRIu64,
-                       summary->application);
-    return (size_t)snprintf(
-        out, capacity,
-        "event: entry\nid: %" PRIu64 "\ndata: {\"index\":%" PRIu64
-        ",\"type\":\"%s\",\"time\":\"%s\",\"result\":\"%s\"%s%s}\n\n",
-        summary->index, summary->index, kz_enum_name(&kz_entry_type_names, summary->type),
-        kz_instant_write(summary->time, is_local ? territory.utc_offset_minutes : 0, time),
-        summary->result == KZ_RESULT_NONE ? "ok" : kz_enum_name(&kz_result_names, summary->result),
-        queue_json, application_json);
-}
-
 /* Reads the next entries that the listener may want into OUT, moves its `next_index` past them, and
  * returns their count. It skips the entries that its watch knows to be of other territories. */
 static uint32_t read_entries(struct listener *listener,
@@ -206,21 +146,15 @@ static uint32_t read_entries(struct listener *listener,
 static bool send_batch(struct listener *listener)
 {
     struct kz_mirror *mirror = listener->events->gateway->mirror;
-    const struct kz_view view = {.machine = kz_mirror_machine(mirror)};
     struct kz_entry_summary summary[BATCH_MAX];
-    char text[BATCH_MAX * 400];
+    char text[BATCH_MAX * KZ_ENTRY_EVENT_SIZE];
     size_t size = 0;
     uint32_t count = read_entries(listener, summary);
 
     for (uint32_t i = 0; i < count; i++) {
         bool is_wanted =
             listener->territory == 0 || summary[i].queue.territory == listener->territory;
-        if (!is_wanted) continue;
-        if (kz_view_has_attendance(&view) && is_private(mirror, &summary[i])) {
-            summary[i].application = 0;
-            summary[i].queue.birth_year = 0;
-        }
-        size += write_entry(view.machine, &summary[i], text + size, sizeof text - size);
+        if (is_wanted) size += kz_entry_event_write(mirror, summary[i], text + size);
     }
     if (size == 0) return true;
     listener->sent_ms = uv_now(listener->events->gateway->loop);
@@ -231,33 +165,6 @@ static bool is_behind(const struct listener *listener)
 {
     return listener->next_index > 0 &&
            listener->next_index <= kz_mirror_applied(listener->events->gateway->mirror);
-}
-
-/* Sends up to BATCH_COUNT batches. It stops when the connection is congested, because a client with
- * too many queued bytes is disconnected. */
-static void catch_up(struct listener *listener, uint32_t batch_count)
-{
-    for (uint32_t i = 0; i < batch_count; i++) {
-        uint64_t first = listener->next_index;
-        if (!is_behind(listener) || !kz_exchange_is_drained(listener->exchange)) return;
-        if (!send_batch(listener) || listener->next_index == first) return;
-    }
-}
-
-static void send_entries(struct kz_events *events)
-{
-    uint32_t behind_count = 0;
-    struct listener *next;
-
-    for (struct listener *listener = events->listeners; listener != NULL; listener = next) {
-        next = listener->next;
-        if (is_behind(listener) && send_batch(listener)) behind_count += is_behind(listener);
-    }
-    if (behind_count == 0) return;
-    for (struct listener *listener = events->listeners; listener != NULL; listener = next) {
-        next = listener->next;
-        catch_up(listener, CATCH_UP_BATCHES / behind_count);
-    }
 }
 
 /* ---- Events about free places and queue positions ---- */
@@ -280,18 +187,26 @@ static char *write_bulletins(const struct kz_territory_watch *watch, const struc
     return text;
 }
 
-static bool send_list(struct listener *listener, const struct kz_view *view)
+/* Entries arrive between the turns of a round, but its listeners still share one text. */
+static bool send_list(struct listener *listener)
 {
+    struct kz_events *events = listener->events;
     struct kz_territory_watch *watch = listener->watch;
 
     if (watch == NULL) return true;
-    listener->events->update_count += kz_watch_update_lists(watch, view);
-    if (watch->lists_hash == listener->list_hash) return true;
+    if (watch->event_round_ms != events->states_ms) {
+        free(watch->event);
+        watch->event = NULL;
+        watch->event_round_ms = events->states_ms;
+    }
+    if (watch->event == NULL) {
+        const struct kz_view view = kz_call_view(&(struct kz_call){.gateway = events->gateway});
+        events->update_count += kz_watch_update_lists(watch, &view);
+        if (watch->lists_hash != listener->list_hash) watch->event = write_bulletins(watch, &view);
+    }
+    if (watch->event == NULL || watch->lists_hash == listener->list_hash) return true;
     listener->list_hash = watch->lists_hash;
-    char *text = write_bulletins(watch, view);
-    bool is_connected = send_event(listener, "list", text);
-    free(text);
-    return is_connected;
+    return send_event(listener, "list", watch->event);
 }
 
 static bool is_same(const struct kz_application_view *a, const struct kz_application_view *b)
@@ -341,27 +256,49 @@ static void report_divergence(struct kz_events *events)
     }
 }
 
+static bool are_states_due(const struct listener *listener)
+{
+    return listener->states_due_ms <= listener->events->states_ms;
+}
+
+/* Returns false if the listener has disconnected. */
+static bool send_states(struct listener *listener)
+{
+    const struct kz_events *events = listener->events;
+    bool is_delayed = kz_exchange_turn_of(listener->exchange).waited_ms >= KZ_HTTP_DELAYED_MS;
+    uint64_t now_ms = uv_now(events->gateway->loop);
+
+    listener->states_due_ms = events->states_ms + (is_delayed ? DELAYED_STATE_MS : STATE_MS);
+    join_watches(listener, kz_mirror_machine(events->gateway->mirror));
+    if (!send_list(listener) || !send_position(listener)) return false;
+    if (now_ms - listener->sent_ms < KEEP_ALIVE_MS) return true;
+    listener->sent_ms = now_ms;
+    return kz_exchange_send(listener->exchange, alive, sizeof alive - 1);
+}
+
+static void on_turn(void *data)
+{
+    struct listener *listener = data;
+    uint64_t first = listener->next_index;
+
+    if (is_behind(listener) && !send_batch(listener)) return;
+    if (are_states_due(listener) && !send_states(listener)) return;
+    /* A congested connection waits for the next tick, because too many queued bytes would close it.
+     */
+    if (listener->next_index > first && is_behind(listener) &&
+        kz_exchange_is_drained(listener->exchange))
+        kz_exchange_request_turn(listener->exchange);
+}
+
 static void on_timer(uv_timer_t *timer)
 {
     struct kz_events *events = timer->data;
-    uint64_t now = uv_now(timer->loop);
-    struct kz_load *load = &events->gateway->load;
-    uint32_t pause_ms = kz_load_exceeds(load, BUSY_MS) ? BUSY_STATE_MS : STATE_MS;
-    bool are_states_due = now - events->states_ms >= pause_ms;
-    const struct kz_view view = kz_call_view(&(struct kz_call){.gateway = events->gateway});
-    struct listener *next;
+    uint64_t now_ms = uv_now(timer->loop);
 
-    if (are_states_due) events->states_ms = now;
+    if (now_ms - events->states_ms >= STATE_MS) events->states_ms = now_ms;
     report_divergence(events);
-    send_entries(events);
-    for (struct listener *listener = events->listeners; listener != NULL; listener = next) {
-        next = listener->next;
-        if (are_states_due) join_watches(listener, view.machine);
-        if (are_states_due && (!send_list(listener, &view) || !send_position(listener))) continue;
-        if (now - listener->sent_ms < KEEP_ALIVE_MS) continue;
-        listener->sent_ms = now;
-        (void)kz_exchange_send(listener->exchange, alive, sizeof alive - 1);
-    }
+    for (const struct listener *next = events->listeners; next != NULL; next = next->next)
+        if (is_behind(next) || are_states_due(next)) kz_exchange_request_turn(next->exchange);
 }
 
 void kz_events_add_entry(struct kz_events *events, const struct kz_mirror_entry *entry)
@@ -383,37 +320,39 @@ uint64_t kz_events_update_count(const struct kz_events *events)
 
 /* ---- The handler ---- */
 
-/* Returns the value of the numeric query parameter NAME, or 0 if it is absent. */
-static uint64_t read_number(const struct kz_call *call, const char *name)
+/* Reads the query parameter NAME, which is 0 if it is absent or empty. On failure, sends an error
+ * response. */
+static bool read_number(struct kz_call *call, const char *name, int64_t max, uint64_t *out)
 {
-    char text[24];
-    return kz_http_request_field(call->request, name, text, sizeof text) ? strtoull(text, NULL, 10)
-                                                                         : 0;
+    char text[100];
+    int64_t number = 0;
+    bool is_empty = kz_http_request_field(call->request, name, text, 1);
+
+    if (is_empty || kz_http_query_number(call->request->query, name, 0, max, &number)) {
+        *out = (uint64_t)number;
+        return true;
+    }
+    (void)snprintf(text, sizeof text, "%s: must be a number between 0 and %" PRId64, name, max);
+    kz_reply_error(call, "invalid", text);
+    return false;
 }
 
 void kz_get_events(struct kz_call *call)
 {
     struct kz_gateway *gateway = call->gateway;
     struct kz_events *events = gateway->events;
-    struct kz_exchange *exchange = call->exchange;
     const char *last = kz_http_request_header(call->request, "Last-Event-ID");
-    uint64_t from = read_number(call, "from");
-    const struct kz_http_response head = {
-        .status = 200,
-        .type = "text/event-stream",
-        .headers = "Cache-Control: no-store\r\nX-Accel-Buffering: no\r\n",
-    };
+    uint64_t from = 0;
+    uint64_t territory = 0;
+    uint64_t application = 0;
 
-    if (events->count == KZ_HTTP_LISTENERS_MAX) {
-        kz_logger_write_untrusted("stream_refused address=%s reason=%d event streams are open",
-                                  kz_exchange_address(call->exchange), KZ_HTTP_LISTENERS_MAX);
-        kz_reply_error(call, "busy",
-                       "too many event streams are open; poll every 10 to 20 seconds instead");
+    if (!read_number(call, "from", INT64_MAX, &from) ||
+        !read_number(call, "territory", UINT32_MAX, &territory) ||
+        !read_number(call, "application", UINT32_MAX, &application))
         return;
-    }
     if (last != NULL && from > 0) {
         from = strtoull(last, NULL, 10) + 1;
-        if (from > kz_mirror_applied(gateway->mirror) + 1) {
+        if (from == 0 || from > kz_mirror_applied(gateway->mirror) + 1) {
             kz_reply_error(call, "not_found",
                            "Last-Event-ID: the ledger ends before this entry, because it was "
                            "restored from a backup; discard your data and start again");
@@ -423,10 +362,11 @@ void kz_get_events(struct kz_call *call)
     struct listener *listener = kz_allocator_system.allocate(NULL, sizeof *listener);
     *listener = (struct listener){
         .events = events,
-        .exchange = exchange,
+        .exchange = call->exchange,
         .next_index = from,
-        .territory = (uint32_t)read_number(call, "territory"),
-        .application = read_number(call, "application"),
+        .territory = (uint32_t)territory,
+        .application = application,
+        .states_due_ms = events->states_ms + 1,
         .sent_ms = uv_now(gateway->loop),
         .language = call->language,
         .next = events->listeners,
@@ -435,8 +375,7 @@ void kz_get_events(struct kz_call *call)
     events->listeners = listener;
     join_watches(listener, kz_mirror_machine(gateway->mirror));
     if (events->count++ == 0) (void)uv_timer_start(&events->timer, on_timer, 0, TICK_MS);
-    free(call);
-    kz_exchange_stream(exchange, &head, on_gone, listener);
+    kz_reply_stream(call, &(struct kz_stream_callbacks){on_turn, on_gone, listener});
 }
 
 /* ---- Setup and teardown ---- */

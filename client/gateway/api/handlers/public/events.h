@@ -5,7 +5,7 @@
 #ifndef KZ_HANDLERS_EVENTS_H
 #define KZ_HANDLERS_EVENTS_H
 
-#include "client/gateway/api/call/call.h"
+#include "client/gateway/api/call/reply.h"
 
 struct kz_events;
 

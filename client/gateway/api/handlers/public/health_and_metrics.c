@@ -17,12 +17,7 @@
 
 static void reply_text(struct kz_call *call, unsigned status, const char *text)
 {
-    kz_reply_bytes(call,
-                   &(struct kz_http_response){.status = status,
-                                              .type = "text/plain; version=0.0.4; charset=utf-8",
-                                              .headers = "Cache-Control: no-store\r\n",
-                                              .body = text,
-                                              .size = strlen(text)});
+    kz_reply_bytes(call, status, "text/plain; version=0.0.4; charset=utf-8", text, strlen(text));
 }
 
 void kz_get_livez(struct kz_call *call)

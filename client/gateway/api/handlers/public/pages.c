@@ -3,7 +3,6 @@
 #include "client/gateway/api/handlers/public/pages.h"
 
 #include "client/gateway/api/operations/application_details.h"
-#include "client/gateway/api/router.h"
 #include "client/gateway/static_files.h"
 #include "client/gateway/views/territories/territory_search.h"
 #include "statemachine/base/xxh3_hash.h"
@@ -63,7 +62,7 @@ static void serve_file(struct kz_call *call, const struct kz_file *file, unsigne
         .body = bytes->bytes,
         .size = is_unmodified ? 0 : bytes->size,
     };
-    kz_reply_bytes(call, &response);
+    kz_reply_unrouted(call, &response);
 }
 
 /* ---- Placeholders, which make pages readable without scripts ---- */
@@ -299,11 +298,11 @@ static bool redirect_to_language(struct kz_call *call)
         return false;
     (void)snprintf(text, sizeof text, "Location: /%s%s%s%s\r\nVary: Accept-Language\r\n", language,
                    request->path, request->query[0] == '\0' ? "" : "?", request->query);
-    kz_reply_bytes(call, &(struct kz_http_response){.status = 302, .headers = text});
+    kz_reply_unrouted(call, &(struct kz_http_response){.status = 302, .headers = text});
     return true;
 }
 
-void kz_pages_serve(struct kz_call *call)
+void kz_pages_serve(struct kz_call *call, bool is_overloaded)
 {
     const char *path = call->request->path;
     uint64_t number = 0;
@@ -313,7 +312,7 @@ void kz_pages_serve(struct kz_call *call)
         strcmp(path, "/") == 0 ? NULL : kz_files_find(call->gateway->pages, path);
     if (file == NULL) {
         if (!redirect_to_language(call)) serve_not_found(call);
-    } else if (is_number(path, &number) && !kz_call_is_mirror_ready(call)) {
+    } else if (is_number(path, &number) && (is_overloaded || !kz_call_is_mirror_ready(call))) {
         serve_file(call, file, 503); /* The page's script will retry. */
     } else if (is_number(path, &number)) {
         serve_position_page(call, file, number);

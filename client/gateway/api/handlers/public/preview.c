@@ -77,7 +77,7 @@ void kz_get_joining(struct kz_call *call)
             "since 1970 UTC");
     } else {
         joining.queue.birth_year = (uint16_t)birth_year;
-        kz_reply_public(call, kz_view_joining(&view, &joining));
+        kz_reply(call, 200, kz_view_joining(&view, &joining));
     }
 }
 
@@ -88,17 +88,15 @@ void kz_get_demand(struct kz_call *call)
     int64_t birth_year = 0;
     char kind[KZ_HTTP_HEAD_SIZE_MAX];
 
-    if (call->numbers[0] > UINT32_MAX) {
-        kz_reply_public(call, NULL);
-    } else if (!kz_http_query_number(call->request->query, "birth_year", KZ_BIRTH_YEAR_MIN,
-                                     KZ_BIRTH_YEAR_MAX, &birth_year) ||
-               birth_year == 0) {
+    if (!kz_http_query_number(call->request->query, "birth_year", KZ_BIRTH_YEAR_MIN,
+                              KZ_BIRTH_YEAR_MAX, &birth_year) ||
+        birth_year == 0) {
         kz_reply_error(call, "invalid", "birth_year: must be between 2000 and 2199");
     } else if (kz_http_request_field(call->request, "kind", kind, sizeof kind) &&
                !kz_enum_name_find(&kz_kind_names, kind, strlen(kind), &queue.kind)) {
         kz_reply_error(call, "invalid", "kind: must be ordinary or correctional");
     } else {
         queue.birth_year = (uint16_t)birth_year;
-        kz_reply_public(call, kz_view_demand(&view, call->gateway->demand, queue));
+        kz_reply(call, 200, kz_view_demand(&view, call->gateway->demand, queue));
     }
 }

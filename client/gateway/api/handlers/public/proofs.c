@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Handles GET /checkpoint, GET /tile/... and GET /api/v1/applications/N/proof. */
-#include "client/gateway/api/handlers/public/proofs.h"
-
 #include "client/gateway/api/call/authentication.h"
 #include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/api/state/entry_times.h"
 #include "client/gateway/witness/submitter.h"
 #include "log/tlog_tiles.h"
 #include "statemachine/base/allocator.h"
@@ -12,49 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define READ_SIZE 4096
-
-/* A tile of the Merkle tree can be cached forever. Its URL includes the number of hashes in it, so
- * a tile that grows gets a new URL. */
-#define CACHE_FOREVER "Cache-Control: max-age=31536000, immutable\r\n"
-
 /* ---- Checkpoints ---- */
-
-/* The last result is cached, because nearly all calls ask for the same entry: the last one that the
- * latest checkpoint covers. */
-int64_t kz_proofs_time_of(struct kz_gateway *gateway, uint64_t index)
-{
-    struct kz_log *log = kz_mirror_log(gateway->mirror);
-    struct kz_batch *batch = NULL;
-    struct kz_error error;
-    uint32_t size = 0;
-
-    if (index == 0) return 0; /* No checkpoint has been signed yet. */
-    if (gateway->cached_entry_index == index) return gateway->cached_entry_time;
-    enum kz_status status = kz_log_read(log, index, 1, READ_SIZE, &batch, &error);
-    if (status != KZ_OK) {
-        /* KZ_NOT_FOUND only means that the entry is not on disk yet, so it is not a disk error. */
-        if (status != KZ_NOT_FOUND) kz_mirror_note_disk_error(gateway->mirror, &error);
-        return 0;
-    }
-    gateway->cached_entry_time = kz_record_time(kz_batch_record(batch, 0, &size));
-    gateway->cached_entry_index = index;
-    kz_batch_release(batch);
-    return gateway->cached_entry_time;
-}
-
-uint64_t kz_proofs_last_covered(struct kz_gateway *gateway, const struct kz_application_view *view,
-                                int64_t *out_time)
-{
-    const struct kz_verified_checkpoint *verified =
-        view->state == KZ_WAITING ? kz_mirror_positions_checkpoint(gateway->mirror)
-                                  : kz_mirror_checkpoint(gateway->mirror);
-    uint64_t at = verified->checkpoint.at;
-
-    if (verified->entry == 0 || at < view->number) return 0;
-    *out_time = kz_proofs_time_of(gateway, at);
-    return *out_time == 0 ? 0 : at;
-}
 
 void kz_get_checkpoint(struct kz_call *call)
 {
@@ -66,20 +23,10 @@ void kz_get_checkpoint(struct kz_call *call)
         return;
     }
     size_t size = kz_signed_checkpoint_format(verified->cluster, &verified->checkpoint, text);
-    kz_reply_bytes(call, &(struct kz_http_response){.status = 200,
-                                                    .type = "text/plain; charset=utf-8",
-                                                    .headers = "Cache-Control: max-age=1\r\n",
-                                                    .body = text,
-                                                    .size = size});
+    kz_reply_bytes(call, 200, "text/plain; charset=utf-8", text, size);
 }
 
 /* ---- Tiles ---- */
-
-/* Returns true if CALL may read complete entries, which contain children's pseudonyms. */
-static bool may_read_entries(const struct kz_call *call)
-{
-    return call->gateway->has_public_entries || kz_auth_has_role(call, KZ_AUDITOR, 0, 0);
-}
 
 static void reply_tile(struct kz_call *call, enum kz_status status, const void *bytes, size_t size)
 {
@@ -88,44 +35,44 @@ static void reply_tile(struct kz_call *call, enum kz_status status, const void *
     } else if (status != KZ_OK) {
         kz_reply_error(call, "busy", "cannot read the gateway's mirror of the ledger");
     } else {
-        kz_reply_bytes(call, &(struct kz_http_response){.status = 200,
-                                                        .type = "application/octet-stream",
-                                                        .headers = CACHE_FOREVER,
-                                                        .body = bytes,
-                                                        .size = size});
+        kz_reply_bytes(call, 200, "application/octet-stream", bytes, size);
     }
 }
 
-static void reply_bundle(struct kz_call *call, const struct kz_tile *tile)
+/* Parses the path of a tile of hashes or, if IS_BUNDLE, of entries. On failure, sends an error
+ * response. */
+static bool read_tile(struct kz_call *call, bool is_bundle, struct kz_tile *out_tile)
 {
-    struct kz_log *log = kz_mirror_log(call->gateway->mirror);
-    uint8_t *bytes = kz_allocator_system.allocate(NULL, KZ_BUNDLE_SIZE_MAX);
-    size_t size = 0;
-    enum kz_status status = kz_tlog_bundle(log, tile, bytes, &size, NULL);
+    const char *name = call->request->path + strlen("/tile/");
 
-    reply_tile(call, status, bytes, size);
-    free(bytes);
+    if (kz_tile_parse(name, strlen(name), out_tile) && out_tile->is_bundle == is_bundle)
+        return true;
+    kz_reply_error(call, "not_found",
+                   "the path must be /tile/LEVEL/NNN, as specified by C2SP tlog-tiles");
+    return false;
 }
 
 void kz_get_tile(struct kz_call *call)
 {
-    const struct kz_mirror *mirror = call->gateway->mirror;
     uint8_t hashes[KZ_TILE_WIDTH][KZ_LEAF_HASH_SIZE];
     struct kz_tile tile;
 
-    if (!kz_tile_parse(call->texts[0], strlen(call->texts[0]), &tile)) {
-        kz_reply_error(call, "not_found",
-                       "the path must be /tile/LEVEL/NNN, as specified by C2SP tlog-tiles");
-    } else if (!tile.is_bundle) {
-        enum kz_status status = kz_tiles_read(kz_mirror_tiles(mirror), &tile, hashes);
-        reply_tile(call, status, hashes, (size_t)tile.width * KZ_LEAF_HASH_SIZE);
-    } else if (!may_read_entries(call)) {
-        kz_reply_error(
-            call, call->principal.is_staff ? "not_allowed" : "unauthorized",
-            "only auditors may read complete entries; send Authorization: Staff followed by a JWS");
-    } else {
-        reply_bundle(call, &tile);
-    }
+    if (!read_tile(call, false, &tile)) return;
+    enum kz_status status = kz_tiles_read(kz_mirror_tiles(call->gateway->mirror), &tile, hashes);
+    reply_tile(call, status, hashes, (size_t)tile.width * KZ_LEAF_HASH_SIZE);
+}
+
+void kz_get_entry_bundle(struct kz_call *call)
+{
+    struct kz_tile tile;
+    size_t size = 0;
+
+    if (!read_tile(call, true, &tile)) return;
+    uint8_t *bytes = kz_allocator_system.allocate(NULL, KZ_BUNDLE_SIZE_MAX);
+    enum kz_status status =
+        kz_tlog_bundle(kz_mirror_log(call->gateway->mirror), &tile, bytes, &size, NULL);
+    reply_tile(call, status, bytes, size);
+    free(bytes);
 }
 
 /* ---- Proofs ---- */
@@ -205,7 +152,7 @@ static enum kz_status prove(const struct kz_gateway *gateway,
 static json_t *instant_of(const struct kz_call *call, uint64_t index, uint32_t territory)
 {
     const struct kz_view view = kz_call_view(call);
-    int64_t time = kz_proofs_time_of(call->gateway, index);
+    int64_t time = kz_entry_time(call->gateway, index);
     struct kz_local local;
 
     if (time == 0 || !kz_local_read(&view, territory, &local)) return json_null();
@@ -231,7 +178,7 @@ static void refuse_proof(struct kz_call *call, const struct kz_application_view 
     kz_reply_problem(call,
                      &(struct kz_problem){.code = "busy",
                                           .detail = "the nodes have not signed this position yet",
-                                          .at = kz_proofs_time_of(gateway, last->checkpoint.at),
+                                          .at = kz_entry_time(gateway, last->checkpoint.at),
                                           .territory = view->queue.territory});
 }
 
@@ -262,11 +209,7 @@ void kz_get_proof(struct kz_call *call)
     json_t *response =
         json_pack("{sI sI sI so ss}", "application", (json_int_t)number, "position",
                   (json_int_t)position, "at", (json_int_t)at, "time", time, "proof", text);
-    if (!kz_auth_may_see_private(call, number)) {
-        kz_reply_public(call, response);
-        return;
-    }
-    if (prove_entry(gateway, number, text) == KZ_OK) {
+    if (kz_auth_may_see_private(call, number) && prove_entry(gateway, number, text) == KZ_OK) {
         append_link(gateway, text);
         (void)json_object_set_new(response, "entry", json_string(text));
     }

@@ -2,10 +2,10 @@
 /* Handlers for the public read endpoints. An application's family and the responsible staff see
  * more of its details than the public does. */
 #include "client/gateway/api/call/authentication.h"
+#include "client/gateway/api/call/body.h"
 #include "client/gateway/api/handlers/family/place_claims.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/operations/application_details.h"
-#include "client/gateway/api/operations/submit.h"
 #include "client/gateway/api/services/population_register.h"
 #include "client/gateway/api/state/cluster_identity.h"
 #include "client/gateway/api/state/recent_entries.h"
@@ -14,12 +14,13 @@
 #include "client/gateway/views/applications/calendar_reminder.h"
 #include "client/gateway/views/applications/forecast.h"
 #include "statemachine/base/hex.h"
+#include "statemachine/record/date.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define EXPORT_BUDGET_MS 300 /* Above this many ms of CPU time per second, refuse exports. */
+#define DEFAULT_DAYS 90 /* The length of a history, unless the request names its start. */
 
 /* ---- The gateway ---- */
 
@@ -28,7 +29,7 @@ void kz_get_cluster(struct kz_call *call)
     json_t *cluster = kz_cluster_file(call->gateway);
 
     if (cluster != NULL) {
-        kz_reply_public(call, cluster);
+        kz_reply(call, 200, cluster);
     } else {
         kz_reply_error(call, "busy", "the gateway has not reached any node yet");
     }
@@ -36,11 +37,7 @@ void kz_get_cluster(struct kz_call *call)
 
 void kz_get_openapi(struct kz_call *call)
 {
-    kz_reply_bytes(call, &(struct kz_http_response){.status = 200,
-                                                    .type = "application/json",
-                                                    .headers = "Cache-Control: max-age=3600\r\n",
-                                                    .body = (const char *)openapi,
-                                                    .size = sizeof openapi});
+    kz_reply_bytes(call, 200, "application/json", openapi, sizeof openapi);
 }
 
 static json_t *describe_population_check(const struct kz_population *population)
@@ -79,7 +76,7 @@ void kz_get_sentences(struct kz_call *call)
         (void)json_object_set(
             response, groups[i],
             kz_catalogue_group(call->gateway->catalogues[call->language], groups[i]));
-    kz_reply_public(call, response);
+    kz_reply(call, 200, response);
 }
 
 /* Finds the ledger entry that holds the outcome of the HTTP request with the idempotency key KEY.
@@ -109,7 +106,7 @@ void kz_get_request(struct kz_call *call)
     struct kz_entry_summary summary;
     uint64_t index;
 
-    if (!kz_write_read_id(call->texts[0], key)) {
+    if (!kz_body_parse_id(call->texts[0], key)) {
         kz_reply_error(call, "invalid", "the key must be 32 hexadecimal digits or a UUID");
     } else if (!find_request(&view, key, &index, &result)) {
         kz_reply_error(call, "not_found",
@@ -133,14 +130,13 @@ void kz_get_request(struct kz_call *call)
 void kz_get_kindergartens(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
-    kz_reply_public(call, kz_view_kindergartens(&view, (uint32_t)call->numbers[0]));
+    kz_reply(call, 200, kz_view_kindergartens(&view, (uint32_t)call->numbers[0]));
 }
 
 void kz_get_queues(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
-    kz_reply_public(call,
-                    kz_view_queues(&view, call->gateway->wishless, (uint32_t)call->numbers[0]));
+    kz_reply(call, 200, kz_view_queues(&view, call->gateway->wishless, (uint32_t)call->numbers[0]));
 }
 
 /* Responds with all of QUEUE as a CSV file. If CATALOGUE (the translations for one language) is
@@ -150,15 +146,8 @@ static void reply_csv(struct kz_call *call, struct kz_queue_id queue,
                       const struct kz_catalogue *catalogue)
 {
     const struct kz_view view = kz_call_view(call);
-    struct kz_gateway *gateway = call->gateway;
     char name[60];
     size_t size = 0;
-
-    if (kz_load_exceeds(&gateway->load, EXPORT_BUDGET_MS)) {
-        kz_reply_error(call, "busy",
-                       "the gateway is too busy to export a whole queue; retry later");
-        return;
-    }
     char *text = kz_view_order_csv(&view, queue, catalogue, &size);
 
     if (text == NULL) {
@@ -173,10 +162,9 @@ static void reply_csv(struct kz_call *call, struct kz_queue_id queue,
 void kz_get_order(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
-    const char *accepted = kz_http_request_header(call->request, "Accept");
     struct kz_queue_id queue = {.territory = (uint32_t)call->numbers[0]};
     char text[16] = "";
-    uint64_t first = 1;
+    int64_t first = 1;
 
     bool is_queue =
         call->numbers[1] <= KZ_BIRTH_YEAR_MAX &&
@@ -187,13 +175,12 @@ void kz_get_order(struct kz_call *call)
         return;
     }
     queue.birth_year = (uint16_t)call->numbers[1];
-    if (kz_http_request_field(call->request, "first", text, sizeof text))
-        first = strtoull(text, NULL, 10);
-    if (first == 0 || first > UINT32_MAX - KZ_ORDER_PAGE) {
+    if (!kz_http_query_number(call->request->query, "first", 1, UINT32_MAX - KZ_ORDER_PAGE,
+                              &first)) {
         kz_reply_error(call, "invalid", "first: must be a position, counted from 1");
         return;
     }
-    bool is_csv = accepted != NULL && strncmp(accepted, "text/csv", 8) == 0;
+    bool is_csv = kz_http_request_accepts_csv(call->request);
     const struct kz_catalogue *catalogue = NULL;
     if (kz_http_request_field(call->request, "as", text, sizeof text)) {
         is_csv = strcmp(text, "csv") == 0;
@@ -203,20 +190,21 @@ void kz_get_order(struct kz_call *call)
     if (is_csv) {
         reply_csv(call, queue, catalogue);
     } else {
-        kz_reply_public(call, kz_view_order(&view, queue, (uint32_t)first));
+        kz_reply(call, 200, kz_view_order(&view, queue, (uint32_t)first));
     }
 }
 
 void kz_get_bulletins(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
-    char text[16];
+    int64_t territory = -1;
 
-    if (!kz_http_request_field(call->request, "territory", text, sizeof text)) {
+    if (!kz_http_query_number(call->request->query, "territory", 0, UINT32_MAX, &territory) ||
+        territory < 0) {
         kz_reply_error(call, "invalid", "territory: must be a territory number");
         return;
     }
-    kz_reply_public(call, kz_view_bulletins(&view, (uint32_t)strtoul(text, NULL, 10)));
+    kz_reply(call, 200, kz_view_bulletins(&view, (uint32_t)territory));
 }
 
 /* ---- Applications ---- */
@@ -224,16 +212,52 @@ void kz_get_bulletins(struct kz_call *call)
 void kz_get_application(struct kz_call *call)
 {
     uint64_t number = call->numbers[0];
-    bool is_anonymous = !call->principal.is_family && !call->principal.is_staff;
     char text[KZ_APPLICATION_TEXT_SIZE];
-    size_t size = kz_application_write(
-        call, number, !is_anonymous && kz_auth_may_see_private(call, number), text);
+    size_t size = kz_application_write(call, number, kz_auth_may_see_private(call, number), text);
 
     if (size == 0) {
         kz_reply_error(call, "unknown_application", NULL);
     } else {
-        kz_reply_text(call, text, size, is_anonymous);
+        kz_reply_text(call, text, size);
     }
+}
+
+void kz_get_changes(struct kz_call *call)
+{
+    const struct kz_view view = kz_call_view(call);
+    struct kz_application_view application;
+    struct kz_local local;
+    char from[16] = "";
+    char causes[16] = "1";
+    int32_t date = 0;
+    int32_t days = DEFAULT_DAYS;
+
+    if (!kz_machine_application(view.machine, call->numbers[0], &application) ||
+        !kz_local_read(&view, application.queue.territory, &local)) {
+        kz_reply_error(call, "unknown_application", NULL);
+        return;
+    }
+    bool has_from = kz_http_request_field(call->request, "from", from, sizeof from);
+    bool has_causes = kz_http_request_field(call->request, "causes", causes, sizeof causes);
+    if (strcmp(call->request->query, "") != 0 && !has_from && !has_causes) {
+        kz_reply_error(call, "invalid",
+                       "the only supported query parameters are `from` and `causes`");
+        return;
+    }
+    if (strcmp(causes, "1") != 0 && strcmp(causes, "2") != 0) {
+        kz_reply_error(call, "invalid", "causes: must be 1 or 2");
+        return;
+    }
+    if (strcmp(from, "all") == 0) {
+        days = 0;
+    } else if (from[0] != '\0') {
+        if (!kz_date_parse(from, strlen(from), &date)) {
+            kz_reply_error(call, "invalid", "from: must be a date such as 2026-11-24, or `all`");
+            return;
+        }
+        days = date > local.date ? 1 : local.date - date + 1;
+    }
+    kz_reply(call, 200, kz_application_changes(call, call->numbers[0], days, causes[0] == '2'));
 }
 
 void kz_get_forecast(struct kz_call *call)
@@ -248,7 +272,7 @@ void kz_get_forecast(struct kz_call *call)
     } else {
         const struct kz_queue_history steps =
             kz_change_index_history(kz_mirror_changes(call->gateway->mirror), application.queue);
-        kz_reply_public(call, kz_view_forecast(&view, &application, steps));
+        kz_reply(call, 200, kz_view_forecast(&view, &application, steps));
     }
 }
 

@@ -5,25 +5,26 @@
 #include "client/gateway/views/territories/territory_search.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 void kz_get_territories(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
+    char *text = kz_territory_list_write(call->gateway->territory_lists[call->language], &view);
 
-    kz_reply_public_text(
-        call, kz_territory_list_write(call->gateway->territory_lists[call->language], &view));
+    kz_reply_text(call, text, strlen(text));
+    free(text);
 }
 
 void kz_get_territory(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
-    uint64_t number = call->numbers[0];
-    json_t *territory = number > UINT32_MAX ? NULL : kz_view_territory(&view, (uint32_t)number);
+    json_t *territory = kz_view_territory(&view, (uint32_t)call->numbers[0]);
 
     if (territory == NULL) {
         kz_reply_error(call, "unknown_territory", NULL);
     } else {
-        kz_reply_public(call, territory);
+        kz_reply(call, 200, territory);
     }
 }
 
@@ -64,7 +65,8 @@ void kz_get_territory_search(struct kz_call *call)
     } else if (!kz_http_query_number(parameters, "limit", 1, KZ_TERRITORY_PAGE_MAX, &limit)) {
         kz_reply_error(call, "invalid", "limit: must be a number between 1 and 100");
     } else {
-        kz_reply_public(call, kz_view_territory_search(&view, call->gateway->territory_index,
-                                                       &query, (uint32_t)first, (uint32_t)limit));
+        kz_reply(call, 200,
+                 kz_view_territory_search(&view, call->gateway->territory_index, &query,
+                                          (uint32_t)first, (uint32_t)limit));
     }
 }

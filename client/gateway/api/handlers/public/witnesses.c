@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Handles GET /witnessed/..., GET /consistency/OLD/NEW and GET /api/v1/witnesses. */
 #include "client/gateway/api/handlers/handlers.h"
-#include "client/gateway/api/handlers/public/proofs.h"
+#include "client/gateway/api/state/entry_times.h"
 #include "client/gateway/witness/add_checkpoint.h"
 #include "client/gateway/witness/submitter.h"
 
@@ -14,11 +14,7 @@
 
 static void reply_text(struct kz_call *call, const char *text)
 {
-    kz_reply_bytes(call, &(struct kz_http_response){.status = 200,
-                                                    .type = "text/plain; charset=utf-8",
-                                                    .headers = "Cache-Control: max-age=1\r\n",
-                                                    .body = text,
-                                                    .size = strlen(text)});
+    kz_reply_bytes(call, 200, "text/plain; charset=utf-8", text, strlen(text));
 }
 
 /* Returns the submitter. If there is none, sends an error response and returns NULL. */
@@ -116,9 +112,9 @@ static json_t *describe_restart(struct kz_gateway *gateway, const char *origin,
     int64_t restart_time = 0;
 
     if (kept == 0 || kept == INT64_MAX) return json_null();
-    int64_t kept_time = kz_proofs_time_of(gateway, kept);
+    int64_t kept_time = kz_entry_time(gateway, kept);
     for (uint64_t i = 1; kept_time != 0 && restart_time == 0 && i <= RESTORE_ENTRIES_MAX; i++) {
-        int64_t time = kz_proofs_time_of(gateway, kept + i);
+        int64_t time = kz_entry_time(gateway, kept + i);
         if (time == 0) break;
         if (time > kept_time) restart_time = time;
     }
@@ -154,8 +150,8 @@ void kz_get_witnesses(struct kz_call *call)
 
     if (!read_territory(call, &local)) return;
     if (submitter == NULL) {
-        kz_reply_public(call,
-                        json_pack("{sn sn s[] sn}", "origin", "log_key", "witnesses", "restart"));
+        kz_reply(call, 200,
+                 json_pack("{sn sn s[] sn}", "origin", "log_key", "witnesses", "restart"));
         return;
     }
     const struct kz_verifier_key *log_key = kz_submitter_log_key(submitter);
@@ -163,8 +159,8 @@ void kz_get_witnesses(struct kz_call *call)
     json_t *list = json_array();
     for (unsigned i = 0; i < count; i++)
         (void)json_array_append_new(list, describe_witness(&witnesses[i], &local));
-    kz_reply_public(call,
-                    json_pack("{ss ss so so}", "origin", log_key->name, "log_key",
-                              kz_verifier_key_format(log_key, key), "witnesses", list, "restart",
-                              describe_restart(call->gateway, log_key->name, &local)));
+    kz_reply(call, 200,
+             json_pack("{ss ss so so}", "origin", log_key->name, "log_key",
+                       kz_verifier_key_format(log_key, key), "witnesses", list, "restart",
+                       describe_restart(call->gateway, log_key->name, &local)));
 }

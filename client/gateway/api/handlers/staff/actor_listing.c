@@ -234,35 +234,17 @@ static json_t *list_page(const struct kz_call *call, const struct kz_view *view,
 
 /* ---- The endpoint ---- */
 
-/* Returns true if CALL is a valid request of an administrator. Otherwise sends an error response.
- * After success, the caller frees the territories of OUT_OWN. */
-static bool read_request(struct kz_call *call, struct administered *out_own,
-                         struct actor_query *out_query)
-{
-    if (!call->principal.is_staff) {
-        kz_reply_error(call, "unauthorized", "Authorization: Staff followed by a JWS is required");
-        return false;
-    }
-    *out_own = find_administered(call);
-    const char *failure = read_query(call->request, out_query);
-    if (out_own->count > 0 && failure == NULL) return true;
-    if (out_own->count == 0) {
-        kz_reply_error(call, "not_allowed", "only administrators may use this endpoint");
-    } else {
-        kz_reply_error(call, "invalid", failure);
-    }
-    free(out_own->territories);
-    return false;
-}
-
-/* The request is read again, because the administrator may have been removed during the scan. */
 static void reply_actors(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
-    struct administered own;
+    struct administered own = find_administered(call);
     struct actor_query query;
 
-    if (!read_request(call, &own, &query)) return;
+    if (own.count == 0) { /* The administrator was removed during the scan. */
+        kz_reply_error(call, "not_allowed", NULL);
+        return;
+    }
+    (void)read_query(call->request, &query);
     json_t *response = json_pack("{sI sI}", "index", (json_int_t)kz_machine_applied(view.machine),
                                  "next_number", (json_int_t)kz_view_next_actor_number(&view));
     (void)json_object_update_new(response, query.is_paged
@@ -274,10 +256,12 @@ static void reply_actors(struct kz_call *call)
 
 void kz_get_actors(struct kz_call *call)
 {
-    struct administered own;
     struct actor_query query;
+    const char *failure = read_query(call->request, &query);
 
-    if (!read_request(call, &own, &query)) return;
-    free(own.territories);
-    kz_actor_activity_scan(call, reply_actors);
+    if (failure != NULL) {
+        kz_reply_error(call, "invalid", failure);
+    } else {
+        kz_actor_activity_scan(call, reply_actors);
+    }
 }

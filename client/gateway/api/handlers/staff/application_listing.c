@@ -4,7 +4,6 @@
  * empty although more pages follow. */
 #include "client/gateway/api/call/authentication.h"
 #include "client/gateway/api/handlers/handlers.h"
-#include "client/gateway/api/territory_access.h"
 #include "client/gateway/views/applications/ending.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
@@ -133,7 +132,6 @@ void kz_get_applications(struct kz_call *call)
     struct kz_application_search search = {.territory = (uint32_t)call->numbers[0],
                                            .examined_max = PAGE_EXAMINED_MAX};
 
-    if (!kz_territory_access_require(call, call->numbers[0], KZ_ADMINISTRATOR)) return;
     const char *failure = read_search(call, &search);
     if (failure != NULL) {
         kz_reply_error(call, "invalid", failure);

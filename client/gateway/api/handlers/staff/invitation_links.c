@@ -2,9 +2,9 @@
 /* Handlers for the heads of kindergartens who have an invitation's link. The secret arrives only in
  * a request's body, which is never logged. A link causes at most two writes to the disk: one when
  * it is used, and one when another device first opens it after that. */
+#include "client/gateway/api/call/budget.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/operations/invitation_access.h"
-#include "client/gateway/base/rate_limit.h"
 #include "client/gateway/views/staff/invitations.h"
 #include "log/merkle/sha256.h"
 #include "statemachine/base/assert.h"
@@ -12,23 +12,12 @@
 
 #include <string.h>
 
-static bool require_device(struct kz_call *call)
-{
-    if (call->principal.is_staff) return true;
-    kz_reply_error(call, "unauthorized",
-                   "Authorization: Staff followed by a JWS is required; any key may sign it");
-    return false;
-}
-
 /* Returns the invitation whose secret is in the body. If there is none, or it has ended, sends an
  * error response and returns NULL. */
 static struct kz_invitation *require_invitation(struct kz_call *call, const struct kz_view *view,
                                                 struct kz_invitations *invitations)
 {
-    struct kz_rate_limit *limits = call->gateway->limits;
     const char *text = json_string_value(json_object_get(call->body, "secret"));
-    const char *address = kz_exchange_address(call->exchange);
-    uint64_t now_ms = uv_now(call->gateway->loop);
     uint8_t secret[KZ_INVITATION_SECRET_SIZE];
     uint8_t hash[KZ_HASH_SIZE];
 
@@ -36,21 +25,12 @@ static struct kz_invitation *require_invitation(struct kz_call *call, const stru
         kz_reply_error(call, "invalid", "secret: must be 32 hexadecimal digits");
         return NULL;
     }
-    uint32_t wait_ms =
-        kz_rate_limit_wait_ms(limits, KZ_LIMIT_UNKNOWN_LINKS, address, strlen(address), now_ms);
-    if (wait_ms > 0) {
-        kz_reply_problem(call, &(struct kz_problem){
-                                   .code = "too_many",
-                                   .detail = "the limit is 60 unknown links per minute and address",
-                                   .retry_ms = wait_ms});
-        return NULL;
-    }
     kz_sha256(secret, sizeof secret, hash);
     struct kz_invitation *invitation = kz_invitations_find_secret(invitations, hash);
     if (invitation != NULL &&
         kz_invitation_state(invitation, view->machine, view->now) != KZ_INVITATION_ENDED)
         return invitation;
-    kz_rate_limit_count(limits, KZ_LIMIT_UNKNOWN_LINKS, address, strlen(address), now_ms);
+    kz_budget_spend(call, KZ_LIMIT_UNKNOWN_LINKS);
     kz_reply_error(call, "not_found", "this link is mistyped, or was cancelled or replaced");
     return NULL;
 }
@@ -82,7 +62,7 @@ static void use(const struct kz_view *view, struct kz_invitations *invitations,
 static void open_link(struct kz_call *call, bool may_use)
 {
     const struct kz_view view = kz_call_view(call);
-    const uint8_t *key_hash = call->principal.is_staff ? call->principal.key_hash : NULL;
+    const uint8_t *key_hash = call->principal.has_key ? call->principal.key_hash : NULL;
     struct kz_invitations *invitations = kz_invitation_access_load(call);
 
     if (invitations == NULL) return;
@@ -109,14 +89,13 @@ void kz_post_invitation_open(struct kz_call *call)
 
 void kz_post_invitation_use(struct kz_call *call)
 {
-    if (require_device(call)) open_link(call, true);
+    open_link(call, true);
 }
 
 void kz_get_own_invitations(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
 
-    if (!require_device(call)) return;
     const struct kz_invitations *invitations = kz_invitation_access_load(call);
     if (invitations == NULL) return;
     json_t *links = json_array();

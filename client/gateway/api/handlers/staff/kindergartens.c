@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Handlers with which a department lists, creates, renames and closes kindergartens (R13). */
-#include "client/gateway/api/call/signed_commands.h"
 #include "client/gateway/api/handlers/handlers.h"
-#include "client/gateway/api/territory_access.h"
+#include "client/gateway/api/operations/submit.h"
 #include "client/gateway/views/kindergartens/kindergarten_management.h"
 #include "statemachine/record/kindergarten_request.h"
 
@@ -11,22 +10,13 @@
 void kz_get_stored_kindergartens(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
-
-    if (kz_territory_access_require(call, call->numbers[0], KZ_CLERK))
-        kz_reply(call, 200, kz_view_stored_kindergartens(&view, (uint32_t)call->numbers[0]));
+    kz_reply(call, 200, kz_view_stored_kindergartens(&view, (uint32_t)call->numbers[0]));
 }
 
 void kz_get_closure(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
-    uint32_t number = (uint32_t)call->numbers[0];
-    struct kz_kindergarten_fields fields;
-
-    if (number != call->numbers[0] || !kz_machine_kindergarten(view.machine, number, &fields)) {
-        kz_reply_error(call, "unknown_kindergarten", NULL);
-    } else if (kz_territory_access_require(call, fields.territory, KZ_CLERK)) {
-        kz_reply(call, 200, kz_view_closure(&view, number));
-    }
+    kz_reply(call, 200, kz_view_closure(&view, (uint32_t)call->numbers[0]));
 }
 
 /* Returns true if the body has no `seen`, or if it has the name and the state of CURRENT. */
@@ -43,24 +33,24 @@ static bool is_as_seen(const struct kz_call *call, const struct kz_kindergarten_
 
 /* Returns the reason to refuse FIELDS, whose `code` is NULL if there is none. The entry would
  * create or replace alike, so the request id states which of the two the client intends. */
-static struct kz_problem find_problem(const struct kz_write *write,
+static struct kz_problem find_problem(const struct kz_call *call,
                                       const struct kz_kindergarten_fields *fields)
 {
-    const struct kz_machine *machine = kz_mirror_machine(write->call->gateway->mirror);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     struct kz_kindergarten_fields current;
     uint8_t creating[KZ_ID_SIZE];
     bool exists = kz_machine_kindergarten(machine, fields->kindergarten, &current);
 
     kz_kindergarten_request_make(fields->kindergarten, creating);
-    bool is_creation = memcmp(write->request, creating, sizeof creating) == 0;
+    bool is_creation = memcmp(call->write.request, creating, sizeof creating) == 0;
     if (fields->name.size == 0 || fields->name.size > KZ_NAME_SIZE_MAX)
         return (struct kz_problem){.code = "invalid",
                                    .detail = "name: must have 1 to 120 bytes; put a longer name "
                                              "into the details as legal_name"};
-    if (!is_creation && kz_kindergarten_request_matches(write->request))
+    if (!is_creation && kz_kindergarten_request_matches(call->write.request))
         return (struct kz_problem){.code = "invalid",
                                    .detail = "Idempotency-Key: it creates another kindergarten"};
-    if (kz_write_is_in_ledger(write->call, write->request, NULL, NULL))
+    if (kz_call_is_retry(call))
         return (struct kz_problem){.code = NULL}; /* The cluster recognizes a retry (R29). */
     if (is_creation && exists)
         return (struct kz_problem){.code = "conflict",
@@ -68,27 +58,18 @@ static struct kz_problem find_problem(const struct kz_write *write,
     if (!is_creation && !exists)
         return (struct kz_problem){.code = "unknown_kindergarten",
                                    .detail = "to create it, derive the request id from its number"};
-    if (exists && !is_as_seen(write->call, &current))
+    if (exists && !is_as_seen(call, &current))
         return (struct kz_problem){.code = "changed", .reason = "changed_details"};
     return (struct kz_problem){.code = NULL};
 }
 
-static void on_written(struct kz_write *write)
-{
-    kz_write_reply(write, 200, json_pack("{sI}", "index", (json_int_t)write->index));
-}
-
 void kz_post_kindergarten(struct kz_call *call)
 {
-    struct kz_signed_command command;
-    struct kz_write *write = kz_signed_begin(call, KZ_KINDERGARTEN, &command);
-
-    if (write == NULL) return;
-    const struct kz_kindergarten_fields *fields = &command.entry.kindergarten;
-    const struct kz_problem problem = find_problem(write, fields);
+    const struct kz_kindergarten_fields *fields = &call->command->entry.kindergarten;
+    const struct kz_problem problem = find_problem(call, fields);
     if (problem.code != NULL) {
-        kz_write_reply_problem(write, &problem);
-    } else if (kz_write_begin_edit(write, fields->territory, fields->kindergarten)) {
-        kz_write_submit_record(write, command.record, command.size, on_written);
+        kz_reply_problem(call, &problem);
+    } else if (kz_write_begin_edit(call, fields->territory, fields->kindergarten)) {
+        kz_write_submit_signed(call, kz_write_reply_index);
     }
 }

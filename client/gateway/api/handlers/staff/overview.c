@@ -3,8 +3,6 @@
  * works through. */
 #include "client/gateway/api/handlers/staff/overview.h"
 
-#include "client/gateway/api/call/authentication.h"
-#include "client/gateway/api/territory_access.h"
 #include "client/gateway/details/directory.h"
 #include "client/replay/report/overview/area_overview.h"
 #include "statemachine/base/infallible_allocation.h"
@@ -130,7 +128,7 @@ static uint32_t find_unserved(const struct kz_call *call, const struct kz_machin
     return unserved;
 }
 
-/* Sends the error response that names UNSERVED, which frees CALL. */
+/* Sends the error response that names UNSERVED. */
 static void refuse_area(struct kz_call *call, enum kz_area_level level, uint32_t unserved)
 {
     char detail[200];
@@ -192,21 +190,7 @@ static void on_idle(uv_idle_t *idle)
     if (overviews->territories.count + overviews->areas.count == 0) (void)uv_idle_stop(idle);
 }
 
-/* Returns true if TERRITORY exists, and CALL has a staff key that is neither a clerk nor an
- * administrator there. */
-static bool is_unserved(const struct kz_call *call, uint64_t territory)
-{
-    struct kz_territory_fields fields;
-    struct kz_policy_fields policy;
-
-    return call->principal.is_staff && territory <= UINT32_MAX &&
-           kz_machine_territory(kz_mirror_machine(call->gateway->mirror), (uint32_t)territory,
-                                &fields, &policy) &&
-           !kz_auth_has_role(call, KZ_CLERK, (uint32_t)territory, 0);
-}
-
-/* Queues the overview of LEVEL that contains TERRITORY. A client that does not even work in that
- * territory is refused at once. */
+/* Queues the overview of LEVEL that contains TERRITORY. */
 static void enqueue(struct kz_call *call, enum kz_area_level level, uint64_t territory)
 {
     struct kz_overviews *overviews = call->gateway->overviews;
@@ -214,11 +198,6 @@ static void enqueue(struct kz_call *call, enum kz_area_level level, uint64_t ter
     struct overview_backlog *backlog = is_area ? &overviews->areas : &overviews->territories;
     int64_t first = 1;
 
-    if (is_area && is_unserved(call, territory)) {
-        refuse_area(call, level, (uint32_t)territory);
-        return;
-    }
-    if (!kz_territory_access_require(call, territory, KZ_CLERK)) return;
     if (is_area && !kz_http_query_number(call->request->query, "first", 1, UINT32_MAX, &first)) {
         kz_reply_error(call, "invalid", "first: must be the rank of a part, counted from 1");
     } else if (backlog->count == REQUESTS_MAX) {

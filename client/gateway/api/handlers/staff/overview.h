@@ -8,7 +8,7 @@
 #ifndef KZ_HANDLERS_OVERVIEW_H
 #define KZ_HANDLERS_OVERVIEW_H
 
-#include "client/gateway/api/call/call.h"
+#include "client/gateway/api/call/reply.h"
 
 struct kz_overviews;
 

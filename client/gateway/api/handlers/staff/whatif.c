@@ -2,7 +2,6 @@
 /* Handles POST /api/v1/territories/N/trial, which runs a what-if simulation of a territory with
  * different settings. */
 #include "client/common/json/json_lines.h"
-#include "client/gateway/api/call/authentication.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/whatif/launcher.h"
 #include "client/gateway/whatif/process.h"
@@ -15,7 +14,7 @@ static void on_simulated(void *data, int code, char *text, size_t size)
     struct kz_call *call = data;
 
     if (code == 0) {
-        kz_reply_text(call, text, size, false);
+        kz_reply_text(call, text, size);
     } else if (code == KZ_WHATIF_SHORT) {
         kz_reply(call, 200, json_pack("{sn sn sn sn}", "from", "to", "was", "with"));
     } else if (code == KZ_WHATIF_REFUSED) {
@@ -49,19 +48,10 @@ static char *make_policy_command(struct kz_call *call)
 
 void kz_post_trial(struct kz_call *call)
 {
-    const struct kz_view view = kz_call_view(call);
-    struct kz_local local;
+    char *line = make_policy_command(call);
 
-    if (!kz_auth_has_role(call, KZ_ADMINISTRATOR, (uint32_t)call->numbers[0], 0)) {
-        kz_reply_error(call, call->principal.is_staff ? "not_allowed" : "unauthorized",
-                       "only administrators of this territory may use this endpoint");
-    } else if (!kz_local_read(&view, (uint32_t)call->numbers[0], &local)) {
-        kz_reply_error(call, "unknown_territory", NULL);
-    } else {
-        char *line = make_policy_command(call);
-        if (line != NULL && !kz_whatif_launcher_begin(call->gateway->whatif, line, strlen(line),
-                                                      on_simulated, call))
-            kz_reply_error(call, "busy", "another what-if simulation is running; retry later");
-        free(line);
-    }
+    if (line != NULL &&
+        !kz_whatif_launcher_begin(call->gateway->whatif, line, strlen(line), on_simulated, call))
+        kz_reply_error(call, "busy", "another what-if simulation is running; retry later");
+    free(line);
 }

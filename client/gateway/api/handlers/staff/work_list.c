@@ -3,14 +3,12 @@
 #include "client/gateway/views/staff/work_list.h"
 
 #include "client/gateway/api/handlers/handlers.h"
-#include "client/gateway/api/territory_access.h"
 
 void kz_get_work_list(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
     int64_t after = 0;
 
-    if (!kz_territory_access_require(call, call->numbers[0], KZ_CLERK)) return;
     if (!kz_http_query_number(call->request->query, "after", 0, UINT32_MAX, &after)) {
         kz_reply_error(call, "invalid", "after: must be the `next` of the previous page");
     } else {

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Checkpoints, Merkle tiles and proofs, which anyone can verify with only the nodes' public
- * keys. */
-#ifndef KZ_HANDLERS_PROOFS_H
-#define KZ_HANDLERS_PROOFS_H
+/* The times of the entries that proofs and checkpoints refer to. */
+#ifndef KZ_API_ENTRY_TIMES_H
+#define KZ_API_ENTRY_TIMES_H
 
-#include "client/gateway/api/call/call.h"
+#include "client/gateway/api/gateway.h"
 
 /* Returns the ledger index as of which the application VIEW can be proved, and writes the time of
  * that entry to OUT_TIME. This is the last index that the latest signed checkpoint covers. For a
@@ -13,10 +12,10 @@
  * Returns 0 if there is no such checkpoint, if the application was created after it, or if the time
  * cannot be read.
  */
-uint64_t kz_proofs_last_covered(struct kz_gateway *gateway, const struct kz_application_view *view,
-                                int64_t *out_time);
+uint64_t kz_entry_last_proved(struct kz_gateway *gateway, const struct kz_application_view *view,
+                              int64_t *out_time);
 
 /* Returns the timestamp of ledger entry INDEX, or 0 if the entry cannot be read. */
-int64_t kz_proofs_time_of(struct kz_gateway *gateway, uint64_t index);
+int64_t kz_entry_time(struct kz_gateway *gateway, uint64_t index);
 
 #endif

@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Creates, ends and frees calls, and reads the mirror for them. */
+#include "client/gateway/api/call/call.h"
+
+#include "client/gateway/api/state/recent_entries.h"
+#include "client/gateway/base/cluster_clock.h"
+#include "statemachine/base/allocator.h"
+#include "statemachine/base/assert.h"
+
+#include <stdlib.h>
+
+static void free_ended_calls(uv_prepare_t *sweeper)
+{
+    struct kz_gateway *gateway = sweeper->data;
+
+    while (gateway->ended_calls != NULL) {
+        struct kz_call *call = gateway->ended_calls;
+        gateway->ended_calls = call->next_ended;
+        json_decref(call->body);
+        free(call->command);
+        free(call);
+    }
+}
+
+void kz_calls_open(struct kz_gateway *gateway)
+{
+    (void)uv_prepare_init(gateway->loop, &gateway->sweeper);
+    gateway->sweeper.data = gateway;
+    (void)uv_prepare_start(&gateway->sweeper, free_ended_calls);
+}
+
+void kz_calls_close(struct kz_gateway *gateway)
+{
+    free_ended_calls(&gateway->sweeper);
+    uv_close((uv_handle_t *)&gateway->sweeper, NULL);
+}
+
+struct kz_call *kz_call_create(struct kz_gateway *gateway, struct kz_exchange *exchange)
+{
+    struct kz_call *call = kz_allocator_system.allocate(NULL, sizeof *call);
+
+    call->gateway = gateway;
+    call->exchange = exchange;
+    call->request = kz_exchange_request(exchange);
+    call->write.client = kezek_uv_client(gateway->kezek);
+    return call;
+}
+
+static void end_edit(const struct kz_call *call)
+{
+    struct kz_call **link = &call->gateway->edits;
+
+    while (*link != NULL && *link != call)
+        link = &(*link)->write.next_edit;
+    if (*link != NULL) *link = call->write.next_edit;
+}
+
+static void refund_unspent(struct kz_rate_limit *limits, const struct kz_reservation *reservation)
+{
+    for (unsigned i = reservation->spent_count; i < reservation->count; i++)
+        kz_rate_limit_refund(limits, reservation->limit, &reservation->subject,
+                             sizeof reservation->subject, reservation->taken_ms);
+}
+
+struct kz_exchange *kz_call_end(struct kz_call *call)
+{
+    struct kz_gateway *gateway = call->gateway;
+
+    KZ_ASSERT(!call->has_ended);
+    call->has_ended = true;
+    end_edit(call);
+    for (unsigned i = 0; i < call->reservation_count; i++)
+        refund_unspent(gateway->limits, &call->reservations[i]);
+    call->next_ended = gateway->ended_calls;
+    gateway->ended_calls = call;
+    return call->exchange;
+}
+
+/* ---- The mirror ---- */
+
+struct kz_view kz_call_view(const struct kz_call *call)
+{
+    const struct kz_gateway *gateway = call->gateway;
+    const struct kz_machine *machine = kz_mirror_machine(gateway->mirror);
+
+    return (struct kz_view){
+        .machine = machine,
+        .now = kz_cluster_clock_now(gateway->clock, kz_machine_time(machine)),
+        .language = kz_languages[call->language],
+        .directory = gateway->directory,
+    };
+}
+
+bool kz_call_is_mirror_ready(const struct kz_call *call)
+{
+    struct kz_gateway *gateway = call->gateway;
+
+    gateway->was_current = gateway->was_current || kz_mirror_is_current(gateway->mirror);
+    return gateway->was_current && kz_mirror_cluster_mismatch(gateway->mirror, NULL) == KZ_OK;
+}
+
+bool kz_call_find_request(const struct kz_call *call, const uint8_t request[static KZ_ID_SIZE],
+                          uint64_t *out_index, enum kz_result *out_result)
+{
+    const struct kz_view view = kz_call_view(call);
+    uint64_t index;
+    enum kz_result result;
+
+    if (!kz_machine_request(view.machine, request, view.now, &index, &result)) return false;
+    if (out_index != NULL) *out_index = index;
+    if (out_result != NULL) *out_result = result;
+    return true;
+}
+
+bool kz_call_is_retry(const struct kz_call *call)
+{
+    struct kz_entry_summary entry;
+    uint64_t index;
+
+    if (!kz_has_request(call->write.request) ||
+        !kz_call_find_request(call, call->write.request, &index, NULL) ||
+        kz_recent_read(call->gateway->recent, call->gateway->mirror, index, &entry, 1) == 0)
+        return false;
+    if (call->route->scope == KZ_SCOPE_APPLICATION && entry.application != call->numbers[0])
+        return false;
+    return entry.type == call->route->body.entry_type &&
+           (call->command == NULL || entry.actor == call->command->entry.actor);
+}

@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Rations the pseudonym server's supply, and requests single pseudonyms. */
+#include "client/gateway/api/operations/child_lookup.h"
+
+#include "client/gateway/api/call/budget.h"
+#include "client/gateway/pseudonyms/client.h"
+
+#include <string.h>
+
+#define SCARCE_SUPPLY 20000 /* Below this, each address and each partner gets only a few. */
+#define STAFF_RESERVE 2000  /* The last pseudonyms are for searches and enrolment. */
+
+bool kz_child_lookup_reserve(struct kz_call *call, uint16_t count)
+{
+    const struct kz_subject sender = kz_budget_sender(call);
+    /* A partner's key can sign a staff token too, so the route must have required a role. */
+    bool is_staff = call->principal.is_staff && !call->principal.is_partner &&
+                    (call->route->callers & KZ_CALLER_ANYBODY) == 0;
+
+    if (call->gateway->pseudonyms == NULL) {
+        kz_reply_error(call, "busy", "this gateway has no pseudonym server");
+        return false;
+    }
+    if (!kz_budget_is_reserved(call, KZ_LIMIT_PSEUDONYMS) &&
+        !kz_budget_reserve(call, KZ_LIMIT_LOOKUPS, sender, count))
+        return false;
+    uint32_t supply = kz_pseudonyms_supply(call->gateway->pseudonyms);
+    if (is_staff || supply >= SCARCE_SUPPLY) return true;
+    if (supply >= STAFF_RESERVE + (uint32_t)count)
+        return kz_budget_reserve(call, KZ_LIMIT_SCARCE_PSEUDONYMS, sender, count);
+    kz_reply_error(call, "busy",
+                   "the pseudonym server has only its reserve for staff left; retry later");
+    return false;
+}
+
+void kz_child_lookup_spend(struct kz_call *call)
+{
+    kz_budget_spend(call, KZ_LIMIT_PSEUDONYMS);
+    kz_budget_spend(call, KZ_LIMIT_LOOKUPS);
+    kz_budget_spend(call, KZ_LIMIT_SCARCE_PSEUDONYMS);
+    kz_budget_spend(call, KZ_LIMIT_MISSES);
+}
+
+static void on_pseudonym(void *data, enum kz_pseudonym_result result,
+                         const uint8_t child[static KZ_PSEUDONYM_SIZE])
+{
+    struct kz_call *call = data;
+
+    if (result == KZ_PSEUDONYM_NONE) {
+        kz_reply_error(call, "invalid", "iin: is not a valid identity number");
+    } else if (result == KZ_PSEUDONYM_BUSY) {
+        kz_reply_error(call, "busy", "the pseudonym server is busy or unavailable");
+    } else {
+        kz_child_lookup_spend(call);
+        memcpy(call->child, child, sizeof call->child);
+        call->on_child(call);
+    }
+}
+
+void kz_child_lookup(struct kz_call *call, void (*done)(struct kz_call *call))
+{
+    const char *iin = json_string_value(json_object_get(call->body, "iin"));
+
+    call->on_child = done;
+    if (iin == NULL) {
+        kz_reply_error(call, "invalid", "iin: must be a string of 12 digits");
+    } else if (kz_child_lookup_reserve(call, 1)) {
+        kz_pseudonyms_request(call->gateway->pseudonyms, iin, on_pseudonym, call);
+    }
+}
