@@ -4,6 +4,7 @@
 #include "client/audit/audit.h"
 #include "client/audit/commands/query.h"
 #include "client/cli/cli.h"
+#include "client/common/process/version.h"
 #include "log/files/standard_streams.h"
 
 #include <stdio.h>
@@ -118,7 +119,7 @@ static int run(int count, char **arguments)
         return KZ_EXIT_OK;
     }
     if (strcmp(name, "--version") == 0) {
-        (void)puts("kezek-audit " KZ_VERSION);
+        (void)printf("kezek-audit %s\n", kz_version());
         return KZ_EXIT_OK;
     }
     for (size_t i = 0; i < command_count; i++) {

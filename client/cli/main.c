@@ -3,6 +3,7 @@
  * subcommand. */
 #include "client/cli/cli.h"
 
+#include "client/common/process/version.h"
 #include "log/files/standard_streams.h"
 
 #include <stdio.h>
@@ -41,7 +42,7 @@ static int run(int argc, char **argv)
 
     if (!kz_cli_read(&cli, argc - 1, argv + 1)) return EXIT_USAGE;
     if (cli.version) {
-        (void)puts("kezek " KZ_VERSION);
+        (void)printf("kezek %s\n", kz_version());
         return EXIT_OK;
     }
     if (cli.help) return help(cli.arguments, cli.argument_count);

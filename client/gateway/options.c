@@ -3,6 +3,7 @@
  * the options of libkezek and of the mirror. */
 #include "client/gateway/options.h"
 
+#include "client/common/process/version.h"
 #include "client/gateway/http/cors.h"
 #include "client/replay/proof/witnessed_checkpoint.h"
 
@@ -339,8 +340,8 @@ void kz_gateway_options_print_help(FILE *out)
     static const char *const headings[KZ_COMMAND_END] = {"options", "options of keys",
                                                          "options of messages"};
 
+    (void)fprintf(out, "kezek-gateway %s: the HTTP gateway of a Kezek cluster\n\n", kz_version());
     (void)fputs(
-        "kezek-gateway " KZ_VERSION ": the HTTP gateway of a Kezek cluster\n\n"
         "usage: kezek-gateway --cluster-file FILE --key FILE --data DIR --pages DIR --pseudonyms "
         "PATH\n"
         "       kezek-gateway keys --pseudonyms PATH --pseudonym-keys FILE\n"

@@ -5,6 +5,7 @@
 #include "node/shell/loop.h"
 
 #include "client/common/process/logger.h"
+#include "client/common/process/version.h"
 #include "node/shell/admin/http_server.h"
 #include "node/shell/admin/metrics_and_health.h"
 #include "node/shell/admin/systemd.h"
@@ -399,7 +400,7 @@ static enum kz_status start(struct node *node, uint32_t connections)
     uv_signal_start(&node->interrupt, on_signal, SIGINT);
     uv_timer_start(&node->wake, on_wake, 0, 0);
     kz_logger_write(KZ_LEVEL_INFO,
-                    "started version=" KZ_VERSION " id=%llu last=%llu client=%s peer=%s admin=%s",
+                    "started version=%s id=%llu last=%llu client=%s peer=%s admin=%s", kz_version(),
                     (unsigned long long)node->directory->identity.id,
                     (unsigned long long)kz_log_last_index(node->directory->log),
                     options->client.text, options->peer.text, options->admin.text);

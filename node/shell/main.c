@@ -2,6 +2,7 @@
 /* The entry point of kezekd, one node of a Kezek cluster. */
 #include "client/common/crypto/crypto_heap.h"
 #include "client/common/process/logger.h"
+#include "client/common/process/version.h"
 #include "log/files/standard_streams.h"
 #include "node/shell/admin/systemd.h"
 #include "node/shell/loop.h"
@@ -106,7 +107,7 @@ int main(int argc, char **argv)
     } else if (options.help) {
         kz_node_options_print_help(stdout);
     } else if (options.version) {
-        puts("kezekd " KZ_VERSION);
+        printf("kezekd %s\n", kz_version());
     } else if (options.key) {
         code = print_key(&options);
     } else if (options.check_config) {

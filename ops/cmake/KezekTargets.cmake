@@ -7,7 +7,7 @@ set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_C_EXTENSIONS OFF)
 
 add_library(kz_options INTERFACE)
-target_compile_definitions(kz_options INTERFACE _GNU_SOURCE KZ_VERSION="${PROJECT_VERSION}")
+target_compile_definitions(kz_options INTERFACE _GNU_SOURCE)
 target_include_directories(kz_options INTERFACE ${PROJECT_SOURCE_DIR})
 target_compile_options(kz_options INTERFACE
     -Wall -Wextra -Wpedantic -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith

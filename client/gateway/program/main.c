@@ -2,6 +2,7 @@
 /* The entry point of kezek-gateway. It runs the HTTP server, the pseudonym server (subcommand
  * `keys`) or the notifier (subcommand `messages`). The subcommand `trial DIR` is internal: the HTTP
  * server starts it as a child process to run a what-if simulation. */
+#include "client/common/process/version.h"
 #include "client/gateway/program/config_check.h"
 #include "client/gateway/program/service.h"
 #include "client/gateway/pseudonyms/key_file.h"
@@ -68,7 +69,7 @@ static int run(int argc, char **argv)
         return 0;
     }
     if (options.version) {
-        (void)puts("kezek-gateway " KZ_VERSION);
+        (void)printf("kezek-gateway %s\n", kz_version());
         return 0;
     }
     if (options.check_config)

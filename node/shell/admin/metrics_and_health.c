@@ -3,6 +3,7 @@
  * docs/reference/metrics.md from the descriptions in this file. */
 #include "node/shell/admin/metrics_and_health.h"
 
+#include "client/common/process/version.h"
 #include "node/shell/base/clocks_and_memory.h"
 
 #include <inttypes.h>
@@ -294,7 +295,8 @@ static void write_metrics(const struct kz_node_metrics *metrics, FILE *out)
 {
     write_header(out, "kezek_node_info", "gauge",
                  "Always 1. The labels give the node's id and version.");
-    fprintf(out, "kezek_node_info{id=\"%" PRIu64 "\",version=\"" KZ_VERSION "\"} 1\n", metrics->id);
+    fprintf(out, "kezek_node_info{id=\"%" PRIu64 "\",version=\"%s\"} 1\n", metrics->id,
+            kz_version());
     gauge(out, "kezek_ready",
           "1 if the node and its cluster accept writes. If 0, /readyz gives the reason.",
           metrics->health.ready);

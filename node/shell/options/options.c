@@ -4,6 +4,7 @@
 #include "node/shell/options/options.h"
 
 #include "client/common/process/option_parser.h"
+#include "client/common/process/version.h"
 #include "node/core/limits.h"
 
 #include <string.h>
@@ -308,8 +309,8 @@ void kz_node_options_print_help(FILE *out)
     struct kz_node_options defaults;
 
     init_parser(&parser, &defaults);
-    (void)fputs("kezekd " KZ_VERSION ": a node of a Kezek cluster\n\n"
-                "usage: kezekd --id N --data DIR --client ADDR:PORT --peer ADDR:PORT\n"
+    (void)fprintf(out, "kezekd %s: a node of a Kezek cluster\n\n", kz_version());
+    (void)fputs("usage: kezekd --id N --data DIR --client ADDR:PORT --peer ADDR:PORT\n"
                 "              --admin ADDR:PORT --cluster-id HEX --cluster 1=ADDR:PORT,…\n"
                 "       kezekd … --cluster-id HEX --join\n"
                 "       kezekd key --data DIR\n\n"

@@ -140,8 +140,10 @@ class CommandLine(Case):
 
     def test_the_version_is_that_of_the_package(self):
         """libkezek counts its own."""
-        project = (pathlib.Path(__file__).parents[3] / "CMakeLists.txt").read_text()
-        self.assertEqual(run("--version").stdout, f"kezek {re.search('project.kezek VERSION ([0-9.]+)', project)[1]}\n")
+        programs = pathlib.Path(KEZEK).parent
+        version = re.search(r'return "(.+)"', (programs.parent / "version.c").read_text())[1]
+        for name in "kezek", "kezek-audit", "kezek-gateway", "kezekd":
+            self.assertEqual(subprocess.check_output([programs / name, "--version"], text=True), f"{name} {version}\n")
 
 
 class Output(Case):

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Handlers for the public read endpoints. An application's family and the responsible staff see
  * more of its details than the public does. */
+#include "client/common/process/version.h"
 #include "client/gateway/api/call/authentication.h"
 #include "client/gateway/api/call/body.h"
 #include "client/gateway/api/handlers/family/place_claims.h"
@@ -57,7 +58,7 @@ void kz_get_config(struct kz_call *call)
         return;
     }
     kz_reply(call, 200,
-             json_pack("{ss ss sb sb sf so sI}", "version", KZ_VERSION, "cluster",
+             json_pack("{ss ss sb sb sf so sI}", "version", kz_version(), "cluster",
                        kz_hex_write(cluster, sizeof cluster, text), "demo", (int)gateway->is_demo,
                        "notifications", gateway->notifier != NULL, "clock_rate",
                        kz_cluster_clock_rate(gateway->clock), "population_check",
