@@ -4,7 +4,7 @@
  *   node build.js [DIR]     into DIR, without it into dist
  *
  * src/pages/staff/desk.tsx becomes DIR/{kk,ru,en}/staff/desk/index.html. Whatever is below DIR/assets has its hash in
- * its name and never changes. Fails if a page exceeds the weight limits in docs/internals/gateway.md.
+ * its name and never changes. Fails if a page exceeds the weight limits in docs/internals/portal.md.
  *
  * BROTLI_QUALITY in the environment (0 to 11) trades size for time. The default, 11, takes most of the build's time. */
 import { createHash } from "node:crypto";
