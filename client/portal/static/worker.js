@@ -56,6 +56,8 @@ async function open(event) {
   if (language) return Response.redirect(`/${language}${pathname}${search}`);
   try {
     const response = await fetch(request);
+    // An overloaded gateway still takes claims, and the stored page can send one.
+    if ([429, 503].includes(response.status)) return (await caches.match(request.url)) ?? response;
     event.waitUntil(keep(request.url, response.clone()));
     return response;
   } catch (error) {

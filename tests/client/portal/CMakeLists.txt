@@ -12,6 +12,7 @@ add_test(NAME portal_units COMMAND ${NPM} test --silent WORKING_DIRECTORY ${port
 set_tests_properties(portal_units PROPERTIES ENVIRONMENT KZ_SHORT=1)
 add_test(NAME portal_units_long COMMAND ${NPM} test --silent WORKING_DIRECTORY ${portal})
 set_tests_properties(portal_units_long PROPERTIES LABELS release)
+add_test(NAME portal_contract COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/contract.test.js)
 # COST: the longest tests of all begin first, so that no core idles at the end.
 foreach(name attendance country desk desk_transfers families head live moving pages population public push register settings staff staff_country steps telling witnesses)
     add_test(NAME portal_${name} COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/${name}.test.js)

@@ -8,6 +8,7 @@ import { settle } from "./chromium.js";
 import { refusal } from "./notifier.js";
 import { actor, IIN, office, own, work } from "./office.js";
 import { inspectScreens } from "./screens.js";
+import { accepted } from "./town.js";
 
 const PAGE = "/en/staff/kindergarten";
 const LAST_DAY = "2026-12-01";
@@ -22,7 +23,7 @@ function makeGarden(lists) {
   const written = new Map();
   const faults = {};
   const answers = office([actor("kindergarten", { kindergarten: 3 })], { "kindergartens/3": garden });
-  const accept = (path, apply) => {
+  const accept = (path, apply, application) => {
     answers[path] = ({ headers, body }) => {
       const { before, after } = faults[path]?.shift() ?? {};
       const key = headers["idempotency-key"];
@@ -31,16 +32,16 @@ function makeGarden(lists) {
         garden.index++;
         written.set(key, apply(Buffer.from(JSON.parse(body).record, "base64")));
       }
-      return after ?? garden;
+      return after ?? (application ? accepted({ application, state: "enrolled", position: 0 }, garden.index) : garden);
     };
   };
   for (const { application } of garden.attending) {
     accept(`applications/${application}/leave`, (record) => {
       garden.attending = garden.attending.filter((child) => child.application !== application);
       return ["leave", record[0], record[1], record.readUInt32LE(32)];
-    });
+    }, application);
   }
-  for (const child of garden.arriving) accept(`applications/${child.application}/enrol`, () => ["enrol", child.application, (child.confirmed = true)]);
+  for (const child of garden.arriving) accept(`applications/${child.application}/enrol`, () => ["enrol", child.application, (child.confirmed = true)], child.application);
   accept("vacancies", (record) => ["vacancy", record.readUInt16LE(36), record[38], record.readInt32LE(39)]);
   return { garden, answers, faults, written: () => [...written.values()] };
 }

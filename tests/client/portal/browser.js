@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /* What the tests of pages share: Debian's Chromium, the built pages, a phone of 360 pixels. */
+import assert from "node:assert/strict";
 import { after, before } from "node:test";
 
 import { launchBrowser, openPhone, settle } from "./chromium.js";
@@ -74,6 +75,7 @@ export async function visit(path, answers, act, { remembers = {}, width = 360, b
     const script = await page.context().addInitScript(remember, remembers);
     await page.show(path);
     await act(page, page.context());
+    assert.deepEqual([...new Set(server.mismatches)], []);
     if (page.isReusable) {
       await script.dispose();
       await page.goto("about:blank");

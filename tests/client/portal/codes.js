@@ -7,7 +7,7 @@ import { test } from "node:test";
 
 import { BLANK, FAMILY, findBarriers, follow, visit } from "./browser.js";
 import { settle } from "./chromium.js";
-import { called, CODE, NUMBER, town, waiting } from "./town.js";
+import { called, claimed, CODE, created, NUMBER, town, waiting } from "./town.js";
 
 const [FIRST, SECOND] = ["229999500015", "229999500602"];
 const UNSENT = "Әлі жіберілмеді";
@@ -29,11 +29,11 @@ function enteringTown() {
       if (!entered.has(key)) entered.set(key, { application: NUMBER + 1 + entered.size, hash });
       const { application } = entered.get(key);
       answers[`applications/${application}`] = { ...waiting, application };
-      return { status: 201, body: { application, position: 42 } };
+      return created(application);
     },
     "applications/find"({ body }) {
       const found = [...entered.values()].find(({ hash }) => hash === JSON.parse(body).secret_hash);
-      return found ? { application: found.application } : { status: 404, body: { type: "unknown_application", title: "?" } };
+      return found ? { application: found.application } : { status: 404, body: { type: "unknown_application", title: "?", status: 404 } };
     },
   });
   return { answers, entered };
@@ -101,7 +101,7 @@ test("an application whose page was closed is sent by the next one, and the firs
   await visit("/kk/apply", answers, async (page, context) => {
     await fillIn(page, FIRST);
     answers.busy = answers.applications;
-    answers.applications = { status: 503, body: { type: "busy", title: "?" } };
+    answers.applications = { status: 503, body: { type: "busy", title: "?", status: 503 } };
     await page.click(".sending button");
     await page.getByText(UNSENT).waitFor();
     const home = await context.newPage();
@@ -206,7 +206,7 @@ test("what the first release kept on a phone is there: children, stars, and what
   const released = JSON.parse(readFileSync(new URL("released.json", import.meta.url)));
   const { answers, entered } = enteringTown();
   const claims = [];
-  answers[`applications/${NUMBER}/claim`] = ({ headers, body }) => claims.push([headers.authorization, JSON.parse(body)]) && {};
+  answers[`applications/${NUMBER}/claim`] = ({ headers, body }) => claims.push([headers.authorization, JSON.parse(body)]) && claimed;
   await visit(BLANK, answers, async (page) => {
     await page.evaluate((kept) => {
       for (const [name, value] of Object.entries(kept)) localStorage.setItem(name, JSON.stringify(value));
@@ -247,7 +247,7 @@ test("a called family whose code was lost is asked for it, and the code alone is
 });
 
 test("a called family whose code was replaced by a new one is asked for that", async () => {
-  const seen = ({ headers }) => (headers.authorization ? { status: 401, body: { type: "unauthorized", title: "?" } } : called);
+  const seen = ({ headers }) => (headers.authorization ? { status: 401, body: { type: "unauthorized", title: "?", status: 401 } } : called);
   const act = async (page) => {
     await page.locator(".next").getByRole("link", { name: "Кодты енгізу" }).click();
     await page.getByRole("heading", { name: "Құпия код жарамайды" }).waitFor();
@@ -269,7 +269,7 @@ test("a receipt's link is taken by a tab that shows the page already", async () 
 test("a code that is not valid does not take the place of one that is", async () => {
   const other = "0".repeat(40);
   const seen = ({ headers }) =>
-    headers.authorization?.includes(other) ? { status: 401, body: { type: "unauthorized", title: "?" } } : waiting;
+    headers.authorization?.includes(other) ? { status: 401, body: { type: "unauthorized", title: "?", status: 401 } } : waiting;
   const act = async (page) => {
     const refused = page.waitForResponse((response) => response.status() === 401);
     await page.show(`/kk/receipt/${NUMBER}#c=${other}`);

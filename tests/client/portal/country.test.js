@@ -18,7 +18,7 @@ const VILLAGES = [
 ];
 const country = (changed) => town({ territories: { index: 1, territories: [first, ...VILLAGES] }, ...changed });
 const searchFor = (text) => `territories/search?text=${text}&first=1`;
-const matches = (...territories) => ({ total: 6215, open: 6213, count: territories.length, next: null, territories });
+const matches = (...territories) => ({ index: 1, total: 6215, open: 6213, count: territories.length, next: null, territories });
 const busy = { status: 503, headers: { "Cache-Control": "no-store" }, body: { type: "busy", title: "Too busy.", status: 503 } };
 const status = (page, text) => page.locator(".town-search [role=status]", { hasText: text }).waitFor();
 const focused = (page) => page.evaluate(() => document.activeElement.innerText);

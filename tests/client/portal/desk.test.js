@@ -10,7 +10,7 @@ import { languagesOf } from "./matrix.js";
 import { CONTACT, notifier, refusal, TOLD } from "./notifier.js";
 import { actor, found, goTo, IIN, nobody, office, own, work } from "./office.js";
 import { importedFrom, makeRegister, toCsv, withTitles } from "./registers.js";
-import { NUMBER, town } from "./town.js";
+import { accepted, created, NUMBER, town, waiting } from "./town.js";
 
 const read = (folder, language) => JSON.parse(readFileSync(new URL(`../../../client/common/i18n/${folder}/${language}.json`, import.meta.url)));
 const wordsOf = (language) => Object.assign({}, ...["staff", "desk", "register", "settings"].map((folder) => read(folder, language)));
@@ -40,17 +40,17 @@ function makeTown(children, { role = "clerk", byWishes = true, first } = {}) {
     "applications/search": { child: "00".repeat(16), applications: [] },
     "kindergartens/3": {
       ...own,
-      places: [...own.places, ...["reported", "published", "priority", "open"].map((stage) => ({ birth_year: 2022, kind: "ordinary", state: stage, free: 1 }))],
+      places: [...own.places, ...["reported", "published", "priority", "open"].map((stage) => ({ birth_year: 2022, kind: "ordinary", state: stage, free: 1, last_day: null }))],
       referred: [{ application: NUMBER, birth_year: 2022, kind: "ordinary", referral: 211630, last_day: "2026-12-01" }],
     },
   });
-  const accept = (path, apply) => {
+  const accept = (path, apply, response = accepted(waiting)) => {
     answers[path] = ({ body }) => {
       const refused = refusals[path];
       delete refusals[path];
       if (refused) return refused;
       written.push([path.replace("applications/", ""), ...apply(Buffer.from(JSON.parse(body).record, "base64"))]);
-      return { application: NUMBER, index: 211960 };
+      return response;
     };
   };
   for (const one of children) {
@@ -60,11 +60,11 @@ function makeTown(children, { role = "clerk", byWishes = true, first } = {}) {
     accept(`${path}/twin`, (record) => (one.family.twins = [record.readUInt32LE(40)]));
     for (const act of ["secret", "revoke"]) accept(`${path}/${act}`, () => []);
   }
-  accept("retractions", (record) => [record.readInt32LE(record.length - 4)]);
+  accept("retractions", (record) => [record.readInt32LE(record.length - 4)], answers["kindergartens/3"]);
   accept("applications", () => {
     answers["applications/search"].applications = [children[0]];
     return [];
-  });
+  }, created());
   return { answers, written, refusals, state };
 }
 
@@ -321,7 +321,8 @@ test("the card and the printed referral name a closure, and the conclusion that 
 
 function makeSettings() {
   const { answers } = makeTown([], { role: "administrator", byWishes: false });
-  answers["territories/1/queues"] = { queues: [{ without_wishes: 1200 }, { without_wishes: 34 }] };
+  const listed = answers["territories/1/queues"];
+  listed.queues = [1200, 34].map((without_wishes, i) => ({ ...listed.queues[0], birth_year: 2022 + i, without_wishes }));
   return answers;
 }
 
@@ -355,7 +356,7 @@ function makeImport() {
   answers.applications = ({ body }) => {
     const record = Buffer.from(JSON.parse(body).record, "base64");
     const [child, secret] = [56, 72].map((at) => record.toString("hex", at, at + 16));
-    return { application: known.push({ application: known.length + 1, child, secret, ...importedFrom(record) }) };
+    return created(known.push({ application: known.length + 1, child, secret, ...importedFrom(record) }));
   };
   answers["territories/1/contacts"] = ({ body }) => {
     const answer = { stored: [], kept: [], refused: [] };

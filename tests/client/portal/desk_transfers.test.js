@@ -9,7 +9,7 @@ import { settle } from "./chromium.js";
 import { refusal } from "./notifier.js";
 import { actor, found, IIN, nobody, office, own, work } from "./office.js";
 import { inspectScreens } from "./screens.js";
-import { NUMBER, town } from "./town.js";
+import { accepted, NUMBER, town } from "./town.js";
 
 const read = (folder, language) => JSON.parse(readFileSync(new URL(`../../../client/common/i18n/${folder}/${language}.json`, import.meta.url)));
 const wordsOf = (language) => ({ ...read("staff", language), ...read("desk", language) });
@@ -26,12 +26,12 @@ const member = (transfer) => attending({ wishes: [3, 2], transfer: { destination
  * instead if that is set. */
 function makeTown(application, { role = "clerk" } = {}) {
   const state = { written: [], refused: undefined };
-  const accept = (path) => (request) => {
+  const accept = (path, response = accepted(application)) => (request) => {
     const { refused } = state;
     const body = JSON.parse(request.body);
     state.refused = undefined;
     if (!refused) state.written.push({ ...body, path, record: Buffer.from(body.record, "base64") });
-    return refused ?? { application: NUMBER, index: 211960 };
+    return refused ?? response;
   };
   const acts = ["attend", "leave", "postpone", "identify", "wish", "decline", "extend", "revoke", "secret"];
   state.answers = office([actor(role)], {
@@ -42,10 +42,10 @@ function makeTown(application, { role = "clerk" } = {}) {
     "applications/search": { child: PSEUDONYM, applications: [] },
     "kindergartens/3": {
       ...own,
-      places: [{ birth_year: 2022, kind: "ordinary", state: "open", free: 2 }],
+      places: [{ birth_year: 2022, kind: "ordinary", state: "open", free: 2, last_day: null }],
       arriving: [{ application: NUMBER, birth_year: 2022, kind: "ordinary", last_day: "2026-12-01", confirmed: false }],
     },
-    retractions: accept("retract"),
+    retractions: accept("retract", own),
     ...Object.fromEntries(acts.map((act) => [`applications/${NUMBER}/${act}`, accept(act)])),
   });
   return state;
@@ -127,7 +127,7 @@ test("a list for a transfer omits the child's own kindergarten and its twin, and
 
     await open(page, desk.leave);
     await sees(page, outcome.place_not_freed);
-    state.refused = { status: 412, body: { type: "changed", title: "?", now: member() } };
+    state.refused = { status: 412, body: { type: "changed", title: "?", status: 412, now: member() } };
     await submit(page);
     assert.match(await page.innerText(".summary"), /Transfer to\s+–\s+Айгөлек/);
     await button(page, desk.look_again).click();

@@ -7,7 +7,7 @@ import { FAMILY, follow, visit } from "./browser.js";
 import { settle } from "./chromium.js";
 import "./codes.js";
 import "./wishes.js";
-import { called, CODE, family, NUMBER, town, waiting } from "./town.js";
+import { accepted, called, claimed, CODE, created, family, NUMBER, town, waiting } from "./town.js";
 
 /** All that the browser keeps for the portal. */
 const remembered = () => JSON.stringify({ ...sessionStorage, ...localStorage });
@@ -26,7 +26,7 @@ test("a child that is in the queue already is told on top, with the way to help"
 });
 
 test("the back button leads through the questions, and a number is forgotten once it is sent", async () => {
-  const answers = town({ applications: { status: 201, body: { application: NUMBER, position: 42 } } });
+  const answers = town({ applications: created() });
   await visit("/kk/", answers, async (page) => {
     await follow(page.locator(".band .filled"));
     await page.fill("#iin", "229999500015");
@@ -139,7 +139,7 @@ test("an application's number is taken as people write it, and an identity numbe
 });
 
 test("a change of language keeps the question, and the back button leads through all of them", async () => {
-  const answers = town({ applications: { status: 201, body: { application: NUMBER, position: 42 } } });
+  const answers = town({ applications: created() });
   await visit("/kk/", answers, async (page) => {
     await follow(page.locator(".band .filled"));
     await page.fill("#iin", "229999500015");
@@ -217,7 +217,7 @@ test("each twin chooses for itself, whatever else is on the phone", async () => 
   const kept = [ended, first, second].map((application) => {
     const seen = { ...called, family, application, ...(application === ended && { state: "withdrawn", sentence: "withdrawn" }) };
     answers[`applications/${application}`] = seen;
-    answers[`applications/${application}/claim`] = () => claims.push(application) && {};
+    answers[`applications/${application}/claim`] = () => claims.push(application) && { ...claimed, application };
     return { application, code: CODE, seen, name: application === second ? "Айша" : undefined };
   });
   const act = async (page) => {
@@ -284,7 +284,7 @@ test("a called family without stars is led to the list, where nothing is said of
 
 test("a family that leaves is asked once more", async () => {
   const left = [];
-  const answers = town({ [`applications/${NUMBER}/withdraw`]: ({ headers }) => left.push(headers.authorization) && {} });
+  const answers = town({ [`applications/${NUMBER}/withdraw`]: ({ headers }) => left.push(headers.authorization) && accepted({ ...waiting, state: "withdrawn", position: 0 }) });
   const act = async (page) => {
     await page.getByRole("button", { name: "Кезектен шығу" }).click();
     await page.getByRole("button", { name: "Бас тарту" }).click();
@@ -325,6 +325,18 @@ test("without a network a phone shows the last number, and from when it is", asy
     await page.getByRole("heading", { name: "Как движется очередь" }).waitFor();
   };
   await visit(`/kk/n/${NUMBER}`, town(), act, { remembers: FAMILY, serviceWorkers: "allow" });
+});
+
+test("a phone shows its stored page when the gateway refuses the page", async () => {
+  const answers = town();
+  await visit(`/kk/n/${NUMBER}`, answers, async (page) => {
+    await page.evaluate(waitUntilCached);
+    for (const [page_status, position] of [[503, 41], [429, 40]]) {
+      Object.assign(answers, { page_status, [`applications/${NUMBER}`]: { ...waiting, position } });
+      assert.equal((await page.reload()).status(), 200);
+      await page.locator(".band .number", { hasText: String(position) }).waitFor();
+    }
+  }, { remembers: FAMILY, serviceWorkers: "allow" });
 });
 
 test("a demonstration says so, and lets the evening come", async () => {

@@ -7,12 +7,13 @@ import { BLANK } from "./browser.js";
 import { CONTACT, MAIL, notifier, refusal, TOLD } from "./notifier.js";
 import { actor, devices, IIN, listing, office, OTHER_HASH, own, work } from "./office.js";
 import { inspectScreens } from "./screens.js";
-import { NUMBER, town } from "./town.js";
+import { accepted, NUMBER, town } from "./town.js";
 
 const PAGE = "/en/staff/kindergarten";
 const head = [actor("kindergarten", { kindergarten: 3 })];
 const referral = (application, last_day = "2026-11-24") => ({ application, birth_year: 2022, kind: "ordinary", referral: 7, last_day });
-const ENDED = ["lapsed", "declined", "revoked", "withdrawn"].map((how, i) => ({ ...referral(50 + i), how, date: "2026-11-20" }));
+const ENROLLED = accepted({ application: NUMBER, state: "enrolled", position: 0 }, own.index);
+const ENDED = ["lapsed", "declined", "revoked", "withdrawn"].map((how, i) => ({ application: 50 + i, birth_year: 2022, kind: "ordinary", how, date: "2026-11-20" }));
 /** The numbers rise while the last days fall. */
 const MANY = Array.from({ length: 300 }, (_, i) => referral(1000 + i, `2026-11-${29 - Math.floor(i / 50)}`));
 
@@ -34,7 +35,7 @@ async function enter(page, selector, text) {
 
 test("the page asks before it enrols a child whose identity number points to another year", () => {
   const enrolled = [];
-  const enrol = ({ body }) => enrolled.push(JSON.parse(body).iin) && own;
+  const enrol = ({ body }) => enrolled.push(JSON.parse(body).iin) && ENROLLED;
   return work(PAGE, garden([referral(NUMBER)], { [`applications/${NUMBER}/enrol`]: enrol }), async (page) => {
     await press(page, "Enrol");
     for (const [beginning, question] of [
@@ -61,7 +62,7 @@ test("among 300 referrals the nearest last day is first, a search leads to enrol
   const found = { [IIN]: [1007], [iinOf("2201015")]: [50] };
   const answers = garden(MANY, {
     "kindergartens/3/search": ({ body }) => ({ applications: found[JSON.parse(body).iin] ?? [] }),
-    "applications/1007/enrol": ({ body }) => enrolled.push(JSON.parse(body).iin) && own,
+    "applications/1007/enrol": ({ body }) => enrolled.push(JSON.parse(body).iin) && { ...ENROLLED, application: 1007 },
   });
   return work(PAGE, answers, async (page) => {
     const rows = page.locator(".coming .entry");
@@ -136,7 +137,7 @@ test("a name and a number appear only on a press, for one family, and are neithe
 
 test("a family is reminded once a day, each refusal is explained, and enrolment needs no notifier", () => {
   const { state, answers } = notifier({ addresses: [MAIL] });
-  return work(PAGE, garden([referral(NUMBER)], { ...answers, [`applications/${NUMBER}/enrol`]: own }), async (page) => {
+  return work(PAGE, garden([referral(NUMBER)], { ...answers, [`applications/${NUMBER}/enrol`]: ENROLLED }), async (page) => {
     const reopen = async (change) => {
       Object.assign(state, { addresses: [MAIL], reminded_at: null });
       await press(page, "Enrol");

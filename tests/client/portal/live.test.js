@@ -6,7 +6,7 @@ import { test } from "node:test";
 
 import { BLANK, FAMILY, findBarriers, visit } from "./browser.js";
 import { settle } from "./chromium.js";
-import { NUMBER, town, waiting } from "./town.js";
+import { called, claimed, CODE, family, NUMBER, town, waiting } from "./town.js";
 
 const PATH = `/kk/n/${NUMBER}`;
 const sees = (page, position) => page.locator(".band .number", { hasText: new RegExp(`^${position}$`) }).waitFor();
@@ -27,7 +27,7 @@ function moving() {
     /** The number changes; who listens IS_TOLD, unless the connection is dead. */
     move: (position, isTold) => {
       now = { ...waiting, position };
-      if (isTold) for (const stream of open) stream.write(`event: position\ndata: ${JSON.stringify(now)}\n\n`);
+      if (isTold) for (const stream of open) stream.sendEvent("position", now);
     },
   };
 }
@@ -109,6 +109,70 @@ test("a tab that nobody sees holds no connection, and tells the truth when it is
   });
 });
 
+const refusal = (status, seconds = 2) => ({
+  status,
+  headers: { "Cache-Control": "no-store", "Retry-After": String(seconds) },
+  body: { type: status === 429 ? "too_many" : "busy", title: "Too busy.", status },
+});
+
+async function claimPlace(page, answers) {
+  const codes = [];
+  answers[`applications/${NUMBER}/claim`] = ({ headers }) => codes.push(headers.authorization) && claimed;
+  await page.getByRole("button", { name: "Таңдау" }).first().click();
+  await page.locator(".notice").getByRole("button", { name: "Таңдау" }).click();
+  await page.waitForURL(`**${PATH}`);
+  assert.deepEqual(codes, [`Receipt ${CODE}`]);
+  assert.deepEqual(page.faults, []);
+}
+
+for (const status of [429, 503]) {
+  test(`a family whose event stream gets ${status} learns of its turn and claims a place`, async () => {
+    const answers = town({ events: refusal(status) });
+    const { lists } = answers.bulletins;
+    answers.bulletins.lists = [];
+    await visit(BLANK, answers, async (page) => {
+      await page.clock.install();
+      await page.show("/kk/places/1");
+      // The refusal itself causes a second read. Only polling can cause a third.
+      while (page.sent.filter(({ path }) => path.includes("/bulletins")).length < 2) await settle(page);
+      answers.bulletins.lists = lists;
+      answers[`applications/${NUMBER}`] = { ...called, family };
+      await page.clock.runFor(21_000);
+      await claimPlace(page, answers);
+    }, { remembers: FAMILY });
+  });
+}
+
+test("a page whose event stream is closed reads its number and reconnects", async () => {
+  const answers = moving();
+  await visit(PATH, answers, async (page) => {
+    await listeners(answers, 1);
+    const [closed] = answers.open;
+    answers.open.clear();
+    answers.move(41, false);
+    closed.end("retry: 10\n\n");
+    await sees(page, 41);
+    await listeners(answers, 1);
+    answers.move(40, true);
+    await sees(page, 40);
+  });
+});
+
+test("a read that gets 503 is repeated after Retry-After, and the family claims a place", async () => {
+  const answers = town({ bulletins: refusal(503, 50), [`applications/${NUMBER}`]: { ...called, family } });
+  await visit(BLANK, answers, async (page) => {
+    await page.clock.install();
+    await page.show("/kk/places/1");
+    await page.getByText("Too busy.").waitFor();
+    await settle(page);
+    answers.bulletins = town().bulletins;
+    await page.clock.runFor(61_000);
+    await settle(page);
+    assert.equal(await page.getByText("Too busy.").count(), 0);
+    await claimPlace(page, answers);
+  }, { remembers: FAMILY });
+});
+
 test("a browser that can not listen asks", async () => {
   const answers = moving();
   await visit(BLANK, answers, async (page) => {
@@ -148,7 +212,7 @@ test("free places ask for the child once, and again when the lists differ", asyn
   const remembers = { ...FAMILY, "kezek.seen.bulletins?territory=1": { path: "bulletins?territory=1", value: { ...answers.bulletins, lists: [] } } };
   await visit("/kk/places/1", answers, async (page) => {
     const asked = () => page.requests.filter((request) => request.url().endsWith(`/applications/${NUMBER}`)).length;
-    const tell = (changed) => answers.open.forEach((stream) => stream.write(`event: list\ndata: ${JSON.stringify({ ...answers.bulletins, ...changed })}\n\n`));
+    const tell = (changed) => answers.open.forEach((stream) => stream.sendEvent("list", { ...answers.bulletins, ...changed }));
     await page.locator(".places").waitFor();
     await listeners(answers, 1);
     tell({ now: "2026-11-24T07:03:00+05:00" });

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { BLANK, FAMILY, reload, visit } from "./browser.js";
 import { settle } from "./chromium.js";
 import { inspectScreens } from "./screens.js";
-import { called, CODE, family, NUMBER, town, waiting } from "./town.js";
+import { accepted, called, CODE, family, NUMBER, town, waiting } from "./town.js";
 
 const PAGE = `/n/${NUMBER}`;
 const PATH = `applications/${NUMBER}`;
@@ -20,8 +20,8 @@ const enrolled = { ...called, state: "enrolled", sentence: "enrolled", bulletin:
 const resting = { ...enrolled, state: "resting", sentence: "resting" };
 
 const historyOf = (causes) => {
-  const moves = causes.map((cause) => ({ cause, count: 1, by: 0, before: 0, after: 0, first_index: null, last_index: null, time: null, rule: "R50" }));
-  return { application: NUMBER, from: "2026-08-26", more: false, days: [{ date: "2026-11-24", before: 0, after: 0, moves }] };
+  const moves = causes.map((cause) => ({ cause, count: 1, by: 0, before: 0, after: 0, first_index: null, last_index: null, time: null, rule: "R50", between: false }));
+  return { application: NUMBER, index: waiting.index, from: "2026-08-26", more: false, days: [{ date: "2026-11-24", before: 0, after: 0, moves }] };
 };
 
 /** Returns the answers of a town at version 5, where the child attends kindergarten 1 unless OWN says otherwise. */
@@ -46,7 +46,7 @@ function accept(answers, command, effect) {
     assert.equal(headers.authorization, `Receipt ${CODE}`);
     bodies.push(JSON.parse(body));
     Object.assign(answers[PATH].family, effect(JSON.parse(body)));
-    return { application: NUMBER, index: ++answers[PATH].index };
+    return accepted(answers[PATH], ++answers[PATH].index);
   };
   return bodies;
 }
@@ -162,7 +162,7 @@ test("a refusal is shown only while it is true, and the end of a transfer is exp
 
     const next = await poll({ transfer: { ...TRANSFER, destination: 3 } }, historyOf(["own_transfer_began"]));
     assert.doesNotMatch(next, /Refused|had already begun/, "the next transfer shows an earlier refusal");
-    await poll({ transfer: null, wishes: [] }, { status: 503, body: { type: "busy", title: "?" } });
+    await poll({ transfer: null, wishes: [] }, { status: 503, body: { type: "busy", title: "?", status: 503 } });
     assert.match(await poll({}, historyOf(["own_transfer_lapsed"])), /did not confirm your documents/);
   };
   return visit(BLANK, answers, act, { remembers: FAMILY });

@@ -177,7 +177,7 @@ function makeLarge() {
   const queues = answers["territories/1/queues"];
   queues.queues = [{ ...queues.queues[0], count: 72891 }];
   const order = answers["queues/1/2022/ordinary"];
-  order.rows = [{ position: 24826, application: NUMBER, category: "first_priority", owed: false }];
+  order.rows = [{ position: 24826, application: NUMBER, category: "first_priority", owed: false, applied_at: waiting.applied_at }];
   const { changes } = answers.first;
   const [last, ...earlier] = changes.days;
   const move = { ...last.moves[0], count: 3169, by: -3169 };

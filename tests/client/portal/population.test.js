@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { findBarriers, visit } from "./browser.js";
 import { actor, found, IIN, nobody, office, work } from "./office.js";
-import { NUMBER, town } from "./town.js";
+import { created, town } from "./town.js";
 
 const PARENT = "909999400011";
 const REFUSAL = { status: 422, body: { type: "not_confirmed", status: 422, title: "We could not confirm these details." } };
@@ -66,7 +66,7 @@ test("a refusal shows the way to the desk, and the answers can be corrected", as
 });
 
 test("the phone forgets the parent's number with the child's", async () => {
-  const { answers } = checking({ parent: true }, { status: 201, body: { application: NUMBER, position: 42 } });
+  const { answers } = checking({ parent: true }, created());
   await visit("/en/apply", answers, async (page) => {
     await page.fill("#iin", IIN);
     await page.fill("#parent", PARENT);
@@ -82,7 +82,7 @@ test("the clerk's card says whether the child was checked", async () => {
   const texts = { checked: /was confirmed/, unchecked: /Unchecked/, staff: /Staff entered/, unknown: /could not be read/ };
   await work("/en/staff/desk", answers, async (page) => {
     for (const population of [undefined, ...Object.keys(texts)]) {
-      answers["applications/search"] = { child: "00", applications: [{ ...found, family: { ...nobody, population } }] };
+      answers["applications/search"] = { child: "00".repeat(16), applications: [{ ...found, family: { ...nobody, population } }] };
       await page.reload();
       await page.locator("main form input").first().fill(IIN);
       await page.keyboard.press("Enter");

@@ -154,7 +154,7 @@ test("the leaflet says what this town does when a referral runs out", async () =
   const [place] = answers.territories.territories;
   await visit("/en/how", answers, async (page) => {
     assert.doesNotMatch(await page.innerText("main"), /not offered a place|you then have to press/);
-    answers.territories = { territories: [{ ...place, settings: { ...place.settings, stop_list_days: 30, by_wishes: true } }] };
+    answers.territories = { index: 1, territories: [{ ...place, settings: { ...place.settings, stop_list_days: 30, by_wishes: true } }] };
     await page.reload();
     await page.getByText(/not offered a place for\s30 days\. To get a place again, you then have to press “We are ready”/).waitFor();
   });

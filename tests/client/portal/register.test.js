@@ -8,6 +8,7 @@ import { test } from "node:test";
 import { findBarriers } from "./browser.js";
 import { actor, office, work } from "./office.js";
 import { importedFrom, makeRegister, to1251, toCsv, withTitles } from "./registers.js";
+import { accepted, created } from "./town.js";
 
 const PAGE = "/kk/staff/register";
 const COUNT = 50;
@@ -24,12 +25,12 @@ function makeQueue() {
     const record = Buffer.from(JSON.parse(body).record, "base64");
     const one = { child: hex(record, 56, 72), secret: hex(record, 72, 88), ...importedFrom(record) };
     if (!requests.has(request)) {
-      if (known.some(({ child, kind }) => child === one.child && kind === one.kind)) return { status: 409, body: { type: "duplicate", title: "…" } };
+      if (known.some(({ child, kind }) => child === one.child && kind === one.kind)) return { status: 409, body: { type: "duplicate", title: "…", status: 409 } };
       const application = 1000 + known.length;
       known.push({ ...one, application });
       requests.set(request, application);
     }
-    return { status: 201, body: { application: requests.get(request) } };
+    return created(requests.get(request));
   };
   const answers = {
     applications: enter,
@@ -237,7 +238,7 @@ test("children of another computer get new codes, after a question, and a family
     const one = known.find(({ application }) => application === Number(record.readBigInt64LE(32)));
     secrets.push(one.application);
     one.secret = hex(record, 40, 56);
-    return { application: one.application };
+    return accepted({ ...one, position: 1 });
   };
   for (let i = 0; i < 8; i++) answers[`applications/${1000 + i}/secret`] = renew;
   const file = fileOf(makeRegister(8));

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /* Serves the built pages as kezek-gateway does, and answers /api/v1 from a table:
  * {"applications/97188": value | (request) => value}, value being JSON or {status, body, headers}.
- * `listen` gets each stream of events. */
+ * `listen` gets each stream of events, unless `events` gives a refusal. `page_status` refuses all pages and their files.
+ * The API's traffic is checked against openapi.json. */
 import { createServer } from "node:http";
 import { readFile } from "node:fs/promises";
 import { extname, join } from "node:path";
+import { buffer } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
+
+import { eventMismatches, responseMismatches, schemaMismatches, tokenMismatches } from "./contract.js";
 
 const TYPES = {
   ".css": "text/css",
@@ -30,9 +34,12 @@ async function readPage(pages, path) {
 }
 
 /** What the gateway writes into the page of a number. */
-function complete(html, number, answers) {
+function complete(html, number, answers, mismatches) {
   const application = answers[`applications/${number}`];
   const data = typeof application === "object" ? { application, ...answers.first } : { application: null };
+  for (const [member, schema] of Object.entries({ application: "Application", changes: "Changes", territory: "Territory" })) {
+    if (data[member]) mismatches.push(...schemaMismatches(schema, JSON.stringify(data[member])));
+  }
   return String(html)
     .replace(/<!--kezek:application-->/g, application ? number : "")
     .replace("<!--kezek:number-->", `<span class="number">${application?.position ?? ""}</span>`)
@@ -62,13 +69,19 @@ function fromTerritories(path, list) {
 }
 
 /** Public answers may be kept for `max_age` seconds. The gateway says one, but a slow machine needs longer for a page. */
-async function answer(request, response, path, answers) {
-  if (path.startsWith("events")) {
+async function answer(request, response, path, answers, mismatches) {
+  if (path.startsWith("events") && !answers.events) {
     response.writeHead(200, { "Content-Type": "text/event-stream" }).write("\n");
+    response.sendEvent = (name, value) => {
+      const text = JSON.stringify(value);
+      mismatches.push(...eventMismatches(name, text));
+      response.write(`event: ${name}\ndata: ${text}\n\n`);
+    };
     return void answers.listen?.(response);
   }
-  let body = "";
-  for await (const chunk of request) body += chunk;
+  const bytes = await buffer(request);
+  const body = String(bytes);
+  mismatches.push(...tokenMismatches(request, bytes));
   const own = answers[path] ?? answers[path.split("?")[0]];
   const isDerived = own === undefined && /^territories\/(\d+|search)(\?|$)/.test(path);
   const found = isDerived ? answers.territories : own;
@@ -76,34 +89,39 @@ async function answer(request, response, path, answers) {
   const given = isDerived ? fromTerritories(path, answered) : answered;
   const { status = given === undefined ? 404 : 200, headers, body: value = given ?? { type: "not_found", title: "?", status: 404 } } =
     given?.status && given.body ? given : {};
+  const text = JSON.stringify(value);
+  mismatches.push(...responseMismatches(request, status, text));
   response.writeHead(status, {
     "Content-Type": status < 400 ? "application/json" : "application/problem+json",
     "Cache-Control": request.headers.authorization ? "no-store" : `max-age=${answers.max_age ?? 60}`,
     "Content-Encoding": "gzip",
     ...headers,
   });
-  response.end(gzipSync(JSON.stringify(value)));
+  response.end(gzipSync(text));
 }
 
-/** Returns: {url, close, sent}; `sent` has the path and the size of each answer that ended. */
+/** Returns: {url, close, sent, mismatches}; `sent` has the path and the size of each answer that ended, and `mismatches`
+ * has each difference from openapi.json. */
 export async function serve(pages, answers, port = 0) {
   const sent = [];
+  const mismatches = [];
   const server = createServer(async (request, response) => {
     response.on("finish", () => sent.push({ path: request.url, size: request.socket.bytesWritten - before }));
     const before = request.socket.bytesWritten;
     const path = decodeURI(request.url);
     try {
-      if (path.startsWith("/api/v1/")) return await answer(request, response, path.slice(8), answers);
+      if (path.startsWith("/api/v1/")) return await answer(request, response, path.slice(8), answers, mismatches);
+      if (answers.page_status) return response.writeHead(answers.page_status).end("Too busy.");
       const { bytes, packed, type } = await readPage(pages, path.split("?")[0].replace(/\/$/, ""));
       const number = path.match(/^\/\w\w\/n\/(\d+)/)?.[1];
       const headers = { "Content-Type": TYPES[type], ...HEADERS };
       if (path.startsWith("/assets/")) headers["Cache-Control"] = "max-age=31536000, immutable";
-      if (number) response.writeHead(200, headers).end(complete(bytes, number, answers));
+      if (number) response.writeHead(200, headers).end(complete(bytes, number, answers, mismatches));
       else response.writeHead(200, { ...headers, "Content-Encoding": "gzip" }).end(packed);
     } catch (error) {
       response.writeHead(404).end(String(error));
     }
   });
   await new Promise((resolve) => server.listen(port, "127.0.0.1", resolve));
-  return { url: `http://127.0.0.1:${server.address().port}`, sent, close: () => server.closeAllConnections() ?? server.close() };
+  return { url: `http://127.0.0.1:${server.address().port}`, sent, mismatches, close: () => server.closeAllConnections() ?? server.close() };
 }

@@ -8,7 +8,7 @@ import { BLANK, findBarriers, follow, visit } from "./browser.js";
 import { settle } from "./chromium.js";
 import { languagesOf } from "./matrix.js";
 import { actor, devices, found, foundCalled, goTo, IIN, listing, nobody, office, OTHER_HASH, own, work } from "./office.js";
-import { NUMBER, town } from "./town.js";
+import { created, NUMBER, town } from "./town.js";
 
 const clerk = [actor("clerk")];
 const garden = [actor("kindergarten", { kindergarten: 3 })];
@@ -82,7 +82,7 @@ const withTwins = (application, ...twins) => ({ ...found, application, family: {
 const STATES = [
   ["/staff", office(clerk), null, ".ways"],
   ["/staff", office([]), null, "#role"],
-  ["/staff", office([], { config: { demo: true } }), null, ".notice"],
+  ["/staff", office([], { config: { ...town().config, demo: true } }), null, ".notice"],
   ["/staff/allow", office(clerk), null, ".band .filled"],
   ["/staff/allow", office(administrator), (page) => page.locator(".entry .plain").last().click(), ".opened"],
   [`/staff/allow#${ASKED}`, office(administrator), null, ".sixteen"],
@@ -90,10 +90,10 @@ const STATES = [
   ["/staff/kindergarten", office(garden), (page) => page.click(".entry .button"), "#iin"],
   ["/staff/kindergarten", office(garden), (page) => page.locator(".entry .plain").first().click(), "#back"],
   ["/staff/kindergarten", office(garden, { "kindergartens/3": { ...own, places: [], referred: [] } }), null, "#year"],
-  ["/staff/kindergarten", office(garden, { "kindergartens/3": { status: 503, body: { type: "busy", title: "…" } } }), null, "[role=alert]"],
+  ["/staff/kindergarten", office(garden, { "kindergartens/3": { status: 503, body: { type: "busy", title: "…", status: 503 } } }), null, "[role=alert]"],
   ["/staff/desk", office(clerk), (page) => find(page, "1234"), ".field .error"],
   ["/staff/desk", office(clerk), find, ".facts"],
-  ["/staff/desk", office(clerk, { "applications/search": { child: "00", applications: [] } }), find, ".body h2"],
+  ["/staff/desk", office(clerk, { "applications/search": { child: "00".repeat(16), applications: [] } }), find, ".body h2"],
   ["/staff/desk", office(clerk), (page) => openAct(page, 0).then(() => write(page)), ".summary"],
   ["/staff/desk", office(clerk), (page) => openAct(page, 2), "#garden, form.card p"],
   ["/staff/desk", office(clerk, search(referred)), find, ".slip"],
@@ -174,7 +174,7 @@ test("a lost answer is asked for again with the same bytes", async () => {
   const sent = [];
   const vacancies = ({ body }) => {
     sent.push(body);
-    return sent.length === 1 ? { status: 504, body: { type: "unknown", title: "…" } } : own;
+    return sent.length === 1 ? { status: 504, body: { type: "unknown", title: "…", status: 504 } } : own;
   };
   await work("/kk/staff/kindergarten", office(garden, { vacancies }), async (page) => {
     await page.click("#year label:nth-child(4)");
@@ -256,7 +256,7 @@ test("a device is not allowed if the last look at the list fails, or shows that 
   let writes = 0;
   const actors = ({ body, url }) => {
     if (body) return { index: ++writes };
-    return failures-- > 0 ? { status: 503, body: { type: "busy", title: "Too busy." } } : listing(known)({ url });
+    return failures-- > 0 ? { status: 503, body: { type: "busy", title: "Too busy.", status: 503 } } : listing(known)({ url });
   };
   await work(`/en/staff/allow#${ASKED}`, office(administrator, { actors }), async (page) => {
     failures = 1;
@@ -361,10 +361,10 @@ test("a clerk is offered the places that the child may take, and no refusal has 
 
 test("the day of an old application is read back in words, with the number that it gives", async () => {
   const sent = [];
-  const applications = ({ body }) => sent.push(Buffer.from(JSON.parse(body).record, "base64")) && { application: 211960 };
+  const applications = ({ body }) => sent.push(Buffer.from(JSON.parse(body).record, "base64")) && created(211960);
   const asked = [];
   const answers = office(clerk, { ...search(), applications });
-  answers["territories/1/joining?birth_year=2022&kind=ordinary&category=general&date=2022-05-05"] = () => asked.push(1) && { date: "2022-05-05", position: 1 };
+  answers["territories/1/joining?birth_year=2022&kind=ordinary&category=general&date=2022-05-05"] = () => asked.push(1) && { ...joining, date: "2022-05-05", position: 1 };
   await work("/kk/staff/desk", answers, async (page) => {
     await openNew(page);
     await page.click("#seen");
@@ -433,7 +433,7 @@ test("what was just done is in the history", async () => {
   answers[`${path}/changes`] = tell("own_joined");
   answers[`${path}/correct`] = () => {
     answers[`${path}/changes`] = tell("own_corrected");
-    answers["applications/search"] = { child: "00", applications: [{ ...found, birth_year: 2021, index: 211960 }] };
+    answers["applications/search"] = { child: "00".repeat(16), applications: [{ ...found, birth_year: 2021, index: 211960 }] };
     return { application: NUMBER, state: "waiting", position: 40, index: 211960 };
   };
   await work("/kk/staff/desk", answers, async (page) => {
@@ -515,12 +515,12 @@ test("an administrator sees what a proven date does before it is written, and wh
   const sent = [];
   const asked = [];
   const answers = chief();
-  const busy = { status: 503, headers: { "Retry-After": "1" }, body: { type: "busy", title: "…" } };
+  const busy = { status: 503, headers: { "Retry-After": "1" }, body: { type: "busy", title: "…", status: 503 } };
   answers["territories/1/joining"] = () => (asked.push(1) > 1 ? joining : busy); // It is asked again.
   answers[`applications/${NUMBER}/redate`] = ({ body }) => {
     const { record, seen } = JSON.parse(body);
     sent.push({ record: Buffer.from(record, "base64"), seen });
-    answers["applications/search"] = { child: "00", applications: [{ ...found, position: 11 }] };
+    answers["applications/search"] = { child: "00".repeat(16), applications: [{ ...found, position: 11 }] };
     return { application: NUMBER, state: "waiting", position: 11, index: 211960 };
   };
   await work("/kk/staff/desk", answers, async (page) => {
@@ -612,7 +612,7 @@ test("where nobody answers, a clerk is told that nobody knows, and asks again wi
   answers[`applications/${NUMBER}/secret`] = ({ body }) => {
     sent.push(body);
     if (isThere) return { application: NUMBER, state: "waiting", position: 42, index: 211960 };
-    return { status: 504, headers: { "Retry-After": "1" }, body: { type: "unknown", title: "…" } };
+    return { status: 504, headers: { "Retry-After": "1" }, body: { type: "unknown", title: "…", status: 504 } };
   };
   await work("/kk/staff/desk", answers, async (page) => {
     await openNamed(page, "Жаңа құпия код беру");

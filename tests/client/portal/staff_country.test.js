@@ -30,7 +30,7 @@ const heads = range(12_000).map((number) => ({
 const chief = [actor("administrator", { territory: 0 })];
 
 const country = (actors, more) =>
-  office(actors, { territories: { index: 1, territories }, actors: listing(heads), "territories/291/kindergartens": { territory: 291, kindergartens }, ...more });
+  office(actors, { territories: { index: 1, territories }, actors: listing(heads), "territories/291/kindergartens": { index: 1, territory: 291, kindergartens }, ...more });
 const requestsOf = (page) => page.sent.map(({ path }) => path).filter((path) => path.startsWith("/api/"));
 
 async function chooseEsil(page, id = "#town") {
@@ -94,7 +94,7 @@ test("an administrator of two villages removes the last device of a page with th
   const actors = ({ body, url }) => {
     if (!body) return listing(left)({ url });
     author = Buffer.from(JSON.parse(body).record, "base64").readUInt32LE(28);
-    return left.pop();
+    return actor("none", { number: left.pop().number });
   };
   const both = [actor("administrator"), actor("administrator", { number: 77, territory: left.at(-1).territory })];
   return work("/en/staff/allow", country(both, { actors }), async (page) => {

@@ -6,7 +6,7 @@ import { test } from "node:test";
 
 import { FAMILY, findBarriers, follow, PAGES, reload, visit } from "./browser.js";
 import { settle } from "./chromium.js";
-import { called, CODE, family, NUMBER, town, waiting } from "./town.js";
+import { accepted, called, CODE, family, NUMBER, town, waiting } from "./town.js";
 
 const TWIN = NUMBER + 1;
 const PAGE = `/ru/n/${NUMBER}`;
@@ -38,8 +38,8 @@ function makeTown(wishes = [], addresses = [MAIL]) {
   const notified = { ways: ["mail"], push_key: null, addresses, contact: null, looks: [] };
   Object.assign(answers, {
     first: { ...answers.first, territory },
-    territories: { territories: [territory] },
-    "territories/1/kindergartens": { kindergartens },
+    territories: { index: 1, territories: [territory] },
+    "territories/1/kindergartens": { index: 1, territory: 1, kindergartens },
     config: { ...answers.config, rules: 4, notifications: true },
     [`applications/${NUMBER}/addresses`]: ({ body }) => {
       if (body) notified.addresses = [{ ...MAIL, confirmed: false, notification: "confirm", outcome: "told" }];
@@ -51,7 +51,7 @@ function makeTown(wishes = [], addresses = [MAIL]) {
     answers[`applications/${application}`] = ({ headers }) => (headers.authorization ? child : { ...child, family: undefined });
     answers[`applications/${application}/wish`] = ({ body }) => {
       child.family.wishes = JSON.parse(body).kindergartens;
-      return { application, index: ++child.index };
+      return accepted(child, ++child.index);
     };
     return child;
   });
@@ -180,7 +180,7 @@ test("an open page reads the addresses again when it gets the focus and when the
     await nextStep(page, NOTHING);
     refer(own);
     notified.addresses = [{ ...MAIL, notification: "place", outcome: "failed" }];
-    (await stream).write(`event: position\ndata: ${JSON.stringify(own)}\n\n`);
+    (await stream).sendEvent("position", own);
     await page.locator("#telling li .error").waitFor();
   }, { remembers: FAMILY });
 });
@@ -317,7 +317,7 @@ test("one button sends the list for both twins, and a refused second write is sh
     await page.getByText("У обоих детей одинаковый список.").waitFor();
     assert.deepEqual([own.family.wishes, twin.family.wishes], [[2], [2]]);
 
-    answers[path] = refusal(500, "failed");
+    answers[path] = refusal(429, "too_many");
     await addAndSend(page, "№ 3 «Сад»");
     await page.getByText("Список второго ребёнка не сохранился.").waitFor();
     await nextStep(page, "Отправьте список и для второго ребёнка");

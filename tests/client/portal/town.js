@@ -68,6 +68,14 @@ export const called = {
   last_day: "2026-11-26",
 };
 
+/** Returns the response to a new application. */
+export const created = (application = NUMBER) => ({ status: 201, body: { application, ...queue, applied_at: NOW, position: 42 } });
+
+/** Returns the response to a command that the ledger has accepted at INDEX, for the application as it is afterwards. */
+export const accepted = ({ application, state, position }, index = 211960) => ({ application, state, position, index });
+
+export const claimed = { application: NUMBER, state: "referred", kindergarten: 1, wish: 1, referral: 211960, last_day: "2026-12-01" };
+
 /** What only the family sees. */
 export const family = { unused: 0, kindergarten: null, referral: null, last_day: null, by_grant: false };
 
@@ -120,7 +128,6 @@ const list = {
   birth_year: 2022,
   kind: "ordinary",
   state: "priority",
-  published_at: "2026-11-23T18:00:00+05:00",
   choose_at: null,
   last_day: "2026-11-26",
   open_to_all_at: "2026-11-27T07:00:00+05:00",
@@ -138,7 +145,7 @@ export const town = (changed = {}) => ({
   "territories/1/queues": {
     index,
     territory: 1,
-    queues: [{ ...queue, count: 96, waiting: { owed: 0, out_of_turn: 2, first_priority: 9, general: 85 }, open_places: 0 }],
+    queues: [{ birth_year: 2022, kind: "ordinary", count: 96, waiting: { owed: 0, out_of_turn: 2, first_priority: 9, general: 85 }, open_places: 0 }],
   },
   "queues/1/2022/ordinary": {
     index,

@@ -13,7 +13,7 @@ import { bigEndian, makeWitness } from "./witness.js";
 
 const ORIGIN = "kezek.example.kz";
 const TIME = "2026-11-24T07:02:00+05:00";
-const RESTART = { from_entry: 211904, time: "2026-11-23T04:30:00Z", kept_time: "2026-11-21T22:00:00Z" };
+const RESTART = { from_entry: 211904, time: "2026-11-23T04:30:00+00:00", kept_time: "2026-11-21T22:00:00+00:00" };
 const golden = (name) => readFileSync(new URL(`../replay/proof/golden/${name}`, import.meta.url), "utf8");
 const PROOF = golden("position-1007");
 const [paper, court, long] = ["gazet.example.kz", "prokuratura.example.kz", `<b>${"w".repeat(97)}`].map(makeWitness);
@@ -28,7 +28,8 @@ function linkBy(...witnesses) {
 
 const statusOf = (witnesses, restart = null) => ({
   origin: witnesses.length > 0 ? ORIGIN : null,
-  witnesses: witnesses.map((witness) => ({ state: "cosigned", time: "2026-11-22T13:02:00Z", is_silent: false, ...witness })),
+  log_key: null,
+  witnesses: witnesses.map((witness) => ({ key: paper.key, state: "cosigned", size: 21, problem: null, time: "2026-11-22T13:02:00+00:00", is_silent: false, ...witness })),
   restart,
 });
 

@@ -7,7 +7,7 @@ import { forgottenHolidays, holidaysBetween } from "./holidays";
 
 function calendarOf(general: string[], local: string[] = [], from = "2026-11-24"): Calendar {
   const weekends = datesFrom(from, "2027-11-24").filter(isWeekend);
-  return { from, to: "2027-11-24", general_days_off: [...weekends, ...general], days_off: [...weekends, ...general, ...local] };
+  return { index: 1, territory: 1, from, to: "2027-11-24", general_days_off: [...weekends, ...general], days_off: [...weekends, ...general, ...local] };
 }
 
 const daysOf = (year: number) => holidaysBetween(`${year}-01-01`, `${year}-12-31`).map(({ date }) => date.slice(5)).join(" ");

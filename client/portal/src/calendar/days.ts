@@ -1,16 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A territory's calendar for the coming year, and the entries that change it (R3, R12, R53). */
+import type { Schemas } from "../data/schemas";
 import { addDays, dayOf, daysBetween, fullDate, shortWeekday } from "../words/dates";
 
-export interface Calendar {
-  /** Today. */
-  from: string;
-  to: string;
-  /** The territory's days off. Both lists include the weekends. */
-  days_off: string[];
-  /** The days off according to the entries for all territories alone. */
-  general_days_off: string[];
-}
+export type Calendar = Schemas["Calendar"];
 
 export interface Change {
   date: string;

@@ -4,6 +4,8 @@ import { language } from "calendar";
 import { useCallback, useEffect, useRef, useState } from "preact/hooks";
 import { network } from "words";
 
+import type { Schemas } from "./schemas";
+
 export interface Question {
   /** The family's code, 40 digits. */
   code?: string;
@@ -24,7 +26,7 @@ export class Problem extends Error {
     readonly title: string,
     readonly status = 0,
     /** The other fields of the problem+json. `again` asks once more about a write that nobody answered. */
-    readonly more: { detail?: string; reason?: string; date?: string; hour?: string; request?: string; now?: unknown; again?: () => void } = {},
+    readonly more: Partial<Schemas["Problem"]> & { again?: () => void } = {},
     /** Seconds after which the gateway wants to be asked again. */
     readonly wait = 0,
   ) {
@@ -89,6 +91,23 @@ export interface Asked<T> {
   take: (value: T) => void;
 }
 
+/** The longest `Retry-After`, in seconds, after which a page repeats a request by itself. */
+export const WAIT_MAX_S = 60;
+const BACKOFF_MAX_S = 10;
+
+/** Repeats a read that was refused with `Retry-After`. The delay grows and is partly random, so that the pages that an
+ * overloaded gateway refused together do not return together. A hidden page reads again when it is shown. */
+function useRetry(problem: Problem | undefined, again: () => void): void {
+  const refusals = useRef(0);
+  useEffect(() => {
+    if (!problem) refusals.current = 0;
+    if (!problem?.wait || problem.wait > WAIT_MAX_S) return;
+    const backoff = Math.min(2 ** refusals.current++, BACKOFF_MAX_S);
+    const timer = setTimeout(() => document.hidden || again(), 1000 * (problem.wait + backoff * Math.random()));
+    return () => clearTimeout(timer);
+  }, [problem, again]);
+}
+
 /** Asks when the page is shown, and again when the path changes. Without a path nothing is asked. FIRST is shown until an
  * answer comes; when it IS_FRESH, only `again` asks. */
 export function useAsk<T>(path: string | null, question: Question = {}, first?: T, isFresh = false): Asked<T> {
@@ -125,6 +144,7 @@ export function useAsk<T>(path: string | null, question: Question = {}, first?: 
   useEffect(() => {
     if (!isFresh) again();
   }, [again]);
+  useRetry(problem, again);
   useEffect(() => {
     const look = () => document.hidden || again(); // What stood there meanwhile may be old.
     addEventListener("online", again);

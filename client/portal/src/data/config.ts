@@ -1,17 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useAsk } from "./ask";
+import type { ResponseOf, Schemas } from "./schemas";
 
-export interface Config {
-  demo: boolean;
-  /** How fast the town's time runs. */
-  clock_rate: number;
-  /** The version of the rules that holds. */
-  rules: number;
-  /** It is set if the gateway checks children in a population register. */
-  population_check?: { parent: boolean } | null;
-  /** Whether the gateway has a notifier. */
-  notifications: boolean;
-}
+export type Config = Schemas["Config"];
 
 /** A demonstration is served on its own machine only. */
 export const mayBeDemo = (): boolean =>
@@ -29,7 +20,7 @@ export function useNotifier(isWanted = true): boolean | undefined {
   const { value, problem } = useAsk<Config>(isWanted ? "config" : null);
   const isAbsentHere = value?.notifications === false;
   // Of several gateways, only one has the notifier. The proxy routes this path to it, but not the configuration.
-  const other = useAsk<Pick<Config, "notifications">>(isAbsentHere ? "applications/1/addresses/offered" : null);
+  const other = useAsk<ResponseOf<"areNotificationsOffered">>(isAbsentHere ? "applications/1/addresses/offered" : null);
   if (isAbsentHere) return other.value?.notifications ?? (other.problem && other.problem.status !== 404);
   return value ? !!value.notifications : problem && true;
 }

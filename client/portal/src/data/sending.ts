@@ -3,8 +3,9 @@
  * with the same key: so the ledger has it once, whatever the network does, and in however many tabs. */
 import { useCallback, useLayoutEffect, useRef, useState } from "preact/hooks";
 
-import { ask, newKey, Problem } from "./ask";
+import { ask, newKey, Problem, WAIT_MAX_S } from "./ask";
 import { childOf, FIND, keepChild } from "./children";
+import type { Schemas } from "./schemas";
 import { keep, namesOf, recall } from "./store";
 
 export interface Written {
@@ -33,9 +34,8 @@ export const APPLY = "applications";
 const KEPT = "sending.";
 const REFUSED = "refused.";
 
-/** Seconds between two tries when nothing says how long to wait, and the longest wait that is kept to. */
+/** Seconds between two tries when nothing says how long to wait. */
 const PAUSE = 5;
-const LONGEST = 60;
 
 const deliveries = new Map<string, Delivery>();
 const listeners = new Set<(name: string, ended?: Ended) => void>();
@@ -43,7 +43,7 @@ const tell = (name: string, ended?: Ended) => listeners.forEach((listener) => li
 
 /** What may succeed when it is repeated: no network, a busy gateway, no answer in time. */
 const passes = ({ status, wait }: Problem) =>
-  status === 0 || status === 503 || status === 504 || (status === 429 && wait > 0 && wait <= LONGEST);
+  status === 0 || status === 503 || status === 504 || (status === 429 && wait > 0 && wait <= WAIT_MAX_S);
 
 const later = (name: string, seconds: number) => window.setTimeout(attempt, 1000 * (seconds + Math.random()), name);
 
@@ -63,15 +63,15 @@ async function attempt(name: string) {
   const ended: Ended = {};
   let wait = 0;
   clearTimeout(delivery.timer);
-  delivery.timer = later(name, LONGEST); // A connection may be dead without an error.
+  delivery.timer = later(name, WAIT_MAX_S); // A connection may be dead without an error.
   try {
     ended.answer = await ask(written.path, written);
-    if (written.drawn !== undefined) await keepSurely((ended.answer as { application: number }).application, written.drawn);
+    if (written.drawn !== undefined) await keepSurely((ended.answer as Schemas["Entered" | "Coded"]).application, written.drawn);
   } catch (error) {
     if (!(error instanceof Problem)) throw error;
     ended.problem = error;
     if (passes(error)) wait = error.wait || PAUSE;
-    else if (Date.now() < (written.until ?? 0)) wait = LONGEST;
+    else if (Date.now() < (written.until ?? 0)) wait = WAIT_MAX_S;
   }
   if (deliveries.get(name) !== delivery || delivery.written !== written) return;
   clearTimeout(delivery.timer);
@@ -103,7 +103,7 @@ export function deliver(name: string, state: Delivery["state"] = "sending"): Pro
 export function giveUp(name: string): Promise<void> {
   const { key, drawn, body } = deliveries.get(name)!.written;
   const { secret_hash } = body as { secret_hash: string };
-  keepWritten(name, { path: FIND, body: { secret_hash }, key, drawn, until: Date.now() + 1000 * LONGEST });
+  keepWritten(name, { path: FIND, body: { secret_hash }, key, drawn, until: Date.now() + 1000 * WAIT_MAX_S });
   return deliver(name);
 }
 

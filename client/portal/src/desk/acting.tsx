@@ -8,6 +8,7 @@ import type { Application, Bulletins } from "../data/answers";
 import { useAsk } from "../data/ask";
 import { type Kindergartens, useKindergartens } from "../data/kindergartens";
 import { mayTake } from "../data/lists";
+import type { Schemas } from "../data/schemas";
 import { drawCode, hashCode } from "../data/secret";
 import { Failed } from "../parts/failed";
 import { Field } from "../parts/field";
@@ -68,7 +69,7 @@ export function Acting({ act, ...form }: FormProps & { act: Exclude<Act, OwnForm
     const whole = { ...filled, evidence: mark?.evidence ?? NO_EVIDENCE, secret_hash, day: day ?? "" };
     const number = application.application;
     const command = commandOf(act, number, whole);
-    const answer = await writing.send<{ position?: number }>(`applications/${number}/${act}`, command, besidesOf(act, application));
+    const answer = await writing.send<Schemas["Changed"]>(`applications/${number}/${act}`, command, besidesOf(act, application));
     if (answer) onDone({ application: number, code, isReplaced: act === "secret", mark, became: told.joining && becameOf(application, answer.position) });
   }
 

@@ -5,9 +5,10 @@ import { category, ending, kind, listed } from "words";
 import { attended } from "words/desk";
 import { desk } from "words/staff";
 
-import type { Application, Changes, Kindergarten, Settings, Territory } from "../data/answers";
+import type { Application, Changes, Settings, Territory } from "../data/answers";
 import { useAsk } from "../data/ask";
 import { useNotifications, useRules } from "../data/config";
+import type { Schemas } from "../data/schemas";
 import { fullName, useTerritory } from "../data/territories";
 import { Moves } from "../number/moves";
 import { Way } from "../parts/button";
@@ -180,7 +181,7 @@ interface KnownProps {
 
 function Known({ application, town, onOpen }: KnownProps) {
   const { territory, family } = application;
-  const gardens = useAsk<{ kindergartens: Kindergarten[] }>(
+  const gardens = useAsk<Schemas["Kindergartens"]>(
     family?.kindergarten || family?.attends ? `territories/${territory}/kindergartens` : null,
   ).value?.kindergartens;
   const nameOf = (number?: number | null) => {

@@ -6,16 +6,13 @@ import { desk, then } from "words/staff";
 
 import type { Application } from "../data/answers";
 import { ask, type Problem } from "../data/ask";
+import type { Schemas } from "../data/schemas";
 import { mayHaveArrived } from "../staff/session";
 import { count, t } from "../words/say";
 import type { Queue } from "./fields";
 
 /** Where an application would stand, and how many others would get a larger or a smaller number. */
-interface Joining {
-  position: number;
-  back: number;
-  forward: number;
-}
+type Joining = Schemas["Joining"];
 
 export interface Told {
   joining?: Joining;

@@ -10,6 +10,7 @@ import type { Asked } from "../data/ask";
 import { useNotifications, useRules } from "../data/config";
 import { birthOf } from "../data/iin";
 import { useKindergartens } from "../data/kindergartens";
+import type { Schemas } from "../data/schemas";
 import { drawCode, hashCode } from "../data/secret";
 import type { Towns } from "../data/territories";
 import { birthYears } from "../data/years";
@@ -138,7 +139,7 @@ function Form({ iin, child, town, isLoading, choice, writing, onDone, onClose }:
       secret_hash: await hashCode(code),
       applied_at: day ? timeOf(day, town.now) : undefined,
     } as const;
-    const entered = await writing.send<{ application: number }>("applications", command, { iin });
+    const entered = await writing.send<Schemas["Entered"]>("applications", command, { iin });
     if (!entered) return;
     onDone({ application: entered.application, code, mark, unsentList: list.length > 0 ? list : undefined, unsentContact: hasContact ? contact : undefined });
   }

@@ -2,6 +2,7 @@
 import { useState } from "preact/hooks";
 import { desk, then } from "words/staff";
 
+import type { Schemas } from "../data/schemas";
 import { Field } from "../parts/field";
 import { fullDate } from "../words/dates";
 import { t } from "../words/say";
@@ -43,7 +44,7 @@ export function Redating(form: FormProps) {
     const number = application.application;
     const mark = await markOf(textOf(paper, t(desk.date, { date: asRead }), now));
     const command = { type: "redate", application: number, applied_at: applied_at!, evidence: mark.evidence } as const;
-    const answer = await writing.send<{ position?: number }>(`applications/${number}/redate`, command, seenOf(application));
+    const answer = await writing.send<Schemas["Changed"]>(`applications/${number}/redate`, command, seenOf(application));
     if (answer) onDone({ application: number, mark, became: becameOf(application, answer.position) });
   }
 

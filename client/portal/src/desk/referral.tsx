@@ -3,8 +3,9 @@ import { position, referral } from "words";
 import { attended } from "words/desk";
 import { desk } from "words/staff";
 
-import type { Application, Kindergarten, Territory } from "../data/answers";
+import type { Application, Territory } from "../data/answers";
 import { useAsk } from "../data/ask";
+import type { Schemas } from "../data/schemas";
 import { Button } from "../parts/button";
 import { fullDate } from "../words/dates";
 import { address, t } from "../words/say";
@@ -13,7 +14,7 @@ import { destinationOf } from "./related";
 /** A referral or a transfer to hold, for a family without a phone: where to, with which documents, until when. */
 export function Referral({ application, town }: { application: Application; town?: Territory }) {
   const { territory, kind, birth_year, family } = application;
-  const gardens = useAsk<{ kindergartens: Kindergarten[] }>(`territories/${territory}/kindergartens`).value?.kindergartens;
+  const gardens = useAsk<Schemas["Kindergartens"]>(`territories/${territory}/kindergartens`).value?.kindergartens;
   const garden = gardens?.find(({ kindergarten }) => kindergarten === destinationOf(application));
   const transfer = family?.transfer;
   const lastDay = transfer?.last_day ?? family?.last_day;

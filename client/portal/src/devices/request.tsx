@@ -4,8 +4,8 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { allow } from "words/staff";
 
-import type { Kindergarten } from "../data/answers";
 import { ask, type Problem, useAsk } from "../data/ask";
+import type { Schemas } from "../data/schemas";
 import { useTerritory } from "../data/territories";
 import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
@@ -34,7 +34,7 @@ export function Request({ session, actor, wanted, onAllowed }: RequestProps): JS
   const path = devicesPath({ key_hash: wanted.key_hash, role: wanted.role, limit: ROLES_MAX });
   const asked = useAsk<DevicePage>(path, question);
   const town = useTerritory(wanted.territory || undefined).value;
-  const gardens = useAsk<{ kindergartens: Kindergarten[] }>(wanted.territory && wanted.kindergarten ? `territories/${wanted.territory}/kindergartens` : null);
+  const gardens = useAsk<Schemas["Kindergartens"]>(wanted.territory && wanted.kindergarten ? `territories/${wanted.territory}/kindergartens` : null);
   const garden = gardens.value?.kindergartens.find(({ kindergarten }) => kindergarten === wanted.kindergarten);
   const writing = useWriting(session, actor);
   const [problem, setProblem] = useState<Problem>();

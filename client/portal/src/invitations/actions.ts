@@ -2,6 +2,7 @@
 /** What an administrator does with invitations. Each request is idempotent, and is repeated while the gateway is unreachable.
  * The gateway skips an invitation that has changed since the page showed it. */
 import { ask, Problem } from "../data/ask";
+import type { Schemas } from "../data/schemas";
 import { actorRequest } from "../record/actorRequest";
 import type { Actor } from "../staff/answers";
 import { forAll, forParts, type Tell, WRITES } from "../staff/bulk";
@@ -21,13 +22,10 @@ export interface Job {
   tell: Tell;
 }
 
+type Changed = Required<Schemas["ChangedInvitations"]["kindergartens"][number]>;
+
 /** A link that this page has created. The secret exists only in memory. */
-export interface NewLink {
-  kindergarten: number;
-  version: string;
-  last_day: string;
-  secret: string;
-}
+export type NewLink = Omit<Changed, "actor"> & { secret: string };
 
 export const listPath = (territory: number): string => `territories/${territory}/invitations`;
 
@@ -42,7 +40,7 @@ function post<T>(action: string, items: object[], job: Job, onPart: (done: T[]) 
 }
 
 export async function readRows(job: Job): Promise<Invitations> {
-  let list: Invitations = { kindergartens: [] };
+  let list: Invitations = { index: 0, kindergartens: [] };
   await forAll([listPath(job.territory)], job, 1, async (path) => {
     list = await ask<Invitations>(path, { authorize: job.session.authorize });
   });
@@ -75,7 +73,7 @@ async function approveOnce(rows: UsedRow[], job: Job): Promise<UsedRow[]> {
   const taken: UsedRow[] = [];
   const tellProblem: Tell = ({ problem }) => job.tell({ done: 0, all: rows.length, problem });
 
-  await post<{ kindergarten: number; actor: number }>("/reserve", rows.map(itemOf), { ...job, tell: tellProblem }, (done) => {
+  await post<Pick<Changed, "kindergarten" | "actor">>("/reserve", rows.map(itemOf), { ...job, tell: tellProblem }, (done) => {
     for (const { kindergarten, actor } of done) numbers.set(kindergarten, actor);
   });
   const reserved = rows.filter(({ kindergarten }) => numbers.has(kindergarten));

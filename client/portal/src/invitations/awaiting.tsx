@@ -7,6 +7,7 @@ import { awaiting as words } from "words/invitations";
 import { staff } from "words/staff";
 
 import { ask, Problem } from "../data/ask";
+import type { Schemas } from "../data/schemas";
 import { keep, recall } from "../data/store";
 import { Button } from "../parts/button";
 import { Digits } from "../staff/digits";
@@ -32,7 +33,7 @@ async function readStatus(kindergarten: number): Promise<Status> {
   if (!first) return { state: "ended" };
   const isOurs = (one: { kindergarten: number }): boolean => one.kindergarten === kindergarten;
   if (!first.actors.some(isOurs)) {
-    const state = (await ask<{ links: LinkStatus[] }>("invitations/own", { authorize: first.authorize })).links.find(isOurs)?.state;
+    const state = (await ask<Schemas["InvitationLinks"]>("invitations/own", { authorize: first.authorize })).links.find(isOurs)?.state;
     if (state === "waiting") return { state, key_hash: first.key.hash };
     if (state === "closed") return { state };
   }

@@ -7,6 +7,7 @@ import { closing as words } from "words/kindergartens";
 
 import { ask, Problem, useAsk } from "../data/ask";
 import { save } from "../data/files";
+import type { Schemas } from "../data/schemas";
 import { Button, Way } from "../parts/button";
 import { Failed } from "../parts/failed";
 import { sheetOf } from "../register/sheet";
@@ -19,7 +20,7 @@ import { saveKindergarten, useSaving } from "./saving";
 import type { StoredKindergarten } from "./stored";
 
 const GROUPS = ["referred", "attending", "arriving", "wishing", "stranded", "movers"] as const;
-type Closure = Record<(typeof GROUPS)[number], number[]> & { free_places: number };
+type Closure = Schemas["Closure"];
 const NAMED_MAX = 10;
 
 /** Returns the effects that reopening would not undo. */

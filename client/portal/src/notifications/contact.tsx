@@ -4,9 +4,10 @@ import { useState } from "preact/hooks";
 import { button } from "words";
 import { contact as words, telling } from "words/addresses";
 
-import type { Addresses, Application, Contact, Kindergarten } from "../data/answers";
+import type { Addresses, Application, Contact } from "../data/answers";
 import { ask, type Problem } from "../data/ask";
 import { useKept } from "../data/kept";
+import type { Schemas } from "../data/schemas";
 import { Button, Way } from "../parts/button";
 import { Field } from "../parts/field";
 import { nearTime } from "../words/dates";
@@ -120,7 +121,7 @@ function Fields({ errors, isBusy, onSave, onCancel }: FieldsProps) {
 function Looks({ looks, application }: { looks: Addresses["looks"]; application: Application }) {
   const [isWhole, setWhole] = useState(false);
   const needsNames = looks.some(({ kindergarten }) => kindergarten !== null);
-  const known = useKept<{ kindergartens: Kindergarten[] }>(needsNames ? `territories/${application.territory}/kindergartens` : null);
+  const known = useKept<Schemas["Kindergartens"]>(needsNames ? `territories/${application.territory}/kindergartens` : null);
   const nameOf = (number: number) =>
     known.value?.kindergartens.find(({ kindergarten }) => kindergarten === number)?.name ?? words.kindergarten;
   return (

@@ -33,6 +33,9 @@ function townOf(waiting: Waiting, more: Partial<Figures> = {}): Figures {
   const months = [...noMonths.slice(1), waiting.count];
   const still = { out_of_turn: 0, first_priority: 0, imported: 0, reinstated: 0, enrolled: 0, placed_outside: 0, withdrawn: 0, reported: 0, referrals };
   return {
+    index: 1,
+    territory: 1,
+    from_contacts_file: 0,
     date: "2026-12-29",
     wait_months: [0, 3, 6, 12, 24, 36],
     states: { waiting: waiting.count, called: 0, referred: 0, resting: 0, paused: 0 },

@@ -13,6 +13,7 @@ import type { Territory } from "../data/answers";
 import { newKey, useAsk } from "../data/ask";
 import { childOf } from "../data/children";
 import type { Config } from "../data/config";
+import type { Schemas } from "../data/schemas";
 import { drawCode, hashCode } from "../data/secret";
 import { applicationsSent, APPLY, deliver, giveUp, keepWritten, useSending, type Written } from "../data/sending";
 import { isForgetful } from "../data/store";
@@ -65,7 +66,7 @@ function Apply() {
   const [isSent, setSent] = useState(false);
   const [name, setName] = useState(() => applicationsSent()[0] ?? newName());
   const [unkept, setUnkept] = useState("");
-  const sending = useSending<{ application: number }>(name, ({ application }) => {
+  const sending = useSending<Schemas["Entered"]>(name, ({ application }) => {
     setAnswers(NOTHING);
     setSent(true);
     const code = isForgetful() ? `#c=${childOf(application)?.code}` : "";

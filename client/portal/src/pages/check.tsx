@@ -10,6 +10,7 @@ import { ask, Problem } from "../data/ask";
 import { childOf } from "../data/children";
 import { useFragment } from "../data/fragment";
 import { readNumber } from "../data/number";
+import type { Schemas } from "../data/schemas";
 import { useTyped } from "../data/typed";
 import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
@@ -27,14 +28,7 @@ import { begin, count, rich, t } from "../words/say";
 
 export const title = check.title;
 
-interface ProofAnswer {
-  /** 0: the turn has come, and the call is proven. */
-  position: number;
-  time: string;
-  proof: string;
-  /** Only with the family's code. */
-  entry?: string;
-}
+type ProofAnswer = Schemas["Proof"];
 
 /** A checked proof, its text for whoever wants to keep it, and the checkpoint's time if the gateway told it. */
 interface Checked {

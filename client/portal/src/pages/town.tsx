@@ -5,8 +5,9 @@ import { useState } from "preact/hooks";
 import { button, check, kind as kinds, network, places, speech, town as words } from "words";
 import { about } from "words/families";
 
-import type { Kindergarten, Queue, Queues, Settings, Territory } from "../data/answers";
+import type { Queue, Queues, Settings, Territory } from "../data/answers";
 import { useKept } from "../data/kept";
+import type { Schemas } from "../data/schemas";
 import { Large } from "../number/number";
 import { About } from "../parts/about";
 import { Button, Way } from "../parts/button";
@@ -131,7 +132,7 @@ const FIRST = 10;
 const MORE = 100;
 
 function Gardens({ territory }: { territory: number }) {
-  const { value } = useKept<{ kindergartens: Kindergarten[] }>(`territories/${territory}/kindergartens`);
+  const { value } = useKept<Schemas["Kindergartens"]>(`territories/${territory}/kindergartens`);
   const [most, setMost] = useState(FIRST);
   const { fields, fitting } = useFilter(value?.kindergartens ?? []);
   if (!value) return null;

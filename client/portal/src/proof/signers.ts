@@ -1,22 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads a cluster file: whose signatures count for a checkpoint, and what the file says about restores.
+import type { Schemas } from "../data/schemas";
 import type { Signer } from "./checkpoint";
 
 /** A key that was a voter of CLUSTER for the entries FROM to UNTIL. */
-interface Period {
-  cluster: string;
-  id: number;
-  key: string;
-  from: number;
-  until: number;
-}
+type Period = NonNullable<Cluster["cluster nodes"]>[number];
 
 /** A cluster file (docs/reference/ledger-format.md). Earlier releases stored it without the voter history. */
-export interface Cluster {
-  cluster: string;
-  nodes: Signer[];
-  "cluster nodes"?: Period[];
-}
+export type Cluster = Schemas["Cluster"];
 
 /** The first SIZE entries of a cluster's ledger. */
 interface Extent {

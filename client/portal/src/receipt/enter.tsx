@@ -7,6 +7,7 @@ import { form, receipt } from "words/families";
 import { ask, Problem } from "../data/ask";
 import { FIND, keepChild } from "../data/children";
 import { readCode } from "../data/code";
+import type { Schemas } from "../data/schemas";
 import { hashCode } from "../data/secret";
 import { useTyped } from "../data/typed";
 import { Button } from "../parts/button";
@@ -53,7 +54,7 @@ export function Enter() {
 
 /** Finds the application of CODE, stores it on this phone and returns its number. Throws a Problem on failure. */
 async function findChild(code: string): Promise<number> {
-  const { application } = await ask<{ application: number }>(FIND, { body: { secret_hash: await hashCode(code) } });
+  const { application } = await ask<Schemas["Coded"]>(FIND, { body: { secret_hash: await hashCode(code) } });
   keepChild({ application, code });
   return application;
 }

@@ -6,6 +6,7 @@ import { contacts as words, register } from "words/register";
 
 import { ask } from "../data/ask";
 import { save } from "../data/files";
+import type { Schemas } from "../data/schemas";
 import { isShortened, phonesIn } from "../desk/phones";
 import { Button } from "../parts/button";
 import { forParts } from "../staff/bulk";
@@ -29,11 +30,7 @@ interface Contact {
   phone: string;
 }
 
-interface Answer {
-  stored: number[];
-  kept: number[];
-  refused: { application: number; detail: string }[];
-}
+type Answer = Schemas["ImportedContacts"];
 
 /** A child whose contact is not imported. */
 interface Skipped {

@@ -5,6 +5,7 @@ import type { Kind, Kindergarten, Territory } from "../data/answers";
 import { ask, type Question } from "../data/ask";
 import type { Config } from "../data/config";
 import { isAdult, readIin } from "../data/iin";
+import type { Schemas } from "../data/schemas";
 import { hashCode } from "../data/secret";
 import type { Actor } from "../staff/answers";
 import { forAll, forParts, READS, type Tell } from "../staff/bulk";
@@ -45,6 +46,8 @@ export interface Ledger extends Comparison {
   numbers: Map<string, string>;
 }
 
+type KnownPage = Omit<Schemas["KnownChildren"], "applications"> & { applications: Known[] };
+
 /** Like ask(), but waits while the gateway is unreachable or busy. */
 async function read<T>(path: string, job: Job, question: Question = { isAgain: true }): Promise<T> {
   let answer: T | undefined;
@@ -58,7 +61,7 @@ async function read<T>(path: string, job: Job, question: Question = { isAgain: t
 async function findPseudonyms(numbers: string[], known: Map<string, string>, job: Job): Promise<void> {
   const unknown = [...new Set(numbers)].filter((iin) => !known.has(iin));
   await forParts(unknown, PSEUDONYMS_MAX, job, READS, async (iin) => {
-    const { child } = await ask<{ child: (string | null)[] }>("pseudonyms", { body: { iin }, authorize: job.session.authorize });
+    const { child } = await ask<Schemas["Children"]>("pseudonyms", { body: { iin }, authorize: job.session.authorize });
     const told = iin.map((number, i): [string, string] => [number, child[i] ?? ""]);
     await keepAll("pseudonyms", told);
     told.forEach(([number, pseudonym]) => known.set(number, pseudonym));
@@ -71,7 +74,7 @@ const knownPath = ({ town }: Job): string => `territories/${town.territory}/know
 async function findKnown(children: string[], job: Job): Promise<Map<string, Known[]>> {
   const found = new Map<string, Known[]>();
   await forParts([...new Set(children)].filter(Boolean), CHILDREN_MAX, job, READS, async (child) => {
-    const { applications } = await ask<{ applications: Known[] }>(knownPath(job), { body: { child }, authorize: job.session.authorize });
+    const { applications } = await ask<KnownPage>(knownPath(job), { body: { child }, authorize: job.session.authorize });
     for (const known of applications) found.set(known.child, [...(found.get(known.child) ?? []), known]);
   });
   return found;
@@ -81,7 +84,7 @@ async function findKnown(children: string[], job: Job): Promise<Map<string, Know
 async function listActive(job: Job): Promise<Known[]> {
   const active: Known[] = [];
   for (let after: number | undefined = 0; after !== undefined; ) {
-    const page: { applications: Known[]; next?: number } = await read(knownPath(job), job, { body: { after }, authorize: job.session.authorize });
+    const page: KnownPage = await read(knownPath(job), job, { body: { after }, authorize: job.session.authorize });
     active.push(...page.applications);
     after = page.next;
   }
@@ -154,7 +157,7 @@ export async function compare(checked: Checked, job: Job): Promise<Ledger> {
   const [{ rules }, { settings }, { kindergartens }] = await Promise.all([
     read<Config>("config", job),
     read<Territory>(`territories/${territory}`, job),
-    read<{ kindergartens: Kindergarten[] }>(`territories/${territory}/kindergartens`, job),
+    read<Schemas["Kindergartens"]>(`territories/${territory}/kindergartens`, job),
   ]);
   const isClosed = settings.register_closed;
   const numbers = new Map(missing.length > 0 ? [...pseudonyms].map(([iin, child]) => [child, iin]) : []);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the applications of a territory, page by page. Only its administrators may do so. */
-import type { Category, Kind, State } from "../data/answers";
+import type { Kind } from "../data/answers";
 import { ask } from "../data/ask";
+import type { Schemas } from "../data/schemas";
 import type { Session } from "../staff/session";
 
 export interface QueueName {
@@ -9,32 +10,13 @@ export interface QueueName {
   kind: Kind;
 }
 
+type ListingRow = Schemas["ApplicationListing"]["applications"][number];
+
 /** A live or attending application. */
-export interface Listed extends QueueName {
-  application: number;
-  state: State;
-  child: string;
-  /** The first half of the hash of the family code. The rules keep only this half. */
-  secret: string;
-  category: Category;
-  applied_ms: number;
-  owed: boolean;
-  wishes: number[];
-  twin: number | null;
-  attends: number | null;
-  in_transfer: boolean;
-  until: string | null;
-  paused_until: string | null;
-}
+export type Listed = Required<Omit<ListingRow, "moved_to">>;
+export type Ended = Required<Pick<ListingRow, keyof QueueName | "application" | "moved_to">>;
 
-export interface Ended extends QueueName {
-  application: number;
-  moved_to: number | null;
-}
-
-export interface Listing<Row> {
-  /** The cycle position of each queue (R7). */
-  queues: (QueueName & { cycle: number })[];
+export interface Listing<Row> extends Pick<Schemas["ApplicationListing"], "queues"> {
   applications: Row[];
 }
 
@@ -54,7 +36,7 @@ export function groupBy<Row>(rows: Row[], keyOf: (row: Row) => string): Map<stri
 async function readPages<Row>({ authorize }: Session, territory: number, query: string): Promise<Listing<Row>> {
   const applications: Row[] = [];
   for (let after = 0; ; ) {
-    const page = await ask<Listing<Row> & { next: number | null }>(`territories/${territory}/applications?${query}&after=${after}`, { authorize });
+    const page = await ask<Listing<Row> & Pick<Schemas["ApplicationListing"], "next">>(`territories/${territory}/applications?${query}&after=${after}`, { authorize });
     applications.push(...page.applications);
     if (page.next === null) return { queues: page.queues, applications };
     after = page.next;

@@ -4,27 +4,15 @@ import { trial as words } from "words/settings";
 
 import type { Settings } from "../data/answers";
 import { ask, Problem } from "../data/ask";
+import type { Schemas } from "../data/schemas";
 import { Button } from "../parts/button";
 import { Refused } from "../staff/refused";
 import type { Session } from "../staff/session";
 import { fullDate } from "../words/dates";
 import { count, t } from "../words/say";
 
-interface Figures {
-  by_turn: number;
-  by_speed: number;
-  returned: number;
-  half_days: number | null;
-  most_days: number | null;
-  left: number;
-}
-
-interface Tried {
-  from: string | null;
-  to: string | null;
-  was: Figures | null;
-  with: Figures | null;
-}
+type Figures = Schemas["TrialFigures"];
+type Tried = Schemas["Trial"];
 
 interface TrialProps {
   session: Session;

@@ -6,6 +6,7 @@ import { button, when } from "words";
 import { arrival, kindergarten } from "words/staff";
 
 import { useNotifications } from "../data/config";
+import type { Schemas } from "../data/schemas";
 import { Button, Way } from "../parts/button";
 import { Icon } from "../parts/icons";
 import { daysBetween, dayWeekday, fullDate, hour } from "../words/dates";
@@ -80,7 +81,7 @@ export function Coming({ session, own, town, writing, onChange }: ComingProps) {
   }
   async function enrol(child: Expected, iin: string) {
     const { application } = child;
-    const written = await writing.send<{ index: number }>(`applications/${application}/enrol`, { type: "enrol", application }, { iin });
+    const written = await writing.send<Schemas["Changed"]>(`applications/${application}/enrol`, { type: "enrol", application }, { iin });
     if (!written) return isArriving(child) ? onChange() : undefined; // The transfer may have ended.
     showMatches(undefined);
     setSearchKey(searchKey + 1);

@@ -4,8 +4,8 @@ import { language } from "calendar";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { role as roles, staff } from "words/staff";
 
-import type { Kindergarten } from "../data/answers";
 import { useAsk } from "../data/ask";
+import type { Schemas } from "../data/schemas";
 import { keep, recall } from "../data/store";
 import { useTowns } from "../data/territories";
 import { Awaiting, keepInvited, recallInvited } from "../invitations/awaiting";
@@ -56,7 +56,7 @@ function Who({ onReady }: { onReady: (wanted: Wanted) => void }) {
   const only = towns.few?.length === 1 ? towns.few[0].territory : undefined;
   const town = chosen ?? only;
   const isOne = role === "kindergarten";
-  const gardens = useAsk<{ territory: number; kindergartens: Kindergarten[] }>(isOne && town ? `territories/${town}/kindergartens` : null);
+  const gardens = useAsk<Schemas["Kindergartens"]>(isOne && town ? `territories/${town}/kindergartens` : null);
   // The previous town's list stays in `gardens` until the next one arrives.
   const all = gardens.value?.territory === town ? gardens.value?.kindergartens : undefined;
   const options = useMemo(() => (all ?? []).map(({ kindergarten: value, name }) => ({ value, label: name })).sort((a, b) => byName(a.label, b.label)), [all]);

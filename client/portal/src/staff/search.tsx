@@ -6,13 +6,13 @@ import { kindergarten } from "words/staff";
 
 import { ask, type Problem } from "../data/ask";
 import { readIin } from "../data/iin";
+import type { ResponseOf } from "../data/schemas";
 import { Button } from "../parts/button";
 import { Field } from "../parts/field";
 import { refusalOf } from "./refused";
 import type { Session } from "./session";
 
-export interface Matches {
-  applications: number[];
+export interface Matches extends ResponseOf<"searchKindergarten"> {
   /** The identity number that was searched for. It is absent after a search by application number. */
   iin?: string;
 }

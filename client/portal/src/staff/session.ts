@@ -3,6 +3,7 @@
 import { staff } from "words/staff";
 
 import { ask, newKey, Problem } from "../data/ask";
+import type { Schemas } from "../data/schemas";
 import type { Command } from "../record/record";
 import type { Actor, Staff } from "./answers";
 import { authorization, type Key, loadKey, signCommand, type SignedCommand } from "./key";
@@ -59,7 +60,7 @@ export const mayHaveArrived = (problem: unknown) =>
 
 /** Asks what became of a write that is too old to be sent again. Returns: the application that it was about. */
 async function askFate<T>(key: string): Promise<T> {
-  const told = await ask<{ result: string; application: number | null }>(`requests/${key}`, { isAgain: true }).catch((problem) => {
+  const told = await ask<Schemas["Request"]>(`requests/${key}`, { isAgain: true }).catch((problem) => {
     throw problem.status === 404 ? new Problem("not_written", staff.not_written) : problem;
   });
   if (told.result !== "ok") throw new Problem("not_written", staff.not_written);

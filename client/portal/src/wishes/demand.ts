@@ -4,6 +4,7 @@ import { demand as words } from "words/families";
 
 import type { Kind } from "../data/answers";
 import { useAsk } from "../data/ask";
+import type { Schemas } from "../data/schemas";
 import { t } from "../words/say";
 
 export interface ChildQueue {
@@ -15,15 +16,8 @@ export interface ChildQueue {
 type HasGroup = "yes" | "no" | "unknown";
 
 /** An approximate number of families. `to` is null in the highest range. */
-interface Range {
-  from: number;
-  to: number | null;
-}
-
-interface Answer extends ChildQueue {
-  as_of: string | null;
-  kindergartens: { kindergarten: number; group: HasGroup; families: Range | null }[];
-}
+type Range = Schemas["DemandRange"];
+type Answer = Schemas["Demand"];
 
 export interface Demand {
   groupIn: (kindergarten: number) => HasGroup;

@@ -5,6 +5,7 @@ import { useEffect, useState } from "preact/hooks";
 
 import type { Application, Kind } from "../data/answers";
 import type { Child } from "../data/children";
+import type { Schemas } from "../data/schemas";
 import { useSending } from "../data/sending";
 import { keep, recall } from "../data/store";
 
@@ -70,7 +71,7 @@ export interface Wished {
 export function useWished(queue: Queue | undefined, child?: Child, application?: Application, again?: () => void): Wished {
   const [, draw] = useState({});
   const [written, setWritten] = useState(0);
-  const sending = useSending<{ index: number }>(`wish.${child?.application ?? 0}`, ({ index }) => {
+  const sending = useSending<Schemas["Changed"]>(`wish.${child?.application ?? 0}`, ({ index }) => {
     setWritten(index);
     again?.();
   }, again);

@@ -13,7 +13,7 @@ import type { WitnessStatus } from "./status";
 const ledger = Array.from({ length: 9 }, (_, i) => numberLeaf(i));
 const [paper, retired] = await Promise.all(["paper", "retired"].map(makeWitness));
 const checkpoint = readCheckpoint(await makeCheckpoint(ledger.slice(0, 5), []));
-const status: WitnessStatus = { origin: ORIGIN, witnesses: [{ ...paper, state: "cosigned", time: null, is_silent: false }], restart: null };
+const status: WitnessStatus = { origin: ORIGIN, log_key: null, witnesses: [{ ...paper, state: "cosigned", size: 0, problem: null, time: null, is_silent: false }], restart: null };
 const linkOf = (origin = ORIGIN, witness = paper, leaves = ledger): Promise<string[]> => makeLink(leaves, 5, [witness], origin);
 const textOf = (lines: string[]): string => `${lines.join("\n")}\n`;
 
@@ -27,7 +27,7 @@ test("a proof's own link is enough, unless it is of another log", async () => {
   assert.deepEqual(await namesOf(await linkOf()), ["paper"]);
   assert.equal(await namesOf(await linkOf("other.example.kz")), null);
   assert.equal(await namesOf(await linkOf(`${ORIGIN}/restart-3`)), null);
-  assert.equal(await findOutcome(checkpoint, { origin: null, witnesses: [], restart: null }), undefined);
+  assert.equal(await findOutcome(checkpoint, { origin: null, log_key: null, witnesses: [], restart: null }), undefined);
 });
 
 test("a proof without a link, or with one by former witnesses, gets the gateway's link, which is verified too", async () => {

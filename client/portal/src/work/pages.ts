@@ -2,29 +2,13 @@
 /** Reads the pages of the clerks' work list. */
 import { useEffect, useState } from "preact/hooks";
 
-import type { State } from "../data/answers";
 import { ask, type Problem } from "../data/ask";
+import type { Schemas } from "../data/schemas";
 import type { Session } from "../staff/session";
 
-export interface WorkItem {
-  application: number;
-  birth_year: number;
-  state: State;
-  reason: "deadline" | "closed_referral" | "closed_list" | "failed" | "trying" | "no_address";
-  kindergarten: number | null;
-  last_day: string | null;
-}
-
-export interface WorkPage {
-  applications: WorkItem[];
-  next: number | null;
-}
-
-export interface LedgerPage extends WorkPage {
-  /** The next working day. */
-  due_by: string;
-  live: { birth_year: number; count: number }[];
-}
+export type WorkItem = Schemas["WorkItem"];
+export type WorkPage = Schemas["Unreached"];
+export type LedgerPage = Schemas["WorkList"];
 
 async function readAll<T extends WorkPage>(path: string, { authorize }: Session): Promise<T[]> {
   const pages: T[] = [];

@@ -18,7 +18,7 @@ import { findTables } from "./tables";
 const sheet = (text: string, name = ""): Sheet => plainSheet(name, text.split("\n").map((line) => line.split("|").map((cell) => cell.trim())));
 const stored = (kindergarten: number, name: string, content: Content = {}, open = true): StoredKindergarten =>
   ({ territory: 1, kindergarten, name, open, source: "ledger", entry: kindergarten, content, problem: null });
-const listOf = (...kindergartens: StoredKindergarten[]): StoredKindergartens => ({ territory: 1, next_number: kindergartens.length + 1, has_details: true, kindergartens });
+const listOf = (...kindergartens: StoredKindergarten[]): StoredKindergartens => ({ index: 1, territory: 1, next_number: kindergartens.length + 1, has_details: true, kindergartens });
 
 /** Plans, with ANSWER deciding each question, and checks that every row with text is accounted for exactly once. */
 function planOf(sheets: Sheet[], list = listOf(), answer?: (question: Question) => string | undefined, { names = {}, ...more }: Partial<Decisions & { names: Record<string, string> }> = {}): Plan {

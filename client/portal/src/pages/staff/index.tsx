@@ -7,9 +7,9 @@ import { invitation, staff } from "words/staff";
 
 import type { Calendar } from "../../calendar/days";
 import { HolidayWarning } from "../../calendar/warning";
-import type { Kindergarten } from "../../data/answers";
 import { ask, Problem, useAsk } from "../../data/ask";
 import { useConfig } from "../../data/config";
+import type { Schemas } from "../../data/schemas";
 import { keep } from "../../data/store";
 import { useTowns } from "../../data/territories";
 import { toBase64 } from "../../bytes";
@@ -73,7 +73,7 @@ export function Page() {
 /** Tells the administrator of a new town that its kindergartens are still missing. */
 function EmptyTown() {
   const towns = useTowns().few ?? [];
-  const gardens = useAsk<{ kindergartens: Kindergarten[] }>(towns.length === 1 ? `territories/${towns[0].territory}/kindergartens` : null);
+  const gardens = useAsk<Schemas["Kindergartens"]>(towns.length === 1 ? `territories/${towns[0].territory}/kindergartens` : null);
   return gardens.value?.kindergartens.length === 0 ? <NoKindergartens /> : null;
 }
 
@@ -115,7 +115,7 @@ function MoreAccess({ onChecked }: { onChecked: () => void }) {
 function Demonstration({ onKnown }: { onKnown: () => void }) {
   const config = useConfig();
   const town = useTowns({ isNeeded: Boolean(config?.demo) }).value?.territories[0]?.territory;
-  const gardens = useAsk<{ kindergartens: Kindergarten[] }>(config?.demo && town ? `territories/${town}/kindergartens` : null);
+  const gardens = useAsk<Schemas["Kindergartens"]>(config?.demo && town ? `territories/${town}/kindergartens` : null);
   const [problem, setProblem] = useState("");
   const garden = gardens.value?.kindergartens.find(({ open }) => open)?.kindergarten;
   if (!config?.demo || !town) return null;

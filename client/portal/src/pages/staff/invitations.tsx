@@ -6,8 +6,8 @@ import { network } from "words";
 import { invitations as words, invitations_way } from "words/invitations";
 import { progress } from "words/staff";
 
-import type { Kindergarten } from "../../data/answers";
 import { type Problem, useAsk } from "../../data/ask";
+import type { Schemas } from "../../data/schemas";
 import { approve, cancel, createLinks, type Job, listPath, type NewLink, readRows } from "../../invitations/actions";
 import type { Invitations, Row } from "../../invitations/answers";
 import { DevicesToReview, WaitingDevices } from "../../invitations/devices";
@@ -52,7 +52,7 @@ interface Outcome {
 function Territory({ scope: { session, actor, territory }, held }: { scope: Scope; held: Held }): JSX.Element {
   const question = { authorize: session.authorize };
   const list = useAsk<Invitations>(listPath(territory.territory), question);
-  const details = useAsk<{ kindergartens: Kindergarten[] }>(`territories/${territory.territory}/kindergartens`, question);
+  const details = useAsk<Schemas["Kindergartens"]>(`territories/${territory.territory}/kindergartens`, question);
   const rows = useMemo(() => [...(list.value?.kindergartens ?? [])].sort((a, b) => byName(a.name, b.name)), [list.value]);
   const work = useWork("invitations");
   const [stall, setStall] = useState<Problem>();

@@ -2,6 +2,7 @@
 /** Writes the entries of an import. The entries of one child are written in order, and each leaves a state from which the next
  * comparison continues. */
 import { newKey, type Problem } from "../../data/ask";
+import type { Schemas } from "../../data/schemas";
 import { drawCode, hashCode } from "../../data/secret";
 import { NO_EVIDENCE } from "../../desk/evidence";
 import type { Command } from "../../record/record";
@@ -63,7 +64,7 @@ async function apply(child: Compared, code: string, isClosed: boolean, { town, m
   const { birth_year, kind, category, applied_ms } = child;
   const fields = { territory: town.territory, birth_year, kind, category, evidence: category === "general" ? NO_EVIDENCE : mark };
   const command = { type: "application", ...fields, child: child.child, secret_hash: await hashCode(code), applied_at: isClosed ? undefined : applied_ms } as const;
-  const { application } = await write<{ application: number }>("applications", command, child.attends === undefined ? {} : { rest_with_code: code });
+  const { application } = await write<Schemas["Entered"]>("applications", command, child.attends === undefined ? {} : { rest_with_code: code });
   if (isClosed && !child.isUndated) await change(write, { type: "redate", application, applied_at: applied_ms, evidence: mark });
   return application;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The ledger's applications as an import sees them, and which of them belongs to a child of the file. */
-import type { Category, Kind, State } from "../../data/answers";
+import type { Kind } from "../../data/answers";
+import type { Schemas, With } from "../../data/schemas";
 import type { Child } from "../model";
 
 const MINUTE_MS = 60_000;
@@ -8,22 +9,7 @@ const MINUTE_MS = 60_000;
 export type Fact = "date" | "category" | "queue" | "place";
 
 /** An application in the response of `known`. */
-export interface Known {
-  application: number;
-  child: string;
-  birth_year: number;
-  kind: Kind;
-  category: Category;
-  state: State;
-  applied_ms: number;
-  /** The first half of the hash of its code. */
-  secret: string;
-  attends?: number;
-  in_transfer?: boolean;
-  origin: "import" | "dated" | "new";
-  /** The facts whose last change was not made by an import. */
-  changed: Fact[];
-}
+export type Known = With<Schemas["KnownChildren"]["applications"][number], "birth_year" | "category" | "origin" | "changed">;
 
 /** A child of the file beside its application. */
 export interface Compared extends Child {
