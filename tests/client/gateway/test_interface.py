@@ -56,9 +56,10 @@ class Interface(unittest.TestCase):
         self.assertCountEqual([(method, re.sub("[*+]", "#", path)) for method, path in route_table.routes()], described)
 
     def test_each_call_lists_the_refusals_of_the_router(self):
-        for calls in contract.DESCRIBED["paths"].values():
+        for path, calls in contract.DESCRIBED["paths"].items():
             for method, call in calls.items():
                 expected = {"400", "401", "429", "503"}
+                expected |= {"404"} if "{" in path else set()
                 expected |= {"413"} if method == "post" else set()
                 expected |= {"403"} if any(call.get("security", [])) else set()
                 self.assertEqual(expected - set(call["responses"]), set(), call["operationId"])

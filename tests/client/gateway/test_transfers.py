@@ -92,7 +92,7 @@ class Transfers(unittest.TestCase):
                   "lang": "en"}
         paths = [re.sub(r"\{(\w+)\}", lambda name: str(values.get(name[1], 1)), template)
                  for template, methods in contract.DESCRIBED["paths"].items()
-                 if "get" in methods and "events" not in template]
+                 if "get" in methods and template not in ("/api/v1/events", "/api/v1/openapi.json")]
         paths += [f"{family.path}/changes?from=all&causes=2", "/api/v1/bulletins?territory=1"]
         return {path: self.town.ask("GET", path, None, headers(path))[2].decode() for path in paths}
 
