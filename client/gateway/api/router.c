@@ -9,6 +9,7 @@
 #include "client/gateway/api/call/body.h"
 #include "client/gateway/api/call/budget.h"
 #include "client/gateway/api/handlers/public/pages.h"
+#include "client/gateway/api/operations/forbidden_commands.h"
 #include "client/gateway/api/operations/preconditions.h"
 #include "client/gateway/api/routes.h"
 #include "client/gateway/api/state/read_your_writes.h"
@@ -145,7 +146,8 @@ static bool authorize(struct kz_call *call)
     const struct kz_problem refusal = kz_access_check(call, detail);
 
     if (refusal.code != NULL) {
-        kz_reply_problem(call, &refusal);
+        if (strcmp(refusal.code, "not_allowed") != 0 || !kz_forbidden_command_record(call))
+            kz_reply_problem(call, &refusal);
         return false;
     }
     call->authorized_index = kz_mirror_applied(call->gateway->mirror);

@@ -49,8 +49,8 @@ struct kz_exchange {
     enum kz_exchange_peer peer;
     struct in6_addr peer_address;
     char client[INET6_ADDRSTRLEN]; /* The result of kz_exchange_address(). */
-    struct kz_share shares[RESOURCE_END];
-    struct kz_share turn; /* The item in the server's queue. */
+    struct kz_resource_share shares[RESOURCE_END];
+    struct kz_resource_share turn; /* The item in the server's queue. */
     uint64_t queued_ms;
     enum kz_request_class request_class;
     bool was_requeued;

@@ -20,7 +20,7 @@ void *kz_fair_queue_take(struct kz_fair_queue *queue)
         TAILQ_INSERT_TAIL(&queue->waiting.holders, holder, link);
         holder = TAILQ_FIRST(&queue->waiting.holders);
     }
-    struct kz_share *item = TAILQ_FIRST(&holder->shares);
+    struct kz_resource_share *item = TAILQ_FIRST(&holder->shares);
     queue->last_bucket = holder->bucket;
     kz_shares_set(&queue->waiting, item, "", 0);
     return item->owner;

@@ -117,3 +117,8 @@ const struct kz_http_metrics *kz_http_server_metrics(const struct kz_http_server
 {
     return &server->metrics;
 }
+
+uint64_t kz_http_server_waiting_count(const struct kz_http_server *server)
+{
+    return server->queue.waiting.total;
+}

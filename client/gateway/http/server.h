@@ -75,6 +75,9 @@ void kz_http_server_destroy(struct kz_http_server *server);
 
 const struct kz_http_metrics *kz_http_server_metrics(const struct kz_http_server *server);
 
+/* Returns the number of requests and streams that wait for their turn. */
+uint64_t kz_http_server_waiting_count(const struct kz_http_server *server);
+
 /* ---- Exchanges ---- */
 
 const struct kz_http_request *kz_exchange_request(const struct kz_exchange *exchange);
@@ -122,7 +125,8 @@ struct kz_stream_callbacks {
 /* Decides whether EXCHANGE may become a stream during this turn. */
 enum kz_stream_admission kz_exchange_admit_stream(struct kz_exchange *exchange);
 
-/* Responds with a stream that stays open. A HEAD request gets only the headers. */
+/* Responds with a stream that stays open, and requests its first turn. A HEAD request gets only the
+ * headers. */
 void kz_exchange_stream(struct kz_exchange *exchange, const struct kz_http_response *head,
                         const struct kz_stream_callbacks *callbacks);
 

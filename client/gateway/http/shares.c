@@ -47,7 +47,7 @@ static struct kz_share_holder *find_or_add(struct kz_shares *shares, const char 
     return holder;
 }
 
-static void resize(struct kz_shares *shares, struct kz_share *share, uint64_t amount)
+static void resize(struct kz_shares *shares, struct kz_resource_share *share, uint64_t amount)
 {
     KZ_ASSERT(share->amount <= share->holder->amount && share->holder->amount <= shares->total);
     share->holder->amount = share->holder->amount - share->amount + amount;
@@ -55,7 +55,7 @@ static void resize(struct kz_shares *shares, struct kz_share *share, uint64_t am
     share->amount = amount;
 }
 
-static void release(struct kz_shares *shares, struct kz_share *share)
+static void release(struct kz_shares *shares, struct kz_resource_share *share)
 {
     struct kz_share_holder *holder = share->holder;
 
@@ -68,7 +68,7 @@ static void release(struct kz_shares *shares, struct kz_share *share)
     free(holder);
 }
 
-void kz_shares_set(struct kz_shares *shares, struct kz_share *share, const char *name,
+void kz_shares_set(struct kz_shares *shares, struct kz_resource_share *share, const char *name,
                    uint64_t amount)
 {
     if (share->holder != NULL && (amount == 0 || strcmp(share->holder->name, name) != 0))
@@ -87,7 +87,7 @@ uint64_t kz_shares_held(const struct kz_shares *shares, const char *name)
     return holder == NULL ? 0 : holder->amount;
 }
 
-struct kz_share *kz_shares_victim(const struct kz_shares *shares)
+struct kz_resource_share *kz_shares_victim(const struct kz_shares *shares)
 {
     const struct kz_share_holder *largest = TAILQ_FIRST(&shares->holders);
 

@@ -18,11 +18,11 @@
 struct kz_share_holder;
 
 /* One use of the resource. Initialize it with zeros, and set `owner`. */
-struct kz_share {
+struct kz_resource_share {
     void *owner;
     struct kz_share_holder *holder; /* It is NULL while `amount` is 0. */
     uint64_t amount;
-    TAILQ_ENTRY(kz_share) link;
+    TAILQ_ENTRY(kz_resource_share) link;
 };
 
 /* A holder exists while it has a share. */
@@ -30,7 +30,7 @@ struct kz_share_holder {
     char name[KZ_HOLDER_NAME_SIZE];
     uint32_t bucket;
     uint64_t amount;
-    TAILQ_HEAD(, kz_share) shares; /* The oldest is first. */
+    TAILQ_HEAD(, kz_resource_share) shares; /* The oldest is first. */
     LIST_ENTRY(kz_share_holder) in_bucket;
     TAILQ_ENTRY(kz_share_holder) link;
 };
@@ -47,7 +47,7 @@ void kz_shares_init(struct kz_shares *shares);
 
 /* Makes SHARE an AMOUNT of the holder NAME. An AMOUNT of 0 releases it. A share keeps its age while
  * its holder stays the same. */
-void kz_shares_set(struct kz_shares *shares, struct kz_share *share, const char *name,
+void kz_shares_set(struct kz_shares *shares, struct kz_resource_share *share, const char *name,
                    uint64_t amount);
 
 /* Returns the amount that NAME holds. */
@@ -55,6 +55,6 @@ uint64_t kz_shares_held(const struct kz_shares *shares, const char *name);
 
 /* Returns the oldest share of the largest holder. SHARES must not be empty. The cost is linear in
  * the number of holders. */
-struct kz_share *kz_shares_victim(const struct kz_shares *shares);
+struct kz_resource_share *kz_shares_victim(const struct kz_shares *shares);
 
 #endif

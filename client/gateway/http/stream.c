@@ -57,6 +57,7 @@ void kz_exchange_stream(struct kz_exchange *exchange, const struct kz_http_respo
         kz_connection_close(exchange);
     }
     free(bytes);
+    if (exchange->phase == PHASE_STREAMING) kz_http_schedule(exchange);
 }
 
 void kz_exchange_request_turn(struct kz_exchange *exchange)

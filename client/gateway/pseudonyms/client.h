@@ -14,6 +14,8 @@
 
 #define KZ_PSEUDONYM_SIZE        16
 #define KZ_PSEUDONYM_STATUS_SIZE 1280
+/* The last pseudonyms of the supply are kept for the searches and enrolments of staff. */
+#define KZ_PSEUDONYM_STAFF_RESERVE 2000
 
 enum kz_pseudonym_result {
     KZ_PSEUDONYM_OK,

@@ -11,6 +11,7 @@ kz_test(test_gateway_demand_counts test_demand_counts.c LINKS kz_gateway kz_rule
 kz_test(test_gateway_many_territories test_many_territories.c LINKS kz_gateway kz_rules_check)
 target_link_options(test_gateway_many_territories PRIVATE -Wl,--wrap=kz_machine_kindergarten_at)
 kz_test(test_gateway_delayed_claims test_delayed_claims.c LINKS kz_gateway)
+kz_test(test_gateway_fair_queue test_fair_queue.c LINKS kz_gateway)
 kz_test(test_gateway_rate_limit test_rate_limit.c LINKS kz_gateway)
 kz_test(test_gateway_response_cache test_response_cache.c LINKS kz_gateway)
 kz_test(test_gateway_search_text test_search_text.c LINKS kz_gateway)

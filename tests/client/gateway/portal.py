@@ -35,9 +35,8 @@ DAMM = ["0317598642", "7092154863", "4206871359", "1750983426", "6123045978", "3
         "9438617205", "2581436790"]
 
 LISTENERS_MAX = 5000
-NO_TIME = (b"the gateway is overloaded and gives priority to claims; retry later",
-           b"the gateway is too busy to export a whole queue; retry later")
-"""What the gateway says to readers when it worked for most of a second."""
+NO_TIME = b"the gateway is overloaded and gives priority to claims; retry later"
+"""The response to a request that has waited too long for its turn."""
 
 
 def raise_files() -> None:
@@ -241,7 +240,7 @@ class Town:
             response = connection.getresponse()
             answer = response.read()
             contract.check(method, path, response.status, response.headers["Content-Type"], answer)
-            if response.status == 503 and any(words in answer for words in NO_TIME):
+            if response.status == 503 and NO_TIME in answer:
                 return None
             return response.status, response.headers, answer
         finally:

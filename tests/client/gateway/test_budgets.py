@@ -8,7 +8,7 @@ import unittest
 import office
 import portal
 import raw_http
-from crowded_town import CROWD, NEIGHBOUR, CrowdedTown, application, command, count_statuses, staff_request
+from crowded_town import CROWD, NEIGHBOUR, CrowdedTown, application, command, count_statuses, paused, staff_request
 from raw_http import APPLICATIONS
 
 CHANGES_MAX, MISSES_MAX, PSEUDONYM_BURST = 60, 50, 100_000
@@ -139,7 +139,7 @@ class Pseudonyms(unittest.TestCase):
         town = self.enterContext(CrowdedTown(1))
         search = staff_request(office.Member(town, 10, "clerk"), SEARCH, {"iin": portal.iin(1)})
         self.assertEqual(self.take_pseudonyms(town, PSEUDONYM_BURST - 10_000), 0)
-        # The gateway learns from the server's responses how many pseudonyms are left.
+        town.wait_for(lambda: town.figure("pseudonyms_left") < 20_000)
         self.assertEqual(town.send(search).status, 200)
         self.assertEqual(town.send(application(1)).status, 201)
         for _ in range(99):
@@ -148,9 +148,30 @@ class Pseudonyms(unittest.TestCase):
         self.assertEqual(town.send(application(2, NEIGHBOUR)).status, 201)
 
         self.assertEqual(self.take_pseudonyms(town, 9000), 0)
+        town.wait_for(lambda: b"reserve for staff" in town.state())
+        self.assertEqual(town.figure("pseudonyms_ready"), 0)
         self.assertEqual(town.send(search).status, 200)
         self.assertEqual(town.send_once(application(3, NEIGHBOUR)).status, 503)
         self.assertEqual(town.send(search).status, 200)
+
+
+class Staff(unittest.TestCase):
+    def test_a_command_beyond_a_role_stays_in_the_ledger_for_auditors(self):
+        town = self.enterContext(CrowdedTown(1))
+        town.kezek("territory", "set", 2, "--name", "2", "--utc-offset-minutes", 300)
+        number = town.families[0][0]
+        body, key = office.Member(town, 10, "clerk", 2).device.command("withdraw", application=number)
+        self.assertEqual(town.post(f"{APPLICATIONS}/{number}/withdraw", body, key=key)[0], 403)
+        town.catch_up()
+        self.assertEqual(town.get(f"/api/v1/requests/{key}")[1]["result"], "not_allowed")
+
+    def test_a_device_that_is_revoked_while_its_request_waits_gets_no_data(self):
+        town = self.enterContext(CrowdedTown(1))
+        search = staff_request(office.Member(town, 10, "clerk"), SEARCH, {"iin": portal.iin(1)})
+        with paused(town.processes["keys"]):
+            waiting = town.open().send(search)
+            town.kezek("actor", "set", 10, "--role", "none", "--territory", 1)
+        self.assertEqual(waiting.read().status, 403)
 
 
 if __name__ == "__main__":

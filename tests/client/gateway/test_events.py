@@ -69,7 +69,7 @@ class Events(unittest.TestCase):
             with (town.directory / "copy/ledger/data.mdb").open("r+b", buffering=0) as file:
                 for match in re.finditer("Екібастұз".encode(), file.read()):
                     os.pwrite(file.fileno(), b"?", match.start())
-            self.addCleanup(Stream(town, "?from=1").connection.close)
+            self.addCleanup(Stream(town, "?from=1").close)
             town.wait_for(lambda: town.figure("disk_errors_total") > 0)
             self.assertRegex((town.directory / "gateway.log").read_text(), r"entry \d+ is damaged.*check this disk")
 

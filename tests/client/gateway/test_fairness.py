@@ -84,6 +84,29 @@ class Memory(unittest.TestCase):
         self.assertEqual(town.send(encode(path, None, NEIGHBOUR)).status, 200)
 
 
+class Connections(unittest.TestCase):
+    def test_a_full_gateway_closes_a_connection_of_the_address_that_has_most(self):
+        town = self.enterContext(CrowdedTown(1))
+        neighbour, oldest = (town.open().send(encode("/livez", None, address)) for address in (NEIGHBOUR, CROWD))
+        self.assertEqual((neighbour.read().status, oldest.read().status), (200, 200))
+        request, count = encode("/livez", None, CROWD), 0
+        while town.figure("connections_refused_total") == 0 and count < 12_000:
+            for connection in [town.open().send(request) for _ in range(500)]:
+                self.assertEqual(connection.socket.recv(12), b"HTTP/1.1 200")
+            count += 500
+            self.assertEqual(neighbour.send(encode("/livez", None, NEIGHBOUR)).read().status, 200)
+        self.assertEqual(read_to_end(oldest), b"")
+        self.assertLessEqual(town.figure("connections"), 10_000)
+
+    def test_one_address_cannot_park_all_its_requests_behind_an_entry(self):
+        town = self.enterContext(CrowdedTown(1))
+        (node,), request = town.nodes, encode("/api/v1/config", None, CROWD | {"Kezek-Index": "1000000"})
+        with paused(node.process):
+            refusal = town.deliver_together([request] * 600)[-1].read()
+        self.assertIn("the limit is 512 requests", refusal.body["detail"])
+        self.assertEqual(town.send(request).status, 200)
+
+
 class Streams(unittest.TestCase):
     def test_families_behind_one_address_get_their_pages_streams_and_places(self):
         town, responses = self.enterContext(CrowdedTown(300)), []

@@ -56,7 +56,9 @@ class NumberRanges(unittest.TestCase):
         for method, pattern in routes:
             target = f"{pattern.replace('#', str(2**32 + 1))}?{JOINING_QUERY}2022"
             with self.subTest(f"{method} {pattern}"):
-                self.assertEqual(self.status_of(target, None if method == "GET" else {}), 404)
+                # A signed record is the caller's credential, so its absence is reported first.
+                expected = 400 if method == "POST" and pattern.endswith("/calendar") else 404
+                self.assertEqual(self.status_of(target, None if method == "GET" else {}), expected)
 
     def test_a_parameter_that_overflows_is_refused(self):
         for pattern, valid, width in PARAMETERS:

@@ -129,8 +129,8 @@ class Areas(unittest.TestCase):
                        "--kindergarten", kindergarten, "--key-hash", own.device.key_hash)
 
         self.assertEqual([own.read(path)[0] for path in (district, region, *paths.values())], [200] + [403] * 4)
-        for level, path in paths.items():
-            self.assertRegex(own.read(path)[1]["detail"], rf"of the {level}, and the key has neither in territory \d+$")
+        for path in paths.values():
+            self.assertRegex(own.read(path)[1]["detail"], r"needs the role clerk or administrator .*in territory \d+")
         self.assertEqual(own.read("/api/v1/territories/99/region/overview")[0], 404)
         give_role(12, "kindergarten", 106, 9106)
         self.assertIn("territory 106", own.read(region)[1]["detail"])

@@ -166,13 +166,14 @@ static void send_to(struct kz_program *program, const char *number, struct sent_
 
 static void a_hanging_message_holds_neither_the_others_nor_the_stop(void **state)
 {
-    static const char *const numbers[] = {"+7701", "+7702", "+7703", "+7704"};
+    static const char *const numbers[] = {"+77010000000", "+77020000000", "+77050000000",
+                                          "+77070000000"};
     struct kz_program *program = kz_program_create(&loop, "./program");
     struct sent_message sent[5] = {{0}};
     (void)state;
 
     write_program("#!/bin/sh\ncase $(cat) in *7701*) sleep 600;; *7702*) exit 65;; "
-                  "*7703*) exit 1;; esac");
+                  "*7705*) exit 1;; esac");
     for (unsigned i = 0; i < 4; i++)
         send_to(program, numbers[i], &sent[i]);
     while (!sent[1].has_ended || !sent[2].has_ended || !sent[3].has_ended)

@@ -86,23 +86,22 @@ class Proxies(unittest.TestCase):
         seconds = {line.split(".")[0] for line in self.refusals()}
         self.assertLessEqual(len(self.refusals()), 20 * len(seconds))
 
-    def test_the_connection_limit_applies_to_the_forwarded_address(self):
+    def test_the_limit_on_streams_applies_to_the_forwarded_address(self):
         self.start(*TRUSTED, "--connections-per-address", "2")
         idle = [self.connect(PROXY) for _ in range(5)]
         self.assertEqual([self.ask(connection, "/livez", "192.0.2.1") for connection in idle], [200] * 5)
         self.assertEqual(self.listen(SECOND_PROXY, "192.0.2.1"), 200)
         self.assertEqual(self.listen(PROXY_V6, "::ffff:192.0.2.1"), 200)
-        for path in EVENTS, "/api/v1/config", "/kk/":
-            self.assertEqual(self.ask(idle[0], path, "192.0.2.1"), 429)
-        self.assertEqual(self.ask(idle[0], "/livez", "192.0.2.9", "192.0.2.1"), 429)
-        self.assertEqual(self.town.figure("connections_refused_total"), 4)
+        self.assertEqual([self.ask(idle[0], path, "192.0.2.1") for path in (EVENTS, "/api/v1/config")], [429, 200])
+        self.assertEqual(self.ask(idle[0], EVENTS, "192.0.2.9", "192.0.2.1"), 429)
+        self.assertEqual(self.town.figure("connections_refused_total"), 2)
         self.assertIn("address=192.0.2.1 ", self.refusals()[0])
 
         # The proxy's connection remains usable for other families, and a claim reaches its handler.
         self.assertEqual(self.ask(idle[0], "/livez", "192.0.2.2"), 200)
         self.assertNotEqual(self.ask(idle[0], "/api/v1/applications/1/claim", "192.0.2.1", body={}), 429)
         self.stream.close()
-        self.town.wait_for(lambda: self.ask(idle[0], "/livez", "192.0.2.1") == 200)
+        self.town.wait_for(lambda: self.ask(idle[0], EVENTS, "192.0.2.1") == 200)
 
         self.assertEqual([self.listen(PROXY, f"2001:db8::{host}") for host in (1, 2, 3)], [200, 200, 429])
         self.assertEqual([self.listen(PROXY), self.listen(PROXY, "unknown"), self.listen(PROXY, "")], [200, 200, 429])

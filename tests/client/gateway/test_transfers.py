@@ -292,6 +292,7 @@ class Transfers(unittest.TestCase):
             for key, iin in itertools.product((secrets.token_hex(16), used[1]), (family.iin, partner.iin)):
                 body = head.device.command("enrol", application=family.number, request=key)[0]
                 responses.append(self.town.post(f"{family.path}/enrol", body | {"iin": iin}, key=key))
+                self.assertEqual(responses[-1][1].pop("request"), key)
             return responses
 
         expected = enrol()

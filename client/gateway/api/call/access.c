@@ -40,12 +40,18 @@ static struct access_target find_kindergarten(const struct kz_machine *machine, 
     return (struct access_target){.territory = fields.territory, .kindergartens = {number}};
 }
 
-static struct access_target find_application(const struct kz_machine *machine, uint64_t number)
+/* TYPE is the type of entry that the request writes, or 0. */
+static struct access_target find_application(const struct kz_machine *machine, uint64_t number,
+                                             uint8_t type)
 {
     struct kz_application_view view;
 
     if (!kz_machine_application(machine, number, &view))
         return (struct access_target){.unknown = "unknown_application"};
+    /* Only the kindergarten that expects a child enrols it, and only the one that has it lets it
+     * leave. */
+    if (type == KZ_ENROL) view.attends = 0;
+    if (type == KZ_LEAVE) view.kindergarten = view.destination = 0;
     return (struct access_target){
         .territory = view.queue.territory,
         .kindergartens = {view.kindergarten, view.attends, view.destination},
@@ -82,7 +88,8 @@ static struct access_target find_target(const struct kz_call *call)
     switch (call->route->scope) {
     case KZ_SCOPE_TERRITORY: return find_territory(machine, (uint32_t)call->numbers[0]);
     case KZ_SCOPE_KINDERGARTEN: return find_kindergarten(machine, (uint32_t)call->numbers[0]);
-    case KZ_SCOPE_APPLICATION: return find_application(machine, call->numbers[0]);
+    case KZ_SCOPE_APPLICATION:
+        return find_application(machine, call->numbers[0], call->route->body.entry_type);
     case KZ_SCOPE_RECORD: return find_in_record(machine, &call->command->entry);
     case KZ_SCOPE_ANYWHERE:
     case KZ_SCOPE_EVERYWHERE: break;

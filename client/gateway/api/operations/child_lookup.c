@@ -8,7 +8,6 @@
 #include <string.h>
 
 #define SCARCE_SUPPLY 20000 /* Below this, each address and each partner gets only a few. */
-#define STAFF_RESERVE 2000  /* The last pseudonyms are for searches and enrolment. */
 
 bool kz_child_lookup_reserve(struct kz_call *call, uint16_t count)
 {
@@ -26,7 +25,7 @@ bool kz_child_lookup_reserve(struct kz_call *call, uint16_t count)
         return false;
     uint32_t supply = kz_pseudonyms_supply(call->gateway->pseudonyms);
     if (is_staff || supply >= SCARCE_SUPPLY) return true;
-    if (supply >= STAFF_RESERVE + (uint32_t)count)
+    if (supply >= KZ_PSEUDONYM_STAFF_RESERVE + (uint32_t)count)
         return kz_budget_reserve(call, KZ_LIMIT_SCARCE_PSEUDONYMS, sender, count);
     kz_reply_error(call, "busy",
                    "the pseudonym server has only its reserve for staff left; retry later");

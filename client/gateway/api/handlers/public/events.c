@@ -261,8 +261,7 @@ static bool are_states_due(const struct listener *listener)
     return listener->states_due_ms <= listener->events->states_ms;
 }
 
-/* Returns false if the listener has disconnected. */
-static bool send_states(struct listener *listener)
+static void send_states(struct listener *listener)
 {
     const struct kz_events *events = listener->events;
     bool is_delayed = kz_exchange_turn_of(listener->exchange).waited_ms >= KZ_HTTP_DELAYED_MS;
@@ -270,10 +269,10 @@ static bool send_states(struct listener *listener)
 
     listener->states_due_ms = events->states_ms + (is_delayed ? DELAYED_STATE_MS : STATE_MS);
     join_watches(listener, kz_mirror_machine(events->gateway->mirror));
-    if (!send_list(listener) || !send_position(listener)) return false;
-    if (now_ms - listener->sent_ms < KEEP_ALIVE_MS) return true;
+    if (!send_list(listener) || !send_position(listener)) return;
+    if (now_ms - listener->sent_ms < KEEP_ALIVE_MS) return;
     listener->sent_ms = now_ms;
-    return kz_exchange_send(listener->exchange, alive, sizeof alive - 1);
+    (void)kz_exchange_send(listener->exchange, alive, sizeof alive - 1);
 }
 
 static void on_turn(void *data)
@@ -282,12 +281,14 @@ static void on_turn(void *data)
     uint64_t first = listener->next_index;
 
     if (is_behind(listener) && !send_batch(listener)) return;
-    if (are_states_due(listener) && !send_states(listener)) return;
     /* A congested connection waits for the next tick, because too many queued bytes would close it.
      */
     if (listener->next_index > first && is_behind(listener) &&
-        kz_exchange_is_drained(listener->exchange))
+        kz_exchange_is_drained(listener->exchange)) {
         kz_exchange_request_turn(listener->exchange);
+    } else if (are_states_due(listener)) {
+        send_states(listener);
+    }
 }
 
 static void on_timer(uv_timer_t *timer)

@@ -7,6 +7,7 @@
 #include "client/gateway/api/services/population_register.h"
 #include "client/gateway/api/services/pseudonym_readiness.h"
 #include "client/gateway/base/cluster_clock.h"
+#include "client/gateway/pseudonyms/client.h"
 #include "client/gateway/witness/submitter.h"
 
 #include <inttypes.h>
@@ -25,11 +26,21 @@ void kz_get_livez(struct kz_call *call)
     reply_text(call, 200, "alive\n");
 }
 
+/* Returns why families cannot get pseudonyms, or NULL if they can or if the gateway offers none. */
+static const char *find_pseudonym_problem(const struct kz_gateway *gateway)
+{
+    if (gateway->pseudonym_readiness == NULL) return NULL;
+    const char *problem = kz_pseudonym_readiness_problem(gateway->pseudonym_readiness);
+    if (problem != NULL || kz_pseudonyms_supply(gateway->pseudonyms) > KZ_PSEUDONYM_STAFF_RESERVE)
+        return problem;
+    return "families cannot apply, because the pseudonym server has only its reserve for staff "
+           "left; it refills at pseudonym-rate, or run: systemctl restart kezek-pseudonyms";
+}
+
 /* Responds to /readyz for a gateway whose mirror and clock are in order. */
 static void reply_pseudonym_readiness(struct kz_call *call)
 {
-    const struct kz_pseudonym_readiness *readiness = call->gateway->pseudonym_readiness;
-    const char *problem = readiness == NULL ? NULL : kz_pseudonym_readiness_problem(readiness);
+    const char *problem = find_pseudonym_problem(call->gateway);
     char text[4096];
 
     (void)snprintf(text, sizeof text, "%s\n", problem == NULL ? "ready" : problem);
@@ -66,14 +77,16 @@ static void write_metric(FILE *out, const char *name, const char *type, const ch
 
 static void write_local_services(FILE *out, const struct kz_gateway *gateway)
 {
-    const struct kz_pseudonym_readiness *readiness = gateway->pseudonym_readiness;
-
-    if (readiness != NULL)
-        write_metric(
-            out, "kezek_gateway_pseudonyms_ready", "gauge",
-            "1 if the pseudonym server responds and has the keys that the ledger records. If "
-            "0, nobody can apply, and /readyz gives the reason.",
-            kz_pseudonym_readiness_problem(readiness) == NULL);
+    if (gateway->pseudonym_readiness != NULL) {
+        write_metric(out, "kezek_gateway_pseudonyms_ready", "gauge",
+                     "1 if the pseudonym server responds, has the keys that the ledger records, "
+                     "and has pseudonyms left for families. If "
+                     "0, nobody can apply, and /readyz gives the reason.",
+                     find_pseudonym_problem(gateway) == NULL);
+        write_metric(out, "kezek_gateway_pseudonyms_left", "gauge",
+                     "Pseudonyms that the pseudonym server's rate limit allows now.",
+                     kz_pseudonyms_supply(gateway->pseudonyms));
+    }
     if (gateway->notifier_probe == NULL) return;
     write_metric(out, "kezek_gateway_notifier_up", "gauge",
                  "1 if the notifier responds, otherwise 0. Present only with the option messages.",
@@ -163,11 +176,16 @@ void kz_get_metrics(struct kz_call *call)
     write_metric(out, "kezek_gateway_connections", "gauge", "Open connections.", http->open);
     write_metric(out, "kezek_gateway_listeners", "gauge",
                  "Open connections that are event streams.", http->listeners);
+    write_metric(out, "kezek_gateway_waiting", "gauge",
+                 "Requests and event streams that wait for their turn.",
+                 kz_http_server_waiting_count(gateway->server));
     write_metric(out, "kezek_gateway_event_updates_total", "counter",
                  "Lists of free places and positions that were computed for event streams.",
                  kz_events_update_count(gateway->events));
     write_metric(out, "kezek_gateway_connections_refused_total", "counter",
-                 "Connections refused because a connection limit was reached.", http->refused);
+                 "Connections and requests that were refused or closed for lack of connections, "
+                 "streams or memory.",
+                 http->refused);
     write_metric(out, "kezek_gateway_connections_timed_out_total", "counter",
                  "Connections closed because the client was too slow.", http->timed_out);
     (void)fprintf(out, "# HELP %s HTTP responses by status class.\n# TYPE %s counter\n", name,

@@ -5,7 +5,6 @@
 #include "client/gateway/views/queues/demand.h"
 #include "statemachine/record/date.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 /* Reads the query parameter NAME as an enum value. Returns false if it is missing or not in
@@ -18,16 +17,6 @@ static bool read_enum(const struct kz_call *call, const char *name,
            kz_enum_name_find(names, text, strlen(text), out);
 }
 
-static bool read_number(const struct kz_call *call, const char *name, int64_t *out)
-{
-    char text[24];
-    char *end = NULL;
-
-    if (!kz_http_request_field(call->request, name, text, sizeof text)) return false;
-    *out = strtoll(text, &end, 10);
-    return end != text && *end == '\0';
-}
-
 /* Sets `joining->time` to the date of application that the preview assumes. The first of these
  * sources that exists is used:
  * 1. The query parameter `applied_ms`.
@@ -38,10 +27,13 @@ static bool read_time(const struct kz_call *call, const struct kz_view *view,
                       struct kz_joining *joining)
 {
     struct kz_local local;
-    char text[16];
+    char text[KZ_HTTP_HEAD_SIZE_MAX];
     int32_t date = 0;
 
-    if (read_number(call, "applied_ms", &joining->time)) return joining->time >= 0;
+    joining->time = -1;
+    if (!kz_http_query_number(call->request->query, "applied_ms", 0, INT64_MAX, &joining->time))
+        return false;
+    if (joining->time >= 0) return true;
     if (!kz_http_request_field(call->request, "date", text, sizeof text)) {
         joining->time = joining->moving.applied_at;
         return joining->moving.number != 0;
@@ -57,14 +49,18 @@ void kz_get_joining(struct kz_call *call)
     const struct kz_view view = kz_call_view(call);
     struct kz_joining joining = {.queue = {.territory = (uint32_t)call->numbers[0]}};
     int64_t birth_year = 0;
-    int64_t application = 0;
+    int64_t application = -1;
+    const char *query = call->request->query;
 
-    if (read_number(call, "application", &application) &&
-        (!kz_machine_application(view.machine, (uint64_t)application, &joining.moving) ||
-         joining.moving.queue.territory != joining.queue.territory)) {
+    if (!kz_http_query_number(query, "application", 0, INT64_MAX, &application)) {
+        kz_reply_error(call, "invalid", "application: must be the number of an application");
+    } else if (application >= 0 &&
+               (!kz_machine_application(view.machine, (uint64_t)application, &joining.moving) ||
+                joining.moving.queue.territory != joining.queue.territory)) {
         kz_reply_error(call, "unknown_application", NULL);
-    } else if (!read_number(call, "birth_year", &birth_year) || birth_year < KZ_BIRTH_YEAR_MIN ||
-               birth_year > KZ_BIRTH_YEAR_MAX) {
+    } else if (!kz_http_query_number(query, "birth_year", KZ_BIRTH_YEAR_MIN, KZ_BIRTH_YEAR_MAX,
+                                     &birth_year) ||
+               birth_year == 0) {
         kz_reply_error(call, "invalid", "birth_year: must be between 2000 and 2199");
     } else if (!read_enum(call, "kind", &kz_kind_names, &joining.queue.kind)) {
         kz_reply_error(call, "invalid", "kind: must be ordinary or correctional");

@@ -228,8 +228,8 @@ void kz_get_changes(struct kz_call *call)
     const struct kz_view view = kz_call_view(call);
     struct kz_application_view application;
     struct kz_local local;
-    char from[16] = "";
-    char causes[16] = "1";
+    char from[KZ_HTTP_HEAD_SIZE_MAX] = "";
+    char causes[KZ_HTTP_HEAD_SIZE_MAX] = "1";
     int32_t date = 0;
     int32_t days = DEFAULT_DAYS;
 
