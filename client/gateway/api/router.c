@@ -30,22 +30,28 @@
 
 /* Returns true if a request to a claim's route may bypass the queue. Anybody can send one, so it
  * must come from the family, be cheap, and not be repeated without end. */
-static bool has_priority(const struct kz_gateway *gateway, const struct kz_http_request *request,
+static bool has_priority(const struct kz_gateway *gateway, const struct kz_exchange *exchange,
                          uint64_t application)
 {
+    const struct kz_http_request *request = kz_exchange_request(exchange);
+    const char *network = kz_exchange_network(exchange);
+    uint64_t now_ms = uv_now(gateway->loop);
+
     return request->body_size <= PRIORITY_BODY_SIZE_MAX &&
            kz_auth_has_family_code(gateway, request, application) &&
            kz_rate_limit_take(gateway->limits, KZ_LIMIT_PRIORITY_CLAIMS, &application,
-                              sizeof application, 1, uv_now(gateway->loop)) == 0;
+                              sizeof application, 1, now_ms) == 0 &&
+           kz_rate_limit_take(gateway->limits, KZ_LIMIT_PRIORITY_CLAIMS_OF_NETWORK, network,
+                              strlen(network), 1, now_ms) == 0;
 }
 
-enum kz_request_class kz_router_classify(void *gateway, const struct kz_http_request *request)
+enum kz_request_class kz_router_classify(void *gateway, const struct kz_exchange *exchange)
 {
-    const struct kz_route_match match = kz_routes_match(request);
+    const struct kz_route_match match = kz_routes_match(kz_exchange_request(exchange));
 
     if (match.route == NULL) return KZ_CLASS_READ;
     if (match.route->request_class != KZ_CLASS_CLAIM) return match.route->request_class;
-    return has_priority(gateway, request, match.numbers[0]) ? KZ_CLASS_CLAIM : KZ_CLASS_WRITE;
+    return has_priority(gateway, exchange, match.numbers[0]) ? KZ_CLASS_CLAIM : KZ_CLASS_WRITE;
 }
 
 /* ---- The phases ---- */
@@ -54,7 +60,8 @@ static bool check_body_size(struct kz_call *call)
 {
     char detail[100];
 
-    if (call->request->body_size <= call->route->body.size_max) return true;
+    if (call->request->body_size <= call->route->body.size_max)
+        return kz_body_reserve(call, call->request->body_size);
     (void)snprintf(detail, sizeof detail, "the body of this request must not exceed %u bytes",
                    (unsigned)call->route->body.size_max);
     kz_reply_problem(call,
@@ -203,7 +210,7 @@ static bool admit_stream(struct kz_call *call)
 static void run_route(struct kz_call *call)
 {
     static bool (*const phases[])(struct kz_call *) = {
-        check_body_size,         /* 413 */
+        check_body_size,         /* 413, 503 */
         check_mirror,            /* 503 */
         check_delay,             /* 503 */
         catch_up,                /* 503 */

@@ -22,16 +22,19 @@ enum kz_limit {
     KZ_LIMIT_PSEUDONYMS, /* Pseudonyms computed for an administrator or a partner. */
     /* Messages that ask a family to confirm an address, per address and per application. */
     KZ_LIMIT_CONFIRMATIONS,
-    KZ_LIMIT_UNKNOWN_LINKS,     /* Links that belong to no invitation, per address. */
-    KZ_LIMIT_CHANGES,           /* Commands other than claims, per family. */
-    KZ_LIMIT_CONTACT_CHANGES,   /* Changes of addresses and contacts, per family or token. */
-    KZ_LIMIT_REFUSED_COMMANDS,  /* Signed commands that the cluster refused, per staff key. */
-    KZ_LIMIT_REFUSED_ENTRIES,   /* Refused entries of all families together. */
-    KZ_LIMIT_PRIORITY_CLAIMS,   /* Claims that bypass the queue of requests, per application. */
+    KZ_LIMIT_UNKNOWN_LINKS,      /* Links that belong to no invitation, per address. */
+    KZ_LIMIT_CHANGES,            /* Commands other than claims, per family. */
+    KZ_LIMIT_CHANGES_OF_NETWORK, /* The same for all families of one network. */
+    KZ_LIMIT_CONTACT_CHANGES,    /* Changes of addresses and contacts, per family or token. */
+    KZ_LIMIT_REFUSED_COMMANDS,   /* Signed commands that the cluster refused, per staff key. */
+    KZ_LIMIT_REFUSED_ENTRIES,    /* Refused entries of all families together. */
+    KZ_LIMIT_PRIORITY_CLAIMS,    /* Claims that bypass the queue of requests, per application. */
+    KZ_LIMIT_PRIORITY_CLAIMS_OF_NETWORK,
     KZ_LIMIT_LOOKUPS,           /* Pseudonyms for single identity numbers, per key or address. */
-    KZ_LIMIT_SCARCE_PSEUDONYMS, /* Pseudonyms while few are left, per partner or address. */
-    /* Requests of one address that wait for the mirror, or for the notifier. Each is refunded when
-       it ends. */
+    KZ_LIMIT_SCARCE_PSEUDONYMS, /* Pseudonyms while few are left, per partner or network. */
+    /* Requests of one network that wait: retries for the cluster, and others for the mirror or the
+       notifier. Each is refunded when it ends. */
+    KZ_LIMIT_RETRY_WAITS,
     KZ_LIMIT_MIRROR_WAITS,
     KZ_LIMIT_NOTIFIER_WAITS,
     KZ_LIMIT_END,

@@ -63,7 +63,7 @@ bool kz_exchange_reserve_memory(struct kz_exchange *exchange, size_t size)
     KZ_ASSERT(exchange->phase == PHASE_HANDLING);
     /* A handler's memory cannot be taken back, so an address must leave as much free as it holds.
      */
-    if (parsed->total + kz_shares_held(parsed, exchange->client) + 2 * size >
+    if (parsed->total + kz_shares_held(parsed, exchange->network) + 2 * size >
         KZ_HTTP_PARSED_SIZE_MAX) {
         kz_connection_note_refusal(exchange, "the requests of this address hold too much memory");
         return false;
@@ -77,7 +77,7 @@ enum kz_stream_admission kz_exchange_admit_stream(struct kz_exchange *exchange)
 {
     struct kz_http_server *server = exchange->server;
     const struct kz_shares *streams = &server->resources[RESOURCE_STREAMS];
-    uint64_t held = kz_shares_held(streams, exchange->client);
+    uint64_t held = kz_shares_held(streams, exchange->network);
     uint16_t held_max = server->options.connections_per_address_max;
 
     if (server->is_stopping) return KZ_STREAM_STOPPING;
@@ -139,7 +139,8 @@ void kz_http_schedule(struct kz_exchange *exchange)
         run_turn(exchange);
         return;
     }
-    (void)snprintf(name, sizeof name, "%c%s", '0' + (int)exchange->request_class, exchange->client);
+    (void)snprintf(name, sizeof name, "%c%s", '0' + (int)exchange->request_class,
+                   exchange->network);
     exchange->turn.owner = exchange;
     kz_shares_set(&server->queue.waiting, &exchange->turn, name, 1);
     (void)uv_idle_start(&server->idle, on_idle);

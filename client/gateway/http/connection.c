@@ -11,6 +11,13 @@
 
 /* ---- Clients ---- */
 
+static void name_client(struct kz_exchange *exchange, struct in6_addr address)
+{
+    kz_ip_name(&address, exchange->client);
+    address.s6_addr[6] = address.s6_addr[7] = 0; /* An IPv4 address has zeros there already. */
+    kz_ip_name(&address, exchange->network);
+}
+
 void kz_connection_identify_peer(struct kz_exchange *exchange)
 {
     struct sockaddr_storage socket = {0};
@@ -18,7 +25,7 @@ void kz_connection_identify_peer(struct kz_exchange *exchange)
 
     (void)uv_tcp_getpeername(&exchange->tcp, (struct sockaddr *)&socket, &size);
     exchange->peer_address = kz_ip_of_socket(&socket);
-    kz_ip_name(&exchange->peer_address, exchange->client);
+    name_client(exchange, exchange->peer_address);
     if (kz_ip_networks_contain(exchange->server->options.trusted_proxies, &exchange->peer_address))
         exchange->peer = PEER_PROXY;
     else
@@ -38,10 +45,12 @@ void kz_connection_identify_client(struct kz_exchange *exchange)
         if (strcasecmp(request->headers[i].name, "X-Real-IP") == 0)
             text = request->headers[i].value;
     bool is_forwarded = kz_ip_parse(text, strcspn(text, " \t"), &forwarded);
-    kz_ip_name(is_forwarded ? &forwarded : &exchange->peer_address, exchange->client);
+    name_client(exchange, is_forwarded ? forwarded : exchange->peer_address);
     /* A local proxy may identify its clients by something other than an address. */
-    if (!is_forwarded && exchange->peer == PEER_LOCAL && text[0] != '\0')
+    if (!is_forwarded && exchange->peer == PEER_LOCAL && text[0] != '\0') {
         (void)snprintf(exchange->client, sizeof exchange->client, "%s", text);
+        memcpy(exchange->network, exchange->client, sizeof exchange->network);
+    }
 }
 
 void kz_connection_note_refusal(struct kz_exchange *exchange, const char *reason)
@@ -53,6 +62,11 @@ void kz_connection_note_refusal(struct kz_exchange *exchange, const char *reason
 const char *kz_exchange_address(const struct kz_exchange *exchange)
 {
     return exchange->client;
+}
+
+const char *kz_exchange_network(const struct kz_exchange *exchange)
+{
+    return exchange->network;
 }
 
 /* ---- Resources ---- */
@@ -86,7 +100,8 @@ void kz_connection_account(struct kz_exchange *exchange)
 
     for (unsigned i = 0; i < RESOURCE_END; i++) {
         exchange->shares[i].owner = exchange;
-        kz_shares_set(&exchange->server->resources[i], &exchange->shares[i], exchange->client,
+        kz_shares_set(&exchange->server->resources[i], &exchange->shares[i],
+                      i == RESOURCE_DIRECT ? exchange->client : exchange->network,
                       phase == PHASE_CLOSED ? 0 : amounts[i]);
     }
 }

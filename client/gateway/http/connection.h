@@ -48,7 +48,8 @@ struct kz_exchange {
     struct kz_http_request *request;
     enum kz_exchange_peer peer;
     struct in6_addr peer_address;
-    char client[INET6_ADDRSTRLEN]; /* The result of kz_exchange_address(). */
+    char client[INET6_ADDRSTRLEN];  /* The result of kz_exchange_address(). */
+    char network[INET6_ADDRSTRLEN]; /* The result of kz_exchange_network(). */
     struct kz_resource_share shares[RESOURCE_END];
     struct kz_resource_share turn; /* The item in the server's queue. */
     uint64_t queued_ms;
@@ -82,7 +83,8 @@ struct kz_http_server {
 
 /* ---- connection.c ---- */
 
-/* These functions set `client`: from the socket, and from the head of the current request. */
+/* These functions set `client` and `network`: from the socket, and from the head of the current
+ * request. */
 void kz_connection_identify_peer(struct kz_exchange *exchange);
 void kz_connection_identify_client(struct kz_exchange *exchange);
 

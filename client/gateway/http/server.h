@@ -39,7 +39,7 @@ struct kz_http_options {
     uint16_t connections_per_address_max;
     void *context;
     /* Called once for each request, as soon as it is complete. It must be cheap. */
-    enum kz_request_class (*classify)(void *context, const struct kz_http_request *request);
+    enum kz_request_class (*classify)(void *context, const struct kz_exchange *exchange);
     void (*on_request)(void *context, struct kz_exchange *exchange);
     /* Must respond at once with STATUS, to a malformed request or, with 503, to an evicted one. */
     void (*on_refused)(void *context, struct kz_exchange *exchange, unsigned status);
@@ -86,6 +86,10 @@ const struct kz_http_request *kz_exchange_request(const struct kz_exchange *exch
  * connection from a trusted proxy or from this machine, it is taken from the header X-Real-IP, if
  * that holds an IP address. The result is valid until the response is sent. */
 const char *kz_exchange_address(const struct kz_exchange *exchange);
+
+/* Returns the same, but for IPv6 its /48 network, because one subscriber can have all of its /64
+ * networks. Time, connections, streams and memory are divided by this name. */
+const char *kz_exchange_network(const struct kz_exchange *exchange);
 
 /* How a request, or a stream's update, got its present turn. */
 struct kz_exchange_turn {

@@ -281,6 +281,19 @@ static void watch_signals(struct service *service)
     (void)signal(SIGPIPE, SIG_IGN);
 }
 
+static struct kz_rate_limit *create_limits(const struct kz_gateway_options *options)
+{
+    uint32_t applications = (uint32_t)options->applications_an_hour;
+    struct kz_rate_limit *limits = kz_rate_limit_create();
+
+    kz_rate_limit_set_max(limits, KZ_LIMIT_PSEUDONYMS, (uint32_t)options->pseudonyms_a_day);
+    kz_rate_limit_set_max(limits, KZ_LIMIT_APPLICATIONS_OF_ADDRESS, applications);
+    kz_rate_limit_set_max(limits, KZ_LIMIT_CHANGES_OF_NETWORK, 20000 + 20 * applications);
+    /* Retries and refused applications need pseudonyms too. */
+    kz_rate_limit_set_max(limits, KZ_LIMIT_LOOKUPS, 1000 + 2 * applications);
+    return limits;
+}
+
 int kz_serve(const struct kz_gateway_options *options)
 {
     static struct service service;
@@ -299,14 +312,7 @@ int kz_serve(const struct kz_gateway_options *options)
     gateway->cache = kz_cache_create();
     gateway->directory = kz_directory_create();
     gateway->past_positions = kz_past_positions_create();
-    gateway->limits = kz_rate_limit_create();
-    kz_rate_limit_set_max(gateway->limits, KZ_LIMIT_PSEUDONYMS,
-                          (uint32_t)options->pseudonyms_a_day);
-    kz_rate_limit_set_max(gateway->limits, KZ_LIMIT_APPLICATIONS_OF_ADDRESS,
-                          (uint32_t)options->applications_an_hour);
-    /* Retries and refused applications need pseudonyms too. */
-    kz_rate_limit_set_max(gateway->limits, KZ_LIMIT_LOOKUPS,
-                          1000 + 2 * (uint32_t)options->applications_an_hour);
+    gateway->limits = create_limits(options);
     gateway->territory_index = kz_territory_index_create();
     for (unsigned i = 0; i < KZ_LANGUAGE_END; i++) {
         gateway->catalogues[i] = kz_catalogue_open(kz_languages[i]);

@@ -76,7 +76,7 @@ extern "C" {
 /* The version of this header. Later minor versions are backward compatible. */
 #define KEZEK_VERSION_MAJOR 1
 #define KEZEK_VERSION_MINOR 2
-#define KEZEK_VERSION_PATCH 0
+#define KEZEK_VERSION_PATCH 1
 
 /* Returns the version of the library that is loaded at run time, for example "1.2.0". */
 KEZEK_API const char *kezek_version(void);

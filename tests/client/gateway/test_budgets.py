@@ -165,6 +165,15 @@ class Staff(unittest.TestCase):
         town.catch_up()
         self.assertEqual(town.get(f"/api/v1/requests/{key}")[1]["result"], "not_allowed")
 
+    def test_a_stored_enrolment_cannot_be_replayed_to_test_identity_numbers(self):
+        town, code = self.enterContext(CrowdedTown(1)), portal.Code()
+        number = town.send(application(1, secret_hash=code.hash)).body["application"]
+        self.assertEqual(town.send(command((number, code), "claim", {"kindergartens": [1]})).status, 200)
+        body, key = office.Member(town, 10, "administrator").device.command("enrol", application=number)
+        statuses = [town.post(f"{APPLICATIONS}/{number}/enrol", body | {"iin": portal.iin(child)}, key=key)[0]
+                    for child in (2, 1, 2)]
+        self.assertEqual(statuses, [409, 200, 200])
+
     def test_a_device_that_is_revoked_while_its_request_waits_gets_no_data(self):
         town = self.enterContext(CrowdedTown(1))
         search = staff_request(office.Member(town, 10, "clerk"), SEARCH, {"iin": portal.iin(1)})

@@ -173,9 +173,11 @@ static bool needs_no_role(const struct kz_call *call)
     const struct kz_api_principal *principal = &call->principal;
     unsigned proved = KZ_CALLER_ANYBODY;
 
-    /* While a ledger has no actor, the rules accept any command (R30). */
+    /* While a ledger has no actor, the rules accept any command (R30). An `enrol` would reveal the
+     * child. */
     if (call->command != NULL)
-        return !kz_machine_has_actors(kz_mirror_machine(call->gateway->mirror));
+        return call->command->entry.type != KZ_ENROL &&
+               !kz_machine_has_actors(kz_mirror_machine(call->gateway->mirror));
     if (call->gateway->has_public_entries) proved |= KZ_CALLER_AUDITOR;
     if (principal->has_key) proved |= KZ_CALLER_ANY_KEY;
     if (principal->is_partner && kz_auth_is_partner_of(call, 0)) proved |= KZ_CALLER_PARTNER;

@@ -12,12 +12,25 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <time.h>
 
-/* Returns an upper estimate of the memory that the body and its parsed tree take. An empty object
+#define RECORD_AGE_MS_MAX 86400000
+
+bool kz_body_reserve(struct kz_call *call, size_t size)
+{
+    /* The claims that have priority are small, and no other request may cause their refusal. */
+    if (size == 0 || kz_exchange_turn_of(call->exchange).request_class == KZ_CLASS_CLAIM ||
+        kz_exchange_reserve_memory(call->exchange, size))
+        return true;
+    kz_reply_error(call, "busy", "too many large requests are in progress; retry later");
+    return false;
+}
+
+/* Returns an upper estimate of the memory that the parsed body takes. An empty object
  * has two bytes of text, but Jansson allocates over 200 for it. */
 static size_t estimate_size(const struct kz_http_request *request)
 {
-    size_t size = 2 * request->body_size;
+    size_t size = request->body_size;
 
     for (size_t i = 0; i < request->body_size; i++) {
         char byte = request->body[i];
@@ -33,12 +46,7 @@ static bool read_json(struct kz_call *call)
     json_error_t error = {.text = "it is empty"};
     char detail[JSON_ERROR_TEXT_LENGTH + 60];
 
-    /* The claims that have priority are small, and no other request may cause their refusal. */
-    if (kz_exchange_turn_of(call->exchange).request_class != KZ_CLASS_CLAIM &&
-        !kz_exchange_reserve_memory(call->exchange, estimate_size(request))) {
-        kz_reply_error(call, "busy", "too many large requests are in progress; retry later");
-        return false;
-    }
+    if (!kz_body_reserve(call, estimate_size(request))) return false;
     if (request->body_size > 0)
         call->body = json_loadb(request->body, request->body_size, JSON_REJECT_DUPLICATES, &error);
     if (json_is_object(call->body)) return true;
@@ -106,9 +114,23 @@ static bool read_request_id(struct kz_call *call)
     return false;
 }
 
+/* The nodes refuse a record after minutes. This wider bound keeps one whose request id has expired
+ * from serving as a credential for the gateway's own comparisons. */
+static bool check_age(struct kz_call *call)
+{
+    if (call->command == NULL ||
+        call->command->entry.signature.signed_at > (int64_t)time(NULL) * 1000 - RECORD_AGE_MS_MAX ||
+        kz_call_is_in_ledger(call))
+        return true;
+    kz_reply_error(call, "not_allowed",
+                   "record: was signed too long ago; check the device's clock, and sign it again");
+    return false;
+}
+
 bool kz_body_read(struct kz_call *call)
 {
     if (call->route->body.format == KZ_BODY_IGNORED) return true;
     if (!read_json(call)) return false;
-    return call->route->body.entry_type == 0 || (read_record(call) && read_request_id(call));
+    return call->route->body.entry_type == 0 ||
+           (read_record(call) && read_request_id(call) && check_age(call));
 }

@@ -5,6 +5,10 @@
 
 #include "client/gateway/api/call/call.h"
 
+/* Reserves SIZE bytes for CALL's body until the call ends. On failure, responds and returns false.
+ */
+bool kz_body_reserve(struct kz_call *call, size_t size);
+
 /* Parses CALL's body. For a write to the ledger, it also reads the request id and verifies the
  * signed record, if there is one, whose signer becomes the caller. On failure, responds and returns
  * false. */

@@ -25,11 +25,14 @@ static const struct {
     [KZ_LIMIT_PSEUDONYMS] = {.text = "identity numbers per day; the operator can raise it"},
     [KZ_LIMIT_UNKNOWN_LINKS] = {.text = "unknown links per minute and address"},
     [KZ_LIMIT_CHANGES] = {.text = "changes per hour for an application"},
+    [KZ_LIMIT_CHANGES_OF_NETWORK] =
+        {.text = "changes per hour from one address; the operator can raise it"},
     [KZ_LIMIT_CONTACT_CHANGES] = {.text = "changes of addresses and contacts per hour"},
     [KZ_LIMIT_REFUSED_COMMANDS] = {.text = "refused commands per minute for a device"},
     [KZ_LIMIT_LOOKUPS] = {.text = "identity numbers per hour from one address or device"},
     [KZ_LIMIT_SCARCE_PSEUDONYMS] =
         {"identity numbers per hour while the pseudonym server has few left", true},
+    [KZ_LIMIT_RETRY_WAITS] = {"retries from one address that wait for the cluster", true},
     [KZ_LIMIT_MIRROR_WAITS] = {"requests from one address that wait for the entry in Kezek-Index",
                                true},
     [KZ_LIMIT_NOTIFIER_WAITS] = {"requests from one address that wait for the notifier", true},
@@ -68,8 +71,10 @@ static struct kz_subject family_of(const struct kz_call *call)
 
 struct kz_subject kz_budget_sender(const struct kz_call *call)
 {
+    const char *network = kz_exchange_network(call->exchange);
+
     if (call->principal.is_partner) return kz_subject_of(call->principal.partner, KZ_HASH_SIZE, 0);
-    return call->principal.is_staff ? key_of(call, 0) : address_of(call);
+    return call->principal.is_staff ? key_of(call, 0) : kz_subject_of(network, strlen(network), 0);
 }
 
 /* ---- Reservations ---- */
@@ -134,10 +139,27 @@ void kz_budget_refund(struct kz_call *call, enum kz_limit limit)
 static bool reserve_application(struct kz_call *call)
 {
     json_int_t territory = json_integer_value(json_object_get(call->body, "territory"));
+    bool is_partner = call->principal.is_partner && kz_auth_is_partner_of(call, territory);
 
-    if (call->principal.is_partner && kz_auth_is_partner_of(call, territory))
-        return kz_budget_reserve(call, KZ_LIMIT_PSEUDONYMS, kz_budget_sender(call), 1);
+    if (kz_call_is_retry(call)) {
+        /* It needs a pseudonym again, for which a partner's daily limit is higher than the hourly
+         * one. */
+        if (is_partner) (void)kz_budget_try(call, KZ_LIMIT_PSEUDONYMS, kz_budget_sender(call), 1);
+        return true;
+    }
+    if (is_partner) return kz_budget_reserve(call, KZ_LIMIT_PSEUDONYMS, kz_budget_sender(call), 1);
     return kz_budget_reserve(call, KZ_LIMIT_APPLICATIONS_OF_ADDRESS, address_of(call), 1);
+}
+
+/* A visitor can collect the codes of many applications, so its network has a limit too. */
+static bool reserve_change(struct kz_call *call)
+{
+    const struct kz_subject sender = kz_budget_sender(call);
+
+    if (kz_call_is_retry(call)) return kz_budget_reserve(call, KZ_LIMIT_RETRY_WAITS, sender, 1);
+    return kz_budget_reserve(call, KZ_LIMIT_CHANGES, family_of(call), 1) &&
+           (call->principal.is_partner ||
+            kz_budget_reserve(call, KZ_LIMIT_CHANGES_OF_NETWORK, sender, 1));
 }
 
 static bool reserve_pseudonyms(struct kz_call *call)
@@ -171,13 +193,10 @@ bool kz_budget_reserve_route(struct kz_call *call)
         return false;
     switch (call->route->budget) {
     case KZ_BUDGET_NONE: break;
-    case KZ_BUDGET_APPLICATIONS:
-        return is_signed || kz_call_is_retry(call) || reserve_application(call);
+    case KZ_BUDGET_APPLICATIONS: return is_signed || reserve_application(call);
     case KZ_BUDGET_CLAIMS:
         return is_signed || kz_budget_reserve(call, KZ_LIMIT_CLAIMS, family_of(call), 1);
-    case KZ_BUDGET_CHANGES:
-        return is_signed || kz_call_is_retry(call) ||
-               kz_budget_reserve(call, KZ_LIMIT_CHANGES, family_of(call), 1);
+    case KZ_BUDGET_CHANGES: return is_signed || reserve_change(call);
     case KZ_BUDGET_SEARCHES: return kz_budget_reserve(call, KZ_LIMIT_MISSES, key_of(call, 0), 1);
     /* The next two are counted separately, so that a head who searched in vain can still enrol. */
     case KZ_BUDGET_LIST_SEARCHES:

@@ -11,7 +11,7 @@
 
 struct kz_subject kz_subject_of(const void *name, size_t size, uint64_t number);
 
-/* Returns the key of a partner or of staff, and for any other caller its address. */
+/* Returns the key of a partner or of staff, and for any other caller its network. */
 struct kz_subject kz_budget_sender(const struct kz_call *call);
 
 /* Reserves the budget that CALL's route declares. If it is used up, responds and returns false. */

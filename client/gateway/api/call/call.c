@@ -112,6 +112,11 @@ bool kz_call_find_request(const struct kz_call *call, const uint8_t request[stat
     return true;
 }
 
+bool kz_call_is_in_ledger(const struct kz_call *call)
+{
+    return kz_call_find_request(call, call->write.request, NULL, NULL);
+}
+
 bool kz_call_is_retry(const struct kz_call *call)
 {
     struct kz_entry_summary entry;

@@ -151,8 +151,13 @@ bool kz_call_is_mirror_ready(const struct kz_call *call);
 bool kz_call_find_request(const struct kz_call *call, const uint8_t request[static KZ_ID_SIZE],
                           uint64_t *out_index, enum kz_result *out_result);
 
-/* Returns true if the mirror has an earlier attempt of CALL: an entry with the same request id,
- * type, application and signer. */
+/* Returns true if CALL's request id is in the mirror, so that its command cannot create an entry.
+ */
+bool kz_call_is_in_ledger(const struct kz_call *call);
+
+/* Returns true if that entry also has CALL's type, application and signer. Anybody can send a used
+ * id, so only this grants anything. A `secret` never matches, because its summary has no
+ * application. */
 bool kz_call_is_retry(const struct kz_call *call);
 
 #endif

@@ -7,7 +7,10 @@
 
 #include <string.h>
 
-#define SCARCE_SUPPLY 20000 /* Below this, each address and each partner gets only a few. */
+/* Below these supplies, each network and each partner gets only a few pseudonyms. Partners stop
+ * first, because one of them could otherwise cause the rationing of all families. */
+#define SCARCE_SUPPLY              20000
+#define SCARCE_SUPPLY_FOR_PARTNERS 30000
 
 bool kz_child_lookup_reserve(struct kz_call *call, uint16_t count)
 {
@@ -24,7 +27,9 @@ bool kz_child_lookup_reserve(struct kz_call *call, uint16_t count)
         !kz_budget_reserve(call, KZ_LIMIT_LOOKUPS, sender, count))
         return false;
     uint32_t supply = kz_pseudonyms_supply(call->gateway->pseudonyms);
-    if (is_staff || supply >= SCARCE_SUPPLY) return true;
+    if (is_staff ||
+        supply >= (call->principal.is_partner ? SCARCE_SUPPLY_FOR_PARTNERS : SCARCE_SUPPLY))
+        return true;
     if (supply >= KZ_PSEUDONYM_STAFF_RESERVE + (uint32_t)count)
         return kz_budget_reserve(call, KZ_LIMIT_SCARCE_PSEUDONYMS, sender, count);
     kz_reply_error(call, "busy",

@@ -36,7 +36,7 @@ bool kz_forbidden_command_record(struct kz_call *call)
 
     /* An `enrol` must never reach the cluster before its identity number is compared. */
     if (command == NULL || !is_signed_by_its_actor(call) || command->entry.type == KZ_ENROL ||
-        kz_call_find_request(call, call->write.request, NULL, NULL))
+        kz_call_is_in_ledger(call))
         return false;
     return kz_budget_try(call, KZ_LIMIT_REFUSED_COMMANDS, key, 1) == 0 &&
            kezek_client_submit_record(call->write.client, command->record, command->size,

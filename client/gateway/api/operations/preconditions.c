@@ -70,7 +70,7 @@ static bool refuse_changed(struct kz_call *call, const struct kz_policy_fields *
     struct kz_problem problem = {.code = "changed"};
 
     if (policy != NULL ? are_settings_as_seen(call, policy) : is_as_seen(call)) return false;
-    if (kz_call_is_retry(call)) return false;
+    if (kz_call_is_in_ledger(call)) return false;
     if (policy != NULL)
         problem.title_key = "changed_settings";
     else

@@ -88,6 +88,7 @@ static void spend_budget(struct kz_call *call, const struct kezek_outcome *outco
     kz_budget_spend(call, KZ_LIMIT_APPLICATIONS_OF_ADDRESS);
     kz_budget_spend(call, KZ_LIMIT_APPLICATIONS_OF_CHILD);
     kz_budget_spend(call, KZ_LIMIT_CHANGES);
+    kz_budget_spend(call, KZ_LIMIT_CHANGES_OF_NETWORK);
     if (outcome->code == KEZEK_OK) return;
     kz_budget_spend(call, KZ_LIMIT_REFUSED_COMMANDS);
     kz_budget_spend(call, KZ_LIMIT_REFUSED_ENTRIES);

@@ -75,7 +75,7 @@ static struct pair *begin_pair(struct kz_call *call, void (*done)(struct kz_call
 
     if (kz_machine_application(kz_mirror_machine(call->gateway->mirror), call->numbers[0],
                                &application) &&
-        application.state != KZ_ENROLLED && !kz_call_is_retry(call)) {
+        application.state != KZ_ENROLLED && !kz_call_is_in_ledger(call)) {
         kz_reply_error(call, "wrong_state",
                        "stop: is only for a child that attends a kindergarten");
         return NULL;

@@ -109,7 +109,7 @@ static bool refuse_if_territory_is_closed(struct kz_call *call, uint32_t territo
     char title[TITLE_SIZE];
 
     if (!kz_admission_read(&view, territory, &admission) || !admission.is_closed) return false;
-    if (kz_call_is_retry(call)) return false;
+    if (kz_call_is_in_ledger(call)) return false;
 
     json_t *town = kz_view_territory(&view, admission.merged_into);
     const struct kz_placeholder name = {"town", json_string_value(json_object_get(town, "name"))};
@@ -139,7 +139,7 @@ static bool refuse_if_year_is_closed(struct kz_call *call, const struct kezek_co
     if (!kz_admission_read(&view, command->territory, &admission)) return false;
     if (command->birth_year >= admission.oldest && command->birth_year <= admission.to)
         return false;
-    if (kz_call_is_retry(call)) return false;
+    if (kz_call_is_in_ledger(call)) return false;
 
     /* The sentence does not name years in which no child has been born yet. */
     bool is_open_ended =
@@ -201,7 +201,7 @@ static bool would_create(const struct kz_call *call, const struct kezek_command 
                         .category = KZ_GENERAL},
     };
 
-    if (kz_call_find_request(call, call->write.request, NULL, NULL)) return false;
+    if (kz_call_is_in_ledger(call)) return false;
     memcpy(entry.application.child, call->child, sizeof call->child);
     /* Try no actor, for a ledger that has none, and then each actor of the gateway's key. */
     do {
@@ -289,7 +289,7 @@ static void check_and_submit(struct kz_call *call)
 
     KZ_ASSERT(failure == NULL);
     /* The router cannot reserve this budget, because its subject is the pseudonym. */
-    if (!kz_call_is_retry(call) &&
+    if (!kz_call_is_in_ledger(call) &&
         !kz_budget_reserve(call, KZ_LIMIT_APPLICATIONS_OF_CHILD,
                            kz_subject_of(call->child, sizeof call->child, 0), 1))
         return;

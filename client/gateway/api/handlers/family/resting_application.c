@@ -101,7 +101,7 @@ void kz_resting_application_submit(struct kz_call *call, void (*done)(struct kz_
         memcmp(hash, application->secret_hash, sizeof hash) != 0) {
         kz_reply_error(call, "invalid",
                        "rest_with_code: must be the family code whose hash the record has");
-    } else if (!kz_call_is_retry(call) && is_calling_near(call, application)) {
+    } else if (!kz_call_is_in_ledger(call) && is_calling_near(call, application)) {
         kz_reply_problem(call, &calling);
     } else {
         call->write.after_rest = done;

@@ -57,7 +57,8 @@ static bool is_outdated(const struct kz_call *call, const struct kz_details_fiel
     uint64_t entry = kz_machine_details(kz_mirror_machine(call->gateway->mirror),
                                         details->territory, details->kindergarten, &text);
 
-    return seen != NULL && (uint64_t)json_integer_value(seen) != entry && !kz_call_is_retry(call);
+    return seen != NULL && (uint64_t)json_integer_value(seen) != entry &&
+           !kz_call_is_in_ledger(call);
 }
 
 void kz_post_details(struct kz_call *call)

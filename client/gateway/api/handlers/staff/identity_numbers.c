@@ -116,9 +116,9 @@ static void on_enrol_compared(struct kz_call *call)
 
 void kz_post_enrol(struct kz_call *call)
 {
-    /* A head may repeat its command after the child has left, but can then no longer test numbers.
-     */
-    if (kz_call_is_retry(call) && !kz_auth_may_see_private(call, call->numbers[0])) {
+    /* The signature does not cover the number, so any reader of the ledger could test numbers with
+     * a stored record. */
+    if (kz_call_is_in_ledger(call)) {
         kz_write_submit_signed(call, on_enrolled);
     } else {
         kz_child_lookup(call, on_enrol_compared);

@@ -50,7 +50,7 @@ static struct kz_problem find_problem(const struct kz_call *call,
     if (!is_creation && kz_kindergarten_request_matches(call->write.request))
         return (struct kz_problem){.code = "invalid",
                                    .detail = "Idempotency-Key: it creates another kindergarten"};
-    if (kz_call_is_retry(call))
+    if (kz_call_is_in_ledger(call))
         return (struct kz_problem){.code = NULL}; /* The cluster recognizes a retry (R29). */
     if (is_creation && exists)
         return (struct kz_problem){.code = "conflict",
