@@ -30,3 +30,18 @@ kz_fuzz(fuzz_invitations fuzz_invitations.c DECODER client/gateway/invitations/f
 kz_fuzz(fuzz_details fuzz_details.c DECODER client/common/json/details_content.c LINKS kz_gateway)
 kz_fuzz(fuzz_key_fingerprint fuzz_key_fingerprint.c DECODER statemachine/record/key_fingerprint.c LINKS kz_gateway)
 kz_fuzz(fuzz_witness_state fuzz_witness_state.c DECODER client/gateway/witness/state_file.c LINKS kz_gateway)
+
+# The stand-ins in router/ replace whole objects of the libraries, and the single functions that they declare with WRAP.
+# A "multiple definition" error means that a replaced object has a new function, which its stand-in needs too.
+if(KZ_FUZZ)
+    set(sources fuzz_router.c router/cluster.c router/credentials.c router/ledger.c router/mutator.c router/process.c
+        router/schedule.c router/server.c router/services.c router/town.c)
+    kz_fuzz(fuzz_router ${sources} DECODER client/gateway/api/router.c client/gateway/api/routes.c LINKS kz_gateway)
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${sources})
+    foreach(source IN LISTS sources)
+        file(READ ${source} text)
+        string(REGEX MATCHALL "WRAP\\([a-z_]+" wraps "${text}")
+        list(TRANSFORM wraps REPLACE "WRAP\\(" "-Wl,--wrap=")
+        target_link_options(fuzz_router PRIVATE ${wraps})
+    endforeach()
+endif()
