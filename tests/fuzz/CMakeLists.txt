@@ -33,9 +33,9 @@ kz_fuzz(fuzz_witness_state fuzz_witness_state.c DECODER client/gateway/witness/s
 
 # The stand-ins in router/ replace whole objects of the libraries, and the single functions that they declare with WRAP.
 # A "multiple definition" error means that a replaced object has a new function, which its stand-in needs too.
+set(sources fuzz_router.c router/cluster.c router/credentials.c router/ledger.c router/mutator.c router/process.c
+    router/schedule.c router/server.c router/services.c router/town.c)
 if(KZ_FUZZ)
-    set(sources fuzz_router.c router/cluster.c router/credentials.c router/ledger.c router/mutator.c router/process.c
-        router/schedule.c router/server.c router/services.c router/town.c)
     kz_fuzz(fuzz_router ${sources} DECODER client/gateway/api/router.c client/gateway/api/routes.c LINKS kz_gateway)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${sources})
     foreach(source IN LISTS sources)
@@ -44,4 +44,8 @@ if(KZ_FUZZ)
         list(TRANSFORM wraps REPLACE "WRAP\\(" "-Wl,--wrap=")
         target_link_options(fuzz_router PRIVATE ${wraps})
     endforeach()
+else()
+    # This target is never built. It gives clang-tidy the include paths of these files.
+    add_library(fuzz_router_lint OBJECT EXCLUDE_FROM_ALL ${sources})
+    target_link_libraries(fuzz_router_lint PRIVATE kz_options kz_gateway)
 endif()
