@@ -22,7 +22,7 @@ class Member:
 
     def read(self, path: str, body: object = None) -> Response:
         method = "GET" if body is None else "POST"
-        status, _, text = self.town.ask(method, path, body, self.device.authorize(method, path))
+        status, _, text = self.town.ask(method, path, body, self.device.authorize(method, path, body=body))
         return status, json.loads(text)
 
     def write(self, path: str, kind: str, more: dict[str, object] | None = None, /, **fields: object) -> Response:

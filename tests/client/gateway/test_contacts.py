@@ -79,7 +79,7 @@ class TownCase(unittest.TestCase):
 
     def staff(self, device: Device, path: str, body: dict | None = None) -> tuple[int, dict]:
         method = "GET" if body is None else "POST"
-        status, _, text = self.town.ask(method, path, body, device.authorize(method, path))
+        status, _, text = self.town.ask(method, path, body, device.authorize(method, path, body=body))
         return status, json.loads(text)
 
     def look(self, device: Device, family: Family) -> tuple[int, dict]:

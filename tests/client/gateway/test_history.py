@@ -62,7 +62,7 @@ class Case(unittest.TestCase):
 
     def as_staff(self, who: device.Device, path: str, body: object = None) -> tuple[int, dict]:
         method, path = "GET" if body is None else "POST", f"/api/v1/{path}"
-        status, _, text = self.town.ask(method, path, body, who.authorize(method, path))
+        status, _, text = self.town.ask(method, path, body, who.authorize(method, path, body=body))
         return status, json.loads(text)
 
     def as_family(self, path: str) -> dict:

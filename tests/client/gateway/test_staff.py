@@ -21,7 +21,7 @@ class Staff(unittest.TestCase):
 
     def ask(self, town: portal.Town, who: device.Device, path: str, body: object = None, ago_s: int = 0):
         method = "GET" if body is None else "POST"
-        status, _, text = town.ask(method, path, body, who.authorize(method, path, ago_s))
+        status, _, text = town.ask(method, path, body, who.authorize(method, path, ago_s, body=body))
         return status, json.loads(text)
 
     def write(self, town: portal.Town, who: device.Device, path: str, kind: str, more: dict | None = None, /,
