@@ -249,7 +249,7 @@ static void copy_reason(const struct kz_answer *answer, struct kezek_outcome *ou
     (void)snprintf(outcome->text, sizeof outcome->text, "%s", kz_reason_text(answer->reason));
 }
 
-/* Sets the text of OUTCOME if ANSWER denies the right to the command. */
+/* Completes OUTCOME if ANSWER denies the right to the command. */
 static void explain_denial(const struct kezek_client *client, const struct pending_request *pending,
                            const struct kz_answer *answer, struct kezek_outcome *outcome)
 {
@@ -266,6 +266,10 @@ static void explain_denial(const struct kezek_client *client, const struct pendi
     if (text == NULL) return;
     (void)snprintf(outcome->text, sizeof outcome->text, "%s%s", text,
                    may_be_executed ? " (an earlier attempt may have been executed)" : "");
+    if (!may_be_executed) return;
+    /* A refusal would promise that the command had no effect. */
+    outcome->code = KEZEK_UNKNOWN;
+    outcome->result = NULL;
 }
 
 /* Decides whether to give up on a command after a BUSY response, in which the node suggests a retry
