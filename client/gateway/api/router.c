@@ -26,32 +26,46 @@
 
 #define OVERLOADED "the gateway is overloaded and gives priority to claims; retry later"
 
-/* ---- Classes ---- */
+/* ---- Priorities ---- */
 
-/* Returns true if a request to a claim's route may bypass the queue. Anybody can send one, so it
- * must come from the family, be cheap, and not be repeated without end. */
-static bool has_priority(const struct kz_gateway *gateway, const struct kz_exchange *exchange,
-                         uint64_t application)
+/* Counts a request for its APPLICATION and then for its NETWORK. Returns false if a limit is
+ * reached. */
+static bool count_family(const struct kz_gateway *gateway, enum kz_limit of_application,
+                         uint64_t application, enum kz_limit of_network, const char *network)
 {
-    const struct kz_http_request *request = kz_exchange_request(exchange);
-    const char *network = kz_exchange_network(exchange);
     uint64_t now_ms = uv_now(gateway->loop);
 
-    return request->body_size <= PRIORITY_BODY_SIZE_MAX &&
-           kz_auth_has_family_code(gateway, request, application) &&
-           kz_rate_limit_take(gateway->limits, KZ_LIMIT_PRIORITY_CLAIMS, &application,
-                              sizeof application, 1, now_ms) == 0 &&
-           kz_rate_limit_take(gateway->limits, KZ_LIMIT_PRIORITY_CLAIMS_OF_NETWORK, network,
-                              strlen(network), 1, now_ms) == 0;
+    return kz_rate_limit_take(gateway->limits, of_application, &application, sizeof application, 1,
+                              now_ms) == 0 &&
+           kz_rate_limit_take(gateway->limits, of_network, network, strlen(network), 1, now_ms) ==
+               0;
 }
 
-enum kz_request_class kz_router_classify(void *gateway, const struct kz_exchange *exchange)
+/* A network weighs as much as the families that have recently presented their codes from it.
+ * Anybody can call a claim's route, so only a family's small and infrequent requests keep that
+ * class. */
+struct kz_request_priority kz_router_classify(void *context, const struct kz_exchange *exchange)
 {
-    const struct kz_route_match match = kz_routes_match(kz_exchange_request(exchange));
+    const struct kz_gateway *gateway = context;
+    const struct kz_http_request *request = kz_exchange_request(exchange);
+    const char *network = kz_exchange_network(exchange);
+    const struct kz_route_match match = kz_routes_match(request);
+    uint64_t number = match.numbers[0];
+    bool is_family = kz_auth_has_family_code(gateway, request, number);
+    enum kz_request_class declared =
+        match.route == NULL ? KZ_CLASS_READ : match.route->request_class;
 
-    if (match.route == NULL) return KZ_CLASS_READ;
-    if (match.route->request_class != KZ_CLASS_CLAIM) return match.route->request_class;
-    return has_priority(gateway, exchange, match.numbers[0]) ? KZ_CLASS_CLAIM : KZ_CLASS_WRITE;
+    if (is_family)
+        (void)count_family(gateway, KZ_LIMIT_VISITS_OF_FAMILY, number, KZ_LIMIT_FAMILIES_OF_NETWORK,
+                           network);
+    bool keeps_class =
+        declared != KZ_CLASS_CLAIM || (is_family && request->body_size <= PRIORITY_BODY_SIZE_MAX &&
+                                       count_family(gateway, KZ_LIMIT_PRIORITY_CLAIMS, number,
+                                                    KZ_LIMIT_PRIORITY_CLAIMS_OF_NETWORK, network));
+    uint32_t family_count = kz_rate_limit_used(gateway->limits, KZ_LIMIT_FAMILIES_OF_NETWORK,
+                                               network, strlen(network), uv_now(gateway->loop));
+    return (struct kz_request_priority){keeps_class ? declared : KZ_CLASS_WRITE,
+                                        (uint8_t)(family_count > 0 ? family_count : 1)};
 }
 
 /* ---- The phases ---- */

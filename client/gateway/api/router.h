@@ -5,9 +5,9 @@
 
 #include "client/gateway/api/call/call.h"
 
-/* The callbacks `classify`, `on_request` and `on_refused` of struct kz_http_options. GATEWAY is a
- * struct kz_gateway. */
-enum kz_request_class kz_router_classify(void *gateway, const struct kz_exchange *exchange);
+/* The callbacks `classify`, `on_request` and `on_refused` of struct kz_http_options. Their first
+ * argument is a struct kz_gateway. */
+struct kz_request_priority kz_router_classify(void *context, const struct kz_exchange *exchange);
 void kz_router_dispatch(void *gateway, struct kz_exchange *exchange);
 void kz_router_refuse(void *gateway, struct kz_exchange *exchange, unsigned status);
 

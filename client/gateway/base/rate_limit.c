@@ -42,6 +42,8 @@ static const struct quota defaults[KZ_LIMIT_END] = {
     [KZ_LIMIT_REFUSED_ENTRIES] = {1000, MINUTE_MS},
     [KZ_LIMIT_PRIORITY_CLAIMS] = {30, MINUTE_MS},
     [KZ_LIMIT_PRIORITY_CLAIMS_OF_NETWORK] = {20000, MINUTE_MS},
+    [KZ_LIMIT_VISITS_OF_FAMILY] = {1, 10 * MINUTE_MS},
+    [KZ_LIMIT_FAMILIES_OF_NETWORK] = {64, 10 * MINUTE_MS},
     [KZ_LIMIT_LOOKUPS] = {3000, HOUR_MS},
     [KZ_LIMIT_SCARCE_PSEUDONYMS] = {100, HOUR_MS},
     [KZ_LIMIT_RETRY_WAITS] = {512, DAY_MS},
@@ -141,4 +143,10 @@ void kz_rate_limit_refund(struct kz_rate_limit *limits, enum kz_limit limit, con
     if (counter.count == 0) return;
     counter.count--;
     write_counter(limits, limit, counter, taken_ms);
+}
+
+uint32_t kz_rate_limit_used(const struct kz_rate_limit *limits, enum kz_limit limit,
+                            const void *subject, size_t size, uint64_t now_ms)
+{
+    return read_counter(limits, limit, kz_hash64(subject, size, limits->seed), now_ms).count;
 }

@@ -30,6 +30,9 @@ enum kz_limit {
     KZ_LIMIT_REFUSED_ENTRIES,    /* Refused entries of all families together. */
     KZ_LIMIT_PRIORITY_CLAIMS,    /* Claims that bypass the queue of requests, per application. */
     KZ_LIMIT_PRIORITY_CLAIMS_OF_NETWORK,
+    /* These two count the different families that have presented their code from a network. */
+    KZ_LIMIT_VISITS_OF_FAMILY,
+    KZ_LIMIT_FAMILIES_OF_NETWORK,
     KZ_LIMIT_LOOKUPS,           /* Pseudonyms for single identity numbers, per key or address. */
     KZ_LIMIT_SCARCE_PSEUDONYMS, /* Pseudonyms while few are left, per partner or network. */
     /* Requests of one network that wait: retries for the cluster, and others for the mirror or the
@@ -56,6 +59,10 @@ uint32_t kz_rate_limit_max(const struct kz_rate_limit *limits, enum kz_limit lim
  * subject's count is reset. */
 uint32_t kz_rate_limit_take(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
                             size_t size, uint32_t times, uint64_t now_ms);
+
+/* Returns the uses that are counted for SUBJECT. To enforce a limit, use kz_rate_limit_take(). */
+uint32_t kz_rate_limit_used(const struct kz_rate_limit *limits, enum kz_limit limit,
+                            const void *subject, size_t size, uint64_t now_ms);
 
 /* Refunds one use that was counted for SUBJECT at TAKEN_MS, unless a new window has begun since. */
 void kz_rate_limit_refund(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,

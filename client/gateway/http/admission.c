@@ -135,14 +135,14 @@ void kz_http_schedule(struct kz_exchange *exchange)
 
     if (exchange->turn.holder != NULL) return;
     exchange->queued_ms = uv_now(server->options.loop);
-    if (exchange->request_class == KZ_CLASS_CLAIM) {
+    if (exchange->priority.request_class == KZ_CLASS_CLAIM) {
         run_turn(exchange);
         return;
     }
-    (void)snprintf(name, sizeof name, "%c%s", '0' + (int)exchange->request_class,
+    (void)snprintf(name, sizeof name, "%c%s", '0' + (int)exchange->priority.request_class,
                    exchange->network);
     exchange->turn.owner = exchange;
-    kz_shares_set(&server->queue.waiting, &exchange->turn, name, 1);
+    kz_fair_queue_add(&server->queue, &exchange->turn, name, exchange->priority.weight);
     (void)uv_idle_start(&server->idle, on_idle);
 }
 
@@ -158,7 +158,7 @@ void kz_exchange_requeue(struct kz_exchange *exchange)
 struct kz_exchange_turn kz_exchange_turn_of(const struct kz_exchange *exchange)
 {
     return (struct kz_exchange_turn){
-        .request_class = exchange->request_class,
+        .request_class = exchange->priority.request_class,
         .waited_ms = uv_now(exchange->server->options.loop) - exchange->queued_ms,
         .was_requeued = exchange->was_requeued,
     };

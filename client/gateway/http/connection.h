@@ -53,7 +53,7 @@ struct kz_exchange {
     struct kz_resource_share shares[RESOURCE_END];
     struct kz_resource_share turn; /* The item in the server's queue. */
     uint64_t queued_ms;
-    enum kz_request_class request_class;
+    struct kz_request_priority priority;
     bool was_requeued;
     enum kz_exchange_phase phase;
     unsigned handles;

@@ -59,7 +59,7 @@ static void feed(struct kz_exchange *exchange, const char *bytes, size_t size)
         kz_connection_identify_client(exchange);
         buffer_pipelined(exchange, bytes + used, size - used);
         exchange->was_requeued = false;
-        exchange->request_class = options->classify(options->context, exchange);
+        exchange->priority = options->classify(options->context, exchange);
         kz_http_schedule(exchange);
     } else {
         options->on_refused(options->context, exchange, status);

@@ -11,7 +11,7 @@
  * 3. A connection is closed after a malformed request, because the bytes that follow cannot be
  *    trusted.
  * 4. A claim reaches its handler as soon as it is read. All other work waits in a fair queue, which
- *    runs in slices of a millisecond. Each class of each client address gets the same time.
+ *    runs in slices of a millisecond. Each class of each network gets time by its weight.
  * 5. Connections, streams and buffers are bounded. When one of them runs out, the address that
  *    holds most of it loses its oldest connection (shares.h).
  */
@@ -30,6 +30,11 @@ struct kz_exchange;
 
 enum kz_request_class { KZ_CLASS_READ, KZ_CLASS_WRITE, KZ_CLASS_CLAIM, KZ_CLASS_STREAM };
 
+struct kz_request_priority {
+    enum kz_request_class request_class;
+    uint8_t weight; /* The number of clients that the request's network counts as, at least 1. */
+};
+
 struct kz_http_options {
     uv_loop_t *loop;
     const char *origins; /* The origins that may send cross-origin requests. See cors.h. */
@@ -39,7 +44,7 @@ struct kz_http_options {
     uint16_t connections_per_address_max;
     void *context;
     /* Called once for each request, as soon as it is complete. It must be cheap. */
-    enum kz_request_class (*classify)(void *context, const struct kz_exchange *exchange);
+    struct kz_request_priority (*classify)(void *context, const struct kz_exchange *exchange);
     void (*on_request)(void *context, struct kz_exchange *exchange);
     /* Must respond at once with STATUS, to a malformed request or, with 503, to an evicted one. */
     void (*on_refused)(void *context, struct kz_exchange *exchange, unsigned status);

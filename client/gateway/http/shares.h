@@ -29,6 +29,7 @@ struct kz_resource_share {
 struct kz_share_holder {
     char name[KZ_HOLDER_NAME_SIZE];
     uint32_t bucket;
+    uint8_t weight; /* Only a fair queue uses it. */
     uint64_t amount;
     TAILQ_HEAD(, kz_resource_share) shares; /* The oldest is first. */
     LIST_ENTRY(kz_share_holder) in_bucket;

@@ -37,7 +37,8 @@ void kz_exchange_stream(struct kz_exchange *exchange, const struct kz_http_respo
     char cors_headers[KZ_CORS_HEADERS_SIZE];
     size_t size;
 
-    KZ_ASSERT(exchange->phase == PHASE_HANDLING && exchange->request_class == KZ_CLASS_STREAM);
+    KZ_ASSERT(exchange->phase == PHASE_HANDLING &&
+              exchange->priority.request_class == KZ_CLASS_STREAM);
     KZ_ASSERT(!server->is_stopping);
     server->metrics.responses[2]++;
     kz_cors_write(server->options.origins, exchange->request, cors_headers);

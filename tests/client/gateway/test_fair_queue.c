@@ -38,31 +38,32 @@ static void each_table_has_its_own_seed(void **state)
 }
 
 /* Each client sends its next request when the last one was answered. */
-static void costly_requests_get_no_more_time_than_cheap_ones(void **state)
+static void time_follows_the_weights_and_not_the_cost_of_requests(void **state)
 {
     struct client {
         const char *name;
+        uint8_t weight;
         uint64_t cost_us;
         uint64_t used_us;
         struct kz_resource_share item;
-    } clients[] = {{.name = "export", .cost_us = 14000},
-                   {.name = "families", .cost_us = 100},
-                   {.name = "families", .cost_us = 100}};
+    } clients[] = {{.name = "export", .weight = 1, .cost_us = 14000},
+                   {.name = "families", .weight = 3, .cost_us = 100},
+                   {.name = "families", .weight = 3, .cost_us = 100}};
     (void)state;
 
     kz_shares_init(&queue.waiting);
     queue.waiting.seed = 1;
     for (unsigned i = 0; i < 3; i++) {
         clients[i].item.owner = &clients[i];
-        kz_shares_set(&queue.waiting, &clients[i].item, clients[i].name, 1);
+        kz_fair_queue_add(&queue, &clients[i].item, clients[i].name, clients[i].weight);
     }
     while (clients[0].used_us < 1400000) {
         struct client *client = kz_fair_queue_take(&queue);
         client->used_us += client->cost_us;
         kz_fair_queue_charge(&queue, client->cost_us);
-        kz_shares_set(&queue.waiting, &client->item, client->name, 1);
+        kz_fair_queue_add(&queue, &client->item, client->name, client->weight);
     }
-    assert_in_range(clients[1].used_us + clients[2].used_us, 1300000, 1500000);
+    assert_in_range(clients[1].used_us + clients[2].used_us, 3 * 1300000, 3 * 1500000);
     for (unsigned i = 0; i < 3; i++)
         assert_non_null(kz_fair_queue_take(&queue));
     assert_null(kz_fair_queue_take(&queue));
@@ -73,7 +74,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_oldest_share_of_the_largest_holder_gives_way),
         cmocka_unit_test(each_table_has_its_own_seed),
-        cmocka_unit_test(costly_requests_get_no_more_time_than_cheap_ones),
+        cmocka_unit_test(time_follows_the_weights_and_not_the_cost_of_requests),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -107,7 +107,7 @@ void server_receive(const char *text)
     exchange->condition = settings[SETTING_SERVER] % SERVER_END;
     if (status == 200 && exchange->condition != SERVER_EVICTING) {
         exchange->turn.request_class =
-            instance.options.classify(instance.options.context, exchange);
+            instance.options.classify(instance.options.context, exchange).request_class;
         enqueue(exchange);
     } else {
         exchange->state = EXCHANGE_HANDLED;

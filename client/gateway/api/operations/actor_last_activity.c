@@ -73,15 +73,15 @@ static uint32_t slot_of(const struct kz_actor_activity *devices, uint32_t number
 static struct device *find_or_add(struct kz_actor_activity *devices, uint32_t number)
 {
     uint32_t slot = slot_of(devices, number);
-    struct device *found = devices->items + slot;
 
-    if (slot < devices->count && found->number == number) return found;
+    if (slot < devices->count && devices->items[slot].number == number)
+        return &devices->items[slot];
     if (devices->count == devices->capacity) {
         devices->capacity = devices->capacity == 0 ? 64 : 2 * devices->capacity;
         devices->items = realloc(devices->items, devices->capacity * sizeof *devices->items);
         KZ_ASSERT(devices->items != NULL);
-        found = devices->items + slot;
     }
+    struct device *found = devices->items + slot;
     memmove(found + 1, found, (devices->count - slot) * sizeof *found);
     devices->count++;
     *found = (struct device){.number = number};

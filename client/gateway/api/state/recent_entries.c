@@ -88,8 +88,8 @@ void kz_recent_add(struct kz_recent *recent, const struct kz_machine *machine,
         summarize(machine, entry->index, entry->entry, (uint8_t)entry->result);
 }
 
-/* Reads summaries from the ledger on disk. Only a client that was disconnected and some requests
- * of staff need entries that are no longer in memory. */
+/* Reads summaries from the ledger on disk. Only a client that was disconnected, a late retry and
+ * some requests of staff need entries that are no longer in memory. */
 static uint32_t read_stored(struct kz_mirror *mirror, uint64_t first, struct kz_entry_summary *out,
                             uint32_t capacity)
 {
