@@ -138,6 +138,20 @@ static void set_path(char option[static KZ_OPTION_SIZE], const char *name)
     (void)snprintf(option, KZ_OPTION_SIZE, "%s", process_path(name));
 }
 
+/* If the gateway refused a kind of credential, the target would pass without reaching its routes.
+ */
+static void check_credentials(void)
+{
+    static const char text[] = "f00000000 POST /api/v1/applications/10/rest|{}\n"
+                               "P00000000 POST /api/v1/pseudonyms|{\"iin\":[\"250101500101\"]}\n"
+                               "h00000000 GET /api/v1/kindergartens/1\n"
+                               "c00000000 POST /api/v1/applications/12/ready|"
+                               "{\"record\":{\"type\":\"ready\",\"application\":12}}\n";
+
+    (void)LLVMFuzzerTestOneInput((const uint8_t *)text, strlen(text));
+    KZ_ASSERT(server_success_count() == 4);
+}
+
 int LLVMFuzzerInitialize(int *argc, char ***argv)
 {
     (void)argc, (void)argv;
@@ -152,6 +166,7 @@ int LLVMFuzzerInitialize(int *argc, char ***argv)
     set_path(complete.demo_clock_file, "clock");
     kz_verifier_key_init(&complete.witnesses.keys.keys[0], WITNESS_NAME, KZ_KEY_TYPE_COSIGNATURE,
                          kz_key_public(credentials_key('u')));
+    check_credentials();
     return 0;
 }
 

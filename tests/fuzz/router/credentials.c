@@ -125,7 +125,8 @@ static bool sign_record(json_t *json, char caller, uint8_t request[static KZ_ID_
     if (!kz_has_request(line.entry.request)) memcpy(line.entry.request, request, KZ_ID_SIZE);
     memcpy(request, line.entry.request, KZ_ID_SIZE);
     size_t size = kz_record_encode(&line.entry, record, sizeof record);
-    size = kz_record_signed_text(record, size, CLUSTER_ID, ledger_now(), text);
+    int64_t signed_at = line.entry.time != 0 ? line.entry.time : (int64_t)time(NULL) * 1000;
+    size = kz_record_signed_text(record, size, CLUSTER_ID, signed_at, text);
     KZ_ASSERT(kz_key_sign(credentials_key(caller), text, size, signature));
     kz_key_spki(kz_key_public(credentials_key(caller)), spki);
     (void)json_object_set_new(json, "record",

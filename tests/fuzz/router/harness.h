@@ -105,6 +105,7 @@ struct kz_fingerprint town_fingerprint(void);
 void server_receive(const char *text);
 void server_close_streams(void);
 unsigned server_unanswered_count(void);
+uint64_t server_success_count(void);
 void server_reset_gateway(void);
 
 #endif

@@ -128,6 +128,11 @@ unsigned server_unanswered_count(void)
     return instance.unanswered_count;
 }
 
+uint64_t server_success_count(void)
+{
+    return instance.metrics.responses[2];
+}
+
 /* The state of kz_serve() is static. Its pointers would also hide leaks from the sanitizer. */
 void server_reset_gateway(void)
 {
@@ -149,6 +154,7 @@ static void take_response(struct kz_exchange *exchange, const struct kz_http_res
         KZ_ASSERT(memchr(line, ':', size) != NULL && strncmp(line + size, "\r\n", 2) == 0);
     }
     free(kz_http_response_write(response, "", false, false, &size));
+    instance.metrics.responses[response->status / 100]++;
     instance.unanswered_count--;
 }
 
