@@ -74,7 +74,7 @@ struct kz_http_server {
     bool is_stopping;
     bool has_accepted; /* True if the last iteration of the event loop accepted a connection. */
     uint64_t accept_until_ns; /* Until this time, accepting connections precedes the queue. */
-    LIST_HEAD(, kz_exchange) exchanges;
+    LIST_HEAD(kz_exchange_list, kz_exchange) exchanges;
     struct kz_shares resources[RESOURCE_END];
     struct kz_fair_queue queue;
     struct kz_http_metrics metrics;

@@ -31,7 +31,7 @@ struct kz_share_holder {
     uint32_t bucket;
     uint8_t weight; /* Only a fair queue uses it. */
     uint64_t amount;
-    TAILQ_HEAD(, kz_resource_share) shares; /* The oldest is first. */
+    TAILQ_HEAD(kz_share_list, kz_resource_share) shares; /* The oldest is first. */
     LIST_ENTRY(kz_share_holder) in_bucket;
     TAILQ_ENTRY(kz_share_holder) link;
 };
@@ -39,8 +39,8 @@ struct kz_share_holder {
 struct kz_shares {
     uint64_t seed; /* It is random, so that a client cannot choose its bucket. */
     uint64_t total;
-    TAILQ_HEAD(, kz_share_holder) holders;
-    LIST_HEAD(, kz_share_holder) buckets[KZ_SHARES_BUCKETS];
+    TAILQ_HEAD(kz_holder_list, kz_share_holder) holders;
+    LIST_HEAD(kz_holder_bucket, kz_share_holder) buckets[KZ_SHARES_BUCKETS];
 };
 
 /* Initializes SHARES, which needs no cleanup once all its shares are released. */

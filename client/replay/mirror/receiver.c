@@ -86,12 +86,13 @@ static void take(struct kz_receiver *receiver, const struct kezek_entry *entries
 static void report_missing_role(const struct kz_receiver *receiver)
 {
     char key[2 * KZ_HASH_SIZE + 1];
-    char text[256];
+    char text[400];
 
     kz_hex_write(kezek_client_key_hash(kezek_uv_client(receiver->handle)), KZ_HASH_SIZE, key);
     (void)snprintf(text, sizeof text,
-                   "this key is not authorized to watch the cluster's entries. An administrator "
-                   "can allow it with: kezek actor add --role %s --key-hash %s",
+                   "this key is not authorized to watch the cluster's entries. If confine-reads "
+                   "limits it to one territory, add only the role auditor. Otherwise an "
+                   "administrator can allow it with: kezek actor add --role %s --key-hash %s",
                    receiver->role, key);
     receiver->on_event(receiver->data, KZ_LEVEL_WARNING, text);
 }

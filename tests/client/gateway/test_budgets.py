@@ -156,6 +156,12 @@ class Pseudonyms(unittest.TestCase):
 
 
 class Staff(unittest.TestCase):
+    def test_a_faulty_signature_is_not_blamed_on_the_family_code(self):
+        town = self.enterContext(CrowdedTown(1))
+        family = town.families[0]
+        self.assertIn("signature", town.send(command(family, "rest", {}, {"Kezek-Partner": "a.b.c"})).body["title"])
+        self.assertIn("secret code", town.send(command((family[0], portal.Code()), "rest", {})).body["title"])
+
     def test_a_command_beyond_a_role_stays_in_the_ledger_for_auditors(self):
         town = self.enterContext(CrowdedTown(1))
         town.kezek("territory", "set", 2, "--name", "2", "--utc-offset-minutes", 300)

@@ -264,7 +264,9 @@ class Contacts(TownCase):
         self.assertEqual(self.look(self.clerk, new)[1], {"name": "Д", "phone": "+77019999999"})
         self.assertEqual(self.look(self.clerk, known)[1], SHOWN)
         longest = [rows[0] | {"name": "𐰀" * 100}]
-        self.assertEqual(self.staff(self.administrator, path, {"contacts": longest * 20})[0], 200)
+        # Without a hash of the body, the size limit applies after the escapes are removed.
+        token = self.administrator.authorize("POST", path)
+        self.assertEqual(self.town.ask("POST", path, {"contacts": longest * 20}, token)[0], 200)
         self.assertEqual(self.staff(self.administrator, path, {"contacts": longest * 21})[0], 400)
         self.assertEqual(self.staff(self.clerk, path, {"contacts": rows})[0], 403)
         self.assertEqual(self.staff(self.administrator, "/api/v1/territories/2/contacts", {"contacts": rows})[0], 403)

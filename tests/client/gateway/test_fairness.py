@@ -101,11 +101,12 @@ class Connections(unittest.TestCase):
     def test_one_ipv6_subscriber_cannot_park_all_its_requests_behind_an_entry(self):
         town = self.enterContext(CrowdedTown(1))
         (node,), ahead = town.nodes, {"Kezek-Index": "1000000"}
+        addresses = [{"X-Real-IP": f"2001:db8:1:{subnet:x}::1"} for subnet in range(600)]
+        requests = [encode("/api/v1/config", None, ahead | address) for address in addresses]
         with paused(node.process):
-            refusal = town.deliver_together([encode("/api/v1/config", None, ahead | {"X-Real-IP": f"2001:db8:1:{subnet:x}::1"})
-                                             for subnet in range(600)])[-1].read()
+            refusal = town.deliver_together(requests)[-1].read()
         self.assertIn("the limit is 512 requests", refusal.body["detail"])
-        self.assertEqual(town.send(encode("/api/v1/config", None, ahead | {"X-Real-IP": "2001:db8:1::1"})).status, 200)
+        self.assertEqual(town.send(requests[0]).status, 200)
 
 
 class Streams(unittest.TestCase):

@@ -31,7 +31,7 @@ static void a_denied_retry_says_that_the_first_attempt_may_have_been_executed(vo
     scripted_begin(&script, B);
     scripted_answer(&script, scripted_expect_submit(&script, 1, 1), 1, denied);
     assert_non_null(
-        strstr(scripted_outcome(&script, 0, 1, KEZEK_REFUSED)->text, "earlier attempt"));
+        strstr(scripted_outcome(&script, 0, 1, KEZEK_UNKNOWN)->text, "earlier attempt"));
     scripted_finish(&script);
 }
 

@@ -93,13 +93,13 @@ static const char *read_partner(struct kz_call *call, const char *text)
     call->principal.is_partner = kz_auth_is_partner_of(call, 0);
     if (call->principal.is_partner) return NULL;
 
-    static char message[256]; /* The caller sends it before the next request is authenticated. */
+    static char message[300]; /* The caller sends it before the next request is authenticated. */
     char key[2 * KZ_HASH_SIZE + 1];
-    (void)snprintf(
-        message, sizeof message,
-        "Kezek-Partner: no actor with the role portal has this key; an administrator can "
-        "add one with: kezek actor add --role portal --key-hash %s",
-        kz_hex_write(call->principal.partner, KZ_HASH_SIZE, key));
+    (void)snprintf(message, sizeof message,
+                   "Kezek-Partner: no actor with the role portal has this key; unless it was "
+                   "revoked, an administrator can "
+                   "add one with: kezek actor add --role portal --key-hash %s",
+                   kz_hex_write(call->principal.partner, KZ_HASH_SIZE, key));
     return message;
 }
 

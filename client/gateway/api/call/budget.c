@@ -16,6 +16,7 @@ static const struct {
     const char *text;
     bool
         is_overload; /* True if the cause is the gateway's state, so that it may end at any time. */
+    const char *title_key;
 } refusals[KZ_LIMIT_END] = {
     [KZ_LIMIT_APPLICATIONS_OF_CHILD] = {.text = "applications per day for one child"},
     [KZ_LIMIT_APPLICATIONS_OF_ADDRESS] =
@@ -24,18 +25,22 @@ static const struct {
     [KZ_LIMIT_MISSES] = {.text = "non-matching identity numbers per day"},
     [KZ_LIMIT_PSEUDONYMS] = {.text = "identity numbers per day; the operator can raise it"},
     [KZ_LIMIT_UNKNOWN_LINKS] = {.text = "unknown links per minute and address"},
-    [KZ_LIMIT_CHANGES] = {.text = "changes per hour for an application"},
+    [KZ_LIMIT_CHANGES] = {.text = "changes per hour for an application",
+                          .title_key = "too_many_changes"},
     [KZ_LIMIT_CHANGES_OF_NETWORK] =
-        {.text = "changes per hour from one address; the operator can raise it"},
-    [KZ_LIMIT_CONTACT_CHANGES] = {.text = "changes of addresses and contacts per hour"},
+        {.text = "changes per hour from one address; the operator can raise it",
+         .title_key = "too_many_changes"},
+    [KZ_LIMIT_CONTACT_CHANGES] = {.text = "changes of addresses and contacts per hour",
+                                  .title_key = "too_many_changes"},
     [KZ_LIMIT_REFUSED_COMMANDS] = {.text = "refused commands per minute for a device"},
     [KZ_LIMIT_LOOKUPS] = {.text = "identity numbers per hour from one address or device"},
     [KZ_LIMIT_SCARCE_PSEUDONYMS] =
-        {"identity numbers per hour while the pseudonym server has few left", true},
-    [KZ_LIMIT_RETRY_WAITS] = {"retries from one address that wait for the cluster", true},
+        {"identity numbers per hour while the pseudonym server has few left", true, NULL},
+    [KZ_LIMIT_RETRY_WAITS] = {"retries from one address that wait for the cluster", true, NULL},
     [KZ_LIMIT_MIRROR_WAITS] = {"requests from one address that wait for the entry in Kezek-Index",
-                               true},
-    [KZ_LIMIT_NOTIFIER_WAITS] = {"requests from one address that wait for the notifier", true},
+                               true, NULL},
+    [KZ_LIMIT_NOTIFIER_WAITS] = {"requests from one address that wait for the notifier", true,
+                                 NULL},
 };
 
 /* ---- Subjects ---- */
@@ -106,8 +111,10 @@ bool kz_budget_reserve(struct kz_call *call, enum kz_limit limit, struct kz_subj
     if (refusals[limit].is_overload) {
         kz_reply_error(call, "busy", detail);
     } else {
-        kz_reply_problem(
-            call, &(struct kz_problem){.code = "too_many", .detail = detail, .retry_ms = wait_ms});
+        kz_reply_problem(call, &(struct kz_problem){.code = "too_many",
+                                                    .title_key = refusals[limit].title_key,
+                                                    .detail = detail,
+                                                    .retry_ms = wait_ms});
     }
     return false;
 }

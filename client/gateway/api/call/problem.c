@@ -2,12 +2,14 @@
 /* Gives each error code its HTTP status, its localized title and its default explanation. */
 #include "client/gateway/api/call/problem.h"
 
+#include "client/gateway/api/call/authentication.h"
 #include "client/gateway/views/base/date_text.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/date.h"
 
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 static unsigned status_of(const char *code)
 {
@@ -62,6 +64,22 @@ static void write_title(const struct kz_call *call, const char *code, const char
                         capacity);
 }
 
+/* A partner shows titles to families, so its own faulty signature must not be blamed on their code.
+ */
+static const char *title_key_of(const struct kz_call *call, const struct kz_problem *problem)
+{
+    if (problem->title_key != NULL) return problem->title_key;
+    if (strcmp(problem->code, "unauthorized") != 0) return problem->code;
+
+    const char *authorization = kz_http_request_header(call->request, "Authorization");
+    bool is_about_code =
+        authorization == NULL
+            ? call->command == NULL && (call->route->callers & KZ_CALLER_FAMILY) != 0
+            : strncasecmp(authorization, "Receipt ", 8) == 0 &&
+                  !kz_auth_has_family_code(call->gateway, call->request, call->numbers[0]);
+    return is_about_code ? problem->code : "signature_refused";
+}
+
 /* Adds the localized title of PROBLEM to the response body JSON. If PROBLEM has a time, its date
  * and hour appear in the title. They are also added as the fields `date` and `hour`, for pages that
  * build their own text. */
@@ -88,8 +106,7 @@ static void add_title(const struct kz_call *call, const struct kz_problem *probl
                             NULL, 0, title, sizeof title);
         (void)json_object_set_new(json, "reason", json_string(problem->reason));
     } else {
-        write_title(call, problem->title_key != NULL ? problem->title_key : problem->code, date,
-                    hour, title, sizeof title);
+        write_title(call, title_key_of(call, problem), date, hour, title, sizeof title);
     }
     (void)json_object_set_new(json, "title", json_string(title));
 }
