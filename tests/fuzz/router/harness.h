@@ -79,7 +79,7 @@ bool process_is_verbose(void);
 
 void credentials_prepare(void);
 const struct kz_key *credentials_key(char letter);
-uint32_t credentials_actor(char letter); /* Returns 0 if LETTER is no key. */
+uint32_t credentials_actor(char letter); /* Returns 0 if LETTER does not name a key. */
 void credentials_code(uint64_t application, char out_code[static KEZEK_CODE_SIZE]);
 /* Returns the allocated HTTP request for TEXT, the part of a line after the settings. */
 char *credentials_write_request(char caller, char *text);

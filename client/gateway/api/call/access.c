@@ -135,9 +135,7 @@ static struct kz_problem check_other_head(const struct kz_call *call, uint8_t st
     /* Before version 5 of the rules, the ledger does not know which children a kindergarten has. */
     if (kz_record_rules(&call->command->entry) >
         kz_machine_rules(kz_mirror_machine(call->gateway->mirror)))
-        return (struct kz_problem){
-            .code = "older_rules",
-            .detail = "this command needs newer rules; all nodes must be upgraded first"};
+        return (struct kz_problem){.code = "older_rules"};
     if (kz_call_is_retry(call)) return granted;
     if (state == (is_enrol ? KZ_REFERRED : KZ_ENROLLED))
         return (struct kz_problem){.code = "not_allowed",

@@ -14,8 +14,8 @@
 /* The refusal for each limit. Its text completes the sentence "the limit is NUMBER". */
 static const struct {
     const char *text;
-    bool
-        is_overload; /* True if the cause is the gateway's state, so that it may end at any time. */
+    /* True if the cause is the gateway's state, so that it may end at any time. */
+    bool is_overload;
     const char *title_key;
 } refusals[KZ_LIMIT_END] = {
     [KZ_LIMIT_APPLICATIONS_OF_CHILD] = {.text = "applications per day for one child"},

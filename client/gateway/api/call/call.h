@@ -39,7 +39,7 @@ struct kz_signed_command {
     struct kz_entry entry; /* The decoded record, which points into `record`. */
 };
 
-/* Whom a rate limit counts. All its bytes are hashed, so unused ones must be zero. */
+/* The subject of a rate limit. All its bytes are hashed, so unused ones must be zero. */
 struct kz_subject {
     uint8_t name[48]; /* An address, or the hash of a key or a code. */
     uint64_t number;  /* It separates several counters of one name. */

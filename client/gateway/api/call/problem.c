@@ -41,6 +41,7 @@ static const char *detail_of(const char *code)
         {"unknown_kindergarten",
          "no kindergarten has this number; see /api/v1/territories/NUMBER/kindergartens"},
         {"conflict", "Idempotency-Key: already used with a different body; generate a new key"},
+        {"older_rules", "this command needs newer rules; all nodes must be upgraded first"},
     };
     for (size_t i = 0; i < sizeof table / sizeof table[0]; i++)
         if (strcmp(table[i].code, code) == 0) return table[i].detail;

@@ -7,7 +7,7 @@
 
 struct kz_call;
 
-/* Who may call a route. Each role must be held now, and in the route's scope. */
+/* The callers that a route accepts. Each role must be held now, and in the route's scope. */
 enum kz_caller {
     KZ_CALLER_ANYBODY = 1 << 0,
     KZ_CALLER_ANY_KEY = 1 << 1, /* A signature by any key, even one without a role. */

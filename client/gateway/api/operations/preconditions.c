@@ -90,8 +90,7 @@ bool kz_preconditions_check(struct kz_call *call)
     /* Released clients expect another error for a `wish`, which its handler sends. */
     if (entry != NULL && entry->type != KZ_WISH &&
         kz_record_rules(entry) > kz_machine_rules(machine)) {
-        kz_reply_error(call, "older_rules",
-                       "this command needs newer rules; all nodes must be upgraded first");
+        kz_reply_error(call, "older_rules", NULL);
         return false;
     }
     if (entry != NULL && entry->type == KZ_POLICY) return !refuse_changed(call, &entry->policy);

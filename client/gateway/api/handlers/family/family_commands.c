@@ -101,8 +101,7 @@ void kz_post_postpone(struct kz_call *call)
     struct kezek_command command = {.size = 0};
 
     if (!kz_view_has_attendance(&view)) {
-        kz_reply_error(call, "older_rules",
-                       "this command needs newer rules; all nodes must be upgraded first");
+        kz_reply_error(call, "older_rules", NULL);
     } else if (is_signed || (until != NULL && kz_date_parse(until, strlen(until), &command.until) &&
                              command.until >= KZ_DATE_MIN && command.until <= KZ_DATE_MAX)) {
         write_change(call, &command);
