@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Every role × every command × how it is asked for: nobody acts for somebody else. */
-#include "log/merkle/sha256.h"
 #include "node/core/limits.h"
-#include "tests/node/core/serving.h"
+#include "tests/node/core/city.h"
 #include "tests/simulation/sim_keys.h"
 #include "tests/simulation/sim_network.h"
 
@@ -10,20 +9,6 @@
 #include <string.h>
 
 #define COUNT(table) (sizeof(table) / sizeof((table)[0]))
-
-#define STRANGER       99 /* no actor has this number, or its key */
-#define SAFE           90 /* an administrator whose key lies in a safe */
-#define LOCAL          91 /* an administrator of the city alone */
-#define REQUEST_OFFSET 12 /* in a record */
-#define CITY           1  /* territory and kindergarten */
-
-static const uint8_t code[KZ_CODE_SIZE] = {5, 6, 7};
-
-/* The actor of each role has the role's number, and KZ_ROLE_NONE 10. */
-static uint32_t actor_of(enum kz_role role)
-{
-    return role == KZ_ROLE_NONE ? 10 : (uint32_t)role;
-}
 
 /* ---- The commands, and who may write them (R30) ---- */
 
@@ -67,124 +52,6 @@ static void the_table_has_every_type_that_a_client_can_submit(void **state)
     }
 }
 
-static uint64_t requests;
-static uint64_t application;
-
-static struct kz_entry entry_of(enum kz_entry_type type)
-{
-    struct kz_entry entry = {.type = type};
-    switch (type) {
-    case KZ_TERRITORY:
-        entry.territory = (struct kz_territory_fields){CITY, {"Shahar", 6}, 300};
-        break;
-    case KZ_POLICY:
-        entry.policy = (struct kz_policy_fields){CITY, 1080, 420, 1,     3, 3, KZ_WORKING,
-                                                 5,    0,    3,   false, 0, 0, 0};
-        break;
-    case KZ_CALENDAR: entry.calendar = (struct kz_calendar_fields){20700, true}; break;
-    case KZ_KINDERGARTEN:
-        entry.kindergarten = (struct kz_kindergarten_fields){
-            .kindergarten = CITY, .territory = CITY, .name = {"Balapan", 7}, .open = true};
-        break;
-    case KZ_ACTOR: entry.actor_entry.number = 1000; break;
-    case KZ_APPLICATION:
-        entry = kz_sim_application(0, 1000 + requests);
-        kz_sha256(code, sizeof(code), entry.application.secret_hash);
-        break;
-    case KZ_RECLASSIFY:
-        entry.reclassify.application = application;
-        entry.reclassify.category = KZ_GENERAL;
-        break;
-    case KZ_CORRECT:
-        entry.correct = (struct kz_correct_fields){.application = application, .birth_year = 2021};
-        break;
-    case KZ_CLAIM: entry.claim = (struct kz_claim_fields){application, CITY}; break;
-    case KZ_SECRET:
-        entry.secret.application = application;
-        kz_sha256(code, sizeof(code), entry.secret.secret_hash);
-        break;
-    case KZ_VACANCY:
-    case KZ_RETRACT:
-        entry.places =
-            (struct kz_places_fields){.kindergarten = CITY, .birth_year = 2021, .places = 1};
-        break;
-    case KZ_LOCAL_CALENDAR:
-        entry.local_calendar = (struct kz_local_calendar_fields){CITY, 20700, true};
-        break;
-    case KZ_DETAILS: entry.details = (struct kz_details_fields){CITY, CITY, {"{}", 2}}; break;
-    default: entry.application_only.application = application; break;
-    }
-    kz_sim_set_request(&entry, ++requests);
-    return entry;
-}
-
-/* ---- How a command is asked for ---- */
-
-enum way {
-    RIGHTLY,
-    WITH_ANOTHER_KEY,
-    UNSIGNED,
-    WITH_THE_SIGNATURE_OF_ANOTHER_COMMAND,
-    AGAIN, /* the same bytes a second time */
-    SIX_MINUTES_OLD,
-    FOR_ANOTHER_CLUSTER,
-    WAYS,
-};
-
-struct message {
-    uint8_t record[KZ_RECORD_SIZE_MAX];
-    size_t size;
-    const uint8_t *code;
-};
-
-static uint64_t encode(const struct message *message, struct kz_writer *writer)
-{
-    struct kz_message_writer submit;
-    kz_submit_begin(&submit, writer);
-    kz_submit_add(&submit, &(struct kz_command){.record = message->record,
-                                                .size = (uint16_t)message->size,
-                                                .code = message->code});
-    uint64_t tag = client.next_tag++;
-    kz_message_finish(&submit, tag);
-    return tag;
-}
-
-static struct kz_answer send(const struct message *message)
-{
-    uint8_t bytes[KZ_RECORD_SIZE_MAX + 64];
-    struct kz_writer writer = kz_writer_init(bytes, sizeof(bytes));
-    struct kz_answer answer;
-    uint64_t tag = encode(message, &writer);
-    kz_sim_send(&client, &writer);
-    assert_true(kz_sim_await(&client, tag, 5000, &answer));
-    return answer;
-}
-
-static void sign(struct message *message, uint32_t signer, enum way way)
-{
-    uint8_t cluster[KZ_ID_SIZE];
-    int64_t now_ms = KZ_SIM_WALL_MS + (int64_t)sim.now_ms;
-    memcpy(cluster, sim.nodes[1].disk.identity.cluster, KZ_ID_SIZE);
-    if (way == FOR_ANOTHER_CLUSTER) cluster[0]++;
-    if (way == SIX_MINUTES_OLD) now_ms -= INT64_C(6) * 60000;
-    if (way == WITH_ANOTHER_KEY) signer = STRANGER;
-    message->size = kz_sim_sign(message->record, message->size, signer, cluster, now_ms);
-    if (way == WITH_THE_SIGNATURE_OF_ANOTHER_COMMAND) message->record[REQUEST_OFFSET + 15] ^= 2;
-}
-
-static struct message message_of(enum kz_role role, enum kz_entry_type type, enum way way)
-{
-    struct message message = {.code = role == KZ_PORTAL ? code : NULL};
-    struct kz_entry entry = entry_of(type);
-    entry.actor = actor_of(role);
-    message.size = kz_record_encode(&entry, message.record, sizeof(message.record));
-    assert_int_not_equal(message.size, 0);
-    /* A portal need not sign. What it signs has to be right. */
-    bool signs = role != KZ_PORTAL || (way != RIGHTLY && way != AGAIN);
-    if (signs && way != UNSIGNED) sign(&message, entry.actor, way);
-    return message;
-}
-
 /* Returns: why a command of an actor with ROLE is refused; NONE: the rules judge it. */
 static enum kz_reason expected(enum kz_role role, size_t command, enum way way)
 {
@@ -207,7 +74,7 @@ static void is_judged(enum kz_role role, size_t command, enum way way)
 {
     uint64_t last = kz_sim_figures(&sim, 1).last_index;
     const struct message message = message_of(role, commands[command].type, way);
-    struct kz_answer answer = send(&message);
+    struct kz_answer answer = send_message(&message);
     enum kz_reason reason = expected(role, command, way);
     if (answer.reason != reason)
         fail_msg("role %d, type %d, way %d: reason %d, not %d", role, commands[command].type, way,
@@ -227,39 +94,10 @@ static void is_judged(enum kz_role role, size_t command, enum way way)
     if ((answer.result != KZ_RESULT_NOT_ALLOWED) != may_write)
         fail_msg("role %d, type %d: result %d", role, commands[command].type, answer.result);
     if (way != AGAIN) return;
-    struct kz_answer again = send(&message);
+    struct kz_answer again = send_message(&message);
     assert_int_equal(again.code, KZ_ANSWER_REPEATED);
     assert_int_equal(again.index, answer.index);
     assert_int_equal(again.result, answer.result);
-}
-
-static void add_actor(uint32_t number, enum kz_role role)
-{
-    struct kz_entry entry = kz_sim_actor(++requests, number, role);
-    if (role == KZ_ROLE_KINDERGARTEN) entry.actor_entry.kindergarten = CITY;
-    entry.actor = number == SAFE ? 0 : SAFE;
-    assert_int_equal(kz_sim_ask(&client, &entry).result, KZ_RESULT_OK);
-}
-
-/* A city with an application, and an actor of each role. */
-static int begin_city(void **state)
-{
-    static const enum kz_entry_type types[] = {KZ_TERRITORY, KZ_KINDERGARTEN, KZ_APPLICATION};
-    (void)state;
-    requests = 0;
-    serve(&(struct kz_sim_options){.seed = 4, .nodes = 1});
-    assert_true(kz_sim_converge(&sim, 5000));
-    go_as(SAFE, false, leader);
-    for (size_t i = 0; i < COUNT(types); i++) {
-        struct kz_entry entry = entry_of(types[i]);
-        struct kz_answer answer = kz_sim_ask(&client, &entry);
-        assert_int_equal(answer.result, KZ_RESULT_OK);
-        application = answer.index;
-    }
-    add_actor(SAFE, KZ_ADMINISTRATOR);
-    for (enum kz_role role = KZ_ROLE_NONE; role < KZ_ROLE_END; role++)
-        add_actor(actor_of(role), role);
-    return 0;
 }
 
 static void every_command_is_judged_by_who_asks(void **state)
@@ -282,11 +120,11 @@ static void a_portal_acts_on_an_application_with_its_family_s_code_alone(void **
         if (!commands[i].needs_code) continue;
         struct message message = message_of(KZ_PORTAL, commands[i].type, UNSIGNED);
         message.code = NULL;
-        assert_int_equal(send(&message).reason, KZ_REASON_CODE);
+        assert_int_equal(send_message(&message).reason, KZ_REASON_CODE);
         message.code = wrong;
-        assert_int_equal(send(&message).reason, KZ_REASON_CODE);
+        assert_int_equal(send_message(&message).reason, KZ_REASON_CODE);
         message.code = code;
-        assert_int_equal(send(&message).code, KZ_ANSWER_APPLIED);
+        assert_int_equal(send_message(&message).code, KZ_ANSWER_APPLIED);
     }
 }
 
@@ -298,7 +136,7 @@ static void a_portal_can_not_act_on_an_application_before_it_is_there(void **sta
     go_as(KZ_PORTAL, true, leader);
     application = kz_sim_figures(&sim, 1).last_index + 2;
     const struct message message = message_of(KZ_PORTAL, KZ_WITHDRAW, UNSIGNED);
-    struct kz_answer answer = send(&message);
+    struct kz_answer answer = send_message(&message);
     assert_int_equal(answer.code, KZ_ANSWER_REFUSED);
     assert_int_equal(answer.result, KZ_RESULT_UNKNOWN_APPLICATION);
 }
@@ -310,7 +148,7 @@ static void a_portal_s_number_is_of_no_use_to_another_connection(void **state)
     for (size_t i = 0; i < COUNT(others); i++) {
         go_as(others[i], true, leader);
         const struct message message = message_of(KZ_PORTAL, KZ_APPLICATION, UNSIGNED);
-        assert_int_equal(send(&message).reason,
+        assert_int_equal(send_message(&message).reason,
                          others[i] == STRANGER ? KZ_REASON_NO_ACTOR : KZ_REASON_OTHER_KEY);
     }
 }
@@ -320,7 +158,7 @@ static void staff_s_commands_may_be_carried_by_a_portal(void **state)
     (void)state;
     go_as(KZ_PORTAL, true, leader);
     const struct message message = message_of(KZ_CLERK, KZ_APPLICATION, RIGHTLY);
-    assert_int_equal(send(&message).result, KZ_RESULT_OK);
+    assert_int_equal(send_message(&message).result, KZ_RESULT_OK);
 }
 
 static void a_signed_command_needs_a_request_id(void **state)
@@ -343,7 +181,7 @@ static void a_key_that_was_replaced_is_nobody_s(void **state)
     assert_int_equal(kz_sim_ask(&client, &entry).result, KZ_RESULT_OK);
     go_as(KZ_CLERK, false, leader);
     const struct message message = message_of(KZ_CLERK, KZ_APPLICATION, RIGHTLY);
-    assert_int_equal(send(&message).reason, KZ_REASON_NO_ACTOR);
+    assert_int_equal(send_message(&message).reason, KZ_REASON_NO_ACTOR);
 }
 
 /* Else the ledger would have an entry behind the `actor` entry, signed with a key that its actor
@@ -372,105 +210,6 @@ static void a_key_is_nobody_s_from_the_entry_on_that_replaces_it(void **state)
     assert_int_equal(answer.code, KZ_ANSWER_REFUSED);
     assert_int_equal(answer.reason, KZ_REASON_NO_ACTOR);
     kz_sim_disconnect(&clerk);
-}
-
-/* ---- Retries ---- */
-
-/* Sends ENTRY as a command of ACTOR, signed in the given WAY. */
-static struct kz_answer send_as(struct kz_entry entry, uint32_t actor, enum way way)
-{
-    struct message message = {.code = code};
-    entry.actor = actor;
-    message.size = kz_record_encode(&entry, message.record, sizeof(message.record));
-    if (way != UNSIGNED) sign(&message, actor, way);
-    return send(&message);
-}
-
-static void assert_denied(struct kz_answer answer, enum kz_reason reason)
-{
-    assert_int_equal(answer.code, KZ_ANSWER_REFUSED);
-    assert_int_equal(answer.result, KZ_RESULT_NOT_ALLOWED);
-    assert_int_equal(answer.reason, reason);
-}
-
-static void a_retry_needs_the_present_right_of_its_actor(void **state)
-{
-    (void)state;
-    const struct kz_entry vacancy = entry_of(KZ_VACANCY);
-    struct kz_entry other = entry_of(KZ_KINDERGARTEN);
-    other.kindergarten.kindergarten = CITY + 1;
-    struct kz_entry move = kz_sim_actor(++requests, KZ_ROLE_KINDERGARTEN, KZ_ROLE_KINDERGARTEN);
-    move.actor_entry.kindergarten = CITY + 1;
-
-    go_as(KZ_PORTAL, true, leader);
-    const struct kz_answer first = send_as(vacancy, KZ_ROLE_KINDERGARTEN, RIGHTLY);
-    assert_int_equal(first.result, KZ_RESULT_OK);
-    assert_denied(send_as(vacancy, KZ_ROLE_KINDERGARTEN, WITH_ANOTHER_KEY), KZ_REASON_OTHER_KEY);
-    assert_denied(send_as(vacancy, 0, WITH_ANOTHER_KEY), KZ_REASON_OTHER_KEY);
-    assert_denied(send_as(vacancy, KZ_ROLE_KINDERGARTEN, FOR_ANOTHER_CLUSTER), KZ_REASON_SIGNATURE);
-    assert_denied(send_as(vacancy, KZ_CLERK, RIGHTLY), KZ_REASON_ROLE);
-
-    assert_int_equal(send_as(other, SAFE, RIGHTLY).result, KZ_RESULT_OK);
-    assert_int_equal(send_as(move, SAFE, RIGHTLY).result, KZ_RESULT_OK);
-    assert_denied(send_as(vacancy, KZ_ROLE_KINDERGARTEN, RIGHTLY), KZ_REASON_ROLE);
-    assert_denied(send_as(vacancy, KZ_ROLE_KINDERGARTEN, SIX_MINUTES_OLD), KZ_REASON_ROLE);
-    add_actor(KZ_ROLE_KINDERGARTEN, KZ_ROLE_NONE);
-    assert_denied(send_as(vacancy, KZ_ROLE_KINDERGARTEN, RIGHTLY), KZ_REASON_ROLE);
-
-    const struct kz_answer again = send_as(vacancy, SAFE, RIGHTLY);
-    assert_int_equal(again.code, KZ_ANSWER_REPEATED);
-    assert_int_equal(again.index, first.index);
-}
-
-static void a_retry_needs_the_family_code(void **state)
-{
-    (void)state;
-    struct message message = message_of(KZ_PORTAL, KZ_WITHDRAW, UNSIGNED);
-    go_as(KZ_PORTAL, true, leader);
-    assert_int_equal(send(&message).result, KZ_RESULT_OK);
-    message.code = NULL;
-    assert_denied(send(&message), KZ_REASON_CODE);
-}
-
-static void a_stranger_does_not_learn_that_a_request_id_is_used(void **state)
-{
-    (void)state;
-    struct kz_entry entry = entry_of(KZ_APPLICATION);
-    assert_int_equal(send_as(entry, SAFE, RIGHTLY).result, KZ_RESULT_OK);
-    go_as(STRANGER, true, leader);
-    assert_denied(send_as(entry, 0, UNSIGNED), KZ_REASON_NO_ACTOR);
-    entry.application.birth_year--;
-    assert_denied(send_as(entry, 0, UNSIGNED), KZ_REASON_NO_ACTOR);
-}
-
-static void a_late_retry_is_answered_only_on_a_connection_that_may_read(void **state)
-{
-    (void)state;
-    const struct kz_entry entry = entry_of(KZ_APPLICATION);
-    struct kz_entry before_actors = entry_of(KZ_TERRITORY);
-    kz_sim_set_request(&before_actors, 1);
-
-    go_as(KZ_PORTAL, true, leader);
-    assert_int_equal(send_as(entry, KZ_CLERK, RIGHTLY).result, KZ_RESULT_OK);
-    assert_int_equal(send_as(entry, KZ_CLERK, SIX_MINUTES_OLD).code, KZ_ANSWER_REPEATED);
-    assert_int_equal(send_as(before_actors, 0, UNSIGNED).code, KZ_ANSWER_REPEATED);
-    go_as(actor_of(KZ_ROLE_NONE), true, leader);
-    assert_denied(send_as(entry, KZ_CLERK, SIX_MINUTES_OLD), KZ_REASON_SIGNED_AT);
-    assert_denied(send_as(before_actors, 0, UNSIGNED), KZ_REASON_OTHER_KEY);
-}
-
-static void an_import_can_be_repeated_after_the_register_is_closed(void **state)
-{
-    (void)state;
-    struct kz_entry imported = entry_of(KZ_APPLICATION);
-    struct kz_entry closure = entry_of(KZ_POLICY);
-    imported.application.has_applied_at = true;
-    imported.application.applied_at = KZ_SIM_WALL_MS - 1000;
-    closure.policy.register_closed = true;
-
-    assert_int_equal(send_as(imported, SAFE, RIGHTLY).result, KZ_RESULT_OK);
-    assert_int_equal(send_as(closure, SAFE, RIGHTLY).result, KZ_RESULT_OK);
-    assert_int_equal(send_as(imported, SAFE, RIGHTLY).code, KZ_ANSWER_REPEATED);
 }
 
 /* ---- Questions ---- */
@@ -604,7 +343,7 @@ static void when_too_many_are_checked_all_commands_of_a_submit_come_back(void **
                                  .status = KZ_UNAVAILABLE};
         struct kz_answer answer;
         size_t size;
-        uint64_t tag = encode(&messages[i], &writer);
+        uint64_t tag = encode_message(&messages[i], &writer);
         assert_int_equal(
             kz_frame_parse(bytes, kz_writer_size(&writer), sizeof(bytes), &event.frame, &size),
             KZ_OK);
@@ -625,7 +364,7 @@ static void a_right_signature_with_a_replaced_key_is_refused(void **state)
     go_as(SAFE, false, leader);
     assert_int_equal(kz_sim_ask(&client, &entry).result, KZ_RESULT_OK);
     go_as(KZ_PORTAL, true, leader);
-    assert_int_equal(send(&message).reason, KZ_REASON_OTHER_KEY);
+    assert_int_equal(send_message(&message).reason, KZ_REASON_OTHER_KEY);
 }
 
 /* ---- Before the first actor ---- */
@@ -646,8 +385,6 @@ static void before_the_first_actor_the_node_s_own_machine_may_do_all(void **stat
     end(state);
 }
 
-#define IN_CITY(name) cmocka_unit_test_setup_teardown(name, begin_city, end)
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -660,11 +397,6 @@ int main(void)
         IN_CITY(a_signed_command_needs_a_request_id),
         IN_CITY(a_key_that_was_replaced_is_nobody_s),
         IN_CITY(a_key_is_nobody_s_from_the_entry_on_that_replaces_it),
-        IN_CITY(a_retry_needs_the_present_right_of_its_actor),
-        IN_CITY(a_retry_needs_the_family_code),
-        IN_CITY(a_stranger_does_not_learn_that_a_request_id_is_used),
-        IN_CITY(a_late_retry_is_answered_only_on_a_connection_that_may_read),
-        IN_CITY(an_import_can_be_repeated_after_the_register_is_closed),
         IN_CITY(questions_follow_the_table_of_roles),
         IN_CITY(operators_change_the_cluster_and_chief_administrators_accept_its_clocks),
         IN_CITY(a_node_that_reads_its_ledger_refuses_nobody_for_good),
