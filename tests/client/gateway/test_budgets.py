@@ -4,12 +4,14 @@
 import socket
 import time
 import unittest
+import unittest.mock
 
 import office
 import portal
 import raw_http
 from crowded_town import CROWD, NEIGHBOUR, CrowdedTown, application, command, count_statuses, paused, staff_request
 from raw_http import APPLICATIONS
+from rights import scene, wire
 
 CHANGES_MAX, MISSES_MAX, PSEUDONYM_BURST = 60, 50, 100_000
 FIRST_KINDERGARTEN = {"kindergartens": [1]}
@@ -46,6 +48,17 @@ class Changes(unittest.TestCase):
         statuses = [town.send(wish).status for wish in wishes for _ in range(2)]
         self.assertEqual(statuses, [200] * 2 * CHANGES_MAX + [429] * 2)
         self.assertEqual(town.send(wishes[0]).status, 200)
+
+    def test_a_family_that_keeps_changing_its_contact_limits_only_itself(self):
+        town = self.enterContext(scene.start(3))
+
+        def change(subject, **credentials):
+            return town.send(wire.Request(f"{subject.path}/addresses/contact", scene.CONTACT, **credentials)).status
+
+        family, other = town.take("waiting"), town.take("waiting")
+        statuses = [change(family, code=family.code) for _ in range(CHANGES_MAX + 1)]
+        self.assertEqual(statuses, [200] * CHANGES_MAX + [429])
+        self.assertEqual([change(other, code=other.code), change(family, staff=town.keys["clerk"])], [200, 200])
 
     def test_many_families_together_add_about_1000_refused_entries_a_minute(self):
         town = self.enterContext(CrowdedTown(50))
@@ -179,6 +192,18 @@ class Staff(unittest.TestCase):
         statuses = [town.post(f"{APPLICATIONS}/{number}/enrol", body | {"iin": portal.iin(child)}, key=key)[0]
                     for child in (2, 1, 2)]
         self.assertEqual(statuses, [409, 200, 200])
+
+    def test_a_record_that_was_signed_days_ago_cannot_test_identity_numbers(self):
+        town, code = self.enterContext(CrowdedTown(1)), portal.Code()
+        number = town.send(application(1, secret_hash=code.hash)).body["application"]
+        self.assertEqual(town.send(command((number, code), "claim", FIRST_KINDERGARTEN)).status, 200)
+        device = office.Member(town, 10, "administrator").device
+        with unittest.mock.patch("time.time", return_value=time.time() - 2 * 86400):
+            body, key = device.command("enrol", application=number)
+        right, wrong = (town.post(f"{APPLICATIONS}/{number}/enrol", body | {"iin": portal.iin(child)}, key=key)
+                        for child in (1, 2))
+        self.assertEqual(right[0], 403)
+        self.assertEqual(right[:2], wrong[:2])
 
     def test_a_device_that_is_revoked_while_its_request_waits_gets_no_data(self):
         town = self.enterContext(CrowdedTown(1))

@@ -3,6 +3,7 @@
 """No address can take the gateway's memory, its event streams or its event loop, or prevent its shutdown."""
 import contextlib
 import select
+import statistics
 import unittest
 
 import device
@@ -95,6 +96,7 @@ class Connections(unittest.TestCase):
                 self.assertEqual(connection.socket.recv(12), b"HTTP/1.1 200")
             count += 500
             self.assertEqual(neighbour.send(encode("/livez", None, NEIGHBOUR)).read().status, 200)
+        self.assertGreater(town.figure("connections_refused_total"), 0)
         self.assertEqual(read_to_end(oldest), b"")
         self.assertLessEqual(town.figure("connections"), 10_000)
 
@@ -152,7 +154,7 @@ class EventLoop(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.town = cls.enterClassContext(CrowdedTown(2))
+        cls.town = cls.enterClassContext(CrowdedTown(40))
         family = cls.town.families[0]
         cls.reads = {
             "pages": encode(page_of(family), None, CROWD),
@@ -161,29 +163,47 @@ class EventLoop(unittest.TestCase):
                                          CROWD | device.Device(999).authorize("GET", KINDERGARTENS)),
         }
 
+    def order_of_responses(self, requests):
+        """Delivers the requests together. Returns the index and the status of each, in the order of the responses."""
+        connections, order = self.town.open_accepted(len(requests)), []
+        indexes = {connection.socket.fileno(): index for index, connection in enumerate(connections)}
+        with select.epoll() as poll:  # It returns the connections in the order in which they became readable.
+            with paused(self.town.processes["gateway"]):
+                for connection, request in zip(connections, requests):
+                    poll.register(connection.socket, select.EPOLLIN | select.EPOLLONESHOT)
+                    connection.send(request)
+            while len(order) < len(requests) and (events := poll.poll(portal.cluster.PATIENCE_S)):
+                order += [indexes[descriptor] for descriptor, _ in events]
+        return [(index, connections[index].read().status) for index in order]
+
     def assert_overtakes(self, request, status, bursts):
-        """Sends REQUEST behind each burst. epoll returns the connections in the order in which they became readable."""
         for name, repeated in bursts.items():
-            with self.subTest(name), select.epoll() as poll:
-                *earlier, last = self.town.open_accepted(self.BURST_COUNT + 1)
-                with paused(self.town.processes["gateway"]):
-                    for connection in *earlier, last:
-                        poll.register(connection.socket, select.EPOLLIN | select.EPOLLONESHOT)
-                        connection.send(request if connection is last else repeated)
-                order = []
-                while len(order) <= self.BURST_COUNT and (events := poll.poll(portal.cluster.PATIENCE_S)):
-                    order += [descriptor for descriptor, _ in events]
-                self.assertEqual(last.read().status, status)
-                self.assertLess(order.index(last.socket.fileno()), self.BURST_COUNT / 2)
+            with self.subTest(name):
+                order = self.order_of_responses([repeated] * self.BURST_COUNT + [request])
+                self.assertIn((self.BURST_COUNT, status), order[:self.BURST_COUNT // 2])
 
     def test_a_claim_overtakes_the_other_requests_of_its_address(self):
         # The gateway itself refuses an empty list, so the order does not depend on the node's speed.
         family, body = self.town.families[1], {"kindergartens": []}
         forged = {"claims with a wrong code": command((family[0], portal.Code()), "claim", body)}
-        self.assert_overtakes(command(family, "claim", body), 400, self.reads | forged)
+        repeated = {"another family's repeated claims": command(self.town.families[2], "claim", body)}
+        self.assert_overtakes(command(family, "claim", body), 400, self.reads | forged | repeated)
 
     def test_a_page_overtakes_the_reads_of_another_address(self):
         self.assert_overtakes(encode(page_of(self.town.families[1]), None, NEIGHBOUR), 200, self.reads)
+
+    def test_an_address_with_many_families_gets_more_time_than_a_visitor(self):
+        town, visitor, operator = self.town, {"X-Real-IP": "203.0.113.1"}, {"X-Real-IP": "203.0.113.2"}
+        for number, code in town.families:
+            town.send(encode(f"{APPLICATIONS}/{number}", None, operator | raw_http.receipt(code)))
+        pages = [encode(page_of(town.families[0]), None, address) for address in (visitor, operator)]
+
+        def operators_share():
+            first_half = self.order_of_responses(pages * self.BURST_COUNT)[:self.BURST_COUNT]
+            return sum(index % 2 for index, _ in first_half) / self.BURST_COUNT
+
+        # A request is also charged for the time in which the gateway was not scheduled, so one round can be off.
+        self.assertGreater(statistics.median(operators_share() for _ in range(5)), 0.8)
 
 
 if __name__ == "__main__":
