@@ -3,6 +3,7 @@
 """Compares the gateway with rights/table.txt, for every route, kind of caller and state of an application."""
 import collections
 import itertools
+import os
 import re
 import secrets
 import unittest
@@ -14,6 +15,8 @@ from rights import samples, scene, table, wire
 
 APPLICATIONS_PER_STATE = 160
 ROWS = [row for row in table.ROWS if portal.PAGES or "{lang}" not in row.path]
+# A short run has one caller for each way to authenticate. CI runs all callers under the sanitizer.
+CALLERS = ["family", "clerk", "partner", "unregistered", "anonymous"] if "KZ_SHORT" in os.environ else scene.CALLERS
 # How each kind of private data appears in a response. setUpClass() adds `device`, which is the key of `head`.
 PRIVATE = {
     "family": r'"family":\{',
@@ -39,7 +42,9 @@ class Coverage(unittest.TestCase):
         self.assertEqual(shapes(route_table.routes()), shapes(rows), "each route needs a row in rights/table.txt")
 
 
-class Rights(unittest.TestCase):
+class RightsCase(unittest.TestCase):
+    """Each subclass has its own town, and ctest runs them side by side."""
+
     @classmethod
     def setUpClass(cls):
         cls.scene = cls.enterClassContext(scene.start(APPLICATIONS_PER_STATE))
@@ -132,21 +137,31 @@ class Rights(unittest.TestCase):
                 application = self.scene.take(state) if is_command else shared[state]
                 yield row, (caller, state), samples.build(self.scene, row, caller, application), application
 
-    def test_each_caller_gets_exactly_what_the_table_says(self):
+    def check_table(self, method):
         referred = self.scene.take("referred")
         self.scene.leave_contact(referred)
-        for row, state in ((row, state) for row in ROWS for state in row.states):
+        for row, state in ((row, state) for row in ROWS if row.method == method for state in row.states):
             application = self.take(row, state) if "{n}" in row.path else referred
             before = self.facts(application)
             self.assertEqual(before[0], application.public_state)
             changes_it = samples.action_of(row) in samples.COMMANDS and state in row.accepting_states
-            for caller in scene.CALLERS:
+            for caller in CALLERS:
                 if row.allows(caller, state):
                     subject = self.scene.take(state) if changes_it else application
                     self.check_allowed(row, (caller, state), samples.build(self.scene, row, caller, subject))
                 else:
                     self.check_refused(row, (caller, state), samples.build(self.scene, row, caller, application))
             self.assertEqual(self.facts(application), before, f"{row} changed a {state} application")
+
+
+class Posts(RightsCase):
+    def test_each_caller_may_post_exactly_what_the_table_says(self):
+        self.check_table("POST")
+
+
+class Rights(RightsCase):
+    def test_each_caller_reads_exactly_what_the_table_says(self):
+        self.check_table("GET")
 
     # ---- Guesses ----
 
@@ -163,7 +178,7 @@ class Rights(unittest.TestCase):
         for state in scene.STATES:
             application = self.scene.take(state)
             guesses = self.scene.iin_of(application), self.scene.new_iin()
-            for row, caller in itertools.product(rows, scene.CALLERS):
+            for row, caller in itertools.product(rows, CALLERS):
                 if state in row.states and not row.allows(caller, state):
                     request = samples.build(self.scene, row, caller, application)
                     self.check_guesses(row, (caller, state), request, "iin", guesses)
@@ -180,7 +195,7 @@ class Rights(unittest.TestCase):
             "kindergartens": [{"name": "№1", "open": True}, {"name": "№1", "open": False}],
         }
         self.assertEqual(self.scene.read(application)["family"]["wishes"], [3])
-        for row, caller in itertools.product(ROWS, scene.CALLERS):
+        for row, caller in itertools.product(ROWS, CALLERS):
             if samples.action_of(row) in guesses and not row.allows(caller, "referred"):
                 request = samples.build(self.scene, row, caller, application)
                 self.check_guesses(row, (caller, "referred"), request, "seen", guesses[samples.action_of(row)])
