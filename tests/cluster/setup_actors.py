@@ -119,7 +119,9 @@ def printed_link(output: str) -> str:
 def upkeep(*in_order: machines.Machine) -> None:
     """Does at once what the timers do within the next minutes."""
     for machine in in_order:
-        machine.run("sudo systemctl start kezek-upkeep", LONG_S)
+        # A start would only join a run that the timer has begun, and that run may have read older files.
+        machine.run("""while [ "$(systemctl is-active kezek-upkeep)" = activating ]; do sleep 0.1; done
+            sudo systemctl start kezek-upkeep""", LONG_S)
 
 
 def let_time_pass(machine: machines.Machine, seconds: int) -> None:
