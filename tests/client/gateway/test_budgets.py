@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
 """Each budget holds for parallel requests, and no caller can use up the ledger's quota or the pseudonyms."""
+import re
 import socket
 import time
 import unittest
@@ -71,6 +72,34 @@ class Changes(unittest.TestCase):
         self.assertLess(town.figure("applied_index") - first_index, 1200 * window_count)
         self.assertEqual(town.send(command(town.families[0], "wish", FIRST_KINDERGARTEN)).status, 200)
         self.assertEqual(town.send(command(town.families[1], "claim", FIRST_KINDERGARTEN)).status, 200)
+
+
+class DeclineAndStop(unittest.TestCase):
+    """This request writes two entries, and so does not take the path of the other changes."""
+
+    @staticmethod
+    def stop(subject):
+        return wire.Request(f"{subject.path}/decline", {"stop": True}, code=subject.code)
+
+    def test_its_refused_entries_are_limited_and_a_transfer_can_still_be_stopped(self):
+        town = self.enterContext(scene.start(20))
+        first_index, begun = town.town.figure("applied_index"), time.monotonic()
+        for subject in town.applications["left"] * 35:
+            self.assertEqual(town.send(self.stop(subject)).status, 409)
+        window_count = 1 + (time.monotonic() - begun) // 60
+        self.assertLess(town.town.figure("applied_index") - first_index, 1100 * window_count)
+        moving = town.take("moving")
+        town.require(self.stop(moving))
+        self.assertEqual([town.read(moving)["family"][name] for name in ("transfer", "wishes")], [None, []])
+
+    def test_the_index_of_a_refused_decline_includes_its_accepted_wish(self):
+        town = self.enterContext(scene.start(1))
+        subject = town.take("attending")
+        for _ in range(CHANGES_MAX // 2):
+            wished = town.require(wire.Request(f"{subject.path}/wish", {"kindergartens": [3]}, code=subject.code))
+            refusal = town.send(self.stop(subject))
+            self.assertEqual(refusal.status, 409)
+            self.assertGreaterEqual(int(re.search(r"Kezek-Index: (\d+)", refusal.head)[1]), wished["index"] + 2)
 
 
 class ParallelRequests(unittest.TestCase):

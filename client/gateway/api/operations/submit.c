@@ -127,16 +127,21 @@ static void refuse(struct kz_call *call, const struct kezek_error *error)
     kz_write_reply_outcome(call, &outcome);
 }
 
+bool kz_write_reserve_refusals(struct kz_call *call, unsigned count)
+{
+    /* Each is a reservation of its own, so that a refused request spends them all. */
+    for (unsigned i = 0; i < count; i++)
+        if (kz_budget_try(call, KZ_LIMIT_REFUSED_ENTRIES, kz_subject_of("", 0, 0), 1) > 0)
+            return false;
+    return true;
+}
+
 void kz_write_submit(struct kz_call *call, struct kezek_command *command,
                      void (*done)(struct kz_call *call))
 {
     struct kezek_error error;
 
-    /* The nodes stop all commands of an actor that has too many refused entries, and all families
-     * share the gateway's actor. Long before that, the leader is told to refuse without an entry.
-     */
-    command->independent =
-        kz_budget_try(call, KZ_LIMIT_REFUSED_ENTRIES, kz_subject_of("", 0, 0), 1) > 0;
+    command->independent = !kz_write_reserve_refusals(call, 1);
     memcpy(command->request, call->write.request, sizeof command->request);
     call->write.done = done;
     if (kezek_client_submit(call->write.client, command, on_outcome, call, &error) != KEZEK_OK)

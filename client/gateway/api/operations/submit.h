@@ -21,6 +21,11 @@ void kz_write_submit(struct kz_call *call, struct kezek_command *command,
 /* Does the same for the record that the caller has signed. */
 void kz_write_submit_signed(struct kz_call *call, void (*done)(struct kz_call *call));
 
+/* The nodes stop all commands of an actor that has too many refused entries, and all families share
+ * the gateway's actor. Returns true if CALL may risk COUNT such entries. Otherwise its commands
+ * must be `independent`, so that the leader refuses them without an entry. */
+bool kz_write_reserve_refusals(struct kz_call *call, unsigned count);
+
 /* Continues CALL with the OUTCOME of a command that the caller submitted itself, as
  * kz_write_submit() would. The caller must have set `done`. */
 void kz_write_conclude(struct kz_call *call, const struct kezek_outcome *outcome);

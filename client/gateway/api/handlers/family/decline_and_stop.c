@@ -4,6 +4,7 @@
 
 #include "client/gateway/api/call/signed_commands.h"
 #include "client/gateway/api/handlers/family/place_claims.h"
+#include "client/gateway/api/state/read_your_writes.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
 
@@ -43,6 +44,15 @@ static const struct kezek_outcome *merge(struct pair *pair)
     return decline->code == KEZEK_OK || !is_wish_decided ? wish : decline;
 }
 
+static void conclude(void *data, bool is_mirror_current)
+{
+    struct pair *pair = data;
+
+    if (!is_mirror_current) pair->wish.outcome.code = KEZEK_UNKNOWN;
+    kz_write_conclude(pair->call, merge(pair));
+    free(pair);
+}
+
 static void on_outcome(void *data, const struct kezek_outcome *outcome)
 {
     struct half *half = data;
@@ -53,8 +63,12 @@ static void on_outcome(void *data, const struct kezek_outcome *outcome)
     if (outcome->record != NULL)
         half->outcome.record = memcpy(half->record, outcome->record, outcome->record_size);
     if (--pair->pending > 0) return;
-    kz_write_conclude(pair->call, merge(pair));
-    free(pair);
+    /* The client must see its empty wishes afterwards, even if the `decline` was refused. */
+    if (pair->wish.outcome.code == KEZEK_OK) {
+        kz_await_written(pair->call->gateway, &pair->wish.outcome, conclude, pair);
+    } else {
+        conclude(pair, true);
+    }
 }
 
 /* Records the outcome of a command that libkezek did not accept. */
@@ -89,12 +103,23 @@ static struct pair *begin_pair(struct kz_call *call, void (*done)(struct kz_call
     return pair;
 }
 
+static bool is_in_transfer(const struct kz_call *call)
+{
+    struct kz_application_view application;
+
+    return kz_machine_application(kz_mirror_machine(call->gateway->mirror), call->numbers[0],
+                                  &application) &&
+           application.destination != 0;
+}
+
 static void submit_for_family(struct pair *pair)
 {
-    const struct kz_call *call = pair->call;
+    struct kz_call *call = pair->call;
     struct kezek_error error;
+    /* During a transfer, the rules accept the `wish` only after the `decline`. */
+    bool is_independent = !kz_write_reserve_refusals(call, 2) && !is_in_transfer(call);
     struct kezek_command decline = {sizeof decline, .type = "decline", .code = call->principal.code,
-                                    .application = call->numbers[0]};
+                                    .application = call->numbers[0], .independent = is_independent};
     struct kezek_command wish = decline;
 
     wish.type = "wish";
