@@ -57,23 +57,31 @@ void kz_log_take_warnings(struct kz_log *log, struct kz_log_warnings *out_warnin
 
 /* ---- Writing to LMDB ---- */
 
+static enum kz_status refuse_poisoned(const struct kz_log *log, struct kz_error *error)
+{
+    if (kz_log_loss(log) != NULL) return kz_error_set(error, KZ_POISONED, "%s", kz_log_loss(log));
+    return kz_error_set(
+        error, KZ_POISONED,
+        "the ledger accepts no more writes because an earlier write failed: restart the node");
+}
+
 enum kz_status kz_log_begin_change(struct kz_log *log, uint64_t size, struct kz_error *error,
                                    struct kz_log_change *out_change)
 {
     const struct kz_wal_cache *cache = &log->wal_cache;
     struct kz_transaction *transaction = &out_change->transaction;
     KZ_ASSERT(!log->read_only);
-    if (log->poisoned) {
-        (void)kz_error_set(
-            error, KZ_POISONED,
-            "the ledger accepts no more writes because an earlier write failed: restart the node");
-        return KZ_POISONED;
-    }
     *out_change = (struct kz_log_change){.log = log, .head = log->head};
-    enum kz_status status =
-        kz_transaction_begin_write(log->store, size + size_of_cache(log), error, transaction);
+    if (log->poisoned) return refuse_poisoned(log, error);
+    /* LMDB trusts its files, so they are checked before the write as well as after it. */
+    enum kz_status status = kz_log_check_data_file(log, log->transaction, error);
+    if (status == KZ_OK) status = kz_log_check_file(log, KZ_WATCHED_LMDB_LOCK, error);
     if (status != KZ_OK) return status;
-    status = kz_entries_append(transaction, &out_change->head, cache->entries);
+    status = kz_transaction_begin_write(log->store, size + size_of_cache(log), error, transaction);
+    if (status != KZ_OK) return status;
+    if (kz_transaction_number(transaction) != log->transaction + 1)
+        status = kz_log_report_overwritten(log, KZ_WATCHED_LMDB_LOCK, error);
+    if (status == KZ_OK) status = kz_entries_append(transaction, &out_change->head, cache->entries);
     if (status == KZ_OK)
         status =
             kz_blocks_append(transaction, &out_change->head, cache->results, cache->result_count);
@@ -100,9 +108,12 @@ enum kz_status kz_log_end_change(struct kz_log_change *change, enum kz_status st
     }
     kz_transaction_abort(&change->transaction);
     if (is_tried && poisons(status)) log->poisoned = true;
+    if (status == KZ_OK) status = kz_log_check_data_file(log, number, change->transaction.error);
+    /* The ledger cannot be opened without its WAL, even if that is empty. */
+    if (status == KZ_OK) status = kz_log_check_file(log, KZ_WATCHED_WAL, change->transaction.error);
     if (status != KZ_OK) return status;
 
-    KZ_ASSERT(number > log->transaction);
+    KZ_ASSERT(number == log->transaction + 1);
     log->transaction = number;
     log->head = change->head;
     kz_wal_cache_reset(&log->wal_cache, &log->head);
@@ -202,16 +213,29 @@ static bool may_use_wal(const struct kz_log *log, const struct kz_log_write *wri
 /* Appends WRITE to the WAL. Returns true if it is now durable. */
 static bool append_to_wal(struct kz_log *log, const struct kz_log_write *write)
 {
+    if (log->wal.count == 0) kz_file_watch_expect(log->watch, KZ_WATCHED_WAL, 0, "", 0);
     enum kz_status status =
         kz_wal_append(&log->wal, log->head.checksum, write, &log->warnings.last);
-    if (status != KZ_OK) {
-        if (status != KZ_TOO_LARGE) log->warnings.count++;
-        return false;
-    }
+    if (status != KZ_OK && status != KZ_TOO_LARGE) log->warnings.count++;
+    return status == KZ_OK;
+}
+
+/* Completes WRITE, whose record is durable at OFFSET in the WAL, if a restart would find it. That
+ * requires the data file, the previous record and this record, whose checksums identify them. */
+static enum kz_status confirm_record(struct kz_log *log, const struct kz_log_write *write,
+                                     size_t offset, struct kz_error *error)
+{
+    enum kz_status status = kz_log_check_data_file(log, log->transaction, error);
+    if (status == KZ_OK) status = kz_log_check_file(log, KZ_WATCHED_WAL, error);
+    if (status != KZ_OK) return status;
+    kz_file_watch_expect(log->watch, KZ_WATCHED_WAL, offset, log->wal.buffer, sizeof(uint64_t));
+    status = kz_log_check_file(log, KZ_WATCHED_WAL, error);
+    if (status != KZ_OK) return status;
+
     kz_log_add_to_cache(log, write);
     log->sync_count++;
     update_high_water_mark(log);
-    return true;
+    return KZ_OK;
 }
 
 /* If WRITE does not fit into the WAL, or the WAL cannot be written, WRITE goes to LMDB together
@@ -219,8 +243,9 @@ static bool append_to_wal(struct kz_log *log, const struct kz_log_write *write)
 enum kz_status kz_log_append(struct kz_log *log, const struct kz_log_write *write,
                              struct kz_error *error)
 {
+    size_t offset = log->wal.end;
     if (may_use_wal(log, write) && kz_log_can_cache(log, write) && append_to_wal(log, write))
-        return KZ_OK;
+        return confirm_record(log, write, offset, error);
     enum kz_status status = append_to_lmdb(log, write, error);
     log->is_full = status == KZ_NO_SPACE;
     if (poisons(status)) log->poisoned = true;
@@ -231,4 +256,31 @@ enum kz_status kz_log_flush_wal(struct kz_log *log, struct kz_error *error)
 {
     if (kz_wal_cache_is_empty(&log->wal_cache)) return KZ_OK;
     return kz_log_append(log, &(struct kz_log_write){.batches = NULL}, error);
+}
+
+/* ---- Probing the disk ---- */
+
+/* The probe rewrites the high-water mark, which needs no space and changes no content. The ledger
+ * works without that file, so after a failure an empty commit decides whether the disk does. */
+enum kz_status kz_log_probe(struct kz_log *log, struct kz_error *error)
+{
+    struct kz_error reason;
+    struct kz_log_change change;
+    const struct kz_high_water_mark mark = {log->transaction, log->wal.count};
+    KZ_ASSERT(!log->read_only);
+    if (log->poisoned) return refuse_poisoned(log, error);
+    enum kz_status status = kz_log_check_files(log, error);
+    if (status != KZ_OK) return status;
+
+    status = kz_high_water_mark_write(&log->mark_file, mark, &reason);
+    if (status == KZ_OK) status = kz_high_water_mark_sync(&log->mark_file, &reason);
+    if (!poisons(status)) return KZ_OK;
+    log->warnings.count++;
+    log->warnings.last = reason;
+
+    status = kz_log_begin_change(log, 0, &reason, &change);
+    if (status == KZ_OK) status = kz_log_end_change(&change, KZ_OK);
+    if (!poisons(status)) return KZ_OK;
+    log->poisoned = true;
+    return kz_error_set(error, status, "%s", reason.text);
 }

@@ -235,6 +235,14 @@ static enum kz_status create(const char *directory, const char *path, uint64_t m
     return status;
 }
 
+static enum kz_status watch_own_files(struct kz_log *log, struct kz_error *error)
+{
+    enum kz_status status = kz_log_watch(log, KZ_WATCHED_DATA, error);
+    if (status == KZ_OK) status = kz_log_watch(log, KZ_WATCHED_LMDB_LOCK, error);
+    if (status == KZ_OK) status = kz_log_watch(log, KZ_WATCHED_MARK, error);
+    return status;
+}
+
 enum kz_status kz_log_open(const char *directory, enum kz_log_mode mode, uint64_t map_size,
                            struct kz_log **out_log, struct kz_error *error)
 {
@@ -249,9 +257,11 @@ enum kz_status kz_log_open(const char *directory, enum kz_log_mode mode, uint64_
     log->read_only = mode == KZ_LOG_READ_ONLY;
     log->mark_file.descriptor = -1;
     log->wal.file.descriptor = -1;
+    log->watch = kz_file_watch_create(directory);
     kz_wal_cache_init(&log->wal_cache);
     status = kz_store_open(path, log->read_only, map_size, &log->store, error);
     if (status == KZ_OK) status = load(log, directory, error);
+    if (status == KZ_OK && !log->read_only) status = watch_own_files(log, error);
     if (status == KZ_OK && !log->read_only) status = try_to_write(log, error);
     if (status != KZ_OK) {
         kz_log_close(log);
@@ -266,6 +276,7 @@ enum kz_status kz_log_enable_wal(struct kz_log *log, const char *directory, stru
     /* Opening the WAL erases it, so its records must be in LMDB first. */
     enum kz_status status = kz_log_flush_wal(log, error);
     if (status == KZ_OK) status = kz_wal_open(directory, true, &log->wal, error);
+    if (status == KZ_OK) status = kz_log_watch(log, KZ_WATCHED_WAL, error);
     if (status == KZ_OK) {
         log->uses_wal = true;
     } else {
@@ -293,6 +304,7 @@ void kz_log_close(struct kz_log *log)
     kz_wal_close(&log->wal);
     kz_wal_cache_finish(&log->wal_cache);
     kz_store_close(log->store);
+    kz_file_watch_destroy(log->watch);
     kz_append_file_close(&log->mark_file);
     kz_term_index_finish(&log->term_index);
     free(log);

@@ -10,6 +10,7 @@
  * 3. After a failed commit the log is *poisoned*: every later append returns KZ_POISONED.
  * 4. If the log was not closed cleanly, opening it recovers the records in the WAL. If the WAL
  *    cannot be read, opening fails with KZ_IO and changes nothing.
+ * 5. An append succeeds only if the files that hold the entries are still in place after its sync.
  *
  * Only one thread may append, but any thread may read. The getters may be called only by the
  * appending thread, or before that thread starts.
@@ -18,6 +19,7 @@
 #define KZ_LOG_LOG_H
 
 #include "log/batch.h"
+#include "log/files/file_watch.h"
 #include "statemachine/record/record.h"
 
 #include <stdbool.h>
@@ -162,6 +164,25 @@ uint64_t kz_log_sync_count(const struct kz_log *log);
 
 /* Returns the underlying store, for the functions in log/store/data_file_preallocation.h. */
 struct kz_store *kz_log_store(const struct kz_log *log);
+
+/* ---- Checking the files and the disk. Only the appending thread may call these. ---- */
+
+/* Adds FILE, which belongs to the caller, to the files that kz_log_check_files() checks. The log
+ * adds its own files itself. Errors: KZ_IO. */
+enum kz_status kz_log_watch(struct kz_log *log, enum kz_watched_file file, struct kz_error *error);
+
+/* Checks that no file was removed, moved, replaced, truncated or overwritten. It writes nothing.
+ * Errors: KZ_IO (the log is now poisoned). */
+enum kz_status kz_log_check_files(struct kz_log *log, struct kz_error *error);
+
+/* Checks the files, and proves with one synced write of 4 KiB that the disk answers. It blocks for
+ * as long as the disk does. A full disk has answered, so that is not an error. A program that keeps
+ * a ledger open calls this every few seconds, whether or not it appends.
+ * Errors: KZ_IO, KZ_CORRUPT (the log is now poisoned), KZ_POISONED. */
+enum kz_status kz_log_probe(struct kz_log *log, struct kz_error *error);
+
+/* Returns what happened to which file, if that is why the log is poisoned, and otherwise NULL. */
+const char *kz_log_loss(const struct kz_log *log);
 
 /* ---- Finding and repairing corruption ---- */
 

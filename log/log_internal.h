@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The internal definitions that log.c, append.c, read.c and repair.c share.
+/* The internal definitions that the files which implement log.h share.
  *
  * Invariant: the fields `head`, `term_index` and `wal_cache` of a log change only after a write is
  * durable. A failed write therefore has nothing to undo in memory.
@@ -22,6 +22,8 @@ struct kz_log {
     /* The entries and results that are in the WAL and not yet in LMDB. */
     struct kz_wal_cache wal_cache;
     struct kz_append_file mark_file;
+    struct kz_file_watch *watch; /* It watches no file if the log is read-only. */
+    struct kz_error loss;        /* The first finding that a file is not intact, or KZ_OK. */
     /* The warnings since the last call of kz_log_take_warnings(). */
     struct kz_log_warnings warnings;
     uint64_t transaction; /* The transaction number of the last LMDB commit. */
@@ -34,6 +36,19 @@ struct kz_log {
     /* True if LMDB had no space for the last write. The WAL then accepts no writes either. */
     bool is_full;
 };
+
+/* Checks that FILE is intact. Errors: KZ_IO (the log is now poisoned). */
+enum kz_status kz_log_check_file(struct kz_log *log, enum kz_watched_file file,
+                                 struct kz_error *error);
+
+/* Checks that LMDB's data file is intact, and that its last commit is TRANSACTION.
+ * Errors: KZ_IO (the log is now poisoned). */
+enum kz_status kz_log_check_data_file(struct kz_log *log, uint64_t transaction,
+                                      struct kz_error *error);
+
+/* Poisons LOG because FILE has foreign content, and returns KZ_IO. */
+enum kz_status kz_log_report_overwritten(struct kz_log *log, enum kz_watched_file file,
+                                         struct kz_error *error);
 
 /* Returns true if WRITE continues LOG without a gap and fits into the WAL cache. The caller must
  * not pass a write that truncates the ledger. */

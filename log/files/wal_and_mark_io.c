@@ -128,3 +128,8 @@ enum kz_status kz_high_water_mark_write(const struct kz_append_file *file,
     kz_metadata_file_encode(MARK_FILE_NAME, content, copy);
     return kz_file_write_at(file->descriptor, file->path, 0, copy, sizeof copy, error);
 }
+
+enum kz_status kz_high_water_mark_sync(const struct kz_append_file *file, struct kz_error *error)
+{
+    return kz_wal_file_sync(file, error);
+}

@@ -9,7 +9,7 @@
  * reveals that the ledger's file was replaced by an older copy. Such a copy has valid checksums,
  * but lacks entries that this node acknowledged. The mark is written after each LMDB transaction
  * and each WAL record, in the format of log/files/metadata_file_format.h but with only one copy. It
- * is not synced, so it may lag behind the ledger after a power cut, but it is never ahead.
+ * is not synced then, so it may lag behind the ledger after a power cut, but it is never ahead.
  */
 #ifndef KZ_FILES_WAL_AND_MARK_IO_H
 #define KZ_FILES_WAL_AND_MARK_IO_H
@@ -70,6 +70,9 @@ enum kz_status kz_high_water_mark_remove(const char *directory, struct kz_error 
  * Errors: KZ_IO, KZ_NO_SPACE. After an error, the file lags behind the ledger. */
 enum kz_status kz_high_water_mark_write(const struct kz_append_file *file,
                                         struct kz_high_water_mark mark, struct kz_error *error);
+
+/* Makes the mark durable. Errors: KZ_IO, KZ_NO_SPACE. */
+enum kz_status kz_high_water_mark_sync(const struct kz_append_file *file, struct kz_error *error);
 
 void kz_append_file_close(struct kz_append_file *file); /* FILE may already be closed. */
 

@@ -58,6 +58,11 @@ uint64_t kz_store_used_bytes(const struct kz_store *store)
     return ((uint64_t)info_of(store).me_last_pgno + 1) * store->page_size;
 }
 
+uint64_t kz_store_last_transaction(const struct kz_store *store)
+{
+    return info_of(store).me_last_txnid;
+}
+
 /* Begins a read transaction, and works around a race in LMDB. A new read transaction first reads
  * the id of the last commit. It then copies the tables' roots from one of the two meta pages.
  * Commits overwrite these two pages in turn. If the reader is preempted between its two steps, it

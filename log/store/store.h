@@ -46,6 +46,10 @@ void kz_store_close(struct kz_store *store); /* STORE may be NULL. */
 /* Returns the size of the data file up to the end of the last page in use, in bytes. */
 uint64_t kz_store_used_bytes(const struct kz_store *store);
 
+/* Returns the number of the last commit according to the data file. A transaction takes its number
+ * from the lock file instead. */
+uint64_t kz_store_last_transaction(const struct kz_store *store);
+
 /* Sets aside SIZE bytes of disk space, which writes use only when the disk is full. The amount is
  * limited to an eighth of the store's maximum size. Call this before the first write. */
 void kz_store_set_reserve(struct kz_store *store, uint64_t size);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Implements log/files/wal_and_mark_io.h on a simulated medium. A power cut loses what was not
- * synced.
+/* Implements log/files/wal_and_mark_io.h and log/files/file_watch.h on a simulated medium. A power
+ * cut loses what was not synced.
  */
+#include "log/files/file_watch.h"
 #include "statemachine/base/assert.h"
 #include "tests/simulation/sim_medium.h"
 
@@ -50,6 +51,14 @@ enum kz_status kz_high_water_mark_write(const struct kz_append_file *file,
     struct kz_sim_medium *medium = kz_sim_medium_by_number(file->descriptor);
     medium->files.reached = reached;
     if (++medium->note_count % WRITEBACK_NOTES == 0) medium->synced.reached = reached;
+    return KZ_OK;
+}
+
+enum kz_status kz_high_water_mark_sync(const struct kz_append_file *file, struct kz_error *error)
+{
+    (void)error;
+    struct kz_sim_medium *medium = kz_sim_medium_by_number(file->descriptor);
+    medium->synced.reached = medium->files.reached;
     return KZ_OK;
 }
 
@@ -112,4 +121,44 @@ enum kz_status kz_wal_file_read(const struct kz_append_file *file, size_t offset
     enum kz_status status = kz_sim_medium_count_read(medium, error);
     if (status == KZ_OK) memcpy(out, medium->files.journal + offset, size);
     return status;
+}
+
+/* ---- The file watch. A simulated medium has no paths, so its files are always in place. ---- */
+
+struct kz_file_watch *kz_file_watch_create(const char *directory)
+{
+    (void)directory;
+    return NULL;
+}
+
+void kz_file_watch_destroy(struct kz_file_watch *watch)
+{
+    (void)watch;
+}
+
+enum kz_status kz_file_watch_add(struct kz_file_watch *watch, enum kz_watched_file file,
+                                 struct kz_error *error)
+{
+    (void)watch, (void)file, (void)error;
+    return KZ_OK;
+}
+
+void kz_file_watch_expect(struct kz_file_watch *watch, enum kz_watched_file file, size_t offset,
+                          const void *bytes, size_t size)
+{
+    (void)watch, (void)file, (void)offset, (void)bytes, (void)size;
+}
+
+enum kz_status kz_file_watch_check(struct kz_file_watch *watch, enum kz_watched_file file,
+                                   struct kz_error *error)
+{
+    (void)watch, (void)file, (void)error;
+    return KZ_OK;
+}
+
+enum kz_status kz_file_watch_report_overwritten(const struct kz_file_watch *watch,
+                                                enum kz_watched_file file, struct kz_error *error)
+{
+    (void)watch;
+    return kz_error_set(error, KZ_MISMATCH, "file %d was overwritten", (int)file);
 }

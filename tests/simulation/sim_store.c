@@ -460,6 +460,11 @@ bool kz_store_has_reserve(const struct kz_store *store)
     return !store->medium->full;
 }
 
+uint64_t kz_store_last_transaction(const struct kz_store *store)
+{
+    return store->medium->transactions;
+}
+
 uint64_t kz_store_used_bytes(const struct kz_store *store)
 {
     uint64_t used = 0;
