@@ -27,6 +27,7 @@ NOTIFIER_STORE_ID = SETUP / "notifier-store-id"
 STATE = SETUP / "state.json"
 MACHINE_KEY = SETUP / "key"
 HISTORY = SETUP / "history.json"
+ROSTER = SETUP / "roster.json"
 LOG_OPTIONS = SETUP / "log-options"
 ACCEPTED_INVITATION = SETUP / "invitation.json"
 DOWNLOADED_BACKUP = SETUP / "restore"
@@ -37,6 +38,7 @@ RUNTIME = Path("/run/kezek-setup")
 LOCK = RUNTIME / "lock"
 ALERTS = RUNTIME / "alerts.json"
 LAST_EXCHANGE = RUNTIME / "exchanged"
+ROSTER_IN_MEMORY = RUNTIME / "roster.json"
 
 MAILBOXES = Path("/var/lib/kezek-transfer")
 
