@@ -107,10 +107,14 @@ class Network:
             holder.kill()
             holder.wait()
 
+    def prefix(self, number: int) -> list[str]:
+        """Returns the words that start a command in that namespace."""
+        return ["nsenter", "--target", str(self.holders[number - 1].pid), "--net"]
+
     def attach(self, nodes: cluster.Cluster) -> None:
         """Puts each node into its namespace."""
         for node in nodes:
-            node.prefix = ["nsenter", "--target", str(self.holders[node.number - 1].pid), "--net"]
+            node.prefix = self.prefix(node.number)
 
     def _aim(self, sender: int, receiver: int, address: str) -> None:
         shell(f"ip neigh replace {host(receiver)} lladdr {address} dev wire nud permanent", self.holders[sender - 1].pid)

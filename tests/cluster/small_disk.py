@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A small file system of a test's own, which can be filled to its last byte.
+"""A small file system of a test's own, which can be filled to its last byte or frozen.
 
 Unless the test names a file system: ext4 in a loop-mounted file where the machine has loop devices, else a tmpfs with a
 limit. All need root.
 """
 from __future__ import annotations
 
+import contextlib
 import errno
 import os
 import pathlib
@@ -66,6 +67,19 @@ class SmallDisk:
 
     def make_room(self) -> None:
         self.filler.unlink(missing_ok=True)
+
+    @contextlib.contextmanager
+    def frozen(self):
+        """Blocks every write. A blocked writer cannot be killed, so a detached shell thaws the disk even if the test dies."""
+        assert self.path.is_mount(), "fsfreeze would freeze the file system above this directory"
+        script = 'fsfreeze --freeze "$0" && { trap "" PIPE; echo frozen; read -r _; fsfreeze --unfreeze "$0"; }'
+        shell = subprocess.Popen(["setsid", "--fork", "sh", "-c", script, self.path], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        try:
+            if not shell.stdout.readline():
+                raise OSError(f"cannot freeze {self.path}")
+            yield
+        finally:
+            shell.communicate()
 
     def unmount(self) -> None:
         self._run("umount", "-l", self.path)

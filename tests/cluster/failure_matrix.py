@@ -1,0 +1,314 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""Takes each process of a town through each failure, under load. It needs root.
+
+    failure_matrix.py [--jobs N] [CELL...]      CELL is a name or a pattern: leader/disk_hung, 'gateway/*'
+
+Every cell has a town of its own, and requires the following:
+
+1. While the failure lasts, families see their position, apply and claim through each gateway that it does not affect.
+2. Within a minute, the product reports the failure as the table says.
+3. Afterwards, all processes are ready and do their work, and the notification that was due is sent.
+4. Everything that was acknowledged is on every node, in both gateways and in the backup.
+"""
+from __future__ import annotations
+
+import argparse
+import concurrent.futures
+import contextlib
+import dataclasses
+import fnmatch
+import itertools
+import json
+import os
+import re
+import secrets
+import subprocess
+import sys
+import time
+
+import agreement
+import attack
+import cluster
+import network
+from failure_kinds import FAILURES
+from failure_town import HOSTS, Town
+from small_disk import SmallDisk
+
+sys.path.append(str(attack.ROOT / "tests/client/gateway"))
+
+import portal  # noqa: E402
+
+REPORT_S = 60
+RATE = 10
+DISK_SIZE = 64 << 20
+
+EVERYTHING, POSITIONS, NOTHING = "everything", "positions", "nothing"
+HUNG = r"disk.*(respond|answer|finish|hung|hang|stall)|(write|sync).* not (finish|complet)"
+FULL = r"disk is full|disk_full|No space left"
+DELETED = r"removed|deleted|replaced"
+UNREACHABLE = r"no node|reach|no leader|not respond|timed out"
+NO_ROLE = r"role|not.allowed|not authorized|revoked"
+NO_SERVER = r"pseudonym server"
+NOTIFIER_DOWN = r"kezek_gateway_notifier_up 0"
+NOT_SENDING = rf"kezek_notifier_sending 0|{NOTIFIER_DOWN}"
+
+# What the first gateway still serves, and a pattern for each report. The names are those of Cell.read_NAME().
+NODE = {
+    "killed":         (EVERYTHING, {"health": r"refused"}),
+    "stopped":        (EVERYTHING, {"health": r"respon|timed out"}),
+    "disk_hung":      (EVERYTHING, {"health": HUNG, "readyz": HUNG, "log": HUNG}),
+    "disk_full":      (EVERYTHING, {"health": FULL, "readyz": FULL, "log": FULL}),
+    "files_deleted":  (EVERYTHING, {"health": r".", "log": DELETED}),
+    "cut_off":        (EVERYTHING, {"health": UNREACHABLE, "readyz": UNREACHABLE, "log": r"no_leader"}),
+    "rights_revoked": (EVERYTHING, {"log": r"removed"}),
+}
+TABLE = {
+    "leader": NODE,
+    "follower": NODE,
+    "gateway": {
+        "killed":         (NOTHING, {"readyz": r"no response"}),
+        "stopped":        (NOTHING, {"readyz": r"no response"}),
+        "disk_hung":      (POSITIONS, {"readyz": HUNG, "log": HUNG}),
+        "disk_full":      (POSITIONS, {"readyz": FULL, "log": FULL}),
+        "files_deleted":  (POSITIONS, {"log": DELETED}),
+        "cut_off":        (POSITIONS, {"readyz": UNREACHABLE, "log": UNREACHABLE}),
+        "rights_revoked": (POSITIONS, {"readyz": NO_ROLE, "log": NO_ROLE}),
+    },
+    "pseudonyms": {
+        "killed":         (POSITIONS, {"readyz": NO_SERVER}),
+        "stopped":        (POSITIONS, {"readyz": NO_SERVER}),
+        "disk_hung":      (EVERYTHING, {}),  # It writes nothing.
+        "disk_full":      (EVERYTHING, {}),
+        "files_deleted":  (POSITIONS, {"readyz": r"keys are missing"}),
+        "cut_off":        (POSITIONS, {"readyz": NO_SERVER}),
+        "rights_revoked": (POSITIONS, {"readyz": r"Permission denied", "log": r"Permission denied"}),
+    },
+    "notifier": {
+        "killed":         (EVERYTHING, {"metrics": NOTIFIER_DOWN}),
+        "stopped":        (EVERYTHING, {"metrics": NOTIFIER_DOWN}),
+        "disk_hung":      (EVERYTHING, {"metrics": NOT_SENDING, "log": HUNG}),
+        "disk_full":      (EVERYTHING, {"metrics": NOT_SENDING, "log": FULL}),
+        "files_deleted":  (EVERYTHING, {"log": DELETED}),
+        "cut_off":        (EVERYTHING, {"metrics": NOT_SENDING, "log": UNREACHABLE}),
+        "rights_revoked": (EVERYTHING, {"metrics": NOT_SENDING, "log": NO_ROLE}),
+    },
+    "backup": {
+        "killed":         (EVERYTHING, {}),  # Only systemd and the upkeep can report these two.
+        "stopped":        (EVERYTHING, {}),
+        "disk_hung":      (EVERYTHING, {"log": HUNG}),
+        "disk_full":      (EVERYTHING, {"log": FULL}),
+        "files_deleted":  (EVERYTHING, {"log": DELETED}),
+        "cut_off":        (EVERYTHING, {"log": UNREACHABLE}),
+        "rights_revoked": (EVERYTHING, {"log": NO_ROLE}),
+    },
+}
+CELLS = [f"{process}/{failure}" for process in TABLE for failure in FAILURES]
+GATEWAYS = ("gateway", "gateway2")
+
+
+@dataclasses.dataclass
+class Family:
+    number: int
+    code: portal.Code
+    state: str = "waiting"
+
+    @property
+    def path(self) -> str:
+        return f"/api/v1/applications/{self.number}"
+
+
+class Cell:
+    """One failure of the process VICTIM."""
+
+    def __init__(self, town: Town, victim: str) -> None:
+        self.town, self.victim = town, victim
+        self.families: list[Family] = []
+        self.children = itertools.count(1)
+        self.log_start = 0
+
+    def expect(self, what: str, read, pattern: str, deadline: float | None = None) -> str:
+        """Polls until read() returns a text that matches. Returns that text."""
+        deadline = deadline or time.monotonic() + cluster.PATIENCE_S
+        while True:
+            self.town.supervise()
+            is_last = time.monotonic() > deadline
+            text = read()
+            if re.search(pattern, text):
+                return text
+            attack.demand(not is_last, f"{what}: expected /{pattern}/, but got: {text[-600:]!r}")
+            time.sleep(0.5)
+
+    def send(self, name: str, path: str, body: dict | None = None, code: portal.Code | None = None) -> str:
+        """Repeats a request with the same idempotency key until it succeeds, as a page does."""
+        headers = {"Idempotency-Key": secrets.token_hex(16)}
+        if code is not None:
+            headers["Authorization"] = f"Receipt {code.digits}"
+        return self.expect(f"{path} of {name}", lambda: "%d %s" % self.town.request(name, path, body, headers),
+                           r"^20[01] ")[4:]
+
+    def apply(self, gateway: str) -> Family:
+        code = portal.Code()
+        body = {"territory": 1, "birth_year": 2024, "kind": "ordinary", "iin": portal.iin(next(self.children)),
+                "secret_hash": code.hash}
+        self.families.append(Family(json.loads(self.send(gateway, "/api/v1/applications", body))["application"], code))
+        return self.families[-1]
+
+    def look_up(self, gateway: str, family: Family) -> None:
+        self.expect(f"application {family.number} in {gateway}",
+                    lambda: self.send(gateway, family.path, code=family.code),
+                    r'"position": ?[1-9]' if family.state == "waiting" else rf'"state": ?"{family.state}"')
+
+    def claim(self, gateway: str, family: Family) -> None:
+        self.send(gateway, f"{family.path}/claim", {"kindergartens": [1]}, family.code)
+        family.state = "referred"
+
+    def serve(self, gateway: str) -> None:
+        family = self.apply(gateway)
+        self.look_up(gateway, family)
+        self.claim(gateway, family)
+
+    def subscribe(self, family: Family) -> None:
+        path = f"{family.path}/addresses"
+        self.send("gateway", path, {"way": "program", "address": "+77010000001", "language": "en"}, family.code)
+        text = self.expect("the confirmation", self.town.sent_messages, r"#confirm=\w{32}")
+        self.send("gateway", f"{path}/confirm", {"token": text.split("#confirm=")[1][:32]})
+
+    def read_log(self) -> str:
+        """Returns what the failed process has logged since the failure, except at the level info."""
+        lines = self.town.processes[self.victim].log()[self.log_start:].splitlines()
+        return "\n".join(line for line in lines if " info " not in line)
+
+    def read_readyz(self) -> str:
+        """Returns why the failed node, or else the first gateway, is not ready."""
+        status, text = self.town.request(self.victim if self.victim == "node1" else "gateway", "/readyz")
+        return "" if status == 200 else text
+
+    def read_metrics(self) -> str:
+        """Returns the first gateway's metrics of the notifier."""
+        return "\n".join(re.findall(r"^\w*notifier\w* .*", self.town.request("gateway", "/metrics")[1], re.M))
+
+    def read_health(self) -> str:
+        """Returns the trouble that `kezek endpoint health` shows for the failed node."""
+        done = self.town.try_run("kezek", "endpoint", "health", "-o", "json")
+        troubles = {row["endpoint"]: row["trouble"] for row in json.loads(done.stdout)}
+        return troubles[self.town.processes[self.victim].endpoint] or ""
+
+    def wait_ready(self) -> None:
+        for name in "node1", "node2", "node3", *GATEWAYS:
+            self.send(name, "/readyz")
+        self.expect("the notifier", self.read_metrics, r"kezek_notifier_sending 1")
+
+    def check_backup(self) -> None:
+        """Verifies the backup as kezek-verify.service does, against a checkpoint that covers all entries so far."""
+        def read_checkpoint() -> str:
+            text = self.town.try_run("kezek", "checkpoint").stdout
+            return text if text and int(text.splitlines()[1]) >= index else ""
+
+        def verify() -> str:
+            done = self.town.try_run("kezek-audit", "verify", "--checkpoint", checkpoint,
+                                     "--data", self.town.data("backup") / "mirror")
+            return f"{done.returncode} {done.stderr}"
+
+        index = json.loads(self.town.kezek("kindergarten", "set", 1, "--open", "true", "-o", "json"))["index"]
+        checkpoint = self.town.directory / "checkpoint"
+        checkpoint.write_text(self.expect("a checkpoint", read_checkpoint, r"."))
+        self.expect("the backup", verify, r"^0 ")
+
+    def elect(self, number: int) -> None:
+        while self.town.nodes.leader().number != number:
+            with contextlib.suppress(attack.Violation):  # A busy machine can cause another election.
+                self.town.kezek("leader", "move", number)
+
+    def run(self, process: str, failure: str, disk: SmallDisk | None) -> None:
+        served, reports = TABLE[process][failure]
+        self.wait_ready()
+        waiting, subscriber = self.apply("gateway"), self.apply("gateway")
+        self.subscribe(subscriber)
+        self.expect("the backup", self.town.processes["backup"].log, r"stored and verified")
+
+        with attack.Load(self.town.nodes, RATE, 1) as load:
+            self.elect(1 if process == "leader" else 2)
+            self.log_start = len(self.town.processes[self.victim].log())
+            with FAILURES[failure](self.town, self.victim, disk):
+                begun = time.monotonic()
+                self.claim("gateway2", subscriber)
+                print(f"= {time.monotonic() - begun:4.1f} s  a claim succeeds")
+                for source, pattern in reports.items():
+                    text = self.expect(source, getattr(self, f"read_{source}"), pattern, begun + REPORT_S)
+                    line = next(line for line in text.splitlines() if re.search(pattern, line))
+                    print(f"= {time.monotonic() - begun:4.1f} s  {source}: {line}")
+                self.serve("gateway2")
+                if served == EVERYTHING:
+                    self.serve("gateway")
+                elif served == POSITIONS:
+                    self.look_up("gateway", waiting)
+            print(f"= {time.monotonic() - begun:4.1f} s  the cause is removed")
+            self.wait_ready()
+            for gateway in GATEWAYS:
+                self.serve(gateway)
+            self.expect("the notification of a place", self.town.sent_messages, rf"/n/{subscriber.number}\"")
+            load.stop()
+
+        attack.demand(load.acknowledged > 0, "no command of the load was acknowledged")
+        for gateway, family in itertools.product(GATEWAYS, self.families):
+            self.look_up(gateway, family)
+        self.check_backup()
+        agreement.check(self.town.nodes, load.answers)
+
+
+def run_here(name: str) -> None:
+    """Runs a cell. This process must have network and mount namespaces of its own."""
+    process, failure = name.split("/")
+    victim = "node1" if TABLE[process] is NODE else process
+    with contextlib.ExitStack() as stack:
+        wire = stack.enter_context(network.Network(len(HOSTS)))
+        nodes = stack.enter_context(cluster.Cluster(3, hosts=wire.hosts[:3]))
+        disk = None
+        if failure.startswith("disk_"):
+            disk = SmallDisk(nodes.directory, victim, DISK_SIZE, "ext4")
+            stack.callback(disk.unmount)
+        town = stack.enter_context(Town(nodes, wire))
+        town.start()
+        Cell(town, victim).run(process, failure, disk)
+
+
+def run_isolated(name: str) -> bool:
+    """Runs a cell in new namespaces, and prints its result. Returns whether it passed."""
+    begun = time.monotonic()
+    done = subprocess.run(["unshare", "--net", "--mount", sys.executable, "-u", __file__, name], text=True,
+                          env=os.environ | {network.ENTERED: "1"}, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    passed = done.returncode == 0
+    lines = [line.removeprefix("= ") for line in done.stdout.splitlines() if not passed or line.startswith("= ")]
+    heading = f"{name}: {'passed' if passed else 'FAILED'} in {time.monotonic() - begun:.0f} s"
+    print("\n    ".join([heading, *lines]), flush=True)
+    return passed
+
+
+def main() -> int | str:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("cells", nargs="*", default=["*"], metavar="CELL")
+    parser.add_argument("--jobs", type=int, default=6, help="the number of cells that run side by side")
+    options = parser.parse_args()
+    for pattern in options.cells:
+        if not fnmatch.filter(CELLS, pattern):
+            parser.error(f'no cell matches "{pattern}"; the cells are {{{",".join(TABLE)}}}/{{{",".join(FAILURES)}}}')
+    names = [name for name in CELLS if any(fnmatch.fnmatch(name, pattern) for pattern in options.cells)]
+
+    if network.ENTERED in os.environ:
+        try:
+            run_here(*names)
+        except attack.Violation as violation:
+            return str(violation)
+        return 0
+    if subprocess.run(["unshare", "--net", "--mount", "losetup", "--find"], capture_output=True).returncode != 0:
+        print("NOT RUN: the failure matrix needs root, namespaces and loop devices")
+        return attack.NOT_RUN
+    with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
+        failed = [name for name, passed in zip(names, pool.map(run_isolated, names)) if not passed]
+    print(f"{len(names) - len(failed)} of {len(names)} cells passed", flush=True)
+    return f"FAILED: {' '.join(failed)}" if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
