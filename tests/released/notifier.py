@@ -5,7 +5,7 @@ import json
 import sys
 import unittest
 
-from released import ROOT
+from released import COMMIT, ROOT
 from stored_data import use_programs
 
 sys.path.append(str(ROOT / "tests/client/notifier"))
@@ -36,6 +36,7 @@ class MixedVersions(SigningCase):
                 self.assertEqual(status, 200, (gateway, answer))
                 self.assertEqual(self.look(self.clerk, family), (200, SHOWN))
 
+    @unittest.skipUnless(COMMIT == "58186e3", "later releases do not store such recipients")
     def test_refused_recipients_stay_stored_and_get_nothing(self):
         self.messenger.use_program("failing", 1)
         self.run_versions("then", "then")

@@ -7,7 +7,7 @@ import json
 import sys
 import unittest
 
-from released import BUILDS, IS_LATEST_RELEASE, ROOT
+from released import BUILDS, HAS_RULES_5, ROOT
 
 sys.path.append(str(ROOT / "tests/client/audit"))
 
@@ -34,7 +34,7 @@ class Proofs(Ledger):
         (self.place / "proof").write_text(proof)
         return self.expect(code, "check", self.place / "proof", "--cluster-file", self.cluster_file).out
 
-    @unittest.skipIf(IS_LATEST_RELEASE, "it checks links")
+    @unittest.skipIf(HAS_RULES_5, "it checks links")
     def test_the_released_program_ignores_links(self) -> None:
         (self.place / "note").write_text(self.tree.note())
         for arguments in (("--index", 5), ("--application", 4), ("--application", 4, "--at", self.first)):
@@ -54,7 +54,7 @@ class Proofs(Ledger):
         policy = {"origin": self.tree.origin, "keys": [witness.key for witness in self.witnesses]}
         self.cluster_file.write_text(json.dumps(json.loads(self.cluster_file.read_text()) | {"witnesses": policy}))
         self.assertIn("by 8 of 8 pinned witnesses", self.check("now", proof + self.tree.link(self.first)))
-        if IS_LATEST_RELEASE:
+        if HAS_RULES_5:
             self.assertIn("by 8 of 8 pinned witnesses", self.check("then", proof + self.tree.link(self.first)))
         else:
             self.check("then", proof, code=2)  # It rejects a policy that it cannot enforce.

@@ -15,11 +15,11 @@ sys.path.append(str(ROOT / "tests/cluster"))
 
 import cluster  # noqa: E402
 
-COMMIT = os.environ.get("KZ_RELEASED", "58186e3")
+COMMIT = os.environ.get("KZ_RELEASED", "3b42e97")
 IS_FIRST_RELEASE = COMMIT == "9111fb5"
 """That release has older rules, no write-ahead log and no notifications."""
-IS_LATEST_RELEASE = COMMIT == "58186e3"
-"""That release has today's rules, and knows witnesses and the fingerprint of the pseudonym keys."""
+HAS_RULES_5 = COMMIT not in ("9111fb5", "623385f")
+"""These releases also know witnesses and the fingerprint of the pseudonym keys."""
 
 _built = subprocess.run([ROOT / "ops/released", COMMIT], capture_output=True, text=True)
 if _built.returncode != 0:

@@ -9,7 +9,7 @@ import subprocess
 import sys
 import unittest
 
-from released import BUILDS, IS_FIRST_RELEASE, IS_LATEST_RELEASE, ROOT, cluster
+from released import BUILDS, HAS_RULES_5, IS_FIRST_RELEASE, ROOT, cluster
 
 sys.path.append(str(ROOT / "tests/client/gateway"))
 
@@ -80,7 +80,7 @@ class StoredData(unittest.TestCase):
         self.town.wait_for(lambda: b"the pseudonym keys are missing" in self.town.state())
         self.assertFalse(keys.exists())
 
-    @unittest.skipUnless(IS_LATEST_RELEASE, "earlier releases cannot follow today's rules")
+    @unittest.skipUnless(HAS_RULES_5, "earlier releases cannot follow today's rules")
     def test_the_gateway_and_the_pseudonym_server_can_be_downgraded_and_upgraded_separately(self) -> None:
         self.upgrade()
         for child, (keys, gateway) in enumerate((("now", "then"), ("then", "then"), ("then", "now")), 2):
@@ -94,7 +94,7 @@ class StoredData(unittest.TestCase):
             number = self.apply(child, portal.Code(), 201)["application"]
             self.assertEqual(self.town.get(f"/api/v1/applications/{number}")[1]["position"], child)
 
-    @unittest.skipIf(IS_LATEST_RELEASE, "it writes these entries itself")
+    @unittest.skipIf(HAS_RULES_5, "it writes these entries itself")
     def test_the_released_programs_accept_the_fingerprint_entries(self) -> None:
         town, keys = self.town, self.town.directory / "pseudonym-keys"
         town.stop("gateway")
@@ -191,7 +191,7 @@ class StoredData(unittest.TestCase):
         number = self.apply(2, portal.Code(), 201)["application"]
         self.assertEqual(self.town.get(f"/api/v1/applications/{number}")[1]["position"], 1)
 
-    @unittest.skipIf(IS_LATEST_RELEASE, "it knows today's rules")
+    @unittest.skipIf(HAS_RULES_5, "it knows today's rules")
     def test_the_released_gateway_stops_at_new_rules_and_todays_continues_its_mirror(self) -> None:
         self.node.program = str(BUILDS["now"] / "bin/kezekd")
         self.node.restart().wait_ready()
