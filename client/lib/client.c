@@ -19,7 +19,7 @@ static bool should_report(const struct kezek_client *client, const struct kezek_
 
     if (state->ready != reported->ready || state->node != reported->node ||
         state->leader != reported->leader || state->actor != reported->actor ||
-        client->was_refused != reported->was_refused)
+        state->role != reported->role || client->was_refused != reported->was_refused)
         return true;
     return !state->ready && client->failures != reported->failures &&
            client->failures <= client->endpoint_count;
@@ -67,8 +67,9 @@ static void report_state(struct kezek_client *client)
                        client->address, client->redirect);
     }
     if (!should_report(client, &state)) return;
-    client->reported = (struct reported_state){state.ready, state.node,       state.leader,
-                                               state.actor, client->failures, client->was_refused};
+    client->reported =
+        (struct reported_state){state.ready, state.node,       state.leader,       state.actor,
+                                state.role,  client->failures, client->was_refused};
     client->options.on_state(client->options.data, &state);
 }
 

@@ -77,6 +77,7 @@ struct reported_state {
     uint64_t node;
     uint64_t leader;
     uint32_t actor;
+    const char *role;
     unsigned failures;
     bool was_refused;
 };
@@ -261,6 +262,9 @@ void kz_link_on_welcome(struct kezek_client *client, const struct kz_frame *fram
 /* Handles the answer to the client's own MEMBERS query, and updates the cluster file. */
 void kz_link_on_members(struct kezek_client *client, const struct kz_frame *frame);
 void kz_link_on_goodbye(struct kezek_client *client, const struct kz_frame *frame);
+/* Handles a query that the node could not answer. If the node knows a leader, its own disk or link
+ * is the likely cause, so a client with the option `any_node` moves to another node. */
+void kz_link_on_query_unavailable(struct kezek_client *client);
 /* Returns true if the client may stay with the connected node: the node reports that it is the
  * leader, or the option `any_node` is set. */
 bool kz_link_leads(const struct kezek_client *client);

@@ -12,8 +12,8 @@
 /* How long a node may be silent while a response is due, before the client pings it. */
 #define PING_MS 1500
 /* How long a node may be silent before the client pings it, if the client is only watching for new
- * entries. */
-#define WATCH_PING_MS 5000
+ * entries. With STALL_MS, it makes a watch leave a hung node within 4 seconds. */
+#define WATCH_PING_MS 1000
 /* How long the client stays with a node that knows no leader. The time for an election is added to
  * this. */
 #define LEADERLESS_MS 1000
@@ -97,6 +97,17 @@ void kz_link_on_closed(struct kezek_client *client, const char *reason)
 bool kz_link_leads(const struct kezek_client *client)
 {
     return client->options.any_node || client->welcome.leader == client->welcome.node;
+}
+
+static bool may_use_another_node(const struct kezek_client *client)
+{
+    return client->options.any_node && client->endpoint_count > 1;
+}
+
+void kz_link_on_query_unavailable(struct kezek_client *client)
+{
+    if (may_use_another_node(client) && client->welcome.leader != 0)
+        kz_link_close(client, "the node cannot confirm that it is up to date");
 }
 
 /* Sends an internal QUERY that has no parameters. Returns false if memory runs out. */
@@ -199,8 +210,7 @@ void kz_link_on_welcome(struct kezek_client *client, const struct kz_frame *fram
     }
     bool is_first = client->phase == PHASE_HANDSHAKE;
     if (is_first && !is_trusted(client, &welcome)) return;
-    if (welcome.is_behind && client->options.any_node && !client->accepts_lagging &&
-        client->endpoint_count > 1) {
+    if (welcome.is_behind && may_use_another_node(client) && !client->accepts_lagging) {
         kz_link_close(client, "the node is lagging behind the others");
         return;
     }
@@ -304,6 +314,14 @@ static uint64_t ping_at(const struct kezek_client *client)
     return client->quiet_since_ms + (is_response_due ? PING_MS : WATCH_PING_MS);
 }
 
+/* Returns true if the client watches a node that is behind and has fallen silent. That node may
+ * never catch up, although it would answer every ping. */
+static bool is_watch_stuck(const struct kezek_client *client)
+{
+    return client->watch.sent && client->welcome.is_behind && may_use_another_node(client) &&
+           client->now_ms >= ping_at(client);
+}
+
 void kz_link_check(struct kezek_client *client)
 {
     if ((client->phase == PHASE_CONNECTING || client->phase == PHASE_HANDSHAKE) &&
@@ -319,6 +337,8 @@ void kz_link_check(struct kezek_client *client)
     } else if (client->now_ms >= leaderless_until(client)) {
         memcpy(client->leaderless, client->address, KEZEK_ADDRESS_SIZE);
         kz_link_close(client, "the node knows no leader");
+    } else if (is_watch_stuck(client)) {
+        kz_link_close(client, "the node is lagging behind the others, and sends no entries");
     } else if (client->now_ms >= ping_at(client)) {
         client->is_pinged =
             send_query(client, &(struct kz_query){.what = KZ_QUERY_STATUS, .local = true});

@@ -135,7 +135,12 @@ static void expire(const struct kezek_client *client, struct pending_request *pe
         pending->fail(pending, KEZEK_PROTOCOL, text);
         return;
     }
-    (void)snprintf(text, sizeof text, "no answer in %u ms: %s", pending->timeout_ms, why);
+    if (pending->sent && pending->failure_text == NULL && client->phase == PHASE_READY) {
+        (void)snprintf(text, sizeof text, "no answer in %u ms: %s has not completed the request",
+                       pending->timeout_ms, client->address);
+    } else {
+        (void)snprintf(text, sizeof text, "no answer in %u ms: %s", pending->timeout_ms, why);
+    }
     bool is_foreign = client->failures > 0 && client->protocol_failures == client->failures;
     pending->fail(pending,
                   may_be_done  ? KEZEK_UNKNOWN

@@ -196,5 +196,6 @@ void kz_queries_on_answer(struct kezek_client *client, const struct kz_frame *fr
     } else {
         kz_pending_retry(client, *at, header.code, kz_reason_text_or_null(header.reason),
                          header.retry_ms);
+        if (header.code == KZ_ANSWER_UNAVAILABLE) kz_link_on_query_unavailable(client);
     }
 }

@@ -217,6 +217,60 @@ static void one_that_is_behind_will_do_if_all_are(void **state)
     scripted_expect_nothing(&script);
 }
 
+static void ignore_entries(void *data, const struct kezek_entry *entries, uint32_t count)
+{
+    (void)data, (void)entries, (void)count;
+}
+
+static void a_watch_leaves_a_lagging_node_that_sends_nothing(void **state)
+{
+    one_that_is_behind_will_do_if_all_are(state);
+    assert_int_equal(kezek_client_watch(script.client, 1, ignore_entries, NULL, NULL), KEZEK_OK);
+    (void)scripted_expect(&script, KZ_MESSAGE_WATCH);
+    scripted_pass(&script, 1000);
+    scripted_expect_close(&script);
+    expect_race("ac");
+}
+
+static void keep_text(void *data, const struct kezek_answer *answer)
+{
+    memcpy(data, answer->text, sizeof answer->text);
+}
+
+static void a_query_moves_on_if_its_node_knows_a_leader_but_cannot_answer(void **state)
+{
+    const struct kezek_question query = {sizeof query, .what = KEZEK_ASK_STATUS};
+    const struct kz_answer_header header = {
+        .code = KZ_ANSWER_UNAVAILABLE, .what = KZ_QUERY_STATUS, .reason = KZ_REASON_NO_LEADER};
+    uint8_t bytes[256];
+    struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
+    struct kz_message_writer answer;
+    (void)state;
+
+    expect_race("abc");
+    win(B, 1);
+    assert_int_equal(kezek_client_ask(script.client, &query, keep_text, told_text, NULL), KEZEK_OK);
+    kz_answer_begin(&answer, &writer, &header);
+    kz_message_finish(&answer, scripted_expect(&script, KZ_MESSAGE_QUERY).tag);
+    scripted_say(&script, &writer);
+    scripted_expect_close(&script);
+    expect_race("ac");
+    win(C, 1);
+    (void)scripted_expect(&script, KZ_MESSAGE_QUERY);
+}
+
+static void a_timeout_names_the_node_that_has_the_request(void **state)
+{
+    const struct kezek_question query = {sizeof query, .what = KEZEK_ASK_STATUS, .timeout_ms = 500};
+
+    one_that_is_down_is_told_and_the_others_go_on(state);
+    assert_int_equal(kezek_client_ask(script.client, &query, keep_text, told_text, NULL), KEZEK_OK);
+    scripted_pass(&script, 0);
+    (void)scripted_expect(&script, KZ_MESSAGE_QUERY);
+    scripted_pass(&script, 500);
+    assert_non_null(strstr(told_text, B " has not completed the request"));
+}
+
 /* Its city is cut off: after one look at the others, it is asked again. */
 static void a_node_without_a_leader_answers_if_no_other_does(void **state)
 {
@@ -249,6 +303,11 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_node_without_a_leader_answers_if_no_other_does, begin,
                                         end),
         cmocka_unit_test_setup_teardown(looks_for_a_nearer_node_while_nobody_waits, begin, end),
+        cmocka_unit_test_setup_teardown(a_watch_leaves_a_lagging_node_that_sends_nothing, begin,
+                                        end),
+        cmocka_unit_test_setup_teardown(
+            a_query_moves_on_if_its_node_knows_a_leader_but_cannot_answer, begin, end),
+        cmocka_unit_test_setup_teardown(a_timeout_names_the_node_that_has_the_request, begin, end),
         cmocka_unit_test(the_only_node_is_not_left),
         cmocka_unit_test_setup_teardown(looks_less_and_less_often, begin, end),
     };

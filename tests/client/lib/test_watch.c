@@ -326,8 +326,8 @@ static void a_silent_node_is_asked_whether_it_lives(void **state)
     (void)state;
     begin_watch(1);
     expect_watch(1);
-    assert_int_equal(kezek_client_deadline(script.client), script.now_ms + 5000);
-    scripted_pass(&script, 5000);
+    assert_int_equal(kezek_client_deadline(script.client), script.now_ms + 1000);
+    scripted_pass(&script, 1000);
     struct kz_frame frame = scripted_expect(&script, KZ_MESSAGE_QUERY);
     scripted_pass(&script, 2999);
     scripted_expect_nothing(&script);
@@ -338,7 +338,7 @@ static void a_silent_node_is_asked_whether_it_lives(void **state)
     kz_answer_begin(&answer, &writer, &(struct kz_answer_header){.what = KZ_QUERY_STATUS});
     kz_message_finish(&answer, frame.tag);
     scripted_say(&script, &writer);
-    scripted_pass(&script, 4999);
+    scripted_pass(&script, 999);
     scripted_expect_silence(&script);
     scripted_pass(&script, 1);
     (void)scripted_expect(&script, KZ_MESSAGE_QUERY);
