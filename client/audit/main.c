@@ -59,7 +59,7 @@ static const struct kz_audit_command commands[] = {
      kz_audit_import},
     {"follow",
      "--data DIR [--cluster-file FILE] [--endpoints ADDR:PORT,…] [--key FILE] "
-     "[--to INDEX] [--image-every N]",
+     "[--to INDEX] [--image-every N] [--status-file FILE]",
      "Keep a mirror: a verified, up-to-date copy of a running cluster's ledger.", kz_audit_follow},
     {"found", "--data DIR --cluster-id HEX --cluster 1=ADDR:PORT[#KEY],2=…",
      "Bootstrap a cluster from an imported or restored ledger.", kz_audit_bootstrap},

@@ -4,16 +4,20 @@
 #include "client/audit/audit.h"
 #include "client/replay/mirror/libuv_loop_setup.h"
 #include "client/replay/mirror/mirror.h"
+#include "log/files/directory.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 #include <uv.h>
 
-#define POLL_MS 200
+#define POLL_MS            200
+#define STATUS_INTERVAL_MS 1000
 /* The interval between progress messages while catching up, if there is no terminal. */
 #define LOG_INTERVAL_MS 30000
 
@@ -25,8 +29,14 @@ struct session {
     uint64_t entries_before;
     uint32_t quiet_ms; /* The time since the last progress message. */
     bool on_terminal;
-    bool was_current;
-    bool is_reached; /* True once the entry given with --to has been applied. */
+    uint64_t to; /* The entry given with --to, or 0. */
+    /* The last entry and its time when the mirror first became current, or 0 before that. */
+    uint64_t current_index;
+    int64_t current_time_ms;
+    bool is_announced; /* True once that entry has been reported as stored. */
+    const char *status_file;
+    uint64_t status_due_ms;
+    bool has_status_failed;
     int exit_code;
 };
 
@@ -42,8 +52,53 @@ static void on_event(void *context, enum kz_logger_level level, const char *text
     kz_report("%s", text);
 }
 
+/* Replaces the file at PATH with the line TEXT. It is not synced, because it describes a process.
+ */
+static enum kz_status replace_line(const char *path, const char *text, struct kz_error *error)
+{
+    char draft[KZ_PATH_SIZE + sizeof ".new"];
+    struct stat old;
+    if (lstat(path, &old) == 0 && !S_ISREG(old.st_mode))
+        return kz_error_set(error, KZ_USAGE, "%s is not a regular file", path);
+    (void)snprintf(draft, sizeof draft, "%s.new", path);
+    (void)unlink(draft);
+    FILE *file = fopen(draft, "wxe");
+    if (file == NULL) return kz_file_fail("create", draft, error);
+    for (; *text != '\0'; text++)
+        (void)fputc(iscntrl((unsigned char)*text) ? ' ' : *text, file);
+    (void)fputc('\n', file);
+    if (fclose(file) != 0) return kz_file_fail("write", draft, error);
+    return rename(draft, path) == 0 ? KZ_OK : kz_file_fail("replace", path, error);
+}
+
+/* A failure is logged once and does not stop the mirror. Readers notice that the file is old. */
+static void write_status(struct session *session, const char *text)
+{
+    struct kz_error error;
+    if (session->status_file == NULL) return;
+    bool has_failed = replace_line(session->status_file, text, &error) != KZ_OK;
+    if (has_failed && !session->has_status_failed) {
+        clear_line(session);
+        kz_report("%s; check --status-file", error.text);
+    }
+    session->has_status_failed = has_failed;
+}
+
+static void refresh_status(struct session *session)
+{
+    const char *problem = kz_mirror_problem(session->mirror);
+    uint64_t now_ms = uv_now(session->timer.loop);
+    if (now_ms < session->status_due_ms) return;
+    session->status_due_ms = now_ms + STATUS_INTERVAL_MS;
+    if (problem == NULL && !session->is_announced)
+        problem = "the mirror of the ledger is not current yet; it is storing the last entries";
+    write_status(session, problem == NULL ? "ready" : problem);
+}
+
 static void stop(struct session *session)
 {
+    write_status(session, session->exit_code == KZ_EXIT_OK ? "the mirror was stopped"
+                                                           : kz_mirror_problem(session->mirror));
     for (size_t i = 0; i < 2; i++)
         uv_close((uv_handle_t *)&session->signals[i], NULL);
     uv_close((uv_handle_t *)&session->timer, NULL);
@@ -64,6 +119,24 @@ static void write_time(int64_t time_ms, char out[static 32])
     (void)strftime(out, 32, "%Y-%m-%d %H:%M:%SZ", &parts);
 }
 
+/* Reports once that the mirror has caught up, when those entries are on disk. */
+static void announce(struct session *session)
+{
+    char time[32];
+    if (session->current_index == 0 && kz_mirror_is_current(session->mirror)) {
+        session->current_index = kz_mirror_applied(session->mirror);
+        session->current_time_ms = kz_machine_time(kz_mirror_machine(session->mirror));
+    }
+    if (session->is_announced || session->current_index == 0 ||
+        kz_mirror_stored(session->mirror) < session->current_index)
+        return;
+    session->is_announced = true;
+    write_time(session->current_time_ms, time);
+    clear_line(session);
+    kz_report("%" PRIu64 " entries are stored and verified, the last from %s",
+              session->current_index, time);
+}
+
 /* Shows the mirror's progress. A terminal gets one line that is updated continuously. Otherwise, a
  * line is logged at intervals until the mirror has caught up. */
 static void show_progress(struct session *session)
@@ -73,11 +146,6 @@ static void show_progress(struct session *session)
     uint64_t applied = kz_machine_applied(machine);
     bool is_current = kz_mirror_is_current(session->mirror);
     write_time(kz_machine_time(machine), time);
-    if (is_current && !session->was_current) {
-        session->was_current = true;
-        clear_line(session);
-        kz_report("%" PRIu64 " entries are stored and verified, the last from %s", applied, time);
-    }
     session->quiet_ms += POLL_MS;
     if (!session->on_terminal && (is_current || session->quiet_ms < LOG_INTERVAL_MS)) return;
     uint64_t rate = (applied - session->entries_before) * 1000 / session->quiet_ms;
@@ -94,7 +162,11 @@ static void on_timer(uv_timer_t *timer)
     enum kz_status status = kz_mirror_stopped(session->mirror, NULL);
     enum kz_status mismatch = kz_mirror_cluster_mismatch(session->mirror, NULL);
     if (status == KZ_OK && mismatch == KZ_MISMATCH) status = mismatch;
-    if (status == KZ_OK && !session->is_reached) {
+    bool is_reached = session->to > 0 && kz_mirror_applied(session->mirror) >= session->to &&
+                      kz_mirror_stored(session->mirror) >= session->to;
+    if (status == KZ_OK && !is_reached) {
+        refresh_status(session);
+        if (mismatch == KZ_OK) announce(session);
         if (mismatch == KZ_OK) show_progress(session);
         return;
     }
@@ -104,17 +176,12 @@ static void on_timer(uv_timer_t *timer)
     stop(session);
 }
 
-static void on_reached(void *data)
-{
-    struct session *session = data;
-    session->is_reached = true;
-}
-
-static int follow(const struct kz_mirror_options *given, uint64_t to)
+static int follow(const struct kz_mirror_options *given, uint64_t to, const char *status_file)
 {
     uv_loop_t loop;
     struct kz_error error;
-    struct session session = {.on_terminal = isatty(STDERR_FILENO) == 1};
+    struct session session = {
+        .on_terminal = isatty(STDERR_FILENO) == 1, .to = to, .status_file = status_file};
     struct kz_mirror_options options = *given;
     options.on_event = on_event;
     options.context = &session;
@@ -123,9 +190,10 @@ static int follow(const struct kz_mirror_options *given, uint64_t to)
     if (kz_event_loop_init(&loop, &error) != KZ_OK) return kz_report_error(&error);
     if (kz_mirror_open(&loop, &options, &session.mirror, &error) != KZ_OK) {
         (void)uv_loop_close(&loop);
+        /* After KZ_LOCKED, the file describes the process that has the directory. */
+        if (error.status != KZ_LOCKED) write_status(&session, error.text);
         return kz_report_error(&error);
     }
-    if (to > 0) kz_mirror_wait(session.mirror, to, on_reached, &session);
     static const int numbers[] = {SIGINT, SIGTERM};
     for (size_t i = 0; i < 2; i++) {
         (void)uv_signal_init(&loop, &session.signals[i]);
@@ -145,6 +213,7 @@ int kz_audit_follow(const struct kz_audit_command *self, int count, char **argum
 {
     int exit_code = KZ_EXIT_OK;
     uint64_t to = 0;
+    const char *status_file = NULL;
     struct kz_mirror_options request = {.data = NULL};
     const struct kz_option options[] = {
         {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
@@ -153,10 +222,11 @@ int kz_audit_follow(const struct kz_audit_command *self, int count, char **argum
         {"--key", kz_option_text, .out = &request.key_file},
         {"--image-every", kz_option_number, .out = &request.image_every, .min = 1,
          .max = UINT32_MAX},
+        {"--status-file", kz_option_text, .out = &status_file},
         {"--to", kz_option_number, .out = &to, .min = 1, .max = UINT32_MAX},
     };
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))
         return exit_code;
-    return follow(&request, to);
+    return follow(&request, to, status_file);
 }

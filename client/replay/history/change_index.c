@@ -1,19 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The queue change index, implemented as a memory-mapped file. Opening it validates the seals (the
- * commit records in the file) and builds the list of each queue's rows in memory. */
+/* The queue change index, an array in memory that is saved to a file. Opening it validates the
+ * seals (the commit records in the file) and builds the list of each queue's rows in memory. */
 #include "client/replay/history/change_index.h"
 
 #include "log/files/directory.h"
+#include "log/files/file_io.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/infallible_allocation.h"
 #include "statemachine/base/xxh3_hash.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <stddef.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/mman.h>
-#include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -25,7 +27,8 @@
 #define ROWS_MAX (UINT32_MAX - 1)
 /* The maximum number of seals (commit records) to try, newest first, to find one that matches the
  * ledger. */
-#define SEALS_MAX 64
+#define SEALS_MAX     64
+#define SAVE_ROWS_MAX 262144U /* One save copies at most 12 MiB. */
 
 struct index_header {
     char name[8];
@@ -49,32 +52,11 @@ _Static_assert(offsetof(struct seal, zero) == offsetof(struct kz_step, applicati
                    offsetof(struct seal, zero[1]) == offsetof(struct kz_step, territory),
                "a seal is a row without a territory");
 
-/* ---- The file ---- */
+/* ---- Memory ---- */
 
-/* Maps the first COUNT rows of the file, which must exist. */
-static enum kz_status map(struct kz_change_index *changes, uint32_t count, struct kz_error *error)
-{
-    size_t size = count * ROW_SIZE;
-    void *rows = changes->rows == NULL
-                     ? mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, changes->file, 0)
-                     : mremap(changes->rows, changes->capacity * ROW_SIZE, size, MREMAP_MAYMOVE);
-    if (rows == MAP_FAILED) return kz_file_fail("map", "the queue change index", error);
-    changes->rows = rows;
-    changes->capacity = count;
-    return KZ_OK;
-}
-
-/* Extends the file to COUNT rows, which must be more than its current capacity. */
-static enum kz_status grow(struct kz_change_index *changes, uint32_t count, struct kz_error *error)
-{
-    size_t old = changes->capacity * ROW_SIZE;
-    errno = posix_fallocate(changes->file, (off_t)old, (off_t)(count * ROW_SIZE - old));
-    if (errno != 0) return kz_file_fail("write", "the queue change index", error);
-    return map(changes, count, error);
-}
-
-enum kz_status kz_change_index_reserve(struct kz_change_index *changes, uint32_t count,
-                                       struct kz_error *error)
+/* Makes room for COUNT more rows. A mapping grows without a copy. */
+static enum kz_status reserve(struct kz_change_index *changes, uint32_t count,
+                              struct kz_error *error)
 {
     if (changes->capacity - changes->count >= count) return KZ_OK;
     uint64_t wanted = (uint64_t)changes->count + count;
@@ -84,9 +66,49 @@ enum kz_status kz_change_index_reserve(struct kz_change_index *changes, uint32_t
         return kz_error_set(error, KZ_NO_SPACE,
                             "the queue change index has reached its size limit");
     if (larger < ROWS_MIN) larger = ROWS_MIN;
-    enum kz_status status = grow(changes, (uint32_t)larger, error);
-    if (status == KZ_NO_SPACE && larger > wanted) status = grow(changes, (uint32_t)wanted, error);
-    return status;
+
+    size_t size = larger * ROW_SIZE;
+    void *rows = changes->rows == NULL
+                     ? mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0)
+                     : mremap(changes->rows, changes->capacity * ROW_SIZE, size, MREMAP_MAYMOVE);
+    if (rows == MAP_FAILED)
+        return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the queue change index");
+    /* The child that saves a state image does not need the rows, and they would slow the fork. */
+    (void)madvise(rows, size, MADV_DONTFORK);
+    changes->rows = rows;
+    changes->capacity = (uint32_t)larger;
+    return KZ_OK;
+}
+
+/* ---- Saving ---- */
+
+void kz_change_index_save_begin(const struct kz_change_index *changes,
+                                struct kz_change_index_save *out_save)
+{
+    uint32_t count = changes->is_writable ? changes->sealed - changes->saved : 0;
+    if (count > SAVE_ROWS_MAX) count = SAVE_ROWS_MAX;
+    *out_save = (struct kz_change_index_save){
+        .file = changes->file, .first = changes->saved, .count = count};
+    if (count == 0) return;
+    out_save->rows = kz_alloc_resize(NULL, count * ROW_SIZE);
+    memcpy(out_save->rows, &changes->rows[changes->saved], count * ROW_SIZE);
+}
+
+void kz_change_index_save_write(struct kz_change_index_save *save)
+{
+    save->is_written =
+        kz_file_write_at(save->file, "the queue change index", save->first * ROW_SIZE, save->rows,
+                         save->count * ROW_SIZE, &save->error) == KZ_OK;
+}
+
+enum kz_status kz_change_index_save_end(struct kz_change_index *changes,
+                                        struct kz_change_index_save *save)
+{
+    KZ_ASSERT(save->first == changes->saved);
+    if (save->is_written) changes->saved += save->count;
+    free(save->rows);
+    save->rows = NULL;
+    return save->error.status;
 }
 
 /* ---- Opening and closing ---- */
@@ -167,10 +189,12 @@ static enum kz_status truncate_to_valid_seal(struct kz_change_index *changes, st
     if (count < changes->count) kz_change_rows_cut(&changes->lists, count);
     changes->count = count;
     changes->sealed = count;
+    changes->saved = count;
     return KZ_OK;
 }
 
-/* Reads the file at PATH.
+/* Reads the file at PATH. Another process may change it meanwhile. That is safe, because only rows
+ * that are covered by a valid checksum are used.
  * Errors: KZ_MISMATCH if it is empty, belongs to another ledger or is not a change index, and KZ_IO
  * or KZ_NO_MEMORY if it cannot be read. */
 static enum kz_status read_rows(struct kz_change_index *changes, const char *path,
@@ -178,15 +202,20 @@ static enum kz_status read_rows(struct kz_change_index *changes, const char *pat
                                 struct kz_error *error)
 {
     struct stat file;
+    size_t size = 0;
+    if (changes->file < 0) return KZ_MISMATCH;
     if (fstat(changes->file, &file) != 0) return kz_file_fail("read", path, error);
     uint64_t rows = (uint64_t)file.st_size / ROW_SIZE;
-    if (rows == 0 || rows > ROWS_MAX) return KZ_MISMATCH;
-    enum kz_status status = map(changes, (uint32_t)rows, error);
+    if (!S_ISREG(file.st_mode) || rows == 0 || rows > ROWS_MAX) return KZ_MISMATCH;
+    enum kz_status status = reserve(changes, (uint32_t)rows, error);
+    if (status == KZ_OK)
+        status =
+            kz_file_read_at(changes->file, path, 0, rows * ROW_SIZE, changes->rows, &size, error);
     if (status != KZ_OK) return status;
     KZ_ASSERT(changes->rows != NULL);
     if (memcmp(changes->rows, header, sizeof *header) != 0) return KZ_MISMATCH;
     changes->count = 1;
-    for (uint32_t row = 1; row < changes->capacity; row++) {
+    for (uint32_t row = 1; row < size / ROW_SIZE; row++) {
         if (is_seal(&changes->rows[row]) && !take_sealed(changes, row)) break;
     }
     return truncate_to_valid_seal(changes, log, error);
@@ -196,7 +225,7 @@ static void unmap(struct kz_change_index *changes)
 {
     if (changes->rows != NULL) (void)munmap(changes->rows, changes->capacity * ROW_SIZE);
     kz_change_rows_finish(&changes->lists);
-    *changes = (struct kz_change_index){.file = changes->file};
+    *changes = (struct kz_change_index){.file = changes->file, .is_writable = changes->is_writable};
 }
 
 bool kz_change_index_is_open(const char *data)
@@ -220,56 +249,34 @@ static bool is_unavailable(int code)
            code == EDQUOT || code == EWOULDBLOCK || code == ENOLCK;
 }
 
-/* Copies FILE into the in-memory file MEMORY. The process that owns FILE may truncate it during the
- * copy. That is safe, because only rows that are covered by a valid checksum are used. */
-static enum kz_status copy(int file, const char *path, int memory, struct kz_error *error)
-{
-    struct stat status;
-    if (fstat(file, &status) != 0) return kz_file_fail("read", path, error);
-    for (off_t done = 0; S_ISREG(status.st_mode) && done < status.st_size;) {
-        ssize_t count = sendfile(memory, file, &done, (size_t)(status.st_size - done));
-        if (count < 0 && errno != EINTR) return kz_file_fail("read", path, error);
-        if (count == 0) break;
-    }
-    return KZ_OK;
-}
-
-/* Opens an in-memory copy of the file at PATH. The copy is empty if the file is unavailable. */
-static enum kz_status open_copy(const char *path, int *out_file, struct kz_error *error)
-{
-    int file = open(path, O_RDONLY | O_CLOEXEC);
-    if (file < 0 && !is_unavailable(errno)) return kz_file_fail("open", path, error);
-    int memory = memfd_create("trail", MFD_CLOEXEC);
-    enum kz_status status = memory < 0 ? kz_file_fail("copy", path, error) : KZ_OK;
-    if (status == KZ_OK && file >= 0) status = copy(file, path, memory, error);
-    if (file >= 0) (void)close(file);
-    if (status == KZ_OK) *out_file = memory;
-    if (status != KZ_OK && memory >= 0) (void)close(memory);
-    return status;
-}
-
 /* Opens and locks the index file at PATH. If another process holds the lock, or this process lacks
- * the permission or the space to write the file, opens a private copy in memory instead. */
-static enum kz_status open_file(const char *path, int *out_file, struct kz_error *error)
+ * the permission or the space to write the file, opens it only for reading, or not at all. */
+static enum kz_status open_file(struct kz_change_index *changes, const char *path,
+                                struct kz_error *error)
 {
-    int file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-    if (file >= 0 && flock(file, LOCK_EX | LOCK_NB) == 0) {
-        *out_file = file;
-        return KZ_OK;
-    }
-    enum kz_status status = is_unavailable(errno) ? open_copy(path, out_file, error)
-                                                  : kz_file_fail("open", path, error);
-    if (file >= 0) (void)close(file);
-    return status;
+    changes->file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+    changes->is_writable = changes->file >= 0 && flock(changes->file, LOCK_EX | LOCK_NB) == 0;
+    if (changes->is_writable) return KZ_OK;
+    if (!is_unavailable(errno)) return kz_file_fail("open", path, error);
+    if (changes->file < 0) changes->file = open(path, O_RDONLY | O_CLOEXEC);
+    return changes->file >= 0 || is_unavailable(errno) ? KZ_OK : kz_file_fail("open", path, error);
 }
 
-/* Replaces the content of the file at PATH with HEADER. */
-static enum kz_status reset(struct kz_change_index *changes, const char *path,
-                            const struct index_header *header, struct kz_error *error)
+/* Removes from the file at PATH whatever follows the valid rows. */
+static enum kz_status cut_file(const struct kz_change_index *changes, const char *path,
+                               struct kz_error *error)
+{
+    off_t size = (off_t)(changes->saved * ROW_SIZE);
+    if (!changes->is_writable || lseek(changes->file, 0, SEEK_END) == size) return KZ_OK;
+    return ftruncate(changes->file, size) == 0 ? KZ_OK : kz_file_fail("write", path, error);
+}
+
+/* Replaces all rows with HEADER. */
+static enum kz_status reset(struct kz_change_index *changes, const struct index_header *header,
+                            struct kz_error *error)
 {
     unmap(changes);
-    if (ftruncate(changes->file, 0) != 0) return kz_file_fail("write", path, error);
-    enum kz_status status = kz_change_index_reserve(changes, 1, error);
+    enum kz_status status = reserve(changes, 1, error);
     if (status != KZ_OK) return status;
     KZ_ASSERT(changes->rows != NULL);
     memcpy(changes->rows, header, sizeof *header);
@@ -286,14 +293,14 @@ enum kz_status kz_change_index_open(const char *data, struct kz_log *log,
     char path[KZ_PATH_SIZE];
     enum kz_status status = kz_ledger_binding_read(data, &header.ledger, error);
     if (status == KZ_OK) status = kz_path_join(data, "trail", path, error);
-    if (status == KZ_OK) status = open_file(path, &changes.file, error);
     if (status != KZ_OK) return status;
 
-    status = read_rows(&changes, path, &header, log, error);
-    if (status == KZ_MISMATCH) status = reset(&changes, path, &header, error);
-    if (status != KZ_OK) { /* Avoid kz_change_index_close(), which would truncate the file. */
-        unmap(&changes);
-        (void)close(changes.file);
+    status = open_file(&changes, path, error);
+    if (status == KZ_OK) status = read_rows(&changes, path, &header, log, error);
+    if (status == KZ_MISMATCH) status = reset(&changes, &header, error);
+    if (status == KZ_OK) status = cut_file(&changes, path, error);
+    if (status != KZ_OK) {
+        kz_change_index_close(&changes);
         return status;
     }
     changes.ledger = header.ledger;
@@ -303,11 +310,13 @@ enum kz_status kz_change_index_open(const char *data, struct kz_log *log,
 
 void kz_change_index_close(struct kz_change_index *changes)
 {
-    uint32_t sealed = changes->sealed;
-    bool has_more = changes->capacity > sealed;
+    /* A failure is ignored, because the next process rebuilds the rows that are missing. */
+    if (changes->is_writable && changes->sealed > changes->saved)
+        (void)kz_file_write_at(changes->file, "trail", changes->saved * ROW_SIZE,
+                               &changes->rows[changes->saved],
+                               (changes->sealed - changes->saved) * ROW_SIZE, NULL);
     unmap(changes);
-    if (has_more) (void)!ftruncate(changes->file, (off_t)(sealed * ROW_SIZE));
-    (void)close(changes->file);
+    if (changes->file >= 0) (void)close(changes->file);
 }
 
 /* ---- Appending ---- */
@@ -315,7 +324,7 @@ void kz_change_index_close(struct kz_change_index *changes)
 enum kz_status kz_change_index_add(struct kz_change_index *changes, const struct kz_step *steps,
                                    uint32_t count, struct kz_error *error)
 {
-    enum kz_status status = kz_change_index_reserve(changes, count, error);
+    enum kz_status status = reserve(changes, count, error);
     if (status != KZ_OK) return status;
     for (uint32_t i = 0; i < count; i++) {
         KZ_ASSERT(steps[i].index > changes->end);
@@ -333,7 +342,7 @@ enum kz_status kz_change_index_seal(struct kz_change_index *changes, const struc
 {
     uint64_t index = kz_batch_end(batch) - 1;
     if (index <= changes->end) return KZ_OK;
-    enum kz_status status = kz_change_index_reserve(changes, 1, error);
+    enum kz_status status = reserve(changes, 1, error);
     if (status != KZ_OK) return status;
     uint32_t size = 0;
     const uint8_t *record = kz_batch_record(batch, batch->count - 1, &size);

@@ -30,8 +30,8 @@
  * Invariants:
  * 1. Steps are stored in the order of their entries. Opening the file drops the rows after the last
  *    valid seal, and the caller adds them again when it replays the ledger.
- * 2. Disk space is allocated before the memory-mapped file is written, so a full disk causes an
- *    error status and not a memory fault.
+ * 2. The rows are in ordinary memory, and only opening, saving and closing use the file. With a
+ *    mapped file, a stalled disk would block every query and every new entry.
  */
 #ifndef KZ_HISTORY_CHANGE_INDEX_H
 #define KZ_HISTORY_CHANGE_INDEX_H
@@ -42,12 +42,14 @@
 #include "log/log.h"
 
 struct kz_change_index {
-    int file;
+    int file; /* The descriptor, or -1 if the file is unavailable. */
+    bool is_writable;
     struct kz_ledger_binding ledger;
-    struct kz_step *rows; /* The memory-mapped rows. The first row is the header. */
+    struct kz_step *rows; /* The first row is the header. */
     uint32_t count;
     uint32_t capacity;
     uint32_t sealed; /* The number of rows up to and including the last seal (commit record). */
+    uint32_t saved;  /* The number of rows that the file has. */
     /* The checksum in the file's last commit record (seal). It is the seed for the checksum in the
      * next one, so the checksums form a chain. */
     uint64_t checksum;
@@ -58,7 +60,7 @@ struct kz_change_index {
 };
 
 /* Opens or creates the change index in the directory DATA, whose ledger is LOG. If the file cannot
- * be written, or a running mirror has locked it, this works on a copy in memory. The cost is linear
+ * be written, or a running mirror has locked it, nothing is saved. The cost is linear
  * in the number of rows, about 0.1 s for two million.
  * Errors: KZ_IO, KZ_NO_SPACE, KZ_NO_MEMORY. */
 enum kz_status kz_change_index_open(const char *data, struct kz_log *log,
@@ -67,25 +69,39 @@ enum kz_status kz_change_index_open(const char *data, struct kz_log *log,
 /* Returns true if another process, such as a running mirror, has the change index in DATA open. */
 bool kz_change_index_is_open(const char *data);
 
-/* Closes the index and releases its unused disk space. Rows that kz_change_index_seal() has not
+/* Saves and closes the index. Rows that kz_change_index_seal() has not
  * committed are discarded. */
 void kz_change_index_close(struct kz_change_index *changes);
 
 /* Appends the COUNT queue changes (STEPS) of the next ledger entry.
- * Errors: KZ_NO_SPACE or KZ_IO if the file cannot grow. Nothing is added then. */
+ * Errors: KZ_NO_MEMORY, or KZ_NO_SPACE at 2^32 rows. Nothing is added then. */
 enum kz_status kz_change_index_add(struct kz_change_index *changes, const struct kz_step *steps,
                                    uint32_t count, struct kz_error *error);
 
-/* Allocates disk space for COUNT more rows.
- * Errors: KZ_NO_SPACE or KZ_IO if the file cannot grow. */
-enum kz_status kz_change_index_reserve(struct kz_change_index *changes, uint32_t count,
-                                       struct kz_error *error);
-
 /* Appends a seal (commit record), which states that the index has the changes of all entries up to
  * the end of BATCH.
- * Errors: KZ_NO_SPACE or KZ_IO if the file cannot grow. */
+ * Errors: KZ_NO_MEMORY, or KZ_NO_SPACE at 2^32 rows. */
 enum kz_status kz_change_index_seal(struct kz_change_index *changes, const struct kz_batch *batch,
                                     struct kz_error *error);
+
+/* A copy of sealed rows that the file lacks, so that another thread can write them. */
+struct kz_change_index_save {
+    int file;
+    uint32_t first;
+    uint32_t count;
+    struct kz_step *rows;
+    bool is_written;
+    struct kz_error error;
+};
+
+/* These are the steps of a save. Any thread may perform the write, or it may be skipped. Only one
+ * save may be in progress, and the next one repeats the rows that were not written.
+ * Errors: KZ_NO_SPACE or KZ_IO, with the message in SAVE. */
+void kz_change_index_save_begin(const struct kz_change_index *changes,
+                                struct kz_change_index_save *out_save);
+void kz_change_index_save_write(struct kz_change_index_save *save);
+enum kz_status kz_change_index_save_end(struct kz_change_index *changes,
+                                        struct kz_change_index_save *save);
 
 /* Returns the steps of QUEUE in constant time. There are none if the queue does not exist. */
 struct kz_queue_history kz_change_index_history(const struct kz_change_index *changes,

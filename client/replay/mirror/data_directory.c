@@ -53,7 +53,9 @@ enum kz_status kz_mirror_directory_open(const char *data, struct kz_mirror_direc
         kz_directory_unlock(directory.lock);
         return status;
     }
-    status = drop_unapplied(directory.log, error);
+    status = kz_log_watch(directory.log, KZ_WATCHED_IDENTITY, error);
+    if (status == KZ_OK) status = kz_log_watch(directory.log, KZ_WATCHED_LOCK, error);
+    if (status == KZ_OK) status = drop_unapplied(directory.log, error);
     if (status == KZ_OK)
         status = kz_change_index_open(data, directory.log, &directory.changes, error);
     if (status != KZ_OK) {

@@ -12,7 +12,6 @@
 #define GATHER_MS 100
 /* Once this many bytes are waiting, they are written at once instead of after GATHER_MS. */
 #define GATHER_SIZE     ((size_t)4 << 20)
-#define RETRY_MS        5000 /* The retry interval after a full disk. */
 #define READER_CHECK_NS UINT64_C(60000000000)
 
 static void clear(struct kz_mirror_write_group *group)
@@ -39,19 +38,30 @@ static void check_readers(struct kz_mirror_writer *writer)
     (void)kz_readers_inspect(kz_log_store(writer->log), &readers, NULL);
 }
 
-static void write_group(uv_work_t *work)
+static enum kz_status append(struct kz_log *log, const struct kz_mirror_write_group *group,
+                             struct kz_error *error)
 {
-    struct kz_mirror_writer *writer = work->data;
-    const struct kz_mirror_write_group *group = &writer->writing;
     const struct kz_log_write write = {.batches = group->batches,
                                        .batch_count = group->count,
                                        .result_first = group->batches[0]->first_index,
                                        .results = group->results,
                                        .result_count = group->result_count};
-    writer->write_outcome = (struct kz_error){.status = KZ_OK};
-    enum kz_status status = kz_log_append(writer->log, &write, &writer->write_outcome);
-    KZ_ASSERT(status == writer->write_outcome.status);
-    check_readers(writer);
+    /* A mirror under constant load never probes, so all files are checked here too. */
+    enum kz_status status = kz_log_check_files(log, error);
+    return status == KZ_OK ? kz_log_append(log, &write, error) : status;
+}
+
+static void write_group(uv_work_t *work)
+{
+    struct kz_mirror_writer *writer = work->data;
+    struct kz_error *outcome = &writer->write_outcome;
+    *outcome = (struct kz_error){.status = KZ_OK};
+    enum kz_status status = writer->writing.count == 0
+                                ? kz_log_probe(writer->log, outcome)
+                                : append(writer->log, &writer->writing, outcome);
+    KZ_ASSERT(status == outcome->status);
+    if (status == KZ_OK) kz_change_index_save_write(&writer->save);
+    if (status == KZ_OK || status == KZ_NO_SPACE) check_readers(writer);
 }
 
 /* ---- On the loop thread ---- */
@@ -66,7 +76,7 @@ static void begin(struct kz_mirror_writer *writer)
         writer->waiting = writer->writing;
         writer->writing = group;
     }
-    if (writer->writing.count == 0) return;
+    kz_change_index_save_begin(writer->changes, &writer->save);
     (void)uv_timer_stop(&writer->timer);
     writer->is_busy = true;
     int queued = uv_queue_work(writer->timer.loop, &writer->work, write_group, on_written);
@@ -78,9 +88,19 @@ static void on_timer(uv_timer_t *timer)
     begin(timer->data);
 }
 
-static bool is_transient(enum kz_status status)
+bool kz_mirror_writer_has_failed(const struct kz_mirror_writer *writer)
 {
-    return status == KZ_NO_SPACE || status == KZ_NO_MEMORY;
+    enum kz_status status = writer->error.status;
+    return status != KZ_OK && status != KZ_NO_SPACE && status != KZ_NO_MEMORY;
+}
+
+void kz_mirror_writer_tick(struct kz_mirror_writer *writer)
+{
+    if (writer->is_busy) {
+        writer->busy_s++;
+    } else if (!kz_mirror_writer_has_failed(writer)) {
+        begin(writer);
+    }
 }
 
 static void begin_soon(struct kz_mirror_writer *writer)
@@ -96,25 +116,34 @@ static void begin_soon(struct kz_mirror_writer *writer)
 static void on_written(uv_work_t *work, int status)
 {
     struct kz_mirror_writer *writer = work->data;
+    bool had_entries = writer->writing.count > 0;
     (void)status;
     writer->is_busy = false;
+    writer->busy_s = 0;
     writer->error = writer->write_outcome;
     kz_log_take_warnings(writer->log, &writer->warnings);
+    /* A full disk is reported when the ledger needs space. The rows can wait. */
+    if (kz_change_index_save_end(writer->changes, &writer->save) == KZ_IO)
+        writer->warnings = (struct kz_log_warnings){1, writer->save.error};
     if (writer->error.status == KZ_OK) {
         writer->stored = kz_log_last_index(writer->log);
         clear(&writer->writing);
         begin_soon(writer);
-    } else if (is_transient(writer->error.status) && !writer->is_draining) {
-        (void)uv_timer_start(&writer->timer, on_timer, RETRY_MS, 0);
     }
-    writer->on_stored(writer->data, &writer->error);
+    if (had_entries || writer->is_draining || writer->error.status != KZ_OK ||
+        writer->warnings.count > 0)
+        writer->on_stored(writer->data);
 }
 
 void kz_mirror_writer_start(struct kz_mirror_writer *writer, uv_loop_t *loop, struct kz_log *log,
-                            void (*on_stored)(void *data, const struct kz_error *error), void *data)
+                            struct kz_change_index *changes, void (*on_stored)(void *data),
+                            void *data)
 {
-    *writer = (struct kz_mirror_writer){
-        .log = log, .stored = kz_log_last_index(log), .on_stored = on_stored, .data = data};
+    *writer = (struct kz_mirror_writer){.log = log,
+                                        .changes = changes,
+                                        .stored = kz_log_last_index(log),
+                                        .on_stored = on_stored,
+                                        .data = data};
     (void)uv_timer_init(loop, &writer->timer);
     writer->timer.data = writer;
     writer->work.data = writer;
@@ -161,7 +190,7 @@ size_t kz_mirror_writer_bytes(const struct kz_mirror_writer *writer)
 bool kz_mirror_writer_drain(struct kz_mirror_writer *writer)
 {
     writer->is_draining = true;
-    if (!writer->is_busy && writer->error.status == KZ_OK) begin(writer);
+    if (writer->error.status == KZ_OK) begin_soon(writer);
     return writer->is_busy;
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Stores a mirror's entries in its ledger, on libuv's thread pool. Entries that arrive during a
- * write are stored together by the next write.
+ * write are stored together by the next write. Each write also saves the new rows of the queue
+ * change index, and an idle writer probes the disk instead.
  *
  * Invariant: entries are stored in order. If a write fails for lack of space, the same entries are
  * retried.
@@ -8,6 +9,7 @@
 #ifndef KZ_MIRROR_LEDGER_WRITER_H
 #define KZ_MIRROR_LEDGER_WRITER_H
 
+#include "client/replay/history/change_index.h"
 #include "log/log.h"
 
 #include <uv.h>
@@ -25,12 +27,15 @@ struct kz_mirror_write_group {
 
 struct kz_mirror_writer {
     struct kz_log *log;
+    struct kz_change_index *changes;
     uv_timer_t timer;
     uv_work_t work;
     struct kz_mirror_write_group waiting;
     /* The group being written. The pool thread owns it while `is_busy` is set. */
     struct kz_mirror_write_group writing;
+    struct kz_change_index_save save; /* The pool thread owns this too. */
     bool is_busy;
+    uint32_t busy_s; /* The number of ticks that the write or probe in progress has lasted. */
     /* True during shutdown, when writes start without delay and are not retried. */
     bool is_draining;
     uint64_t stored;       /* The index of the last entry on disk. */
@@ -43,15 +48,20 @@ struct kz_mirror_writer {
     /* The time of the last check for LMDB readers whose process has died. The pool thread owns this
      * field. */
     uint64_t readers_checked_ns;
-    /* Called on the loop after each write, with its outcome. After KZ_NO_SPACE or KZ_NO_MEMORY, the
-     * writer retries automatically. */
-    void (*on_stored)(void *data, const struct kz_error *error);
+    /* Called on the loop after each write, and after a probe that has something to report. */
+    void (*on_stored)(void *data);
     void *data;
 };
 
 void kz_mirror_writer_start(struct kz_mirror_writer *writer, uv_loop_t *loop, struct kz_log *log,
-                            void (*on_stored)(void *data, const struct kz_error *error),
+                            struct kz_change_index *changes, void (*on_stored)(void *data),
                             void *data);
+
+/* Retries a write that lacked space or memory, or probes the disk. Call this once a second. */
+void kz_mirror_writer_tick(struct kz_mirror_writer *writer);
+
+/* Returns true if `error` is one that a retry cannot overcome. */
+bool kz_mirror_writer_has_failed(const struct kz_mirror_writer *writer);
 
 /* Queues BATCH, which holds the next entries and may be empty. Takes ownership of BATCH, and copies
  * RESULTS, which holds the outcome of applying each entry. */

@@ -13,11 +13,8 @@
 
 #define UNSTORED_MAX ((size_t)64 << 20) /* Receiving pauses above this many unstored bytes. */
 #define UNSTORED_LOW ((size_t)8 << 20)  /* Receiving resumes at this many unstored bytes. */
-/* The queue change index keeps disk space allocated for this many more rows. If that space is not
- * available, the mirror pauses receiving entries. */
-#define RESERVED_STEPS 65536
-#define RETRY_MS       5000 /* The retry interval after a full disk. */
 
+#define TICK_MS           1000
 #define WARNING_PERIOD_MS 1000 /* The minimum interval between two disk warnings. */
 
 /* ---- Callbacks to the owner ---- */
@@ -50,19 +47,6 @@ void kz_mirror_note_disk_error(struct kz_mirror *mirror, const struct kz_error *
 static void on_saver_error(void *data, const struct kz_error *error)
 {
     kz_mirror_note_disk_error(data, error);
-}
-
-/* Logs that disk space or memory has run out, unless that was already logged. */
-static void log_full(struct kz_mirror *mirror, const struct kz_error *error)
-{
-    struct kz_error warning;
-    if (mirror->is_full) return;
-    mirror->is_full = true;
-    (void)kz_error_set(
-        &warning, error->status,
-        "%s: free some space. The mirror then resumes automatically, and no data is lost",
-        error->text);
-    log_event(mirror, KZ_LEVEL_WARNING, warning.text);
 }
 
 /* ---- Receiving entries ---- */
@@ -164,23 +148,10 @@ static struct kz_batch *cut(struct kz_batch *batch, uint32_t count)
     return start;
 }
 
-static void on_timer(uv_timer_t *timer);
-
-/* Starts to receive entries if the change index has enough disk space, and otherwise schedules a
- * retry. */
 static void receive(struct kz_mirror *mirror)
 {
-    struct kz_error error;
-    if (kz_change_index_reserve(&mirror->directory.changes, RESERVED_STEPS, &error) == KZ_OK) {
-        if (mirror->is_full) log_event(mirror, KZ_LEVEL_INFO, "space is available again");
-        mirror->is_full = false;
-        mirror->is_paused = false;
-        kz_receiver_start(&mirror->receiver);
-        return;
-    }
-    log_full(mirror, &error);
-    mirror->is_paused = true;
-    (void)uv_timer_start(&mirror->timer, on_timer, RETRY_MS, 0);
+    mirror->is_paused = false;
+    kz_receiver_start(&mirror->receiver);
 }
 
 static void pause_receiving(struct kz_mirror *mirror)
@@ -197,6 +168,8 @@ static void save_image_if_due(struct kz_mirror *mirror, const struct kz_batch *b
     struct kz_error error;
     if (batch->count == 0 || !kz_image_saver_is_due(&mirror->saver, kz_batch_end(batch) - 1))
         return;
+    /* The image's file is created on the loop, which must not wait for a stalled disk. */
+    if (mirror->writer.busy_s > 1 || mirror->writer.error.status != KZ_OK) return;
     if (kz_change_index_seal(&mirror->directory.changes, batch, &error) != KZ_OK) {
         mirror->saver.last = kz_batch_end(batch) - 1; /* Retry when the next one is due. */
         kz_mirror_note_disk_error(mirror, &error);
@@ -206,7 +179,7 @@ static void save_image_if_due(struct kz_mirror *mirror, const struct kz_batch *b
     kz_image_saver_save(&mirror->saver, &image);
 }
 
-/* Saves an image that became due while the previous one was being written. */
+/* Saves an image that became due while the saver or the disk was busy. */
 static void on_saver_free(void *data)
 {
     struct kz_mirror *mirror = data;
@@ -317,36 +290,45 @@ static void on_batch(void *data, struct kz_batch *batch, const uint8_t *results)
     prove_positions(mirror);
     if (status != KZ_OK) {
         roll_back(mirror);
-    } else if (!mirror->is_closing && (kz_mirror_writer_bytes(&mirror->writer) > UNSTORED_MAX ||
-                                       kz_change_index_reserve(&mirror->directory.changes,
-                                                               RESERVED_STEPS, &error) != KZ_OK)) {
+    } else if (!mirror->is_closing && kz_mirror_writer_bytes(&mirror->writer) > UNSTORED_MAX) {
         pause_receiving(mirror);
-        if (error.status != KZ_OK) receive(mirror);
     }
     kz_index_waits_complete(&mirror->waits, kz_mirror_applied(mirror));
 }
 
-static void on_stored(void *data, const struct kz_error *error)
+static void stop_after_failed_write(struct kz_mirror *mirror)
+{
+    struct kz_error error = mirror->writer.error;
+    const char *loss = kz_log_loss(mirror->directory.log);
+    if (loss != NULL) {
+        (void)kz_error_set(&error, KZ_IO,
+                           "%s, so no more entries are stored. Stop this program, put the files "
+                           "back or remove %s, and start it again. It then downloads the missing "
+                           "entries from the nodes",
+                           loss, mirror->options.data);
+    }
+    stop(mirror, &error);
+}
+
+static void on_stored(void *data)
 {
     struct kz_mirror *mirror = data;
-    if (mirror->writer.warnings.count > 0)
-        kz_mirror_note_disk_error(mirror, &mirror->writer.warnings.last);
+    const struct kz_mirror_writer *writer = &mirror->writer;
+    if (writer->warnings.count > 0) kz_mirror_note_disk_error(mirror, &writer->warnings.last);
     if (mirror->is_closing) {
+        if (writer->error.status != KZ_OK) kz_mirror_note_disk_error(mirror, &writer->error);
         proceed_closing(mirror);
         return;
     }
-    kz_image_saver_note_stored(&mirror->saver, mirror->writer.stored);
+    if (kz_mirror_writer_has_failed(writer)) stop_after_failed_write(mirror);
+    if (writer->error.status != KZ_OK) return;
+    kz_image_saver_note_stored(&mirror->saver, writer->stored);
+    on_saver_free(mirror);
     roll_back(mirror);
     prove_positions(mirror);
-    if (error->status == KZ_NO_SPACE || error->status == KZ_NO_MEMORY) {
-        log_full(mirror, error);
-        if (!mirror->is_paused && mirror->stopped.status == KZ_OK) pause_receiving(mirror);
-    } else if (error->status != KZ_OK) {
-        stop(mirror, error);
-    } else if (mirror->is_paused && mirror->stopped.status == KZ_OK &&
-               kz_mirror_writer_bytes(&mirror->writer) <= UNSTORED_LOW) {
+    if (mirror->is_paused && mirror->stopped.status == KZ_OK &&
+        kz_mirror_writer_bytes(writer) <= UNSTORED_LOW)
         receive(mirror);
-    }
 }
 
 /* ---- Replaying the stored entries ---- */
@@ -359,7 +341,7 @@ static void on_chunk(void *data, const struct kz_mirror_chunk *chunk)
     if (chunk->batch == NULL) {
         if (error.status == KZ_OK) {
             mirror->replica.on_entry = report_entry;
-            receive(mirror);
+            if (mirror->stopped.status == KZ_OK) receive(mirror);
         } else {
             stop(mirror, &error);
         }
@@ -480,8 +462,12 @@ static void on_timer(uv_timer_t *timer)
     if (mirror->is_closing) {
         seal(mirror);
         proceed_closing(mirror);
-    } else if (mirror->is_paused && mirror->stopped.status == KZ_OK) {
-        receive(mirror);
+    } else {
+        kz_mirror_writer_tick(&mirror->writer);
+        kz_receiver_tick(&mirror->receiver);
+        if (mirror->stopped.status == KZ_OK)
+            kz_mirror_health_update(&mirror->health, &mirror->options, &mirror->writer,
+                                    &mirror->receiver);
     }
 }
 
@@ -528,13 +514,15 @@ static void begin(struct kz_mirror *mirror, uv_loop_t *loop)
 {
     (void)uv_timer_init(loop, &mirror->timer);
     mirror->timer.data = mirror;
+    (void)uv_timer_start(&mirror->timer, on_timer, TICK_MS, TICK_MS);
     mirror->on_rebuilt = on_ended;
     struct kz_error warning = {.status = KZ_OK};
     kz_replica_init(&mirror->replica, mirror->options.data, mirror->directory.log,
                     &mirror->directory.changes, &warning);
     if (warning.status != KZ_OK) kz_mirror_note_disk_error(mirror, &warning);
     mirror->replica.data = mirror;
-    kz_mirror_writer_start(&mirror->writer, loop, mirror->directory.log, on_stored, mirror);
+    kz_mirror_writer_start(&mirror->writer, loop, mirror->directory.log, &mirror->directory.changes,
+                           on_stored, mirror);
     mirror->receiver = (struct kz_receiver){.last = mirror->receiver.last,
                                             .on_batch = on_batch,
                                             .on_current = on_current,

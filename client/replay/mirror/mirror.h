@@ -90,6 +90,17 @@ uint64_t kz_mirror_applied(const struct kz_mirror *mirror);
 /* Returns true if the mirror has caught up with its node and is still connected. */
 bool kz_mirror_is_current(const struct kz_mirror *mirror);
 
+/* Returns true if the mirror is current, and has provably applied every entry that was committed
+ * 10 seconds ago. Its key was then still authorized. */
+bool kz_mirror_is_confirmed(const struct kz_mirror *mirror);
+
+/* Returns NULL if the mirror has recently proved that its disk answers and that it has the quorum's
+ * last entry. Otherwise it returns one line with the cause and the remedy, which is valid until
+ * control returns to the event loop. This includes a stop and a mismatch with the cluster.
+ *
+ * While its disk is stalled or full, the mirror still applies up to 64 MiB of entries in memory. */
+const char *kz_mirror_problem(const struct kz_mirror *mirror);
+
 /* Counts a non-fatal I/O error in the mirror's directory, and logs a warning at most once a second.
  * The mirror itself calls this when it cannot read, write or sync an auxiliary file: a state image,
  * the queue change index, or the file that records how far the ledger was written. The mirror's
@@ -102,7 +113,7 @@ uint64_t kz_mirror_disk_error_count(const struct kz_mirror *mirror);
  * - KZ_MISMATCH if it detected a divergence.
  * - KZ_NEWER if it received rules or records that this program does not support.
  * - KZ_CORRUPT if its own ledger is corrupted.
- * - KZ_IO if its disk failed. */
+ * - KZ_IO if its disk failed, or its files were removed or replaced. */
 enum kz_status kz_mirror_stopped(const struct kz_mirror *mirror, const char **out_text);
 
 /* Reports whether the nodes lack the mirror's last entry, for example because they were restored

@@ -4,6 +4,7 @@
 #define KZ_MIRROR_MIRROR_INTERNAL_H
 
 #include "client/replay/mirror/data_directory.h"
+#include "client/replay/mirror/health.h"
 #include "client/replay/mirror/image_saver.h"
 #include "client/replay/mirror/index_waits.h"
 #include "client/replay/mirror/ledger_reader.h"
@@ -28,10 +29,9 @@ struct kz_mirror {
     /* Called when the thread pool has finished rebuilding an earlier state. kz_mirror_close() waits
      * for such work, so this callback lets the closing continue. */
     void (*on_rebuilt)(void *mirror);
-    /* True while receiving is paused, because too many entries are unstored or the disk is full. */
+    /* True while receiving is paused, because too many entries are unstored. */
     bool is_paused;
-    /* True if a lack of space was logged and has not been resolved yet. */
-    bool is_full;
+    struct kz_mirror_health health;
     /* The reason why the mirror stopped, or KZ_OK while it runs. */
     struct kz_error stopped;
     /* KZ_OK unless the nodes are known to lack the mirror's last entry. */

@@ -25,6 +25,20 @@ bool kz_mirror_is_current(const struct kz_mirror *mirror)
     return mirror->receiver.is_current;
 }
 
+bool kz_mirror_is_confirmed(const struct kz_mirror *mirror)
+{
+    return kz_receiver_is_confirmed(&mirror->receiver);
+}
+
+const char *kz_mirror_problem(const struct kz_mirror *mirror)
+{
+    if (mirror->stopped.status != KZ_OK) return mirror->stopped.text;
+    if (mirror->cluster_mismatch.status != KZ_OK) return mirror->cluster_mismatch.text;
+    if (mirror->health.condition != KZ_MIRROR_HEALTHY) return mirror->health.text;
+    if (mirror->receiver.is_current && mirror->receiver.confirmed_ms != 0) return NULL;
+    return "the mirror of the ledger is not current yet; see the service's log";
+}
+
 enum kz_status kz_mirror_stopped(const struct kz_mirror *mirror, const char **out_text)
 {
     if (out_text != NULL) *out_text = mirror->stopped.text;

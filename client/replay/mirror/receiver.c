@@ -9,12 +9,78 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <time.h>
 
 /* The retry interval. It is long, because a person must first fix the key or file that caused the
  * failure. */
 #define RETRY_MS 10000
 
+#define CONFIRM_EVERY_S    3
+#define LEASE_MS           10000
+#define CONFIRM_TIMEOUT_MS 5000
+
 static void connect_later(struct kz_receiver *receiver);
+
+/* ---- Confirmation ---- */
+
+/* Unlike the loop's clock, this one also runs while the machine is suspended. */
+static uint64_t boot_time_ms(void)
+{
+    struct timespec now = {0};
+    (void)clock_gettime(CLOCK_BOOTTIME, &now);
+    return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
+}
+
+bool kz_receiver_is_confirmed(const struct kz_receiver *receiver)
+{
+    return receiver->is_current && receiver->confirmed_ms != 0 &&
+           boot_time_ms() - receiver->confirmed_ms <= LEASE_MS;
+}
+
+static void confirm_if_received(struct kz_receiver *receiver)
+{
+    if (receiver->awaited_index == 0 || receiver->last == NULL ||
+        kz_batch_end(receiver->last) <= receiver->awaited_index)
+        return;
+    receiver->awaited_index = 0;
+    receiver->unconfirmed_s = 0;
+    receiver->confirmed_ms = receiver->awaited_ms;
+}
+
+static void on_answer(void *data, const struct kezek_answer *answer)
+{
+    struct kz_receiver *receiver = data;
+    receiver->is_asking = false;
+    if (answer->code == KEZEK_REFUSED) receiver->confirmed_ms = 0;
+    if (answer->code != KEZEK_OK) {
+        (void)kz_error_set(&receiver->doubt, KZ_UNAVAILABLE, "%s", answer->text);
+        return;
+    }
+    if (receiver->awaited_index == 0 || answer->applied <= receiver->awaited_index) {
+        receiver->awaited_index = answer->applied;
+        receiver->awaited_ms = receiver->asked_ms;
+    }
+    (void)kz_error_set(&receiver->doubt, KZ_UNAVAILABLE,
+                       "entry %" PRIu64 " has not arrived from %s", receiver->awaited_index,
+                       receiver->node);
+    confirm_if_received(receiver);
+}
+
+static void request_confirmation(struct kz_receiver *receiver)
+{
+    const struct kezek_question question = {
+        .size = sizeof question, .what = KEZEK_ASK_MEMBERS, .timeout_ms = CONFIRM_TIMEOUT_MS};
+    if (receiver->is_asking) return;
+    receiver->asked_ms = boot_time_ms();
+    receiver->is_asking = kezek_client_ask(kezek_uv_client(receiver->handle), &question, on_answer,
+                                           receiver, NULL) == KEZEK_OK;
+}
+
+void kz_receiver_tick(struct kz_receiver *receiver)
+{
+    if (receiver->handle != NULL && ++receiver->unconfirmed_s >= CONFIRM_EVERY_S)
+        request_confirmation(receiver);
+}
 
 /* ---- Entries ---- */
 
@@ -80,28 +146,29 @@ static void take(struct kz_receiver *receiver, const struct kezek_entry *entries
         memcpy(record, entries[i].record, entries[i].size);
     }
     kz_receiver_note(receiver, batch);
+    if (!receiver->is_current) receiver->unconfirmed_s = 0;
     receiver->on_batch(receiver->data, batch, results);
+    confirm_if_received(receiver);
 }
 
-static void report_missing_role(const struct kz_receiver *receiver)
+static void note_missing_role(struct kz_receiver *receiver)
 {
     char key[2 * KZ_HASH_SIZE + 1];
-    char text[400];
 
     kz_hex_write(kezek_client_key_hash(kezek_uv_client(receiver->handle)), KZ_HASH_SIZE, key);
-    (void)snprintf(text, sizeof text,
-                   "this key is not authorized to watch the cluster's entries. If confine-reads "
-                   "limits it to one territory, add only the role auditor. Otherwise an "
-                   "administrator can allow it with: kezek actor add --role %s --key-hash %s",
-                   receiver->role, key);
-    receiver->on_event(receiver->data, KZ_LEVEL_WARNING, text);
+    (void)kz_error_set(
+        &receiver->refusal, KZ_USAGE,
+        "this key is not authorized to watch the cluster's entries. If confine-reads "
+        "limits it to one territory, add only the role auditor. Otherwise an "
+        "administrator can allow it with: kezek actor add --role %s --key-hash %s",
+        receiver->role, key);
 }
 
 /* Reports why the watch has ended, and schedules a retry, because an operator may fix the cause. */
 static void on_end(struct kz_receiver *receiver, const struct kezek_watch_end *end)
 {
     if (end->code != KEZEK_OTHER_LEDGER) {
-        report_missing_role(receiver);
+        note_missing_role(receiver);
     } else if (end->other == NULL) {
         receiver->on_cluster_mismatch(receiver->data, end->ledger_end, NULL);
     } else {
@@ -118,10 +185,12 @@ static void on_entries(void *data, const struct kezek_entry *entries, uint32_t c
     /* libkezek can call this function several times for one network message. An earlier call may
      * have stopped the receiver, and the remaining entries are then ignored. */
     if (receiver->handle == NULL) return;
+    receiver->refusal.status = KZ_OK;
     if (entries == NULL) {
         on_end(receiver, kezek_client_watch_end(kezek_uv_client(receiver->handle)));
     } else if (count == 0) { /* The mirror has caught up with the node. */
         receiver->is_current = true;
+        request_confirmation(receiver);
         receiver->on_current(receiver->data);
     } else {
         take(receiver, entries, count);
@@ -158,7 +227,7 @@ static void open_client(struct kz_receiver *receiver)
     struct kezek_error error;
     receiver->handle = kezek_uv_open(receiver->timer.loop, &receiver->options, &error);
     if (receiver->handle == NULL) {
-        receiver->on_event(receiver->data, KZ_LEVEL_WARNING, error.text);
+        (void)kz_error_set(&receiver->refusal, KZ_USAGE, "%s", error.text);
         connect_later(receiver);
         return;
     }

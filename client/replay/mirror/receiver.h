@@ -25,6 +25,20 @@ struct kz_receiver {
     struct kz_batch *last;
     bool is_current;
     bool is_finished;
+    /* Why the nodes cannot be watched with this key and cluster file, or KZ_OK. */
+    struct kz_error refusal;
+    /* A node that is cut off from the others still answers, and merely sends no entries. The
+     * receiver therefore asks for the last committed index with a linearizable query, and is
+     * *confirmed* when it has received that entry. */
+    bool is_asking;
+    /* When three queries were started, in CLOCK_BOOTTIME: the last one, the one that gave
+     * `awaited_index`, and the last one that confirmed the receiver (0 if none has). */
+    uint64_t asked_ms;
+    uint64_t awaited_ms;
+    uint64_t confirmed_ms;
+    uint64_t awaited_index; /* The index from the last answer until it is received, or 0. */
+    uint32_t unconfirmed_s; /* The time since the last confirmation, or progress in catching up. */
+    struct kz_error doubt;  /* Why the last query has not confirmed the receiver. */
     /* The address of the connected node, or "" after a disconnect. */
     char node[KEZEK_ADDRESS_SIZE];
     /* Called for each received batch. The callback takes ownership of BATCH. */
@@ -57,6 +71,12 @@ void kz_receiver_note(struct kz_receiver *receiver, struct kz_batch *batch);
 
 /* Starts to receive the entries that follow the mirror's last entry. */
 void kz_receiver_start(struct kz_receiver *receiver);
+
+/* Requests a confirmation if one is due. Call this once a second. */
+void kz_receiver_tick(struct kz_receiver *receiver);
+
+/* Implements kz_mirror_is_confirmed(). */
+bool kz_receiver_is_confirmed(const struct kz_receiver *receiver);
 
 /* Stops receiving until the next kz_receiver_start(). The receiver's callbacks may call this. */
 void kz_receiver_stop(struct kz_receiver *receiver);

@@ -257,7 +257,7 @@ class Errors(Traced):
         self.assertIn("joined the queue", self.execute(*command))
         expected = self.execute(*command)
         file = self.place / "long/trail"
-        for done, description in self.failures(command, r"(open|flock|\w*stat|mmap).*/trail\b"):
+        for done, description in self.failures(command, r"(open|flock|\w*stat|pread64).*/trail\b"):
             self.assert_reported(done, description)
             self.assertEqual(file.read_bytes(), (self.root / "before/long/trail").read_bytes(), description)
         for errno in "EROFS", "ENOSPC":
@@ -265,7 +265,8 @@ class Errors(Traced):
                 self.assertEqual(done.stdout + done.stderr, expected, description)
         with file.open() as held:
             fcntl.flock(held, fcntl.LOCK_EX)
-            [call] = [call for call in tracing.run(command, self.environment)[1] if call.name == "sendfile"]
+            [call] = [call for call in tracing.run(command, self.environment)[1]
+                      if call.name == "pread64" and "/trail" in call.line]
             self.assert_reported(tracing.run(command, self.environment, call)[0], call.line)
 
     def test_every_program_fails_when_its_standard_output_is_full(self):

@@ -6,6 +6,11 @@ if(TARGET kezekd)
             ENVIRONMENT "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>")
     endforeach()
     set_tests_properties(follower_follow PROPERTIES COST 20)
+    add_test(NAME follower_files COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_health.py Files)
+    add_test(NAME follower_health COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_health.py Lasting)
+    set_tests_properties(follower_files follower_health PROPERTIES
+        ENVIRONMENT "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>")
+    set_tests_properties(follower_health PROPERTIES LABELS release)
 endif()
 
 # A sanitizer's runtime has an allocator of its own, and must be loaded first.

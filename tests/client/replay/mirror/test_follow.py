@@ -140,7 +140,7 @@ class Follow(City):
         process = subprocess.Popen([KEZEK_AUDIT, "follow", "--data", str(self.follower.data), "--endpoints", self.nodes.endpoints], stderr=end)
         os.close(end)
         said = ""
-        while re.search(r"\r\d+ entries, the last from \d{4}-\d\d-\d\d [0-9:]{8}Z, \d+ per second\x1b", said) is None:
+        while re.search(r"(?s)verified.*\r\d+ entries, the last from \d{4}-\d\d-\d\d [0-9:]{8}Z, \d+ per second\x1b", said) is None:
             said += os.read(terminal, 4096).decode()
         self.assertRegex(said, r"kezek-audit: \d+ entries are stored and verified")
         process.terminate()

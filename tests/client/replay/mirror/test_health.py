@@ -1,0 +1,112 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""`kezek-audit follow` reports in its status file and its log why it cannot work."""
+import json
+import re
+import shutil
+import signal
+import subprocess
+import unittest
+
+from following import KEZEK, City, cluster
+
+import small_disk  # It is in the folder of `cluster`.
+
+
+class Case(City):
+    def start(self, *extra):
+        self.status = self.nodes.directory / "status"
+        self.follower.start("--status-file", str(self.status), *extra)
+        self.wait_for_status(r"\Aready\n\Z")
+
+    def wait_for_status(self, pattern):
+        cluster.wait_for(lambda: self.status.exists() and re.search(pattern, self.status.read_text()), 90,
+                         f"the status {pattern}")
+
+    def assert_recovers(self, cause, recovery):
+        self.wait_for_status(r"\Aready")
+        self.assertEqual([self.follower.log().count(text) for text in (cause, recovery)], [1, 1], self.follower.log())
+
+    def use_small_disk(self):
+        try:
+            disk = small_disk.SmallDisk(self.nodes.directory, "disk", 64 << 20, "ext4")
+        except OSError as error:
+            self.skipTest(str(error))
+        self.addCleanup(disk.unmount)
+        self.addCleanup(self.follower.kill)
+        self.follower.data = disk.path / "copy"
+        return disk
+
+
+class Files(Case):
+    def test_an_idle_mirror_exits_when_its_directory_is_removed_and_then_downloads_it_again(self):
+        self.start()
+        shutil.rmtree(self.follower.data)
+        self.assertEqual(self.follower.wait(), 1)
+        for text in self.status.read_text(), self.follower.log().splitlines()[-1]:
+            self.assertRegex(text, "was removed while it was in use.*start it again")
+        self.start()
+        (self.follower.data / "trail").write_bytes(b"")  # This file is only a cache.
+        self.apply(10)
+        self.assertEqual(self.follower.end(), 0)
+        self.assertEqual(self.status.read_text(), "the mirror was stopped\n")
+
+    def test_an_entry_that_was_not_stored_does_not_end_the_command_with_success(self):
+        self.start("--to", str(self.last_index() + 100))
+        self.follower.data.rename(self.nodes.directory / "moved")
+        self.apply(100)
+        self.assertEqual(self.follower.wait(), 1)
+
+    def test_a_wrong_status_file_is_reported_and_does_not_stop_the_mirror(self):
+        log = self.follower.start("--status-file", str(self.nodes.directory)).wait_for("stored and verified")
+        self.assertEqual(log.count("is not a regular file; check --status-file"), 1)
+
+
+class Lasting(Case):
+    """These wait for the mirror's time limits."""
+
+    def test_a_frozen_disk_is_reported_while_entries_arrive(self):
+        disk = self.use_small_disk()
+        self.start()
+        subprocess.run(["fsfreeze", "--freeze", disk.path], check=True)
+        try:
+            self.apply(100)
+            self.wait_for_status("the disk of .*/copy has not answered")
+        finally:
+            subprocess.run(["fsfreeze", "--unfreeze", disk.path], check=True)
+        self.assert_recovers("has not answered", "the disk answers again")
+
+    def test_a_source_that_answers_but_has_no_quorum_is_reported(self):
+        self.follower.cluster = ["--endpoints", self.nodes[1].endpoint]
+        self.start()
+        for number in 2, 3:
+            self.nodes[number].kill()
+        self.wait_for_status("no node has confirmed")
+        self.nodes[2].start()
+        self.assert_recovers("no node has confirmed", "current again")
+
+    def test_a_stopped_source_is_reported(self):
+        self.follower.cluster = ["--endpoints", self.nodes[1].endpoint]
+        self.start()
+        self.nodes[1].process.send_signal(signal.SIGSTOP)
+        self.wait_for_status(f"no node has confirmed.*{self.nodes[1].endpoint}")
+        self.nodes[1].process.send_signal(signal.SIGCONT)
+        self.assert_recovers("no node has confirmed", "current again")
+
+    def test_a_revoked_key_is_reported(self):
+        def add(role, *key):
+            key_hash = json.loads(self.run_program(KEZEK, *key, "key", "show", "-o", "json"))["key_hash"]
+            self.run_program(KEZEK, "actor", "add", "--role", role, "--key-hash", key_hash)
+
+        key = ("--key", str(self.nodes.directory / "auditor.key"))
+        add("administrator")
+        add("auditor", *key)
+        self.start(*key)
+        self.run_program(KEZEK, "actor", "revoke", "2")
+        self.wait_for_status("this key is not authorized")
+        add("auditor", *key)
+        self.assert_recovers("this key is not authorized to watch the cluster's", "the nodes accept this key now")
+
+
+if __name__ == "__main__":
+    unittest.main()
