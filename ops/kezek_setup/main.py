@@ -10,10 +10,11 @@ from typing import NoReturn
 
 from kezek_setup.base import files, paths, system
 from kezek_setup.base.system import Failure
-from kezek_setup.commands import check, invite, join, keys, questions, renew, restore, town, upkeep, witness
+from kezek_setup.commands import check, invite, join, keys, questions, renew, restore, take_over, town, upkeep, witness
 
 COMMANDS: dict[str, ModuleType] = {"town": town, "invite": invite, "join": join, "check": check, "keys": keys,
-                                   "witness": witness, "restore": restore, "renew": renew, "upkeep": upkeep}
+                                   "witness": witness, "take-over": take_over, "restore": restore, "renew": renew,
+                                   "upkeep": upkeep}
 HELP = """\
 kezek-setup: set up, grow, check and restore a town
 
@@ -46,7 +47,7 @@ def dispatch(words: list[str]) -> int:
     if words[:1] == ["help"]:
         words = [*words[1:], "--help"]
     if words[:1] in (["--help"], ["-h"]):
-        print(HELP.format(commands="\n".join(f"  {name:10}{command.SUMMARY}" for name, command in COMMANDS.items())))
+        print(HELP.format(commands="\n".join(f"  {name:11}{command.SUMMARY}" for name, command in COMMANDS.items())))
         return 0
     if words == ["--version"]:
         print(system.run("kezek", "--version").replace("kezek", "kezek-setup"), end="")

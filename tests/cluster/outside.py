@@ -72,12 +72,12 @@ class Outside:
             process.kill()
             process.wait()
 
-    def point(self, name: str, address: str | None) -> None:
-        """Makes NAME resolve to ADDRESS, or to nothing."""
+    def point(self, name: str, address: str | None, *more: str) -> None:
+        """Makes NAME resolve to ADDRESS and MORE, or to nothing. https() uses ADDRESS."""
         self.manage_names("/clear-a", {"host": name})
         self.addresses.pop(name, None)
         if address is not None:
-            self.manage_names("/add-a", {"host": name, "addresses": [address]})
+            self.manage_names("/add-a", {"host": name, "addresses": [address, *more]})
             self.addresses[name] = address
 
     def https(self, name: str, path: str, method: str = "GET", body: bytes | str | None = None,

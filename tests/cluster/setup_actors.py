@@ -222,6 +222,22 @@ class Visitors:
         return subprocess.run(["node", script, self.profile, DOMAIN, self.outside.addresses[DOMAIN], *words],
                               timeout=LONG_S).returncode == 0
 
+    def apply_in_browser(self, before_sending) -> None:
+        """Applies and opens the position, in a browser that uses the town's name server."""
+        self.child_count += 1
+        resolver = self.outside.directory / "resolv.conf"
+        resolver.write_text(f"nameserver {machines.OUTSIDE}\n")
+        with subprocess.Popen(["unshare", "--mount", "sh", "-ec", 'mount --bind "$0" /etc/resolv.conf; exec node "$@"',
+                               resolver, pathlib.Path(__file__).with_name("family_browser.mjs"), DOMAIN,
+                               "Көктал", portal.iin(self.child_count)],
+                              stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as browser:
+            demand(browser.stdout.readline() == "ready\n", "the browser could not fill in the application")
+            before_sending()
+            began = time.monotonic()
+            application = browser.communicate()[0].strip()
+        demand(browser.returncode == 0, "the browser could not apply, or does not show the position")
+        print(f"the browser shows application {application} after {time.monotonic() - began:.0f} s", flush=True)
+
     def enrol(self, head: device.Device, child: Child) -> None:
         cluster.CLUSTER_ID = self.request("cluster")[1]["cluster"]
         body, key = head.command("enrol", application=child.application)

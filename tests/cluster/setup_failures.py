@@ -99,7 +99,7 @@ def interrupt_and_mistype(admin: Administrator, visitors: Visitors) -> None:
            "an edited file was not reported")
     first.run("grep -q edited /etc/kezek/messages.conf && grep -q mail.test /etc/kezek/messages.conf")
 
-    join = admin.invite(first, "node")
+    join = admin.invite(first, "node") + " --no-portal"
     with concurrent.futures.ThreadPoolExecutor(2) as both:
         results = list(both.map(lambda machine: machine.attempt(join, LONG_S), (second, third)))
     demand(sorted(code for code, _ in results) == [0, 1], f"two machines used one invitation at once: {results}")
@@ -107,7 +107,9 @@ def interrupt_and_mistype(admin: Administrator, visitors: Visitors) -> None:
     demand("two voters" in admin.check(first)["quorum"], "check accepts two voters")
     admin.mistype(voter, TOWN, "already joined a town")
     admin.mistype(voter, "sudo kezek-setup invite node", "no administrator's key")
-    type_with_interruptions(admin, loser, admin.invite(first, "node"), 3)
+    type_with_interruptions(admin, loser, admin.invite(first, "node"), 6)
+    upkeep(first)
+    demand(roles(first).count("portal") == 2, f"a declined portal has rights, or none was set up: {roles(first)}")
 
     voter.run("sudo systemctl stop kezekd")
     cluster.wait_for(lambda: "not connected" in admin.check(first).get("quorum", ""), what="check to notice a node")

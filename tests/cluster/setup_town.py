@@ -17,6 +17,7 @@ import cluster
 import machines
 import setup_by_hand
 import setup_failures
+import setup_survival
 import setup_witnesses
 import stock_witness
 from attack import NOT_RUN, Skip, demand
@@ -66,6 +67,7 @@ def grow(admin: Administrator, visitors: Visitors, first: machines.Machine) -> t
             is_done.set()
     demand(admin.command_count <= 8, f"three voters and a backup took {admin.command_count} commands")
     demand([row["role"] for row in kezek(first, "member list")] == ["voter"] * 3, "there are not three voters")
+    visitors.outside.point(DOMAIN, first.address, others[0].address)
     return others[2], applying.result()
 
 
@@ -153,7 +155,6 @@ def lose_the_first_machine(admin: Administrator, visitors: Visitors) -> None:
     backup, children = grow(admin, visitors, first)
     second = admin.town[2]
     admin.mistype(backup, admin.invite(first, "gateway"), "cannot share a machine")
-    admin.type(second, admin.invite(first, "gateway"))
     outside.addresses[DOMAIN] = second.address
     visitors.demand_duplicate(children[0])
     visitors.subscribe(children[0])
@@ -198,10 +199,10 @@ def lose_the_first_machine(admin: Administrator, visitors: Visitors) -> None:
            "the lost node was not replaced")
     visitors.demand_duplicate(children[-1])
     admin.type(backup, printed_command(output))
-    admin.type(second, admin.invite(new, "gateway"))
+    outside.point(DOMAIN, new.address, second.address)
     new.run("rm recovery.txt")
     admin.enter_holidays(new)
-    upkeep(new, second, backup)
+    upkeep(new, second, admin.town[3], backup)
     for machine in admin.town:
         demand(admin.check(machine) == {}, f"check finds faults on {machine.name}")
     demand(roles(new).count("portal") == 2, f"an old gateway's key still has rights: {roles(new)}")
@@ -223,7 +224,7 @@ def use_debian_13(admin: Administrator, visitors: Visitors) -> None:
 SCENARIOS = {function.__name__: function for function in (
     lose_everything, lose_the_first_machine, setup_failures.interrupt_and_mistype, setup_failures.fail_the_backup,
     setup_failures.use_other_certificates, setup_by_hand.adopt_a_released_town, setup_witnesses.keep_a_witness,
-    use_debian_13)}
+    setup_survival.lose_each_machine, setup_survival.take_over_after_an_upgrade, use_debian_13)}
 
 
 def main(package: str, *names: str) -> None:

@@ -1,46 +1,95 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The exchange that the town's first machine has with each backup and further gateway, once a minute.
+"""The exchange that the town's first machine has with each other machine, once a minute.
 
 The first machine refreshes their mailboxes. They fetch them, and report whether they are healthy. Only the first
-machine listens, so a backup can be behind a firewall that admits no connections.
+machine listens, so a backup can be behind a firewall that admits no connections. Every mailbox has the roster and the
+encrypted archive: the backup keeps a week of archives, and the others keep the newest one for a takeover.
 """
+import functools
 import time
+from collections.abc import Callable
 
 from kezek_setup.backup import archive, store
-from kezek_setup.base import files, network, paths, system
+from kezek_setup.base import files, paths, system
 from kezek_setup.base.state import Guest, State
-from kezek_setup.base.system import Failure
-from kezek_setup.parts import alerts, further_gateway
+from kezek_setup.base.system import Failure, say
+from kezek_setup.parts import further_gateway, introductions, roster
 from kezek_setup.transfer import client, mailbox, ticket
 
 SILENCE_S = 5 * 60
 """A parcel or report that is older than this means that its writer has stopped."""
 
 
-def offer(state: State, guest: Guest) -> None:
-    """Puts the current files into a guest's mailbox. If they cannot be read, the parcel says so instead."""
-    secret = bytes.fromhex(guest.link_secret)
-    try:
-        parcel = backup_parcel(state, guest) if guest.kind == "backup" else further_gateway.describe()
-    except (Failure, OSError) as error:
-        mailbox.put(secret, {"written": time.time(), "problem": str(error)})
-        raise
-    mailbox.put(secret, {**parcel, "written": time.time(), "problem": ""})
+def needs_link(state: State, guest: Guest) -> bool:
+    """A machine has one link, so a node on the machine of a gateway or a backup needs none."""
+    if guest.kind != "node":
+        return guest.kind in ("gateway", "backup")
+    others = {other.machine_id for other in state.guests if other.kind != "node" and other.machine_id}
+    return roster.is_first(state) and guest.machine_id not in {state.machine_id, *others}
 
 
-def backup_parcel(state: State, guest: Guest) -> ticket.Parcel:
-    attachment = mailbox.directory_of(bytes.fromhex(guest.link_secret)) / "attachment"
-    packed, recipient = archive.pack(archive.collect(state)), state.recovery["recipient"]
+def linked_guests(state: State) -> list[Guest]:
+    """Returns one guest for each machine that has joined this one."""
+    return [guest for guest in state.guests if guest.machine_id and needs_link(state, guest)]
+
+
+def attach_archive(state: State, guest: Guest, secret: bytes, packed: bytes) -> dict[str, str | int]:
+    attachment, recipient = mailbox.directory_of(secret) / "attachment", state.recovery["recipient"]
     digest = archive.content_digest(packed, recipient)
     if digest != guest.content_digest or not attachment.exists():
         files.write(attachment, archive.encrypt(packed, recipient), 0o640, mailbox.OWNER)
         guest.content_digest = digest
         state.save()
-    return {"attachment": client.describe_attachment(attachment), "alert_settings": alerts.settings_for_backup(state)}
+    return client.describe_attachment(attachment)
+
+
+def settings_for_older_backup(described: ticket.Parcel) -> dict[str, str]:
+    """Returns how a backup of version 0.3 may send alerts. It would store a password on its disk, so it gets none."""
+    server = described.get("mail")
+    if not server or server["login"] or not described["email"]:
+        return {}
+    return {"email": described["email"], "mail_server": server["url"], "mail_from": server["sender"]}
+
+
+def offer(state: State, guest: Guest, pack: Callable[[], bytes]) -> None:
+    """Puts the current files into a guest's mailbox. If those that it needs cannot be read, the parcel says so."""
+    introductions.offer(state, guest)
+    if (secret := introductions.link_secret(guest)) is None:
+        return
+    parcel: ticket.Parcel = {"roster": roster.describe(state), "problem": ""}
+    try:
+        if guest.kind == "gateway":
+            parcel |= further_gateway.describe()
+        elif guest.kind == "backup":
+            parcel["alert_settings"] = settings_for_older_backup(parcel["roster"])
+        if "recipient" in state.recovery:
+            parcel["attachment"] = attach_archive(state, guest, secret, pack())
+        elif guest.kind == "backup":
+            raise Failure("the recovery file is being replaced; run `sudo kezek-setup renew` again")
+    except (Failure, OSError) as error:
+        if guest.kind == "backup" or (guest.kind == "gateway" and "configuration" not in parcel):
+            parcel["problem"] = str(error)
+        raise
+    finally:
+        mailbox.put(secret, {**parcel, "written": time.time()})
+
+
+def serve(state: State) -> None:
+    """On the first machine, refreshes all mailboxes, and then fails if any of them lacks something."""
+    pack = functools.cache(lambda: archive.pack(archive.collect(state)))
+    problem = ""
+    for guest in [guest for guest in state.guests if needs_link(state, guest)]:
+        try:
+            offer(state, guest, pack)
+        except (Failure, OSError) as error:
+            problem = f"this machine cannot provide its files to the {guest.kind}: {error}"
+    if problem:
+        raise Failure(problem)
 
 
 def latest_report(guest: Guest) -> mailbox.Report | None:
-    return mailbox.read_report(mailbox.name_of(bytes.fromhex(guest.link_secret))) if guest.link_secret else None
+    secret = introductions.link_secret(guest)
+    return None if secret is None else mailbox.read_report(mailbox.name_of(secret))
 
 
 def problem_of(guest: Guest) -> str:
@@ -72,23 +121,44 @@ def fetch_parcel(state: State) -> ticket.Parcel:
 def exchange(state: State) -> str:
     """On a linked machine, fetches the mailbox and reports the outcome. Returns the problem that it reported."""
     parcel = fetch_parcel(state)
+    kind, problem = state.link["kind"], ""
     try:
+        if "roster" in parcel:
+            roster.store(parcel["roster"], is_backup=kind == "backup")
         if parcel["problem"]:
             raise Failure(f"the first machine cannot provide its files: {parcel['problem']}")
-        if state.link["kind"] == "backup":
+        if kind == "gateway":
+            further_gateway.apply(state, parcel)
+        if kind == "backup":
             state.alert_settings = parcel["alert_settings"]
             state.save()
+            paths.ARCHIVE_COPY.unlink(missing_ok=True)
             store.fetch(first_machine(state), parcel)
             problem = store.mirror_problem()
-        else:
-            further_gateway.apply(state, parcel, network.host_of(state.link["address"]))
-            problem = ""
+        elif "attachment" in parcel:
+            store.fetch_archive(first_machine(state), parcel, paths.ARCHIVE_COPY)
     except (Failure, OSError) as error:
         problem = str(error)
     first_machine(state).report(problem)
     if not problem:
         paths.LAST_EXCHANGE.touch()
     return problem
+
+
+def follow(state: State) -> None:
+    """On a machine that has joined, does the exchange. If that goes wrong, another machine may have taken over."""
+    if roster.is_first(state) or not (state.link or state.used_invitation):
+        return
+    try:
+        problem = exchange(state) if state.link else ("this machine has no link to the first machine yet, which must "
+                                                      f"be upgraded too, and be reachable on port {mailbox.PORT}")
+    except Failure as error:
+        problem = f"this machine gets no data from the town's first machine: {error}"
+    if problem and introductions.find_first_machine(state):
+        say(f"this machine now follows the first machine at {state.link['address']}")
+        problem = exchange(state)
+    if problem:
+        raise Failure(problem)
 
 
 def last_success() -> float | None:

@@ -44,15 +44,20 @@ def today() -> datetime.date:
     return datetime.datetime.now(datetime.timezone.utc).date()
 
 
+def fetch_archive(first_machine: client.Client, parcel: ticket.Parcel, path: Path) -> None:
+    """Makes PATH the archive that PARCEL describes. Its modification time is that of the parcel."""
+    if not path.exists() or client.describe_attachment(path) != parcel["attachment"]:
+        first_machine.fetch_attachment(parcel, path)
+    os.utime(path, (parcel["written"], parcel["written"]))
+
+
 def fetch(first_machine: client.Client, parcel: ticket.Parcel) -> None:
-    """Makes today's archive the one that PARCEL describes. Its modification time is that of the parcel."""
+    """Makes today's archive the one that PARCEL describes."""
     if paths.BACKUP_ARCHIVES.is_symlink():
         raise Failure(f"{paths.BACKUP_ARCHIVES} must be a directory, not a symbolic link")
     files.make_directory(paths.BACKUP_ARCHIVES)
     path = paths.BACKUP_ARCHIVES / f"{today()}.age"
-    if not path.exists() or client.describe_attachment(path) != parcel["attachment"]:
-        first_machine.fetch_attachment(parcel, path)
-    os.utime(path, (parcel["written"], parcel["written"]))
+    fetch_archive(first_machine, parcel, path)
     # An archive from a time when the clock was ahead would count as the newest.
     for misdated in archives(paths.BACKUP_ARCHIVES):
         if misdated.stem > path.stem:

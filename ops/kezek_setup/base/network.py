@@ -64,11 +64,15 @@ def require_free_ports(unit: str, *ports: int) -> None:
                                   "program; stop it, and run this command again") from error
 
 
-def resolves(name: str) -> bool:
+def addresses_of(name: str) -> set[str]:
     try:
-        return bool(socket.getaddrinfo(name, 0))
-    except OSError:
-        return False
+        return {str(found[4][0]) for found in socket.getaddrinfo(name, 0)}
+    except (OSError, UnicodeError):
+        return set()
+
+
+def resolves(name: str) -> bool:
+    return bool(addresses_of(name))
 
 
 def accepts_connections(host: str, port: int) -> bool:

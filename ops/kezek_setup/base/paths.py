@@ -13,6 +13,7 @@ ALERT_SCRIPT = CONFIG / "tell"
 
 NODE_DATA = Path("/var/lib/kezek")
 GATEWAY_KEY = Path("/var/lib/kezek-gateway/key")
+HEAD_INVITATIONS = Path("/var/lib/kezek-gateway/ledger/invitations")
 NOTIFIER_KEY = Path("/var/lib/kezek-messages/key")
 ADDRESSES = Path("/var/lib/kezek-messages/addresses")
 PSEUDONYM_KEYS = Path("/var/lib/kezek-pseudonyms/keys")
@@ -28,6 +29,9 @@ STATE = SETUP / "state.json"
 MACHINE_KEY = SETUP / "key"
 HISTORY = SETUP / "history.json"
 ROSTER = SETUP / "roster.json"
+GUEST_KEYS = SETUP / "guest-keys.json"
+ARCHIVE_COPY = SETUP / "secrets.age"
+RETIRED = SETUP / "retired"
 LOG_OPTIONS = SETUP / "log-options"
 ACCEPTED_INVITATION = SETUP / "invitation.json"
 DOWNLOADED_BACKUP = SETUP / "restore"
@@ -38,6 +42,7 @@ RUNTIME = Path("/run/kezek-setup")
 LOCK = RUNTIME / "lock"
 ALERTS = RUNTIME / "alerts.json"
 LAST_EXCHANGE = RUNTIME / "exchanged"
+LAST_CERTIFICATE_REQUEST = RUNTIME / "certificate-requested"
 ROSTER_IN_MEMORY = RUNTIME / "roster.json"
 
 MAILBOXES = Path("/var/lib/kezek-transfer")

@@ -4,6 +4,7 @@
 Invariants:
 1. A step is recorded before it is taken, so a command that was interrupted recognizes its own work.
 2. A configuration file is replaced only if it still has the content that kezek-setup gave it.
+3. The file gets no new members, because a released version would refuse it after a downgrade.
 """
 import contextlib
 import dataclasses
@@ -30,11 +31,11 @@ class Guest:
     temporary_key_hash: str = ""  # A key that is revoked when the invitation ends.
     invitation: str = ""  # The invitation's mailbox.
     expires: float = 0  # When the invitation ends, or 0 once the guest has joined.
-    link_secret: str = ""  # Opens the mailbox from which a gateway or a backup keeps fetching.
+    link_secret: str = ""  # Of the mailbox of an invited gateway or backup. introductions.py derives all others.
     node_id: int = 0
     machine_id: str = ""
     address: str = ""
-    content_digest: str = ""  # Of the files in the archive that is in a backup's mailbox.
+    content_digest: str = ""  # Of the files in the archive that is in its mailbox.
 
 
 @dataclass
@@ -46,12 +47,12 @@ class State:
     address: str = ""  # Where the latest invitation told other machines to find this one.
     cluster_ids: list[str] = field(default_factory=list)  # The clusters for which this machine was configured.
     answers: dict[str, str] = field(default_factory=dict)  # The options of `town`.
-    unfinished: dict[str, str] = field(default_factory=dict)  # The progress of a restore.
+    unfinished: dict[str, str] = field(default_factory=dict)  # The progress of a restore or a takeover.
     recovery: dict[str, str] = field(default_factory=dict)  # The recovery file's path, recipient and key_hash.
     has_administrator_browser: bool = False
     used_invitation: str = ""  # The mailbox of the invitation with which this machine last joined.
     guests: list[Guest] = field(default_factory=list)
-    link: dict[str, str] = field(default_factory=dict)  # How this gateway or backup reaches the first machine.
+    link: dict[str, str] = field(default_factory=dict)  # How this machine reaches the first machine.
     alert_settings: dict[str, str] = field(default_factory=dict)
 
     @staticmethod
@@ -89,7 +90,7 @@ class State:
     def write_configuration(self, path: Path, content: bytes, mode: int = 0o644, owner: str | None = None) -> None:
         """Writes a file unless somebody else wrote or edited it."""
         is_replaceable = self.may_replace(path)
-        is_new_content = self.written.get(str(path), [])[-1:] != [digest(content)]
+        is_new_content = not self.has_written(path, content)
         if is_replaceable:
             current = [digest(path.read_bytes())] if path.exists() else []
             self.written[str(path)] = current + [digest(content)]
@@ -103,6 +104,10 @@ class State:
             if str(path) in self.written:
                 self.written[str(path)] = [digest(content)]
                 self.save()
+
+    def has_written(self, path: Path, content: bytes) -> bool:
+        """Returns true if CONTENT is the latest that kezek-setup has written or proposed for a file."""
+        return self.written.get(str(path), [])[-1:] == [digest(content)]
 
     @staticmethod
     def propose(path: Path, content: bytes) -> Path:

@@ -1,18 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
 """`kezek-setup invite`: prints the line to type on another machine, or the link to open in a browser."""
 import argparse
+import contextlib
 import shlex
 import shutil
 import tarfile
 import tempfile
 from pathlib import Path
 
-from kezek_setup.backup import links, store
+from kezek_setup.backup import archive, links, store
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
 from kezek_setup.commands import questions
-from kezek_setup.parts import alerts, cluster, confinement, guests, history, recovery, web
+from kezek_setup.parts import (alerts, cluster, confinement, further_gateway, guests, history, introductions, recovery,
+                               roster, succession, web)
 from kezek_setup.transfer import client, mailbox, ticket
 
 SUMMARY = "Invite another machine, or an administrator's browser."
@@ -20,13 +22,15 @@ USAGE = "node|gateway|backup|administrator|restore [OPTIONS]"
 DESCRIPTION = """\
 On the town's first machine, `node`, `gateway` and `backup` print the line to type on the new
 machine, and `administrator` prints a link for a browser. On the backup machine, `restore` prints
-the line that rebuilds the town on a new machine. A line works once, for an hour."""
+the line that rebuilds the town on a new machine. A line works once, for an hour. While the town has
+only one portal, a new node also becomes the second one."""
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
     add = parser.add_argument
     add("kind", choices=("node", "gateway", "backup", "administrator", "restore"), help=argparse.SUPPRESS)
     add("--replaces", metavar="ID", type=int, help="For a node: the ID of the lost node that it replaces.")
+    add("--no-portal", action="store_true", help="For a node: set up no second portal on it, or on later nodes.")
     add("--email", metavar="ADDRESS", help="For a backup: your own address, for alerts.")
     add("--address", metavar="HOST", help="Address at which the other machine reaches this one (default: detected).")
     add("--key", metavar="FILE", type=Path,
@@ -43,6 +47,7 @@ def authorize_machine(state: State, given: Path | None) -> cluster.Key:
                 own.grant(key.hash, "operator")
                 return key
     cluster.local_target()
+    succession.refuse_if_replaced(state)
     path = given or cluster.personal_key_path()
     if given is None and not path.exists():
         raise Failure("this machine has no administrator's key. Run this command on the town's first machine, or give "
@@ -82,6 +87,11 @@ def node_parcel(state: State, administrator: cluster.Cluster, replaces: int | No
             "confines_reads": confinement.is_wanted_for_new_node(administrator)}
 
 
+def needs_second_portal(state: State, replaces: int | None) -> bool:
+    return (roster.is_first(state) and bool(state.answers) and state.answers.get("second_portal") != "no"
+            and all(machine.node_id == replaces for machine in roster.other_portals(state)))
+
+
 def invite_machine(state: State, administrator: cluster.Cluster, kind: str, address: str,
                    replaces: int | None = None) -> ticket.Ticket:
     if kind != "node" and (not paths.GATEWAY_CONFIG.exists() or state.link):
@@ -95,12 +105,21 @@ def invite_machine(state: State, administrator: cluster.Cluster, kind: str, addr
     parcel = node_parcel(state, administrator, replaces) if kind == "node" else {}
     if kind == "backup":
         recovery.ensure(state, administrator, web.Site.installed().domain)
-    guest, secret = guests.announce(state, kind)
-    state.address = address
+        archive.collect(state)  # No invitation is issued for files that cannot be read.
+    elif kind == "gateway":
+        further_gateway.describe()
+    secret, state.address = ticket.new_secret(), address
+    guest = guests.announce(state, kind, secret)
     guest.node_id = parcel.get("node_id", 0)
-    if guest.link_secret:
-        links.offer(state, guest)
     parcel |= guests.grant_keys(state, administrator, guest)
+    if kind == "node" and roster.is_first(state) and (link_secret := introductions.link_secret(guest)):
+        parcel["link_secret"] = link_secret.hex()
+    if kind == "node" and needs_second_portal(state, replaces):
+        parcel["portal"] = guests.grant_keys(state, administrator, guests.announce(state, "gateway", secret))
+        say("This node will also serve the portal, so that families are served when one machine is lost. It gets\n"
+            "the pseudonym keys and the certificate. To decline, add --no-portal to the line below.")
+    with contextlib.suppress(Failure):  # The upkeep repeats this, and reports a failure.
+        links.serve(state)
     parcel["cluster_file"] = administrator.run("cluster", "describe")
     return guests.deposit(state, guest, secret, address, parcel)
 
@@ -129,7 +148,8 @@ def invite_restore(state: State, address: str) -> ticket.Ticket:
         raise Failure(f"this machine has no backup in {paths.BACKUP}; run this command on the backup machine")
     with cluster.connect(cluster.Key.read(paths.BACKUP_KEY)) as nodes:
         responding = [row["endpoint"] for row in nodes.responding_nodes()]
-    guest, secret = guests.announce(state, "restore")
+    secret = ticket.new_secret()
+    guest = guests.announce(state, "restore", secret)
     state.save()
     attachment = mailbox.directory_of(secret) / "attachment"
     say("Copying the backup")
@@ -144,13 +164,15 @@ def print_invitation(kind: str, invitation: ticket.Ticket) -> None:
     say(f"\nInstall the package on {place}, and type this line there.\n"
         f"It works once, for an hour. Until then, keep it as secret as a password.\n\n"
         f"  sudo kezek-setup {'restore' if kind == 'restore' else 'join'} {shlex.quote(str(invitation))}\n")
-    ports = {"node": "7005, and all nodes must reach each other on 7001 and 7002", "restore": "7005"}
-    say(f"That machine must reach this one on port {ports.get(kind, '7005, and every node on 7001')}.")
+    ports = {"node": "7005, and all nodes must reach each other on 7001, 7002 and 7005", "restore": "7005"}
+    say(f"That machine must reach this one on port {ports.get(kind, '7005, and every node on 7001 and 7005')}.")
 
 
 def run(arguments: argparse.Namespace) -> int:
     if arguments.replaces is not None and arguments.kind != "node":
         raise questions.Invalid("--replaces applies only to `invite node`")
+    if arguments.no_portal and arguments.kind != "node":
+        raise questions.Invalid("--no-portal applies only to `invite node`")
     email = questions.given(arguments, {}).get("email")
     with locked() as state:
         if arguments.kind == "restore":
@@ -158,6 +180,10 @@ def run(arguments: argparse.Namespace) -> int:
             return 0
         with cluster.connect(authorize_machine(state, arguments.key)) as administrator:
             guests.settle(state)
+            if arguments.no_portal and state.answers:
+                state.answers["second_portal"] = "no"
+            elif arguments.kind == "gateway":
+                state.answers.pop("second_portal", None)
             if email is not None:
                 state.answers.pop("email", None)
                 state.alert_settings = {} if email == questions.NONE else {"email": email}

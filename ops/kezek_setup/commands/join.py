@@ -1,17 +1,19 @@
 # SPDX-License-Identifier: Apache-2.0
 """`kezek-setup join`: makes this machine a voter, a further gateway or the backup of a town."""
 import argparse
+import contextlib
+import dataclasses
 from pathlib import Path
 
 from kezek_setup.backup import links, store
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
-from kezek_setup.parts import cluster, confinement, further_gateway, node, portal
+from kezek_setup.parts import alerts, cluster, confinement, further_gateway, introductions, node, portal, roster, web
 from kezek_setup.transfer import client, mailbox, ticket
 
 SUMMARY = "Join a town as a node, a further gateway or the backup."
-USAGE = "INVITATION [--address HOST]"
+USAGE = "INVITATION [--address HOST] [--no-portal]"
 DESCRIPTION = """\
 `sudo kezek-setup invite` on the town's first machine prints this command with its invitation.
 After an interruption, run the same command again."""
@@ -21,6 +23,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("invitation", nargs="+", help=argparse.SUPPRESS)
     parser.add_argument("--address", metavar="HOST",
                         help="For a node: address at which other machines reach this one (default: detected).")
+    parser.add_argument("--no-portal", action="store_true", help="For a node: do not serve the portal from here.")
 
 
 def install_key(state: State, path: Path, parcel: ticket.Parcel, owner: str | None = None) -> None:
@@ -68,22 +71,53 @@ def link_to_first_machine(state: State, invitation: ticket.Ticket, parcel: ticke
         raise Failure("a backup and a gateway cannot share a machine, because a stolen backup must reveal no child. "
                       f"This invitation is now used up, so run `sudo kezek-setup invite {parcel['kind']}` again "
                       "for another machine")
-    state.link = {"kind": parcel["kind"], "address": invitation.address, "secret": parcel["link_secret"],
-                  "certificate_digest": invitation.certificate_digest.hex()}
+    introductions.record_link(state, parcel["kind"],
+                              dataclasses.replace(invitation, secret=bytes.fromhex(parcel["link_secret"])))
 
 
-def join_as_gateway(state: State, parcel: ticket.Parcel) -> str:
-    first_machine, shared = network.host_of(state.link["address"]), links.fetch_parcel(state)
+def prepare_gateway(state: State) -> ticket.Parcel:
+    """Returns the first machine's files, or fails before this machine has stored any of them."""
+    shared = links.fetch_parcel(state)
     if shared["problem"]:
         raise Failure(f"the first machine cannot provide its files: {shared['problem']}")
     further_gateway.require_room(state, shared)
+    system.install_packages(web.UNIT)
+    return shared
+
+
+def join_as_gateway(state: State, parcel: ticket.Parcel, shared: ticket.Parcel) -> str:
     cluster.install_cluster_file(state, parcel["cluster_file"])
     install_key(state, paths.GATEWAY_KEY, parcel, portal.GATEWAY)
     say("Starting the gateway, and copying the ledger")
-    further_gateway.apply(state, shared, first_machine, is_joining=True)
+    further_gateway.apply(state, shared, is_joining=True)
     links.exchange(state)
-    advice = "to your proxy, on port 8081" if shared["proxy"] else "to that name's DNS record"
-    return f"This machine now serves {shared['domain']} too. To send families to it, add its address {advice}."
+    advice = (f"Add it to your proxy, and open its port {web.PROXY_PORT} to the proxy" if shared["proxy"] else
+              "Add a DNS record (A or AAAA) for that name with this machine's public address, beside the existing\n"
+              "one. Open its ports 80 and 443 to the internet")
+    return f"This machine now serves {shared['domain']} too.\n{advice} and to the town's other portals."
+
+
+def link_node(state: State, invitation: ticket.Ticket, parcel: ticket.Parcel, wants_portal: bool) -> str:
+    """Links a new node to the first machine, as the second portal if the invitation offers that and it is possible."""
+    if "link_secret" not in parcel or roster.is_first(state) or store.is_backup(state):
+        return ""
+    outcome, earlier = "", state.link
+    if wants_portal and "portal" in parcel:
+        offered = parcel | parcel["portal"] | {"kind": "gateway"}
+        link_to_first_machine(state, invitation, offered)
+        try:
+            shared = prepare_gateway(state)
+        except Failure as error:
+            state.link = earlier
+            outcome = (f"\nIt does not serve the portal: {error}\nTo add the portal later, run `sudo kezek-setup "
+                       "invite gateway` on the first machine.")
+        else:
+            return f"\n{join_as_gateway(state, offered, shared)}"
+    if not paths.GATEWAY_CONFIG.exists():
+        link_to_first_machine(state, invitation, parcel)
+        with contextlib.suppress(Failure):  # The node works without this, and the upkeep repeats it.
+            links.exchange(state)
+    return outcome
 
 
 def join_as_backup(state: State, parcel: ticket.Parcel) -> str:
@@ -115,7 +149,8 @@ def run(arguments: argparse.Namespace) -> int:
             say("This machine has already joined with this invitation. `sudo kezek-setup check` shows its state.")
             return 0
         may_add_node = not (node.has_data() and system.is_active(node.UNIT)) or paths.ACCEPTED_INVITATION.exists()
-        if any(guest.invitation == name and not (guest.kind == "node" and may_add_node) for guest in state.guests):
+        issued = {guest.kind for guest in state.guests if guest.invitation == name}
+        if issued and not ("node" in issued and may_add_node):
             raise Failure("this machine issued the invitation. Type the line on the other machine; it is still valid")
         state.save()  # The invitation is bound to this machine's ID.
         issuer = client.Client(invitation, state.machine_id)
@@ -125,12 +160,16 @@ def run(arguments: argparse.Namespace) -> int:
         cluster.refuse_other_cluster(state, cluster.id_in(parcel["cluster_file"]))
         if parcel["kind"] == "node":
             outcome = join_as_node(state, parcel, arguments.address)
+            outcome += link_node(state, invitation, parcel, wants_portal=not arguments.no_portal)
         else:
             link_to_first_machine(state, invitation, parcel)
-            outcome = join_as_gateway(state, parcel) if parcel["kind"] == "gateway" else join_as_backup(state, parcel)
+            outcome = (join_as_gateway(state, parcel, prepare_gateway(state)) if parcel["kind"] == "gateway" else
+                       join_as_backup(state, parcel))
+        paths.RETIRED.unlink(missing_ok=True)
         issuer.report()
         state.used_invitation = name
         state.save()
         paths.ACCEPTED_INVITATION.unlink()
+        alerts.send_test(state)
         say(f"\n{outcome}")
     return 0

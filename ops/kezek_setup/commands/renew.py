@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """`kezek-setup renew`: replaces a recovery file that was lost or has leaked."""
 import argparse
+import contextlib
 
-from kezek_setup.backup import store
+from kezek_setup.backup import links, store
 from kezek_setup.base import paths
 from kezek_setup.base.state import locked
 from kezek_setup.base.system import Failure, say
-from kezek_setup.commands import upkeep
 from kezek_setup.parts import cluster, recovery, web
 
 SUMMARY = "Replace a recovery file that was lost or has leaked."
@@ -29,7 +29,8 @@ def run(arguments: argparse.Namespace) -> int:
             if "unfinished" not in state.recovery:
                 state.recovery = {"replaces": state.recovery["key_hash"]}
             recovery.ensure(state, administrator, web.Site.installed().domain)
-        upkeep.serve_guests(state)
+        with contextlib.suppress(Failure):  # The upkeep repeats this, and reports a failure.
+            links.serve(state)
         say(f"The old recovery file has lost its rights. It still opens the backup's archives of the last "
             f"{store.DAYS_KEPT} days\nin {paths.BACKUP_ARCHIVES}, until they are deleted.")
         recovery.advise(state)

@@ -29,7 +29,8 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 def require_room(state: State) -> None:
     """Fails, before anything is changed, if this machine has data or configuration from elsewhere."""
     if state.unfinished:
-        raise Failure("a restore on this machine has not finished; run the same `sudo kezek-setup restore` again")
+        command = state.unfinished.get("command", "restore")
+        raise Failure(f"a {command} on this machine has not finished; run the same `sudo kezek-setup {command}` again")
     if state.cluster_ids and not state.answers:
         raise Failure("this machine has already joined a town. `sudo kezek-setup check` shows its state")
     state.refuse_foreign(paths.NODE_CONFIG, paths.GATEWAY_CONFIG, paths.NOTIFIER_CONFIG, paths.NGINX_SITE)
@@ -79,8 +80,7 @@ def publish(state: State, fallback: web.Site | None = None) -> None:
         if current != web.certbot_site(domain):
             say(f"Requesting a certificate from {answers.get('acme_server', 'letsencrypt.org')}, under its terms of "
                 "service")
-        web.publish(state, web.request_certificate(domain, answers.get("acme_server", ""),
-                                                   state.alert_settings.get("email", "")))
+        web.publish(state, web.request_certificate(state))
 
 
 def remember(state: State, answers: questions.Answers) -> None:

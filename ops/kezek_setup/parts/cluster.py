@@ -10,13 +10,13 @@ from pathlib import Path
 from typing import Any
 
 from cryptography.hazmat.primitives import serialization
-from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey, Ed25519PublicKey
 
 from kezek_setup.base import files, paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
 
-EXIT_NOT_FOUND, EXIT_NOT_ALLOWED = 4, 6
+EXIT_NOT_FOUND, EXIT_CONFLICT, EXIT_NOT_ALLOWED = 4, 5, 6
 NO_KEY = "the cluster accepts no key of this machine; give one with --key FILE"
 
 Row = dict[str, Any]
@@ -63,8 +63,12 @@ class Key:
 
     @property
     def hash(self) -> str:
-        return hashlib.sha256(Ed25519PrivateKey.from_private_bytes(self.seed).public_key().public_bytes(
-            serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo)).hexdigest()
+        return hash_of(self.public)
+
+
+def hash_of(public: bytes) -> str:
+    return hashlib.sha256(Ed25519PublicKey.from_public_bytes(public).public_bytes(
+        serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo)).hexdigest()
 
 
 def ensure_key(path: Path, owner: str | None = None) -> Key:
@@ -189,6 +193,27 @@ def install_cluster_file(state: State, text: str) -> None:
         state.cluster_ids.append(id_in(text))
         state.save()
     files.write(paths.CLUSTER_FILE, text.encode(), 0o644)
+
+
+def listed_nodes() -> dict[int, str]:
+    """Returns the client address of each current node in this machine's cluster file."""
+    try:
+        return {node["id"]: node["client"] for node in json.loads(paths.CLUSTER_FILE.read_bytes())["nodes"]
+                if not node.get("until")}
+    except FileNotFoundError:
+        return {}
+    except (ValueError, TypeError, KeyError) as error:
+        raise Failure(f"{paths.CLUSTER_FILE} is corrupted; copy it from another machine of the town") from error
+
+
+def refresh_cluster_file(state: State) -> None:
+    """Rewrites a cluster file of kezek-setup's after the membership has changed."""
+    if not (listed := listed_nodes()) or id_in(paths.CLUSTER_FILE.read_text()) not in state.cluster_ids:
+        return
+    with contextlib.ExitStack() as stack:
+        client = connect_to_read(stack, None)
+        if client is not None and listed != {row["id"]: row["client"] for row in client.rows("member", "list")}:
+            install_cluster_file(state, client.run("cluster", "describe"))
 
 
 def offer_key_to_root() -> None:

@@ -54,7 +54,7 @@ def install_population_program(state: State, parcel: Parcel) -> dict[str, str | 
         return {**population["options"], "population-program": str(POPULATION_PROGRAM)}
 
 
-def apply(state: State, parcel: Parcel, first_machine: str, is_joining: bool = False) -> None:
+def apply(state: State, parcel: Parcel, is_joining: bool = False) -> None:
     """On a further gateway, installs what describe() returned, and reloads whatever has changed."""
     files.make_directory(paths.PSEUDONYM_KEYS.parent, owner=portal.PSEUDONYMS)
     state.written[str(paths.PSEUDONYM_KEYS)] = []  # This file is a replica, so local edits do not last.
@@ -75,8 +75,7 @@ def apply(state: State, parcel: Parcel, first_machine: str, is_joining: bool = F
 
     site = (web.Site(parcel["domain"], proxy=parcel["proxy"]) if parcel["proxy"] else
             web.install_certificate_copy(state, parcel["domain"], parcel["certificate"], parcel["certificate_key"]))
-    is_current = site == web.Site.installed() and web.forwards_notifier_paths()
-    is_outdated = not is_current and state.may_replace(paths.NGINX_SITE)
-    with state.applying(paths.CERTIFICATE_COPY, paths.NGINX_SITE) as has_changed:
-        if is_joining or is_outdated or has_changed:
-            web.publish(state, dataclasses.replace(site, first_machine=first_machine))
+    if is_joining:
+        web.publish(state, site)
+    else:
+        web.refresh(state, site)

@@ -10,7 +10,7 @@ import time
 from kezek_setup.base import network, paths
 from kezek_setup.base.state import Guest, State
 from kezek_setup.base.system import say
-from kezek_setup.parts import cluster
+from kezek_setup.parts import cluster, introductions, web
 from kezek_setup.transfer import mailbox, ticket
 
 INVITATION_LIFETIME_S = 3600
@@ -23,19 +23,19 @@ ROLES = {"node": "auditor", "gateway": "portal", "backup": "auditor"}
 
 def open_mailboxes(state: State) -> None:
     names = {guest.invitation for guest in state.guests if guest.invitation}
-    mailbox.keep_only(names | {mailbox.name_of(bytes.fromhex(guest.link_secret))
-                               for guest in state.guests if guest.link_secret})
+    links = [secret for guest in state.guests
+             for secret in (introductions.link_secret(guest), introductions.secret_for(guest)) if secret]
+    mailbox.keep_only(names | set(map(mailbox.name_of, links)))
 
 
-def announce(state: State, kind: str) -> tuple[Guest, bytes]:
-    """Records a new invitation. Returns it with its secret, which is stored nowhere."""
-    secret = ticket.new_secret()
+def announce(state: State, kind: str, secret: bytes) -> Guest:
+    """Records a new guest. The SECRET of its invitation is stored nowhere. A node and its portal share one."""
     guest = Guest(kind, invitation=mailbox.name_of(secret), expires=time.time() + INVITATION_LIFETIME_S)
     if kind in ("gateway", "backup"):
         guest.link_secret = ticket.new_secret().hex()
     state.guests.append(guest)
     mailbox.certificate_digest()
-    return guest, secret
+    return guest
 
 
 def grant_keys(state: State, administrator: cluster.Cluster, guest: Guest) -> ticket.Parcel:
@@ -43,6 +43,7 @@ def grant_keys(state: State, administrator: cluster.Cluster, guest: Guest) -> ti
     key, operator = cluster.Key.generate(), cluster.Key.generate()
     guest.key_hash, guest.temporary_key_hash = key.hash, operator.hash if guest.kind == "node" else ""
     state.save()
+    introductions.remember_key(state, key.public)
     administrator.grant(key.hash, ROLES[guest.kind])
     if guest.kind != "node":
         return {"key": key.seed.hex(), "link_secret": guest.link_secret}
@@ -84,6 +85,9 @@ def dismiss(state: State, administrator: cluster.Cluster, guest: Guest) -> None:
 
 def welcome(state: State, administrator: cluster.Cluster, guest: Guest, report: mailbox.Report) -> None:
     """Ends the invitation of a machine that has joined, and the rights from any earlier time that it joined."""
+    if guest.kind == "gateway" and mailbox.read_report(mailbox.name_of(bytes.fromhex(guest.link_secret))) is None:
+        dismiss(state, administrator, guest)  # A node has joined without the portal that it was offered.
+        return
     if guest.temporary_key_hash:
         administrator.revoke(guest.temporary_key_hash)
     for other in list(state.guests):
@@ -92,6 +96,13 @@ def welcome(state: State, administrator: cluster.Cluster, guest: Guest, report: 
     guest.temporary_key_hash, guest.invitation, guest.expires = "", "", 0
     guest.machine_id, guest.address = report.machine_id, report.address
     state.save()
+
+
+def dismiss_lost_portal(state: State, administrator: cluster.Cluster, node: Guest) -> None:
+    """Revokes the gateway on the machine of a removed node, unless that machine still serves the portal."""
+    for guest in [guest for guest in state.guests if (guest.kind, guest.machine_id) == ("gateway", node.machine_id)]:
+        if not network.accepts_connections(guest.address, web.Site.installed().port):
+            dismiss(state, administrator, guest)
 
 
 def has_expired(guest: Guest) -> bool:
@@ -122,6 +133,8 @@ def settle_rights(state: State, administrator: cluster.Cluster) -> None:
             continue
         report = mailbox.read_report(guest.invitation) if guest.invitation else None
         was_removed = guest.kind == "node" and guest.machine_id != "" and guest.node_id not in members
+        if was_removed:
+            dismiss_lost_portal(state, administrator, guest)
         if guest.key_hash not in authorized or was_removed or (report is None and has_expired(guest)):
             was_replaced = all(actor["key_hash"] != guest.key_hash for actor in actors)
             if guest.kind == "administrator" and was_replaced and not has_expired(guest):

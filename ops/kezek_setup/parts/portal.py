@@ -58,7 +58,8 @@ def grant_rights(administrator: cluster.Cluster) -> None:
 def key_hashes() -> set[str]:
     """Returns the hashes of the machine's own key, and of the keys of the gateway and the notifier."""
     services = [files.read_options(path).get("key") for path in (paths.GATEWAY_CONFIG, paths.NOTIFIER_CONFIG)]
-    return {cluster.Key.read(Path(path)).hash for path in (paths.MACHINE_KEY, *services) if path}
+    return {cluster.Key.read(Path(path)).hash for path in (paths.MACHINE_KEY, *services)
+            if path and Path(path).exists()}
 
 
 def status_page(path: str) -> tuple[int, str]:

@@ -13,7 +13,7 @@ from typing import Any
 from kezek_setup.base import files, network, paths
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
-from kezek_setup.parts import mail
+from kezek_setup.parts import cluster, mail
 
 FIRST, NODE, GATEWAY, BACKUP = "first", "node", "gateway", "backup"
 
@@ -46,14 +46,7 @@ def is_first(state: State) -> bool:
 
 
 def node_hosts() -> dict[int, str]:
-    """Returns the host of each node in this machine's cluster file."""
-    try:
-        return {node["id"]: network.host_of(node["client"])
-                for node in json.loads(paths.CLUSTER_FILE.read_bytes())["nodes"]}
-    except FileNotFoundError:
-        return {}
-    except (ValueError, TypeError, KeyError) as error:
-        raise Failure(f"{paths.CLUSTER_FILE} is corrupted; copy it from another machine of the town") from error
+    return {node_id: network.host_of(address) for node_id, address in cluster.listed_nodes().items()}
 
 
 def list_machines(state: State) -> list[Machine]:
@@ -122,3 +115,15 @@ def load(state: State) -> Roster:
     return Roster([Machine(one["machine_id"], one["address"], one["duties"], one["node_id"])
                    for one in stored["machines"]], stored["email"],
                   server and mail.MailServer(server["url"], server["sender"], server["login"]))
+
+
+def other_hosts(state: State) -> list[str]:
+    """Returns the hosts of the other nodes and gateways, with the first machine at the end."""
+    town = load(state)
+    hosts = {*node_hosts().values(), *(machine.address for machine in town.with_duty(GATEWAY))}
+    hosts -= {machine.address for machine in town.machines if machine.machine_id == state.machine_id}
+    return sorted(hosts, key=lambda host: (town.first is not None and host == town.first.address, host))
+
+
+def other_portals(state: State) -> list[Machine]:
+    return [machine for machine in load(state).with_duty(GATEWAY) if machine.machine_id != state.machine_id]

@@ -3,9 +3,12 @@
 
 The site is derived from the package's sample configuration, which the manual set-up uses too.
 """
+import contextlib
+import dataclasses
 import re
 import socket
 import ssl
+import time
 import urllib.parse
 from dataclasses import dataclass
 from pathlib import Path
@@ -13,13 +16,12 @@ from pathlib import Path
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
+from kezek_setup.parts import failover, roster
 
 UNIT = "nginx"
 PROXY_PORT = 8081
 CHALLENGE_ROOT = Path("/var/www/html")
-NOTIFIER_PATHS = ("^/api/v1/(applications/[0-9]+/addresses|territories/[0-9]+/contacts|actors/[0-9]+/looks"
-                  "|territories/[0-9]+/invitations|invitations/)")
-SYSTEM_AUTHORITIES = "/etc/ssl/certs/ca-certificates.crt"
+CERTIFICATE_RETRY_S = 3600
 
 
 @dataclass(frozen=True)
@@ -29,6 +31,11 @@ class Site:
     key: Path | None = None
     proxy: str = ""  # The address of another proxy, which provides TLS.
     first_machine: str = ""  # On a further gateway, the address of the machine that has the notifier.
+    other_portals: tuple[str, ...] = ()  # Their IP addresses.
+
+    @property
+    def port(self) -> int:
+        return PROXY_PORT if self.proxy else 443
 
     @property
     def uses_certbot(self) -> bool:
@@ -53,36 +60,12 @@ def replace_once(text: str, pattern: str, replacement: str) -> str:
     return changed
 
 
-def forwarding_to_first_machine(site: Site) -> str:
-    target = (f"http://{network.endpoint(site.first_machine, PROXY_PORT)};" if site.proxy else
-              f"""https://{network.endpoint(site.first_machine, 443)};
-        proxy_ssl_name {site.domain};
-        proxy_ssl_server_name on;
-        proxy_ssl_verify on;
-        proxy_ssl_verify_depth 4;
-        proxy_ssl_trusted_certificate {SYSTEM_AUTHORITIES};""")
-    return f"""    # Only the town's first machine stores invitations, and families' addresses and contacts.
-    location ~ {NOTIFIER_PATHS} {{
-        limit_req zone=kezek burst=40000 nodelay;
-        proxy_connect_timeout 5s;
-        proxy_pass {target}
-    }}
-
-"""
-
-
-def forwards_notifier_paths() -> bool:
-    """Returns false for the site of an earlier version, which forwarded fewer paths to the first machine."""
-    return paths.NGINX_SITE.exists() and NOTIFIER_PATHS in paths.NGINX_SITE.read_text(errors="replace")
-
-
 def render(site: Site, has_ipv6: bool = True) -> str:
     template = re.sub(r"\A(#.*\n)+", "", paths.NGINX_TEMPLATE.read_text()).replace("kezek.example", site.domain)
     head, plain, secure = re.split(r"^(?=server \{)", template, flags=re.MULTILINE)
     if site.first_machine:
         challenges = f"proxy_pass http://{network.endpoint(site.first_machine, 80)};"
         plain = replace_once(plain, r"root /.*;$", f"{challenges}\n        proxy_set_header Host $host;")
-        secure = replace_once(secure, r"^(?=    location / \{)", forwarding_to_first_machine(site))
     if site.proxy:
         plain = ""
         secure = re.sub(r"^ +ssl_.*\n", "", secure, flags=re.MULTILINE).replace("443 ssl http2", str(PROXY_PORT))
@@ -93,6 +76,8 @@ def render(site: Site, has_ipv6: bool = True) -> str:
     else:
         secure = replace_once(secure, r"ssl_certificate .*;", f'ssl_certificate "{site.certificate}";')
         secure = replace_once(secure, r"ssl_certificate_key .*;", f'ssl_certificate_key "{site.key}";')
+    if secure and (site.first_machine or site.other_portals):
+        secure = failover.extend(secure, site.domain, site.port, site.other_portals, site.first_machine)
     if len(site.domain) > 40:  # nginx's default is too small for such a name.
         head += "server_names_hash_bucket_size 512;\n\n"
     text = f"# Written by kezek-setup. You may edit this file.\n{head}{plain}{secure}"
@@ -112,15 +97,43 @@ def raise_connection_limit(state: State) -> None:
         files.write(paths.NGINX_CONFIG, text.encode(), 0o644)
 
 
+def configuration(state: State, site: Site) -> bytes:
+    """Host names are resolved here, because nginx would not start once a lost machine's name is deleted."""
+    others = {address for machine in roster.other_portals(state) for address in network.addresses_of(machine.address)}
+    site = dataclasses.replace(site, first_machine=network.host_of(state.link.get("address", "")),
+                               other_portals=tuple(sorted(others)))
+    return render(site, Path("/proc/net/if_inet6").exists()).encode()
+
+
 def publish(state: State, site: Site) -> None:
     """Makes nginx serve the site. Open connections are kept."""
     system.install_packages("nginx")
     raise_connection_limit(state)
-    state.write_configuration(paths.NGINX_SITE, render(site, Path("/proc/net/if_inet6").exists()).encode())
+    state.write_configuration(paths.NGINX_SITE, configuration(state, site))
     system.run("nginx", "-t", "-q")
     with state.applying(paths.NGINX_LIMITS) as has_new_limits:
         system.start_service(UNIT, restart=has_new_limits)
-    system.run("systemctl", "reload", UNIT)
+    with state.applying(paths.CERTIFICATE_COPY, paths.NGINX_SITE):
+        system.run("systemctl", "reload", UNIT)
+
+
+def refresh(state: State, site: Site) -> None:
+    """Publishes the site if it, its certificate or the town's portals have changed."""
+    is_unapplied = {str(paths.CERTIFICATE_COPY), str(paths.NGINX_SITE)} & set(state.unapplied)
+    if is_unapplied or not state.has_written(paths.NGINX_SITE, configuration(state, site)):
+        publish(state, site)
+
+
+def maintain(state: State) -> None:
+    """Keeps the first machine's site current, and replaces a lost machine's certificate by one that is renewed."""
+    if not roster.is_first(state) or not paths.NGINX_SITE.exists() or state.is_foreign(paths.NGINX_SITE):
+        return
+    site, requested = Site.installed(), paths.LAST_CERTIFICATE_REQUEST
+    is_due = not requested.exists() or abs(time.time() - requested.stat().st_mtime) > CERTIFICATE_RETRY_S
+    if site.certificate == paths.CERTIFICATE_COPY and "certificate" not in state.answers and is_due:
+        with contextlib.suppress(Failure):  # The check of the certificate reports that nothing renews it.
+            site = request_certificate(state)
+    refresh(state, site)
 
 
 def certbot_site(domain: str) -> Site:
@@ -128,8 +141,11 @@ def certbot_site(domain: str) -> Site:
     return Site(domain, directory / "fullchain.pem", directory / "privkey.pem")
 
 
-def request_certificate(domain: str, acme_server: str, contact: str) -> Site:
+def request_certificate(state: State) -> Site:
     """Gets a certificate through the running site, unless certbot has a valid one. Debian's timer renews it."""
+    domain, acme_server = state.answers["domain"], state.answers.get("acme_server")
+    contact = state.alert_settings.get("email")
+    paths.LAST_CERTIFICATE_REQUEST.touch()
     system.install_packages("certbot")
     result = system.attempt(
         "certbot", "certonly", "--non-interactive", "--agree-tos", "--keep-until-expiring", "--webroot",
@@ -141,7 +157,8 @@ def request_certificate(domain: str, acme_server: str, contact: str) -> Site:
         details = "\n".join(re.findall(r"^ *Detail: (.*)$", output, re.MULTILINE)) or output.split("Ask for help")[0]
         details = re.sub(r"/\.well-known/acme-challenge/[\w-]+", "/…", details)
         raise Failure(f"certbot got no certificate for {domain}:{system.last_lines(details)}\nThe DNS record of "
-                      f"{domain} must have this machine's public address, and port 80 must be open to the internet")
+                      f"{domain} must have this machine's public address and none of a lost machine, and port 80 must "
+                      "be open to the internet")
     return certbot_site(domain)
 
 

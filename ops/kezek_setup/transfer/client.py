@@ -8,11 +8,12 @@ import ssl
 from collections.abc import Iterator
 from pathlib import Path
 
-from kezek_setup.base import files, paths
+from kezek_setup.base import files, network, paths
 from kezek_setup.base.system import Failure
 from kezek_setup.transfer import mailbox, ticket
 
 TIMEOUT_S = 20
+PROBE_TIMEOUT_S = 10
 PARCEL_SIZE_MAX = 64 << 20
 CHUNK_SIZE = 1 << 20
 REFUSALS = {
@@ -92,6 +93,16 @@ class Client:
             saved = {**parcel, "mailbox": name, "local_address": self.local_address}
             files.write(paths.ACCEPTED_INVITATION, json.dumps(saved).encode())
         return saved
+
+
+def certificate_digest_at(address: str) -> bytes:
+    """Returns the digest of whatever certificate the server at ADDRESS presents."""
+    try:
+        text = ssl.get_server_certificate((network.host_of(address), int(address.rpartition(":")[2])),
+                                          timeout=PROBE_TIMEOUT_S)
+    except OSError as error:
+        raise Failure(f"cannot reach {address} ({error})") from error
+    return ticket.short_digest(ssl.PEM_cert_to_DER_cert(text))
 
 
 def describe_attachment(path: Path) -> dict[str, str | int]:

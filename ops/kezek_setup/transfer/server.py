@@ -102,7 +102,8 @@ def serve(connection: socket.socket) -> None:
     context.minimum_version = ssl.TLSVersion.TLSv1_3
     context.load_cert_chain(paths.MAILBOXES / mailbox.IDENTITY)
     try:
+        peer = connection.getpeername()  # A client that wants only the certificate is gone after the handshake.
         with context.wrap_socket(connection, server_side=True) as secure:
-            Handler(secure, secure.getpeername(), None)  # type: ignore[arg-type]  # It needs no server object.
+            Handler(secure, peer, None)  # type: ignore[arg-type]  # It needs no server object.
     except (ssl.SSLError, ConnectionError, TimeoutError):
         pass  # The client reports its own failure, and a port scan is not worth a log message.

@@ -64,8 +64,10 @@ def seal(secret: bytes, parcel: Parcel) -> bytes:
 def unseal(secret: bytes, sealed: bytes) -> Parcel:
     try:
         parcel: Parcel = json.loads(cipher_of(secret).decrypt(sealed[:NONCE_SIZE], sealed[NONCE_SIZE:], None))
-    except (InvalidTag, ValueError) as error:
+    except (InvalidTag, ValueError, RecursionError) as error:
         raise Failure("the other machine sent data that fails authentication; nothing was changed") from error
+    if not isinstance(parcel, dict):
+        raise Failure("the other machine sent data in an unknown format; nothing was changed")
     return parcel
 
 

@@ -3,3 +3,8 @@
 foreach(part backup command_line configuration confinement notifier_store population transfer witness)
     add_test(NAME setup_${part} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${part}.py)
 endforeach()
+foreach(part failover succession)
+    add_test(NAME setup_${part} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${part}.py)
+    set_tests_properties(setup_${part} PROPERTIES SKIP_RETURN_CODE 77
+        ENVIRONMENT "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>")
+endforeach()

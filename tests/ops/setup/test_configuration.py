@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The configuration files that kezek-setup writes, and those that it must leave alone."""
+import dataclasses
 import pathlib
 import re
 import unittest
@@ -107,21 +108,10 @@ class Sites(sandbox.Sandbox):
         self.assertRegex(text, r"(?s)acme-challenge/ \{\s*proxy_pass http://\[::2]:80;.*https://\[::2]:443;.*verify on")
         self.assertNotIn("listen [::]", text)
 
-    def test_a_further_gateway_forwards_the_invitations_of_heads(self) -> None:
-        text = web.render(web.Site("a.kz", proxy="10.0.0.9/32", first_machine="10.0.0.1"))
-        pattern = re.findall(r"location ~ (\S+) \{[^}]*10\.0\.0\.1", text)[0]
-        for path in "territories/1/invitations", "territories/1/invitations/reserve", "invitations/use":
-            self.assertRegex(f"/api/v1/{path}", pattern)
-
-    def test_a_further_gateway_forwards_every_path_of_the_notifier(self):
-        text = web.render(web.Site("a.kz", proxy="10.0.0.9/32", first_machine="10.0.0.1"))
-        pattern = re.search(r"location ~ (\S+) \{[^}]*10\.0\.0\.1", text)[1]
-        for path in "applications/7/addresses/offered", "territories/1/contacts", "actors/7/looks":
-            self.assertRegex(f"/api/v1/{path}", pattern)
-        self.assertNotRegex("/api/v1/actors", pattern)
-        for site, is_current in (text, True), (text.replace(pattern, "^/api/v1/applications/[0-9]+/addresses"), False):
-            self.create(paths.NGINX_SITE, site)
-            self.assertEqual(web.forwards_notifier_paths(), is_current)
+    def test_other_portals_do_not_change_how_a_site_is_recognized(self):
+        for site in (self.certified, web.Site("a.kz", proxy="10.0.0.0/24")):
+            self.create(paths.NGINX_SITE, web.render(dataclasses.replace(site, other_portals=("10.0.0.2",))))
+            self.assertEqual(web.Site.installed(), site)
 
 
 class Layers(unittest.TestCase):

@@ -21,20 +21,20 @@ class Program(sandbox.Sandbox):
     def test_a_further_gateway_gets_the_program_and_an_older_one_no_unknown_option(self):
         copy = self.patch(further_gateway, "POPULATION_PROGRAM", paths.CONFIG / "population-program")
         self.patch(web.Site, "installed", lambda: web.Site("a.kz", proxy="10.0.0.9/32"))
-        self.patch(web, "forwards_notifier_paths", lambda: True)
+        self.patch(web, "refresh", lambda state, site: None)
         self.patch(portal, "trusted_pseudonym_keys", lambda: b"keys")
         self.patch(portal, "start", lambda state, restart: None)
         parcel = further_gateway.describe()
         self.assertNotIn("population", parcel["configuration"])
 
         paths.GATEWAY_CONFIG.unlink()
-        further_gateway.apply(State.load(), parcel, "10.0.0.1")
+        further_gateway.apply(State.load(), parcel)
         options = files.read_options(paths.GATEWAY_CONFIG)
         self.assertEqual((options["population-program"], options["population-parent"]), (str(copy), "yes"))
         self.assertEqual((copy.read_text(), copy.stat().st_mode & 0o777), ("#!/bin/sh\n", 0o750))
 
         del parcel["population"]
-        further_gateway.apply(State.load(), parcel, "10.0.0.1")
+        further_gateway.apply(State.load(), parcel)
         self.assertNotIn("population", paths.GATEWAY_CONFIG.read_text())
 
 

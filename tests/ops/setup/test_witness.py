@@ -219,7 +219,7 @@ class Copies(Town):
         self.patch(portal, "trusted_pseudonym_keys", lambda: b"keys")
         self.patch(portal, "key_hashes", set)
         self.patch(web.Site, "installed", lambda: web.Site("a.kz", proxy="10.0.0.9/32"))
-        self.patch(web, "forwards_notifier_paths", lambda: True)
+        self.patch(web, "refresh", lambda state, site: None)
         self.patch(town_files, "STATE_DIRECTORIES", {})
         self.create(paths.PSEUDONYM_KEYS, "keys")
         paths.NOTIFIER_CONFIG.unlink()
@@ -281,7 +281,7 @@ class Copies(Town):
         self.move_to_new_machine()
         self.start_count, seen = 0, []
         for parcel in parcels:
-            further_gateway.apply(State.load(), parcel, "10.0.0.1")
+            further_gateway.apply(State.load(), parcel)
             seen.append((len(self.running["witnesses"]), paths.LOG_KEY.read_bytes() == self.key, self.start_count))
         self.assertEqual(seen, [(1, True, 1), (2, True, 2), (2, True, 2), (2, False, 3)])
 
@@ -291,8 +291,7 @@ class Alerts(Town):
         super().setUp()
         self.told = self.create(self.root / "told", "")
         self.create(paths.ALERT_SCRIPT, f'#!/bin/sh\necho "$2" | head -c 9 >> {self.told}\n').chmod(0o755)
-        self.patch(upkeep, "serve_guests", lambda state: {})
-        self.patch(upkeep, "follow_first_machine", lambda state: {})
+        self.patch(upkeep.rounds, "run", lambda state: {})
         self.type("add", ONE)
 
     def alerts_after(self, **row: object) -> str:

@@ -1,0 +1,31 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The work that keeps a machine in step with the rest of its town. The upkeep does one round of it each minute."""
+from collections.abc import Callable
+
+from kezek_setup.backup import links, store
+from kezek_setup.base.state import State
+from kezek_setup.base.system import Failure
+from kezek_setup.parts import cluster, guests, succession, web
+
+STEPS: dict[str, Callable[[State], None]] = {
+    "cluster file": cluster.refresh_cluster_file,
+    "retirement": succession.retire_if_replaced,
+    "invitations": guests.settle,
+    "mailboxes": links.serve,
+    "archives": lambda state: store.prune(keep_newest=store.is_backup(state)),
+    "link": links.follow,
+    "portal": web.maintain,
+}
+
+
+def run(state: State) -> dict[str, str]:
+    """Returns the cause of each step that failed. A failure does not prevent the other steps."""
+    problems: dict[str, str] = {}
+    if "files" in state.unfinished:  # The files of a half-restored machine must not replace good copies.
+        return problems
+    for name, step in STEPS.items():
+        try:
+            step(state)
+        except (Failure, OSError) as error:
+            problems[name] = str(error)
+    return problems

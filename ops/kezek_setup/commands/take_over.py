@@ -1,0 +1,93 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`kezek-setup take-over`: makes a surviving node or gateway the town's first machine.
+
+It is a restore into the running cluster, from this machine's own copy of the backup's newest archive.
+"""
+import argparse
+
+from kezek_setup.backup import store
+from kezek_setup.base import paths, system
+from kezek_setup.base.state import State, locked
+from kezek_setup.base.system import Failure, say
+from kezek_setup.commands import first_machine, invite
+from kezek_setup.parts import alerts, cluster, mail, roster, web
+
+SUMMARY = "Take over the duties of a lost first machine."
+USAGE = "[--recovery-file FILE] [--abandon HASH]"
+DESCRIPTION = """\
+Run it on a surviving node or gateway, best on one that serves the portal. That machine then sends
+the notifications, renews the certificate and supplies the backup, and the others follow it by
+themselves. The lost machine's keys are revoked. After an interruption, run the command again."""
+NAME = "take-over"
+
+
+def add_options(parser: argparse.ArgumentParser) -> None:
+    first_machine.add_options(parser)
+
+
+def require_survivor(state: State) -> None:
+    """Fails, before anything is asked or changed, unless this machine can take over."""
+    cluster.local_target()
+    if state.unfinished.get("command") == NAME:
+        return
+    if state.unfinished:
+        raise Failure("a restore on this machine has not finished; run the same `sudo kezek-setup restore` again")
+    if roster.is_first(state):
+        raise Failure("this machine is already the town's first machine. `sudo kezek-setup check` shows its state")
+    if store.is_backup(state):
+        raise Failure("the backup machine cannot take over, because it must hold no secret in clear. Run this command "
+                      "on another machine of the town. If none is left: sudo kezek-setup invite restore")
+    if paths.RETIRED.exists() or not paths.ARCHIVE_COPY.exists():
+        raise Failure("this machine has received no copy of the town's secrets. Run `sudo kezek-setup invite restore` "
+                      "on the backup machine, and type the line that it prints here")
+    if (first := roster.load(state).first) is not None:
+        first_machine.refuse_living_machine(first.address)
+    for path in (paths.GATEWAY_CONFIG, paths.NOTIFIER_CONFIG, paths.NGINX_SITE):
+        if not state.may_replace(path):
+            raise Failure(f"the takeover must replace {path}, which somebody has written or edited. Move it aside, "
+                          "and run this command again")
+
+
+def claim(state: State, town: first_machine.Secrets, abandoned: str | None) -> None:
+    assert town.administrator is not None
+    with cluster.connect(town.administrator) as administrator:
+        if administrator.refuses_key():
+            raise Failure("the key in this recovery file has been revoked. Use the newest recovery file, or restore "
+                          f"with an administrator's key: {paths.MANUAL}/backup-and-recovery.md")
+        if system.attempt(*administrator.command, "actor", "list").returncode != 0:
+            raise Failure("this machine reaches no quorum of the nodes, which a takeover needs. Check its network, and "
+                          f"start the other nodes. If they are lost, see {paths.MANUAL}/backup-and-recovery.md")
+        first_machine.succeed(state, town, administrator, abandoned)
+    state.unfinished["command"] = NAME
+    state.save()
+
+
+def conclude(state: State, town: first_machine.Secrets, administrator: cluster.Cluster) -> None:
+    say("\nThis machine is now the town's first machine, and sends the notifications that are due. The backup and\n"
+        "the other machines follow it within a few minutes, if they can reach it on port 7005.\n")
+    place = "your proxy" if "proxy" in state.answers else f"the DNS record of {state.answers['domain']}"
+    say(f"Remove the lost machine ({town.description['address']}) from {place}, and add this one if it is missing.")
+    if (server := mail.MailServer.of_notifier()) is not None and server.is_local:
+        say("The mail server ran on the lost machine. Install one here, or: sudo kezek-setup town --mail-server HOST")
+    if not any(guest.kind == "backup" for guest in state.guests):
+        say("The town has no backup. Run: sudo kezek-setup invite backup")
+    first_machine.advise_on_nodes(administrator)
+    first_machine.advise_on_recovery_file(state, town)
+
+
+def run(arguments: argparse.Namespace) -> int:
+    require_survivor(State.load())
+    town = first_machine.Secrets.open(paths.ARCHIVE_COPY, system.format_time(paths.ARCHIVE_COPY.stat().st_mtime),
+                                      arguments.recovery_file)
+    answers = town.answers | {"address": invite.reachable_address(None)}
+    with locked() as state:
+        require_survivor(state)
+        if "domain" not in answers:
+            raise Failure("the town's secrets name no domain; use `sudo kezek-setup restore` with --domain")
+        web.require_room(state, "proxy" in answers)
+        claim(state, town, arguments.abandon)
+        is_newest = arguments.abandon is None
+        with first_machine.assuming_duties(state, town, answers, None, is_newest) as administrator:
+            alerts.send_test(state)
+            conclude(state, town, administrator)
+    return 0

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+/* A family's browser, for tests in which a machine is lost during an application.
+ *
+ *   node family_browser.mjs DOMAIN TOWN IIN
+ *
+ * It fills in the application for TOWN, prints "ready", and sends it when its standard input ends. It then opens
+ * the child's position, and prints the application's number. DOMAIN is resolved as usual, so Chromium itself chooses
+ * among its addresses. Certificate errors are ignored. staff_browser.mjs lists what must be installed. */
+import { text } from "node:stream/consumers";
+
+import { require, TIMEOUT_MS } from "../client/portal/chromium.js";
+
+const [domain, town, iin] = process.argv.slice(2);
+const browser = await require("playwright-core").chromium.launch({
+  executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium",
+  args: ["--ignore-certificate-errors", "--no-proxy-server", "--disable-gpu"],
+  timeout: TIMEOUT_MS,
+});
+const page = await browser.newPage({ viewport: { width: 360, height: 740 }, reducedMotion: "reduce" });
+page.setDefaultTimeout(2 * TIMEOUT_MS);
+try {
+  await page.goto(`https://${domain}/en/apply`);
+  await page.getByText(town).first().click();
+  await page.locator(".filled").click();
+  await page.fill("#iin", iin);
+  await page.keyboard.press("Enter");
+  await page.locator("#kind").waitFor();
+  await page.locator(".filled").click();
+  await page.locator(".sending button").waitFor();
+  console.log("ready");
+  await text(process.stdin);
+  await page.locator(".sending button").click();
+  await page.waitForURL("**/receipt/*");
+  const application = new URL(page.url()).pathname.split("/").pop();
+  await page.goto(`https://${domain}/en/n/${application}`);
+  await page.locator(".place h1").waitFor();
+  console.log(application);
+} catch (error) {
+  console.error(`${error.message}\n${await page.innerText("body").catch(() => "")}`);
+  process.exitCode = 1;
+} finally {
+  await browser.close();
+}

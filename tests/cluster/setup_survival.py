@@ -1,0 +1,189 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Scenarios of setup_town.py in which the recommended town keeps serving families while its machines are lost."""
+from __future__ import annotations
+
+import concurrent.futures
+import json
+import re
+import subprocess
+
+import cluster
+from attack import ROOT, Skip, demand
+from machines import Machine
+from setup_actors import (DOMAIN, LONG_S, TOWN, WAIT_FOR_GATEWAY, Administrator, Child, Visitors, add_village,
+                          call_first_child, kezek, roles, set_village_hour, upkeep)
+from setup_failures import type_with_interruptions
+
+TAKE_OVER = "sudo kezek-setup take-over --recovery-file recovery.txt"
+RENEW = "sudo certbot renew --force-renewal --no-random-sleep-on-renew"
+RELEASE_0_3 = "3b42e97"
+
+
+def add(admin: Administrator, first: Machine, words: str, has_portal: bool = False) -> Machine:
+    machine = admin.new_machine()
+    output = admin.type(machine, admin.invite(first, words))
+    demand(("Add a DNS record" in output) == has_portal, f"`invite {words}` decided wrongly about the portal")
+    return machine
+
+
+def lose(visitors: Visitors, victim: Machine, portals: list[Machine], called: Child, village: int) -> None:
+    """Turns VICTIM off while a browser applies. If it has a portal, that is the one which the browser uses."""
+    portals = sorted(portals, key=lambda machine: machine is not victim)
+    visitors.outside.point(DOMAIN, *(machine.address for machine in portals))
+    visitors.apply_in_browser(victim.power_off)
+    visitors.outside.addresses[DOMAIN] = portals[-1].address
+    cluster.wait_for(lambda: visitors.state_of(called) == "called", what="the morning")
+    claim = visitors.request(f"applications/{called.application}/claim", {"kindergartens": [village]}, called.code)
+    demand(claim[0] == 200, f"without {victim.name}, the claim got {claim}")
+
+
+def wait_for_loss(machine: Machine) -> None:
+    cluster.wait_for(lambda: not all(row["connected"] for row in kezek(machine, "member list")), what="a lost node")
+
+
+def fail_the_gateway(visitors: Visitors, machine: Machine) -> None:
+    """The machine's nginx stays up, so browsers keep using it."""
+    visitors.outside.point(DOMAIN, machine.address)
+    for failure, repair in (("stop kezek-pseudonyms", "start kezek-pseudonyms"),
+                            ("kill --signal STOP kezek-gateway", "kill --signal CONT kezek-gateway"),
+                            ("stop kezek-gateway", "start kezek-gateway")):
+        machine.run(f"sudo systemctl restart nginx; sudo systemctl {failure}")
+        demand(visitors.state_of(visitors.apply()) == "waiting", f"the position is missing after {failure}")
+        machine.run(f"sudo systemctl {repair}; {WAIT_FOR_GATEWAY}")
+
+
+def demand_following(first: Machine, *others: Machine) -> None:
+    upkeep(*others, first, *others)
+    members = {row["id"] for row in kezek(first, "member list")}
+    for machine in others:
+        town = json.loads(machine.run("sudo cat /var/lib/kezek-setup/roster.json"))["machines"]
+        demand([one["address"] for one in town if "first" in one["duties"]] == [first.address],
+               f"{machine.name} does not follow {first.name}: {town}")
+        listed = {node["id"] for node in json.loads(machine.get("/etc/kezek/cluster.kezek"))["nodes"]
+                  if "until" not in node}
+        demand(listed == members, f"the cluster file of {machine.name} has the nodes {listed}")
+
+
+def race_to_take_over(admin: Administrator, *rivals: Machine) -> list[Machine]:
+    """Returns the winner and the loser."""
+    with concurrent.futures.ThreadPoolExecutor(2) as both:
+        results = dict(zip(rivals, both.map(lambda machine: machine.attempt(TAKE_OVER, LONG_S), rivals)))
+    for machine, (_, output) in results.items():
+        admin.show(machine, TAKE_OVER, output)
+    demand(sorted(code for code, _ in results.values()) == [0, 1], "not exactly one takeover has succeeded")
+    return sorted(rivals, key=results.get)
+
+
+def bring_back(admin: Administrator, visitors: Visitors, old: Machine, first: Machine) -> None:
+    old.power_on()
+    old.wait_until_up()
+    upkeep(old)
+    states = old.attempt("systemctl is-active kezek-messages kezek-gateway nginx kezekd")[1].split()
+    demand([state == "active" for state in states] == [False, False, False, True], f"its services are {states}")
+    admin.mistype(old, "sudo kezek-setup town", "already joined")
+    admin.check(old)
+    admin.type(old, admin.invite(first, "gateway"))
+    visitors.outside.point(DOMAIN, old.address)
+    visitors.subscribe(visitors.apply())
+
+
+def lose_each_machine(admin: Administrator, visitors: Visitors) -> None:
+    first, outside = admin.new_machine(), visitors.outside
+    outside.point(DOMAIN, first.address)
+    admin.type(first, TOWN)
+    recovery_file = admin.take_recovery_file(first)
+    children = {}
+    for village in range(2, 7):
+        add_village(first, village)
+        children[village] = visitors.apply(village)
+    for village in range(2, 6):
+        call_first_child(first, village)
+    second, third, backup = add(admin, first, "node", True), add(admin, first, "node"), add(admin, first, "backup")
+    demand_following(first, second, third, backup)
+    for machine in (first, second):
+        fail_the_gateway(visitors, machine)
+    first.run(RENEW)  # The certificate authority reaches the second portal.
+    visitors.subscribe(due := children[6])
+
+    lose(visitors, third, [first, second], children[2], 2)
+    third.destroy()
+    wait_for_loss(first)
+    third = add(admin, first, "node --replaces 3")
+    lose(visitors, second, [first, second], children[3], 3)
+    second.destroy()
+    wait_for_loss(first)
+    second = add(admin, first, "node --replaces 2", True)
+    lose(visitors, backup, [first, second], children[4], 4)
+    backup.destroy()
+    lost_key = re.search(r"^(\d+) .*the backup at", first.run("sudo kezek-setup keys"), re.MULTILINE)[1]
+    first.run(f"sudo kezek actor revoke {lost_key}")
+    backup = add(admin, first, "backup")
+    demand_following(first, second, third, backup)
+    demand(roles(first).count("portal") == 2, f"the lost portal still has its rights: {roles(first)}")
+
+    for machine, refusal in ((first, "is already"), (second, "still running"), (third, "still running"),
+                             (backup, "cannot take over")):
+        machine.put(recovery_file, "recovery.txt")
+        admin.mistype(machine, TAKE_OVER, refusal)
+    old_keys = first.run("for name in setup gateway messages; do sudo kezek --key /var/lib/kezek-$name/key key show; "
+                         "done; sudo systemctl stop kezek-messages").split()
+    call_first_child(first, 6)
+    cluster.wait_for(lambda: visitors.state_of(due) == "called", what="the morning")
+    set_village_hour(first, 6, 12)
+    lose(visitors, first, [first, second], children[5], 5)
+    status, body = visitors.request(f"applications/{due.application}/addresses", code=due.code)
+    demand(status == 503 and body["type"] == "busy", f"without a notifier, the addresses got {status}: {body}")
+    demand(len(visitors.mails_to(due.address)) == 1, "the notification was sent before the takeover")
+
+    winner, loser = race_to_take_over(admin, second, third)
+    cluster.wait_for(lambda: len(visitors.mails_to(due.address)) == 2, what="the notification that was due")
+    demand(all(row["role"] == "none" for row in kezek(winner, "actor list") if row["key_hash"] in old_keys),
+           "a key of the lost machine still has a role")
+    outside.point(DOMAIN, second.address)
+    winner.run("sudo rm recovery.txt /run/kezek-setup/certificate-requested")  # An hour passes.
+    demand_following(winner, loser, backup)
+    visitors.subscribe(visitors.apply())
+    demand(not admin.check(winner).keys() & {"backup", "certificate", "keys"}, "the takeover is incomplete")
+    winner.run(RENEW)
+    bring_back(admin, visitors, first, winner)
+    demand(len(visitors.mails_to(due.address)) == 2, "the old notifier has sent the notification again")
+
+
+def take_over_after_an_upgrade(admin: Administrator, visitors: Visitors) -> None:
+    """kezek-setup 0.3.0 makes the town. After the upgrade, a plain node takes over, and then its own successor."""
+    released = subprocess.run(["git", "-C", ROOT, "archive", f"{RELEASE_0_3}:ops", "kezek_setup", "nginx"],
+                              capture_output=True)
+    if released.returncode != 0:
+        raise Skip("the released commit is not in this repository")
+    first, second, third, backup = town = [admin.new_machine() for _ in range(4)]
+    for machine in town:
+        machine.copy("cd /usr/share/kezek; sudo rm -r kezek_setup; sudo tar -x", released.stdout)
+    visitors.outside.point(DOMAIN, first.address)
+    admin.type(first, TOWN)
+    recovery_file = admin.take_recovery_file(first)
+    for machine, kind in ((second, "node"), (third, "node"), (backup, "backup")):
+        admin.type(machine, admin.invite(first, kind))
+    visitors.subscribe(child := visitors.apply())
+    for machine in (second, first, third, backup):
+        machine.run("sudo apt reinstall ./kezek_*.deb", LONG_S)
+        first.run(WAIT_FOR_GATEWAY)
+        upkeep(first, backup)
+        demand("backup" not in admin.check(first), f"the backup fails after the upgrade of {machine.name}")
+    demand_following(first, second, third, backup)
+
+    first.destroy()
+    visitors.outside.point(DOMAIN, third.address)
+    third.put(recovery_file, "recovery.txt")
+    type_with_interruptions(admin, third, TAKE_OVER, 8)
+    visitors.demand_duplicate(child)
+    fourth = add(admin, third, "node --replaces 1", True)
+    demand_following(third, second, fourth, backup)
+
+    third.destroy()
+    visitors.outside.point(DOMAIN, fourth.address)
+    fourth.put(recovery_file, "recovery.txt")
+    admin.answer(fourth, "sudo kezek-setup take-over", ("recovery file", "~/recovery.txt"))
+    demand_following(fourth, second, backup)
+    addresses = visitors.request(f"applications/{child.application}/addresses", code=child.code)[1]["addresses"]
+    demand(len(addresses) == 1, "the notification address is lost")
+    demand(roles(fourth).count("portal") == 1, f"a lost gateway still has its rights: {roles(fourth)}")
