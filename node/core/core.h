@@ -7,10 +7,12 @@
  * Invariants:
  * 1. The core uses no clock, disk, socket, thread or random source. Time, seeds and data from the
  *    disk are arguments. Equal arguments give equal updates.
- * 2. The I/O shell carries out an update in this order: it makes the identity and the vote durable,
- *    passes the writes to the disk writer in order, sends messages, starts loads, and closes
- *    connections. If `halted` is set, it only stores the identity.
+ * 2. The I/O shell never waits for the disk. It starts the write of the identity and the vote,
+ *    passes the ledger's writes to the disk writer in order, sends messages, starts loads, and
+ *    closes connections. If `halted` is set, it only stores the identity.
  * 3. A response reveals only entries that are durable on a quorum and applied on this node.
+ * 4. While a changed identity or vote is not durable, no update writes to the ledger or sends on a
+ *    dialed link (Raft thesis, section 3.8).
  */
 #ifndef KZ_CORE_CORE_H
 #define KZ_CORE_CORE_H
@@ -62,13 +64,28 @@ enum kz_event_type {
     /* The request to repair corrupted data with the number `ticket` has finished. `status` says
      * whether the repair is durable or was rejected. */
     KZ_EVENT_REPAIRED,
-    KZ_EVENT_HASHED, /* The last hash request has finished, and `hashes` holds its result. */
+    KZ_EVENT_VOTE_STORED, /* The identity and the vote of the last update that had them are durable.
+                           */
+    KZ_EVENT_DISK_FAILED, /* A write of the vote or a probe failed. The node halts with `error`. */
+    KZ_EVENT_DISK_TIMING, /* Reports `timing`, every KZ_DISK_TIMING_MS. */
+    KZ_EVENT_HASHED,      /* The last hash request has finished, and `hashes` holds its result. */
     /* Reports whether the kernel considers this machine's clock synchronized. Until the first such
      * event, the core assumes that the clock is not synchronized. */
     KZ_EVENT_CLOCK,
     /* The process received SIGTERM. The core transfers its leadership, finishes pending work for a
      * few seconds, and then sets `stopped` in the update. */
     KZ_EVENT_STOP,
+};
+
+enum kz_disk_operation { KZ_DISK_WRITE, KZ_DISK_VOTE, KZ_DISK_READ };
+
+/* How quickly the disk responds. Waiting for free space does not count. */
+struct kz_disk_timing {
+    /* How long the oldest unfinished operation has been running, or 0 if there is none. */
+    uint32_t waited_ms;
+    enum kz_disk_operation operation; /* The kind of that operation. */
+    /* The duration of the last probe, a small synced write that is made every KZ_DISK_PROBE_MS. */
+    uint32_t probe_ms;
 };
 
 /* The result of verifying a record's signature. It depends only on the record, the cluster id and
@@ -110,8 +127,10 @@ struct kz_event {
      * one enum kz_check for each command, including unsigned commands. It is NULL if the I/O shell
      * verified no signatures. */
     const uint8_t *signature_checks;
-    const struct kz_hashes *hashes; /* For HASHED, the computed hashes. */
-    bool synchronized;              /* For CLOCK, true if the clock is synchronized. */
+    const struct kz_error *error;        /* For DISK_FAILED. */
+    const struct kz_disk_timing *timing; /* For DISK_TIMING. */
+    const struct kz_hashes *hashes;      /* For HASHED, the computed hashes. */
+    bool synchronized;                   /* For CLOCK, true if the clock is synchronized. */
 };
 
 struct kz_outgoing {
@@ -355,7 +374,8 @@ struct kz_core_metrics {
     /* The reason (enum kz_reason) why the leader's clock is not trusted to timestamp entries, or 0
      * if it is trusted. */
     uint8_t clock_trouble;
-    bool disk_full; /* True if commands are refused until disk space is freed. */
+    bool disk_full;    /* True if commands are refused until disk space is freed. */
+    bool disk_stalled; /* True if the disk does not respond (see peers/disk_stall.h). */
     /* True if new applications are refused because the state has reached `state_bytes_max`. */
     bool memory_full;
     bool confines_reads;

@@ -139,6 +139,15 @@
 #define KZ_DIAL_DISMISSED_MS 4000
 /* The interval at which connections are checked for timeouts. */
 #define KZ_SWEEP_MS 250
+/* The interval at which a small synced write shows that the disk responds. */
+#define KZ_DISK_PROBE_MS 1000
+/* The interval at which the core learns how quickly the disk responds. */
+#define KZ_DISK_TIMING_MS 100
+/* A disk is stalled if an operation takes FACTOR times as long as on a quorum of the other voters,
+ * within the two bounds. Each bound is at least two election timeouts. */
+#define KZ_DISK_STALL_FACTOR 4
+#define KZ_DISK_STALL_MS_MIN 2000
+#define KZ_DISK_STALL_MS_MAX 15000
 /* The interval at which a write is retried while the disk is full. */
 #define KZ_SPACE_RETRY_MS 1000
 

@@ -30,6 +30,7 @@
 #include "node/core/raft/driver.h"
 #include "node/core/repair/repair.h"
 #include "node/core/repair/scrub.h"
+#include "node/core/step/invariants.h"
 
 enum kz_phase {
     KZ_REPLAYING,     /* The node is replaying its ledger at startup. */
@@ -49,8 +50,6 @@ struct kz_core {
     int64_t wall_ms;
     struct kz_log_event log_events[KZ_LOG_EVENTS_MAX];
     uint32_t log_event_count;
-    bool identity_changed; /* True if the I/O shell must make the identity durable. */
-    bool vote_changed;     /* True if the I/O shell must make the term and vote durable. */
 
     /* ---- Lifecycle ---- */
     enum kz_phase phase;
@@ -68,10 +67,16 @@ struct kz_core {
     /* The metrics that are cumulative counters. kz_core_metrics() computes all other metrics on
      * demand. */
     struct kz_core_metrics metrics;
+    struct kz_invariants previous;
 
     /* ---- Raft, and the leadership as of the last step ---- */
     struct kz_driver *driver;
     struct kz_vote vote;
+    /* True if the identity, or the term and vote, changed since the I/O shell last received them.
+     */
+    bool identity_changed;
+    bool vote_changed;
+    bool is_storing_vote; /* True while the I/O shell writes them. */
     enum kz_driver_role role;
     uint64_t term;
     uint64_t leader;
@@ -119,6 +124,7 @@ struct kz_core {
     uint64_t applied_term;
     uint64_t used_bytes;
     struct kz_storage storage;
+    struct kz_disk_timing disk_timing; /* The latest report of the I/O shell. */
     struct kz_results results;
     struct kz_startup_replay replay;
     uint64_t machine_seed; /* The seed of the state machine's hash tables. */
@@ -169,5 +175,11 @@ struct kz_core {
     uint32_t busy_count;
     bool has_more; /* True if this step left work that the next step can do immediately. */
 };
+
+/* Returns true if the identity, the term and the vote in CORE are those on the disk. */
+static inline bool kz_core_is_vote_durable(const struct kz_core *core)
+{
+    return !core->identity_changed && !core->vote_changed && !core->is_storing_vote;
+}
 
 #endif

@@ -6,6 +6,7 @@
 
 #include "client/common/process/logger.h"
 #include "client/common/process/version.h"
+#include "node/core/limits.h"
 #include "node/shell/admin/http_server.h"
 #include "node/shell/admin/metrics_and_health.h"
 #include "node/shell/admin/systemd.h"
@@ -13,6 +14,7 @@
 #include "node/shell/disk/failure_marker.h"
 #include "node/shell/disk/ledger_reader_threads.h"
 #include "node/shell/disk/ledger_writer.h"
+#include "node/shell/disk/vote_writer.h"
 #include "node/shell/signature_pool.h"
 #include "node/shell/sockets/sockets.h"
 #include "node/shell/state_images.h"
@@ -21,8 +23,6 @@
 #include <signal.h>
 #include <string.h>
 #include <unistd.h>
-
-#define CLOCK_PERIOD_MS 1000
 
 enum loop_phase {
     PHASE_RUNNING,
@@ -40,6 +40,7 @@ struct node {
     struct kz_sockets *sockets;
     struct kz_admin admin;
     struct kz_ledger_writer writer;
+    struct kz_vote_writer vote_writer;
     struct kz_ledger_reader loader;
     struct kz_signature_pool signature_pool;
     /* The node's metrics. write_page() fills in those that other components maintain. */
@@ -57,10 +58,13 @@ struct node {
     bool was_ready;
     struct kz_systemd systemd;
     bool is_stepping;
+    bool has_disk_failed; /* True if a failure of the disk halted the node. */
     enum loop_phase phase;
     enum kz_status status;
     struct kz_error error;
-    uint64_t clock_due_ms; /* The monotonic time at which run_periodic_tasks() is next due. */
+    uint64_t clock_due_ms;  /* The monotonic time at which run_periodic_tasks() is next due. */
+    uint64_t timing_due_ms; /* The same for report_disk_timing(). */
+    struct kz_disk_timing timing;
 };
 
 /* ---- Stopping ---- */
@@ -98,26 +102,14 @@ static void on_signal(uv_signal_t *handle, int number)
 
 /* ---- One loop iteration ---- */
 
-/* Makes the node's identity and its Raft vote durable, if UPDATE changes them (Raft thesis, section
- * 3.8). Returns false if the write failed. The node then exits, and the rest of UPDATE must not be
- * executed. */
-static bool persist_vote(struct node *node, const struct kz_update *update)
+static void write_vote(struct node *node, const struct kz_update *update)
 {
     struct kz_directory *directory = node->directory;
 
-    if (update->identity == NULL && update->vote == NULL) return true;
+    if (update->identity == NULL && update->vote == NULL) return;
     if (update->identity != NULL) directory->identity = *update->identity;
     if (update->vote != NULL) directory->vote = *update->vote;
-    uint64_t begin_ns = uv_hrtime();
-    enum kz_status status = kz_identity_write(node->options->data, &directory->identity,
-                                              &directory->vote, &node->error);
-    uint64_t took_ns = uv_hrtime() - begin_ns;
-    kz_histogram_add(&node->metrics.disk.votes, took_ns);
-    kz_disk_metrics_note_sync(&node->metrics.disk, "vote", took_ns);
-    if (status == KZ_OK) return true;
-    kz_failure_marker_create(node->options->data);
-    begin_exit(node, status);
-    return false;
+    kz_vote_writer_submit(&node->vote_writer, &directory->identity, &directory->vote);
 }
 
 static void log_events(struct node *node, const struct kz_update *update)
@@ -137,12 +129,12 @@ static void log_events(struct node *node, const struct kz_update *update)
 static void execute_update(struct node *node, const struct kz_update *update)
 {
     log_events(node, update);
-    if (!persist_vote(node, update)) return;
+    write_vote(node, update);
     if (update->halted) {
         node->error = update->halt;
-        if (node->error.status == KZ_IO || node->error.status == KZ_POISONED)
-            kz_failure_marker_create(node->options->data);
-        begin_exit(node, update->halt.status == KZ_OK ? KZ_CORRUPT : update->halt.status);
+        enum kz_status status = update->halt.status;
+        node->has_disk_failed = status == KZ_IO || status == KZ_POISONED || status == KZ_NO_SPACE;
+        begin_exit(node, status == KZ_OK ? KZ_CORRUPT : status);
         return;
     }
     for (uint32_t i = 0; i < update->write_count; i++)
@@ -162,7 +154,7 @@ static void execute_update(struct node *node, const struct kz_update *update)
 }
 
 /* Once a second, reports the node's health to systemd, moves the write-ahead log's records to LMDB,
- * and informs the core whether the wall clock is synchronized. */
+ * probes the disk, and informs the core whether the wall clock is synchronized. */
 static void run_periodic_tasks(struct node *node, uint64_t now_ms)
 {
     struct kz_core_metrics metrics;
@@ -172,10 +164,24 @@ static void run_periodic_tasks(struct node *node, uint64_t now_ms)
     kz_core_metrics(node->core, &metrics);
     kz_core_health(node->core, &health);
     kz_systemd_notify(&node->systemd, &health, metrics.applied_index >= metrics.replay_target);
-    kz_ledger_writer_flush_wal(&node->writer);
-    node->clock_due_ms = now_ms + CLOCK_PERIOD_MS;
+    kz_ledger_writer_maintain(&node->writer);
+    node->clock_due_ms = now_ms + KZ_DISK_PROBE_MS;
     kz_inbox_add(&node->inbox, &(struct kz_event){.type = KZ_EVENT_CLOCK,
                                                   .synchronized = kz_system_is_synchronized()});
+}
+
+static void report_disk_timing(struct node *node, uint64_t now_ms)
+{
+    struct kz_disk_timing *timing = &node->timing;
+
+    if (now_ms < node->timing_due_ms) return;
+    node->timing_due_ms = now_ms + KZ_DISK_TIMING_MS;
+    *timing = (struct kz_disk_timing){.probe_ms = node->writer.probe_ms};
+    kz_operation_report(&node->writer.timer, KZ_DISK_WRITE, timing);
+    kz_operation_report(&node->vote_writer.timer, KZ_DISK_VOTE, timing);
+    kz_operation_report(&node->loader.read_timer, KZ_DISK_READ, timing);
+    kz_operation_report(&node->loader.hash_timer, KZ_DISK_READ, timing);
+    kz_inbox_add(&node->inbox, &(struct kz_event){.type = KZ_EVENT_DISK_TIMING, .timing = timing});
 }
 
 static void step(struct node *node, struct kz_update *out_update)
@@ -184,6 +190,7 @@ static void step(struct node *node, struct kz_update *out_update)
     kz_signature_pool_take(&node->signature_pool, node->core);
     uint64_t begin_ns = uv_hrtime();
     run_periodic_tasks(node, begin_ns / 1000000);
+    report_disk_timing(node, begin_ns / 1000000);
     int64_t wall_ms = kz_demo_clock_at(&node->options->clock, kz_system_real_us());
 
     kz_core_step(node->core, begin_ns / 1000000, wall_ms, inbox->events, inbox->count, out_update);
@@ -353,6 +360,8 @@ static void start_workers(struct node *node)
     uint32_t spare_cores = cores > 3 ? cores - 2 : 1;
 
     kz_ledger_writer_start(&node->writer, &node->loop, log, &node->inbox, &node->metrics.disk);
+    kz_vote_writer_start(&node->vote_writer, &node->loop, node->options->data, &node->inbox,
+                         &node->metrics.disk);
     kz_ledger_reader_start(&node->loader, &node->loop, log, &node->inbox);
     kz_signature_pool_start(&node->signature_pool, &node->loop, &node->inbox,
                             node->directory->identity.cluster, spare_cores);
@@ -419,7 +428,9 @@ static void close_handle(uv_handle_t *handle, void *context)
 static void finish(struct node *node)
 {
     begin_exit(node, node->status);
-    if (!kz_ledger_writer_finish(&node->writer)) kz_failure_marker_create(node->options->data);
+    kz_worker_finish(&node->vote_writer.worker);
+    if (!kz_ledger_writer_finish(&node->writer) || node->has_disk_failed)
+        kz_failure_marker_create(node->options->data);
     kz_worker_finish(&node->loader.worker);
     kz_signature_pool_finish(&node->signature_pool);
     kz_worker_finish(&node->loader.hasher);

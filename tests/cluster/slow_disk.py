@@ -6,8 +6,8 @@
 
 Each round is a cluster in which some nodes take 20 to 300 ms more for every fdatasync and fsync (failing_calls.c). A slow
 minority of followers must not slow the others; with a slow leader, or a slow majority, commits are slow and still come.
-The election timeout is that of an operator with such disks. Where a majority syncs for longer than it, nobody is elected,
-since votes are synced too: before the rounds, such nodes must say so, and a longer timeout must be the remedy.
+The election timeout is that of an operator with such disks. Before the rounds, a majority syncs for longer than the
+default timeout. Those nodes must log a warning, and a leader must still be elected.
 """
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ TIMES = ("--election-timeout", "2000", "--heartbeat", "200")
 HOLD_S = 4.0
 DELAYS_MS = (20, 100, 300)
 TOO_SLOW_MS, ELECTION_TIMEOUT_MS = 400, 300  # the default one
-TOLD = re.compile(r"warning slow_sync what=(?:vote|ledger) took_ms=(\d+) election_timeout_ms=(\d+) hint=.*--election-timeout")
+TOLD = re.compile(r"warning slow_sync what=(?:vote|ledger|probe) took_ms=(\d+) election_timeout_ms=(\d+) hint=")
 
 
 def make_slow(node: cluster.Node, delay_ms: int) -> None:
@@ -35,7 +35,7 @@ def make_slow(node: cluster.Node, delay_ms: int) -> None:
     node.environment = {"LD_PRELOAD": str(LIBRARY), "KZ_SLOW_MS": str(delay_ms)}
 
 
-def say_why_nobody_is_elected(figures: dict) -> None:
+def elect_with_slow_disks(figures: dict) -> None:
     """Two of three nodes sync for longer than the election timeout."""
     with cluster.Cluster(3) as nodes:
         slow_nodes = [nodes[1], nodes[2]]
@@ -52,10 +52,8 @@ def say_why_nobody_is_elected(figures: dict) -> None:
             attack.demand(took_ms >= TOO_SLOW_MS and timeout_ms == ELECTION_TIMEOUT_MS, f"it said {told[0]}")
         slow_syncs = [int(node.metrics()["kezek_slow_syncs_total"]) for node in slow_nodes]
         attack.demand(min(slow_syncs) > 1, "slow syncs are counted")
-        figures |= {"slow_syncs": slow_syncs, "elected_meanwhile": any(node.is_leader() for node in nodes)}
-        for node in nodes:
-            node.kill()
-        nodes.start(*TIMES).wait_ready()
+        figures |= {"slow_syncs": slow_syncs}
+        nodes.wait_ready()
         attack.found_town(nodes)
 
 
@@ -63,7 +61,7 @@ def slow(options: argparse.Namespace, draw: random.Random, figures: dict) -> Non
     """The attack."""
     if not LIBRARY.exists():
         raise attack.Skip(f"{LIBRARY} is not built: a build with sanitizers has allocators of its own")
-    say_why_nobody_is_elected(figures)
+    elect_with_slow_disks(figures)
     rates: dict[str, int] = {}
     acknowledged = 0
     for number in attack.Budget(options):

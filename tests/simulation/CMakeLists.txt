@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 # The world. Its store takes the place of log/store, which is not linked then.
 kz_library(kz_test_sim
-    notary.c sim.c sim_client.c sim_disk.c sim_image.c sim_keys.c sim_network.c sim_progress.c sim_store.c
+    notary.c sim.c sim_client.c sim_disk.c sim_image.c sim_keys.c sim_network.c sim_progress.c sim_store.c sim_threads.c
     LINKS kz_core kz_hashing)
 
 kz_program(kezek-sim
-    attack.c beyond.c checks.c families.c faults.c harm.c kezek_sim.c movers.c shrink.c steward.c verdict.c
+    attack.c beyond.c checks.c families.c faults.c harm.c kezek_sim.c liveness.c movers.c shrink.c steward.c verdict.c
     LINKS kz_test_sim)
 
 # kz_simulation(NAME arguments of tests/simulation/run)
@@ -37,4 +37,5 @@ kz_simulation_mode(hostile 40)
 kz_simulation_mode(beyond 20)
 kz_simulation_mode(far 12)
 kz_simulation_mode(transfers 32)
+kz_simulation_mode(lasting 24)
 set_tests_properties(sim_transfers PROPERTIES FAIL_REGULAR_EXPRESSION "(^|[^0-9])0 (singles|pairs)")

@@ -7,6 +7,7 @@
 #include "tests/simulation/beyond.h"
 #include "tests/simulation/checks.h"
 #include "tests/simulation/harm.h"
+#include "tests/simulation/liveness.h"
 #include "tests/simulation/steward.h"
 
 #include <inttypes.h>
@@ -31,6 +32,7 @@ struct attack {
     struct kz_families families;
     struct kz_checks checks;
     struct kz_harm harm;
+    struct kz_liveness liveness;
     struct kz_sim_steward steward;
 };
 
@@ -58,6 +60,7 @@ static void do_fault(struct attack *attack, const struct kz_sim_fault *fault)
                       attack->sim.now_ms, kz_fault_name(fault->kind), fault->a, fault->b);
     }
     kz_harm_do(&attack->harm, fault);
+    kz_liveness_on_fault(&attack->liveness, fault);
 }
 
 static void attack_cluster(struct attack *attack)
@@ -66,8 +69,10 @@ static void attack_cluster(struct attack *attack)
     while (attack->sim.now_ms < plan->run_ms || attack->harm.put_back != 0) {
         while (attack->next < plan->count && plan->faults[attack->next].at_ms <= attack->sim.now_ms)
             do_fault(attack, &plan->faults[attack->next++]);
+        if (plan->mode == KZ_MODE_LASTING) kz_liveness_run(&attack->liveness, &attack->families);
         tick(attack);
     }
+    kz_liveness_finish(&attack->liveness);
 }
 
 /* ---- Behind the healing ---- */
@@ -107,7 +112,8 @@ static bool is_whole(const struct attack *attack)
     for (unsigned id = 1; id <= attack->sim.options.nodes; id++) {
         const struct kz_core *core = attack->sim.nodes[id].core;
         bool runs = core != NULL && core->phase == KZ_RUNNING && takes_part(attack, id);
-        count += runs && kz_sim_figures(&attack->sim, id).damaged_index == 0;
+        count +=
+            runs && !core->own.disk_stalled && kz_sim_figures(&attack->sim, id).damaged_index == 0;
     }
     return count > attack->sim.options.nodes / 2;
 }
@@ -247,6 +253,10 @@ void kz_attack(const struct kz_plan *plan, struct kz_verdict *verdict)
     kz_sim_init(&attack.sim, &options);
     kz_checks_init(&attack.checks, &attack.sim, attack.harm.is_out);
     kz_families_init(&attack.families, &attack.sim, plan->mode == KZ_MODE_TRANSFERS);
+    if (plan->mode == KZ_MODE_LASTING) { /* These runs are long, so their traffic is light. */
+        attack.families.every_ms = 300;
+        attack.families.query_every_ms = 300;
+    }
     kz_harm_init(&attack.harm, &attack.sim, &attack.families, &attack.checks);
     kz_sim_start_all(&attack.sim);
     kz_steward_init(&attack.steward, &attack.sim, attack.harm.is_out);

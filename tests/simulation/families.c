@@ -18,7 +18,7 @@
 #define CLERK                   KZ_CLERK_ACTOR
 #define PORTAL                  KZ_PORTAL_ACTOR
 #define BY_KINDERGARTEN(number) (10 + (number))
-#define GATEWAY                 1 /* whose key all connections have: the administrator's */
+#define GATEWAY                 KZ_GATEWAY_ACTOR /* whose key all connections have: the administrator's */
 
 static const uint8_t code[KZ_CODE_SIZE] = {1, 2, 3}; /* of all families */
 
@@ -490,7 +490,7 @@ static void run_family(struct kz_families *families, unsigned i)
     if (!family->connected) return;
     for (uint32_t e = i; e < families->count; e += KZ_CLIENTS)
         look_after(families, i, e);
-    if (family->question.tag != 0 || chance(families, 6) != 0) return;
+    if (family->question.tag != 0 || chance(families, families->query_every_ms) != 0) return;
     uint32_t e = families->count > 0 ? (uint32_t)chance(families, families->count) : 0;
     bool fate = families->errands[e].state == KZ_ERRAND_DONE && chance(families, 2) == 0;
     ask(families, i, fate ? e : KZ_ERRANDS_MAX);
@@ -534,6 +534,7 @@ uint32_t kz_families_unsettled(const struct kz_families *families)
 void kz_families_init(struct kz_families *families, struct kz_sim *sim, bool with_transfers)
 {
     *families = (struct kz_families){.sim = sim, .with_transfers = with_transfers};
+    families->query_every_ms = 6;
     families->every_ms = with_transfers ? 25 : 10 + (uint32_t)chance(families, 60);
     families->with_actors = chance(families, 2) == 0;
     set_up_city(families);

@@ -14,6 +14,7 @@
 #define KZ_ERRANDS_MAX   600
 #define KZ_KINDERGARTENS 3 /* kindergartens 1 … 3, of territory 1 */
 #define KZ_CHILDREN      150
+#define KZ_GATEWAY_ACTOR 1
 #define KZ_CLERK_ACTOR   2
 #define KZ_PORTAL_ACTOR  3
 
@@ -64,7 +65,8 @@ struct kz_families {
     uint32_t count;
     uint32_t city_count; /* the first errands set the city up, one after the other */
     uint32_t next_of_city;
-    uint32_t every_ms; /* about, between two new errands */
+    uint32_t every_ms;       /* about, between two new errands */
+    uint32_t query_every_ms; /* about, between two queries of one client */
     bool with_actors;
     bool with_transfers;
     struct kz_policy_fields policy; /* the one that switches transfers on */

@@ -9,7 +9,7 @@
 #define LINE_MAX_SIZE 1024 /* of a comment, which says what broke */
 
 /* What the second number of a fault is. */
-enum measure { NOTHING, SHORT_MS, LONG_MS, ANY, MINUTES, COUNT, PPM, WAYS_MS };
+enum measure { NOTHING, SHORT_MS, LONG_MS, STALL_MS, ANY, MINUTES, COUNT, PPM, WAYS_MS };
 /* What the first one is. */
 enum subject { NODE, ODD_NODE, WORN_NODE, PAIR, NOBODY };
 
@@ -48,10 +48,17 @@ static const struct {
     [KZ_FAULT_RUSH] = {"rush", NOBODY, COUNT, 3000},
     [KZ_FAULT_LIE] = {"lie", ODD_NODE, NOTHING, 3000},
     [KZ_FAULT_PLACE] = {"place", NODE, WAYS_MS, 2000},
+    [KZ_FAULT_STALL] = {"stall", NODE, STALL_MS, 12000},
+    [KZ_FAULT_STALL_WRITE] = {"stall-write", NODE, STALL_MS, 16000},
+    [KZ_FAULT_STALL_VOTE] = {"stall-vote", NODE, STALL_MS, 12000},
+    [KZ_FAULT_STALL_READ] = {"stall-read", NODE, STALL_MS, 16000},
+    [KZ_FAULT_ONE_WAY] = {"one-way", PAIR, LONG_MS, 8000},
+    [KZ_FAULT_MUTE] = {"mute", NODE, LONG_MS, 16000},
+    [KZ_FAULT_WALLED] = {"walled", NODE, LONG_MS, 16000},
 };
 
-static const char *const mode_names[KZ_MODE_END] = {"ordinary", "hostile", "beyond",
-                                                    "members",  "far",     "transfers"};
+static const char *const mode_names[KZ_MODE_END] = {"ordinary", "hostile",   "beyond", "members",
+                                                    "far",      "transfers", "lasting"};
 
 const char *kz_fault_name(enum kz_fault_kind kind)
 {
@@ -118,6 +125,7 @@ static uint64_t draw_measure(uint64_t *chance, enum measure measure)
     switch (measure) {
     case SHORT_MS: return draw(chance, 2) == 0 ? 1 + draw(chance, 30) : 5 + draw(chance, 1200);
     case LONG_MS: return 20 + draw(chance, 2500);
+    case STALL_MS: return 20 + draw(chance, 4000);
     case ANY: return draw(chance, UINT32_MAX);
     case MINUTES: return 1 + draw(chance, 600);
     case COUNT: return 1 + draw(chance, 12);
@@ -152,6 +160,28 @@ static void draw_faults(struct kz_plan *plan, uint64_t *chance)
     }
 }
 
+/* Adds a few faults that last until the end of the run. Each begins while the cluster may still be
+ * reacting to the previous one. A short absence of the leader causes an election among them. */
+static void draw_lasting_faults(struct kz_plan *plan, uint64_t *chance)
+{
+    static const enum kz_fault_kind lasting[] = {
+        KZ_FAULT_STALL,   KZ_FAULT_STALL_WRITE, KZ_FAULT_STALL_VOTE, KZ_FAULT_STALL_READ,
+        KZ_FAULT_ONE_WAY, KZ_FAULT_MUTE,        KZ_FAULT_WALLED,     KZ_FAULT_HOLD,
+        KZ_FAULT_DEAF,    KZ_FAULT_CUT,         KZ_FAULT_PAUSE,      KZ_FAULT_CRASH,
+        KZ_FAULT_FULL};
+    uint64_t at = 4000;
+    if (draw(chance, 2) == 0) {
+        enum kz_fault_kind kind = draw(chance, 2) == 0 ? KZ_FAULT_ISOLATE : KZ_FAULT_STOP;
+        add(plan, &(struct kz_sim_fault){at + draw(chance, 500), kind, 0, 500});
+    }
+    for (uint64_t count = 1 + draw(chance, plan->options.nodes - 1); count > 0; count--) {
+        enum kz_fault_kind kind = lasting[draw(chance, sizeof lasting / sizeof lasting[0])];
+        at += draw(chance, 1000);
+        add(plan, &(struct kz_sim_fault){at, kind, draw_subject(plan, chance, kinds[kind].subject),
+                                         plan->run_ms});
+    }
+}
+
 /* What follows from seed and mode before any fault. */
 static void set_options(struct kz_plan *plan, uint64_t *chance)
 {
@@ -182,6 +212,11 @@ static void set_options(struct kz_plan *plan, uint64_t *chance)
     }
     plan->run_ms = 4000 + draw(chance, 6000);
     if (plan->mode == KZ_MODE_MEMBERS) plan->run_ms *= 2;
+    if (plan->mode == KZ_MODE_LASTING) {
+        plan->options.election_ms = 300;
+        plan->options.demo_rate = 0;
+        plan->run_ms = 28000;
+    }
     if (plan->mode == KZ_MODE_TRANSFERS) { /* Places need days to open, and transfers to lapse. */
         plan->options.demo_rate = 30000;
         plan->run_ms = 15000;
@@ -199,7 +234,10 @@ static uint64_t start_plan(struct kz_plan *plan, uint64_t seed, enum kz_attack_m
 void kz_plan_make(struct kz_plan *plan, uint64_t seed, enum kz_attack_mode mode)
 {
     uint64_t chance = start_plan(plan, seed, mode);
-    draw_faults(plan, &chance);
+    if (mode == KZ_MODE_LASTING)
+        draw_lasting_faults(plan, &chance);
+    else
+        draw_faults(plan, &chance);
     for (uint64_t id = 1; mode == KZ_MODE_FAR && id <= plan->options.nodes; id++)
         add(plan, &(struct kz_sim_fault){0, KZ_FAULT_PLACE, id, draw_measure(&chance, WAYS_MS)});
 }

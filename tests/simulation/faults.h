@@ -22,37 +22,44 @@
 #include <stdio.h>
 
 enum kz_fault_kind {
-    KZ_FAULT_CRASH,      /* node, restarts after ms */
-    KZ_FAULT_CRASH_VOTE, /* likewise, the moment that it has voted next */
-    KZ_FAULT_STOP,       /* node, restarts after ms (SIGTERM) */
-    KZ_FAULT_ROLLING,    /* all nodes one behind the other, ms between them */
-    KZ_FAULT_POWER_CUT,  /* node, restarts after ms; a read of that start may fail */
-    KZ_FAULT_BLACKOUT,   /* node, down for ms; meanwhile all others have a power cut */
-    KZ_FAULT_PAUSE,      /* node, for ms (SIGSTOP) */
-    KZ_FAULT_CUT,        /* two nodes (10 a + b), for ms: no connection between them */
-    KZ_FAULT_HOLD,       /* two nodes (10 a + b), for ms: what a sends to b waits */
-    KZ_FAULT_ISOLATE,    /* node, for ms */
-    KZ_FAULT_DEAF,       /* node, for ms: what others send to it waits */
-    KZ_FAULT_BREAK,      /* so many connections */
-    KZ_FAULT_FLAP,       /* node, for ms: all its connections, again and again */
-    KZ_FAULT_FULL,       /* node, for ms: its disk is full */
-    KZ_FAULT_SLOW,       /* node, for ms: its disk takes 200 ms more */
-    KZ_FAULT_EIO,        /* node; its next write fails; restarts after ms */
-    KZ_FAULT_UNREADABLE, /* node, for ms: loads fail */
-    KZ_FAULT_ROT,        /* node, a number from which the place follows: a committed entry */
-    KZ_FAULT_LOSE_DISK,  /* node, starts empty after ms */
-    KZ_FAULT_LOSE_VOTE,  /* node, restarts after ms without its vote */
-    KZ_FAULT_ROT_END,    /* node, cut off; what it stores alone then rots; restarts after ms */
-    KZ_FAULT_OLD_COPY,   /* node; its whole disk of now is put back after ms, if one who heard more
-                            of it lives and can be reached */
-    KZ_FAULT_CLOCK,      /* node, for ms: seconds, minutes or days wrong */
-    KZ_FAULT_YEAR,       /* node, for ms: a year ahead */
-    KZ_FAULT_DRIFT,      /* node, parts in a million */
-    KZ_FAULT_NIGHT,      /* all clocks: so many minutes pass */
-    KZ_FAULT_RUSH,       /* so many families at once */
-    KZ_FAULT_LIE,        /* node: its memory changes the hashes of checkpoints until it restarts */
-    KZ_FAULT_PLACE,      /* node; from now on its messages take so many ms more, and those to it
-                            so many: 1000 a + b */
+    KZ_FAULT_CRASH,       /* node, restarts after ms */
+    KZ_FAULT_CRASH_VOTE,  /* likewise, the moment that it has voted next */
+    KZ_FAULT_STOP,        /* node, restarts after ms (SIGTERM) */
+    KZ_FAULT_ROLLING,     /* all nodes one behind the other, ms between them */
+    KZ_FAULT_POWER_CUT,   /* node, restarts after ms; a read of that start may fail */
+    KZ_FAULT_BLACKOUT,    /* node, down for ms; meanwhile all others have a power cut */
+    KZ_FAULT_PAUSE,       /* node, for ms (SIGSTOP) */
+    KZ_FAULT_CUT,         /* two nodes (10 a + b), for ms: no connection between them */
+    KZ_FAULT_HOLD,        /* two nodes (10 a + b), for ms: what a sends to b waits */
+    KZ_FAULT_ISOLATE,     /* node, for ms */
+    KZ_FAULT_DEAF,        /* node, for ms: what others send to it waits */
+    KZ_FAULT_BREAK,       /* so many connections */
+    KZ_FAULT_FLAP,        /* node, for ms: all its connections, again and again */
+    KZ_FAULT_FULL,        /* node, for ms: its disk is full */
+    KZ_FAULT_SLOW,        /* node, for ms: its disk takes 200 ms more */
+    KZ_FAULT_EIO,         /* node; its next write fails; restarts after ms */
+    KZ_FAULT_UNREADABLE,  /* node, for ms: loads fail */
+    KZ_FAULT_ROT,         /* node, a number from which the place follows: a committed entry */
+    KZ_FAULT_LOSE_DISK,   /* node, starts empty after ms */
+    KZ_FAULT_LOSE_VOTE,   /* node, restarts after ms without its vote */
+    KZ_FAULT_ROT_END,     /* node, cut off; what it stores alone then rots; restarts after ms */
+    KZ_FAULT_OLD_COPY,    /* node; its whole disk of now is put back after ms, if one who heard more
+                             of it lives and can be reached */
+    KZ_FAULT_CLOCK,       /* node, for ms: seconds, minutes or days wrong */
+    KZ_FAULT_YEAR,        /* node, for ms: a year ahead */
+    KZ_FAULT_DRIFT,       /* node, parts in a million */
+    KZ_FAULT_NIGHT,       /* all clocks: so many minutes pass */
+    KZ_FAULT_RUSH,        /* so many families at once */
+    KZ_FAULT_LIE,         /* node: its memory changes the hashes of checkpoints until it restarts */
+    KZ_FAULT_PLACE,       /* node; from now on its messages take so many ms more, and those to it
+                             so many: 1000 a + b */
+    KZ_FAULT_STALL,       /* node, for ms: no disk operation finishes */
+    KZ_FAULT_STALL_WRITE, /* the same for only the writes to the ledger, */
+    KZ_FAULT_STALL_VOTE,  /* the writes of the vote, */
+    KZ_FAULT_STALL_READ,  /* or the reads */
+    KZ_FAULT_ONE_WAY, /* two nodes (10 a + b), for ms: a firewall keeps a from connecting to b */
+    KZ_FAULT_MUTE,    /* node, for ms: it cannot connect to any other */
+    KZ_FAULT_WALLED,  /* node, for ms: no other can connect to it */
     KZ_FAULT_KIND_END,
 };
 
@@ -63,6 +70,7 @@ enum kz_attack_mode {
     KZ_MODE_MEMBERS,   /* the members change meanwhile (steward.h) */
     KZ_MODE_FAR,       /* in cities whose distances change */
     KZ_MODE_TRANSFERS, /* enrolled children move to other kindergartens (movers.h) */
+    KZ_MODE_LASTING,   /* a few faults last, and the cluster must work meanwhile (liveness.h) */
     KZ_MODE_END,
 };
 

@@ -207,8 +207,9 @@ static bool remembers(struct kz_harm *harm, struct kz_sim_node *witness, uint64_
     if (witness->id == id || !harm->checks->is_member[witness->id]) return false;
     if (witness->core == NULL || witness->stopping) return false;
     if (kz_sim_disk_is_rotten(&witness->disk)) return false;
-    if (witness->paused_until_ms > sim->now_ms || sim->cut[id][witness->id]) return false;
-    if (sim->held[id][witness->id] || sim->held[witness->id][id]) return false;
+    if (witness->paused_until_ms > sim->now_ms) return false;
+    if (!kz_sim_reaches(sim, id, witness->id) || !kz_sim_reaches(sim, witness->id, id))
+        return false;
     const struct kz_peer *peer = kz_peers_find(witness->core, id);
     if (peer == NULL) return false;
     const struct kz_durable now = durable_of(copy);
@@ -373,6 +374,24 @@ static void do_to_clock(struct kz_harm *harm, const struct kz_sim_fault *fault)
     }
 }
 
+static void stall(struct kz_sim *sim, const struct kz_sim_fault *fault)
+{
+    for (unsigned thread = 0; thread < KZ_SIM_THREADS; thread++) {
+        if (fault->kind == KZ_FAULT_STALL || fault->kind == KZ_FAULT_STALL_WRITE + thread)
+            sim->nodes[fault->a].disk.stalled_until_ms[thread] = sim->now_ms + fault->b;
+    }
+}
+
+static void block(struct kz_sim *sim, const struct kz_sim_fault *fault)
+{
+    if (fault->kind == KZ_FAULT_ONE_WAY) kz_sim_block(sim, fault->a / 10, fault->a % 10, fault->b);
+    for (unsigned other = 1; other <= sim->options.nodes; other++) {
+        if (other == fault->a) continue;
+        if (fault->kind == KZ_FAULT_MUTE) kz_sim_block(sim, fault->a, other, fault->b);
+        if (fault->kind == KZ_FAULT_WALLED) kz_sim_block(sim, other, fault->a, fault->b);
+    }
+}
+
 static void harm_node(struct kz_harm *harm, const struct kz_sim_fault *fault)
 {
     if (fault->kind <= KZ_FAULT_PAUSE)
@@ -383,6 +402,10 @@ static void harm_node(struct kz_harm *harm, const struct kz_sim_fault *fault)
         do_to_disk(harm, fault);
     else if (fault->kind <= KZ_FAULT_NIGHT)
         do_to_clock(harm, fault);
+    else if (fault->kind >= KZ_FAULT_ONE_WAY)
+        block(harm->sim, fault);
+    else if (fault->kind >= KZ_FAULT_STALL)
+        stall(harm->sim, fault);
     else if (fault->kind == KZ_FAULT_RUSH)
         kz_families_rush(harm->families, fault->b);
     else if (fault->kind == KZ_FAULT_PLACE)
@@ -504,6 +527,7 @@ static void look_after(struct kz_harm *harm, uint64_t id)
     node->disk.full = false;
     node->disk.slow_ms = 0;
     node->disk.unreadable = false;
+    memset(node->disk.stalled_until_ms, 0, sizeof node->disk.stalled_until_ms);
     node->disk.failing_read = 0;
     if (node->disk.medium != NULL) kz_sim_medium_restore(node->disk.medium);
     if (node->core != NULL && (node->stopping || node->lies)) kz_sim_crash(harm->sim, id);

@@ -32,10 +32,10 @@ static const char usage[] =
     "  kezek-sim --seed S [--trace FILE]   run one; tell what happens in FILE (- for here)\n"
     "  kezek-sim --replay FILE             run a list of faults\n"
     "\n"
-    "  --mode ordinary|hostile|beyond|members|far|transfers\n"
+    "  --mode ordinary|hostile|beyond|members|far|transfers|lasting\n"
     "                                      connections reorder; an entry rots everywhere; the\n"
     "                                      members change; the nodes are far from each other;\n"
-    "                                      enrolled children move\n"
+    "                                      enrolled children move; a few faults last\n"
     "  --out FILE                          where a shrunk list of faults goes (sim-SEED.faults)\n"
     "  --no-shrink                         do not make a broken list of faults small\n"
     "  --hashes                            a line for each seed: what it came to, and its trace\n";

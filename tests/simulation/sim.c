@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/simulation/sim.h"
 
-#include "node/core/ledger/checkpoint_merkle_roots.h"
 #include "node/core/ledger/state_image.h"
 #include "node/core/state.h"
 #include "statemachine/base/infallible_allocation.h"
@@ -11,6 +10,7 @@
 #include "tests/simulation/sim_keys.h"
 #include "tests/simulation/sim_network.h"
 #include "tests/simulation/sim_store.h"
+#include "tests/simulation/sim_threads.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -19,17 +19,6 @@
 
 #define ELECTION_MS 150
 #define HEARTBEATS  6 /* in an election timeout */
-
-/* A write or a load on its way to or from the disk. */
-struct kz_sim_order {
-    struct kz_sim_order *next;
-    uint64_t done_ms;
-    bool is_load;
-    bool is_repair;
-    struct kz_repair_request repair;
-    struct kz_write_request write;
-    struct kz_load_request load;
-};
 
 /* ---- Chance ---- */
 
@@ -70,106 +59,6 @@ static void forget_events(struct kz_sim_node *node)
         free(node->garbage[i]);
     node->garbage_count = 0;
     node->event_count = 0;
-}
-
-/* ---- Disk ---- */
-
-static void add_order(struct kz_sim *sim, struct kz_sim_node *node, const struct kz_sim_order *made)
-{
-    struct kz_sim_order *order = kz_alloc_resize(NULL, sizeof(*order));
-    *order = *made;
-    order->next = NULL;
-    order->done_ms =
-        sim->now_ms + 1 + kz_sim_random(sim, sim->options.disk_ms) + node->disk.slow_ms;
-    struct kz_sim_order **last = &node->orders;
-    for (; *last != NULL; last = &(*last)->next) {
-        if ((*last)->done_ms > order->done_ms) order->done_ms = (*last)->done_ms;
-    }
-    *last = order;
-}
-
-static void free_order(struct kz_sim_order *order)
-{
-    kz_batch_release(order->write.batch);
-    kz_batch_release(order->repair.repair.entry);
-    free(order->write.results);
-    free(order);
-}
-
-/* Returns: false when it waits for room on the disk. */
-static bool complete_write(struct kz_sim_node *node, const struct kz_write_request *write)
-{
-    struct kz_event event = {.type = KZ_EVENT_STORED, .ticket = write->ticket};
-    event.status = kz_sim_disk_write(&node->disk, write);
-    bool waits = event.status == KZ_NO_SPACE;
-    if (event.status != KZ_OK) event.type = KZ_EVENT_STORE_FAILED;
-    if (event.status == KZ_OK && node->disk.low) event.status = KZ_NO_SPACE;
-    kz_sim_event(node, &event, NULL);
-    return !waits;
-}
-
-static void complete_load(struct kz_sim_node *node, const struct kz_load_request *load)
-{
-    struct kz_event event = {.type = KZ_EVENT_LOADED, .ticket = load->ticket};
-    struct kz_error error;
-    if (node->disk.unreadable) {
-        event.status = KZ_IO;
-        kz_sim_event(node, &event, NULL);
-        return;
-    }
-    uint8_t *results = load->with_results ? kz_alloc_resize(NULL, load->count_max) : NULL;
-    event.status = kz_sim_disk_read(&node->disk, load, &event.batch, results, &error);
-    if (event.status == KZ_CORRUPT) kz_sim_disk_examine(&node->disk, load, &event.fault);
-    if (event.status != KZ_OK) event.batch = NULL;
-    event.results = event.status == KZ_OK ? results : NULL;
-    kz_sim_event(node, &event, results);
-}
-
-static void complete_repair(struct kz_sim_node *node, const struct kz_repair_request *repair)
-{
-    struct kz_event event = {.type = KZ_EVENT_REPAIRED, .ticket = repair->ticket};
-    event.status = kz_sim_disk_repair(&node->disk, repair);
-    kz_sim_event(node, &event, NULL);
-}
-
-static void hash(struct kz_sim_node *node, struct kz_hash_request order)
-{
-    static const atomic_bool never;
-    struct kz_error error;
-    struct kz_hashes *hashes = kz_alloc_zeroed(sizeof(*hashes));
-    (void)kz_checkpoint_roots_compute(&order, node->disk.log, &node->tree, &never, hashes, &error);
-    hashes->root[0] ^= node->lies;
-    const struct kz_event event = {.type = KZ_EVENT_HASHED, .hashes = hashes};
-    kz_sim_event(node, &event, hashes);
-}
-
-static void complete_orders(struct kz_sim *sim, struct kz_sim_node *node)
-{
-    while (node->orders != NULL && node->orders->done_ms <= sim->now_ms) {
-        struct kz_sim_order *order = node->orders;
-        if (order->is_repair) {
-            complete_repair(node, &order->repair);
-        } else if (order->is_load) {
-            complete_load(node, &order->load);
-        } else if (!complete_write(node, &order->write)) {
-            order->done_ms = sim->now_ms + 100;
-            return;
-        }
-        node->orders = order->next;
-        free_order(order);
-    }
-}
-
-/* The first write under way is interrupted before, within or behind its transaction. */
-static void interrupt_writes(struct kz_sim *sim, struct kz_sim_node *node)
-{
-    const struct kz_sim_order *order = node->orders;
-    while (order != NULL && (order->is_load || order->is_repair))
-        order = order->next;
-    if (order == NULL || node->disk.full || node->disk.log == NULL) return;
-
-    kz_sim_medium_cut_after(node->disk.medium, (unsigned)kz_sim_random(sim, 3));
-    kz_sim_disk_write(&node->disk, &order->write);
 }
 
 /* ---- Steps ---- */
@@ -223,26 +112,11 @@ static void note(struct kz_sim *sim, struct kz_sim_node *node, const struct kz_u
 
 static void carry_out(struct kz_sim *sim, struct kz_sim_node *node, const struct kz_update *update)
 {
-    if (update->identity != NULL) node->disk.identity = *update->identity;
-    if (update->vote != NULL) node->disk.vote = *update->vote;
-    for (uint32_t i = 0; i < update->write_count; i++) {
-        struct kz_sim_order order = {.write = update->writes[i]};
-        if (order.write.batch != NULL) kz_batch_retain(order.write.batch);
-        kz_sim_trace(sim, &order.write.ticket, sizeof(order.write.ticket));
-        add_order(sim, node, &order);
-    }
+    kz_sim_threads_submit(sim, node, update);
     for (uint32_t i = 0; i < update->outgoing_count; i++) {
         kz_sim_trace(sim, update->outgoing[i].bytes, update->outgoing[i].size);
         kz_sim_network_send(sim, node->id, &update->outgoing[i]);
     }
-    for (uint32_t i = 0; i < update->load_count; i++)
-        add_order(sim, node, &(struct kz_sim_order){.is_load = true, .load = update->loads[i]});
-    for (uint32_t i = 0; i < update->repair_count; i++) {
-        struct kz_sim_order order = {.is_repair = true, .repair = update->repairs[i]};
-        if (order.repair.repair.entry != NULL) kz_batch_retain(order.repair.repair.entry);
-        add_order(sim, node, &order);
-    }
-    if (update->hash.at != 0) hash(node, update->hash);
     for (uint32_t i = 0; i < update->close_count; i++)
         kz_sim_network_close(sim, node->id, update->closes[i]);
     if (update->dial == NULL) return;
@@ -258,15 +132,10 @@ static void carry_out(struct kz_sim *sim, struct kz_sim_node *node, const struct
 static void bring_down(struct kz_sim *sim, struct kz_sim_node *node)
 {
     kz_sim_network_drop(sim, node->id);
-    interrupt_writes(sim, node);
+    kz_sim_threads_interrupt(sim, node);
     for (uint32_t i = 0; i < node->event_count; i++)
         if (node->events[i].type == KZ_EVENT_LOADED) kz_batch_release(node->events[i].batch);
     forget_events(node);
-    while (node->orders != NULL) {
-        struct kz_sim_order *order = node->orders;
-        node->orders = order->next;
-        free_order(order);
-    }
     if (!node->stopped && node->disk.medium != NULL) kz_sim_medium_cut_after(node->disk.medium, 0);
     kz_sim_disk_close(&node->disk);
     kz_core_destroy(node->core);
@@ -312,7 +181,7 @@ static void tick(struct kz_sim *sim)
     for (unsigned id = 1; id <= sim->options.nodes; id++) {
         struct kz_sim_node *node = &sim->nodes[id];
         if (node->core == NULL || sim->now_ms < node->paused_until_ms) continue;
-        complete_orders(sim, node);
+        kz_sim_threads_run(sim, node);
         if (node->event_count > 0 || node->wake_ms <= sim->now_ms + 1000) step(sim, node);
     }
 }

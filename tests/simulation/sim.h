@@ -17,6 +17,7 @@
 #include <stdio.h>
 
 #define KZ_SIM_NODES_MAX 7
+#define KZ_SIM_THREADS   (KZ_DISK_READ + 1)     /* One for each enum kz_disk_operation. */
 #define KZ_SIM_WALL_MS   INT64_C(1796101200000) /* of all clocks at virtual time 0 */
 
 struct kz_sim_node;
@@ -87,11 +88,21 @@ struct kz_sim_disk {
     bool full;             /* writes fail with KZ_NO_SPACE until it is not */
     bool unreadable;       /* so do loads, with KZ_IO */
     unsigned failing_read; /* this read of the node's next start fails, from 1; 0: none does */
+    /* No operation of a thread finishes before this time. */
+    uint64_t stalled_until_ms[KZ_SIM_THREADS];
 };
 
 struct kz_sim_order; /* a write or a load under way */
 struct kz_sim_message;
 struct kz_sim_connection;
+
+struct kz_sim_threads {
+    struct kz_sim_order *orders[KZ_SIM_THREADS];
+    struct kz_identity identity; /* The identity and the vote that are being written. */
+    struct kz_vote vote;
+    struct kz_disk_timing timing;
+    bool is_probing;
+};
 
 struct kz_sim_node {
     uint64_t id;
@@ -99,7 +110,7 @@ struct kz_sim_node {
     struct kz_core *core;                        /* NULL: down */
     char addresses[KZ_SIM_NODES_MAX + 1][2][16]; /* of all nodes, for peers and for clients */
     struct kz_sim_disk disk;
-    struct kz_sim_order *orders;   /* in order */
+    struct kz_sim_threads threads;
     void *area;                    /* of the image that the core was made of */
     uint64_t started_from;         /* its index, 0: none */
     struct kz_error image_refused; /* why its start refused the image */
@@ -141,6 +152,8 @@ struct kz_sim {
     int64_t nights_ms; /* that all wall clocks have gone ahead at once */
     bool cut[KZ_SIM_NODES_MAX + 1][KZ_SIM_NODES_MAX + 1];
     bool held[KZ_SIM_NODES_MAX + 1][KZ_SIM_NODES_MAX + 1]; /* one way: what is sent waits */
+    /* Until this time, the first node cannot connect to the second. */
+    uint64_t blocked_until_ms[KZ_SIM_NODES_MAX + 1][KZ_SIM_NODES_MAX + 1];
     uint32_t out_ms[KZ_SIM_NODES_MAX + 1]; /* what each message of a node takes more, … */
     uint32_t in_ms[KZ_SIM_NODES_MAX + 1];  /* … and each one to it */
     struct kz_sim_connection *connections;
@@ -178,6 +191,11 @@ void kz_sim_cut(struct kz_sim *sim, uint64_t a, uint64_t b);
 void kz_sim_join(struct kz_sim *sim, uint64_t a, uint64_t b);
 void kz_sim_isolate(struct kz_sim *sim, uint64_t id);
 void kz_sim_heal(struct kz_sim *sim);
+/* For MS, drops the packets of the connections that node FROM dials to node TO, as a firewall does.
+ * The connections that TO dials keep working. */
+void kz_sim_block(struct kz_sim *sim, uint64_t from, uint64_t to, uint64_t ms);
+/* Returns true if the messages of node FROM can arrive at node TO. */
+bool kz_sim_reaches(const struct kz_sim *sim, uint64_t from, uint64_t to);
 /* Puts a node far away: from now on its messages take OUT_MS more, and those to it IN_MS. */
 void kz_sim_place(struct kz_sim *sim, uint64_t id, uint32_t out_ms, uint32_t in_ms);
 /* Returns: the longest round trip of two nodes, without chance. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/simulation/sim_network.h"
 
+#include "node/core/limits.h"
 #include "statemachine/base/infallible_allocation.h"
 #include "tests/simulation/sim_keys.h"
 
@@ -122,6 +123,25 @@ void kz_sim_heal(struct kz_sim *sim)
 {
     memset(sim->cut, 0, sizeof(sim->cut));
     memset(sim->held, 0, sizeof(sim->held));
+    memset(sim->blocked_until_ms, 0, sizeof(sim->blocked_until_ms));
+    for (struct kz_sim_connection *c = sim->connections; c != NULL; c = c->next)
+        if (c->dead_ms > sim->now_ms + HALF_OPEN_MS) c->dead_ms = sim->now_ms + 1;
+}
+
+void kz_sim_block(struct kz_sim *sim, uint64_t from, uint64_t to, uint64_t ms)
+{
+    sim->blocked_until_ms[from][to] = sim->now_ms + ms;
+    for (struct kz_sim_connection *c = sim->connections; c != NULL; c = c->next) {
+        if (c->ends[0].node != from || c->ends[1].node != to || c->dead_ms != 0) continue;
+        drop_messages(c);
+        c->dead_ms = sim->now_ms + KZ_PEER_UNACKNOWLEDGED_MS;
+    }
+}
+
+bool kz_sim_reaches(const struct kz_sim *sim, uint64_t from, uint64_t to)
+{
+    return !sim->cut[from][to] && !sim->held[from][to] &&
+           sim->now_ms >= sim->blocked_until_ms[from][to];
 }
 
 void kz_sim_place(struct kz_sim *sim, uint64_t id, uint32_t out_ms, uint32_t in_ms)
@@ -331,6 +351,7 @@ static void deliver(struct kz_sim *sim, struct kz_sim_connection *connection)
         struct kz_sim_message *message = *at;
         bool waits =
             sim->held[connection->ends[1 - message->to].node][connection->ends[message->to].node];
+        if (waits && message->arrives_ms + LATE_MS < sim->now_ms) break; /* The list grows long. */
         if (message->arrives_ms > sim->now_ms || waits) {
             at = &message->next;
             continue;
@@ -354,10 +375,12 @@ static void deliver(struct kz_sim *sim, struct kz_sim_connection *connection)
 
 static void dial(struct kz_sim *sim, const struct kz_sim_node *node, uint64_t other)
 {
-    if (sim->nodes[other].core == NULL || sim->cut[node->id][other]) return;
-    if (sim->held[node->id][other] || sim->held[other][node->id]) return;
+    if (sim->nodes[other].core == NULL || !kz_sim_reaches(sim, node->id, other)) return;
+    if (sim->held[other][node->id]) return;
     for (struct kz_sim_connection *c = sim->connections; c != NULL; c = c->next)
-        if (c->ends[0].node == node->id && c->ends[1].node == other && c->dead_ms == 0) return;
+        if (c->ends[0].node == node->id && c->ends[1].node == other &&
+            (c->dead_ms == 0 || c->ends[0].told))
+            return;
     kz_sim_network_connect(sim, node->id, other, NULL);
 }
 

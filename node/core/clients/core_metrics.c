@@ -63,6 +63,7 @@ void kz_core_metrics(const struct kz_core *core, struct kz_core_metrics *out_met
     out_metrics->serves = serves(core);
     out_metrics->clock_trouble = core->clock_trouble;
     out_metrics->disk_full = core->own.disk_full;
+    out_metrics->disk_stalled = core->own.disk_stalled;
     out_metrics->memory_full = core->own.memory_full;
     out_metrics->confines_reads = core->options.confines_reads;
     out_metrics->ledger_large = out_metrics->last_index > core->options.entries_max / 2;

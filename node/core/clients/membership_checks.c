@@ -21,6 +21,8 @@
 
 typedef unsigned long long number;
 
+#define DISK_STALLED "node %llu's disk does not respond: repair or replace that node first"
+
 /* The change that is being validated, and its context. */
 struct validation {
     struct kz_core *core;
@@ -263,6 +265,8 @@ static void promote(const struct validation *context)
                (number)kz_driver_match(driver, id), (number)kz_driver_last_index(driver));
     else if (!kz_peers_is_connected(context->core, id))
         reject(context, KZ_REASON_BEHIND, "node %llu is not connected: start it first", (number)id);
+    else if (context->peer->state.disk_stalled)
+        reject(context, KZ_REASON_BEHIND, DISK_STALLED, (number)id);
     else if (context->peer->state.disk_full)
         reject(context, KZ_REASON_DISK_FULL,
                "node %llu's disk is full: free disk space there first", (number)id);
@@ -273,11 +277,11 @@ static void promote(const struct validation *context)
 
 /* The availability of the voters, not counting the member that is being removed or updated. */
 struct others {
-    unsigned
-        available_count; /* The number of voters that are connected and have free disk space. */
+    unsigned available_count; /* The number of voters that are connected and can write. */
     uint64_t disconnected_id; /* The id of any one disconnected voter, or 0 if all are connected. */
+    uint64_t stalled_id;      /* The id of any one voter with a stalled disk, or 0. */
     uint64_t disk_full_id; /* The id of any one connected voter with a full disk, or 0 if there is
-                              none. */
+                                  none. */
 };
 
 static struct others count_others(const struct validation *context)
@@ -289,6 +293,8 @@ static struct others count_others(const struct validation *context)
         if (other == context->member || other->role != KZ_VOTER) continue;
         if (!kz_peers_is_connected(context->core, other->id))
             others.disconnected_id = other->id;
+        else if (peer != NULL && peer->state.disk_stalled)
+            others.stalled_id = other->id;
         else if (peer != NULL && peer->state.disk_full)
             others.disk_full_id = other->id;
         else
@@ -305,6 +311,11 @@ static bool check_majority(const struct validation *context)
     const struct others others = count_others(context);
     number id = context->member->id;
     if (others.available_count >= (kz_member_voters(context->present) - 1) / 2 + 1) return true;
+    if (others.stalled_id != 0) {
+        return reject(context, KZ_REASON_BEHIND,
+                      "without node %llu nothing could be written, because " DISK_STALLED, id,
+                      (number)others.stalled_id);
+    }
     if (others.disk_full_id != 0) {
         return reject(
             context, KZ_REASON_DISK_FULL,
@@ -388,6 +399,8 @@ static void move_leader(const struct validation *context)
         reject(context, KZ_REASON_MEMBERS, "node %llu does not vote: promote it first", id);
     else if (!kz_peers_is_connected(context->core, id))
         reject(context, KZ_REASON_BEHIND, "node %llu is not connected", id);
+    else if (context->peer->state.disk_stalled)
+        reject(context, KZ_REASON_BEHIND, DISK_STALLED, id);
     else if (context->peer->state.disk_full && !own->disk_full)
         reject(context, KZ_REASON_DISK_FULL, WOULD_STEP_DOWN "its disk is full", id);
     else if (context->peer->state.memory_full && !own->memory_full)

@@ -8,6 +8,7 @@
 #include "node/core/diagnostics.h"
 #include "node/core/ledger/storage_requests.h"
 #include "node/core/peers/clock_skew.h"
+#include "node/core/peers/disk_stall.h"
 #include "node/core/peers/membership_view.h"
 #include "node/core/peers/peers.h"
 #include "node/core/peers/round_trip.h"
@@ -52,7 +53,7 @@ struct kz_write_gate kz_write_gate_of(struct kz_core *core)
 {
     if (core->stopping) return closed(KZ_REASON_STOPPING);
     if (core->phase != KZ_RUNNING) return closed(KZ_REASON_STARTING);
-    if (core->leader == 0) return closed(KZ_REASON_NO_LEADER);
+    if (core->leader == 0 || core->own.disk_stalled) return closed(KZ_REASON_NO_LEADER);
     if (core->role != KZ_LEADER) return (struct kz_write_gate){.code = KZ_ANSWER_NOT_LEADER};
     if (!kz_driver_established(core->driver) || core->applied_term != core->term)
         return closed(KZ_REASON_NO_LEADER); /* No entry of this term is applied yet. */
@@ -113,14 +114,16 @@ static void append_leaderless_since(const struct kz_core *core, struct kz_health
 }
 
 /* Explains why there is no leader. If the ledger lists a wrong address for this node, it reports
- * that. Otherwise, if too few voters are reachable for an election, it names the unreachable ones.
- * This node cannot know whether those voters are down or only cut off. */
+ * that. Otherwise, if too few voters can take part in an election, it names the others.
+ * This node cannot know whether unreachable voters are down or only cut off. */
 static void describe_leaderless(struct kz_core *core, struct kz_health *out)
 {
     const struct kz_membership_fields *members = kz_core_members(core);
     unsigned voters = kz_member_voters(members);
     uint64_t silent[KZ_MEMBERS_MAX];
+    uint64_t stalled[KZ_MEMBERS_MAX];
     unsigned count = 0;
+    unsigned stalled_count = 0;
     char elsewhere[KZ_ELSEWHERE_SIZE];
     kz_members_address_mismatch(core, elsewhere);
     append_leaderless_since(core, out);
@@ -130,12 +133,21 @@ static void describe_leaderless(struct kz_core *core, struct kz_health *out)
     }
     for (unsigned i = 0; i < members->count; i++) {
         const struct kz_member *member = &members->members[i];
-        if (member->role == KZ_VOTER && !kz_peers_is_connected(core, member->id))
+        if (member->role != KZ_VOTER) continue;
+        if (!kz_peers_is_connected(core, member->id))
             silent[count++] = member->id;
+        else if (kz_peers_state(core, member->id)->disk_stalled)
+            stalled[stalled_count++] = member->id;
     }
-    if (voters - count > voters / 2) {
+    if (voters - count - stalled_count > voters / 2) {
         append_text(out, "an election is in progress");
         return;
+    }
+    if (stalled_count > 0) {
+        append_text(out, "the disk does not respond on ");
+        append_nodes(out, stalled, stalled_count);
+        if (count == 0) return;
+        append_text(out, "; ");
     }
     append_nodes(out, silent, count);
     append_text(out, " %s not answer", count == 1 ? "does" : "do");
@@ -174,6 +186,7 @@ static bool is_lagging(const struct kz_core *core)
 
 bool kz_readiness_is_behind(struct kz_core *core)
 {
+    if (core->own.disk_stalled) return true;
     return core->role != KZ_LEADER && core->leader != 0 &&
            (is_lagging(core) || lateness_ms(core) > 0);
 }
@@ -184,7 +197,7 @@ static bool is_left_behind(struct kz_core *core, struct kz_health *out)
     if (core->role == KZ_LEADER) return false;
     uint64_t leader_commit = kz_driver_leader_commit(core->driver);
     out->behind = leader_commit > core->applied ? leader_commit - core->applied : 0;
-    if (core->own.disk_stalled) {
+    if (core->own.disk_exhausted) {
         append_text(out,
                     "stands: node %llu's disk is full, so it cannot store the leader's entries; it "
                     "will catch up when an operator frees disk space",
@@ -207,7 +220,7 @@ static bool is_left_behind(struct kz_core *core, struct kz_health *out)
     return true;
 }
 
-/* Returns true if the cluster accepts no entries now, and then writes the reason to OUT. */
+/* Returns true if the cluster accepts no applications now, and then writes the reason to OUT. */
 static bool is_closed(struct kz_core *core, struct kz_health *out)
 {
     char why[KZ_REASON_SIZE_MAX];
@@ -215,6 +228,12 @@ static bool is_closed(struct kz_core *core, struct kz_health *out)
     if (gate.reason != KZ_REASON_NONE) {
         kz_reason_write((uint8_t)gate.reason, gate.node, why);
         append_text(out, "no writes: %s", why);
+        return true;
+    }
+    const struct kz_peer_state *leader = kz_peers_state(core, core->leader);
+    if (core->role == KZ_LEADER ? kz_storage_lacks_memory(core)
+                                : leader != NULL && leader->memory_full) {
+        append_text(out, "no applications: %s", kz_reason_text(KZ_REASON_MEMORY_FULL));
         return true;
     }
     if (core->role != KZ_LEADER || kz_driver_established(core->driver)) return false;
@@ -229,6 +248,10 @@ void kz_core_health(struct kz_core *core, struct kz_health *out_health)
     uint64_t damaged = core->repairing.repair.fault.index;
     if (core->halted) {
         append_text(&health, "halted: %s", core->halt.text);
+    } else if (core->own.disk_stalled) {
+        char why[KZ_HEALTH_SIZE_MAX];
+        kz_disk_stall_describe(core, why);
+        append_text(&health, "stalled: %s", why);
     } else if (core->stopping) {
         append_text(&health,
                     "stopping: transferring the leadership and finishing pending requests");

@@ -8,19 +8,17 @@
 #include "log/merkle/tree.h"
 #include "node/core/core.h"
 
-#include <stdatomic.h>
-
-/* Computes a checkpoint's two Merkle roots: that of the entries of LOG up to `request->at`, and
- * that of the queue positions in REQUEST. It then frees REQUEST's copy of the queues.
- *
- * TREE holds the entries that earlier calls have hashed, and this call adds the newer ones. The
- * first call can take a minute, so it ends early if IS_STOPPING becomes true. After an early end or
- * an error, `out_hashes->unread` is the index of the first entry that was not hashed.
+/* Adds the next entries of LOG to TREE: at most KZ_HASHED_AT_ONCE, and none after the index AT.
  *
  * Errors from reading LOG: KZ_NOT_FOUND, KZ_CORRUPT, KZ_IO, KZ_NO_MEMORY.
  */
-enum kz_status kz_checkpoint_roots_compute(struct kz_hash_request *request, struct kz_log *log,
-                                           struct kz_tree *tree, const atomic_bool *is_stopping,
-                                           struct kz_hashes *out_hashes, struct kz_error *error);
+enum kz_status kz_checkpoint_tree_extend(struct kz_tree *tree, struct kz_log *log, uint64_t at,
+                                         struct kz_error *error);
+
+/* Computes a checkpoint's two Merkle roots: that of TREE, and that of the queue positions in
+ * REQUEST. It then frees REQUEST's copy of the queues. If TREE does not reach `request->at`, it
+ * only sets `out_hashes->failed_index` to the first missing entry. */
+void kz_checkpoint_roots_compute(struct kz_hash_request *request, const struct kz_tree *tree,
+                                 struct kz_hashes *out_hashes);
 
 #endif

@@ -28,7 +28,8 @@
 static bool can_lead(struct kz_core *core, const struct kz_peer *peer)
 {
     return kz_peers_is_connected(core, peer->id) && !peer->state.disk_full &&
-           !peer->state.memory_full && kz_driver_has_caught_up(core->driver, peer->id);
+           !peer->state.disk_stalled && !peer->state.memory_full &&
+           kz_driver_has_caught_up(core->driver, peer->id);
 }
 
 static bool is_preferred_to(struct kz_core *core, const struct kz_peer *a, const struct kz_peer *b)

@@ -33,6 +33,8 @@ void kz_storage_finish(struct kz_core *core)
 {
     for (uint32_t i = 0; i < core->storage.write_count; i++)
         kz_batch_release(core->storage.writes[i].batch);
+    for (uint32_t i = 0; i < core->storage.write_request_count; i++)
+        free(core->storage.write_requests[i].results);
     free(core->storage.writes);
     free(core->storage.write_requests);
     free(core->results.ring);
@@ -40,7 +42,6 @@ void kz_storage_finish(struct kz_core *core)
 
 void kz_storage_begin_step(struct kz_core *core)
 {
-    core->storage.write_request_count = 0;
     core->storage.load_request_count = 0;
 }
 
@@ -62,9 +63,9 @@ void kz_storage_write(struct kz_core *core, uint64_t drop_from, struct kz_batch 
         (struct kz_pending_write){.ticket = ticket, .batch = batch};
 }
 
-static void set_disk_full(struct kz_core *core, bool full, bool is_stalled)
+static void set_disk_full(struct kz_core *core, bool full, bool is_exhausted)
 {
-    core->own.disk_stalled = is_stalled;
+    core->own.disk_exhausted = is_exhausted;
     if (full == core->own.disk_full) return;
 
     core->own.disk_full = full;
@@ -136,14 +137,6 @@ static void check_memory(struct kz_core *core)
     }
 }
 
-/* Returns the state that node ID has reported about itself, or NULL if it is not connected. */
-static const struct kz_peer_state *state_of(struct kz_core *core, uint64_t id)
-{
-    const struct kz_peer *peer = kz_peers_find(core, id);
-    if (id == core->options.id) return &core->own;
-    return peer != NULL && peer->accepted != NULL ? &peer->state : NULL;
-}
-
 /* Each node keeps a reserve of disk space, which is meant only for entries in flight and for
  * elections. New entries are therefore accepted only if all of these conditions hold:
  * - The leader has not begun to use its reserve. If it has, it transfers its leadership
@@ -154,24 +147,24 @@ static const struct kz_peer_state *state_of(struct kz_core *core, uint64_t id)
 uint64_t kz_storage_full_node(struct kz_core *core)
 {
     const struct kz_membership_fields *members = kz_core_members(core);
-    const struct kz_peer_state *leader = state_of(core, core->leader);
+    const struct kz_peer_state *leader = kz_peers_state(core, core->leader);
     unsigned majority = kz_member_voters(members) / 2 + 1;
     unsigned with_space = 0;
     unsigned storage = 0;
     uint64_t full = 0;
-    uint64_t stalled = 0;
+    uint64_t exhausted = 0;
     if (leader != NULL && leader->disk_full) return core->leader;
     for (unsigned i = 0; i < members->count; i++) {
         const struct kz_member *member = &members->members[i];
         if (member->role != KZ_VOTER) continue;
-        const struct kz_peer_state *state = state_of(core, member->id);
+        const struct kz_peer_state *state = kz_peers_state(core, member->id);
         with_space += state == NULL || !state->disk_full;
-        storage += state != NULL && !state->disk_stalled;
+        storage += state != NULL && !state->disk_exhausted;
         if (full == 0 && state != NULL && state->disk_full) full = member->id;
-        if (stalled == 0 && state != NULL && state->disk_stalled) stalled = member->id;
+        if (exhausted == 0 && state != NULL && state->disk_exhausted) exhausted = member->id;
     }
     if (with_space < majority) return full;
-    return storage < majority ? stalled : 0;
+    return storage < majority ? exhausted : 0;
 }
 
 bool kz_storage_lacks_memory(struct kz_core *core)
@@ -181,7 +174,7 @@ bool kz_storage_lacks_memory(struct kz_core *core)
     unsigned full = 0;
     if (core->own.memory_full) return true;
     for (unsigned i = 0; i < members->count; i++) {
-        const struct kz_peer_state *state = state_of(core, members->members[i].id);
+        const struct kz_peer_state *state = kz_peers_state(core, members->members[i].id);
         full += members->members[i].role == KZ_VOTER && state != NULL && state->memory_full;
     }
     return full > 0 && voters - full < voters / 2 + 1;
@@ -228,13 +221,14 @@ void kz_storage_flush(struct kz_core *core, bool immediately)
     struct kz_storage *storage = &core->storage;
     struct kz_results *results = &core->results;
     uint64_t count = core->applied - results->requested;
-    if (core->phase != KZ_RUNNING || count == 0) return;
+    if (core->phase != KZ_RUNNING || count == 0 || !kz_core_is_vote_durable(core)) return;
     if (storage->write_request_count == 0) {
         if (!immediately && core->now_ms - results->waiting_since_ms < RESULTS_WAIT_MS) return;
         kz_storage_write(core, 0, NULL);
     }
     struct kz_write_request *request = &storage->write_requests[storage->write_request_count - 1];
     uint64_t first = results->requested + 1;
+    KZ_ASSERT(request->results == NULL);
     request->result_first = first;
     request->result_count = (uint32_t)count;
     request->results = kz_alloc_resize(NULL, count);

@@ -55,7 +55,7 @@ struct kz_storage {
     uint32_t write_count;
     uint32_t write_capacity;
     struct kz_pending_load loads[KZ_LOADS_MAX];
-    struct kz_write_request *write_requests; /* The write requests of the current step. */
+    struct kz_write_request *write_requests; /* The requests for the next update. */
     uint32_t write_request_count;
     uint32_t write_request_capacity;
     /* The disk reads requested in the current step. */

@@ -140,7 +140,8 @@ void kz_links_close(struct kz_links *links, struct kz_link_state *link)
     links->closes = kz_alloc_reserve(links->closes, links->close_count, &links->close_capacity,
                                      sizeof(links->closes[0]));
     links->closes[links->close_count++] = link->number;
-    if (link->dirty > 0) move_to_outgoing(links, link);
+    /* The output of a dialed link may depend on a vote that is not durable, so it is discarded. */
+    if (link->dirty > 0 && link->kind != KZ_LINK_DIALED) move_to_outgoing(links, link);
     kz_links_remove(links, link);
 }
 
@@ -150,13 +151,19 @@ void kz_links_begin_step(struct kz_links *links)
     links->close_count = 0;
 }
 
-void kz_links_end_step(struct kz_links *links)
+void kz_links_end_step(struct kz_links *links, bool holds_dialed)
 {
+    uint32_t held = 0;
     for (uint32_t i = 0; i < links->dirty_count; i++) {
         struct kz_link_state *link = links->dirty[i];
         if (link == NULL) continue;
-        link->dirty = 0;
-        move_to_outgoing(links, link);
+        if (holds_dialed && link->kind == KZ_LINK_DIALED) {
+            links->dirty[held++] = link;
+            link->dirty = held;
+        } else {
+            link->dirty = 0;
+            move_to_outgoing(links, link);
+        }
     }
-    links->dirty_count = 0;
+    links->dirty_count = held;
 }

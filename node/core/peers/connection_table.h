@@ -158,7 +158,7 @@ void kz_links_written(struct kz_links *links, struct kz_link_state *link,
 void kz_links_begin_step(struct kz_links *links);
 
 /* Ends a step by moving each link's unsent data to the array `links->outgoing`, from which the I/O
- * shell sends it. */
-void kz_links_end_step(struct kz_links *links);
+ * shell sends it. If HOLDS_DIALED is true, the output of dialed links waits for a later step. */
+void kz_links_end_step(struct kz_links *links, bool holds_dialed);
 
 #endif

@@ -7,11 +7,11 @@
 #include "client/common/protocol/common_fields.h"
 
 /* The bits of the flags byte in a hello. */
-#define FLAG_EMPTY        1
-#define FLAG_DISK_FULL    2
-#define FLAG_SYNCHRONIZED 4
-#define FLAG_MEMORY_FULL  8
-#define FLAG_DISK_STALLED 16
+#define FLAG_EMPTY          1
+#define FLAG_DISK_FULL      2
+#define FLAG_SYNCHRONIZED   4
+#define FLAG_MEMORY_FULL    8
+#define FLAG_DISK_EXHAUSTED 16
 #define FLAGS_LEAD                                                                                \
     96 /* The mask of bits 5 and 6, which hold the sender's preference for being the leader as an \
           index into `leads`. */
@@ -69,7 +69,7 @@ void kz_peer_hello_encode(struct kz_writer *writer, const struct kz_peer_hello *
                             (hello->state.disk_full ? FLAG_DISK_FULL : 0) |
                             (hello->state.synchronized ? FLAG_SYNCHRONIZED : 0) |
                             (hello->state.memory_full ? FLAG_MEMORY_FULL : 0) |
-                            (hello->state.disk_stalled ? FLAG_DISK_STALLED : 0) |
+                            (hello->state.disk_exhausted ? FLAG_DISK_EXHAUSTED : 0) |
                             index_of_lead(hello->state.lead) << LEAD_SHIFT |
                             (hello->state.keeps_leader ? FLAG_KEEPS_LEADER : 0));
     kz_write_u8(writer, hello->state.rules);
@@ -77,6 +77,10 @@ void kz_peer_hello_encode(struct kz_writer *writer, const struct kz_peer_hello *
     kz_wire_write_address(writer, hello->client);
     kz_write_u32(writer, KZ_PEER_VERSION);
     write_members(writer, &hello->members);
+    if (hello->has_disk_state) {
+        kz_write_u16(writer, hello->state.disk_ms);
+        kz_write_u8(writer, hello->state.disk_stalled);
+    }
     kz_wire_seal_frame(writer, frame, KZ_PEER_HELLO, 0);
 }
 
@@ -99,7 +103,7 @@ enum kz_status kz_peer_hello_decode(const struct kz_frame *frame, struct kz_peer
     uint8_t flags = kz_read_u8(&reader);
     hello.state.empty = (flags & FLAG_EMPTY) != 0;
     hello.state.disk_full = (flags & FLAG_DISK_FULL) != 0;
-    hello.state.disk_stalled = (flags & FLAG_DISK_STALLED) != 0;
+    hello.state.disk_exhausted = (flags & FLAG_DISK_EXHAUSTED) != 0;
     hello.state.memory_full = (flags & FLAG_MEMORY_FULL) != 0;
     hello.state.synchronized = (flags & FLAG_SYNCHRONIZED) != 0;
     hello.state.lead = leads[(flags & FLAGS_LEAD) >> LEAD_SHIFT];
@@ -109,6 +113,12 @@ enum kz_status kz_peer_hello_decode(const struct kz_frame *frame, struct kz_peer
     hello.client = kz_wire_read_address(&reader);
     hello.state.version = kz_read_u32(&reader);
     read_members(&reader, &hello.members);
+    hello.has_disk_state =
+        hello.state.version >= KZ_PEER_VERSION_WITH_DISK_STATE && !kz_reader_done(&reader);
+    if (hello.has_disk_state) {
+        hello.state.disk_ms = kz_read_u16(&reader);
+        hello.state.disk_stalled = (kz_read_u8(&reader) & 1) != 0;
+    }
     if (reader.failed || hello.id == 0 || hello.id > INT64_MAX) return KZ_MALFORMED;
     if (hello.state.rules == 0) return KZ_MALFORMED;
 

@@ -33,6 +33,9 @@
  *                           …    4 newest version of these messages that it supports
  *                           …    2 size of the following record
  *                           …    … the record of its last applied membership
+ *                           …    2 latency of its disk in milliseconds; this field and the next
+ *                                  go only to a node that has reported version 3 or later
+ *                           …    1 bit 0: its disk is stalled
  *   0x62 refused            0    1 reason (enum kz_refusal)
  *                           1    1 reserved
  *                           2    2 size of the error message, followed by the message
@@ -108,9 +111,11 @@ enum kz_peer_frame {
 };
 
 /* The newest version of these messages that this build supports. Each hello reports it. */
-#define KZ_PEER_VERSION 2
+#define KZ_PEER_VERSION 3
 /* The first version of these messages whose nodes can connect to a peer by its DNS name. */
 #define KZ_PEER_VERSION_WITH_NAMES 2
+/* The first version whose nodes read the state of the sender's disk in a hello. */
+#define KZ_PEER_VERSION_WITH_DISK_STATE 3
 
 /* A buffer size that fits any of these frames except "hello", "first entry" and "fetched". */
 #define KZ_PEER_SMALL_SIZE_MAX 1024
@@ -146,7 +151,9 @@ struct kz_peer_state {
     bool disk_full;
     /* True if the disk is full and the emergency reserve is exhausted too, so that the node cannot
      * store the leader's entries. */
-    bool disk_stalled;
+    bool disk_exhausted;
+    bool disk_stalled; /* True if the node's disk does not respond (see disk_stall.h). */
+    uint16_t disk_ms;  /* The latency of that disk. */
     /* True if the node's in-memory state has reached its limit, `state_bytes_max`. */
     bool memory_full;
     /* True if the node's kernel reports its wall clock as synchronized. */
@@ -169,6 +176,7 @@ struct kz_peer_hello {
     uint8_t list[KZ_ID_SIZE];
     uint8_t known[KZ_ID_SIZE];
     struct kz_peer_state state;
+    bool has_disk_state; /* True if the message includes `disk_ms` and `disk_stalled`. */
     struct kz_text peer;
     struct kz_text client;
     uint64_t members_index;

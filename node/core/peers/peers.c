@@ -103,6 +103,18 @@ struct kz_text kz_peers_client(struct kz_core *core, uint64_t id)
     return member != NULL ? member->client : (struct kz_text){"", 0};
 }
 
+const struct kz_peer_state *kz_peers_state(struct kz_core *core, uint64_t id)
+{
+    if (id == core->options.id) return &core->own;
+    const struct kz_peer *peer = kz_peers_find(core, id);
+    return peer != NULL && peer->accepted != NULL ? &peer->state : NULL;
+}
+
+bool kz_peers_are_muted(const struct kz_core *core)
+{
+    return core->own.disk_stalled && !kz_core_is_vote_durable(core);
+}
+
 bool kz_peers_is_connected(struct kz_core *core, uint64_t id)
 {
     if (id == core->options.id) return true;
@@ -114,6 +126,7 @@ bool kz_peers_send(struct kz_core *core, uint64_t id, const uint8_t *frame, size
 {
     const struct kz_peer *peer = kz_peers_find(core, id);
     if (peer == NULL || peer->dialed == NULL || !peer->dialed->has_hello) return false;
+    if (kz_peers_are_muted(core)) return false;
 
     struct kz_writer writer = kz_links_writer(peer->dialed, size);
     kz_write_bytes(&writer, frame, size);

@@ -82,6 +82,11 @@ bool kz_peers_send_pair(struct kz_core *core, uint64_t id, enum kz_peer_frame ty
 /* Returns the client address of node ID, or an empty string if it is unknown. The string is valid
  * during this step. */
 struct kz_text kz_peers_client(struct kz_core *core, uint64_t id);
+/* Returns the state that node ID has reported about itself, or NULL if it is not connected. */
+const struct kz_peer_state *kz_peers_state(struct kz_core *core, uint64_t id);
+/* Returns true while the write of the vote is stalled. Messages to peers would pile up behind it,
+ * so they are dropped. */
+bool kz_peers_are_muted(const struct kz_core *core);
 /* Returns true if the links to and from node ID are both open, or if ID is this node. */
 bool kz_peers_is_connected(struct kz_core *core, uint64_t id);
 

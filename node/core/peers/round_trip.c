@@ -4,6 +4,7 @@
 #include "node/core/peers/round_trip.h"
 
 #include "node/core/diagnostics.h"
+#include "node/core/peers/disk_stall.h"
 #include "node/core/peers/peers.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
@@ -16,6 +17,8 @@
 /* The number of consecutive checks that must find congestion. One is not enough, because the peer
  * may have paused. */
 #define CONGESTED_CHECKS 2
+/* No geographic distance delays an answer for this long. */
+#define UNANSWERED_MS 1000
 
 static void stop_waiting(struct kz_round_trip *round_trip)
 {
@@ -129,6 +132,10 @@ static const struct kz_peer *slowest_needed_voter(struct kz_core *core)
     }
     unsigned wanted = kz_member_voters(members) / 2 + 2;
     if (wanted > reached) wanted = reached;
+    /* A voter that sends messages but answers none must not delay the election of the others. */
+    const struct kz_peer *spare =
+        wanted > kz_member_voters(members) / 2 + 1 ? sorted[wanted - 1] : NULL;
+    if (spare != NULL && spare->round_trip.waited_ms >= UNANSWERED_MS) wanted--;
     return wanted > 0 ? sorted[wanted - 1] : NULL;
 }
 
@@ -138,6 +145,7 @@ void kz_round_trip_update_raft(struct kz_core *core)
     const struct kz_peer *successor = kz_peers_find(core, kz_driver_successor(core->driver));
     uint32_t majority_ms = pessimistic_trip_ms(slowest_needed_voter(core));
     if (pessimistic_trip_ms(successor) > majority_ms) majority_ms = pessimistic_trip_ms(successor);
+    majority_ms += kz_disk_stall_quorum_ms(core); /* A voter stores its vote before it responds. */
     kz_driver_set_round_trips(core->driver, pessimistic_trip_ms(leader), majority_ms);
 }
 

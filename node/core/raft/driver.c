@@ -42,6 +42,14 @@ void kz_driver_tick(struct kz_driver *driver, uint64_t now)
                          kz_membership_is_lone_voter(kz_driver_membership(driver), driver->raft.id);
     if (elects_itself) kz_driver_raise_own_term(driver);
 
+    /* After a failed election, libraft would skip the pre-vote. A candidate that can send but not
+     * receive would then raise its term forever, and after a transfer it would depose each leader.
+     */
+    if (raft_state(&driver->raft) == RAFT_CANDIDATE) {
+        driver->raft.candidate_state.in_pre_vote = true;
+        driver->raft.candidate_state.disrupt_leader = false;
+    }
+
     /* If this node is still a follower after its election timeout, make it forget the silent
      * leader. libraft does that only when a node starts an election, which a standby (a non-voting
      * member) never does. A node refuses to vote while it remembers a leader, so it could otherwise
@@ -50,6 +58,18 @@ void kz_driver_tick(struct kz_driver *driver, uint64_t now)
     struct raft_event event = {.type = RAFT_TIMEOUT};
     kz_driver_step(driver, &event, NULL);
     if (was_follower && raft_state(&driver->raft) == RAFT_FOLLOWER) kz_driver_forget_leader(driver);
+}
+
+void kz_driver_suspend(struct kz_driver *driver, bool is_suspended)
+{
+    driver->is_suspended = is_suspended;
+    if (is_suspended && raft_state(&driver->raft) == RAFT_FOLLOWER) kz_driver_forget_leader(driver);
+}
+
+void kz_driver_postpone_election(struct kz_driver *driver, uint64_t now)
+{
+    kz_driver_advance(driver, now);
+    if (raft_state(&driver->raft) != RAFT_LEADER) driver->raft.election_timer_start = now;
 }
 
 bool kz_driver_submit(struct kz_driver *driver, uint64_t now, struct kz_batch *batch)
@@ -106,6 +126,10 @@ void kz_driver_set_round_trips(struct kz_driver *driver, uint32_t leader_ms, uin
     uint64_t needed_ms = KZ_ELECTION_TRIPS * trip_ms;
     if (needed_ms > ELECTION_MS_MAX) needed_ms = ELECTION_MS_MAX;
     if (needed_ms < driver->election_timeout_ms) needed_ms = driver->election_timeout_ms;
+    /* A leader that hears nobody steps down, while its round trip seems to grow without end. */
+    if (follows && needed_ms > raft->election_timeout &&
+        driver->now - raft->election_timer_start > 2 * (uint64_t)raft->heartbeat_timeout)
+        return;
     /* Set the timeout only if it changes, because each call generates a new randomized timeout. */
     if (needed_ms != raft->election_timeout) raft_set_election_timeout(raft, (unsigned)needed_ms);
 }

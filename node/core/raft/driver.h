@@ -7,8 +7,8 @@
  * Invariants:
  * 1. A peer's messages are validated first, and reach libraft in the order of their arrival.
  * 2. kz_driver_committed() never decreases, and never exceeds the last durable index of this node.
- * 3. A step requests the write of the term and vote before it requests any message. The I/O shell
- *    makes them durable first (Raft thesis, section 3.8).
+ * 3. A step requests the write of the term and vote before it requests any message. The core
+ *    holds the messages until they are durable (Raft thesis, section 3.8).
  * 4. libraft treats entries as durable only after kz_driver_stored().
  * 5. InstallSnapshot is never sent, and startup does not scan the log. A follower receives entries
  *    however far behind it is, from the tail cache or from the disk.
@@ -100,6 +100,13 @@ void kz_driver_destroy(struct kz_driver *driver);
 enum kz_status kz_driver_start(struct kz_driver *driver, uint64_t now,
                                const struct kz_driver_start *start, struct kz_error *error);
 void kz_driver_tick(struct kz_driver *driver, uint64_t now);
+
+/* While IS_SUSPENDED is true, the driver drops all messages in both directions, as if the node were
+ * cut off. A leader therefore steps down, unless it is the only voter. */
+void kz_driver_suspend(struct kz_driver *driver, bool is_suspended);
+
+/* Restarts the election timeout of a follower or a candidate, which cannot send messages now. */
+void kz_driver_postpone_election(struct kz_driver *driver, uint64_t now);
 
 /* The number of round trips in an election: the pre-vote, the vote, and the new leader's first
  * contact with a quorum. */

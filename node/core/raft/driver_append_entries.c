@@ -25,6 +25,7 @@
 
 void kz_feed_send(struct kz_driver *driver, const struct raft_message *message, size_t entries_size)
 {
+    if (driver->is_suspended) return;
     size_t size = kz_raft_message_encode(message, entries_size, driver->frame);
     driver->sink.send(driver->sink.context, message->server_id, driver->frame, size);
 }
@@ -42,6 +43,7 @@ static void send_append(struct kz_driver *driver, struct kz_feed *feed, uint64_t
         .leader_commit = raft_commit_index(&driver->raft),
         .n_entries = (unsigned)(end - first),
     };
+    if (first == end) feed->heartbeat_ms = driver->now;
     feed->sent_commit = message.append_entries.leader_commit;
     kz_feed_send(driver, &message, size);
 }
@@ -161,6 +163,15 @@ static bool is_silent(const struct kz_driver *driver, const struct kz_feed *feed
     return driver->now - feed->received_ms >= driver->raft.election_timeout;
 }
 
+/* A follower responds to entries only once they are durable, but to an empty message at once. A
+ * leader that sent only entries would take followers with slow disks for lost, and step down. */
+static bool needs_heartbeat(const struct kz_driver *driver, const struct kz_feed *feed)
+{
+    uint64_t last_ms =
+        feed->received_ms > feed->heartbeat_ms ? feed->received_ms : feed->heartbeat_ms;
+    return driver->now - last_ms > driver->raft.heartbeat_timeout;
+}
+
 void kz_feed_append(struct kz_driver *driver, const struct raft_message *message)
 {
     const struct raft_append_entries *append = &message->append_entries;
@@ -179,7 +190,8 @@ void kz_feed_append(struct kz_driver *driver, const struct raft_message *message
     }
     uint64_t unsent = feed->next;
     if (!is_silent(driver, feed)) send_pending(driver, feed, NULL);
-    if (feed->next == unsent) send_append(driver, feed, unsent, unsent, 0);
+    if (feed->next == unsent || needs_heartbeat(driver, feed))
+        send_append(driver, feed, feed->next, feed->next, 0);
 }
 
 /* A follower whose stream is broken, or that is silent, is left to libraft's heartbeats. */

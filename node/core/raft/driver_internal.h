@@ -36,7 +36,8 @@ struct kz_feed {
     uint64_t end;
     uint64_t loading;     /* The first index of the disk read in progress, or 0 if there is none. */
     uint64_t received_ms; /* The time of the last message from the follower. */
-    uint64_t sent_commit; /* The commit index in the last AppendEntries to the follower. */
+    uint64_t heartbeat_ms; /* The time of the last AppendEntries without entries. */
+    uint64_t sent_commit;  /* The commit index in the last AppendEntries to the follower. */
     /* True if the follower may have missed entries that were sent to it. The next time that libraft
      * asks to send entries, the feed restarts from the first of them. */
     bool broken;
@@ -45,6 +46,7 @@ struct kz_feed {
 struct kz_driver {
     struct raft raft;
     struct kz_driver_sink sink;
+    bool is_suspended;
     uint64_t now;                 /* The time of the latest step. */
     uint64_t ticked;              /* The time of the last RAFT_TIMEOUT event. */
     uint32_t election_timeout_ms; /* The minimum election timeout. libraft holds the current one. */

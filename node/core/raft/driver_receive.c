@@ -270,6 +270,7 @@ enum kz_status kz_driver_receive(struct kz_driver *driver, uint64_t now, uint64_
 {
     KZ_ASSERT(peer != 0 && peer != driver->raft.id);
     kz_driver_advance(driver, now);
+    if (driver->is_suspended) return KZ_OK;
 
     struct raft_message message;
     struct kz_batch *batch;

@@ -38,6 +38,7 @@
 #include "node/core/state.h"
 #include "node/core/step/committed_entries.h"
 #include "node/core/step/events.h"
+#include "node/core/step/invariants.h"
 #include "node/core/step/peer_admission.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/infallible_allocation.h"
@@ -154,7 +155,7 @@ static void begin_to_lead(struct kz_core *core)
 /* Logs one warning if there has been no leader for longer than elections normally take. */
 static void warn_if_leaderless(struct kz_core *core)
 {
-    if (core->leader != 0 || core->led_ms == 0) {
+    if (core->leader != 0 || core->led_ms == 0 || core->own.disk_stalled) {
         core->led_ms = core->now_ms;
         core->is_leaderless = false;
     }
@@ -210,7 +211,7 @@ static void run_stopping(struct kz_core *core)
     if (!core->stopping) return;
     bool drained = kz_inflight_count(&core->inflight) == 0 && !waits_for_successor(core);
     if (drained) kz_storage_flush(core, true);
-    drained = drained && core->storage.write_count == 0;
+    drained = drained && core->storage.write_count == 0 && kz_core_is_vote_durable(core);
     core->stopped = drained || core->now_ms >= core->stop_deadline_ms;
 }
 
@@ -256,8 +257,6 @@ static void begin_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms)
     core->busy_count = 0;
     core->has_more = false;
     core->repairing.request_count = 0;
-    core->identity_changed = false;
-    core->vote_changed = false;
     kz_links_begin_step(&core->links);
     kz_storage_begin_step(core);
     /* Clear the previous step's request to compute checkpoint hashes. Do not free its memory, which
@@ -294,15 +293,26 @@ static void drop_step(struct kz_core *core)
     kz_checkpoints_cancel_request(core);
 }
 
+/* Passes a changed identity or vote to the I/O shell. Changes during a write are combined into the
+ * next one, except on a halted node, which has no later step. */
+static void request_vote_write(struct kz_core *core, struct kz_update *out)
+{
+    if (core->is_storing_vote && !core->halted) return;
+    if (core->identity_changed) out->identity = &core->identity;
+    if (core->vote_changed) out->vote = &core->vote;
+    core->is_storing_vote = core->identity_changed || core->vote_changed;
+    core->identity_changed = false;
+    core->vote_changed = false;
+}
+
 static void end_step(struct kz_core *core, struct kz_update *out)
 {
-    kz_links_end_step(&core->links);
+    bool holds_output = !kz_core_is_vote_durable(core);
+    kz_links_end_step(&core->links, holds_output);
     if (core->halted) drop_step(core);
     *out = (struct kz_update){
-        .identity = core->identity_changed ? &core->identity : NULL,
-        .vote = core->vote_changed ? &core->vote : NULL,
         .writes = core->storage.write_requests,
-        .write_count = core->storage.write_request_count,
+        .write_count = holds_output ? 0 : core->storage.write_request_count,
         .outgoing = core->links.outgoing,
         .outgoing_count = core->links.outgoing_count,
         .loads = core->storage.load_requests,
@@ -321,12 +331,15 @@ static void end_step(struct kz_core *core, struct kz_update *out)
         .halt = core->halt,
     };
     core->dial_changed = false;
+    if (!holds_output) core->storage.write_request_count = 0;
+    request_vote_write(core, out);
 }
 
 void kz_core_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms,
                   const struct kz_event *events, uint32_t count, struct kz_update *out_update)
 {
     begin_step(core, now_ms, wall_ms);
+    bool was_storing_vote = core->is_storing_vote;
     /* Check first whether the wall clock has jumped. The events below may carry entries from the
      * leader, whose timestamps are validated against clock readings that a jump makes invalid. */
     kz_timestamps_check_jump(core);
@@ -338,9 +351,13 @@ void kz_core_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms,
     }
     if (!core->halted && core->phase == KZ_RUNNING) {
         kz_round_trip_update_raft(core);
+        kz_driver_suspend(core->driver, core->own.disk_stalled);
+        if (core->own.disk_stalled || was_storing_vote)
+            kz_driver_postpone_election(core->driver, core->now_ms);
         kz_driver_tick(core->driver, core->now_ms);
     }
     if (!core->halted) run_parts(core);
     if (!core->halted) kz_members_update_dialed(core);
     end_step(core, out_update);
+    if (!core->halted) kz_invariants_assert(core, out_update);
 }

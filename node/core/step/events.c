@@ -26,6 +26,7 @@
 #include "node/core/ledger/timestamps.h"
 #include "node/core/peers/clock_skew.h"
 #include "node/core/peers/connection_table.h"
+#include "node/core/peers/disk_stall.h"
 #include "node/core/peers/identity_pins.h"
 #include "node/core/peers/peer_messages.h"
 #include "node/core/peers/peers.h"
@@ -260,6 +261,12 @@ void kz_events_add(struct kz_core *core, const struct kz_event *event)
     case KZ_EVENT_STORE_FAILED: kz_storage_on_failed(core, event); break;
     case KZ_EVENT_LOADED: on_loaded(core, event); break;
     case KZ_EVENT_REPAIRED: kz_repair_on_repaired(core, event); break;
+    case KZ_EVENT_VOTE_STORED:
+        KZ_ASSERT(core->is_storing_vote);
+        core->is_storing_vote = false;
+        break;
+    case KZ_EVENT_DISK_FAILED: kz_core_check(core, event->error->status, event->error); break;
+    case KZ_EVENT_DISK_TIMING: kz_disk_stall_on_timing(core, event->timing); break;
     case KZ_EVENT_CLOCK: core->clock.own.synchronized = event->synchronized; break;
     case KZ_EVENT_HASHED: kz_agreement_on_hashed(core, event->hashes); break;
     case KZ_EVENT_STOP: on_stop(core); break;

@@ -15,8 +15,7 @@
  * - a member of a newer membership, if another peer has reported it in a hello, or an operator has
  *   listed it (--cluster 5=ADDRESS#KEY).
  *
- * Invariant: a pin is durable before anything is sent to its node, because the I/O shell writes the
- * identity file before it sends a step's frames.
+ * Invariant: a pin is durable before anything is sent to its node (core.h, invariant 4).
  */
 #include "node/core/step/peer_admission.h"
 
@@ -407,14 +406,15 @@ static struct kz_durable own_durable(const struct kz_core *core)
     return durable;
 }
 
-/* Encodes this node's current hello for the peer ID. */
-static void make_hello(struct kz_core *core, uint64_t id, struct kz_writer *writer)
+/* Encodes this node's current hello for PEER. */
+static void make_hello(struct kz_core *core, const struct kz_peer *peer, struct kz_writer *writer)
 {
     struct kz_health health;
     kz_core_health(core, &health);
     struct kz_peer_hello hello = {
         .id = core->options.id,
-        .to = id,
+        .to = peer->id,
+        .has_disk_state = peer->state.version >= KZ_PEER_VERSION_WITH_DISK_STATE,
         .members_index = core->members_index,
         .state = core->own,
         .peer = core->options.self.peer,
@@ -430,7 +430,7 @@ static void make_hello(struct kz_core *core, uint64_t id, struct kz_writer *writ
     memcpy(hello.incarnation, core->identity.incarnation, KZ_ID_SIZE);
     if (core->members_index > 0) hello.members = core->members.fields;
     kz_bootstrap_list_hash(core, hello.list);
-    const struct kz_pinned_peer *pinned = kz_pins_find(core, id);
+    const struct kz_pinned_peer *pinned = kz_pins_find(core, peer->id);
     if (pinned != NULL) memcpy(hello.known, pinned->incarnation, KZ_ID_SIZE);
     kz_peer_hello_encode(writer, &hello);
 }
@@ -440,7 +440,7 @@ static void send_hello(struct kz_core *core, struct kz_peer *peer)
 {
     uint8_t frame[KZ_PEER_HELLO_SIZE_MAX];
     struct kz_writer writer = kz_writer_init(frame, sizeof(frame));
-    make_hello(core, peer->id, &writer);
+    make_hello(core, peer, &writer);
     uint64_t hash = kz_checksum(frame, kz_writer_size(&writer));
     if (peer->dialed->has_hello && peer->dialed->hello_hash == hash) return;
 
@@ -476,7 +476,8 @@ void kz_peer_admission_run(struct kz_core *core)
         struct kz_peer *peer = &core->peers[i];
         /* Skip peers without an outgoing link. Also skip a node that an operator is about to add to
          * the cluster (`candidate`), because its link was opened only to learn its key. */
-        if (peer->dialed == NULL || peer->id == core->candidate) continue;
+        if (peer->dialed == NULL || peer->id == core->candidate || kz_peers_are_muted(core))
+            continue;
         uint64_t asked_ms = peer->clock_asked_ms;
         bool asks = asked_ms == 0 || core->now_ms - asked_ms >= KZ_CLOCK_PERIOD_MS;
         if (is_due || !peer->dialed->has_hello) send_hello(core, peer);

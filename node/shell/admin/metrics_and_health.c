@@ -120,6 +120,9 @@ static void write_raft(const struct kz_core_metrics *core, FILE *out)
           core->is_due);
     gauge(out, "kezek_disk_full", "1 if commands are refused because the disk is full.",
           core->disk_full);
+    gauge(out, "kezek_disk_stalled",
+          "1 if the disk does not respond, so that the node neither leads nor votes.",
+          core->disk_stalled);
     gauge(out, "kezek_memory_full",
           "1 if new applications are refused because the state has reached its memory limit.",
           core->memory_full);

@@ -38,10 +38,11 @@ static void locate_corruption(struct kz_log *log, struct load_job *load)
 
 static void read_entries(void *context, struct kz_job *job)
 {
-    const struct kz_ledger_reader *loader = context;
+    struct kz_ledger_reader *loader = context;
     struct load_job *load = (struct load_job *)job;
     const struct kz_load_request *request = &load->request;
 
+    kz_operation_begin(&loader->read_timer);
     load->status = kz_log_read(loader->log, request->first, request->count_max, request->size_max,
                                &load->batch, &load->error);
     if (load->status == KZ_OK && request->with_results)
@@ -53,6 +54,7 @@ static void read_entries(void *context, struct kz_job *job)
     }
     if (load->status == KZ_CORRUPT || load->status == KZ_MALFORMED || load->status == KZ_NEWER)
         locate_corruption(loader->log, load);
+    kz_operation_end(&loader->read_timer);
 }
 
 static void on_loaded(void *context, struct kz_job *job)
@@ -100,9 +102,15 @@ static void hash(void *context, struct kz_job *job)
     struct kz_ledger_reader *loader = context;
     struct hashing *hashing = (struct hashing *)job;
 
-    hashing->status =
-        kz_checkpoint_roots_compute(&hashing->request, loader->log, &loader->tree,
-                                    &loader->hasher.is_stopping, &hashing->hashes, &hashing->error);
+    /* The first checkpoint can take a minute, so each chunk is an operation of its own. */
+    uint64_t at = hashing->request.at;
+    while (loader->tree.size < at && hashing->status == KZ_OK && !loader->hasher.is_stopping) {
+        kz_operation_begin(&loader->hash_timer);
+        hashing->status =
+            kz_checkpoint_tree_extend(&loader->tree, loader->log, at, &hashing->error);
+        kz_operation_end(&loader->hash_timer);
+    }
+    kz_checkpoint_roots_compute(&hashing->request, &loader->tree, &hashing->hashes);
 }
 
 static void on_hashed(void *context, struct kz_job *job)

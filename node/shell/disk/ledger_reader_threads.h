@@ -9,12 +9,15 @@
 #include "log/merkle/tree.h"
 #include "node/shell/base/event_inbox.h"
 #include "node/shell/base/worker.h"
+#include "node/shell/disk/operation_timer.h"
 
 struct kz_ledger_reader {
     /* The thread that reads entries. The caller must call kz_worker_finish() for both this worker
      * and `hasher`. */
     struct kz_worker worker;
     struct kz_worker hasher;
+    struct kz_operation_timer read_timer;
+    struct kz_operation_timer hash_timer;
     struct kz_tree tree; /* The ledger's Merkle tree. Only the hasher thread uses it. */
     struct kz_log *log;
     struct kz_inbox *inbox;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The jobs of the disk thread: group commits, repairs, and flushes of the write-ahead log to
- * LMDB. */
+/* The jobs of the disk thread: group commits, repairs, probes, and flushes of the write-ahead log
+ * to LMDB. */
 #include "node/shell/disk/ledger_writer.h"
 
 #include "client/common/process/logger.h"
@@ -32,7 +32,7 @@ struct write {
     struct kz_readers readers;
 };
 
-/* A maintenance job: a repair, or a flush of the write-ahead log to LMDB. */
+/* A maintenance job: a repair, a probe, or a flush of the write-ahead log to LMDB. */
 struct maintenance {
     struct kz_job job;
     struct kz_repair_request request;
@@ -40,6 +40,7 @@ struct maintenance {
     struct kz_error error;
     /* The disk errors since the previous flush that lost no data. */
     struct kz_log_warnings warnings;
+    uint64_t probe_ns;
 };
 
 /* ---- Results of writes, on the loop thread ---- */
@@ -161,7 +162,9 @@ static void check_readers(struct kz_ledger_writer *writer, uint64_t period_ms)
 
     if (now_ms - writer->readers_checked_ms < period_ms) return;
     writer->readers_checked_ms = now_ms;
+    kz_operation_begin(&writer->timer);
     (void)kz_readers_inspect(kz_log_store(writer->log), &writer->readers, NULL);
+    kz_operation_end(&writer->timer);
 }
 
 static enum kz_status append(struct kz_ledger_writer *writer, const struct kz_log_write *group,
@@ -169,13 +172,17 @@ static enum kz_status append(struct kz_ledger_writer *writer, const struct kz_lo
 {
     check_readers(writer, KZ_READERS_CHECK_MS);
     for (bool is_reported = false;; is_reported = true) {
-        uint64_t begin_ns = uv_hrtime();
+        kz_operation_begin(&writer->timer);
         enum kz_status status = kz_log_append(writer->log, group, &write->error);
-        write->append_ns = uv_hrtime() - begin_ns;
+        write->append_ns = kz_operation_end(&writer->timer);
         if (status != KZ_NO_SPACE || writer->worker.is_stopping) return status;
         check_readers(writer, 0);
         if (!is_reported) report_no_space(writer, write);
         uv_sleep(KZ_SPACE_RETRY_MS);
+        kz_operation_begin(&writer->timer);
+        status = kz_log_probe(writer->log, &write->error);
+        kz_operation_end(&writer->timer);
+        if (status != KZ_OK) return status;
     }
 }
 
@@ -219,10 +226,12 @@ static void repair(void *context, struct kz_job *job)
     struct kz_ledger_writer *writer = context;
     struct maintenance *maintenance = (struct maintenance *)job;
 
+    kz_operation_begin(&writer->timer);
     maintenance->status = writer->broken;
     if (maintenance->status == KZ_OK)
         maintenance->status =
             kz_log_repair(writer->log, &maintenance->request.repair, &maintenance->error);
+    kz_operation_end(&writer->timer);
     if (maintenance->status == KZ_IO || maintenance->status == KZ_POISONED)
         writer->broken = maintenance->status;
 }
@@ -253,14 +262,16 @@ void kz_ledger_writer_repair(struct kz_ledger_writer *writer,
     kz_worker_submit(&writer->worker, &maintenance->job, repair, on_repaired);
 }
 
-/* ---- The write-ahead log ---- */
+/* ---- Periodic maintenance ---- */
 
 static void flush_wal(void *context, struct kz_job *job)
 {
     struct kz_ledger_writer *writer = context;
     struct maintenance *maintenance = (struct maintenance *)job;
 
+    kz_operation_begin(&writer->timer);
     maintenance->status = kz_log_flush_wal(writer->log, &maintenance->error);
+    kz_operation_end(&writer->timer);
     kz_log_take_warnings(writer->log, &maintenance->warnings);
 }
 
@@ -271,7 +282,6 @@ static void on_flushed(void *context, struct kz_job *job)
     struct kz_ledger_writer *writer = context;
     struct maintenance *maintenance = (struct maintenance *)job;
 
-    writer->is_flushing = false;
     kz_disk_metrics_note_warnings(writer->metrics, &maintenance->warnings);
     if (maintenance->status != KZ_OK && maintenance->status != KZ_NO_SPACE &&
         maintenance->status != KZ_POISONED) {
@@ -281,12 +291,38 @@ static void on_flushed(void *context, struct kz_job *job)
     free(maintenance);
 }
 
-void kz_ledger_writer_flush_wal(struct kz_ledger_writer *writer)
+static void probe(void *context, struct kz_job *job)
 {
-    if (writer->is_flushing) return;
-    writer->is_flushing = true;
+    struct kz_ledger_writer *writer = context;
+    struct maintenance *maintenance = (struct maintenance *)job;
+
+    kz_operation_begin(&writer->timer);
+    maintenance->status = kz_log_probe(writer->log, &maintenance->error);
+    maintenance->probe_ns = kz_operation_end(&writer->timer);
+}
+
+static void on_probed(void *context, struct kz_job *job)
+{
+    struct kz_ledger_writer *writer = context;
+    struct maintenance *maintenance = (struct maintenance *)job;
+
+    writer->is_maintaining = false;
+    writer->probe_ms = kz_operation_ms(maintenance->probe_ns);
+    kz_disk_metrics_note_sync(writer->metrics, "probe", maintenance->probe_ns);
+    if (maintenance->status != KZ_OK)
+        kz_inbox_add(writer->inbox, &(struct kz_event){.type = KZ_EVENT_DISK_FAILED,
+                                                       .error = &maintenance->error});
+    kz_inbox_keep(writer->inbox, maintenance);
+}
+
+void kz_ledger_writer_maintain(struct kz_ledger_writer *writer)
+{
+    if (writer->is_maintaining) return;
+    writer->is_maintaining = true;
     kz_worker_submit(&writer->worker, kz_alloc_zeroed(sizeof(struct maintenance)), flush_wal,
                      on_flushed);
+    kz_worker_submit(&writer->worker, kz_alloc_zeroed(sizeof(struct maintenance)), probe,
+                     on_probed);
 }
 
 bool kz_ledger_writer_finish(struct kz_ledger_writer *writer)

@@ -19,6 +19,7 @@
 #include "node/shell/base/event_inbox.h"
 #include "node/shell/base/worker.h"
 #include "node/shell/disk/metrics.h"
+#include "node/shell/disk/operation_timer.h"
 
 /* The state of the ledger writer. The event loop embeds it in its own state. */
 struct kz_ledger_writer {
@@ -26,9 +27,11 @@ struct kz_ledger_writer {
     struct kz_log *log;
     struct kz_inbox *inbox;
     struct kz_disk_metrics *metrics;
-    /* True while a job to flush the write-ahead log is pending, which can be a long time if the
+    /* True while the periodic maintenance is pending, which can be a long time if the
      * disk is full. */
-    bool is_flushing;
+    bool is_maintaining;
+    struct kz_operation_timer timer;
+    uint32_t probe_ms; /* The duration of the last probe. */
 
     /* Only the disk thread accesses the following fields. */
     enum kz_status broken; /* The status of the first write that failed permanently, or KZ_OK. */
@@ -52,8 +55,9 @@ void kz_ledger_writer_repair(struct kz_ledger_writer *writer,
 
 /* Queues a job that moves the write-ahead log's records to LMDB. It runs after the writes that are
  * already queued. The job also logs and counts the harmless disk errors (those that lost no data)
- * that have occurred since the previous call. */
-void kz_ledger_writer_flush_wal(struct kz_ledger_writer *writer);
+ * that have occurred since the previous call. A probe of the disk and the files follows. If it
+ * fails, the core gets KZ_EVENT_DISK_FAILED. */
+void kz_ledger_writer_maintain(struct kz_ledger_writer *writer);
 
 /* Queues the ledger write REQUEST. The writer takes ownership of the array REQUEST->results. It
  * only borrows REQUEST->batch, which the caller must keep until the event KZ_EVENT_STORED reports

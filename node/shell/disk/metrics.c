@@ -21,8 +21,8 @@ void kz_disk_metrics_note_sync(struct kz_disk_metrics *metrics, const char *what
     metrics->slow_logged_ms = now_ms;
     kz_logger_write(KZ_LEVEL_WARNING,
                     "slow_sync what=%s took_ms=%" PRIu64 " election_timeout_ms=%" PRIu64
-                    " hint=\"no leader can be elected if most nodes' disks are this slow: raise "
-                    "--election-timeout on all nodes, or find out why the disk is slow\"",
+                    " hint=\"writes and elections are slow if most nodes' disks are: find out why "
+                    "the disk is slow\"",
                     what, took_ms, metrics->election_timeout_ms);
 }
 

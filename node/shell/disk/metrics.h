@@ -11,7 +11,7 @@ struct kz_disk_metrics {
     struct kz_histogram append; /* The durations of ledger transactions. */
     /* The durations of writes of the term, the vote and the identity. */
     struct kz_histogram votes;
-    /* The number of ledger and vote writes that took at least half the election timeout. */
+    /* The number of writes and probes that took at least half the election timeout. */
     uint64_t slow_syncs;
     uint64_t entries;
     uint64_t failures;
@@ -34,8 +34,8 @@ struct kz_disk_metrics {
 };
 
 /* Counts a sync as slow, and logs a warning, if it took at least half the election timeout. Slow
- * syncs can prevent elections, because a vote must be durable before it is sent. WHAT names the
- * data that was synced: "vote" or "ledger". */
+ * syncs delay elections, because a vote must be durable before it is sent. WHAT names the
+ * data that was synced: "vote", "ledger" or "probe". */
 void kz_disk_metrics_note_sync(struct kz_disk_metrics *metrics, const char *what, uint64_t took_ns);
 
 /* Logs WARNINGS and adds them to the metrics. Each warning is a disk write or sync that failed

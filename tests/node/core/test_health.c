@@ -144,7 +144,7 @@ static void a_node_that_missed_much_is_not_ready_and_keeps_nobody_else_from_it(v
         apply(request);
     for (uint64_t id = 1; id <= 3; id++)
         if (id != late) kz_sim_crash(&sim, id);
-    sim.nodes[late].disk.slow_ms = 2000;
+    sim.nodes[late].disk.slow_ms = 1500;
     kz_sim_start_all(&sim);
     assert_int_not_equal(kz_sim_elect(&sim, 10000), 0);
     for (uint64_t id = 1; id <= 3; id++)

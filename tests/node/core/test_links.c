@@ -69,7 +69,7 @@ static void a_step_gives_each_link_one_buffer_in_order(void **state)
     send(4, "first ");
     send(2, "other");
     send(4, "second");
-    kz_links_end_step(&links);
+    kz_links_end_step(&links, false);
     assert_int_equal(links.outgoing_count, 2);
     assert_int_equal(links.outgoing[0].link, 4);
     assert_int_equal(links.outgoing[0].size, 12);
@@ -87,7 +87,7 @@ static void closing_sends_what_was_written_and_no_more(void **state)
     send(2, "goodbye");
     kz_links_close(&links, kz_links_find(&links, 2));
     send(4, "still here");
-    kz_links_end_step(&links);
+    kz_links_end_step(&links, false);
     assert_null(kz_links_find(&links, 2));
     assert_int_equal(links.close_count, 1);
     assert_int_equal(links.closes[0], 2);
@@ -103,7 +103,7 @@ static void a_link_that_is_gone_sends_nothing(void **state)
     kz_links_begin_step(&links);
     send(2, "lost");
     kz_links_remove(&links, kz_links_find(&links, 2));
-    kz_links_end_step(&links);
+    kz_links_end_step(&links, false);
     assert_int_equal(links.outgoing_count, 0);
 }
 

@@ -76,8 +76,25 @@ static void hello_comes_back_and_nothing_else_is_one(void **state)
     size_t size = frame.body_size;
     for (frame.body_size = 0; frame.body_size < size; frame.body_size++)
         assert_int_equal(kz_peer_hello_decode(&frame, &again), KZ_MALFORMED);
-    frame.body_size = size + 1; /* a later version's field */
-    assert_int_equal(kz_peer_hello_decode(&frame, &again), KZ_OK);
+}
+
+static void the_state_of_the_disk_is_optional(void **state)
+{
+    (void)state;
+    struct kz_peer_hello hello = example;
+    hello.state.disk_ms = 2350;
+    hello.state.disk_stalled = true;
+    for (int has = 0; has < 2; has++) {
+        struct kz_peer_hello again;
+        struct kz_writer writer = kz_writer_init(buffer, sizeof(buffer));
+        hello.has_disk_state = has;
+        kz_peer_hello_encode(&writer, &hello);
+        struct kz_frame frame = parsed(&writer);
+        frame.body_size += has; /* A field of a later version follows. */
+        assert_int_equal(kz_peer_hello_decode(&frame, &again), KZ_OK);
+        assert_int_equal(again.state.disk_ms, has ? 2350 : 0);
+        assert_int_equal(again.state.disk_stalled, has);
+    }
 }
 
 static void a_hello_tells_how_its_node_is_to_lead(void **state)
@@ -382,6 +399,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(hello_comes_back_and_nothing_else_is_one),
+        cmocka_unit_test(the_state_of_the_disk_is_optional),
         cmocka_unit_test(a_hello_tells_how_its_node_is_to_lead),
         cmocka_unit_test(the_hello_has_the_documented_offsets),
         cmocka_unit_test(a_hello_without_an_id_is_malformed),

@@ -55,6 +55,8 @@ struct kz_core {
     uint64_t stop_due_ms; /* by then it stops, drained or not */
     bool spinning;
     struct kz_vote vote;
+    kz_link vote_link;
+    uint64_t vote_tag;
     struct kz_write_request write_orders[ORDERS_MAX];
     struct kz_outgoing outgoing[ORDERS_MAX];
     struct kz_load_request load_orders[ORDERS_MAX];
@@ -194,7 +196,8 @@ static void on_frame(struct kz_core *core, struct kz_update *update, const struc
     case VOTE:
         core->vote = (struct kz_vote){kz_get_u64(frame->body), core->id};
         update->vote = &core->vote;
-        answer(core, update, event->link, VOTE, frame->tag, NULL, 0);
+        core->vote_link = event->link;
+        core->vote_tag = frame->tag;
         break;
     case BURST: burst(core, update, event); break;
     case SPIN: core->spinning = kz_get_u32(frame->body) != 0; break;
@@ -228,6 +231,13 @@ static void on_event(struct kz_core *core, struct kz_update *update, const struc
         break;
     case KZ_EVENT_PEER_DIALED:
         answer_number(core, update, &(struct pending){event->link, 0, 0}, HELLO, core->id);
+        break;
+    case KZ_EVENT_VOTE_STORED:
+        answer(core, update, core->vote_link, VOTE, core->vote_tag, NULL, 0);
+        break;
+    case KZ_EVENT_DISK_FAILED:
+        update->halted = true;
+        update->halt = *event->error;
         break;
     case KZ_EVENT_STOP: core->stopping = true; break;
     default: break;

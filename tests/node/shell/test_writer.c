@@ -261,7 +261,7 @@ static void a_journal_that_can_not_be_settled_is_told(void **state)
         wait_for_ticket(&fixture, i);
     }
     calls_left = 0;
-    kz_ledger_writer_flush_wal(&fixture.writer);
+    kz_ledger_writer_maintain(&fixture.writer);
     give(&fixture, 0, 3, 1, 1, 0, 0);
     wait_for_ticket(&fixture, 3);
     assert_int_equal(last_event(&fixture).status, KZ_POISONED);

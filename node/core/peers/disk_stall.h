@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Decides whether this node's disk is stalled. A node with a stalled disk neither sends nor
+ * receives Raft messages, so the others treat it like a node that has crashed.
+ *
+ * A disk cannot be judged alone: if all disks are slow, another leader would be no faster. Each
+ * node therefore reports its disk's latency in its hello, and compares it with that of the voters
+ * that would have to continue without it. limits.h has the thresholds. */
+#ifndef KZ_PEERS_DISK_STALL_H
+#define KZ_PEERS_DISK_STALL_H
+
+#include "node/core/core.h"
+
+void kz_disk_stall_on_timing(struct kz_core *core, const struct kz_disk_timing *timing);
+
+/* Returns the latency that the disks of the fastest connected quorum do not exceed, or 0 if no
+ * quorum is connected. */
+uint32_t kz_disk_stall_quorum_ms(struct kz_core *core);
+
+/* Writes a sentence that says which operation has stalled, and what to do. */
+void kz_disk_stall_describe(const struct kz_core *core, char out[static KZ_HEALTH_SIZE_MAX]);
+
+#endif
