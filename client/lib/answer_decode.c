@@ -97,6 +97,7 @@ static const struct content table[] = {
     [KEZEK_ASK_ACTORS] = CONTENT(KZ_ITEM_ACTOR, kezek_actor, actors, PAGE),
     [KEZEK_ASK_CHILDREN] = CONTENT(KZ_ITEM_CHILD, kezek_child, children, PAGE),
     [KEZEK_ASK_DETAILS] = CONTENT(KZ_ITEM_DETAILS, kezek_details, details, ONE),
+    [KEZEK_ASK_NODES] = CONTENT(KZ_ITEM_MEMBERS, kezek_members, members, ONE),
 };
 
 /* The state of decoding one answer. */

@@ -170,7 +170,9 @@ static void query_members(struct kezek_client *client)
 {
     if (client->trust_store.path[0] == '\0') return;
     client->members_tag = client->next_tag;
-    (void)send_query(client, &(struct kz_query){.what = KZ_QUERY_MEMBERS});
+    uint8_t what =
+        client->welcome.version >= KZ_VERSION_WITH_NODES ? KZ_QUERY_NODES : KZ_QUERY_MEMBERS;
+    (void)send_query(client, &(struct kz_query){.what = what});
 }
 
 /* Schedules the next search for a nearer node. The delay has a jitter derived from the client's

@@ -35,7 +35,7 @@ static void fail(struct pending_request *pending, enum kezek_code code, const ch
 
 static enum kezek_code check(const struct kezek_question *question, struct kezek_error *error)
 {
-    if (question->what < KEZEK_ASK_STATUS || question->what > KEZEK_ASK_DETAILS) {
+    if (question->what < KEZEK_ASK_STATUS || question->what > KEZEK_ASK_NODES) {
         return kz_fail(error, KEZEK_USAGE, "unknown kind of query: %d", (int)question->what);
     }
     bool is_list = question->what >= KEZEK_ASK_TERRITORIES && question->what <= KEZEK_ASK_CHILDREN;
@@ -96,6 +96,13 @@ enum kezek_code kz_client_query_read(const struct kezek_question *given,
     return KEZEK_OK;
 }
 
+/* Returns the first message version that has the query. */
+static uint8_t version_of(uint8_t what)
+{
+    if (what >= KZ_QUERY_NODES) return KZ_VERSION_WITH_NODES;
+    return what >= KZ_QUERY_CHILDREN ? 3 : 1;
+}
+
 enum kezek_code kz_queries_start(struct kezek_client *client, const struct kezek_question *given,
                                  struct kz_answer_storage *storage, kezek_answer_callback callback,
                                  void *data, struct kezek_error *error)
@@ -114,7 +121,7 @@ enum kezek_code kz_queries_start(struct kezek_client *client, const struct kezek
     *question = (struct question){
         .pending = {.message = KZ_MESSAGE_QUERY,
                     .tag = client->next_tag++,
-                    .version = parsed.query.what >= KZ_QUERY_CHILDREN ? 3 : 1,
+                    .version = version_of(parsed.query.what),
                     .timeout_ms = parsed.timeout_ms,
                     .bytes = question->frame,
                     .data = data,

@@ -82,7 +82,7 @@ TABLE = {
         "disk_full":      (EVERYTHING, {}),
         "files_deleted":  (POSITIONS, {"readyz": r"keys are missing"}),
         "cut_off":        (POSITIONS, {"readyz": NO_SERVER}),
-        "rights_revoked": (POSITIONS, {"readyz": r"Permission denied", "log": r"Permission denied"}),
+        "rights_revoked": (POSITIONS, {"readyz": r"owner or mode", "log": r"owner or mode"}),
     },
     "notifier": {
         "killed":         (EVERYTHING, {"metrics": NOTIFIER_DOWN}),

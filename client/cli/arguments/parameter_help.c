@@ -150,6 +150,10 @@ static const struct text texts[] = {
     {"activity", "Add the index and time of each key's latest entry. Reads the whole ledger.", ""},
     {"administrator", "Key hash of a new administrator (64 hex digits), if all keys are lost.",
      "HEX"},
+    {"all_members",
+     "Query all current members, even if endpoints are named, and fail if the membership cannot be "
+     "confirmed.",
+     ""},
     {"application", "Application number, as shown on the receipt.", "NUMBER"},
     {"at", "Query the state as of an entry index, date or time (2024-05-14T07:00).", "INDEX"},
     {"applied_at", "Date from a register, such as 2025-09-01 or 2025-09-01T09:30 (default: now).",
@@ -212,7 +216,9 @@ static const struct text texts[] = {
 bool kz_cli_is_flag(const char *name, size_t size)
 {
     for (unsigned i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-        if (strlen(texts[i].name) == size && memcmp(texts[i].name, name, size) == 0)
+        char option[NAME_SIZE];
+        kz_cli_option_name(texts[i].name, option);
+        if (strlen(option) == size && memcmp(option, name, size) == 0)
             return texts[i].value != NULL && texts[i].value[0] == '\0';
     }
     return false;

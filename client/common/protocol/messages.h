@@ -44,9 +44,11 @@ enum kz_message_type {
  * - The ID of the affected node in an UNAVAILABLE response.
  * - In a WATCH, the hash of the entry before the first requested one.
  *
- * Version 3 adds the queries CHILDREN and DETAILS, and version 4 adds KZ_REASON_TERRITORY. */
-#define KZ_PROTOCOL_VERSION              4
+ * Version 3 adds the queries CHILDREN and DETAILS, version 4 adds KZ_REASON_TERRITORY, and version
+ * 5 adds the query NODES. */
+#define KZ_PROTOCOL_VERSION              5
 #define KZ_VERSION_WITH_TERRITORY_REASON 4
+#define KZ_VERSION_WITH_NODES            5
 
 struct kz_hello {
     uint8_t cluster[KZ_ID_SIZE]; /* The required cluster id, or all zeros for any cluster. */
@@ -263,6 +265,7 @@ enum kz_query_what {
      * page of the applications in that group. */
     KZ_QUERY_CHILDREN = 13,
     KZ_QUERY_DETAILS = 14, /* u32 territory, and u32 kindergarten or 0. */
+    KZ_QUERY_NODES = 15,   /* No parameters. The public part of MEMBERS. */
     KZ_QUERY_END,
 };
 

@@ -142,6 +142,7 @@ bool kz_query_answers_find(const struct kz_machine *machine, const struct kz_que
     case KZ_QUERY_DETAILS: return find_details(machine, query, &(struct kz_details_view){0});
     case KZ_QUERY_STATUS:
     case KZ_QUERY_MEMBERS:
+    case KZ_QUERY_NODES:
     case KZ_QUERY_END: break;
     }
     return false;
@@ -323,6 +324,7 @@ void kz_query_answers_write(const struct kz_machine *machine, const struct kz_qu
     case KZ_QUERY_DETAILS: write_details(machine, query, writer); break;
     case KZ_QUERY_STATUS:
     case KZ_QUERY_MEMBERS:
+    case KZ_QUERY_NODES:
     case KZ_QUERY_END: break;
     }
 }

@@ -75,8 +75,8 @@ extern "C" {
 
 /* The version of this header. Later minor versions are backward compatible. */
 #define KEZEK_VERSION_MAJOR 1
-#define KEZEK_VERSION_MINOR 2
-#define KEZEK_VERSION_PATCH 1
+#define KEZEK_VERSION_MINOR 3
+#define KEZEK_VERSION_PATCH 0
 
 /* Returns the version of the library that is loaded at run time, for example "1.2.0". */
 KEZEK_API const char *kezek_version(void);
@@ -391,6 +391,9 @@ enum kezek_question_what {
     /* Takes `territory` and `kindergarten`, which is 0 for the territory itself, and sets `details`
      * in the answer. The code is KEZEK_NOT_FOUND if there are no details. */
     KEZEK_ASK_DETAILS = 14,
+    /* Added in version 1.3 of the library. It is like KEZEK_ASK_MEMBERS, but needs no role, and
+     * sets only `id`, `role`, `client` and `key` of each member. */
+    KEZEK_ASK_NODES = 15,
 };
 
 /* A query. Set `what`, and the parameters that enum kezek_question_what lists for it. */

@@ -53,7 +53,8 @@ const struct kezek_answer *kz_state_query_answer(void *data, const struct kezek_
     session->asked.query.version = KZ_PROTOCOL_VERSION;
     if (!is_read) {
         fail(answer, KEZEK_USAGE, error.text);
-    } else if (query->what == KZ_QUERY_STATUS || query->what == KZ_QUERY_MEMBERS) {
+    } else if (query->what == KZ_QUERY_STATUS || query->what == KZ_QUERY_MEMBERS ||
+               query->what == KZ_QUERY_NODES) {
         fail(answer, KEZEK_USAGE, "this query requires a running node");
     } else if (!kz_query_answers_find(session->machine, query, &size)) {
         fail(answer, KEZEK_NOT_FOUND, "it did not exist at that time");

@@ -56,13 +56,15 @@ static uint64_t match_of(const struct kz_core *core, uint64_t id)
     return kz_driver_match(core->driver, id);
 }
 
-/* Writes the last applied membership and each member's replication progress.
+/* Writes the last applied membership. NODES gets only what a cluster file has, and MEMBERS also
+ * each member's peer address, replication progress and clock.
  *
  * A membership that is appended but not yet applied is not reported, because it may still be
  * overwritten. If it removed a node, a client that saw it would permanently forget that node's key,
  * although the removal might never take effect.
  */
-static void write_members(struct kz_core *core, uint32_t version, struct kz_writer *writer)
+static void write_members(struct kz_core *core, const struct kz_query *query,
+                          struct kz_writer *writer)
 {
     const struct kz_membership_fields *members = &core->members.fields;
     struct kz_members_view all = {
@@ -80,6 +82,10 @@ static void write_members(struct kz_core *core, uint32_t version, struct kz_writ
         view->member = members->members[i];
         if (key != NULL) memcpy(view->member.key, key, KZ_PUBLIC_KEY_SIZE);
         view->member.client = kz_peers_client(core, id);
+        if (query->what == KZ_QUERY_NODES) {
+            view->member.peer.size = 0;
+            continue;
+        }
         view->connected = kz_peers_is_connected(core, id);
         view->match = match_of(core, id);
         view->trip_ms = kz_round_trip_to(core, id);
@@ -88,7 +94,7 @@ static void write_members(struct kz_core *core, uint32_t version, struct kz_writ
         view->clock_ms = core->wall_ms + clock->ahead_ms;
         view->synchronized = clock->synchronized;
     }
-    kz_item_write_members(writer, version, &all);
+    kz_item_write_members(writer, query->version, &all);
 }
 
 struct page_request {
@@ -118,7 +124,7 @@ static bool find(const struct kz_core *core, const struct kz_query *query, size_
 {
     if (query->what == KZ_QUERY_STATUS) {
         *out_size = kz_item_size_max(KZ_ITEM_STATUS, query->version);
-    } else if (query->what == KZ_QUERY_MEMBERS) {
+    } else if (query->what == KZ_QUERY_MEMBERS || query->what == KZ_QUERY_NODES) {
         *out_size = kz_item_size_max(KZ_ITEM_MEMBERS, query->version) + 1 +
                     core->members.fields.count * kz_item_size_max(KZ_ITEM_MEMBER, query->version);
     } else {
@@ -144,7 +150,8 @@ static void reply(struct kz_core *core, struct kz_link_state *link, uint64_t tag
     if (header.found) {
         switch (query->what) {
         case KZ_QUERY_STATUS: write_status(core, query->version, &writer); break;
-        case KZ_QUERY_MEMBERS: write_members(core, query->version, &writer); break;
+        case KZ_QUERY_MEMBERS:
+        case KZ_QUERY_NODES: write_members(core, query, &writer); break;
         default: write_state(core, link, query, &writer); break;
         }
     }

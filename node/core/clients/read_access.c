@@ -24,6 +24,7 @@ static const struct {
     bool is_public;
 } access_of[KZ_QUERY_END] = {
     [KZ_QUERY_STATUS] = {.is_public = true},
+    [KZ_QUERY_NODES] = {.is_public = true},
     [KZ_QUERY_MEMBERS] = {KZ_MAY_SEE_MEMBERS, .scope = NO_TERRITORY},
     [KZ_QUERY_APPLICATION] = {KZ_MAY_QUERY, .scope = NAMED_APPLICATION},
     [KZ_QUERY_POSITIONS] = {KZ_MAY_QUERY, .scope = NAMED_APPLICATIONS},

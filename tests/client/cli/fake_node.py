@@ -259,8 +259,8 @@ def places(kindergarten: int, reported: bool, held_by: int, free: int, kind: int
 
 
 def member(number: int, standby: bool = False, connected: bool = True, match: int = 40, clock: int = 0,
-           synchronized: bool = False, key: bytes = bytes(32)) -> Thing:
-    addresses = [f"127.0.0.1:{base + number}".encode() for base in (7000, 7100)]
+           synchronized: bool = False, key: bytes = bytes(32), client: str | None = None) -> Thing:
+    addresses = [f"127.0.0.1:{7000 + number}".encode(), (f"127.0.0.1:{7100 + number}" if client is None else client).encode()]
     return Thing(struct.pack("<QQBBqB", number, match, not standby, connected, clock, synchronized) +
                  b"".join(bytes([len(a)]) + a for a in addresses) + key)
 

@@ -52,6 +52,21 @@ class Endpoints(Case):
         row = json.loads(done.stdout)[0]
         self.assertEqual((row["healthy"], row["trouble"], told), (True, None, []))
 
+    def test_a_node_that_fails_while_another_recovers_is_not_healthy(self):
+        with FakeNode(2) as other:
+            for node, first in (self.node, True), (other, False):
+                node.version = 2
+                node.contents[fake.STATUS] = lambda _, once=[first], later=not first: (
+                    fake.status() + fake.health(once.pop() if once else later, "some text"))
+            done = run("endpoint", "health", "--timeout", "1", endpoints=f"{self.node.address},{other.address}")
+            self.assertEqual(done.returncode, 3)
+
+    def test_a_member_without_an_address_is_not_healthy(self):
+        self.node.contents[fake.MEMBERS] = fake.members(fake.member(1, client=self.node.address), fake.member(2, client=""))
+        done = run("endpoint", "health", "--all-members", "--timeout", "60", endpoints=self.node.address)
+        self.assertEqual(done.returncode, 3)
+        self.assertIn("the address of node 2 is unknown", done.stdout)
+
     def test_one_that_does_not_answer_is_told_and_ends_with_3(self):
         dead = nobody()
         for words in (("endpoint", "health"), ("endpoint", "status")):

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Every role × every command × how it is asked for: nobody acts for somebody else. */
+#include "client/common/protocol/result_fields.h"
 #include "node/core/limits.h"
 #include "tests/node/core/city.h"
 #include "tests/simulation/sim_keys.h"
@@ -251,6 +252,26 @@ static void questions_follow_the_table_of_roles(void **state)
     }
 }
 
+static void a_key_without_a_role_learns_only_what_a_cluster_file_has(void **state)
+{
+    struct kz_answer_header header;
+    struct kz_reader content;
+    struct kz_members_view view;
+    (void)state;
+
+    go_as(actor_of(KZ_ROLE_NONE), true, leader);
+    uint64_t tag = kz_sim_query(&client, &(struct kz_query){.what = KZ_QUERY_NODES});
+    assert_true(kz_sim_await_answer(&client, tag, 3000, &header, &content));
+    kz_item_read_members(&content, KZ_PROTOCOL_VERSION, &view);
+    assert_true(kz_reader_done(&content));
+    assert_int_equal(view.count, 1);
+    for (unsigned i = 0; i < view.count; i++) {
+        const struct kz_member_view *one = &view.members[i];
+        assert_true(one->member.client.size > 0 && one->member.peer.size == 0);
+        assert_true(!one->connected && one->match == 0 && one->clock_ms == 0);
+    }
+}
+
 static enum kz_answer_code change_as(uint32_t actor, enum kz_change_what what)
 {
     const struct kz_change change = {.what = what, .node = what == KZ_CHANGE_CLOCK ? 0 : 9};
@@ -398,6 +419,7 @@ int main(void)
         IN_CITY(a_key_that_was_replaced_is_nobody_s),
         IN_CITY(a_key_is_nobody_s_from_the_entry_on_that_replaces_it),
         IN_CITY(questions_follow_the_table_of_roles),
+        IN_CITY(a_key_without_a_role_learns_only_what_a_cluster_file_has),
         IN_CITY(operators_change_the_cluster_and_chief_administrators_accept_its_clocks),
         IN_CITY(a_node_that_reads_its_ledger_refuses_nobody_for_good),
         cmocka_unit_test(whom_nobody_knows_costs_no_check),

@@ -30,6 +30,7 @@ static const struct kz_query queries[] = {
     {.what = KZ_QUERY_TERRITORY, .territory = 9},
     {.what = KZ_QUERY_PLACES, .territory = 10},
     {.what = KZ_QUERY_MEMBERS},
+    {.what = KZ_QUERY_NODES},
     {.what = KZ_QUERY_TERRITORIES, .first = 1, .count = 1},
     {.what = KZ_QUERY_KINDERGARTENS, .territory = 5, .first = UINT32_MAX, .count = KZ_PAGE_MAX},
     {.what = KZ_QUERY_ACTORS, .first = 2, .count = 3},

@@ -1,0 +1,205 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The commands `endpoint health` and `endpoint status`. They query the endpoints that the user
+ * named, or else all current members, directly instead of going through the leader. `endpoint
+ * health` shows the same information as the node's HTTP path /readyz. It polls until all nodes are
+ * healthy at the same time, or the timeout expires. */
+#include "client/cli/endpoints/member_discovery.h"
+
+#include <stdio.h>
+#include <time.h>
+
+#define TIMEOUT_MS   3000
+#define POLL_MS      100 /* The interval between two rounds of queries. */
+#define DIGITS_SHOWN 8   /* The number of hex digits of the state hash that a table shows. */
+
+struct probe {
+    const struct kz_endpoint *endpoint;
+    struct kezek_question question;
+    bool for_health;
+    bool answered;
+    bool passed; /* The node has answered and, if `for_health` is set, is healthy. */
+    uint64_t start_ms;
+    uint64_t took_ms;
+    struct kezek_status status;
+    char trouble[1024];
+};
+
+/* A node of an older version does not report its health. It counts as healthy if it answers a
+ * linearizable query, which proves that it can reach a quorum. */
+static void on_status(void *data, const struct kezek_answer *answer)
+{
+    struct probe *probe = data;
+    bool had_passed = probe->passed;
+
+    probe->answered = answer->code == KEZEK_OK;
+    if (probe->answered) probe->status = *answer->status;
+    const char *trouble = probe->answered ? answer->status->health : answer->text;
+    if (probe->for_health && trouble == NULL && probe->question.freshness == KEZEK_LOCAL) {
+        probe->question.freshness = KEZEK_LINEARIZABLE;
+        kz_endpoint_ask(probe->endpoint, &probe->question, on_status, probe);
+        return;
+    }
+    probe->passed =
+        probe->answered && (!probe->for_health || trouble == NULL || probe->status.ready);
+    if (!had_passed || !probe->passed) probe->took_ms = kezek_now_ms() - probe->start_ms;
+    (void)snprintf(probe->trouble, sizeof probe->trouble, "%s", trouble == NULL ? "" : trouble);
+}
+
+/* Queries all endpoints once. Returns true if another round could change the verdict: a node is not
+ * healthy yet, or one took so long that the others' answers are outdated. */
+static bool run_round(struct kz_endpoint_set *set, struct probe *probes, uint32_t timeout_ms)
+{
+    const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_STATUS,
+                                            .freshness = KEZEK_LOCAL, .timeout_ms = timeout_ms};
+    uint64_t start_ms = kezek_now_ms();
+
+    for (unsigned i = 0; i < set->count; i++) {
+        probes[i].question = question;
+        kz_endpoint_ask(probes[i].endpoint, &question, on_status, &probes[i]);
+    }
+    while (kz_endpoint_set_turn(set)) {
+    }
+
+    bool is_open = kezek_now_ms() > start_ms + TIMEOUT_MS;
+    for (unsigned i = 0; i < set->count; i++) {
+        if (!probes[i].answered) return false; /* libkezek has already retried. */
+        is_open |= !probes[i].passed;
+    }
+    return is_open;
+}
+
+/* Fills PROBES. A round gets at least ROUND_MS, so that a node that is asked just before the
+ * deadline is not reported as silent. */
+static void run_probes(struct kz_endpoint_set *set, struct probe *probes, bool for_health,
+                       uint64_t deadline_ms, uint32_t round_ms)
+{
+    const struct timespec pause = {.tv_nsec = POLL_MS * 1000000L};
+    uint64_t now_ms = kezek_now_ms();
+
+    for (unsigned i = 0; i < set->count; i++)
+        probes[i] =
+            (struct probe){&set->endpoints[i], .for_health = for_health, .start_ms = now_ms};
+    do {
+        uint64_t left_ms = deadline_ms > now_ms + round_ms ? deadline_ms - now_ms : round_ms;
+        if (!run_round(set, probes, (uint32_t)left_ms) || !for_health) return;
+        (void)nanosleep(&pause, NULL);
+        now_ms = kezek_now_ms();
+    } while (now_ms < deadline_ms);
+}
+
+/* Shortens a node's status row so that the table fits in 80 columns. Removes four less important
+ * columns, and abbreviates the state hash. */
+static void shorten(json_t *row)
+{
+    static const char *const left_out[] = {"leader", "last_index", "commit_index", "bytes"};
+    const char *digest = json_string_value(json_object_get(row, "digest"));
+
+    for (unsigned i = 0; i < sizeof left_out / sizeof left_out[0]; i++)
+        (void)json_object_del(row, left_out[i]);
+    if (digest != NULL) kz_cli_add(row, "digest", json_stringn(digest, DIGITS_SHOWN));
+}
+
+static json_t *status_row(const struct cli *cli, const struct probe *probe)
+{
+    json_t *row = json_object();
+    json_t *value;
+    const char *key;
+
+    kz_cli_add(row, "endpoint", json_null());
+    kz_cli_add_fields(cli, row, KZ_ITEM_STATUS, &probe->status,
+                      "node role term leader last_index commit_index applied_index "
+                      "waiting used_bytes:bytes digest",
+                      0);
+    if (!probe->answered) {
+        json_object_foreach(row, key, value)(void)
+            json_object_iter_set_new(row, json_object_key_to_iter(key), json_null());
+        kz_cli_add(row, "role", json_string("unreachable"));
+    }
+    kz_cli_add(row, "endpoint", json_string(probe->endpoint->address));
+    if (cli->format == FORMAT_TABLE) shorten(row);
+    return row;
+}
+
+static json_t *health_row(const struct probe *probe)
+{
+    json_t *row = json_object();
+
+    kz_cli_add(row, "endpoint", json_string(probe->endpoint->address));
+    kz_cli_add(row, "healthy", json_boolean(probe->passed));
+    kz_cli_add(row, "took_ms", json_integer((json_int_t)probe->took_ms));
+    kz_cli_add(row, "trouble", probe->passed ? json_null() : json_string(probe->trouble));
+    return row;
+}
+
+/* Prints a row for each probe. Returns true if all have passed. */
+static bool print_probes(const struct cli *cli, const struct probe *probes, unsigned count)
+{
+    json_t *rows = json_array();
+    bool all_passed = true;
+    bool lacks_leader = false;
+
+    for (const struct probe *probe = probes; probe < probes + count; probe++) {
+        all_passed &= probe->passed;
+        lacks_leader |= !probe->passed && probe->answered && probe->status.leader == 0;
+        (void)json_array_append_new(rows,
+                                    probe->for_health ? health_row(probe) : status_row(cli, probe));
+    }
+    (void)kz_cli_print(cli, rows, false);
+    if (lacks_leader) (void)fputs(QUORUM_LOST_HINT "\n", stderr);
+    return all_passed;
+}
+
+static void warn_of_unconfirmed_list(enum kz_discovery discovery)
+{
+    (void)kz_cli_fail(EXIT_OK, "this list of nodes may be outdated, because %s",
+                      discovery == KZ_DISCOVERY_UNANSWERED
+                          ? "no quorum has confirmed the membership"
+                          : "the nodes run an older version that names the members only to a key "
+                            "with a role. Use the operator's machine, or `sudo kezek` on the "
+                            "town's first machine");
+}
+
+static int each_endpoint(const struct cli *cli, bool for_health)
+{
+    bool requires_members = kz_cli_value(cli, "all_members") != NULL;
+    bool wants_members = requires_members || cli->endpoints == NULL;
+    uint32_t timeout_ms = cli->timeout_ms != 0 ? cli->timeout_ms : TIMEOUT_MS;
+    uint32_t round_ms = timeout_ms < TIMEOUT_MS ? timeout_ms : TIMEOUT_MS;
+    uint64_t deadline_ms = kezek_now_ms() + timeout_ms;
+    enum kz_discovery discovery = KZ_DISCOVERY_UNANSWERED;
+    struct kz_endpoint_set known;
+    struct kz_endpoint_set members;
+    struct probe probes[KZ_ENDPOINTS_MAX];
+
+    if (!kz_endpoint_set_init(&known, cli)) return EXIT_USAGE;
+    /* Named endpoints need this too, because the cluster file may lack their keys. */
+    if (wants_members || cli->cluster_file != NULL) {
+        if (!kz_endpoint_set_open(&known, cli, timeout_ms)) return EXIT_USAGE;
+        discovery = kz_member_discovery_run(&known, timeout_ms, &members);
+    }
+    bool is_confirmed = discovery == KZ_DISCOVERY_CONFIRMED;
+    struct kz_endpoint_set *set = wants_members && is_confirmed ? &members : &known;
+    if (!kz_endpoint_set_open(set, cli, timeout_ms)) return EXIT_USAGE;
+    run_probes(set, probes, for_health, deadline_ms, round_ms);
+    bool passed = print_probes(cli, probes, set->count);
+    kz_endpoint_set_close(set);
+
+    if (wants_members && !is_confirmed) {
+        warn_of_unconfirmed_list(discovery);
+        if (requires_members || (for_health && discovery == KZ_DISCOVERY_UNANSWERED))
+            passed = false;
+    }
+    return passed ? EXIT_OK : EXIT_UNAVAILABLE;
+}
+
+int kz_cli_endpoint_health(const struct cli *cli, const struct subcommand *self)
+{
+    (void)self;
+    return each_endpoint(cli, true);
+}
+
+int kz_cli_endpoint_status(const struct cli *cli, const struct subcommand *self)
+{
+    (void)self;
+    return each_endpoint(cli, false);
+}

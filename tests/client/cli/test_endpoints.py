@@ -1,0 +1,93 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""Cluster-wide commands use the current membership, with an outdated cluster file and a key that has no role."""
+import json
+import os
+import pathlib
+import signal
+import subprocess
+import sys
+import unittest
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "cluster"))
+
+import cluster  # noqa: E402
+
+KEZEK = os.environ.get("KEZEK", "kezek")
+FOREVER_S = 3600
+"""A command that waited for its timeout would exhaust the test's patience."""
+
+
+class GrownCluster(unittest.TestCase):
+    """The cluster file lists nodes 1 and 2, and node 3 has joined since."""
+
+    def setUp(self):
+        self.nodes = self.enterContext(cluster.Cluster(2)).start().wait_ready()
+        self.old_file = self.operate("cluster", "describe")
+        own = self.operate("key", "show").strip()
+        for role in "administrator", "operator":
+            self.operate("actor", "add", "--role", role, "--key-hash", own)
+        joiner = self.nodes.joiner(3).start().wait_live()
+        self.operate("member", "add", f"3=127.0.0.1:{joiner.peer}", "--client", joiner.endpoint)
+        self.operate("member", "promote", 3)
+
+    def kezek(self, *words, code=0, timeout=FOREVER_S):
+        done = subprocess.run([KEZEK, *map(str, words), "--timeout", str(timeout)], capture_output=True, text=True,
+                              timeout=cluster.PATIENCE_S)
+        self.assertEqual(done.returncode, code, done)
+        self.warnings = done.stderr
+        return done.stdout
+
+    def operate(self, *words):
+        return self.kezek(*words, "--endpoints", self.nodes.endpoints)
+
+    def with_old_file(self, *words, **options):
+        file = self.nodes.directory / "old.kezek"
+        file.write_text(self.old_file)
+        return self.kezek(*words, "--cluster-file", file, "-o", "json", **options)
+
+    def probe(self, *words, has_role=False, **options):
+        """Returns whether each listed node has passed, by its id."""
+        key = () if has_role else ("--key", self.nodes.directory / "stranger")
+        ids = {node.endpoint: node.number for node in self.nodes}
+        rows = json.loads(self.with_old_file("endpoint", *words, *key, **options))
+        return {ids[row["endpoint"]]: row.get("healthy", row.get("node") is not None) for row in rows}
+
+
+class CurrentMembers(GrownCluster):
+    def test_added_nodes_are_checked_and_removed_ones_are_not(self):
+        everybody, named = {1: True, 2: True, 3: True}, ("--endpoints", self.nodes[2].endpoint)
+        for command in "health", "status":
+            self.assertEqual(self.probe(command), everybody)
+            self.assertEqual(self.probe(command, *named), {2: True})
+            self.assertEqual(self.probe(command, *named, "--all-members"), everybody)
+
+        self.nodes[3].stop()
+        cluster.wait_for(lambda: self.probe("health", code=3, timeout=1) == everybody | {3: False})
+        self.nodes[3].start().wait_ready()
+
+        self.nodes[1].stop()
+        self.operate("member", "remove", 1)
+        self.assertEqual(self.probe("health"), {2: True, 3: True})
+        self.assertEqual(self.warnings, "")
+
+        self.nodes[3].stop()
+        self.probe("health", code=3, timeout="200ms")
+        self.assertIn("no quorum has confirmed the membership", self.warnings)
+
+    @unittest.skipIf("KZ_SHORT" in os.environ, "each command waits for the hung node once")
+    def test_no_command_waits_out_its_timeout_for_a_hung_leader(self):
+        self.operate("leader", "move", 1)
+        self.nodes[1].process.send_signal(signal.SIGSTOP)
+        self.assertEqual(len(json.loads(self.with_old_file("member", "list"))), 3)
+        self.assertEqual(len(json.loads(self.with_old_file("clock", "show"))["members"]), 3)
+        self.assertEqual(len(json.loads(self.with_old_file("cluster", "describe"))["nodes"]), 3)
+        self.with_old_file("snapshot", "save", self.nodes.directory / "snapshot")
+        self.with_old_file("leader", "move")
+        cluster.wait_for(lambda: self.probe("status", code=3, timeout=1) == {1: False, 2: True, 3: True})
+        self.with_old_file("member", "remove", 1)
+        self.assertEqual(self.probe("health"), {2: True, 3: True})
+
+
+if __name__ == "__main__":
+    unittest.main()
