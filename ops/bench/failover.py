@@ -2,7 +2,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Kills the leader (-9) under load, again and again, and prints how long no write was acknowledged each time.
 
-ops/bench/failover.py [--build build/release] [--kills 5] [--election-timeout MS] [--heartbeat MS]
+ops/bench/failover.py [--build build/release] [--kills 5] [--election-timeout MS] [--heartbeat MS] [--hang]
+
+With --hang, the leader's writes to its disk hang instead.
 """
 from __future__ import annotations
 
@@ -15,25 +17,35 @@ import tempfile
 import time
 
 import nodes
+import hanging_disk  # after nodes, which extends the path
 
 BEFORE_KILL = 1.5  # seconds of load
 AFTER_KILL = 3.0
+HANG = 8.0
 
 
-def measure(build: pathlib.Path, directory: pathlib.Path, kills: int, *flags: str) -> dict:
+def measure(build: pathlib.Path, directory: pathlib.Path, kills: int, *flags: str, hang: bool = False) -> dict:
     """One load over all kills; the killed node comes back each time. `kill_gaps_ms` has the longest gap after each."""
-    seconds = int(kills * (BEFORE_KILL + AFTER_KILL)) + 3
-    with nodes.Bench(build, directory, *flags) as bench:
+    seconds = int(kills * (BEFORE_KILL + (HANG + 2 if hang else AFTER_KILL))) + 3
+    bench = nodes.Bench(build, directory, *flags)
+    if hang:
+        for node in bench.nodes:
+            hanging_disk.prepare(node)
+    with bench:
         load = bench.begin("failover", "--connections", "8", "--outstanding", "16", "--seconds", str(seconds))
         begun = time.monotonic() + 1.0  # the load's own warm-up
         killed_at = []
         for _ in range(kills):
             time.sleep(BEFORE_KILL)
             leader = bench.nodes.leader()
-            leader.kill()
             killed_at.append((time.monotonic() - begun) * 1000)
-            time.sleep(AFTER_KILL)
-            leader.start()
+            if hang:
+                with hanging_disk.hanging(leader, "write"):
+                    time.sleep(HANG)
+            else:
+                leader.kill()
+                time.sleep(AFTER_KILL)
+                leader.start()
             leader.wait_ready()
         result = nodes.finish(load)
     gaps = result.get("gaps", [])
@@ -48,11 +60,12 @@ def main() -> int:
     parser.add_argument("--kills", type=int, default=5)
     parser.add_argument("--election-timeout", default="300")
     parser.add_argument("--heartbeat", default="50")
+    parser.add_argument("--hang", action="store_true")
     options = parser.parse_args()
     directory = pathlib.Path(tempfile.mkdtemp(prefix="kezek-failover-"))
     try:
         result = measure(options.build, directory / "nodes", options.kills, "--election-timeout",
-                         options.election_timeout, "--heartbeat", options.heartbeat)
+                         options.election_timeout, "--heartbeat", options.heartbeat, hang=options.hang)
     finally:
         shutil.rmtree(directory)
     print(json.dumps(result))

@@ -37,6 +37,9 @@ kz_cluster_test(cluster_wishes test_wishes.py)
 if(TARGET kezek-failing-calls)
     kz_cluster_test(cluster_wal_failed_writes test_write_ahead_log.py FailedWrites)
     kz_cluster_test(cluster_wal_power_cut test_write_ahead_log.py PowerCut)
+    kz_cluster_test(cluster_stalled_write test_stalled_disk.py StalledWrite)
+    kz_cluster_test(cluster_stalled_threads test_stalled_disk.py OtherThreads)
+    set_tests_properties(cluster_stalled_threads PROPERTIES LABELS release)
 endif()
 
 # kz_witness_test(NAME FILE [arguments...]): nodes, a gateway and stock witnesses.

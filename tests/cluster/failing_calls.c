@@ -11,6 +11,8 @@
  *                                   line for each of the calls: its name and how many there were;
  *                                   and `place PLACE` for each place with a malloc
  *   KZ_SLOW_MS=N                    each fdatasync and fsync takes N milliseconds more
+ *   KZ_HANG=DIRECTORY               while it has a file with a thread's name, that thread's syncs
+ *                                   and LMDB transactions do not return
  *   KZ_SYNCHRONIZED=0|1             what the kernel says of the wall clock (adjtimex)
  *
  * Calls: malloc (calloc, realloc and posix_memalign too), write (to regular files, in all its
@@ -36,6 +38,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/timex.h>
@@ -70,6 +73,7 @@ static struct {
     unsigned long count;
     int error;
     long slow_ms;
+    const char *hanging;
     const char *counting;
     const char *file;           /* NULL: any */
     atomic_ulong seen;          /* of those chosen */
@@ -150,6 +154,7 @@ __attribute__((constructor)) static void read_plan(void)
     const char *colon = text == NULL ? NULL : strchr(text, ':');
 
     plan.slow_ms = slow == NULL ? 0 : strtol(slow, NULL, 10);
+    plan.hanging = getenv("KZ_HANG");
     plan.counting = getenv("KZ_FAIL_COUNT");
     plan.file = getenv("KZ_FAIL_FILE");
     if (plan.counting != NULL) atomic_store(&plan.ready, true);
@@ -326,10 +331,30 @@ ssize_t writev(int file, const struct iovec *parts, int count)
     return NEXT(ssize_t(*)(int, const struct iovec *, int), "writev")(file, parts, count);
 }
 
+static void hang(void)
+{
+    char thread[16];
+    char path[PATH_MAX];
+    if (plan.hanging == NULL || prctl(PR_GET_NAME, thread) != 0) return;
+    (void)snprintf(path, sizeof path, "%s/%s", plan.hanging, thread);
+    while (access(path, F_OK) == 0)
+        (void)nanosleep(&(struct timespec){.tv_nsec = 20000000}, NULL);
+}
+
+/* LMDB reads through its memory map, so there is no system call to delay. */
+int mdb_txn_begin(void *environment, void *parent, unsigned flags, void *out_transaction);
+int mdb_txn_begin(void *environment, void *parent, unsigned flags, void *out_transaction)
+{
+    hang();
+    return NEXT(int (*)(void *, void *, unsigned, void *), "mdb_txn_begin")(environment, parent,
+                                                                            flags, out_transaction);
+}
+
 static void dawdle(void)
 {
     struct timespec pause = {plan.slow_ms / 1000, plan.slow_ms % 1000 * 1000000};
     if (plan.slow_ms > 0) (void)nanosleep(&pause, NULL);
+    hang();
 }
 
 int fdatasync(int file)

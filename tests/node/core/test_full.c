@@ -167,6 +167,10 @@ static void full_memory_refuses_new_applications_alone(void **state)
     assert_int_equal(answer.code, KZ_ANSWER_UNAVAILABLE);
     assert_int_equal(answer.reason, KZ_REASON_MEMORY_FULL);
     assert_true(kz_sim_figures(&sim, leader).memory_full);
+    struct kz_health health;
+    kz_core_health(sim.nodes[leader].core, &health);
+    assert_false(health.ready);
+    assert_memory_equal(health.text, "no applications: ", 17);
     assert_int_equal(apply_and_see(request).reason, KZ_REASON_MEMORY_FULL);
 
     assert_int_equal(apply_and_see(10).code, KZ_ANSWER_REPEATED);

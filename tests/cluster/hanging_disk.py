@@ -1,0 +1,25 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Makes the disk operations of one of a node's threads hang, through failing_calls.c."""
+import contextlib
+import pathlib
+
+import cluster
+
+
+def prepare(node):
+    """Must be called before the node starts."""
+    switches = node.directory.with_name(f"hanging-{node.number}")
+    switches.mkdir()
+    library = pathlib.Path(cluster.PROGRAM).with_name("libkezek-failing-calls.so")
+    node.environment = {"LD_PRELOAD": str(library), "KZ_HANG": str(switches)}
+
+
+@contextlib.contextmanager
+def hanging(node, thread):
+    """THREAD is write, vote, read or hash."""
+    switch = pathlib.Path(node.environment["KZ_HANG"]) / f"kezekd-{thread}"
+    switch.touch()
+    try:
+        yield
+    finally:
+        switch.unlink()
