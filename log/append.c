@@ -114,6 +114,7 @@ enum kz_status kz_log_end_change(struct kz_log_change *change, enum kz_status st
     if (status != KZ_OK) return status;
 
     KZ_ASSERT(number == log->transaction + 1);
+    KZ_ASSERT(change->head.applied_index >= log->head.applied_index + log->wal_cache.result_count);
     log->transaction = number;
     log->head = change->head;
     kz_wal_cache_reset(&log->wal_cache, &log->head);
@@ -159,9 +160,6 @@ static enum kz_status append_to_lmdb(struct kz_log *log, const struct kz_log_wri
     status = kz_log_end_change(&change, apply_write(&change, write));
     if (status != KZ_OK) return status;
     update_term_index(log, write);
-    KZ_ASSERT(log->head.last_term == kz_term_index_term(&log->term_index, log->head.last_index));
-    KZ_ASSERT(log->head.run_count == log->term_index.run_count);
-    KZ_ASSERT(log->head.membership_count == log->term_index.membership_count);
     return KZ_OK;
 }
 
@@ -227,10 +225,13 @@ static enum kz_status confirm_record(struct kz_log *log, const struct kz_log_wri
 {
     enum kz_status status = kz_log_check_data_file(log, log->transaction, error);
     if (status == KZ_OK) status = kz_log_check_file(log, KZ_WATCHED_WAL, error);
-    if (status != KZ_OK) return status;
     kz_file_watch_expect(log->watch, KZ_WATCHED_WAL, offset, log->wal.buffer, sizeof(uint64_t));
-    status = kz_log_check_file(log, KZ_WATCHED_WAL, error);
-    if (status != KZ_OK) return status;
+    if (status == KZ_OK) status = kz_log_check_file(log, KZ_WATCHED_WAL, error);
+    if (status != KZ_OK) {
+        log->wal.end = offset; /* The record must not count towards a high-water mark. */
+        log->wal.count--;
+        return status;
+    }
 
     kz_log_add_to_cache(log, write);
     log->sync_count++;
@@ -240,8 +241,8 @@ static enum kz_status confirm_record(struct kz_log *log, const struct kz_log_wri
 
 /* If WRITE does not fit into the WAL, or the WAL cannot be written, WRITE goes to LMDB together
  * with the WAL's earlier records. */
-enum kz_status kz_log_append(struct kz_log *log, const struct kz_log_write *write,
-                             struct kz_error *error)
+static enum kz_status store(struct kz_log *log, const struct kz_log_write *write,
+                            struct kz_error *error)
 {
     size_t offset = log->wal.end;
     if (may_use_wal(log, write) && kz_log_can_cache(log, write) && append_to_wal(log, write))
@@ -249,6 +250,28 @@ enum kz_status kz_log_append(struct kz_log *log, const struct kz_log_write *writ
     enum kz_status status = append_to_lmdb(log, write, error);
     log->is_full = status == KZ_NO_SPACE;
     if (poisons(status)) log->poisoned = true;
+    return status;
+}
+
+enum kz_status kz_log_append(struct kz_log *log, const struct kz_log_write *write,
+                             struct kz_error *error)
+{
+    const struct kz_wal_cache *cache = &log->wal_cache;
+    uint64_t entries_end = kz_batch_end(cache->entries);
+    uint64_t results_end = cache->result_first + cache->result_count;
+    enum kz_status status = store(log, write, error);
+
+    /* The write has had all of its effect, or none. */
+    if (status == KZ_OK) {
+        if (write->drop_from != 0 && write->drop_from < entries_end) entries_end = write->drop_from;
+        for (uint32_t i = 0; i < write->batch_count; i++)
+            entries_end += write->batches[i]->count;
+        results_end += write->result_count;
+    }
+    KZ_ASSERT(kz_batch_end(cache->entries) == entries_end);
+    KZ_ASSERT(cache->result_first + cache->result_count == results_end);
+    KZ_ASSERT(log->poisoned == poisons(status));
+    kz_log_assert_invariants(log);
     return status;
 }
 

@@ -267,6 +267,7 @@ enum kz_status kz_log_open(const char *directory, enum kz_log_mode mode, uint64_
         kz_log_close(log);
         return status;
     }
+    kz_log_assert_invariants(log);
     *out_log = log;
     return KZ_OK;
 }

@@ -37,6 +37,10 @@ struct kz_log {
     bool is_full;
 };
 
+/* Asserts that the head, the WAL, its cache and the term index agree. It reads only memory, whose
+ * content was validated when it came from the disk. */
+void kz_log_assert_invariants(const struct kz_log *log);
+
 /* Checks that FILE is intact. Errors: KZ_IO (the log is now poisoned). */
 enum kz_status kz_log_check_file(struct kz_log *log, enum kz_watched_file file,
                                  struct kz_error *error);

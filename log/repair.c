@@ -128,5 +128,7 @@ enum kz_status kz_log_repair(struct kz_log *log, const struct kz_log_repair *rep
         status = kz_blocks_restore(&change.transaction, repair->index, repair->results);
     else
         status = repair_entry(&change, repair->entry);
-    return kz_log_end_change(&change, status);
+    status = kz_log_end_change(&change, status);
+    kz_log_assert_invariants(log);
+    return status;
 }

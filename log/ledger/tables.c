@@ -84,7 +84,7 @@ enum kz_status kz_tables_read_term_index(struct kz_transaction *transaction,
     status = kz_store_table_first(transaction, KZ_STORE_TABLE_MEMBERSHIPS, &row);
     for (; status == KZ_OK;
          status = kz_store_table_next(transaction, KZ_STORE_TABLE_MEMBERSHIPS, &row)) {
-        if (!has_valid_checksum(&row, 0))
+        if (!has_valid_checksum(&row, 0) || row.key <= kz_term_index_last_membership(term_index))
             return damaged(transaction, row.key, "its row in the table of memberships is invalid");
         kz_term_index_add_membership(term_index, row.key);
     }
@@ -116,6 +116,7 @@ enum kz_status kz_tables_check(struct kz_transaction *transaction,
     }
     if (term_index->run_count != head->run_count ||
         term_index->membership_count != head->membership_count ||
+        !kz_term_index_fits(term_index, last_index) ||
         kz_term_index_term(term_index, last_index) != head->last_term) {
         return kz_error_set(transaction->error, KZ_CORRUPT,
                             "the ledger's terms or memberships differ from its head");

@@ -36,8 +36,24 @@ uint64_t kz_term_index_term(const struct kz_term_index *term_index, uint64_t ind
     return kz_terms_find(term_index->runs, term_index->run_count, index);
 }
 
+uint64_t kz_term_index_last_membership(const struct kz_term_index *term_index)
+{
+    uint32_t count = term_index->membership_count;
+    return count == 0 ? 0 : term_index->memberships[count - 1];
+}
+
+bool kz_term_index_fits(const struct kz_term_index *term_index, uint64_t last_index)
+{
+    uint32_t count = term_index->run_count;
+    if (kz_term_index_last_membership(term_index) > last_index) return false;
+    return count == 0 ? last_index == 0 : term_index->runs[count - 1].first_index <= last_index;
+}
+
 void kz_term_index_add_run(struct kz_term_index *term_index, uint64_t first_index, uint64_t term)
 {
+    uint32_t count = term_index->run_count;
+    KZ_ASSERT(count == 0 ? first_index == 1
+                         : first_index > term_index->runs[count - 1].first_index);
     KZ_ASSERT(term > kz_term_index_term(term_index, first_index));
     term_index->runs = kz_alloc_reserve(term_index->runs, term_index->run_count,
                                         &term_index->run_capacity, sizeof *term_index->runs);
@@ -46,6 +62,7 @@ void kz_term_index_add_run(struct kz_term_index *term_index, uint64_t first_inde
 
 void kz_term_index_add_membership(struct kz_term_index *term_index, uint64_t index)
 {
+    KZ_ASSERT(index > kz_term_index_last_membership(term_index));
     term_index->memberships =
         kz_alloc_reserve(term_index->memberships, term_index->membership_count,
                          &term_index->membership_capacity, sizeof *term_index->memberships);

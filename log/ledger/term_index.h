@@ -34,4 +34,10 @@ void kz_term_index_drop_from(struct kz_term_index *term_index, uint64_t index);
  * the last term. */
 uint64_t kz_term_index_term(const struct kz_term_index *term_index, uint64_t index);
 
+/* Returns the index of the last `membership` entry, or 0 if there is none. */
+uint64_t kz_term_index_last_membership(const struct kz_term_index *term_index);
+
+/* Returns true if every entry up to LAST_INDEX has a term, and nothing refers to a later entry. */
+bool kz_term_index_fits(const struct kz_term_index *term_index, uint64_t last_index);
+
 #endif

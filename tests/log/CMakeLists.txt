@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-foreach(name checkpoint digests held_pages log node_files proof readers tiles tree)
+foreach(name checkpoint digests held_pages invariants log node_files proof readers tiles tree)
     kz_test(test_log_${name} test_${name}.c fixture.c LINKS kz_log Threads::Threads)
 endforeach()
 foreach(name damage repair)
