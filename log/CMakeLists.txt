@@ -9,7 +9,7 @@ endif()
 add_subdirectory(store)
 add_subdirectory(backup)
 kz_library(kz_log
-    append.c batch.c checkpoint.c file_checks.c invariants.c log.c read.c repair.c state_digest_tracker.c tlog_tiles.c
+    append.c batch.c checkpoint.c file_checks.c invariants.c log.c read.c repair.c rescue.c state_digest_tracker.c tlog_tiles.c
     files/file_watch.c files/identity_and_vote_file.c files/image_files.c files/metadata_file_format.c
     files/standard_streams.c files/wal_and_mark_io.c
     ledger/summary_row.c ledger/tables.c ledger/term_index.c ledger/wal.c ledger/wal_cache.c

@@ -184,6 +184,19 @@ enum kz_status kz_log_probe(struct kz_log *log, struct kz_error *error);
 /* Returns what happened to which file, if that is why the log is poisoned, and otherwise NULL. */
 const char *kz_log_loss(const struct kz_log *log);
 
+/* Records in DIRECTORY how far LOG was written. After a loss, this keeps an older copy there from
+ * being opened for writing. Errors: KZ_IO, KZ_NO_SPACE. */
+enum kz_status kz_log_leave_mark(const struct kz_log *log, const char *directory,
+                                 struct kz_error *error);
+
+/* Returns true if an irreplaceable file has no name, so that closing LOG would destroy it. */
+bool kz_log_needs_rescue(const struct kz_log *log);
+
+/* Copies the open ledger, WAL and key to the new folder DIRECTORY/rescued-N, and returns its path.
+ * Errors: KZ_IO, KZ_NO_SPACE. The files that were copied completely are kept. */
+enum kz_status kz_log_rescue(const struct kz_log *log, const char *directory,
+                             char out_path[static KZ_PATH_SIZE], struct kz_error *error);
+
 /* ---- Finding and repairing corruption ---- */
 
 enum kz_damage {

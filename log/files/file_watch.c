@@ -12,10 +12,13 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #define SAMPLE_SIZE_MAX 256
+#define COPY_STEP_SIZE  ((size_t)1 << 30)
+#define FILE_MODE       0600
 /* The times are not requested. Since Linux 6.13, reading them makes the next write update the
  * inode. */
 #define ATTRIBUTES (STATX_INO | STATX_SIZE)
@@ -169,10 +172,11 @@ enum kz_status kz_file_watch_add(struct kz_file_watch *watch, enum kz_watched_fi
     return hash_sample(watched, &watched->sample_hash, error);
 }
 
-static bool is_deleted(const struct open_file *file)
+bool kz_file_watch_is_deleted(const struct kz_file_watch *watch, enum kz_watched_file file)
 {
     struct stat info;
-    return fstat(file->descriptor, &info) == 0 && info.st_nlink == 0;
+    int descriptor = watch->files[file].descriptor;
+    return descriptor >= 0 && fstat(descriptor, &info) == 0 && info.st_nlink == 0;
 }
 
 static bool is_same_inode(const struct statx *a, const struct statx *b)
@@ -189,12 +193,35 @@ enum kz_status kz_file_watch_check(struct kz_file_watch *watch, enum kz_watched_
     if (watched->descriptor < 0) return KZ_OK;
     if (statx(AT_FDCWD, watched->path, 0, ATTRIBUTES, &now) != 0) {
         if (errno != ENOENT && errno != ENOTDIR) return fail(watched, error);
-        return report(watched, is_deleted(watched) ? "removed" : "moved or hidden by a mount",
-                      error);
+        bool is_deleted = kz_file_watch_is_deleted(watch, file);
+        return report(watched, is_deleted ? "removed" : "moved or hidden by a mount", error);
     }
     if (!is_same_inode(&now, &watched->last)) return report(watched, "replaced", error);
     if (now.stx_size < watched->last.stx_size) return report(watched, "truncated", error);
     watched->last = now;
     return file == KZ_WATCHED_IDENTITY ? check_identity(watch, error)
                                        : check_sample(watched, error);
+}
+
+enum kz_status kz_file_watch_copy(const struct kz_file_watch *watch, enum kz_watched_file file,
+                                  const char *directory, struct kz_error *error)
+{
+    char path[KZ_PATH_SIZE];
+    int source = watch->files[file].descriptor;
+    enum kz_status status = kz_path_join(directory, names[file], path, error);
+    if (status != KZ_OK || source < 0) return status;
+    int copy = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, FILE_MODE);
+    if (copy < 0) return kz_file_fail("create", path, error);
+
+    off_t offset = 0;
+    ssize_t size = 0;
+    do {
+        size = sendfile(copy, source, &offset, COPY_STEP_SIZE);
+    } while (size > 0 || (size < 0 && errno == EINTR));
+    if (size < 0 || fsync(copy) != 0) {
+        status = kz_file_fail("write", path, error);
+        (void)unlink(path);
+    }
+    (void)close(copy);
+    return status;
 }

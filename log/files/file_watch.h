@@ -57,4 +57,12 @@ enum kz_status kz_file_watch_check(struct kz_file_watch *watch, enum kz_watched_
 enum kz_status kz_file_watch_report_overwritten(const struct kz_file_watch *watch,
                                                 enum kz_watched_file file, struct kz_error *error);
 
+/* Returns true if FILE is watched and no longer has a name anywhere. */
+bool kz_file_watch_is_deleted(const struct kz_file_watch *watch, enum kz_watched_file file);
+
+/* Copies the open FILE, if it is watched, to its usual name under DIRECTORY, and syncs the copy.
+ * Errors: KZ_IO, KZ_NO_SPACE. An incomplete copy is removed. */
+enum kz_status kz_file_watch_copy(const struct kz_file_watch *watch, enum kz_watched_file file,
+                                  const char *directory, struct kz_error *error);
+
 #endif

@@ -12,8 +12,9 @@
 #include <sys/statfs.h>
 #include <unistd.h>
 
-#define UNKNOWN_PATH "a memory-mapped file"
-#define CHUNK_SIZE   1024
+#define UNKNOWN_PATH    "a memory-mapped file"
+#define CHUNK_SIZE      1024
+#define META_PAGES_SIZE 8192
 /* A disk with fewer free bytes than this counts as full, because btrfs refuses writes while it
  * still reports free space. */
 #define FULL_BYTES (UINT64_C(4) << 20)
@@ -75,7 +76,9 @@ void kz_bus_error_examine(const void *address, struct kz_bus_error *out_error)
     memmove(out_error->path, path, strlen(path) + 1);
     out_error->cause = mapping.is_writable ? KZ_BUS_WRITE_FAILED : KZ_BUS_READ_FAILED;
     if (is_found && stat(out_error->path, &file) == 0 && mapping.offset >= (uint64_t)file.st_size)
-        out_error->cause = KZ_BUS_BEYOND_END;
+        out_error->cause = mapping.is_writable || mapping.offset < META_PAGES_SIZE
+                               ? KZ_BUS_TRUNCATED
+                               : KZ_BUS_BEYOND_END;
 }
 
 bool kz_disk_is_full(const char *path)
@@ -95,6 +98,11 @@ void kz_bus_error_exit(const struct kz_bus_error *error)
         reason = kz_disk_is_full(error->path)
                      ? ": No space left on device; free some space on the disk\n"
                      : ": the file system refused the write; check its quota and the kernel log\n";
+    }
+    if (error->cause == KZ_BUS_TRUNCATED) {
+        action = ": ";
+        reason = " was truncated while it was in use; put the original file back, or replace this "
+                 "copy of the ledger\n";
     }
     char *end =
         mempcpy(message, program_invocation_short_name, strnlen(program_invocation_short_name, 64));

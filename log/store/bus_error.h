@@ -12,6 +12,9 @@
 
 enum kz_bus_cause {
     KZ_BUS_BEYOND_END,
+    /* The address is beyond the end, but in a part that the file had when it was opened: LMDB's
+     * meta pages or its lock file. */
+    KZ_BUS_TRUNCATED,
     KZ_BUS_READ_FAILED, /* The page could not be read, or the cause cannot be determined. */
     KZ_BUS_WRITE_FAILED,
 };
@@ -24,7 +27,7 @@ struct kz_bus_error {
 /* Determines why an access to ADDRESS raised SIGBUS. Reads /proc/self/maps. */
 void kz_bus_error_examine(const void *address, struct kz_bus_error *out_error);
 
-/* Writes a message about a failed read or write to standard error, and exits with code 1. */
+/* Writes a message about ERROR to standard error, and exits with code 1. */
 __attribute__((noreturn)) void kz_bus_error_exit(const struct kz_bus_error *error);
 
 /* Returns true if the file system that holds PATH has almost no free space. Callers use this to

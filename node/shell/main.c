@@ -5,6 +5,7 @@
 #include "client/common/process/version.h"
 #include "log/files/standard_streams.h"
 #include "node/shell/admin/systemd.h"
+#include "node/shell/disk/lost_files.h"
 #include "node/shell/loop.h"
 #include "statemachine/base/hex.h"
 
@@ -48,6 +49,7 @@ static int run(const struct kz_node_options *options)
 
     if (status != KZ_OK) return refuse(&error, exit_code_of(status, false));
     status = kz_loop_run(options, &directory, &error);
+    if (kz_lost_files_handle(options->data, &directory, &error)) status = error.status;
     kz_directory_close(&directory);
     if (status == KZ_OK) {
         kz_logger_write(KZ_LEVEL_INFO, "stopped");

@@ -72,11 +72,14 @@ void kz_images_open(const char *directory, struct kz_log *log, struct kz_core_op
             open_image(directory, indexes[i], log, options, arena, out_opened, &error);
         if (status == KZ_OK) continue;
         if (status == KZ_IO) kz_failure_marker_create(directory);
-        kz_logger_write(
-            KZ_LEVEL_WARNING,
-            "image_refused index=%" PRIu64
-            " reason=\"%s\" hint=\"no data is lost: the node replays the ledger instead\"",
-            indexes[i], error.text);
+        /* An image is saved only after its entry, so one that does not match is evidence. */
+        kz_logger_write(KZ_LEVEL_WARNING,
+                        "image_refused index=%" PRIu64 " reason=\"%s\" hint=\"%s\"", indexes[i],
+                        error.text,
+                        status == KZ_MISMATCH
+                            ? "this directory had a longer or different ledger, so entries may be "
+                              "lost: compare it with the other nodes and the backup"
+                            : "the node replays the ledger instead");
     }
     uint64_t took_ns = uv_hrtime() - begin_ns;
     out_opened->seconds = (double)took_ns / 1e9;
@@ -181,11 +184,10 @@ void kz_images_save(const char *directory, struct kz_log *log, const struct kz_c
         return;
     if (save(directory, log, core, &metrics, &bytes, &error) != KZ_OK) {
         kz_image_files_remove_new(directory);
-        kz_logger_write(
-            KZ_LEVEL_WARNING,
-            "image_failed index=%" PRIu64
-            " reason=\"%s\" hint=\"no data is lost: the next start replays more of the ledger\"",
-            index, error.text);
+        kz_logger_write(KZ_LEVEL_WARNING,
+                        "image_failed index=%" PRIu64
+                        " reason=\"%s\" hint=\"the next start replays more of the ledger\"",
+                        index, error.text);
         if (error.status != KZ_NO_SPACE) kz_failure_marker_create(directory);
         return;
     }

@@ -5,7 +5,7 @@ endforeach()
 foreach(name damage repair)
     kz_test(test_log_${name} test_${name}.c fixture.c written.c LINKS kz_log)
 endforeach()
-foreach(name failures journal small_file)
+foreach(name failures journal lost_files small_file)
     kz_test(test_log_${name} test_${name}.c fixture.c failing.c LINKS kz_log)
 endforeach()
 # An odd step still meets each bit of a byte, and every third byte each number of four bytes. The attacks damage every byte.

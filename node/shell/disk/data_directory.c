@@ -4,6 +4,7 @@
 
 #include "client/common/process/logger.h"
 #include "client/common/process/service_access.h"
+#include "log/files/image_files.h"
 #include "node/core/limits.h"
 #include "node/core/peers/replacement_hint.h"
 #include "node/shell/disk/corruption_probe.h"
@@ -13,6 +14,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #define HEX_SIZE (2 * KZ_ID_SIZE + 1)
@@ -165,6 +167,43 @@ static enum kz_status refuse_corrupted_ledger(const struct kz_node_options *opti
                         (int)(sizeof reason.text - strlen(hint) - 48), reason.text, hint);
 }
 
+/* Returns false only if DATA/NAME certainly does not exist. */
+static bool may_exist(const char *data, const char *name)
+{
+    char path[KZ_PATH_SIZE];
+    struct stat file;
+    return kz_path_join(data, name, path, NULL) != KZ_OK || lstat(path, &file) == 0 ||
+           errno != ENOENT;
+}
+
+/* Refuses a directory that has lost its ledger. A first start creates the ledger before any of the
+ * traces and before its first vote, so an interrupted first start is not refused. */
+static enum kz_status check_traces(const struct kz_node_options *options, struct kz_error *error)
+{
+    static const char *const traces[] = {"rescued-1", "journal", "reached"};
+    const char *trace = NULL;
+    uint64_t images[KZ_IMAGE_FILES_MAX];
+    struct kz_identity identity;
+    struct kz_vote vote;
+    if (may_exist(options->data, "ledger")) return KZ_OK;
+
+    for (size_t i = 0; i < sizeof traces / sizeof traces[0] && trace == NULL; i++)
+        if (may_exist(options->data, traces[i])) trace = traces[i];
+    if (trace == NULL && kz_image_files_list(options->data, images, NULL) > 0) trace = "state";
+    if (kz_identity_read(options->data, &identity, &vote, NULL) == KZ_OK) {
+        bool is_replacement = options->join && options->id != 0 && options->id != identity.id;
+        if (is_replacement) return KZ_OK;
+        if (trace == NULL && vote.term > 0) trace = "identity";
+    }
+    if (trace == NULL) return KZ_OK;
+    return kz_error_set(error, KZ_MISMATCH,
+                        "%s has no ledger, but `%s` shows that it had one. Put the files back or "
+                        "mount their disk; a folder rescued-N holds what the node could save. If "
+                        "they are lost, " KZ_LOST_LEDGER_ADVICE
+                        ". A new node needs an empty directory",
+                        options->data, trace);
+}
+
 /* Opens the ledger and the node's identity file. An existing ledger is opened before the identity
  * file. If there is no ledger, it is created only after all checks have passed. */
 static enum kz_status open_ledger_and_identity(const struct kz_node_options *options,
@@ -230,8 +269,12 @@ enum kz_status kz_directory_open(const struct kz_node_options *options,
 
     if (status == KZ_OK) status = kz_directory_lock(options->data, true, &directory.lock, error);
     if (status != KZ_OK) return status;
-    status = kz_key_open(path, &directory.key, error);
+    status = check_traces(options, error);
+    if (status == KZ_OK) status = kz_key_open(path, &directory.key, error);
     if (status == KZ_OK) status = open_ledger_and_identity(options, &directory, error);
+    if (status == KZ_OK) status = kz_log_watch(directory.log, KZ_WATCHED_IDENTITY, error);
+    if (status == KZ_OK) status = kz_log_watch(directory.log, KZ_WATCHED_KEY, error);
+    if (status == KZ_OK) status = kz_log_watch(directory.log, KZ_WATCHED_LOCK, error);
     if (status != KZ_OK) {
         kz_directory_close(&directory);
         return status;
@@ -253,6 +296,7 @@ static enum kz_status check_files(const struct kz_node_options *options,
         status = kz_service_access_check(service, path, KZ_PATH_KEY, &has_key, error);
     if (has_key) status = kz_key_read(path, &directory.key, error);
     kz_key_destroy(directory.key);
+    if (status == KZ_OK) status = check_traces(options, error);
     if (status == KZ_OK) status = kz_path_join(options->data, "ledger", path, error);
     if (status != KZ_OK) return status;
     return open_identity(options, access(path, F_OK) == 0, &directory, error);

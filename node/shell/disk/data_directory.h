@@ -9,6 +9,10 @@
 #include "log/log.h"
 #include "node/shell/options/options.h"
 
+#define KZ_LOST_LEDGER_ADVICE                                                                \
+    "replace the node (`kezek member add --replaces`) or, if no other node has the ledger, " \
+    "restore a backup (`kezek snapshot restore`)"
+
 struct kz_directory {
     int lock;
     struct kz_key *key;
@@ -28,8 +32,8 @@ enum kz_status kz_directory_find_key(const char *data, struct kz_key **out_key,
  *
  * Errors, with a message that says what to do:
  * - KZ_USAGE if an option that the first start requires is missing.
- * - KZ_MISMATCH if the directory belongs to another cluster, or if its ledger has no identity,
- *   cluster id or vote.
+ * - KZ_MISMATCH if the directory belongs to another cluster, if its ledger has no identity,
+ *   cluster id or vote, or if it has only the traces of a ledger.
  * - KZ_LOCKED, KZ_NEWER, KZ_CORRUPT, KZ_IO, KZ_NO_SPACE, KZ_MALFORMED or KZ_NO_MEMORY if its files
  *   cannot be opened.
  */

@@ -93,6 +93,7 @@ class Images(unittest.TestCase):
         self.assertRegex(said, f'image_refused index={newest.name[6:]} reason="(it belongs to another ledger|its content does not match the index in its file name)"')
         self.assertIn('image_refused index=1 reason="its content does not match the index in its file name"', said)
         self.assertIn('image_refused index=1000000 reason="it is ahead of the results in the ledger"', said)
+        self.assertRegex(said, "index=1000000 .*entries may be lost")
         self.node.stop()
         self.assertEqual(len(self.images()), 1, "a newer good one is there: what was refused has to go")
 
