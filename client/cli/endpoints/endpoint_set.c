@@ -109,7 +109,7 @@ static bool is_waiting(const struct kz_endpoint *endpoint)
     return kezek_client_waiting(kezek_connection_client(endpoint->connection)) > 0;
 }
 
-bool kz_endpoint_set_turn(struct kz_endpoint_set *set)
+bool kz_endpoint_set_turn(const struct kz_endpoint_set *set)
 {
     struct pollfd polled[KZ_ENDPOINTS_MAX];
     nfds_t count = 0;

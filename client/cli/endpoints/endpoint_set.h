@@ -40,6 +40,6 @@ void kz_endpoint_ask(const struct kz_endpoint *endpoint, const struct kezek_ques
 
 /* Waits for the next event of any connection, and handles it. Returns false if no query is
  * unanswered. */
-bool kz_endpoint_set_turn(struct kz_endpoint_set *set);
+bool kz_endpoint_set_turn(const struct kz_endpoint_set *set);
 
 #endif

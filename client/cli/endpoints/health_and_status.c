@@ -47,7 +47,7 @@ static void on_status(void *data, const struct kezek_answer *answer)
 
 /* Queries all endpoints once. Returns true if another round could change the verdict: a node is not
  * healthy yet, or one took so long that the others' answers are outdated. */
-static bool run_round(struct kz_endpoint_set *set, struct probe *probes, uint32_t timeout_ms)
+static bool run_round(const struct kz_endpoint_set *set, struct probe *probes, uint32_t timeout_ms)
 {
     const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_STATUS,
                                             .freshness = KEZEK_LOCAL, .timeout_ms = timeout_ms};
@@ -70,7 +70,7 @@ static bool run_round(struct kz_endpoint_set *set, struct probe *probes, uint32_
 
 /* Fills PROBES. A round gets at least ROUND_MS, so that a node that is asked just before the
  * deadline is not reported as silent. */
-static void run_probes(struct kz_endpoint_set *set, struct probe *probes, bool for_health,
+static void run_probes(const struct kz_endpoint_set *set, struct probe *probes, bool for_health,
                        uint64_t deadline_ms, uint32_t round_ms)
 {
     const struct timespec pause = {.tv_nsec = POLL_MS * 1000000L};
