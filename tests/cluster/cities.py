@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Types the commands of docs/operating/multi-region.md in a country of four cities, and looks whether what the page says is true.
+"""Types the commands of "Run in several regions" (docs/operating/membership.md) in four cities, and checks their effects.
 
 The word behind ```sh says where a block is typed: where the `operator` is, or on the machine of the node that is to lead
 (`near`).
@@ -20,9 +20,8 @@ import attack
 import cluster
 import country
 import network
+from guide_operator import BLOCK, read_sections
 
-PAGE = attack.ROOT / "docs/operating/multi-region.md"
-BLOCK = re.compile(r"^```sh (\w+)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 DISTANCES = (3, 5, 24, 50)  # ms
 STANDBY, LEADER, GONE = 4, 2, 3
 FUNCTIONS = 'sudo() { "$@"; }; systemctl() { echo "systemctl $*"; }\n'
@@ -34,8 +33,7 @@ class Operator:
 
     def __init__(self, nodes: cluster.Cluster, cities: country.Country) -> None:
         self.nodes, self.cities = nodes, cities
-        page = PAGE.read_text()
-        self.sections = dict(re.findall(r"^## (.*?)\n(.*?)(?=^## |\Z)", page, re.MULTILINE | re.DOTALL))
+        self.sections = read_sections()
         self.environment = {**os.environ, "KEZEK_KEY": str(nodes.directory / "key"), "KEZEK_ENDPOINTS": nodes.endpoints,
                             "PATH": f"{attack.PROGRAMS}:{os.environ['PATH']}"}
 
@@ -62,7 +60,7 @@ class Operator:
     def follow(self, title: str) -> None:
         """Types every block of a section."""
         blocks = BLOCK.findall(self.sections[title])
-        attack.demand(blocks, f"{PAGE.name} has no commands under \"{title}\"")
+        attack.demand(blocks, f"the manual has no commands under \"{title}\"")
         for where, script in blocks:
             city = {"operator": 1, "near": LEADER}[where]
             if "systemctl restart kezekd" in self.type(self.here(script), city):

@@ -22,7 +22,7 @@ import guide_keys
 import machines
 import units
 from attack import NOT_RUN, Skip, demand
-from guide_operator import BLOCK, Operator
+from guide_operator import BLOCK, BLOCK, Operator
 from outside import Outside
 
 ROW = re.compile(r"^\| ([^|]+) \| `([^`|]+)` \|$", re.MULTILINE)
@@ -81,8 +81,22 @@ def upgrade_and_downgrade(operator: Operator, package: pathlib.Path) -> None:
     operator.follow("Downgrade")
 
 
+def refuse_an_unsafe_restart(operator: Operator) -> None:
+    """The new node is down. No installed cluster file lists it, and the key of the machine that restarts has no role."""
+    [(_, block)] = BLOCK.findall(operator.sections["Restart the nodes"])
+    [new] = operator.places("new")
+    machine = next(one for one in operator.nodes if one is not operator.home)
+    show_process = "systemctl show --property MainPID kezekd"
+    before = machine.run(show_process)
+    new.run("sudo systemctl stop kezekd")
+    output = machine.run(block.replace("--timeout 60", "--timeout 10").strip() + " || true")
+    demand(new.address in output and machine.run(show_process) == before, f"the block overlooked the new node: {output}")
+    new.run("sudo systemctl start kezekd")
+
+
 def change_the_members(operator: Operator) -> None:
     operator.follow("Add a node")
+    refuse_an_unsafe_restart(operator)
     operator.follow("Remove a node")
     move_all(operator, "10.0.0", "10.0.1")
     move_all(operator, "10.0.1", "10.0.0")
@@ -118,7 +132,6 @@ def move_all(operator: Operator, old: str, new: str) -> None:
                     "sudo systemctl restart --no-block kezekd")
     operator.follow("Change all addresses at once", values={"10.0.1": new})
     operator.wait_for_nodes()
-    operator.type(operator.home, "kezek cluster describe > kezek.cluster\nunset KEZEK_ENDPOINTS")
     operator.copy("kezek.cluster", operator.home, operator.places("everywhere"))
     operator.follow("Reconnect the clients after a restore", slice(1, None))
     add_town(operator, 1)

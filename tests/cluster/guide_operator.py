@@ -47,6 +47,7 @@ class Operator:
         self.nodes = self.places("each")
         self.sections = read_sections()
         self.untyped = {block for text in self.sections.values() for block in BLOCK.findall(text)}
+        self.untyped -= set(BLOCK.findall(self.sections["Run in several regions"]))  # cities.py types these.
         self.values: dict[str, str] = {}  # what the operator types in place of the manual's examples
         self.answer = ""  # what the operator enters at a prompt
         self.exports: dict[Machine, str] = collections.defaultdict(str)

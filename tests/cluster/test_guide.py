@@ -49,7 +49,7 @@ class Guide(unittest.TestCase):
         """guide.py types only those that do."""
         for page in ("install", "gateway", "membership", "upgrade", "keys", "pseudonym-keys"):
             places = re.findall(r"^ *```sh\b ?(.*)", (guide_operator.MANUAL / f"{page}.md").read_text(), re.MULTILINE)
-            self.assertLessEqual(set(places), {"leader", "operator", *guide_operator.PLACES}, page)
+            self.assertLessEqual(set(places), {"leader", "near", "operator", *guide_operator.PLACES}, page)
 
     def test_the_sample_has_every_option(self):
         said = subprocess.run([cluster.PROGRAM, "--help"], check=True, capture_output=True, text=True).stdout
