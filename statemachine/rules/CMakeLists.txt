@@ -6,3 +6,4 @@ kz_library(kz_statemachine
     attendance.c details.c actors.c entry_authorization.c territories.c kindergartens_and_vacancies.c schedule.c
     machine.c territory_members.c queries.c application_search.c
     LINKS kz_record kz_containers kz_image)
+target_compile_definitions(kz_statemachine PRIVATE $<$<CONFIG:Debug>:KZ_CHECKS_RULES>)

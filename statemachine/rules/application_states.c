@@ -93,7 +93,8 @@ void kz_application_link(struct kz_machine *machine, uint32_t slot)
 void kz_application_move(struct kz_machine *machine, uint32_t slot, struct kz_transition to)
 {
     struct kz_application *application = kz_application_unlink(machine, slot);
-    KZ_ASSERT(kz_is_in(application, to.flags == KZ_FLAG_OWED ? OWED_FROM : entered_from[to.state]));
+    KZ_CHECK_RULE(
+        kz_is_in(application, to.flags == KZ_FLAG_OWED ? OWED_FROM : entered_from[to.state]));
     KZ_ASSERT(!kz_attends(application));
 
     application->state = to.state;

@@ -192,10 +192,10 @@ static void settle_queue(struct kz_machine *machine, struct kz_queue *queue)
             bulletin->calls_due == 0)
             kz_bulletin_end(machine, slot);
         if (bulletin->stage == KZ_PRIORITY)
-            KZ_ASSERT(bulletin->grants.count + (uint64_t)bulletin->calls_due <= bulletin->free);
+            KZ_CHECK_RULE(bulletin->grants.count + (uint64_t)bulletin->calls_due <= bulletin->free);
         calls_due += bulletin->calls_due;
     }
-    KZ_ASSERT(queue->calls_due == calls_due);
+    KZ_CHECK_RULE(queue->calls_due == calls_due);
 }
 
 void kz_bulletin_settle(struct kz_machine *machine)

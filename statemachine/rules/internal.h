@@ -12,6 +12,15 @@
 
 #include "statemachine/rules/state.h"
 
+/* Checks a consequence of the rules, such as the conservation of places, but only in the Debug
+ * builds that tests use. All nodes and mirrors would fail it at the same entry, and again after
+ * each restart. Use KZ_ASSERT only where continuing would corrupt a container or wrap a count. */
+#ifdef KZ_CHECKS_RULES
+#define KZ_CHECK_RULE(condition) KZ_ASSERT(condition)
+#else
+#define KZ_CHECK_RULE(condition) ((void)(false && (condition)))
+#endif
+
 /* ---- machine_lifecycle.c: growable arrays ---- */
 
 /* Ensures that VECTOR has capacity for COUNT items of ITEM_SIZE bytes. Returns its items, which may

@@ -39,7 +39,7 @@ static void take_back(struct kz_machine *machine, uint32_t slot, uint64_t count)
 
     count = take_back_published(machine, place, KZ_PUBLISHED, count);
     count = take_back_published(machine, place, KZ_PRIORITY, count);
-    KZ_ASSERT(count == 0);
+    KZ_CHECK_RULE(count == 0);
 }
 
 /* Calls VISIT for the kindergarten's place record of every birth year and kind. */

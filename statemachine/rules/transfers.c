@@ -67,7 +67,7 @@ void kz_execute_transfer(struct kz_machine *machine, const struct kz_rule_contex
     for (uint32_t i = 0; i < transfer->count; i++) {
         struct kz_application *member = kz_application_unlink(machine, transfer->members[i]);
         KZ_ASSERT(kz_attends(member) && !kz_is_in_transfer(member));
-        KZ_ASSERT(kz_place_kindergarten(machine, transfer->destinations[i])->fields.open);
+        KZ_CHECK_RULE(kz_place_kindergarten(machine, transfer->destinations[i])->fields.open);
         member->flags |= KZ_FLAG_IN_TRANSFER;
         member->transfer = slot;
         kz_application_link(machine, transfer->members[i]);
@@ -78,7 +78,7 @@ void kz_execute_transfer(struct kz_machine *machine, const struct kz_rule_contex
 void kz_transfer_set_last_day(struct kz_machine *machine, uint32_t slot, int32_t last_day)
 {
     struct kz_transfer *transfer = kz_transfer_at(machine, slot);
-    KZ_ASSERT(last_day > transfer->last_day);
+    KZ_CHECK_RULE(last_day > transfer->last_day);
 
     for (uint32_t i = 0; i < transfer->count; i++) {
         struct kz_application *member = kz_application_at(machine, transfer->members[i]);
@@ -138,7 +138,7 @@ static void complete(struct kz_machine *machine, uint32_t slot)
      * An exchange fills exactly the places that it frees. */
     uint32_t taken = transfer.count == 1 ? 1 : 0;
     for (uint32_t i = 0; i < transfer.count; i++)
-        KZ_ASSERT(attending_count(machine, transfer.destinations[i]) == counts[i] + taken);
+        KZ_CHECK_RULE(attending_count(machine, transfer.destinations[i]) == counts[i] + taken);
     if (taken > 0) kz_place_give_back(machine, origin);
 }
 
@@ -167,7 +167,7 @@ void kz_transfer_cancel(struct kz_machine *machine, uint32_t application,
 
     struct kz_transfer transfer =
         dissolve(machine, kz_application_at(machine, application)->transfer);
-    KZ_ASSERT(cause != KZ_CANCEL_REVOKED || transfer.count == 1);
+    KZ_CHECK_RULE(cause != KZ_CANCEL_REVOKED || transfer.count == 1);
     if (cause == KZ_CANCEL_DECLINED) kz_preferences_decline(machine, application, destination);
     for (uint32_t i = 0; cause == KZ_CANCEL_LAPSED && i < transfer.count; i++) {
         if (!was_confirmed[i]) kz_preferences_remove_wishes(machine, transfer.members[i]);

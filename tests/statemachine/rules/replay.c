@@ -16,6 +16,7 @@
 #include "statemachine/record/date.h"
 #include "statemachine/rules/machine.h"
 #include "tests/statemachine/rules/check.h"
+#include "tests/statemachine/rules/check_conservation.h"
 #include "tests/statemachine/rules/check_territories.h"
 #include "tests/statemachine/rules/clone.h"
 
@@ -237,7 +238,10 @@ static int replay_line(struct kz_machine *machine, const struct options *options
         return 2;
     }
     enum kz_result judged = judge(machine, &line.entry);
+    struct kz_supply supply = {.counts = NULL};
+    if (options->check) supply = kz_supply_count(machine, &line.entry);
     if (kz_machine_apply(machine, index, &line.entry, &outcome) != KZ_OK) {
+        free(supply.counts);
         (void)fprintf(stderr, "entry %" PRIu64 " does not follow\n", index);
         return 2;
     }
@@ -248,7 +252,9 @@ static int replay_line(struct kz_machine *machine, const struct options *options
         if (options->attendance) print_attendance(machine);
         puts("");
     }
-    const char *wrong = options->check ? kz_check(machine) : NULL;
+    const char *wrong =
+        options->check ? kz_check_conservation(supply, machine, &line.entry, outcome.result) : NULL;
+    if (wrong == NULL && options->check) wrong = kz_check(machine);
     if (wrong == NULL && options->check)
         wrong = kz_check_territories(&territories, machine, &line.entry);
     if (judged != KZ_RESULT_NONE && judged != outcome.result) wrong = "it was judged otherwise";
