@@ -22,6 +22,8 @@ struct kz_store {
      * unless the file is corrupted. */
     uint64_t used_before;
     bool has_reserve;
+    MDB_txn *pinned; /* See pinned_read.h. Only `pinning_thread` uses this field. */
+    const char *_Atomic pinning_thread;
     char path[];
 };
 

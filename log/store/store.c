@@ -9,6 +9,7 @@
 #include "log/store/lmdb_errors.h"
 #include "log/store/lock_file_preallocation.h"
 #include "log/store/meta_page_validation.h"
+#include "log/store/pinned_read.h"
 #include "statemachine/base/infallible_allocation.h"
 
 #include <assert.h>
@@ -63,8 +64,8 @@ bool kz_store_has_reserve(const struct kz_store *store)
 enum kz_status kz_transaction_begin_read(struct kz_store *store, struct kz_error *error,
                                          struct kz_transaction *out_transaction)
 {
-    MDB_txn *txn = NULL;
-    int code = kz_lmdb_begin_read(store, &txn);
+    MDB_txn *txn = kz_pinned_read_find(store);
+    int code = txn != NULL ? MDB_SUCCESS : kz_lmdb_begin_read(store, &txn);
     if (code != MDB_SUCCESS) return kz_lmdb_fail(store, code, error);
     *out_transaction = (struct kz_transaction){.store = store, .txn = txn, .error = error};
     return KZ_OK;
@@ -126,7 +127,8 @@ void kz_transaction_abort(struct kz_transaction *transaction)
 {
     if (transaction->txn == NULL) return;
     close_cursors(transaction);
-    mdb_txn_abort(transaction->txn);
+    if (transaction->txn != kz_pinned_read_find(transaction->store))
+        mdb_txn_abort(transaction->txn);
     transaction->txn = NULL;
 }
 

@@ -4,6 +4,7 @@
 #include "client/replay/mirror/ledger_writer.h"
 
 #include "log/store/data_file_preallocation.h"
+#include "log/store/pinned_read.h"
 #include "statemachine/base/assert.h"
 
 #include <stdlib.h>
@@ -56,11 +57,16 @@ static void write_group(uv_work_t *work)
     struct kz_mirror_writer *writer = work->data;
     struct kz_error *outcome = &writer->write_outcome;
     *outcome = (struct kz_error){.status = KZ_OK};
+    kz_pinned_read_end(writer->spare_read);
+    writer->spare_read = NULL;
     enum kz_status status = writer->writing.count == 0
                                 ? kz_log_probe(writer->log, outcome)
                                 : append(writer->log, &writer->writing, outcome);
     KZ_ASSERT(status == outcome->status);
-    if (status == KZ_OK) kz_change_index_save_write(&writer->save);
+    if (status == KZ_OK) {
+        kz_change_index_save_write(&writer->save);
+        writer->spare_read = kz_pinned_read_begin(kz_log_store(writer->log));
+    }
     if (status == KZ_OK || status == KZ_NO_SPACE) check_readers(writer);
 }
 
@@ -127,6 +133,7 @@ static void on_written(uv_work_t *work, int status)
         writer->warnings = (struct kz_log_warnings){1, writer->save.error};
     if (writer->error.status == KZ_OK) {
         writer->stored = kz_log_last_index(writer->log);
+        writer->spare_read = kz_pinned_read_install(kz_log_store(writer->log), writer->spare_read);
         clear(&writer->writing);
         begin_soon(writer);
     }
@@ -144,6 +151,7 @@ void kz_mirror_writer_start(struct kz_mirror_writer *writer, uv_loop_t *loop, st
                                         .stored = kz_log_last_index(log),
                                         .on_stored = on_stored,
                                         .data = data};
+    (void)kz_pinned_read_install(kz_log_store(log), kz_pinned_read_begin(kz_log_store(log)));
     (void)uv_timer_init(loop, &writer->timer);
     writer->timer.data = writer;
     writer->work.data = writer;
@@ -197,6 +205,8 @@ bool kz_mirror_writer_drain(struct kz_mirror_writer *writer)
 void kz_mirror_writer_finish(struct kz_mirror_writer *writer)
 {
     struct kz_mirror_write_group *groups[] = {&writer->waiting, &writer->writing};
+    kz_pinned_read_end(writer->spare_read);
+    kz_pinned_read_end(kz_pinned_read_install(kz_log_store(writer->log), NULL));
     for (size_t i = 0; i < 2; i++) {
         clear(groups[i]);
         free(groups[i]->batches);

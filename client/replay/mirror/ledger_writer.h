@@ -34,6 +34,9 @@ struct kz_mirror_writer {
     /* The group being written. The pool thread owns it while `is_busy` is set. */
     struct kz_mirror_write_group writing;
     struct kz_change_index_save save; /* The pool thread owns this too. */
+    /* The pool thread replaces this with a read transaction on its commit, which the loop then
+     * exchanges for the one that it has used so far. */
+    struct MDB_txn *spare_read;
     bool is_busy;
     uint32_t busy_s; /* The number of ticks that the write or probe in progress has lasted. */
     /* True during shutdown, when writes start without delay and are not retried. */

@@ -29,6 +29,7 @@ endfunction()
 foreach(name actor_listing budgets caching check_config contacts demo details disconnections events examples fairness families faults history history_model http invitations logging lost_keys mail_channel mail_confirmation mail_servers messages nginx notifications notifications_year number_ranges overview page_paths partners past population proxies pseudonym_keys published push_channel put_back register rejections reorganising rush sample settings staff territories town transfer_history transfer_notifications transfers wishes work_list)
     kz_gateway_test(${name} test_${name}.py)
 endforeach()
+kz_gateway_test(frozen_disk test_frozen_disk.py)
 kz_gateway_test(rights test_rights.py Coverage Rights)
 kz_gateway_test(rights_posts test_rights.py Posts)
 set_tests_properties(gateway_examples PROPERTIES LABELS release) # four languages take their time
