@@ -120,6 +120,14 @@ test("a notifier that is down is reported, and the section returns with it", () 
     await page.getByText("was delivered").waitFor();
   }));
 
+test("a proxy's first error for a lost notifier says that contacts cannot be saved", () =>
+  visit(PAGE, town(withoutOwnNotifier(false)), async (page) => {
+    await page.route("**/addresses/offered", (route) => route.fulfill({ status: 504, contentType: "text/html", body: "<h1>504</h1>" }));
+    await page.route("**/addresses", () => {}); // This request is never answered.
+    await page.reload();
+    await page.getByText("your contacts cannot be saved now").waitFor();
+  }, { remembers: FAMILY }));
+
 test("an iPhone is told how it gets notifications", () => {
   const act = async (page) => {
     await page.addInitScript(() => delete window.PushManager);

@@ -38,6 +38,9 @@ export class Problem extends Error {
  * put back from a backup: then its end is the newest. */
 let newest = 0;
 
+/** The paths that the notifier serves. If its machine is lost, a proxy answers them, with any body and in any language. */
+const NOTIFIER_PATH = /\d\/(addresses|contacts|looks)/;
+
 /** Throws: a Problem. */
 export async function ask<T>(path: string, question: Question = {}): Promise<T> {
   const headers: Record<string, string> = { "Accept-Language": language };
@@ -62,7 +65,7 @@ export async function ask<T>(path: string, question: Question = {}): Promise<T> 
       cache: question.isAgain ? "no-cache" : "default",
       body,
     });
-    value = await response.json();
+    value = response.status >= 500 && NOTIFIER_PATH.test(path) ? { title: network.no_contacts } : await response.json();
   } catch {
     throw new Problem("offline", network.offline);
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useAsk } from "./ask";
+import { type Problem, useAsk } from "./ask";
 import type { ResponseOf, Schemas } from "./schemas";
 
 export type Config = Schemas["Config"];
@@ -15,15 +15,16 @@ export const useConfig = () => useAsk<Config>(mayBeDemo() ? "config" : null).val
 export const useRules = (): number => useAsk<Config>("config").value?.rules ?? 0;
 
 /** Whether the town has a notifier, or undefined until that is known. If the answer cannot be read, it is true, so that
- * the request for the addresses shows what is wrong. */
-export function useNotifier(isWanted = true): boolean | undefined {
+ * the request for the addresses shows what is wrong. `outage` is set if the notifier's machine did not answer. */
+export function useNotifier(isWanted = true): { exists?: boolean; outage?: Problem } {
   const { value, problem } = useAsk<Config>(isWanted ? "config" : null);
   const isAbsentHere = value?.notifications === false;
   // Of several gateways, only one has the notifier. The proxy routes this path to it, but not the configuration.
   const other = useAsk<ResponseOf<"areNotificationsOffered">>(isAbsentHere ? "applications/1/addresses/offered" : null);
-  if (isAbsentHere) return other.value?.notifications ?? (other.problem && other.problem.status !== 404);
-  return value ? !!value.notifications : problem && true;
+  if (!isAbsentHere) return { exists: value ? !!value.notifications : problem && true };
+  const outage = other.problem?.status === 404 ? undefined : other.problem;
+  return { exists: other.value?.notifications ?? (other.problem && !!outage), outage };
 }
 
 /** Whether to ask for notification addresses. */
-export const useNotifications = (): boolean => useNotifier() ?? false;
+export const useNotifications = (): boolean => useNotifier().exists ?? false;

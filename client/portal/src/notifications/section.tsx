@@ -5,7 +5,7 @@ import { button, network } from "words";
 import { telling } from "words/addresses";
 
 import type { Addresses, Application } from "../data/answers";
-import { useAsk } from "../data/ask";
+import { type Problem, useAsk } from "../data/ask";
 import type { Child } from "../data/children";
 import { Button } from "../parts/button";
 import { AddressList } from "./addresses";
@@ -19,6 +19,8 @@ const REFRESH_MS = 15_000;
 export interface SectionProps {
   application: Application;
   child: Child;
+  /** A failure that the page already knows of. It is shown without waiting for a second timeout. */
+  outage?: Problem;
   /** Receives each new list of addresses, and undefined while the list cannot be read. */
   onAddresses: (addresses?: Addresses) => void;
 }
@@ -34,9 +36,10 @@ function useNews({ state, sentence, position, family }: Application, again: () =
   }, [state, sentence, position, family?.transfer?.destination]);
 }
 
-export function Section({ application, child, onAddresses }: SectionProps) {
+export function Section({ application, child, outage, onAddresses }: SectionProps) {
   const asked = useAsk<Addresses>(`applications/${child.application}/addresses`, { code: child.code });
-  const { value, problem, again } = asked;
+  const { value, again } = asked;
+  const problem = asked.problem ?? (value ? undefined : outage);
   useEffect(() => onAddresses(problem ? undefined : value), [value, problem]);
   const isChanging = value?.addresses.some(({ confirmed, outcome }) => outcome === "trying" || (!confirmed && outcome !== "failed"));
   useEffect(() => {
@@ -51,14 +54,15 @@ export function Section({ application, child, onAddresses }: SectionProps) {
 
   // The rest of the page explains a wrong code.
   if (problem?.status === 401 || problem?.status === 404) return null;
+  const isDown = !!problem && problem.status >= 500;
   const hasWays = !value || value.ways.length + value.addresses.length > 0;
   return (
     <section id="telling" class="screen telling">
-      {hasWays && <h2>{telling.title}</h2>}
+      {hasWays && <h2>{isDown ? telling.down_title : telling.title}</h2>}
       {!value && !problem && <p class="quiet">{network.loading}</p>}
       {problem && (
         <div class="note" role="status">
-          <p class="bold">{explain(problem)}</p>
+          <p class={isDown ? undefined : "bold"}>{explain(problem)}</p>
           <Button onClick={again}>{button.again}</Button>
         </div>
       )}

@@ -24,7 +24,7 @@ export function useFamily(application: Application | undefined, child: Child | u
   const wished = useWished(application, child, application, again);
   const kindergartens = useKindergartens(sent || application?.family?.attends ? application!.territory : undefined);
   const twins = useTwins(sent && application);
-  const hasNotifier = useNotifier(!!child);
+  const { exists: hasNotifier, outage } = useNotifier(!!child);
   const [addresses, onAddresses] = useState<Addresses>();
 
   const hasNotifications = !!hasNotifier;
@@ -42,7 +42,7 @@ export function useFamily(application: Application | undefined, child: Child | u
       isComplete: kindergartens.isAnswered && twins.all.every((twin) => twin.application),
     };
   }
-  return { hasList: !!sent, wished, kindergartens, twins, list, hasNotifications, reach, onAddresses };
+  return { hasList: !!sent, wished, kindergartens, twins, list, hasNotifications, reach, outage, onAddresses };
 }
 
 type Forms = typeof import("./forms");

@@ -2,15 +2,14 @@
 /** Loads the notifications section of a family's page, but only when the page needs it. */
 import { useState } from "preact/hooks";
 
-import { useNotifications } from "../data/config";
 import { useFragment } from "../data/fragment";
 import type { SectionProps } from "../notifications/section";
 import { NotLoaded } from "../parts/failed";
 import { useForms } from "./family";
 
-/** Where the family is notified, and how staff can call it. A town without notifications shows nothing. */
+/** Where the family is notified, and how staff can call it. */
 export function Telling(props: SectionProps) {
-  const parts = useForms(useNotifications());
+  const parts = useForms(true);
   return parts ? <parts.Section {...props} /> : parts === null ? <NotLoaded /> : null;
 }
 

@@ -207,7 +207,9 @@ function Known({ application, town, child, isWrongCode, problem, changes, most, 
       {forms === null && !(hasTelling && family.hasNotifications) && <NotLoaded />}
       {forms && family.hasList && <forms.Wishes {...family} {...{ application, byWishes }} />}
       {forms && isAttending && <forms.TransferList {...{ application, town, family }} />}
-      {child && hasTelling && <Telling key={confirmed} application={application} child={child} onAddresses={family.onAddresses} />}
+      {child && hasTelling && family.hasNotifications && (
+        <Telling key={confirmed} application={application} child={child} outage={family.outage} onAddresses={family.onAddresses} />
+      )}
       <div class="secondary">
         {state === "called" && <Missed application={application} limit={town?.settings.unused_limit ?? 0} />}
         {state === "waiting" && <Forecasted number={number} />}

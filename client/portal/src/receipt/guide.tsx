@@ -76,7 +76,7 @@ export function useGuide(child: Child, application: Application | undefined, tow
       {forms === undefined && <p role="status">{network.loading}</p>}
       {forms === null && <NotLoaded />}
       {forms && current === "wishes" && <forms.Wishes {...family} application={application} byWishes />}
-      {forms && current === "telling" && <forms.Section application={application} child={child} onAddresses={family.onAddresses} />}
+      {forms && current === "telling" && <forms.Section application={application} child={child} outage={family.outage} onAddresses={family.onAddresses} />}
       {current === "wishes" && family.list!.sent.length === 0 && <p>{task.choose_how}</p>}
       {mayGoOn ? (
         <Button filled href={guidance.href}>

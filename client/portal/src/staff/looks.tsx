@@ -2,7 +2,7 @@
 /** For administrators: the applications whose name and telephone number a device has looked at. */
 import { useState } from "preact/hooks";
 import { button, network } from "words";
-import { looks as words, reach } from "words/addresses";
+import { looks as words } from "words/addresses";
 
 import { useAsk } from "../data/ask";
 import { Button } from "../parts/button";
@@ -42,7 +42,7 @@ function Page({ session, actor, before }: LooksProps & { before?: number }) {
   if (!page) {
     return (
       <div role="alert">
-        <p class="error">{problem!.status >= 500 ? reach.down : refusalOf(problem!)}</p>
+        <p class="error">{refusalOf(problem!)}</p>
         <Button onClick={again}>{button.again}</Button>
       </div>
     );

@@ -32,10 +32,6 @@ export function Reach(props: ReachProps) {
   return useNotifications() ? <Family key={`${props.application} ${props.isReferred}`} {...props} /> : null;
 }
 
-function explain(problem: Problem, better?: Record<string, string>): string {
-  return problem.status >= 500 ? reach.down : refusalOf(problem, undefined, better);
-}
-
 function Family({ session: { authorize }, application, now, isReferred }: ReachProps) {
   const path = `applications/${application}/addresses`;
   const { value: status, problem, again, take } = useAsk<ReachStatus>(`${path}/status`, { authorize });
@@ -56,7 +52,7 @@ function Family({ session: { authorize }, application, now, isReferred }: ReachP
     try {
       onAnswer(await ask<T>(`${path}/${action}`, { authorize, body: {} }));
     } catch (error) {
-      setRefusal(explain(error as Problem, better));
+      setRefusal(refusalOf(error as Problem, undefined, better));
       again();
     }
     isBusy.current = false;
@@ -77,7 +73,7 @@ function Family({ session: { authorize }, application, now, isReferred }: ReachP
       {shown && isReferred && <Reminder status={shown} now={now} refusal={refusal} onRemind={remind} />}
       {(problem || refusal) && (
         <p class="error" role="alert">
-          {problem ? explain(problem) : refusal}
+          {problem ? refusalOf(problem) : refusal}
         </p>
       )}
       {problem && <Button onClick={again}>{button.again}</Button>}

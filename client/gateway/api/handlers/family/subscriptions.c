@@ -44,13 +44,16 @@ static void relay(struct kz_call *call, json_t *response)
     };
 
     if (response == NULL) {
-        kz_reply_error(call, "busy", "the notifier does not respond");
-    } else if (problem.code == NULL) {
+        problem.code = "busy";
+        problem.detail = "the notifier does not respond";
+    }
+    if (problem.code == NULL) {
         kz_budget_spend(call, KZ_LIMIT_CONTACT_CHANGES);
         kz_reply(call, 200, response);
     } else {
         /* All limits of the notifier are daily. */
         if (strcmp(problem.code, "too_many") == 0) problem.title_key = "too_many_today";
+        if (strcmp(problem.code, "busy") == 0) problem.title_key = "no_contacts";
         kz_reply_problem(call, &problem);
         json_decref(response);
     }
