@@ -11,17 +11,26 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
-#define FILE_NAME "invitations"
+#define FILE_NAME      "invitations"
+#define DISK_TIMEOUT_S 5
+
+typedef enum kz_status file_operation(struct kz_invitation_store *store, struct kz_error *error);
 
 struct kz_invitation_store {
     const char *data;
     bool is_loaded;
     bool is_read_failing;
     bool is_write_failing;
+    bool has_thread;
+    pthread_t thread; /* Until it is joined, it owns the members below. */
+    file_operation *operation;
+    struct kz_error outcome;
     struct kz_invitations invitations;
     /* The additional byte reveals a file that is too long. */
     uint8_t bytes[KZ_INVITATION_FILE_SIZE(KZ_INVITATIONS_MAX) + 1];
@@ -37,6 +46,7 @@ struct kz_invitation_store *kz_invitation_store_create(const char *data)
 
 void kz_invitation_store_destroy(struct kz_invitation_store *store)
 {
+    if (store != NULL && store->has_thread) (void)pthread_join(store->thread, NULL);
     free(store);
 }
 
@@ -75,6 +85,38 @@ static enum kz_status write_file(struct kz_invitation_store *store, struct kz_er
     return kz_atomic_file_write(path, &file, error);
 }
 
+static void *run_operation(void *data)
+{
+    struct kz_invitation_store *store = data;
+
+    store->outcome.status = store->operation(store, &store->outcome);
+    return NULL;
+}
+
+static enum kz_status fail_hung(const struct kz_invitation_store *store, struct kz_error *error)
+{
+    return kz_error_set(error, KZ_IO, "the disk of %s does not answer; check it", store->data);
+}
+
+/* Runs OPERATION on a thread, so that the caller can stop waiting for it. */
+static enum kz_status run_with_timeout(struct kz_invitation_store *store, file_operation *operation,
+                                       struct kz_error *error)
+{
+    struct timespec deadline;
+
+    if (store->has_thread && pthread_tryjoin_np(store->thread, NULL) != 0)
+        return fail_hung(store, error);
+    store->operation = operation;
+    store->has_thread = pthread_create(&store->thread, NULL, run_operation, store) == 0;
+    if (!store->has_thread) return kz_error_set(error, KZ_NO_MEMORY, "cannot start a thread");
+    (void)timespec_get(&deadline, TIME_UTC);
+    deadline.tv_sec += DISK_TIMEOUT_S;
+    if (pthread_timedjoin_np(store->thread, NULL, &deadline) != 0) return fail_hung(store, error);
+    store->has_thread = false;
+    *error = store->outcome;
+    return error->status;
+}
+
 /* Logs ERROR unless the previous attempt failed too. Returns true if STATUS is KZ_OK. */
 static bool note_outcome(enum kz_status status, const struct kz_error *error, bool *is_failing)
 {
@@ -89,7 +131,8 @@ struct kz_invitations *kz_invitation_store_load(struct kz_invitation_store *stor
     struct kz_error error = {.text = ""};
 
     if (!store->is_loaded)
-        store->is_loaded = note_outcome(read_file(store, &error), &error, &store->is_read_failing);
+        store->is_loaded = note_outcome(run_with_timeout(store, read_file, &error), &error,
+                                        &store->is_read_failing);
     return store->is_loaded ? &store->invitations : NULL;
 }
 
@@ -98,7 +141,8 @@ bool kz_invitation_store_save(struct kz_invitation_store *store)
     struct kz_error error = {.text = ""};
 
     KZ_ASSERT(store->is_loaded);
-    store->is_loaded = note_outcome(write_file(store, &error), &error, &store->is_write_failing);
+    store->is_loaded =
+        note_outcome(run_with_timeout(store, write_file, &error), &error, &store->is_write_failing);
     return store->is_loaded;
 }
 

@@ -9,6 +9,7 @@
  * 2. Between requests, the invitations in memory are those of the file. After a failed save they
  *    are read again.
  * 3. A file that cannot be read is never replaced, and never counts as empty.
+ * 4. A hung disk blocks the caller once, for 5 seconds. Loading then fails until the disk answers.
  */
 #ifndef KZ_INVITATIONS_STORE_H
 #define KZ_INVITATIONS_STORE_H
