@@ -54,6 +54,7 @@ kz_library(kz_gateway
     api/operations/forbidden_commands.c api/operations/invitation_access.c api/operations/place_availability_times.c
     api/operations/preconditions.c api/operations/refusal_reasons.c api/operations/submit.c
     api/services/notifier_probe.c api/services/population_register.c api/services/pseudonym_readiness.c
+    api/services/voter_probe.c api/services/write_probe.c
     api/state/cluster_identity.c api/state/delayed_claims.c api/state/entry_times.c api/state/family_code_index.c
     api/state/past_position_cache.c api/state/read_your_writes.c api/state/recent_entries.c api/state/response_cache.c
     api/state/territory_watch.c

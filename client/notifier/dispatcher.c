@@ -8,6 +8,7 @@
 #include "statemachine/base/assert.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #define TICK_MS 1000
@@ -37,6 +38,7 @@ struct notification_job {
     uint64_t subscription;
     uint8_t channel;
     bool is_backlog;
+    bool was_refused;
     unsigned failures;
     /* A waiting job runs when both have come: a time on the event loop's clock, and one on the
      * cluster's. */
@@ -53,6 +55,7 @@ struct job_queue {
 struct channel {
     struct job_queue due;
     unsigned in_flight;
+    uint64_t refused_count; /* The jobs with `was_refused`. */
     uint64_t next_warning_ms;
     struct kz_channel_metrics metrics;
 };
@@ -67,6 +70,7 @@ struct kz_dispatcher {
     struct channel channels[KZ_CHANNEL_END];
     /* True if a write to the subscription store failed. Sending pauses until it succeeds again. */
     bool has_store_error;
+    struct kz_error store_error;
     bool is_stopping;
     unsigned open_handles;
     uint64_t unlogged[KZ_DELIVERY_END]; /* The attempts since the last summary in the log. */
@@ -110,7 +114,10 @@ static void set_backlog(struct notification_job *job, bool is_backlog)
 /* Frees JOB. SUBSCRIPTION is NULL if it was erased. */
 static void finish(struct notification_job *job, struct kz_subscription *subscription)
 {
+    struct channel *channel = &job->dispatcher->channels[job->channel];
+
     if (subscription != NULL) subscription->is_queued = false;
+    if (job->was_refused && --channel->refused_count == 0) channel->metrics.refusal[0] = '\0';
     set_backlog(job, false);
     free(job);
 }
@@ -135,6 +142,7 @@ static void note_store_status(struct kz_dispatcher *dispatcher, enum kz_status s
     if (status == KZ_OK || dispatcher->has_store_error) return;
     kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error->text);
     dispatcher->has_store_error = true;
+    dispatcher->store_error = *error;
 }
 
 static void store(struct kz_dispatcher *dispatcher, const struct kz_subscription *subscription)
@@ -286,7 +294,12 @@ static struct kz_subscription *examine(struct notification_job *job,
 
 /* ---- Sending, and recording the outcome ---- */
 
-static void count_attempt(const struct notification_job *job, const struct kz_delivery *delivery)
+static const char *reason_of(const struct kz_delivery *delivery)
+{
+    return delivery->reason == NULL ? "unknown" : delivery->reason;
+}
+
+static void count_attempt(struct notification_job *job, const struct kz_delivery *delivery)
 {
     struct kz_dispatcher *dispatcher = job->dispatcher;
     struct channel *channel = &dispatcher->channels[job->channel];
@@ -295,9 +308,17 @@ static void count_attempt(const struct notification_job *job, const struct kz_de
     channel->in_flight--;
     channel->metrics.attempts[delivery->result]++;
     dispatcher->unlogged[delivery->result]++;
-    if (delivery->result == KZ_DELIVERY_ACCEPTED) channel->metrics.is_failing = false;
-    if (delivery->result == KZ_DELIVERY_RETRY && job->failures == 0)
-        channel->metrics.is_failing = true;
+    if (delivery->result == KZ_DELIVERY_ACCEPTED) {
+        channel->metrics.is_failing = false;
+        channel->metrics.refusal[0] = '\0';
+    }
+    if (delivery->result != KZ_DELIVERY_RETRY) return;
+    channel->refused_count += !job->was_refused;
+    job->was_refused = true;
+    if (job->failures == 0) channel->metrics.is_failing = true;
+    if (channel->metrics.is_failing)
+        (void)snprintf(channel->metrics.refusal, sizeof channel->metrics.refusal,
+                       "the last notification was refused: %s", reason_of(delivery));
 }
 
 static void log_failure(const struct notification_job *job, uint64_t application,
@@ -305,7 +326,7 @@ static void log_failure(const struct notification_job *job, uint64_t application
 {
     struct channel *channel = &job->dispatcher->channels[job->channel];
     const char *name = kz_channel_name(job->channel);
-    const char *reason = delivery->reason == NULL ? "unknown" : delivery->reason;
+    const char *reason = reason_of(delivery);
     uint64_t now_ms = uv_now(job->dispatcher->options.loop);
 
     if (delivery->result == KZ_DELIVERY_REJECTED) {
@@ -478,12 +499,14 @@ static void on_tick(uv_timer_t *timer)
     wake(dispatcher);
 }
 
+const char *kz_dispatcher_store_problem(const struct kz_dispatcher *dispatcher)
+{
+    return dispatcher->has_store_error ? dispatcher->store_error.text : NULL;
+}
+
 struct kz_dispatcher_metrics kz_dispatcher_metrics(const struct kz_dispatcher *dispatcher)
 {
-    int64_t now = 0;
-    struct kz_dispatcher_metrics metrics = {
-        .is_sending = !dispatcher->has_store_error &&
-                      dispatcher->options.current_state(dispatcher->options.context, &now) != NULL};
+    struct kz_dispatcher_metrics metrics;
 
     for (unsigned number = 0; number < KZ_CHANNEL_END; number++)
         metrics.channels[number] = dispatcher->channels[number].metrics;

@@ -10,7 +10,7 @@
  * known.
  * 3. The text is written at each attempt, from the current state. A retry is never out of date.
  * 4. Each channel has its own queue, so a slow channel delays no other.
- * 5. Nothing is sent while the mirror is behind the cluster, or at night.
+ * 5. Nothing is sent while `current_state` returns NULL, or at night.
  */
 #ifndef KZ_NOTIFIER_DISPATCHER_H
 #define KZ_NOTIFIER_DISPATCHER_H
@@ -28,7 +28,7 @@ struct kz_dispatcher_options {
     struct kz_sender senders[KZ_CHANNEL_END];
     const char *portal; /* The portal's public URL, without a trailing slash. */
     /* Writes the cluster's current time to OUT_NOW. Returns the mirror's state machine, or NULL
-     * while the mirror is behind the cluster. */
+     * while the notifier must not act, for example because the mirror is behind the cluster. */
     const struct kz_machine *(*current_state)(void *context, int64_t *out_now);
     void *context;
 };
@@ -62,8 +62,10 @@ void kz_dispatcher_repeat(struct kz_dispatcher *dispatcher, struct kz_subscripti
  * notification. */
 void kz_dispatcher_end(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription);
 
+/* Returns why the store cannot be written, or NULL. Sending pauses until it can. */
+const char *kz_dispatcher_store_problem(const struct kz_dispatcher *dispatcher);
+
 struct kz_dispatcher_metrics {
-    bool is_sending; /* False while the mirror is behind or the store cannot be written. */
     struct kz_channel_metrics {
         uint64_t attempts[KZ_DELIVERY_END]; /* By result, since the start. */
         /* The subscriptions with a notification that is due and not yet accepted. Those that wait
@@ -72,6 +74,9 @@ struct kz_dispatcher_metrics {
         /* True if the first attempt of a notification has failed, the channel has accepted nothing
          * since, and there is still a backlog. */
         bool is_failing;
+        /* The reason for that failure, or "". Unlike `is_failing`, it lasts through the night:
+         * until the channel accepts a notification, or no refused one is left. */
+        char refusal[512];
     } channels[KZ_CHANNEL_END];
 };
 

@@ -46,8 +46,32 @@ static void write_channels(FILE *out, const struct kz_channel_metrics *channels)
                       channels[i].is_failing);
 }
 
+/* Returns TEXT as one line of printable ASCII, or null if it is NULL or empty. Paths and the words
+ * of other programs need not be UTF-8. */
+static json_t *line_or_null(const char *text)
+{
+    char line[640];
+    size_t size = 0;
+
+    for (; text != NULL && text[size] != '\0' && size < sizeof line; size++)
+        line[size] = (char)(text[size] >= ' ' && text[size] <= '~' ? text[size] : '?');
+    return size == 0 ? json_null() : json_stringn(line, size);
+}
+
+static json_t *channel_results(const struct kz_channel_metrics *channels)
+{
+    json_t *results = json_object();
+
+    for (unsigned i = KZ_CHANNEL_NONE + 1; i < KZ_CHANNEL_END; i++)
+        (void)json_object_set_new(results, kz_channel_name(i),
+                                  json_pack("{sI so}", "accepted",
+                                            (json_int_t)channels[i].attempts[KZ_DELIVERY_ACCEPTED],
+                                            "refusal", line_or_null(channels[i].refusal)));
+    return results;
+}
+
 void kz_notifier_metrics_write(const struct kz_dispatcher *dispatcher,
-                               const struct kz_subscription_store *store,
+                               const struct kz_subscription_store *store, const char *problem,
                                char out[KZ_IPC_RESPONSE_SIZE])
 {
     const struct kz_dispatcher_metrics metrics = kz_dispatcher_metrics(dispatcher);
@@ -55,10 +79,10 @@ void kz_notifier_metrics_write(const struct kz_dispatcher *dispatcher,
     FILE *file = fmemopen(text, sizeof text, "w");
 
     KZ_ASSERT(file != NULL);
-    write_gauge(
-        file, "kezek_notifier_sending",
-        "1 if the notifier's mirror is up to date and its store can be written, otherwise 0.",
-        metrics.is_sending);
+    write_gauge(file, "kezek_notifier_sending",
+                "1 if the cluster has recently confirmed the notifier's key and mirror, and its "
+                "disks can be written. If 0, /readyz?of=notifier gives the reason.",
+                problem == NULL);
     write_gauge(file, "kezek_notifier_subscriptions", "Addresses in the notifier's store.",
                 kz_subscription_store_count(store));
     write_gauge(file, "kezek_notifier_store_damage",
@@ -68,7 +92,8 @@ void kz_notifier_metrics_write(const struct kz_dispatcher *dispatcher,
     write_channels(file, metrics.channels);
     (void)fclose(file);
 
-    json_t *response = json_pack("{ss}", "metrics", text);
+    json_t *response = json_pack("{ss so so}", "metrics", text, "obstacle", line_or_null(problem),
+                                 "channels", channel_results(metrics.channels));
     size_t size = json_dumpb(response, out, KZ_IPC_RESPONSE_SIZE - 2, JSON_COMPACT);
     KZ_ASSERT(size > 0 && size <= KZ_IPC_RESPONSE_SIZE - 2);
     out[size] = '\0';

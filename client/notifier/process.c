@@ -16,6 +16,7 @@
 #include "client/notifier/metrics.h"
 #include "client/notifier/push_key_check.h"
 #include "client/notifier/requests/handler.h"
+#include "client/notifier/store/disk_probe.h"
 #include "client/replay/mirror/libuv_loop_setup.h"
 #include "client/replay/mirror/mirror.h"
 #include "log/files/directory.h"
@@ -24,7 +25,10 @@
 #include <signal.h>
 #include <unistd.h>
 
-#define POLL_MS 20
+#define POLL_MS  20
+#define WATCH_MS 1000
+/* A shorter problem, such as a change of the node, is not logged. */
+#define GRACE_MS 5000
 /* How long a shutdown waits for messages in flight. The next process sends the others again. */
 #define STOP_WAIT_MS 3000
 
@@ -32,12 +36,13 @@ struct process {
     const struct kz_gateway_options *options;
     uv_loop_t loop;
     uv_signal_t signals[2];
-    /* Polls for readiness during startup, and for messages in flight during shutdown. */
+    /* Polls for readiness, and for messages in flight during shutdown. */
     uv_timer_t timer;
     struct kezek_uv *kezek;
     struct kz_cluster_clock *clock;
     struct kz_mirror *mirror;
     struct kz_subscription_store *store;
+    struct kz_store_probe *disk;
     struct kz_details_directory *directory;
     struct kz_dispatcher *dispatcher;
     struct kz_change_feed *feed;
@@ -51,18 +56,57 @@ struct process {
     struct kz_ipc_server *server;
     /* True once the mirror has caught up after startup, so that notifications may be sent. */
     bool has_begun;
+    uint64_t worked_ms; /* The last time without a problem. */
+    bool is_problem_logged;
     uint64_t stop_deadline_ms;
 };
 
+/* ---- Readiness ---- */
+
+/* Returns why the notifier cannot work, or NULL if it can. */
+static const char *find_problem(const struct process *process)
+{
+    const char *problem = kz_dispatcher_store_problem(process->dispatcher);
+
+    if (problem == NULL) problem = kz_store_probe_problem(process->disk);
+    if (problem == NULL) problem = kz_mirror_problem(process->mirror);
+    if (problem != NULL) return problem;
+    if (!kz_mirror_is_confirmed(process->mirror))
+        return "no quorum of the nodes has recently confirmed the notifier's key; see `kezek "
+               "endpoint health`";
+    return process->has_begun
+               ? NULL
+               : "the leader has not reported its time yet; see `kezek endpoint health`";
+}
+
+static void log_change(struct process *process)
+{
+    const char *problem = find_problem(process);
+
+    if (problem == NULL) {
+        if (process->is_problem_logged) kz_logger_write(KZ_LEVEL_INFO, "sending_available");
+        process->is_problem_logged = false;
+        process->worked_ms = uv_now(&process->loop);
+    } else if (!process->is_problem_logged &&
+               uv_now(&process->loop) - process->worked_ms >= GRACE_MS) {
+        kz_logger_write(KZ_LEVEL_WARNING, "sending_unavailable reason=%s", problem);
+        process->is_problem_logged = true;
+    }
+}
+
 /* ---- Following the ledger ---- */
 
+/* Nothing is sent and no request is served without this state. It requires a recent confirmation
+ * of the key, so a notifier that was replaced stays silent even if it never learns of that. */
 static const struct kz_machine *current_state(void *context, int64_t *out_now)
 {
     const struct process *process = context;
     const struct kz_machine *machine = kz_mirror_machine(process->mirror);
 
     *out_now = kz_cluster_clock_reached(process->clock, kz_machine_time(machine));
-    return process->has_begun && kz_mirror_is_current(process->mirror) ? machine : NULL;
+    bool may_act = process->has_begun && kz_mirror_is_confirmed(process->mirror) &&
+                   !kz_store_probe_is_hung(process->disk);
+    return may_act ? machine : NULL;
 }
 
 static void on_entry(void *context, const struct kz_mirror_entry *entry)
@@ -86,7 +130,7 @@ static void on_request(void *context, const char *line, char out[KZ_IPC_RESPONSE
     struct process *process = context;
 
     if (strcmp(line, KZ_NOTIFIER_METRICS_REQUEST) == 0) {
-        kz_notifier_metrics_write(process->dispatcher, process->store, out);
+        kz_notifier_metrics_write(process->dispatcher, process->store, find_problem(process), out);
     } else {
         kz_request_handle(&process->requests, line, out);
     }
@@ -106,6 +150,7 @@ static void close_all(struct process *process)
     kz_dispatcher_close(process->dispatcher);
     kz_mail_close(process->mail);
     kz_transfers_close(process->transfers);
+    kz_store_probe_close(process->disk);
     kz_retention_close(&process->retention);
     kz_cluster_clock_close(process->clock);
     kz_mirror_close(process->mirror, NULL, NULL);
@@ -115,8 +160,8 @@ static void close_all(struct process *process)
     uv_close((uv_handle_t *)&process->timer, NULL);
 }
 
-/* During startup, begins dispatching once the mirror is up to date. During shutdown, closes
- * everything once no message is in flight. */
+/* Begins dispatching once the mirror is confirmed, and logs changes of readiness. During shutdown,
+ * closes everything once no message is in flight. */
 static void on_timer(uv_timer_t *timer)
 {
     struct process *process = timer->data;
@@ -126,12 +171,16 @@ static void on_timer(uv_timer_t *timer)
         if (!kz_dispatcher_stop(process->dispatcher)) return;
         (void)uv_timer_stop(timer);
         close_all(process);
-    } else if (kz_mirror_is_current(process->mirror) && kz_cluster_clock_is_known(process->clock)) {
-        (void)uv_timer_stop(timer);
+        return;
+    }
+    if (!process->has_begun && kz_mirror_is_confirmed(process->mirror) &&
+        kz_cluster_clock_is_known(process->clock)) {
+        uv_timer_set_repeat(timer, WATCH_MS);
         process->has_begun = true;
         kz_change_feed_start(process->feed);
         kz_logger_write(KZ_LEVEL_INFO, "ready");
     }
+    log_change(process);
 }
 
 static void on_signal(uv_signal_t *signal, int number)
@@ -269,6 +318,8 @@ int kz_notifier_run(const struct kz_gateway_options *options)
         /* Exit code 2 means that the options are invalid, so a restart would not help. */
         return error.status == KZ_USAGE ? 2 : 1;
     }
+    process.disk = kz_store_probe_open(&process.loop, options->addresses);
+    process.worked_ms = uv_now(&process.loop);
     watch_signals(&process);
     kz_logger_write(KZ_LEVEL_INFO, "listening socket=%s", options->messages);
     (void)uv_run(&process.loop, UV_RUN_DEFAULT);
@@ -277,6 +328,7 @@ int kz_notifier_run(const struct kz_gateway_options *options)
     kz_push_destroy(process.push);
     kz_rate_limit_destroy(process.requests.limits);
     kz_directory_destroy(process.directory);
+    kz_store_probe_destroy(process.disk);
     kz_subscription_store_close(process.store);
     (void)uv_loop_close(&process.loop);
     return 0;

@@ -36,12 +36,16 @@ struct kz_pseudonym_readiness;
 struct kz_submitter;
 struct kz_territory_index;
 struct kz_territory_list;
+struct kz_voter_probe;
 struct kz_whatif_launcher;
+struct kz_write_probe;
 
 struct kz_gateway {
     uv_loop_t *loop;
     struct kz_mirror *mirror;
     struct kezek_uv *kezek;
+    struct kz_write_probe *write_probe;
+    struct kz_voter_probe *voter_probe;
     /* In demo mode, a libkezek client that uses an administrator's key. Otherwise NULL. */
     struct kezek_uv *administrator;
     struct kz_http_server *server;

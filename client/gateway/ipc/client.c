@@ -52,7 +52,7 @@ struct kz_ipc_client {
     struct ipc_request **last;
     uint32_t pending_count;
     bool is_hung; /* True if the last failure was that a running server did not respond. */
-    char failure[1100];
+    char failure[1150];
 };
 
 static void on_link_closed(uv_handle_t *handle)
@@ -234,9 +234,11 @@ void kz_ipc_client_send(struct kz_ipc_client *client, const char *line,
 
 const char *kz_ipc_client_failure(struct kz_ipc_client *client)
 {
-    (void)snprintf(client->failure, sizeof client->failure,
-                   client->is_hung ? "is hung: it does not respond on %s"
-                                   : "is down: cannot connect to %s",
-                   client->path);
+    (void)snprintf(
+        client->failure, sizeof client->failure,
+        client->is_hung
+            ? "is hung: it does not respond on %s, so it may be stopped or waiting for its disk"
+            : "is down: cannot connect to %s",
+        client->path);
     return client->failure;
 }

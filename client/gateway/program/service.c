@@ -11,6 +11,7 @@
 #include "client/gateway/api/services/notifier_probe.h"
 #include "client/gateway/api/services/population_register.h"
 #include "client/gateway/api/services/pseudonym_readiness.h"
+#include "client/gateway/api/services/write_probe.h"
 #include "client/gateway/api/state/family_code_index.h"
 #include "client/gateway/api/state/past_position_cache.h"
 #include "client/gateway/api/state/recent_entries.h"
@@ -100,6 +101,8 @@ static void close_all(struct service *service)
     kz_claims_close(gateway->claims);
     kz_overviews_close(gateway->overviews);
     kz_events_close(gateway->events);
+    kz_write_probe_close(gateway->write_probe);
+    kz_voter_probe_close(gateway->voter_probe);
     kz_cluster_clock_close(gateway->clock);
     kz_mirror_close(gateway->mirror, on_closed, NULL);
     kezek_uv_close(gateway->kezek, NULL, NULL);
@@ -172,11 +175,17 @@ static void on_event(void *context, enum kz_logger_level level, const char *text
                         service->options->data);
 }
 
+static void on_client_state(void *data, const struct kezek_state *state)
+{
+    const struct kz_gateway *gateway = data;
+    kz_write_probe_note_state(gateway->write_probe, state);
+}
+
 /* Opens a second libkezek client, which uses the administrator's key from --demo-key. In demo mode,
  * this client registers visitors' browsers as staff, so that they can try the staff pages. */
-static bool open_administrator(struct service *service, const struct kezek_options *options)
+static bool open_administrator(struct service *service)
 {
-    struct kezek_options demo_options = *options;
+    struct kezek_options demo_options = kz_gateway_client_options(service->options);
     struct kezek_error error;
 
     demo_options.key_file = service->options->demo_key;
@@ -192,9 +201,11 @@ static bool open_cluster(struct service *service)
     struct kz_gateway *gateway = &service->gateway;
     struct kezek_error error;
     struct kz_error mirror_error = {.text = ""};
-    const struct kezek_options client = kz_gateway_client_options(options);
+    struct kezek_options client = kz_gateway_client_options(options);
     struct kz_mirror_options mirror = kz_gateway_mirror_options(options);
 
+    client.on_state = on_client_state;
+    client.data = gateway;
     mirror.is_portal = true;
     mirror.on_entry = on_entry;
     mirror.on_event = on_event;
@@ -204,7 +215,10 @@ static bool open_cluster(struct service *service)
         kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
         return false;
     }
-    if (options->demo_key[0] != '\0' && !open_administrator(service, &client)) return false;
+    gateway->voter_probe = kz_voter_probe_open(&service->loop);
+    gateway->write_probe =
+        kz_write_probe_open(&service->loop, kezek_uv_client(gateway->kezek), gateway->voter_probe);
+    if (options->demo_key[0] != '\0' && !open_administrator(service)) return false;
     if (kz_mirror_open(&service->loop, &mirror, &gateway->mirror, &mirror_error) == KZ_OK &&
         kz_ledger_voters_read(kz_mirror_log(gateway->mirror), &gateway->voters, &mirror_error) ==
             KZ_OK)

@@ -166,8 +166,8 @@ static json_t *run(struct kz_notifier_request *request, const struct notifier_ac
     /* An older state would not know a new application, and would still accept a revoked key. */
     if (machine == NULL || (json_int_t)kz_machine_applied(machine) < index)
         return json_pack("{ss ss sb}", "problem", "busy", "detail",
-                         "the notifier's mirror is behind the cluster; try again later", "behind",
-                         1);
+                         "the notifier is not ready, or is behind the cluster; try again later",
+                         "behind", 1);
     if ((action->callers & (TERRITORY_ADMINISTRATOR | ACTOR_ADMINISTRATOR | TERRITORY_CLERK)) ==
             0 &&
         kz_machine_application(machine, request->number, &request->application)) {

@@ -30,6 +30,11 @@ foreach(name actor_listing budgets caching check_config contacts demo details di
     kz_gateway_test(${name} test_${name}.py)
 endforeach()
 kz_gateway_test(frozen_disk test_frozen_disk.py)
+kz_gateway_test(readiness test_readiness.py Verdicts)
+kz_gateway_test(readiness_disks test_readiness.py Disks)
+kz_gateway_test(readiness_firewall test_readiness.py Firewall)
+kz_gateway_test(readiness_outages test_readiness.py Outages)
+set_tests_properties(gateway_readiness_disks gateway_readiness_firewall gateway_readiness_outages PROPERTIES LABELS release)
 kz_gateway_test(rights test_rights.py Coverage Rights)
 kz_gateway_test(rights_posts test_rights.py Posts)
 set_tests_properties(gateway_examples PROPERTIES LABELS release) # four languages take their time

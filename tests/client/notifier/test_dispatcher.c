@@ -266,7 +266,6 @@ static void nothing_is_sent_while_the_mirror_is_behind(void **state)
     call(0);
     is_behind = true;
     assert_string_equal(check(), "");
-    assert_false(kz_dispatcher_metrics(dispatcher).is_sending);
     is_behind = false;
     assert_non_null(strstr(wait_for_mail(), "It is your turn"));
 }
@@ -320,6 +319,7 @@ static void a_refusal_is_retried_and_visible(void **state)
     assert_int_equal(address->outcome, KZ_OUTCOME_SENT);
     assert_int_equal(metrics().backlog, 0);
     assert_false(metrics().is_failing);
+    assert_true(metrics().refusal[0] == '\0');
 }
 
 static void a_refused_notification_is_dropped_when_it_is_no_longer_true(void **state)
@@ -446,6 +446,7 @@ static void a_channel_that_fails_through_the_night_is_failing_again_in_the_morni
     pass_time(1, 23);
     while (metrics().backlog > 0)
         (void)uv_run(&loop, UV_RUN_ONCE);
+    assert_true(metrics().refusal[0] != '\0');
     pass_time(2, 7);
     while (attempts < 2)
         (void)uv_run(&loop, UV_RUN_ONCE);

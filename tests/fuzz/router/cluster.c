@@ -197,11 +197,13 @@ static void complete_query(void *task)
     const struct cluster_request *request = task;
     const struct kezek_member member = {.id = 1, .clock_ms = ledger_now()};
     const struct kezek_members members = {.node = 1, .count = 1, .members = &member};
+    const struct kezek_status status = {.node = 1, .ready = true, .health = "ready"};
     struct kezek_answer answer = {.code = fault_codes[request->fault], .members = &members};
     enum kz_result result;
     uint64_t index;
 
     ledger_advance(0);
+    if (request->question.what == KEZEK_ASK_STATUS) answer.status = &status;
     answer.applied = kz_machine_applied(ledger_machine());
     if (answer.code == KEZEK_OK && request->question.what == KEZEK_ASK_REQUEST &&
         !kz_machine_request(ledger_machine(), request->question.request, ledger_now(), &index,

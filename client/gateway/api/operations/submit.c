@@ -6,6 +6,7 @@
 #include "client/gateway/api/call/budget.h"
 #include "client/gateway/api/operations/place_availability_times.h"
 #include "client/gateway/api/operations/refusal_reasons.h"
+#include "client/gateway/api/services/write_probe.h"
 #include "client/gateway/api/state/read_your_writes.h"
 
 #include <string.h>
@@ -98,6 +99,7 @@ void kz_write_conclude(struct kz_call *call, const struct kezek_outcome *outcome
 {
     bool is_decided = outcome->code == KEZEK_OK || outcome->code == KEZEK_REFUSED;
 
+    kz_write_probe_note_outcome(call->gateway->write_probe, outcome);
     if (call->write.on_conflict != NULL && outcome->result != NULL &&
         strcmp(outcome->result, "conflict") == 0) {
         void (*on_conflict)(struct kz_call *) = call->write.on_conflict;

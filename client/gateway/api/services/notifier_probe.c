@@ -5,6 +5,7 @@
 
 #include "client/common/process/logger.h"
 #include "statemachine/base/allocator.h"
+#include "statemachine/base/status.h"
 
 #include <jansson.h>
 #include <stdlib.h>
@@ -17,6 +18,7 @@ struct kz_notifier_probe {
     json_t *response; /* The last one, or NULL. */
     bool is_up;
     bool is_failure_logged;
+    struct kz_error failure; /* Why the notifier is not up. */
 };
 
 static void on_timer(uv_timer_t *timer);
@@ -30,11 +32,12 @@ static void on_response(void *data, const char *line)
     probe->response = line == NULL ? NULL : json_loads(line, 0, NULL);
     probe->is_up = line != NULL;
     if (probe->is_up && probe->is_failure_logged) kz_logger_write(KZ_LEVEL_INFO, "notifier_up");
+    if (!probe->is_up)
+        (void)kz_error_set(&probe->failure, KZ_UNAVAILABLE,
+                           "the notifier %s; see `systemctl status kezek-messages`",
+                           kz_ipc_client_failure(probe->notifier));
     if (!probe->is_up && !probe->is_failure_logged)
-        kz_logger_write(KZ_LEVEL_WARNING,
-                        "notifier_down reason=the notifier %s; see `systemctl status "
-                        "kezek-messages`",
-                        kz_ipc_client_failure(probe->notifier));
+        kz_logger_write(KZ_LEVEL_WARNING, "notifier_down reason=%s", probe->failure.text);
     probe->is_failure_logged = !probe->is_up;
     (void)uv_timer_start(&probe->timer, on_timer, INTERVAL_MS, 0);
 }
@@ -50,6 +53,7 @@ struct kz_notifier_probe *kz_notifier_probe_open(uv_loop_t *loop, struct kz_ipc_
     struct kz_notifier_probe *probe = kz_allocator_system.allocate(NULL, sizeof *probe);
 
     probe->notifier = notifier;
+    (void)kz_error_set(&probe->failure, KZ_UNAVAILABLE, "the notifier has not responded yet");
     (void)uv_timer_init(loop, &probe->timer);
     probe->timer.data = probe;
     (void)uv_timer_start(&probe->timer, on_timer, 0, 0);
@@ -72,6 +76,28 @@ void kz_notifier_probe_close(struct kz_notifier_probe *probe)
 bool kz_notifier_probe_is_up(const struct kz_notifier_probe *probe)
 {
     return probe->is_up;
+}
+
+const char *kz_notifier_probe_problem(const struct kz_notifier_probe *probe)
+{
+    const json_t *obstacle = json_object_get(probe->response, "obstacle");
+
+    if (!probe->is_up) return probe->failure.text;
+    if (obstacle != NULL) return json_string_value(obstacle);
+    return "the notifier runs an older version that does not report its condition; run: systemctl "
+           "restart kezek-messages";
+}
+
+const char *kz_notifier_probe_channel_problem(const struct kz_notifier_probe *probe,
+                                              const char *channel, uint64_t *out_accepted)
+{
+    const json_t *results = json_object_get(json_object_get(probe->response, "channels"), channel);
+    const char *problem = kz_notifier_probe_problem(probe);
+
+    if (problem == NULL) problem = json_string_value(json_object_get(results, "refusal"));
+    if (problem == NULL)
+        *out_accepted = (uint64_t)json_integer_value(json_object_get(results, "accepted"));
+    return problem;
 }
 
 const char *kz_notifier_probe_metrics(const struct kz_notifier_probe *probe)

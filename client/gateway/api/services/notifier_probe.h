@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Asks the notifier for its metrics every second, which also shows whether it responds. Each change
- * of that is logged once. */
+/* Asks the notifier for its condition and its metrics every second, which also shows whether it
+ * responds. Each change of that is logged once. */
 #ifndef KZ_API_NOTIFIER_PROBE_H
 #define KZ_API_NOTIFIER_PROBE_H
 
@@ -16,6 +16,14 @@ void kz_notifier_probe_close(struct kz_notifier_probe *probe);
 
 /* Returns true if the notifier responded to the last check. */
 bool kz_notifier_probe_is_up(const struct kz_notifier_probe *probe);
+
+/* Returns why the notifier cannot work, or NULL if it has reported that it can. */
+const char *kz_notifier_probe_problem(const struct kz_notifier_probe *probe);
+
+/* Returns the notifier's problem, or else the refusal that CHANNEL is failing with. If there is
+ * neither, it returns NULL and sets OUT_ACCEPTED to the number of accepted notifications. */
+const char *kz_notifier_probe_channel_problem(const struct kz_notifier_probe *probe,
+                                              const char *channel, uint64_t *out_accepted);
 
 /* Returns the metrics of the last response in Prometheus's text format, or "" if it had none. The
  * text is valid until control returns to the event loop. */

@@ -14,8 +14,8 @@ NAMES = {title: key.removesuffix("_title") for key, title in json.loads(CATALOGU
 
 
 class MailingTown(NotifyingTown):
-    def __init__(self, instant: str = "2026-11-24T10:00:00+05:00") -> None:
-        super().__init__(instant)
+    def __init__(self, instant: str = "2026-11-24T10:00:00+05:00", nodes: int = 1) -> None:
+        super().__init__(instant, nodes=nodes)
         self.kindergartens = 2
         self.mail = MailServer()
 

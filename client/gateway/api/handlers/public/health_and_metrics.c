@@ -6,6 +6,7 @@
 #include "client/gateway/api/services/notifier_probe.h"
 #include "client/gateway/api/services/population_register.h"
 #include "client/gateway/api/services/pseudonym_readiness.h"
+#include "client/gateway/api/services/write_probe.h"
 #include "client/gateway/base/cluster_clock.h"
 #include "client/gateway/pseudonyms/client.h"
 #include "client/gateway/witness/submitter.h"
@@ -37,34 +38,60 @@ static const char *find_pseudonym_problem(const struct kz_gateway *gateway)
            "left; it refills at pseudonym-rate, or run: systemctl restart kezek-pseudonyms";
 }
 
-/* Responds to /readyz for a gateway whose mirror and clock are in order. */
-static void reply_pseudonym_readiness(struct kz_call *call)
+/* Returns why families cannot write through this gateway, or NULL if they can. A mirror that needs
+ * an operator comes first. Its other problems are often consequences of the cluster's. */
+static const char *find_problem(const struct kz_gateway *gateway)
 {
-    const char *problem = find_pseudonym_problem(call->gateway);
+    const char *problem = NULL;
+
+    if (gateway->is_stopping) return "stopping";
+    if (kz_mirror_stopped(gateway->mirror, NULL) == KZ_OK &&
+        kz_mirror_cluster_mismatch(gateway->mirror, NULL) == KZ_OK)
+        problem = kz_write_probe_problem(gateway->write_probe);
+    if (problem == NULL) problem = kz_mirror_problem(gateway->mirror);
+    if (problem != NULL) return problem;
+    if (!kz_cluster_clock_is_known(gateway->clock)) return "no node has reported its time yet";
+    return find_pseudonym_problem(gateway);
+}
+
+/* PROBLEM is NULL for a part that works, which SUCCESS then describes. */
+static void reply_readiness(struct kz_call *call, const char *problem, const char *success)
+{
     char text[4096];
 
-    (void)snprintf(text, sizeof text, "%s\n", problem == NULL ? "ready" : problem);
+    (void)snprintf(text, sizeof text, "%s\n", problem == NULL ? success : problem);
     reply_text(call, problem == NULL ? 200 : 503, text);
 }
 
+static void reply_channel_readiness(struct kz_call *call, const char *channel)
+{
+    char success[100];
+    uint64_t accepted = 0;
+    const char *problem =
+        kz_notifier_probe_channel_problem(call->gateway->notifier_probe, channel, &accepted);
+
+    (void)snprintf(success, sizeof success, "%" PRIu64 " %s accepted since the notifier started",
+                   accepted, accepted == 1 ? "notification was" : "notifications were");
+    reply_readiness(call, problem, success);
+}
+
+/* The parts are named in the query, because proxies hide exactly this path from the public. */
 void kz_get_readyz(struct kz_call *call)
 {
-    const struct kz_gateway *gateway = call->gateway;
-    const char *reason = NULL;
+    const struct kz_notifier_probe *notifier = call->gateway->notifier_probe;
+    char part[256];
 
-    if (gateway->is_stopping) {
-        reply_text(call, 503, "stopping\n");
-    } else if (kz_mirror_stopped(gateway->mirror, &reason) != KZ_OK ||
-               kz_mirror_cluster_mismatch(gateway->mirror, &reason) != KZ_OK) {
-        reply_text(call, 503, reason);
-    } else if (!kz_mirror_is_current(gateway->mirror)) {
-        reply_text(
-            call, 503,
-            "the mirror of the ledger is not current yet; see `journalctl -u kezek-gateway`\n");
-    } else if (!kz_cluster_clock_is_known(gateway->clock)) {
-        reply_text(call, 503, "no node has reported its time yet\n");
+    if (!kz_http_request_field(call->request, "of", part, sizeof part)) {
+        reply_readiness(call, find_problem(call->gateway), "ready");
+    } else if (notifier == NULL) {
+        kz_reply_error(call, "not_found", "this gateway has no notifier");
+    } else if (strcmp(part, "notifier") == 0) {
+        reply_readiness(call, kz_notifier_probe_problem(notifier), "ready");
+    } else if (strcmp(part, "mail") == 0 || strcmp(part, "push") == 0 ||
+               strcmp(part, "program") == 0) {
+        reply_channel_readiness(call, part);
     } else {
-        reply_pseudonym_readiness(call);
+        kz_reply_error(call, "invalid", "of: must be notifier, mail, push or program");
     }
 }
 
@@ -73,6 +100,22 @@ static void write_metric(FILE *out, const char *name, const char *type, const ch
 {
     (void)fprintf(out, "# HELP %s %s\n# TYPE %s %s\n%s %" PRIu64 "\n", name, help, name, type, name,
                   value);
+}
+
+static void write_readiness(FILE *out, const struct kz_gateway *gateway)
+{
+    const char *name = "kezek_gateway_voter_reachable";
+
+    write_metric(out, "kezek_gateway_writable", "gauge",
+                 "1 if the gateway has recently checked that families can write through it. If 0, "
+                 "/readyz gives the reason.",
+                 find_problem(gateway) == NULL);
+    (void)fprintf(
+        out,
+        "# HELP %s 1 if a new connection from the gateway reaches the voter, otherwise 0. "
+        "A cluster of one node has no sample.\n# TYPE %s gauge\n",
+        name, name);
+    kz_voter_probe_write_samples(gateway->voter_probe, name, out);
 }
 
 static void write_local_services(FILE *out, const struct kz_gateway *gateway)
@@ -202,6 +245,7 @@ void kz_get_metrics(struct kz_call *call)
         out, "kezek_gateway_disk_errors_total", "counter",
         "Failed reads, writes and syncs in the data directory that did not stop the gateway.",
         kz_mirror_disk_error_count(gateway->mirror));
+    write_readiness(out, gateway);
     write_local_services(out, gateway);
     if (gateway->population != NULL)
         write_population(out, kz_population_metrics(gateway->population));

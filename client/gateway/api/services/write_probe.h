@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Checks every second that the cluster would accept a family's application from this gateway. The
+ * check uses the connection that carries the writes, and appends no entry. It requires that:
+ * 1. The leader answers a linearizable query for which the key needs a role, so it has a quorum.
+ * 2. The key's role may submit applications.
+ * 3. The leader reports that it is ready.
+ * 4. The leader applies the entries that it has appended.
+ * 5. The last real application has not recently failed for any other reason.
+ *
+ * Nodes up to 0.3.0 report ready with a hung disk or without memory, which only 4 and 5 reveal.
+ * Each kind of problem is logged once, and so is its end. */
+#ifndef KZ_API_WRITE_PROBE_H
+#define KZ_API_WRITE_PROBE_H
+
+#include "client/gateway/api/services/voter_probe.h"
+
+#include <kezek/kezek_client.h>
+
+/* VOTERS receives each list of members that the leader reports. */
+struct kz_write_probe *kz_write_probe_open(uv_loop_t *loop, struct kezek_client *client,
+                                           struct kz_voter_probe *voters);
+
+/* Stops the checks. The event loop frees PROBE later. */
+void kz_write_probe_close(struct kz_write_probe *probe);
+
+/* These pass on the client's changes of state, and the outcomes of its commands. */
+void kz_write_probe_note_state(struct kz_write_probe *probe, const struct kezek_state *state);
+void kz_write_probe_note_outcome(struct kz_write_probe *probe, const struct kezek_outcome *outcome);
+
+/* Returns why the gateway cannot write, or NULL if a recent check has shown that it can. */
+const char *kz_write_probe_problem(const struct kz_write_probe *probe);
+
+#endif
