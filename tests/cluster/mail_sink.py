@@ -16,13 +16,15 @@ class MailSink:
     """Accepts mail on ports 25 and 587 while it is started.
 
     `messages` lists what arrived, and `envelopes` the sender and recipient of each. If `login` is "NAME:PASSWORD", a
-    client must authenticate with it, which is possible only after STARTTLS.
+    client must authenticate with it, which is possible only after STARTTLS. If `only_domain` is set, the server
+    refuses all other recipients.
     """
 
     def __init__(self, address: str, tls: ssl.SSLContext):
         self.address = address
         self.tls = tls
         self.login: str | None = None
+        self.only_domain: str | None = None
         self.messages: list[email.message.EmailMessage] = []
         self.envelopes: list[tuple[str, str]] = []
         self.listeners: list[Listener] = []
@@ -83,6 +85,8 @@ class Session(socketserver.StreamRequestHandler):
                 return self.say("221 bye")
             elif word in ("MAIL", "RCPT", "DATA") and self.server.sink.login and not self.authenticated:
                 self.say("530 5.7.0 authentication required")
+            elif word == "RCPT" and not rest.endswith(f"{self.server.sink.only_domain or ''}>"):
+                self.say("554 5.7.1 relay access denied")
             elif word == "DATA":
                 self.take(sender, receiver)
             else:

@@ -100,7 +100,7 @@ class Administrator:
         code, output = machine.attempt("sudo kezek-setup check", LONG_S)
         self.show(machine, "sudo kezek-setup check", output)
         parts = re.findall(r"^(ok|FIX|-) +(\w+) +(.*(?:\n {20}.*)*)", output, re.MULTILINE)
-        demand(len(parts) == 11 and code == any(part[0] == "FIX" for part in parts), "check's output is malformed")
+        demand(len(parts) == 16 and code == any(part[0] == "FIX" for part in parts), "check's output is malformed")
         return {name: text for status, name, text in parts if status == "FIX" and "not synchronized" not in text}
 
     def enter_holidays(self, machine: machines.Machine) -> None:
@@ -124,15 +124,25 @@ def upkeep(*in_order: machines.Machine) -> None:
             sudo systemctl start kezek-upkeep""", LONG_S)
 
 
-def let_time_pass(machine: machines.Machine, seconds: int) -> None:
-    """Moves back all the times that kezek-setup has recorded, because the machines' shared clock cannot be set."""
-    machine.run("sudo flock /run/kezek-setup/lock python3 -c " + shlex.quote(f"""
-import json, os, pathlib
+def age_alerts(machine: machines.Machine, seconds: int) -> None:
+    """Lets the machine's problems last longer, without making any other machine seem silent."""
+    machine.run("sudo python3 -c " + shlex.quote(f"""
+import fcntl, json, pathlib
+fcntl.lockf(lock := open("/run/kezek-setup/alerts.lock", "w"), fcntl.LOCK_EX)
 for path in pathlib.Path("/run/kezek-setup").glob("alerts.json"):
     alerts = json.loads(path.read_text())
     for alert in alerts.values():
-        alert["since"] -= {seconds}
+        for name in alert.keys() & ["since", "explained", "ended", "mailed", "scripted", "attempted"]:
+            alert[name] = alert[name] and alert[name] - {seconds}
     path.write_text(json.dumps(alerts))
+"""))
+
+
+def let_time_pass(machine: machines.Machine, seconds: int) -> None:
+    """Moves back all the times that kezek-setup has recorded, because the machines' shared clock cannot be set."""
+    age_alerts(machine, seconds)
+    machine.run("sudo flock /run/kezek-setup/lock python3 -c " + shlex.quote(f"""
+import json, os, pathlib
 for path in pathlib.Path("/var/lib/kezek-setup").glob("state.json"):
     state = json.loads(path.read_text())
     for guest in state["guests"]:

@@ -7,10 +7,12 @@ import concurrent.futures
 import cluster
 import machines
 from attack import demand
-from setup_actors import (DOMAIN, EMAIL, LONG_S, TOWN, WAIT_FOR_GATEWAY, Administrator, Visitors, kezek, let_time_pass,
+from setup_actors import (DOMAIN, LONG_S, TOWN, WAIT_FOR_GATEWAY, Administrator, Visitors, kezek, let_time_pass,
                           printed_link, roles, upkeep)
+from setup_alerts import PROMISE_S, Inbox
 
 HOUR_S = 3600
+STALLED = "the backup does not advance"
 
 # Stands in for a program that kezek-setup runs. After the real program has ended, it kills kezek-setup, once for each
 # distinct command line that changes something.
@@ -139,72 +141,66 @@ def interrupt_and_mistype(admin: Administrator, visitors: Visitors) -> None:
     visitors.apply()
 
 
-def demand_one_alert(visitors: Visitors, first: machines.Machine, *others: machines.Machine) -> str:
-    """Lets hours pass in which the backup does not advance. Returns the text of the only alert."""
-    count = len(visitors.mails_to(EMAIL))
-    upkeep(first, *others, first)
-    demand(len(visitors.mails_to(EMAIL)) == count, "a short failure raised an alert")
-    for _ in range(3):
-        for machine in (first, *others):
-            let_time_pass(machine, HOUR_S)
-        upkeep(*others, first)
-    alerts = visitors.mails_to(EMAIL)[count:]
-    demand(len(alerts) == 1, f"{len(alerts)} alerts were raised: {alerts}")
-    print(alerts[0])
-    return alerts[0]
-
-
-def recover(admin: Administrator, first: machines.Machine, backup: machines.Machine) -> None:
+def recover(inbox: Inbox, backup: machines.Machine, subject: str = STALLED) -> None:
     backup.run("sudo systemctl restart kezek-backup")
-    upkeep(first, backup, first)
-    demand("backup" not in admin.check(first), "the backup has not recovered")
+    inbox.expect(f"resolved: {subject}")
 
 
-def stop_the_backup(admin: Administrator, visitors: Visitors, first: machines.Machine,
-                    backup: machines.Machine) -> None:
+def stop_the_backup(admin: Administrator, visitors: Visitors, backup: machines.Machine) -> None:
+    inbox = Inbox(admin, visitors)
     backup.run("sudo systemctl stop kezek-backup")
-    demand("kezek-backup is not running" in demand_one_alert(visitors, first, backup), "the alert names no cause")
-    recover(admin, first, backup)
+    demand("kezek-backup is not running" in inbox.expect(STALLED), "the alert names no cause")
+    recover(inbox, backup)
 
 
 def fail_the_backup(admin: Administrator, visitors: Visitors) -> None:
     first, backup = admin.new_machine(), admin.new_machine()
     visitors.outside.point(DOMAIN, first.address)
     admin.type(first, TOWN)
-    backup.run("sudo mkdir /var/lib/kezek-backup && sudo mount -t tmpfs -o size=64m tmpfs /var/lib/kezek-backup")
+    backup.run("sudo mkdir /var/lib/kezek-backup && sudo mount -t tmpfs -o size=2g tmpfs /var/lib/kezek-backup")
     admin.type(backup, admin.invite(first, "backup"))
-    stop_the_backup(admin, visitors, first, backup)
+    stop_the_backup(admin, visitors, backup)
 
+    inbox, full = Inbox(admin, visitors), f"a disk cannot be written on {backup.name}"
+    backup.run("sudo mount -o remount,size=64m /var/lib/kezek-backup")
     backup.run("sudo dd if=/dev/zero of=/var/lib/kezek-backup/filler bs=4k || true")
     visitors.subscribe(visitors.apply())
-    demand("No space left" in demand_one_alert(visitors, first, backup), "the alert does not name the full disk")
+    demand("No space left" in inbox.expect(full), "the alert does not name the full disk")
     backup.run("""sudo rm /var/lib/kezek-backup/filler; sudo systemctl stop kezek-backup
         sudo cp -a /var/lib/kezek-backup /var/copy
         sudo umount --lazy /var/lib/kezek-backup; sudo mv -T /var/copy /var/lib/kezek-backup""")
-    recover(admin, first, backup)
+    recover(inbox, backup, full)
 
     backup.run("sudo mv /var/lib/kezek-backup/ledger/ledger /root; ! sudo systemctl start kezek-verify")
     backup.run("sudo mv -T /root/ledger /var/lib/kezek-backup/ledger/ledger")
-    demand("verification failed" in demand_one_alert(visitors, first, backup), "the alert names another cause")
+    demand("verification failed" in inbox.expect(STALLED), "the alert names another cause")
     backup.run("sudo systemctl start kezek-verify")
-    recover(admin, first, backup)
+    recover(inbox, backup)
 
+    lost = f"the machine at {backup.address} does not respond"
+    first.run("""printf '#!/bin/sh\\necho "$3" >> /root/told\\n' | sudo tee /etc/kezek/tell""")
     backup.power_off()
     visitors.outside.mail.stop()
     for _ in range(2):
-        let_time_pass(first, HOUR_S)
+        let_time_pass(first, 600)
         upkeep(first)
+    demand(lost in first.run("sudo cat /root/told"), "failed mail does not fall back to the script")
     visitors.outside.mail.start()
-    count = len(visitors.mails_to(EMAIL))
-    upkeep(first, first)
-    [alert] = visitors.mails_to(EMAIL)[count:]
-    demand("last reported" in alert and "last reported" in admin.check(first)["backup"], "a dead machine is missed")
-
+    demand("invite backup" in admin.check(first)["machines"], "check misses a dead machine")
+    demand("last reported" in inbox.expect(lost), "the alert names another cause")
     backup.power_on()
     backup.wait_until_up()
-    recover(admin, first, backup)
+    recover(inbox, backup, lost)
+
+    first.run("sudo systemctl stop kezek-upkeep.timer")
+    cluster.wait_for(inbox.unread, PROMISE_S, what="the alert about the stopped upkeep")
+    silent = f"the upkeep at {first.address} has stopped reporting"
+    inbox.read(silent)
+    first.run("sudo systemctl start kezek-upkeep.timer")
+    inbox.expect(f"resolved: {silent}")
+
     first.power_off()
-    demand("no data from the town's first machine" in demand_one_alert(visitors, backup), "the backup stays silent")
+    demand("invite restore" in inbox.expect(f"the machine at {first.address} does not respond"), "the advice is wrong")
 
     backup.run("sudo apt install exim4-daemon-light; sudo systemctl start kezek-tell@test", LONG_S)
     demand("failed on" in backup.run("sudo sh -c 'cat /var/mail/*'"), "Exim did not deliver the script's e-mail")

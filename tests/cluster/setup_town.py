@@ -15,6 +15,7 @@ import threading
 
 import cluster
 import machines
+import setup_alerts
 import setup_by_hand
 import setup_failures
 import setup_survival
@@ -212,7 +213,7 @@ def use_debian_13(admin: Administrator, visitors: Visitors) -> None:
     first, child = create_town(admin, visitors)
     backup = admin.new_machine()
     admin.type(backup, admin.invite(first, "backup"))
-    setup_failures.stop_the_backup(admin, visitors, first, backup)
+    setup_failures.stop_the_backup(admin, visitors, backup)
     backup.put(admin.take_recovery_file(first), "recovery.txt")
     first.destroy()
     visitors.outside.point(DOMAIN, backup.address)
@@ -224,7 +225,8 @@ def use_debian_13(admin: Administrator, visitors: Visitors) -> None:
 SCENARIOS = {function.__name__: function for function in (
     lose_everything, lose_the_first_machine, setup_failures.interrupt_and_mistype, setup_failures.fail_the_backup,
     setup_failures.use_other_certificates, setup_by_hand.adopt_a_released_town, setup_witnesses.keep_a_witness,
-    setup_survival.lose_each_machine, setup_survival.take_over_after_an_upgrade, use_debian_13)}
+    setup_survival.lose_each_machine, setup_survival.take_over_after_an_upgrade,
+    setup_alerts.tell_the_operator, use_debian_13)}
 
 
 def main(package: str, *names: str) -> None:

@@ -13,11 +13,10 @@ from kezek_setup.backup import archive, store
 from kezek_setup.base import files, paths, system
 from kezek_setup.base.state import Guest, State
 from kezek_setup.base.system import Failure, say
-from kezek_setup.parts import further_gateway, introductions, roster
+from kezek_setup.parts import further_gateway, introductions, roster, statements
 from kezek_setup.transfer import client, mailbox, ticket
 
-SILENCE_S = 5 * 60
-"""A parcel or report that is older than this means that its writer has stopped."""
+NOT_PROVIDED = "the first machine cannot provide its files"
 
 
 def needs_link(state: State, guest: Guest) -> bool:
@@ -56,7 +55,7 @@ def offer(state: State, guest: Guest, pack: Callable[[], bytes]) -> None:
     introductions.offer(state, guest)
     if (secret := introductions.link_secret(guest)) is None:
         return
-    parcel: ticket.Parcel = {"roster": roster.describe(state), "problem": ""}
+    parcel: ticket.Parcel = {"roster": roster.describe(state), "statements": recent_statements(state), "problem": ""}
     try:
         if guest.kind == "gateway":
             parcel |= further_gateway.describe()
@@ -92,15 +91,27 @@ def latest_report(guest: Guest) -> mailbox.Report | None:
     return None if secret is None else mailbox.read_report(mailbox.name_of(secret))
 
 
+def recent_statements(state: State) -> dict[str, statements.Statement]:
+    """On the first machine, returns its own statement and that of each machine that is reporting, by machine ID."""
+    found = {state.machine_id: statements.own()}
+    for guest in linked_guests(state):
+        report = latest_report(guest)
+        if report is not None and time.time() - report.received <= statements.SILENCE_S \
+                and (statement := statements.split(report.problem)[0]) is not None:
+            found[guest.machine_id] = statement
+    return found
+
+
 def problem_of(guest: Guest) -> str:
     """On the first machine, returns what is wrong with a linked machine, or an empty string."""
     report = latest_report(guest)
     name = f"the {guest.kind} at {report.address if report else guest.address}"
     if report is None:
         return f"{name} has not joined this machine"
-    if time.time() - report.received > SILENCE_S:
+    if time.time() - report.received > statements.SILENCE_S:
         return f"{name} last reported {store.describe_age(report.received)}"
-    return f"{name} reports: {report.problem}" if report.problem else ""
+    _, problem = statements.split(report.problem)
+    return f"{name} reports: {problem}" if problem else ""
 
 
 def first_machine(state: State) -> client.Client:
@@ -112,7 +123,7 @@ def first_machine(state: State) -> client.Client:
 def fetch_parcel(state: State) -> ticket.Parcel:
     """Fails if the first machine is unreachable or has stopped its upkeep. It then watches the backup no longer."""
     parcel = first_machine(state).fetch_parcel()
-    if abs(time.time() - parcel["written"]) > SILENCE_S:  # A wrong clock would also misdate and delete archives.
+    if abs(time.time() - parcel["written"]) > statements.SILENCE_S:  # A wrong clock would misdate and delete archives.
         raise Failure(f"the data from {state.link['address']} is dated {system.format_time(parcel['written'])}; check "
                       "both machines' clocks, and kezek-upkeep.timer on that one")
     return parcel
@@ -123,10 +134,11 @@ def exchange(state: State) -> str:
     parcel = fetch_parcel(state)
     kind, problem = state.link["kind"], ""
     try:
+        statements.receive(parcel.get("statements", {}), parcel["written"])
         if "roster" in parcel:
             roster.store(parcel["roster"], is_backup=kind == "backup")
         if parcel["problem"]:
-            raise Failure(f"the first machine cannot provide its files: {parcel['problem']}")
+            raise Failure(f"{NOT_PROVIDED}: {parcel['problem']}")
         if kind == "gateway":
             further_gateway.apply(state, parcel)
         if kind == "backup":
@@ -139,8 +151,10 @@ def exchange(state: State) -> str:
             store.fetch_archive(first_machine(state), parcel, paths.ARCHIVE_COPY)
     except (Failure, OSError) as error:
         problem = str(error)
-    first_machine(state).report(problem)
-    if not problem:
+    first_machine(state).report((statements.encode(statements.own()) if "statements" in parcel else "") + problem)
+    if problem:
+        paths.LAST_EXCHANGE.unlink(missing_ok=True)
+    else:
         paths.LAST_EXCHANGE.touch()
     return problem
 
@@ -162,5 +176,5 @@ def follow(state: State) -> None:
 
 
 def last_success() -> float | None:
-    """On a linked machine, returns the time of the last exchange without a problem since the boot."""
+    """On a linked machine, returns the time of the last exchange since the boot, unless that had a problem."""
     return paths.LAST_EXCHANGE.stat().st_mtime if paths.LAST_EXCHANGE.exists() else None

@@ -15,6 +15,7 @@ UNIT = USER = "kezek-backup"
 VERIFY_UNIT = "kezek-verify"
 DAYS_KEPT = 7
 CATCH_UP_TIMEOUT_S = 10
+STATUS_AGE_MAX_S = 30
 
 
 def is_backup(state: State) -> bool:
@@ -72,10 +73,22 @@ def prune(keep_newest: bool) -> None:
             path.unlink()
 
 
+def status_problem() -> str:
+    """Returns what the mirror itself reports, without touching its disk. Version 0.3 reports nothing."""
+    if not paths.BACKUP_STATUS.exists():
+        return ""
+    if time.time() - (written := paths.BACKUP_STATUS.lstat().st_mtime) > STATUS_AGE_MAX_S:
+        return f"{UNIT} hangs: it last wrote its status {describe_age(written)}"
+    status = files.read_untrusted(paths.BACKUP_STATUS, 4096).decode(errors="replace").strip()
+    return "" if status == "ready" else f"{UNIT} is not ready: {status}"
+
+
 def mirror_problem() -> str:
     """Returns why the mirror is not a verified copy of the cluster's whole ledger, or an empty string if it is."""
     if not system.is_active(UNIT):
         return f"{UNIT} is not running:{system.service_log(UNIT)}"
+    if not system.wait_until(lambda: not status_problem(), CATCH_UP_TIMEOUT_S) and (problem := status_problem()):
+        return problem
     if system.attempt("systemctl", "is-failed", "--quiet", VERIFY_UNIT).returncode == 0:
         return (f"the nightly verification failed; `sudo systemctl start {VERIFY_UNIT}` repeats it:"
                 f"{system.service_log(VERIFY_UNIT)}")

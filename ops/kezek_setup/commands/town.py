@@ -132,6 +132,8 @@ def run(arguments: argparse.Namespace) -> int:
         web.require_room(state, "proxy" in answers)
         remember(state, answers)
         portal.configure(state, answers["domain"], server, is_new_town=not state.cluster_ids)
+        if server is not None and questions.changes_mail(answers, earlier.answers):
+            say(f"\n{server.dns_advice()}\n")
         if arguments.email is not None or answers.get("email") != earlier.answers.get("email"):
             alerts.send_test(state)
         if not answers.keys() & {"proxy", "certificate"} and not network.resolves(answers["domain"]):

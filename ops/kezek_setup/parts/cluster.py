@@ -152,10 +152,15 @@ def connect(key: Key, cluster_file: str | None = None, endpoint: str | None = No
         yield Cluster(["--key", directory / "key", *target])
 
 
+def reading_keys(given: Path | None) -> Iterator[Path]:
+    """Looks for each key only when it is needed, because a service's disk may hang."""
+    own = (paths.MACHINE_KEY, paths.GATEWAY_KEY, paths.BACKUP_KEY, personal_key_path())
+    return iter([given]) if given else filter(Path.exists, own)
+
+
 def connect_to_read(stack: contextlib.ExitStack, given: Path | None) -> Cluster | None:
     """Returns a client with the key GIVEN, or with the first of this machine's keys that has a role."""
-    own = (paths.MACHINE_KEY, paths.GATEWAY_KEY, paths.BACKUP_KEY, personal_key_path())
-    for path in [given] if given else [path for path in own if path.exists()]:
+    for path in reading_keys(given):
         client = stack.enter_context(connect(Key.read(path)))
         if not client.refuses_key():
             return client

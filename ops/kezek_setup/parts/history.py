@@ -3,6 +3,7 @@
 
 The result of a scan is cached, so the next one reads only the new entries.
 """
+import contextlib
 import dataclasses
 import json
 from dataclasses import dataclass, field
@@ -11,6 +12,9 @@ from pathlib import Path
 from kezek_setup.base import files, paths, system
 from kezek_setup.base.system import Failure
 from kezek_setup.parts import cluster
+
+SCAN_STEP = 200_000
+"""The number of entries after which a scan is cached, so that one that is interrupted has still made progress."""
 
 
 @dataclass
@@ -61,10 +65,11 @@ def cached(cluster_id: str, latest_index: int) -> History:
 def scan(client: cluster.Cluster) -> History:
     latest = client.latest_index()
     history = cached(cluster.id_in(client.run("cluster", "describe")), latest)
-    if history.index == latest:
-        return history
-    history.read(*client.command, "watch", "--from", str(history.index + 1), "--to", str(latest))
-    history.index = latest
-    if paths.SETUP.exists():
-        files.write(paths.HISTORY, json.dumps(dataclasses.asdict(history)).encode())
+    while history.index < latest:
+        last = min(latest, history.index + SCAN_STEP)
+        history.read(*client.command, "watch", "--from", str(history.index + 1), "--to", str(last))
+        history.index = last
+        if paths.SETUP.exists():
+            with contextlib.suppress(OSError):  # The disk may be full, or the upkeep may be writing the cache too.
+                files.write(paths.HISTORY, json.dumps(dataclasses.asdict(history)).encode())
     return history

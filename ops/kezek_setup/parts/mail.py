@@ -15,6 +15,8 @@ from kezek_setup.base import files, network, paths
 from kezek_setup.base.system import Failure
 
 TIMEOUT_S = 15
+OUTSIDE_RECIPIENT = "postmaster@gmail.com"
+"""Stands for a family in probes, and gets no message. Servers refuse reserved domains such as example.com."""
 
 
 @dataclass(frozen=True)
@@ -54,21 +56,38 @@ class MailServer:
             raise Failure(f"the mail server {self.url} refuses the login: {reply_of(error)}") from error
         except smtplib.SMTPResponseException as error:
             raise Failure(f"the mail server {self.url} refuses mail from {self.sender}: {reply_of(error)}") from error
+        except smtplib.SMTPRecipientsRefused as error:
+            recipient, reply = next(iter(error.recipients.items()))
+            whom = "outside recipients, such as families" if recipient == OUTSIDE_RECIPIENT else recipient
+            raise Failure(f"the mail server {self.url} refuses mail from {self.sender} to {whom}: "
+                          f"{reply_of(smtplib.SMTPResponseException(*reply))}") from error
         except (OSError, UnicodeError) as error:
             raise Failure(f"cannot use the mail server {self.url}: {error}") from error
 
-    def probe(self) -> None:
-        """Fails unless the server accepts the login and the sender. It sends no message."""
+    def probe(self, recipient: str = OUTSIDE_RECIPIENT) -> None:
+        """Fails unless the server accepts the login, the sender and the recipient. It sends no message."""
         with self.session() as smtp:
             code, reply = smtp.mail(self.sender)
             if code != 250:
                 raise smtplib.SMTPSenderRefused(code, reply, self.sender)
+            code, reply = smtp.rcpt(recipient)
+            if code not in (250, 251):
+                raise smtplib.SMTPRecipientsRefused({recipient: (code, reply)})
+
+    def dns_advice(self) -> str:
+        domain = self.sender.rpartition("@")[2]
+        return (f"Large providers reject e-mail from {self.sender} unless these TXT records exist. Kezek does not\n"
+                "check them. The operator of your mail server has the values in capitals:\n\n"
+                f"  SPF    {domain}  \"v=spf1 ip4:SERVER-ADDRESS ~all\"\n"
+                f"  DKIM   SELECTOR._domainkey.{domain}  \"v=DKIM1; p=PUBLIC-KEY\"\n"
+                f"  DMARC  _dmarc.{domain}  \"v=DMARC1; p=none\"")
 
     def send(self, recipient: str, subject: str, text: str) -> None:
         message = email.message.EmailMessage()
         message["From"], message["To"], message["Subject"] = self.sender, recipient, subject
         message["Date"] = email.utils.formatdate()
         message["Message-ID"] = email.utils.make_msgid(domain=self.sender.rpartition("@")[2])
+        message["Auto-Submitted"] = "auto-generated"
         message.set_content(text, cte="quoted-printable")
         with self.session() as smtp:
             smtp.send_message(message)

@@ -66,10 +66,14 @@ def status_page(path: str) -> tuple[int, str]:
     return network.get_status_page(files.read_options(paths.GATEWAY_CONFIG).get("listen", LISTEN), path)
 
 
+def metrics() -> dict[str, int]:
+    """Returns the metrics of the gateway and the notifier, by their names with labels."""
+    return {name: int(value) for name, value in re.findall(r"^(\S+) (\d+)$", status_page("/metrics")[1], re.MULTILINE)}
+
+
 def metric(name: str) -> int | None:
     """Returns a metric of the gateway, or None if the gateway does not respond or does not have it."""
-    match = re.search(rf"^kezek_gateway_{name} (\d+)$", status_page("/metrics")[1], re.MULTILINE)
-    return None if match is None else int(match[1])
+    return metrics().get(f"kezek_gateway_{name}")
 
 
 def start(state: State, restart: bool = False) -> None:

@@ -5,6 +5,7 @@ The site is derived from the package's sample configuration, which the manual se
 """
 import contextlib
 import dataclasses
+import http.client
 import re
 import socket
 import ssl
@@ -169,13 +170,15 @@ def install_certificate_copy(state: State, domain: str, certificate: str, key: s
     return Site(domain, paths.CERTIFICATE_COPY, paths.CERTIFICATE_KEY_COPY)
 
 
-def served_certificate_expiry(domain: str) -> float:
-    """Returns when the certificate that nginx serves expires. Fails if a browser would not accept it."""
-    try:
-        with socket.create_connection(("127.0.0.1", 443), timeout=5) as plain, \
-                ssl.create_default_context().wrap_socket(plain, server_hostname=domain) as secure:
-            return ssl.cert_time_to_seconds(str((secure.getpeercert() or {})["notAfter"]))
-    except ssl.SSLCertVerificationError as error:
-        raise Failure(f"browsers will refuse the certificate of {domain}: {error.verify_message}") from error
-    except OSError as error:
-        raise Failure(f"nginx does not serve HTTPS for {domain}: {error}") from error
+def serves_portal(site: Site, host: str) -> bool:
+    """Returns true if nginx on HOST passes a request to a gateway. The certificate has a check of its own."""
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE
+    with contextlib.closing(http.client.HTTPConnection(site.domain)) as connection:
+        try:
+            plain = socket.create_connection((host, site.port), timeout=5)
+            connection.sock = plain if site.proxy else tls.wrap_socket(plain, server_hostname=site.domain or None)
+            connection.request("GET", "/api/v1/cluster")
+            return connection.getresponse().status == 200
+        except (OSError, http.client.HTTPException):
+            return False

@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The witnesses' states as the gateway reports them, what to do about each state, and the alerts."""
+"""The witnesses' states as the gateway reports them, and what to do about each state."""
 import json
 from dataclasses import dataclass
 from typing import Any
 
 from kezek_setup.base import paths, system
 from kezek_setup.base.system import Failure, say
-from kezek_setup.parts import alerts, log_identity, portal
+from kezek_setup.parts import log_identity, portal
 from kezek_setup.parts.log_identity import Identity
 
 RESPONSE_TIMEOUT_S = 30
@@ -21,13 +21,6 @@ SUMMARIES = {
     "ahead": "has cosigned more entries than this gateway has",
     "fork": "REFUSES this ledger, because it has cosigned a different history",
 }
-
-SILENCE = alerts.Kind("kezek-witnesses", "Kezek: a witness has been silent for a day",
-                      "A witness has not cosigned Kezek's ledger for a day. The queue keeps working.",
-                      "Run `sudo kezek-setup witness` on {host}.")
-FORK = alerts.Kind("kezek-witnesses", "Kezek: CRITICAL: a witness reports a fork",
-                   "CRITICAL: Kezek's ledger does not continue the history that a witness has cosigned. Entries were "
-                   "lost or changed, or somebody else has the log key.", "Run `sudo kezek-setup witness` on {host}.")
 
 
 @dataclass(frozen=True)
@@ -137,30 +130,3 @@ def explain_restore(is_newest_archive: bool) -> None:
             show(identity, await_responses(identity))
         except Failure as error:
             say(f"Their states are not known yet: {error}.")
-
-
-def problem_names(identity: Identity, witness: str) -> tuple[str, str]:
-    return f"fork of {identity.origin} at {witness}", f"silence of {witness}"
-
-
-def problems() -> dict[str, alerts.Problem | None]:
-    """Returns the problems for alerts.update(). A witness has recovered only once it cosigns again."""
-    identity = log_identity.configured()
-    if identity is None or not identity.witnesses:
-        return {}
-    found: dict[str, alerts.Problem | None] = {name: None for witness in identity.witnesses
-                                               for name in problem_names(identity, witness.name)}
-    try:
-        report = ask_gateway("witnesses")
-    except Failure:
-        return found
-    for status in statuses_in(report) if report["origin"] == identity.origin else []:
-        fork, silence = problem_names(identity, status.name)
-        if status.state == "fork":
-            found[fork] = alerts.Problem(FORK, f"{status}.")
-        elif status.is_silent:
-            found[silence] = alerts.Problem(SILENCE, f"{status}.")
-        elif status.state == "cosigned":
-            found.pop(fork, None)
-            found.pop(silence, None)
-    return found

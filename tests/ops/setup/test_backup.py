@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The encrypted archive, the recovery file, the retention of archives, and the alert."""
+"""The encrypted archive, the recovery file, the retention of archives, and the mail settings."""
 import datetime
 import time
 import types
@@ -11,7 +11,7 @@ from kezek_setup.backup import archive, links, store
 from kezek_setup.base import paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
-from kezek_setup.parts import alerts, cluster, portal, recovery
+from kezek_setup.parts import alerts, cluster, portal, recovery, roster
 
 
 class Archives(sandbox.Sandbox):
@@ -99,54 +99,19 @@ class Retention(sandbox.Sandbox):
             self.assertRaisesRegex(Failure, "clocks", links.exchange, State(link={"address": "first:7005"}))
 
 
-class Alerts(sandbox.Sandbox):
-    def setUp(self):
-        super().setUp()
-        self.now = 1e9
-        self.patch(alerts, "time", types.SimpleNamespace(time=lambda: self.now))
-        self.told = self.root / "told"
-        self.create(paths.ALERT_SCRIPT, f'#!/bin/sh\necho "$2" | grep cause >> {self.told}\n').chmod(0o755)
-
-    def pass_minutes(self, count, **problems):
-        for _ in range(count):
-            alerts.update(State.load(), {name: alerts.Problem(alerts.BACKUP, text) for name, text in problems.items()})
-            self.now += 60
-        return self.told.read_text().splitlines() if self.told.exists() else []
-
-    def test_a_short_failure_raises_no_alert(self):
-        for _ in range(3):
-            self.pass_minutes(14, backup="cause 1")
-            self.assertEqual(self.pass_minutes(1), [])
-
-    def test_each_lasting_failure_raises_one_alert(self):
-        self.pass_minutes(10, backup="cause 1")
-        self.assertEqual(self.pass_minutes(30, backup="cause 2"), ["cause 2"])
-        self.assertEqual(self.pass_minutes(20, backup="cause 3", other="cause 4"), ["cause 2", "cause 4"])
-        self.pass_minutes(1)
-        self.assertEqual(self.pass_minutes(20, backup="cause 5"), ["cause 2", "cause 4", "cause 5"])
-
-    def test_the_alert_needs_no_disk(self):
-        self.create(paths.SETUP, "a file, so nothing can be written in it")
-        self.assertEqual(self.pass_minutes(30, backup="cause 1"), ["cause 1"])
-
-    def test_an_alert_that_was_not_delivered_is_retried(self):
-        paths.ALERT_SCRIPT.chmod(0o644)
-        self.assertEqual(self.pass_minutes(20, backup="cause 1"), [])
-        paths.ALERT_SCRIPT.chmod(0o755)
-        self.assertEqual(self.pass_minutes(3, backup="cause 1"), ["cause 1"])
-
-    def test_the_backup_machine_gets_no_password(self):
+class MailSettings(sandbox.Sandbox):
+    def test_a_backup_of_version_0_3_gets_no_password(self):
         state = State(alert_settings={"email": "a@a.kz"})
         self.create(paths.NOTIFIER_CONFIG, "mail-server = smtp://mail.kz\nmail-from = k@a.kz\n")
-        self.assertEqual(alerts.settings_for_backup(state)["mail_server"], "smtp://mail.kz")
+        self.assertEqual(links.settings_for_older_backup(roster.describe(state))["mail_server"], "smtp://mail.kz")
         self.create(paths.NOTIFIER_CONFIG, f"mail-server = smtp://mail.kz\nmail-login = {paths.MAIL_LOGIN}\n")
         self.create(paths.MAIL_LOGIN, "name:password")
-        self.assertEqual(alerts.settings_for_backup(state), {})
+        self.assertEqual(links.settings_for_older_backup(roster.describe(state)), {})
 
     def test_the_mail_login_may_follow_blank_lines_as_for_the_notifier(self):
         self.create(paths.NOTIFIER_CONFIG, f"mail-server = smtp://mail.kz\nmail-login = {paths.MAIL_LOGIN}\n")
         self.create(paths.MAIL_LOGIN, "\ufeff \r\n\r\nname:pass word \r\n")
-        self.assertEqual(alerts.mail_server(State()).login, "name:pass word ")
+        self.assertEqual(alerts.Route.of(State()).server.login, "name:pass word ")
 
 
 if __name__ == "__main__":

@@ -13,6 +13,7 @@ from kezek_setup.backup import archive, town_files
 from kezek_setup.base import paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
+from kezek_setup.checks import delivery, survey
 from kezek_setup.commands import check, questions, upkeep, witness
 from kezek_setup.parts import cluster, further_gateway, log_identity, portal, web
 
@@ -289,35 +290,34 @@ class Copies(Town):
 class Alerts(Town):
     def setUp(self) -> None:
         super().setUp()
-        self.told = self.create(self.root / "told", "")
-        self.create(paths.ALERT_SCRIPT, f'#!/bin/sh\necho "$2" | head -c 9 >> {self.told}\n').chmod(0o755)
-        self.patch(upkeep.rounds, "run", lambda state: {})
+        self.told = self.root / "told"
+        self.create(paths.ALERT_SCRIPT, f'#!/bin/sh\necho "$1 $3" >> {self.told}\n').chmod(0o755)
+        self.patch(upkeep, "do_round", dict)
+        self.patch(survey, "reach_cluster", lambda key: (None, [], False))
+        self.patch(delivery, "CLEAR_S", 0)
+        self.patch(check, "CHECKS", {"witnesses": check.check_witnesses})
         self.type("add", ONE)
 
     def alerts_after(self, **row: object) -> str:
         self.states["one"] = row
+        self.told.write_text("")
         upkeep.run(main.parse("upkeep", []))
-        return self.told.read_text()
+        return self.told.read_text().removeprefix("kezek-witnesses Kezek: ").strip()
 
     def test_a_silent_day_raises_one_warning(self) -> None:
         self.assertEqual(self.alerts_after(state="unreachable"), "")
-        for state in "unreachable", "unknown_log":
-            self.assertEqual(self.alerts_after(state=state, is_silent=True), "A witness")
-        self.alerts_after()
-        self.assertEqual(self.alerts_after(state="unreachable", is_silent=True), "A witness" * 2)
+        self.assertEqual(self.alerts_after(state="unreachable", is_silent=True), "the witness one does not cosign")
+        self.assertEqual(self.alerts_after(state="unknown_log", is_silent=True), "")
+        self.assertEqual(self.alerts_after(), "resolved: the witness one does not cosign")
 
     def test_a_fork_raises_one_alert_at_once_also_across_a_restart_of_the_gateway(self) -> None:
-        self.assertEqual(self.alerts_after(state="fork"), "CRITICAL:")
+        self.assertEqual(self.alerts_after(state="fork"), "CRITICAL: the witness one reports a fork of a.kz")
         self.running = None
-        self.alerts_after()
+        self.assertEqual(self.alerts_after(), "")
         self.start_service(portal.GATEWAY, restart=True)
         for state in "waiting", "ahead", "fork":
-            self.assertEqual(self.alerts_after(state=state), "CRITICAL:")
-        self.assertEqual(self.alerts_after(state="fork", is_silent=True), "CRITICAL:")
-
-    def test_a_further_gateway_leaves_the_alerts_to_the_first_machine(self) -> None:
-        State(link={"kind": "gateway"}).save()
-        self.assertEqual(self.alerts_after(state="fork"), "")
+            self.assertEqual(self.alerts_after(state=state), "")
+        self.assertEqual(self.alerts_after(state="fork", is_silent=True), "")
 
 
 if __name__ == "__main__":

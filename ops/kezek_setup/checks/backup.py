@@ -1,0 +1,55 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Checks the backup: directly on its own machine, and by its reports on the first machine."""
+import time
+
+from kezek_setup.backup import links, store
+from kezek_setup.base import paths
+from kezek_setup.checks.channels import STORE_DAMAGED
+from kezek_setup.checks.finding import (CHORE_GRACE_S, NO_WRITES, Finding, Problem, disk_failed, machine_lost,
+                                        machine_silent, service_failed, verdict)
+from kezek_setup.checks.survey import Machine
+from kezek_setup.parts import portal, roster, statements
+
+STALLED = "the backup does not advance"
+NO_SECRETS = "the secrets have no backup"
+
+
+def stalled(text: str, advice: list[str], *causes: str) -> Problem:
+    return Problem(STALLED, text, advice, is_shared=True, causes=[NO_WRITES, disk_failed(), *causes])
+
+
+def check_own_backup(machine: Machine) -> Finding:
+    if not machine.responding:
+        return verdict([stalled(f"no node responds; this backup has {store.describe_content()}",
+                                ["If the town's machines are lost: sudo kezek-setup invite restore"])])
+    if problem := store.mirror_problem():
+        return verdict([stalled(problem, [f"sudo systemctl restart {store.UNIT}"])])
+    if not machine.state.link:
+        return verdict([Problem(NO_SECRETS, "the ledger is current, but the pseudonym keys and families' addresses are "
+                                "not backed up", [machine.on_first("sudo kezek-setup invite backup")], CHORE_GRACE_S)])
+    success = links.last_success()
+    if success is None or time.time() - success > statements.SILENCE_S:
+        return verdict([stalled("the ledger is current, but the secrets are not being copied",
+                                ["sudo journalctl -e -u kezek-upkeep", machine.on_first("sudo kezek-setup check"),
+                                 "If the town was restored, run `sudo kezek-setup invite backup` there."],
+                                *machine.first_failed)])
+    return Finding("ok", f"it has {store.describe_content()}")
+
+
+def check_backup(machine: Machine) -> Finding:
+    if store.is_backup(machine.state) and not paths.GATEWAY_CONFIG.exists():
+        return check_own_backup(machine)
+    if not roster.is_first(machine.state):
+        return Finding("-", "the town's first machine watches it")
+    backups = [(guest, report) for guest in machine.state.guests
+               if guest.kind == roster.BACKUP and (report := links.latest_report(guest)) is not None]
+    if not backups:
+        return verdict([Problem(NO_SECRETS, "no backup has the pseudonym keys and families' addresses, so they are "
+                                "lost with this machine", ["sudo kezek-setup invite backup"], CHORE_GRACE_S)])
+    lost = {peer.machine_id for peer in machine.others if peer.is_lost}
+    problems = [stalled(problem, [] if guest.machine_id in lost else [f"On {report.address}: sudo kezek-setup check"],
+                        machine_lost(guest.address), machine_silent(guest.address), STORE_DAMAGED,
+                        service_failed(portal.GATEWAY))
+                for guest, report in backups if (problem := links.problem_of(guest))]
+    return verdict(problems, "; ".join(f"{report.address} reported no problem {store.describe_age(report.received)}"
+                                       for _, report in backups))

@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Checks the cluster's quorum, each of its nodes, and their clocks."""
+import time
+
+from kezek_setup.base import network, paths
+from kezek_setup.base.system import Failure
+from kezek_setup.checks.finding import (CHORE_GRACE_S, NO_WRITES, UNREACHABLE, Finding, Problem, blocked, disk_failed,
+                                        here, machine_lost, node_failed, verdict)
+from kezek_setup.checks.survey import Machine
+from kezek_setup.parts import cluster, node, roster
+
+CLOCK_DIFFERENCE_MAX_MS = 5000
+
+
+def no_writes(machine: Machine, text: str, last_advice: str) -> Problem:
+    hosts, lost = roster.node_hosts(), {peer.node_id: peer.address for peer in machine.others if peer.is_lost}
+    advice = [f"On {host}: sudo kezek-setup check" for node_id, host in hosts.items() if node_id not in lost]
+    # The failure of the only node needs no second alert.
+    causes = [subject for node_id, host in hosts.items() if len(hosts) == 1
+              for subject in (node_failed(node_id), machine_lost(lost.get(node_id, host)))]
+    return Problem(NO_WRITES, text, [*advice, last_advice], is_shared=True, causes=causes)
+
+
+def failure_of(machine: Machine, member: cluster.Row, text: str) -> Problem:
+    lost = [machine_lost(peer.address) for peer in machine.others if peer.node_id == member["id"] and peer.is_lost]
+    advice = [] if lost else [f"If {network.host_of(member['peer'])} is running, there: sudo kezek-setup check",
+                              f"Its ports {node.CLIENT_PORT} and {node.PEER_PORT} must be open."]
+    advice += ["If the node is lost, replace it.",
+               machine.on_first(f"sudo kezek-setup invite node --replaces {member['id']}")]
+    return Problem(node_failed(member["id"]), text, advice, is_shared=True, causes=lost)
+
+
+def check_quorum(machine: Machine) -> Finding:
+    if machine.responding and machine.client is None:
+        return blocked(Problem(here("the cluster accepts no key"), cluster.NO_KEY,
+                               [machine.on_first("sudo kezek-setup keys")], causes=[disk_failed()]))
+    if not machine.has_quorum:
+        return blocked(no_writes(machine, "the cluster has no quorum, so nothing can be written; nodes that respond: "
+                                 f"{', '.join(machine.responding) or 'none'}",
+                                 f"If most nodes are lost, see {paths.MANUAL}/backup-and-recovery.md"))
+    members = machine.cluster.rows("member", "list")
+    health = machine.cluster.rows_despite_failure("endpoint", "health")
+    if not health:
+        raise Failure("no node reports its health")
+    troubles = {row["endpoint"]: row["trouble"] for row in health if not row["healthy"]}
+    if len(troubles) == len(health):
+        return blocked(no_writes(machine, "; ".join(f"{endpoint}: {why}" for endpoint, why in troubles.items()),
+                                 f"See {paths.MANUAL}/monitoring.md#critical-alerts"))
+    problems = [failure_of(machine, row, f"node {row['id']} at {row['client']}: {troubles[row['client']]}"
+                           if row["connected"] else f"node {row['id']} at {row['peer']} is not connected")
+                for row in members if not row["connected"] or row["client"] in troubles]
+    voter_count = sum(row["role"] == "voter" for row in members)
+    if voter_count == 2:
+        problems.append(Problem("the cluster has only two voters", node.describe_tolerance(voter_count),
+                                [machine.on_first("sudo kezek-setup invite node")], CHORE_GRACE_S, is_shared=True))
+    return verdict(problems, node.describe_tolerance(voter_count))
+
+
+def check_clocks(machine: Machine) -> Finding:
+    if machine.client is None:
+        return UNREACHABLE
+    earliest_ms = time.time() * 1000
+    clocks = machine.cluster.rows_despite_failure("clock", "show")
+    latest_ms = time.time() * 1000
+    members = [row for shown in clocks for row in shown["members"] if row["clock"] is not None]
+    if not members:
+        raise Failure("no node reports its clock")
+    subject, advice = "the clocks disagree", "sudo apt install systemd-timesyncd && sudo timedatectl set-ntp true"
+    if clocks[0]["trouble"]:
+        return blocked(Problem(subject, clocks[0]["trouble"],
+                               [f"On each running node: {advice}", f"Then: {cluster.typed_command()} clock show"],
+                               is_shared=True, causes=[NO_WRITES]))
+    for row in members:
+        if (difference_ms := max(earliest_ms - row["clock"], row["clock"] - latest_ms)) > CLOCK_DIFFERENCE_MAX_MS:
+            return blocked(Problem(subject, f"the clocks of node {row['id']} and this machine differ by "
+                                   f"{difference_ms / 1000:.0f} s", [f"On both: {advice}"], is_shared=True))
+    if drifting := [str(row["id"]) for row in members if not row["synchronized"]]:
+        return verdict([Problem("a clock is not synchronized", "not synchronized with a time server: node "
+                                f"{', '.join(drifting)}", [f"There: {advice}"], CHORE_GRACE_S, is_shared=True)])
+    return Finding("ok", "the nodes' clocks are synchronized")

@@ -1,0 +1,106 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Checks what the operator has to keep in order: keys, witnesses, holidays and the confinement of reads."""
+import datetime
+from collections.abc import Iterator
+
+from kezek_setup.base import paths
+from kezek_setup.checks.finding import (CHORE_GRACE_S, ELSEWHERE, UNREACHABLE, Finding, Problem, blocked, here,
+                                        service_failed, unknown, verdict)
+from kezek_setup.checks.survey import Machine
+from kezek_setup.parts import cluster, confinement, history, holidays, log_identity, node, portal, recovery, witnesses
+
+
+def problems_of_administrators(machine: Machine) -> Iterator[Problem]:
+    actors = machine.cluster.rows("actor", "list", "--local")
+    administrators = {row["key_hash"] for row in actors if cluster.is_administrator([row], row["key_hash"])}
+    if machine.state.recovery and cluster.Key.read(paths.MACHINE_KEY).hash not in administrators:
+        yield Problem(here("the machine's key is revoked"), "this machine's key is no longer an administrator's",
+                      ["sudo kezek-setup invite administrator --key RECOVERY-FILE"])
+    if machine.state.recovery and machine.state.recovery.get("key_hash") not in administrators:
+        yield Problem("the recovery file is revoked", "the key in the recovery file has been revoked",
+                      ["sudo kezek-setup renew"])
+    if len(administrators) < 2:
+        yield Problem("only one key is an administrator's", "only one key is an administrator's, so losing it means a "
+                      "restore", [machine.on_first("sudo kezek-setup invite administrator")], CHORE_GRACE_S, True)
+
+
+def check_keys(machine: Machine) -> Finding:
+    facts, problems = [], []
+    if paths.GATEWAY_CONFIG.exists():
+        if portal.metric("current") != 1:
+            return unknown("cannot be checked until the gateway has the current ledger")
+        if portal.metric("pseudonyms_ready") != 1:
+            problems.append(Problem(service_failed(portal.GATEWAY), "the pseudonym keys are not in use: "
+                                    f"{portal.status_page('/readyz')[1]}", [f"See {paths.MANUAL}/pseudonym-keys.md"]))
+        facts.append("the pseudonym keys match the cluster's fingerprint")
+    if (path := recovery.path_on_this_machine(machine.state)) is not None:
+        problems.append(Problem(here("the recovery file is still"), "the recovery file is still on this machine",
+                                [f"Copy it to the safe, then: rm {path}"], CHORE_GRACE_S))
+    if machine.client is None:
+        return blocked(*problems) if problems else UNREACHABLE
+    return verdict([*problems, *problems_of_administrators(machine)],
+                   "; ".join([*facts, "`sudo kezek-setup keys` lists who has access"]))
+
+
+def problem_of_witness(identity: log_identity.Identity, status: witnesses.Status) -> Problem:
+    """A silent witness has already had a day's grace."""
+    is_fork = status.state == "fork"
+    subject = (f"CRITICAL: the witness {status.name} reports a fork of {identity.origin}" if is_fork else
+               f"the witness {status.name} does not cosign")
+    return Problem(subject, str(status), witnesses.advice(identity, status),
+                   0 if is_fork or status.is_silent else CHORE_GRACE_S, is_shared=True)
+
+
+def check_witnesses(machine: Machine) -> Finding:
+    identity = log_identity.configured()
+    if not paths.GATEWAY_CONFIG.exists():
+        return ELSEWHERE
+    if identity is None and (known := log_identity.known()) is not None and known.witnesses:
+        return blocked(Problem(
+            here("the witnesses are not configured"),
+            f"{paths.GATEWAY_CONFIG} no longer names the log key and the witnesses",
+            [f"Add the lines of {paths.LOG_OPTIONS} to it, then: sudo systemctl restart {portal.GATEWAY}",
+             f"If that is intended: sudo rm {paths.LOG_OPTIONS}"]))
+    if identity is not None:
+        identity.read_key()
+    if identity is None or not identity.witnesses:
+        return Finding("-", "none; `sudo kezek-setup witness` says how to add one")
+    statuses = sorted(witnesses.fetch(identity), key=lambda status: status.state != "fork")
+    # A witness has recovered only once it cosigns again.
+    return verdict((problem_of_witness(identity, status) for status in statuses if status.needs_action),
+                   "; ".join(map(str, statuses)), all(status.state in ("cosigned", "fork") for status in statuses))
+
+
+def check_holidays(machine: Machine) -> Finding:
+    if machine.state.cluster_ids and not machine.state.answers and not machine.state.guests:
+        return Finding("-", "the town's first machine checks them")
+    if not machine.has_quorum:
+        return UNREACHABLE
+    missing = holidays.missing(history.scan(machine.cluster).calendar, datetime.date.today())
+    if missing:
+        return verdict([Problem(
+            "public holidays are missing from the calendar",
+            f"{len(missing)} public holidays in the next {holidays.HORIZON_DAYS} days count as working days",
+            [*(f"{cluster.typed_command()} calendar set {date} --working false" for date in missing),
+             "Also enter Constitution Day, Kurban Ait, and the days off that the government moves."], CHORE_GRACE_S)])
+    return Finding("ok", f"the fixed public holidays of the next {holidays.HORIZON_DAYS} days are entered; "
+                         "Constitution Day, Kurban Ait and moved days off are not checked")
+
+
+def check_reads(machine: Machine) -> Finding:
+    if not paths.NODE_CONFIG.exists():
+        return ELSEWHERE
+    if not machine.has_quorum:
+        return UNREACHABLE
+    if confinement.is_in_effect():
+        return Finding("ok", "this node confines keys to their territories; the other nodes are not checked")
+    advice = [f"If this key is a gateway's, notifier's or backup's, first: {cluster.typed_command()} actor add "
+              f"--role auditor --key-hash {key}" for key in confinement.keys_that_lose_the_ledger(machine.cluster)]
+    if not confinement.is_configured():
+        advice.append(f"sudo sed -i '1i {confinement.OPTION} = yes' {paths.NODE_CONFIG}")
+    advice += [f"sudo systemctl restart {node.UNIT}", "Repeat this on the other nodes, one at a time."]
+    if len(machine.cluster.rows("territory", "list")) > 1:
+        return verdict([Problem("keys are not confined to their territories", "a key of one territory can read the "
+                                "children of all territories at this node", advice, CHORE_GRACE_S, is_shared=True)])
+    return Finding("-", "keys are not confined to their territories, which is recommended before you add a second one",
+                   advice)

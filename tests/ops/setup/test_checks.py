@@ -1,0 +1,208 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Each check is ok in a model of a healthy town, and says FIX when the work that it stands for fails."""
+import contextlib
+import os
+import shutil
+import signal
+import smtplib
+import socket
+import ssl
+import subprocess
+import threading
+import time
+import unittest
+from unittest import mock
+
+import sandbox
+from kezek_setup.backup import links, store
+from kezek_setup.base import network, paths, system
+from kezek_setup.base.state import Guest, State
+from kezek_setup.checks import certificate, incidents, machines, survey
+from kezek_setup.checks.peers import Peer
+from kezek_setup.commands import check
+from kezek_setup.parts import alerts, history, holidays, mail, roster, web
+from kezek_setup.transfer import mailbox
+
+DAY_S = 86400
+ACCEPTED = 'kezek_notifier_attempts_total{channel="%s",result="accepted"}'
+
+
+class Town(sandbox.Sandbox):
+    """The first machine of three voters and a backup."""
+
+    def setUp(self):
+        super().setUp()
+        self.now, self.stopped, self.pages = time.time(), set(), {}
+        self.metrics = {"kezek_gateway_current": 1, "kezek_gateway_pseudonyms_ready": 1, "kezek_notifier_sending": 1,
+                        'kezek_notifier_failing{channel="push"}': 0, ACCEPTED % "mail": 3, ACCEPTED % "push": 3}
+        self.nodes = [{"id": n, "role": "voter", "connected": True, "peer": f"m{n}:7002", "client": f"m{n}:7001",
+                       "endpoint": f"m{n}:7001", "healthy": True, "trouble": "stalled", "clock": self.now * 1000,
+                       "synchronized": True} for n in (1, 2, 3)]
+        self.rows = {"member": self.nodes, "endpoint": self.nodes, "clock": [{"trouble": None, "members": self.nodes}],
+                     "actor": [{"key_hash": key, "role": "administrator", "territory": 0} for key in "ab"]}
+        self.create(paths.NODE_CONFIG, "id = 1\nadmin = node\n")
+        self.create(paths.GATEWAY_CONFIG, "listen = gateway\n")
+        self.create(paths.NOTIFIER_CONFIG, "mail-server = smtp://127.0.0.1\nmail-from = kezek@a.test\n")
+        self.create(paths.NGINX_SITE, "server_name localhost;\nssl_certificate own.pem;\nssl_certificate_key own.key;")
+        paths.SETUP.mkdir(parents=True)
+        self.patch(time, "time", lambda: self.now)
+        self.patch(socket, "gethostname", lambda: "here")
+        self.patch(system, "is_active", lambda unit: unit not in self.stopped)
+        self.patch(system, "is_enabled", lambda unit: unit != store.UNIT)
+        self.patch(system, "service_log", lambda unit: " its last line")
+        self.patch(network, "get_status_page", lambda address, path: self.pages.get(
+            address + path, (200, "".join(f"{name} {value}\n" for name, value in self.metrics.items()))))
+        self.patch(network, "addresses_of", lambda name: {"m1", "m2"})
+        self.patch(web, "serves_portal", lambda site, host: host not in self.stopped)
+        self.patch(roster, "node_hosts", lambda: {n: f"m{n}" for n in (1, 2, 3)})
+        self.smtp = self.patch(smtplib, "SMTP", mock.MagicMock())().__enter__()
+        self.smtp.mail.return_value = self.smtp.rcpt.return_value = 250, b"ok"
+        rows = mock.Mock(side_effect=lambda subject, *_: self.rows[subject])
+        self.machine = survey.Machine(
+            State(answers={"certificate": "own.pem"}, guests=[Guest("backup", machine_id="4", address="m4")]),
+            mock.Mock(rows=rows, rows_despite_failure=rows), ["m1:7001"], True,
+            [Peer("2", "m2", ["node", "gateway"], 2, True, self.now), Peer("3", "m3", ["node"], 3, True, self.now),
+             Peer("4", "m4", ["backup"], heard=self.now)], alerts.Route("me@a.test", mail.MailServer.of_notifier()))
+
+    def found(self, name):
+        return check.CHECKS[name](self.machine)
+
+    def turns(self, name, values, changes, words, status="FIX"):
+        """The check is ok, and has STATUS and WORDS while CHANGES apply to a dictionary or an object."""
+        with self.subTest(name=name, words=words):
+            self.assertEqual(self.found(name).status, "ok", self.found(name))
+            with (mock.patch.dict(values, changes) if isinstance(values, dict) else
+                  mock.patch.multiple(values, **changes)):
+                found = self.found(name)
+            self.assertEqual(found.status, status, found)
+            self.assertIn(words, " ".join([found.text, *found.advice]))
+
+    def test_services(self):
+        for unit in "kezekd", "kezek-gateway", "kezek-pseudonyms", "kezek-messages", "nginx":
+            self.turns("services", self, {"stopped": {unit}}, f"{unit} is not running: its last line")
+        self.turns("services", self, {"stopped": {"127.0.0.1"}}, "nginx does not pass")
+        self.turns("services", system, {"is_enabled": lambda unit: False}, "at boot")
+        for page in "node/readyz", "gateway/readyz", "gateway/readyz?of=notifier":
+            self.turns("services", self.pages, {page: (503, "its cause")}, "its cause")
+        for page in "node/readyz", "gateway/readyz":
+            self.turns("services", self.pages, {page: (0, "timed out")}, "does not respond")
+
+    def test_cluster(self):
+        self.turns("quorum", self.machine, {"has_quorum": False}, "no quorum")
+        self.turns("quorum", self.machine, {"client": None}, "accepts no key")
+        self.turns("quorum", self.nodes[2], {"connected": False}, "node 3 at m3:7002 is not connected")
+        self.turns("quorum", self.nodes[2], {"healthy": False}, "stalled")
+        self.turns("clocks", self.nodes[1], {"clock": (self.now + 9) * 1000}, "differ by 9 s")
+        self.turns("keys", self.rows, {"actor": self.rows["actor"][:1]}, "only one key")
+        self.turns("keys", self.metrics, {"kezek_gateway_pseudonyms_ready": 0}, "not in use")
+        self.patch(history, "scan", mock.Mock())
+        self.patch(holidays, "missing", lambda *_: [])
+        self.turns("holidays", holidays, {"missing": lambda *_: ["2027-01-01"]}, "calendar set 2027-01-01")
+
+    def test_machines_and_portals(self):
+        _, third, backup = self.machine.others
+        self.turns("machines", third, {"responds": False}, "invite node --replaces 3")
+        self.turns("machines", third, {"heard": self.now - 300}, "its upkeep last reported 5 minutes ago")
+        self.turns("machines", backup, {"heard": self.now - 300}, "invite backup")
+        self.turns("portals", self.machine, {"others": [third, backup]}, "a single portal")
+        self.turns("portals", self, {"stopped": {"m2"}}, "no further portal answers", "-")
+        self.turns("portals", network, {"addresses_of": lambda name: {"m1"}}, "DNS record", "-")
+
+    def test_a_lost_first_machine_is_one_alert_whose_advice_names_a_survivor(self):
+        paths.GATEWAY_CONFIG.unlink()
+        self.machine.state = State(link={"kind": "node"})
+        self.machine.others[1] = Peer("1", "m1", ["first", "gateway", "node"], 1)
+        self.nodes[0]["connected"] = False
+        findings = {name: self.found(name) for name in ("machines", "quorum")}
+        self.assertEqual(incidents.Observation(findings, {}).roots, {"the machine at m1 does not respond"})
+        self.assertIn("on m2, with the recovery file: sudo kezek-setup take-over", str(findings))
+        self.machine.has_quorum = False
+        self.assertNotRegex(str([findings, self.found("quorum")]), "(?i)on the first machine|(on|if) m1")
+        self.machine.responding = []
+        self.assertIn("invite restore", str(self.found("machines")))
+
+    def test_disks(self):
+        usage = self.patch(shutil, "disk_usage", mock.Mock(return_value=mock.Mock(free=1 << 40)))()
+        self.turns("disks", usage, {"free": 60 << 20}, "only 0.1 GiB")
+        self.turns("disks", usage, {"free": 0}, "No space left")
+        self.turns("disks", os, {"fdatasync": mock.Mock(side_effect=OSError(5, "I/O error"))}, "I/O error")
+        self.patch(os, "fdatasync", lambda descriptor: signal.pause())
+        self.patch(survey, "DISK_TIMEOUT_S", 0.1)
+        self.assertIn(f"the disk of {paths.SETUP} does not answer", self.found("disks").text)
+
+    def test_channels(self):
+        self.turns("mail", self.smtp, {"rcpt": lambda to: (250 if "@a.test" in to else 554, b"no relaying")},
+                   "outside recipients, such as families: 554 no relaying")
+        for name, channel in ("mail", "mail"), ("channels", "push"):
+            self.turns(name, self.pages, {f"gateway/readyz?of={channel}": (503, "its reply")}, "its reply")
+            self.turns(name, self.metrics, {ACCEPTED.replace("accepted", "no_recipient") % channel: 11}, "not exist")
+            self.turns(name, self.metrics, {f'kezek_notifier_backlog{{channel="{channel}"}}': 21}, "21 notifications")
+            self.turns(name, self.metrics, {ACCEPTED % channel: 0}, "has sent no", "-")
+            self.turns(name, self.metrics, {"kezek_notifier_sending": 0}, "sending", "-")
+        self.turns("channels", self.metrics, {"kezek_notifier_store_damage": 1}, "damaged")
+
+    def test_the_upkeep_does_not_log_in_each_minute(self):
+        self.machine.is_upkeep = True
+        for _ in range(15):
+            self.found("alerts")
+            self.now += 60
+        self.assertEqual(self.smtp.rcpt.call_count, 2)
+
+    def test_alerts_and_upkeep(self):
+        self.turns("alerts", self.machine, {"route": alerts.Route()}, "--email")
+        self.turns("alerts", self.machine, {"route": alerts.Route("me@a.test")}, "--mail-server")
+        self.turns("alerts", self.smtp, {"rcpt": lambda to: (550, b"unknown")}, "to me@a.test: 550")
+        machines.record_round({})
+        self.turns("upkeep", self, {"stopped": {machines.TIMER}}, "is not running")
+        self.turns("upkeep", self, {"now": self.now + 300}, "sends no alerts")
+        for status in "-", "FIX":
+            machines.record_round({"mailboxes": "its cause"})
+            self.assertEqual(self.found("upkeep").status, status)
+            self.now += 300
+
+    def test_backup(self):
+        report = mailbox.Report(self.now, "4", "m4", '{"another subject": "text"}')
+        self.patch(links, "latest_report", lambda guest: report)
+        for problem in "disk full", "{}disk full":
+            self.turns("backup", vars(report), {"problem": problem}, "reports: disk full")
+        self.turns("backup", self.machine.state, {"guests": []}, "invite backup")
+        self.patch(store, "CATCH_UP_TIMEOUT_S", 0)
+        self.create(paths.BACKUP_STATUS, "its cause\n")
+        self.assertIn("its cause", store.mirror_problem())
+        self.create(paths.BACKUP_STATUS, "ready\n")
+        self.now += DAY_S
+        self.assertIn("hangs", store.mirror_problem())
+
+    def serve_certificate(self, days):
+        pem, key = self.root / f"{days}.pem", self.root / "key"
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-days", str(days), "-subj",
+                        "/CN=localhost", "-keyout", key, "-out", pem], check=True, capture_output=True)
+        self.enterContext(mock.patch.dict(os.environ, SSL_CERT_FILE=str(pem)))
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain(pem, key)
+        listener = self.enterContext(tls.wrap_socket(socket.create_server(("127.0.0.1", 0)), server_side=True))
+        self.patch(certificate, "PORT", listener.getsockname()[1])
+
+        def serve():
+            while listener.fileno() >= 0:
+                with contextlib.suppress(OSError):
+                    listener.accept()[0].close()
+
+        threading.Thread(target=serve, daemon=True).start()
+
+    def test_the_served_certificate_is_judged_by_its_lifetime(self):
+        for days, at_renewal, overdue in (6, 3, 1.9), (45, 14, 11), (90, 29, 22), (398, 29, 24):
+            self.serve_certificate(days)
+            self.turns("certificate", self, {"now": self.now + (days - at_renewal) * DAY_S}, "valid until", "ok")
+            self.turns("certificate", self, {"now": self.now + (days - overdue) * DAY_S}, "Replace own.pem")
+        late = {"now": self.now + 397 * DAY_S}
+        self.machine.state = State(link={"kind": "gateway"})
+        self.turns("certificate", self, late, "serves a copy")
+        self.create(paths.NGINX_SITE, "server_name localhost;\nset_real_ip_from 127.0.0.1;")
+        self.turns("certificate", self, late, "on your proxy")
+        os.environ["SSL_CERT_FILE"] = str(self.root / "6.pem")
+        self.assertIn("browsers will refuse", self.found("certificate").text)
+
+
+if __name__ == "__main__":
+    unittest.main()
