@@ -11,7 +11,8 @@ groups:
         expr: up{job=~"kezek.*(portal|gateway).*"}
           or up{job=~"kezek.*"} and on (job, cluster, instance) last_over_time(kezek_gateway_current[1w])
       - record: kezek:node:up
-        expr: up{job=~"kezek.*", job!~".*backup.*"} unless on (job, cluster, instance) kezek:gateway:up
+        expr: up{job=~"kezek.*", job!~".*(backup|upkeep).*"}
+          unless on (job, cluster, instance) kezek:gateway:up
 
       # Critical: writes are refused, or families are waiting in vain. Act at once, even at night.
       # The responding nodes, without the standbys, are compared with the number of voters. If no node reports that
@@ -24,6 +25,18 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "Half of the voters or more do not respond, so the cluster accepts no writes"}
+      - alert: KezekNoWrites
+        expr: max by (job, cluster) (kezek_ready) == 0
+          or max by (job, cluster) (kezek_ready and on (job, cluster, instance) kezek_role{role="leader"} == 1) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "The leader is not ready, or no node is, so writes are not acknowledged"}
+      # A responding gateway of an earlier release lacks the metric, and counts as able to write.
+      - alert: KezekNoGatewayWrites
+        expr: max by (job, cluster) (kezek_gateway_writable or on (job, cluster, instance) kezek:gateway:up == 1) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "No gateway can write, so families cannot apply or claim"}
       - alert: KezekAllGatewaysDown
         expr: max by (job, cluster) (kezek:gateway:up) == 0
         for: 1m
@@ -95,6 +108,31 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations: {summary: "A node or a gateway does not respond"}
+      - alert: KezekDiskStalled
+        expr: kezek_disk_stalled == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "A node's disk does not respond"}
+      - alert: KezekVoterUnreachable
+        expr: kezek_gateway_voter_reachable == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "A gateway cannot reach a voter, and could not write if that node led"}
+      - alert: KezekGatewayCannotWrite
+        expr: kezek_gateway_writable == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "A gateway serves only reads"}
+      - alert: KezekCertificate
+        expr: kezek_upkeep_check_failing{check="certificate"} == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations: {summary: "The portal's certificate is invalid, or its renewal is overdue"}
+      - alert: KezekUpkeepStopped
+        expr: time() - kezek_upkeep_time_seconds > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "A machine's upkeep has stopped, so it copies no secrets and sends no alerts"}
       - alert: KezekPseudonymsNotReady
         expr: kezek_gateway_pseudonyms_ready == 0
         for: 1m

@@ -18,6 +18,12 @@ NODE = '{job="kezek",instance="node1"}'
 # Alarm: a series, and its values for half an hour when all is well, and when it is not.
 ALARMS = {
     "KezekNoLeader": ("kezek_leader_id", "3x30", "0x30"),
+    "KezekNoWrites": ("kezek_ready", "0 1x29", "0x30"),
+    "KezekNoGatewayWrites": ("kezek_gateway_writable", "0 1x29", "0x30"),
+    "KezekGatewayCannotWrite": ("kezek_gateway_writable", "0 1x29", "0x30"),
+    "KezekVoterUnreachable": ("kezek_gateway_voter_reachable", "0 1x29", "0x30"),
+    "KezekDiskStalled": ("kezek_disk_stalled", "1 0x29", "1x30"),
+    "KezekUpkeepStopped": ("kezek_upkeep_time_seconds", "0+60x30", "0+60x5 300x24"),
     "KezekLate": ("kezek_due", "1 0x29", "1x30"),
     "KezekClock": ("kezek_clock_trusted", "1x30", "0x30"),
     "KezekClockOff": ("kezek_clock_off_seconds", "0x30", "-3600x30"),
@@ -48,9 +54,10 @@ ALARMS = {
     "KezekAskersRefused": ("kezek_askers_refused_total", "900+1x30", "0+50x30"),
     "KezekLedgerLarge": ("kezek_ledger_large", "0x30", "1x30"),
 }
-ONE_FOR_ALL = {"KezekNoLeader", "KezekQuorumLost", "KezekNoApplications"}
+ONE_FOR_ALL = {"KezekNoLeader", "KezekQuorumLost", "KezekNoApplications", "KezekNoWrites", "KezekNoGatewayWrites"}
 # These need several series, and test_outages.py covers them.
-OF_SEVERAL_SERIES = {"KezekRecipientsUnknown", "KezekAllGatewaysDown", "KezekNodesAbsent", "KezekGatewaysAbsent", "KezekGatewayErrors"}
+OF_SEVERAL_SERIES = {"KezekRecipientsUnknown", "KezekAllGatewaysDown", "KezekNodesAbsent", "KezekGatewaysAbsent",
+                     "KezekGatewayErrors", "KezekCertificate"}
 
 
 class Alarms(unittest.TestCase):

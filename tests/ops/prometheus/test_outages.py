@@ -77,7 +77,26 @@ class Outages(unittest.TestCase):
 
     def test_a_ready_node_proves_the_quorum(self):
         self.expect(nodes("+--", kezek_ready=1) + gateways("+"))
-        self.expect(nodes("+--", kezek_ready=0) + gateways("+"), ("KezekQuorumLost", NODES))
+        self.expect(nodes("+--", kezek_ready=0) + gateways("+"), ("KezekQuorumLost", NODES), ("KezekNoWrites", NODES))
+
+    def test_a_node_that_is_not_ready_is_critical_only_while_it_leads(self):
+        for leader, alerts in (0, [("KezekNoWrites", NODES)]), (1, []):
+            series = [one for number in range(3) for one in target(f'{NODES},instance="node{number}"', "+", {
+                "kezek_ready": int(number != 0), 'kezek_role role="leader"': int(number == leader)})]
+            self.expect(series + gateways("+"), *alerts)
+
+    def test_it_is_critical_when_no_gateway_can_write(self):
+        stuck = nodes("+") + target(f'{GATEWAYS},instance="stuck"', "+", {"kezek_gateway_writable": 0})
+        self.expect(stuck + gateways("+"))
+        for state, alerts in ("+", []), ("-", [("KezekNoGatewayWrites", GATEWAYS)]):
+            self.expect(stuck + target(f'{GATEWAYS},instance="other"', state, {"kezek_gateway_writable": 1}), *alerts)
+
+    def test_the_upkeep_reports_the_certificate_and_is_not_a_node(self):
+        job = 'job="kezek-upkeep"'
+        self.expect(nodes("+") + gateways("+") + target(job, "-", {}))
+        for check, alerts in ("certificate", [("KezekCertificate", job)]), ("holidays", []):
+            self.expect(target(job, "+", {f'kezek_upkeep_check_failing check="{check}"': 1}), *alerts,
+                        among='alertname="KezekCertificate"')
 
     def test_the_loss_of_all_gateways_is_critical(self):
         self.expect(nodes("+") + gateways("+-"))
