@@ -20,7 +20,7 @@ const page = await browser.newPage({ viewport: { width: 360, height: 740 }, redu
 page.setDefaultTimeout(2 * TIMEOUT_MS);
 try {
   await page.goto(`https://${domain}/en/apply`);
-  await page.getByText(town).first().click();
+  await page.getByRole("radio", { name: town }).check();
   await page.locator(".filled").click();
   await page.fill("#iin", iin);
   await page.keyboard.press("Enter");

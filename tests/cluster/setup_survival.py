@@ -30,7 +30,8 @@ def lose(visitors: Visitors, victim: Machine, portals: list[Machine], called: Ch
     """Turns VICTIM off while a browser applies. If it has a portal, that is the one which the browser uses."""
     portals = sorted(portals, key=lambda machine: machine is not victim)
     visitors.outside.point(DOMAIN, *(machine.address for machine in portals))
-    visitors.apply_in_browser(victim.power_off)
+    visitors.apply_in_browser(victim.cut)  # As in a power cut, the browser's connection is not closed.
+    victim.power_off()
     visitors.outside.addresses[DOMAIN] = portals[-1].address
     cluster.wait_for(lambda: visitors.state_of(called) == "called", what="the morning")
     claim = visitors.request(f"applications/{called.application}/claim", {"kindergartens": [village]}, called.code)
@@ -81,7 +82,7 @@ def bring_back(admin: Administrator, visitors: Visitors, old: Machine, first: Ma
     states = old.attempt("systemctl is-active kezek-messages kezek-gateway nginx kezekd")[1].split()
     demand([state == "active" for state in states] == [False, False, False, True], f"its services are {states}")
     admin.mistype(old, "sudo kezek-setup town", "already joined")
-    admin.check(old)
+    admin.mistype(old, "sudo kezek-setup check", "has taken this machine's place")
     admin.type(old, admin.invite(first, "gateway"))
     visitors.outside.point(DOMAIN, old.address)
     visitors.subscribe(visitors.apply())
@@ -174,7 +175,7 @@ def take_over_after_an_upgrade(admin: Administrator, visitors: Visitors) -> None
     first.destroy()
     visitors.outside.point(DOMAIN, third.address)
     third.put(recovery_file, "recovery.txt")
-    type_with_interruptions(admin, third, TAKE_OVER, 8)
+    demand("Keeping" not in type_with_interruptions(admin, third, TAKE_OVER, 8), "the takeover warns of its own files")
     visitors.demand_duplicate(child)
     fourth = add(admin, third, "node --replaces 1", True)
     demand_following(third, second, fourth, backup)

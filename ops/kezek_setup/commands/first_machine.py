@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from kezek_setup.backup import archive, links, town_files
+from kezek_setup.backup import archive, links, notifier_store, town_files
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import Guest, State
 from kezek_setup.base.system import Failure, say
@@ -157,6 +157,7 @@ def assuming_duties(state: State, former: Secrets, answers: questions.Answers, s
     cluster.offer_key_to_root()
 
     say("Putting back the secrets and the configuration")
+    is_resumed = "files" in state.unfinished and not former.is_of(state) and system.is_active(portal.NOTIFIER)
     state.unfinished["files"] = "started"
     if not former.is_of(state):
         state.link, state.recovery, state.has_administrator_browser = {}, former.recovery or state.recovery, True
@@ -166,6 +167,8 @@ def assuming_duties(state: State, former: Secrets, answers: questions.Answers, s
     written = former.description.get("written", {})
     if former.is_of(state):
         town_files.keep_identity(former.stored, written)
+    if is_resumed:  # The notifier has the store already, and has changed it since.
+        former.stored.pop(paths.ADDRESSES / notifier_store.NAME, None)
     town_files.put_back(state, former.stored, written)
     if paths.GATEWAY_CONFIG not in former.stored:
         portal.configure(state, answers["domain"], server)

@@ -10,7 +10,7 @@ from kezek_setup.base import paths, system
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
 from kezek_setup.commands import first_machine, invite
-from kezek_setup.parts import alerts, cluster, mail, roster, web
+from kezek_setup.parts import alerts, cluster, mail, portal, roster, web
 
 SUMMARY = "Take over the duties of a lost first machine."
 USAGE = "[--recovery-file FILE] [--abandon HASH]"
@@ -19,6 +19,7 @@ Run it on a surviving node or gateway, best on one that serves the portal. That 
 the notifications, renews the certificate and supplies the backup, and the others follow it by
 themselves. The lost machine's keys are revoked. After an interruption, run the command again."""
 NAME = "take-over"
+NOTIFIER_TIMEOUT_S = 120
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
@@ -63,8 +64,8 @@ def claim(state: State, town: first_machine.Secrets, abandoned: str | None) -> N
 
 
 def conclude(state: State, town: first_machine.Secrets, administrator: cluster.Cluster) -> None:
-    say("\nThis machine is now the town's first machine, and sends the notifications that are due. The backup and\n"
-        "the other machines follow it within a few minutes, if they can reach it on port 7005.\n")
+    say("\nThis machine is now the town's first machine. The backup and the other machines follow it within a few\n"
+        "minutes, if they can reach it on port 7005.\n")
     place = "your proxy" if "proxy" in state.answers else f"the DNS record of {state.answers['domain']}"
     say(f"Remove the lost machine ({town.description['address']}) from {place}, and add this one if it is missing.")
     if (server := mail.MailServer.of_notifier()) is not None and server.is_local:
@@ -73,6 +74,14 @@ def conclude(state: State, town: first_machine.Secrets, administrator: cluster.C
         say("The town has no backup. Run: sudo kezek-setup invite backup")
     first_machine.advise_on_nodes(administrator)
     first_machine.advise_on_recovery_file(state, town)
+
+
+def wait_for_notifier() -> None:
+    page = "/readyz?of=notifier"
+    if not system.wait_until(lambda: portal.status_page(page)[0] == 200, NOTIFIER_TIMEOUT_S):
+        raise Failure(f"this machine has taken over, but its notifier does not work yet: {portal.status_page(page)[1]}"
+                      "\n`sudo kezek-setup check` shows when it does")
+    say("\nThe notifier works, and sends the notifications that are due.")
 
 
 def run(arguments: argparse.Namespace) -> int:
@@ -90,4 +99,5 @@ def run(arguments: argparse.Namespace) -> int:
         with first_machine.assuming_duties(state, town, answers, None, is_newest) as administrator:
             alerts.send_test(state)
             conclude(state, town, administrator)
+    wait_for_notifier()
     return 0

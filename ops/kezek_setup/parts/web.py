@@ -101,8 +101,10 @@ def raise_connection_limit(state: State) -> None:
 def configuration(state: State, site: Site) -> bytes:
     """Host names are resolved here, because nginx would not start once a lost machine's name is deleted."""
     others = {address for machine in roster.other_portals(state) for address in network.addresses_of(machine.address)}
-    site = dataclasses.replace(site, first_machine=network.host_of(state.link.get("address", "")),
-                               other_portals=tuple(sorted(others)))
+    first = network.host_of(state.link.get("address", ""))
+    if first and not (first := min(network.addresses_of(first), key=lambda one: (":" in one, one), default="")):
+        raise Failure(f"the name in {state.link['address']} does not resolve; check this machine's name server")
+    site = dataclasses.replace(site, first_machine=first, other_portals=tuple(sorted(others)))
     return render(site, Path("/proc/net/if_inet6").exists()).encode()
 
 
