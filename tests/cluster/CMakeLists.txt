@@ -28,7 +28,7 @@ set_tests_properties(cluster_disk_full cluster_membership cluster_stuck_reader P
 kz_cluster_test(cluster_btrfs file_systems.py Btrfs)
 kz_cluster_test(cluster_ext4 file_systems.py Ext4)
 kz_cluster_test(cluster_xfs file_systems.py Xfs)
-kz_attacks_only(cluster_hostile_portal cluster_map_full cluster_stuck_reader)
+kz_attacks_only(cluster_disk_full cluster_hostile_portal cluster_map_full cluster_stuck_reader)
 kz_cluster_test(cluster_agreement test_agreement.py)
 kz_cluster_test(cluster_guide test_guide.py)
 kz_cluster_test(cluster_names test_names.py)

@@ -27,5 +27,6 @@ foreach(name attendance desk desk_transfers head moving pages public settings st
         ENVIRONMENT "CHROMIUM=${CHROMIUM_ENGINE};KEZEK_PAGES=${PROJECT_BINARY_DIR}/portal;KEZEK_MATRIX=rest")
 endforeach()
 set_property(TEST portal_push APPEND PROPERTY ENVIRONMENT CHROMIUM_FULL=${CHROMIUM})
+set_tests_properties(portal_staff_country PROPERTIES LABELS release)
 # To keep the default suite short, it checks these actions only through the unit tests of src/desk.
 set_tests_properties(portal_desk_transfers PROPERTIES LABELS release)
