@@ -211,22 +211,19 @@ static bool may_use_wal(const struct kz_log *log, const struct kz_log_write *wri
 /* Appends WRITE to the WAL. Returns true if it is now durable. */
 static bool append_to_wal(struct kz_log *log, const struct kz_log_write *write)
 {
-    if (log->wal.count == 0) kz_file_watch_expect(log->watch, KZ_WATCHED_WAL, 0, "", 0);
+    if (log->wal.count == 0) (void)kz_file_watch_expect(log->watch, KZ_WATCHED_WAL, 0, "", 0, NULL);
     enum kz_status status =
         kz_wal_append(&log->wal, log->head.checksum, write, &log->warnings.last);
     if (status != KZ_OK && status != KZ_TOO_LARGE) log->warnings.count++;
     return status == KZ_OK;
 }
 
-/* Completes WRITE, whose record is durable at OFFSET in the WAL, if a restart would find it. That
- * requires the data file, the previous record and this record, whose checksums identify them. */
+/* Completes WRITE, whose record is durable at OFFSET in the WAL, if a restart would find it. */
 static enum kz_status confirm_record(struct kz_log *log, const struct kz_log_write *write,
                                      size_t offset, struct kz_error *error)
 {
     enum kz_status status = kz_log_check_data_file(log, log->transaction, error);
-    if (status == KZ_OK) status = kz_log_check_file(log, KZ_WATCHED_WAL, error);
-    kz_file_watch_expect(log->watch, KZ_WATCHED_WAL, offset, log->wal.buffer, sizeof(uint64_t));
-    if (status == KZ_OK) status = kz_log_check_file(log, KZ_WATCHED_WAL, error);
+    if (status == KZ_OK) status = kz_log_check_new_record(log, offset, error);
     if (status != KZ_OK) {
         log->wal.end = offset; /* The record must not count towards a high-water mark. */
         log->wal.count--;

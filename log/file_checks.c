@@ -47,6 +47,17 @@ enum kz_status kz_log_check_data_file(struct kz_log *log, uint64_t transaction,
     return kz_log_report_overwritten(log, KZ_WATCHED_DATA, error);
 }
 
+/* A record begins with its checksum, which identifies it. */
+enum kz_status kz_log_check_new_record(struct kz_log *log, size_t offset, struct kz_error *error)
+{
+    struct kz_error reason;
+    enum kz_status status = kz_file_watch_check(log->watch, KZ_WATCHED_WAL, &reason);
+    if (status == KZ_OK)
+        status = kz_file_watch_expect(log->watch, KZ_WATCHED_WAL, offset, log->wal.buffer,
+                                      sizeof(uint64_t), &reason);
+    return conclude(log, status, &reason, error);
+}
+
 /* Checks that a reader finds the last commit. If nothing can be read, that is no evidence of a
  * foreign file, and the readers report it. */
 static enum kz_status check_last_commit(struct kz_log *log, struct kz_error *error)

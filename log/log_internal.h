@@ -50,6 +50,10 @@ enum kz_status kz_log_check_file(struct kz_log *log, enum kz_watched_file file,
 enum kz_status kz_log_check_data_file(struct kz_log *log, uint64_t transaction,
                                       struct kz_error *error);
 
+/* Checks that the WAL is intact, and has the previous record and the one just written at OFFSET.
+ * Errors: KZ_IO (the log is now poisoned). */
+enum kz_status kz_log_check_new_record(struct kz_log *log, size_t offset, struct kz_error *error);
+
 /* Poisons LOG because FILE has foreign content, and returns KZ_IO. */
 enum kz_status kz_log_report_overwritten(struct kz_log *log, enum kz_watched_file file,
                                          struct kz_error *error);

@@ -97,15 +97,6 @@ static enum kz_status hash_sample(const struct open_file *file, uint64_t *out_ha
     return status;
 }
 
-void kz_file_watch_expect(struct kz_file_watch *watch, enum kz_watched_file file, size_t offset,
-                          const void *bytes, size_t size)
-{
-    KZ_ASSERT(size <= SAMPLE_SIZE_MAX);
-    watch->files[file].sample_offset = offset;
-    watch->files[file].sample_size = size;
-    watch->files[file].sample_hash = kz_hash64(bytes, size, 0);
-}
-
 static enum kz_status check_sample(const struct open_file *file, struct kz_error *error)
 {
     uint64_t hash = 0;
@@ -113,6 +104,17 @@ static enum kz_status check_sample(const struct open_file *file, struct kz_error
     enum kz_status status = hash_sample(file, &hash, error);
     if (status != KZ_OK || hash == file->sample_hash) return status;
     return report(file, "overwritten", error);
+}
+
+enum kz_status kz_file_watch_expect(struct kz_file_watch *watch, enum kz_watched_file file,
+                                    size_t offset, const void *bytes, size_t size,
+                                    struct kz_error *error)
+{
+    KZ_ASSERT(size <= SAMPLE_SIZE_MAX);
+    watch->files[file].sample_offset = offset;
+    watch->files[file].sample_size = size;
+    watch->files[file].sample_hash = kz_hash64(bytes, size, 0);
+    return check_sample(&watch->files[file], error);
 }
 
 /* Another thread may be storing a vote, but one of the file's two copies is always intact. */

@@ -44,9 +44,10 @@ enum kz_status kz_file_watch_add(struct kz_file_watch *watch, enum kz_watched_fi
                                  struct kz_error *error);
 
 /* Expects FILE to have the SIZE BYTES at OFFSET, instead of what was expected before. SIZE is at
- * most 256, and 0 expects nothing. */
-void kz_file_watch_expect(struct kz_file_watch *watch, enum kz_watched_file file, size_t offset,
-                          const void *bytes, size_t size);
+ * most 256, and 0 expects nothing. Errors: KZ_MISMATCH (it does not have them now), KZ_IO. */
+enum kz_status kz_file_watch_expect(struct kz_file_watch *watch, enum kz_watched_file file,
+                                    size_t offset, const void *bytes, size_t size,
+                                    struct kz_error *error);
 
 /* Checks that FILE is intact, if it is watched. This takes one system call, and another if content
  * is expected. Errors: KZ_MISMATCH (it is not intact), KZ_IO (it cannot be examined). */

@@ -43,6 +43,7 @@ static void run(const char *command)
 {
     char line[2 * PATH_SIZE];
     snprintf(line, sizeof line, "cd '%s' && %s", directory, command);
+    /* NOLINTNEXTLINE(cert-env33-c): the commands are constants that an operator would type. */
     assert_int_equal(system(line), 0);
 }
 

@@ -143,10 +143,12 @@ enum kz_status kz_file_watch_add(struct kz_file_watch *watch, enum kz_watched_fi
     return KZ_OK;
 }
 
-void kz_file_watch_expect(struct kz_file_watch *watch, enum kz_watched_file file, size_t offset,
-                          const void *bytes, size_t size)
+enum kz_status kz_file_watch_expect(struct kz_file_watch *watch, enum kz_watched_file file,
+                                    size_t offset, const void *bytes, size_t size,
+                                    struct kz_error *error)
 {
-    (void)watch, (void)file, (void)offset, (void)bytes, (void)size;
+    (void)watch, (void)file, (void)offset, (void)bytes, (void)size, (void)error;
+    return KZ_OK;
 }
 
 enum kz_status kz_file_watch_check(struct kz_file_watch *watch, enum kz_watched_file file,

@@ -23,10 +23,12 @@ class LostFiles(unittest.TestCase):
         self.assertEqual(self.write(1).returncode, 0)
 
     def kezek(self, *words):
-        return subprocess.run([os.environ["KEZEK"], *words, "--endpoints", self.nodes.endpoints], capture_output=True, text=True)
+        return subprocess.run([os.environ["KEZEK"], *words, "--endpoints", self.nodes.endpoints],
+                              capture_output=True, text=True)
 
     def write(self, number, *extra):
-        return self.kezek("territory", "set", str(number), "--name", f"Town-{number}", "--utc-offset-minutes", "300", *extra)
+        return self.kezek("territory", "set", str(number), "--name", f"Town-{number}",
+                          "--utc-offset-minutes", "300", *extra)
 
     @contextlib.contextmanager
     def paused(self):
