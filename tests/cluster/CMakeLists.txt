@@ -67,6 +67,7 @@ kz_cluster_test(cluster_kill_rounds kill_rounds.py)
 kz_cluster_test(cluster_overload overload.py)
 kz_cluster_test(cluster_cities cities.py)
 kz_cluster_test(cluster_failure_matrix failure_matrix.py)
+set_tests_properties(cluster_failure_matrix PROPERTIES TIMEOUT 1800)
 set_tests_properties(cluster_kill_rounds cluster_overload cluster_cities cluster_failure_matrix
     PROPERTIES LABELS release RUN_SERIAL ON)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/budget)

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import argparse
 import json
+import os
 import pathlib
 import random
 import secrets
@@ -94,11 +95,13 @@ def main(kind: str, attack: Callable[[argparse.Namespace, random.Random, dict], 
 class Load:
     """kezek-loader: applications at a rate; every acknowledgement goes to the file `answers`."""
 
-    def __init__(self, nodes: cluster.Cluster, rate: int, seed: int, name: str = "answers") -> None:
+    def __init__(self, nodes: cluster.Cluster, rate: int, seed: int, name: str = "answers",
+                 key: pathlib.Path | None = None) -> None:
         self.answers = nodes.directory / f"{name}.jsonl"
         arguments = [nodes.endpoints, "1", str(rate), str(seed % 2**64), str(self.answers)]
         self.answers.unlink(missing_ok=True)
-        self.process = subprocess.Popen([str(PROGRAMS / "kezek-loader"), *arguments], stdout=subprocess.PIPE, text=True)
+        self.process = subprocess.Popen([str(PROGRAMS / "kezek-loader"), *arguments], stdout=subprocess.PIPE, text=True,
+                                        env=os.environ | ({"KEZEK_KEY": str(key)} if key else {}))
         self.acknowledged = self.unknown = 0
         cluster.wait_for(lambda: self.answers.exists() or self.process.poll() is not None, what="the loader's start")
 

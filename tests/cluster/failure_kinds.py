@@ -6,12 +6,17 @@ Leaving the context removes the cause, and does only what the manual asks of an 
 from __future__ import annotations
 
 import contextlib
+import json
 import shutil
 import signal
 import subprocess
 
+from disk_full import applications
 from failure_town import HOSTS, ROLES, Town
 from small_disk import SmallDisk
+
+NODE_BURST, MIRROR_BURST = 25_000, 5_000
+"""Applications of 150 bytes. A new node allocates 2 MiB in advance, and a new mirror 256 KiB."""
 
 
 def replace_node(town: Town, name: str, *options: object) -> None:
@@ -43,9 +48,14 @@ def disk_hung(_town: Town, _name: str, disk: SmallDisk):
 
 
 @contextlib.contextmanager
-def disk_full(_town: Town, _name: str, disk: SmallDisk):
+def disk_full(town: Town, name: str, disk: SmallDisk):
+    """Also uses up the space that a ledger's file has allocated in advance, in which writes would still succeed."""
     for _ in range(2):  # A sync can release space.
         disk.fill()
+    file = town.directory / "burst.jsonl"
+    children = range(1, NODE_BURST if name.startswith("node") else MIRROR_BURST)
+    file.write_text("".join(json.dumps(line) + "\n" for line in applications(children)))
+    town.kezek("load", file, "--key", town.key("gateway2"))
     yield
     disk.make_room()
 
@@ -62,10 +72,11 @@ def files_deleted(town: Town, name: str, _disk: None):
         replace_node(town, name, "--replaces", HOSTS[name])
     elif name == "pseudonyms":
         town.install_pseudonym_keys(name)
-    elif name == "notifier":
+    elif name != "backup":
         town.kill(name)
-        shutil.rmtree(data / "addresses", ignore_errors=True)
-        saved.rename(data / "addresses")
+        if name == "notifier":
+            shutil.rmtree(data / "addresses", ignore_errors=True)
+            saved.rename(data / "addresses")
         town.processes[name].start()
 
 

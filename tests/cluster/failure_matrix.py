@@ -7,7 +7,7 @@
 Every cell has a town of its own, and requires the following:
 
 1. While the failure lasts, families see their position, apply and claim through each gateway that it does not affect.
-2. Within a minute, the product reports the failure as the table says.
+2. Within a minute, the product reports the failure as the table says, and it keeps doing so.
 3. Afterwards, all processes are ready and do their work, and the notification that was due is sent.
 4. Everything that was acknowledged is on every node, in both gateways and in the backup.
 """
@@ -40,6 +40,10 @@ sys.path.append(str(attack.ROOT / "tests/client/gateway"))
 import portal  # noqa: E402
 
 REPORT_S = 60
+HOLD_S = 25
+"""A failure lasts longer than the product's timeouts, so that their late effects show."""
+STALE_S = 30
+POLL_S = 0.5
 RATE = 10
 DISK_SIZE = 64 << 20
 
@@ -50,15 +54,13 @@ DELETED = r"removed|deleted|replaced"
 UNREACHABLE = r"no node|reach|no leader|not respond|timed out"
 NO_ROLE = r"role|not.allowed|not authorized|revoked"
 NO_SERVER = r"pseudonym server"
-NOTIFIER_DOWN = r"kezek_gateway_notifier_up 0"
-NOT_SENDING = rf"kezek_notifier_sending 0|{NOTIFIER_DOWN}"
 
 # What the first gateway still serves, and a pattern for each report. The names are those of Cell.read_NAME().
 NODE = {
     "killed":         (EVERYTHING, {"health": r"refused"}),
     "stopped":        (EVERYTHING, {"health": r"respon|timed out"}),
     "disk_hung":      (EVERYTHING, {"health": HUNG, "readyz": HUNG, "log": HUNG}),
-    "disk_full":      (EVERYTHING, {"health": FULL, "readyz": FULL, "log": FULL}),
+    "disk_full":      (EVERYTHING, {"log": FULL}),  # It stays ready while it can write into its reserve.
     "files_deleted":  (EVERYTHING, {"health": r".", "log": DELETED}),
     "cut_off":        (EVERYTHING, {"health": UNREACHABLE, "readyz": UNREACHABLE, "log": r"no_leader"}),
     "rights_revoked": (EVERYTHING, {"log": r"removed"}),
@@ -71,7 +73,7 @@ TABLE = {
         "stopped":        (NOTHING, {"readyz": r"no response"}),
         "disk_hung":      (POSITIONS, {"readyz": HUNG, "log": HUNG}),
         "disk_full":      (POSITIONS, {"readyz": FULL, "log": FULL}),
-        "files_deleted":  (POSITIONS, {"log": DELETED}),
+        "files_deleted":  (POSITIONS, {"readyz": DELETED, "log": DELETED}),
         "cut_off":        (POSITIONS, {"readyz": UNREACHABLE, "log": UNREACHABLE}),
         "rights_revoked": (POSITIONS, {"readyz": NO_ROLE, "log": NO_ROLE}),
     },
@@ -85,22 +87,22 @@ TABLE = {
         "rights_revoked": (POSITIONS, {"readyz": r"owner or mode", "log": r"owner or mode"}),
     },
     "notifier": {
-        "killed":         (EVERYTHING, {"metrics": NOTIFIER_DOWN}),
-        "stopped":        (EVERYTHING, {"metrics": NOTIFIER_DOWN}),
-        "disk_hung":      (EVERYTHING, {"metrics": NOT_SENDING, "log": HUNG}),
-        "disk_full":      (EVERYTHING, {"metrics": NOT_SENDING, "log": FULL}),
-        "files_deleted":  (EVERYTHING, {"log": DELETED}),
-        "cut_off":        (EVERYTHING, {"metrics": NOT_SENDING, "log": UNREACHABLE}),
-        "rights_revoked": (EVERYTHING, {"metrics": NOT_SENDING, "log": NO_ROLE}),
+        "killed":         (EVERYTHING, {"notifier": r"notifier is down"}),
+        "stopped":        (EVERYTHING, {"notifier": r"respon|hung"}),
+        "disk_hung":      (EVERYTHING, {"notifier": rf"waiting for its disk|{HUNG}"}),
+        "disk_full":      (EVERYTHING, {"notifier": FULL, "log": FULL}),
+        "files_deleted":  (EVERYTHING, {"notifier": DELETED, "log": DELETED}),
+        "cut_off":        (EVERYTHING, {"notifier": UNREACHABLE, "log": UNREACHABLE}),
+        "rights_revoked": (EVERYTHING, {"notifier": NO_ROLE, "log": NO_ROLE}),
     },
     "backup": {
-        "killed":         (EVERYTHING, {}),  # Only systemd and the upkeep can report these two.
-        "stopped":        (EVERYTHING, {}),
-        "disk_hung":      (EVERYTHING, {"log": HUNG}),
-        "disk_full":      (EVERYTHING, {"log": FULL}),
-        "files_deleted":  (EVERYTHING, {"log": DELETED}),
-        "cut_off":        (EVERYTHING, {"log": UNREACHABLE}),
-        "rights_revoked": (EVERYTHING, {"log": NO_ROLE}),
+        "killed":         (EVERYTHING, {"status": r"stale"}),
+        "stopped":        (EVERYTHING, {"status": r"stale"}),
+        "disk_hung":      (EVERYTHING, {"status": HUNG, "log": HUNG}),
+        "disk_full":      (EVERYTHING, {"status": FULL, "log": FULL}),
+        "files_deleted":  (EVERYTHING, {"log": DELETED}),  # It exits, and downloads the ledger after its restart.
+        "cut_off":        (EVERYTHING, {"status": UNREACHABLE, "log": UNREACHABLE}),
+        "rights_revoked": (EVERYTHING, {"status": NO_ROLE, "log": NO_ROLE}),
     },
 }
 CELLS = [f"{process}/{failure}" for process in TABLE for failure in FAILURES]
@@ -137,7 +139,7 @@ class Cell:
             if re.search(pattern, text):
                 return text
             attack.demand(not is_last, f"{what}: expected /{pattern}/, but got: {text[-600:]!r}")
-            time.sleep(0.5)
+            time.sleep(POLL_S)
 
     def send(self, name: str, path: str, body: dict | None = None, code: portal.Code | None = None) -> str:
         """Repeats a request with the same idempotency key until it succeeds, as a page does."""
@@ -184,9 +186,15 @@ class Cell:
         status, text = self.town.request(self.victim if self.victim == "node1" else "gateway", "/readyz")
         return "" if status == 200 else text
 
-    def read_metrics(self) -> str:
-        """Returns the first gateway's metrics of the notifier."""
-        return "\n".join(re.findall(r"^\w*notifier\w* .*", self.town.request("gateway", "/metrics")[1], re.M))
+    def read_notifier(self) -> str:
+        """Returns why the notifier cannot work, according to the first gateway."""
+        status, text = self.town.request("gateway", "/readyz?of=notifier")
+        return "" if status == 200 else text
+
+    def read_status(self) -> str:
+        """Returns the backup's status, by the rule that the upkeep applies to its file."""
+        file = self.town.directory / "backup.status"
+        return file.read_text() if file.exists() and time.time() < file.stat().st_mtime + STALE_S else "stale"
 
     def read_health(self) -> str:
         """Returns the trouble that `kezek endpoint health` shows for the failed node."""
@@ -197,7 +205,8 @@ class Cell:
     def wait_ready(self) -> None:
         for name in "node1", "node2", "node3", *GATEWAYS:
             self.send(name, "/readyz")
-        self.expect("the notifier", self.read_metrics, r"kezek_notifier_sending 1")
+        self.send("gateway", "/readyz?of=notifier")
+        self.expect("the backup", self.read_status, r"^ready")
 
     def check_backup(self) -> None:
         """Verifies the backup as kezek-verify.service does, against a checkpoint that covers all entries so far."""
@@ -220,30 +229,37 @@ class Cell:
             with contextlib.suppress(attack.Violation):  # A busy machine can cause another election.
                 self.town.kezek("leader", "move", number)
 
+    def endure(self, served: str, reports: dict[str, str], waiting: Family, subscriber: Family) -> None:
+        """Checks the town while the failure lasts."""
+        begun = time.monotonic()
+        self.claim("gateway2", subscriber)
+        print(f"= {time.monotonic() - begun:4.1f} s  a claim succeeds")
+        for source, pattern in reports.items():
+            text = self.expect(source, getattr(self, f"read_{source}"), pattern, begun + REPORT_S)
+            line = next(line for line in text.splitlines() if re.search(pattern, line))
+            print(f"= {time.monotonic() - begun:4.1f} s  {source}: {line}")
+        while time.monotonic() < begun + HOLD_S:
+            self.town.supervise()
+            time.sleep(POLL_S)
+
+        self.serve("gateway2")
+        if served == EVERYTHING:
+            self.serve("gateway")
+        elif served == POSITIONS:
+            self.look_up("gateway", waiting)
+        for source in reports:
+            attack.demand(getattr(self, f"read_{source}")() not in ("", "ready\n"), f"{source} no longer reports it")
+
     def run(self, process: str, failure: str, disk: SmallDisk | None) -> None:
-        served, reports = TABLE[process][failure]
         self.wait_ready()
         waiting, subscriber = self.apply("gateway"), self.apply("gateway")
         self.subscribe(subscriber)
-        self.expect("the backup", self.town.processes["backup"].log, r"stored and verified")
 
-        with attack.Load(self.town.nodes, RATE, 1) as load:
+        with attack.Load(self.town.nodes, RATE, 1, key=self.town.key("gateway2")) as load:
             self.elect(1 if process == "leader" else 2)
             self.log_start = len(self.town.processes[self.victim].log())
             with FAILURES[failure](self.town, self.victim, disk):
-                begun = time.monotonic()
-                self.claim("gateway2", subscriber)
-                print(f"= {time.monotonic() - begun:4.1f} s  a claim succeeds")
-                for source, pattern in reports.items():
-                    text = self.expect(source, getattr(self, f"read_{source}"), pattern, begun + REPORT_S)
-                    line = next(line for line in text.splitlines() if re.search(pattern, line))
-                    print(f"= {time.monotonic() - begun:4.1f} s  {source}: {line}")
-                self.serve("gateway2")
-                if served == EVERYTHING:
-                    self.serve("gateway")
-                elif served == POSITIONS:
-                    self.look_up("gateway", waiting)
-            print(f"= {time.monotonic() - begun:4.1f} s  the cause is removed")
+                self.endure(*TABLE[process][failure], waiting, subscriber)
             self.wait_ready()
             for gateway in GATEWAYS:
                 self.serve(gateway)

@@ -131,7 +131,7 @@ class Town:
         sms.with_suffix(".sent").touch()
         messages = ("--messages", self.directory / "notifier.socket")
         attack.run("kezek-gateway", "keys", "--generate", "--pseudonym-keys", self.key("pseudonyms"))
-        self._run("backup", "kezek-backup", "kezek-audit", "follow")
+        self._run("backup", "kezek-backup", "kezek-audit", "follow", "--status-file", self.directory / "backup.status")
         self._run("notifier", "kezek-messages", "kezek-gateway", "messages", *messages, "--program", sms,
                   "--addresses", self.data("notifier") / "addresses", "--portal", "https://kezek.example.kz/")
         for gateway, server in ("gateway", "pseudonyms"), ("gateway2", "pseudonyms2"):

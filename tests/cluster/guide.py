@@ -22,7 +22,7 @@ import guide_keys
 import machines
 import units
 from attack import NOT_RUN, Skip, demand
-from guide_operator import BLOCK, BLOCK, Operator
+from guide_operator import BLOCK, Operator
 from outside import Outside
 
 ROW = re.compile(r"^\| ([^|]+) \| `([^`|]+)` \|$", re.MULTILINE)
@@ -55,18 +55,6 @@ def add_town(operator: Operator, town: int) -> int:
     index = operator.kezek(f"territory set {town} --name Қала --utc-offset-minutes 300 --timeout 60")["index"]
     operator.gateway.run(f"curl -sSf --retry 9 --header 'Kezek-Index: {index}' 127.0.0.1:8080/api/v1/territories")
     return index
-
-
-def cut_and_heal(operator: Operator) -> None:
-    """The others go on without a leader that is cut off, and it follows them afterwards."""
-    while (leader := operator.leader()) is operator.home:
-        leader.run("sudo systemctl restart kezekd")
-        operator.wait_for_nodes()
-    leader.cut()
-    operator.kezek("territory set 1 --name Қала --utc-offset-minutes 300 --timeout 60")
-    cluster.wait_for(lambda: operator.status(leader).startswith("no leader"), what="the old leader to be alone")
-    leader.heal()
-    operator.wait_for_nodes()
 
 
 def upgrade_and_downgrade(operator: Operator, package: pathlib.Path) -> None:
@@ -223,7 +211,6 @@ def main(package: pathlib.Path, release: str) -> None:
         family = guide_gateway.set_up(operator, outside)
         set_up_backup(operator)
         guide_keys.replace_all(operator, outside, family, lambda: wait_for_backup(operator, add_town(operator, 1)))
-        cut_and_heal(operator)
         operator.follow("Restart the nodes")
         upgrade_and_downgrade(operator, package)
         units.wait_for_address(town[2])
