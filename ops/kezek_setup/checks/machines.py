@@ -7,10 +7,10 @@ from collections.abc import Iterator
 
 from kezek_setup.backup import links, store
 from kezek_setup.base import files, network, paths, system
+from kezek_setup.checks.backup import STALLED
 from kezek_setup.checks.finding import (CHORE_GRACE_S, NO_WRITES, SLOW_GRACE_S, UNREACHABLE, URGENT_GRACE_S, Finding,
                                         Problem, blocked, disk_failed, here, machine_lost, machine_silent,
                                         service_failed, unknown, verdict)
-from kezek_setup.checks.backup import STALLED
 from kezek_setup.checks.peers import Peer
 from kezek_setup.checks.survey import Machine
 from kezek_setup.parts import cluster, portal, roster, statements, web
@@ -26,15 +26,16 @@ def describe(peer: Peer) -> str:
 
 def replace_first(machine: Machine) -> str:
     """Returns the shortest recovery from the loss of the first machine."""
-    if not machine.responding:
+    survivors = [(roster.GATEWAY in peer.duties, peer.address) for peer in machine.others
+                 if peer.responds and not {roster.FIRST, roster.BACKUP} & set(peer.duties)]
+    if not store.is_backup(machine.state):
+        survivors.append((paths.GATEWAY_CONFIG.exists(), socket.gethostname()))
+    if not machine.responding or not survivors:
         return "If it is lost, on the backup machine: sudo kezek-setup invite restore"
     if not machine.has_quorum:
         return (f"If it is lost, restore the quorum first ({paths.MANUAL}/backup-and-recovery.md). Then, on a "
                 "surviving node: sudo kezek-setup take-over")
-    survivors = [(paths.GATEWAY_CONFIG.exists(), socket.gethostname())] * (not store.is_backup(machine.state))
-    survivors += [(roster.GATEWAY in peer.duties, peer.address) for peer in machine.others
-                  if peer.responds and roster.BACKUP not in peer.duties]
-    _, best = max(survivors, default=(False, "a surviving node"))  # One with a portal is preferred.
+    _, best = max(survivors)  # One with a portal is preferred.
     return f"If it is lost, on {best}, with the recovery file: sudo kezek-setup take-over"
 
 

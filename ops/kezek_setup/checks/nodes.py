@@ -14,7 +14,8 @@ CLOCK_DIFFERENCE_MAX_MS = 5000
 
 def no_writes(machine: Machine, text: str, last_advice: str) -> Problem:
     hosts, lost = roster.node_hosts(), {peer.node_id: peer.address for peer in machine.others if peer.is_lost}
-    advice = [f"On {host}: sudo kezek-setup check" for node_id, host in hosts.items() if node_id not in lost]
+    advice = [f"If {host} is running, there: sudo kezek-setup check"
+              for node_id, host in hosts.items() if node_id not in lost]
     # The failure of the only node needs no second alert.
     causes = [subject for node_id, host in hosts.items() if len(hosts) == 1
               for subject in (node_failed(node_id), machine_lost(lost.get(node_id, host)))]

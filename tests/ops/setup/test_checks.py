@@ -121,6 +121,12 @@ class Town(sandbox.Sandbox):
         self.machine.responding = []
         self.assertIn("invite restore", str(self.found("machines")))
 
+    def test_a_silent_first_machine_is_not_its_own_successor(self):
+        paths.GATEWAY_CONFIG.unlink()
+        self.machine.state = State(link={"kind": "backup"})
+        self.machine.others = [Peer("1", "m1", ["first", "gateway", "node"], 1, True, self.now - 300)]
+        self.assertIn("invite restore", str(self.found("machines")))
+
     def test_disks(self):
         usage = self.patch(shutil, "disk_usage", mock.Mock(return_value=mock.Mock(free=1 << 40)))()
         self.turns("disks", usage, {"free": 60 << 20}, "only 0.1 GiB")
