@@ -84,7 +84,8 @@ void kz_bus_error_examine(const void *address, struct kz_bus_error *out_error)
 bool kz_disk_is_full(const char *path)
 {
     struct statfs disk;
-    return statfs(path, &disk) == 0 && disk.f_bavail * (uint64_t)disk.f_bsize < FULL_BYTES;
+    return statfs(path, &disk) == 0 && disk.f_blocks > 0 &&
+           disk.f_bavail * (uint64_t)disk.f_bsize < FULL_BYTES;
 }
 
 void kz_bus_error_exit(const struct kz_bus_error *error)

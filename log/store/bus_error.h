@@ -30,8 +30,8 @@ void kz_bus_error_examine(const void *address, struct kz_bus_error *out_error);
 /* Writes a message about ERROR to standard error, and exits with code 1. */
 __attribute__((noreturn)) void kz_bus_error_exit(const struct kz_bus_error *error);
 
-/* Returns true if the file system that holds PATH has almost no free space. Callers use this to
- * explain a failure that has no specific errno. */
+/* Returns true if the file system that holds PATH has almost no free space. One that reports no
+ * size is never full. */
 bool kz_disk_is_full(const char *path);
 
 #endif

@@ -31,6 +31,12 @@ static enum kz_mirror_condition diagnose(const char *data, const struct kz_mirro
                        writer->error.text);
         return KZ_MIRROR_DISK_FULL;
     }
+    if (writer->is_disk_full) {
+        (void)snprintf(out_text, size,
+                       "%s: No space left on device, so the ledger cannot grow: free some space",
+                       data);
+        return KZ_MIRROR_DISK_FULL;
+    }
     if (receiver->refusal.status != KZ_OK) {
         (void)snprintf(out_text, size, "%s", receiver->refusal.text);
         return KZ_MIRROR_REFUSED;

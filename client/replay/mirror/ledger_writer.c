@@ -3,6 +3,7 @@
  * while the thread pool writes the other group to disk. */
 #include "client/replay/mirror/ledger_writer.h"
 
+#include "log/store/bus_error.h"
 #include "log/store/data_file_preallocation.h"
 #include "log/store/pinned_read.h"
 #include "statemachine/base/assert.h"
@@ -68,6 +69,7 @@ static void write_group(uv_work_t *work)
         writer->spare_read = kz_pinned_read_begin(kz_log_store(writer->log));
     }
     if (status == KZ_OK || status == KZ_NO_SPACE) check_readers(writer);
+    writer->found_disk_full = kz_disk_is_full(writer->directory);
 }
 
 /* ---- On the loop thread ---- */
@@ -126,9 +128,10 @@ static void on_written(uv_work_t *work, int status)
     (void)status;
     writer->is_busy = false;
     writer->busy_s = 0;
+    writer->is_disk_full = writer->found_disk_full;
     writer->error = writer->write_outcome;
     kz_log_take_warnings(writer->log, &writer->warnings);
-    /* A full disk is reported when the ledger needs space. The rows can wait. */
+    /* A full disk is reported separately. The rows can wait. */
     if (kz_change_index_save_end(writer->changes, &writer->save) == KZ_IO)
         writer->warnings = (struct kz_log_warnings){1, writer->save.error};
     if (writer->error.status == KZ_OK) {
@@ -142,11 +145,12 @@ static void on_written(uv_work_t *work, int status)
         writer->on_stored(writer->data);
 }
 
-void kz_mirror_writer_start(struct kz_mirror_writer *writer, uv_loop_t *loop, struct kz_log *log,
-                            struct kz_change_index *changes, void (*on_stored)(void *data),
-                            void *data)
+void kz_mirror_writer_start(struct kz_mirror_writer *writer, uv_loop_t *loop, const char *directory,
+                            struct kz_log *log, struct kz_change_index *changes,
+                            void (*on_stored)(void *data), void *data)
 {
-    *writer = (struct kz_mirror_writer){.log = log,
+    *writer = (struct kz_mirror_writer){.directory = directory,
+                                        .log = log,
                                         .changes = changes,
                                         .stored = kz_log_last_index(log),
                                         .on_stored = on_stored,

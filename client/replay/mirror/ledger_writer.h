@@ -26,6 +26,7 @@ struct kz_mirror_write_group {
 };
 
 struct kz_mirror_writer {
+    const char *directory;
     struct kz_log *log;
     struct kz_change_index *changes;
     uv_timer_t timer;
@@ -46,6 +47,10 @@ struct kz_mirror_writer {
     /* The outcome of the write in progress. Only the thread that performs the write may access this
      * field until the write completes. */
     struct kz_error write_outcome;
+    /* Whether the disk was full after the last write or probe, and the pool thread's copy. Writes
+     * still succeed until the ledger has used up the space that it allocated in advance. */
+    bool is_disk_full;
+    bool found_disk_full;
     /* The non-fatal I/O errors that occurred during the last completed write. */
     struct kz_log_warnings warnings;
     /* The time of the last check for LMDB readers whose process has died. The pool thread owns this
@@ -56,9 +61,9 @@ struct kz_mirror_writer {
     void *data;
 };
 
-void kz_mirror_writer_start(struct kz_mirror_writer *writer, uv_loop_t *loop, struct kz_log *log,
-                            struct kz_change_index *changes, void (*on_stored)(void *data),
-                            void *data);
+void kz_mirror_writer_start(struct kz_mirror_writer *writer, uv_loop_t *loop, const char *directory,
+                            struct kz_log *log, struct kz_change_index *changes,
+                            void (*on_stored)(void *data), void *data);
 
 /* Retries a write that lacked space or memory, or probes the disk. Call this once a second. */
 void kz_mirror_writer_tick(struct kz_mirror_writer *writer);

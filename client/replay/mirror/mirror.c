@@ -521,8 +521,8 @@ static void begin(struct kz_mirror *mirror, uv_loop_t *loop)
                     &mirror->directory.changes, &warning);
     if (warning.status != KZ_OK) kz_mirror_note_disk_error(mirror, &warning);
     mirror->replica.data = mirror;
-    kz_mirror_writer_start(&mirror->writer, loop, mirror->directory.log, &mirror->directory.changes,
-                           on_stored, mirror);
+    kz_mirror_writer_start(&mirror->writer, loop, mirror->options.data, mirror->directory.log,
+                           &mirror->directory.changes, on_stored, mirror);
     mirror->receiver = (struct kz_receiver){.last = mirror->receiver.last,
                                             .on_batch = on_batch,
                                             .on_current = on_current,

@@ -6,12 +6,9 @@ import os
 import pty
 import re
 import subprocess
-import sys
 import unittest
 
 from following import KEZEK, KEZEK_AUDIT, City, cluster
-
-import small_disk  # beside cluster
 
 
 class Follow(City):
@@ -145,29 +142,6 @@ class Follow(City):
         self.assertRegex(said, r"kezek-audit: \d+ entries are stored and verified")
         process.terminate()
         self.assertEqual(process.wait(cluster.PATIENCE_S), 0)
-
-    def test_a_full_disk_is_said_and_nothing_is_lost(self):
-        if os.geteuid() != 0:
-            print("SKIPPED: only root can mount small disks", file=sys.stderr)
-            self.skipTest("only root can mount small disks")
-        try:
-            disk = small_disk.SmallDisk(self.nodes.directory, "disk", 64 << 20)
-        except OSError as error:
-            self.skipTest(str(error))
-        self.addCleanup(disk.unmount)
-        self.addCleanup(self.follower.kill)
-        self.follower.data = disk.path / "copy"
-        self.follower.start().wait_for("entries are stored and verified")
-        disk.fill()
-        for _ in range(20):
-            self.apply()
-        self.follower.wait_for("No space left .*: free some space")
-        disk.make_room()
-        self.follower.wait_for("space is available again")
-        self.assertEqual(self.follower.end(), 0)
-        last = self.last_index()
-        self.assertEqual(self.follower.start("--to", str(last)).wait(), 0, self.follower.log())
-        self.check_copy(last)
 
 
 if __name__ == "__main__":

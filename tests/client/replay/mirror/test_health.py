@@ -5,10 +5,9 @@ import json
 import re
 import shutil
 import signal
-import subprocess
 import unittest
 
-from following import KEZEK, City, cluster
+from following import KEZEK, KEZEK_AUDIT, City, cluster
 
 import small_disk  # It is in the folder of `cluster`.
 
@@ -68,13 +67,23 @@ class Lasting(Case):
     def test_a_frozen_disk_is_reported_while_entries_arrive(self):
         disk = self.use_small_disk()
         self.start()
-        subprocess.run(["fsfreeze", "--freeze", disk.path], check=True)
-        try:
+        with disk.frozen():
             self.apply(100)
             self.wait_for_status("the disk of .*/copy has not answered")
-        finally:
-            subprocess.run(["fsfreeze", "--unfreeze", disk.path], check=True)
         self.assert_recovers("has not answered", "the disk answers again")
+
+    def test_a_full_disk_is_reported_before_a_write_fails_and_nothing_is_lost(self):
+        disk = self.use_small_disk()
+        self.start()
+        disk.fill()
+        self.wait_for_status("No space left on device, so the ledger cannot grow")
+        self.apply(20000)
+        self.wait_for_status("No space left on device: free some space")
+        disk.make_room()
+        self.assert_recovers("No space left", "space is available again")
+        self.assertEqual(self.follower.end(), 0)
+        self.assertEqual(self.follower.start("--to", str(self.last_index())).wait(), 0)
+        self.run_program(KEZEK_AUDIT, "verify", "--data", str(self.follower.data))
 
     def test_a_source_that_answers_but_has_no_quorum_is_reported(self):
         self.follower.cluster = ["--endpoints", self.nodes[1].endpoint]
