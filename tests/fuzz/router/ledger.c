@@ -34,6 +34,7 @@ static void deliver(void *task)
         struct kz_batch *batch = kz_batch_slice(entries, first + 1, delivered_count + 1);
         kz_receiver_note(mirror, batch);
         mirror->is_current = true;
+        mirror->confirmed_ms = 1;
         mirror->on_batch(mirror->data, batch, results + first);
     }
 }
@@ -184,6 +185,16 @@ void kz_receiver_start(struct kz_receiver *receiver)
 {
     mirror = receiver;
     schedule_delivery();
+}
+
+void kz_receiver_tick(struct kz_receiver *receiver)
+{
+    (void)receiver;
+}
+
+bool kz_receiver_is_confirmed(const struct kz_receiver *receiver)
+{
+    return receiver->is_current;
 }
 
 void kz_receiver_stop(struct kz_receiver *receiver)
