@@ -23,6 +23,7 @@ import office  # noqa: E402
 import portal  # noqa: E402
 from mail_server import FAULTS  # noqa: E402
 from mailing_town import MailingTown  # noqa: E402
+from notifying_town import QUEUE  # noqa: E402
 
 # isort: split
 import network  # noqa: E402
@@ -46,12 +47,13 @@ def gateway_log(town):
 def set_role(town, actor, who, role):
     """Unlike Town.kezek(), this does not wait for the gateway, which may lose the right to see the entry."""
     key = town.kezek("key", "show", who=who).strip()
-    subprocess.run([portal.KEZEK, "--key", town.directory / "chief/kezek/key", "--endpoints", town.nodes.endpoints, "actor",
-                    "set", str(actor), "--role", role, "--territory", "0", "--key-hash", key], check=True, capture_output=True)
+    subprocess.run([portal.KEZEK, "--key", town.directory / "chief/kezek/key", "--endpoints", town.nodes.endpoints,
+                    "actor", "set", str(actor), "--role", role, "--territory", "0", "--key-hash", key],
+                   check=True, capture_output=True)
 
 
 def apply(town, child):
-    body = {"territory": 1, "birth_year": 2022, "kind": "ordinary", "iin": portal.iin(child), "secret_hash": portal.Code().hash}
+    body = QUEUE | {"iin": portal.iin(child), "secret_hash": portal.Code().hash}
     return town.post("/api/v1/applications", body)[0]
 
 
@@ -106,6 +108,15 @@ class Outages(Case):
             set_role(town, 2, "gateway", "portal")
             self.expect_recovery(town)
 
+    def test_applications_that_a_ready_leader_turns_away_are_reported(self):
+        with portal.Town(INSTANT) as town:
+            town.nodes[1].restart("--refusals-per-minute", "1").wait_ready()
+            town.wait_for(lambda: apply(town, 1) == 503)  # A duplicate uses up the quota.
+            self.expect_unwritable(town, "the last application failed")
+            town.set_clock("2026-11-24T11:00:00+05:00")
+            self.assertEqual(apply(town, 2), 201)
+            self.expect_recovery(town)
+
     def test_a_hung_notifier_stops_contacts_but_not_applications(self):
         with MailingTown() as town:
             with stopped(town.processes["messages"]):
@@ -132,7 +143,8 @@ class Outages(Case):
                 town.mail.repair()
             town.wait_for(lambda: town.mail.messages or "sending_unavailable" in town.log())
             town.wait_for(lambda: town.mail.messages or b"has confirmed for" in town.get(NOTIFIER)[1])
-            status, _ = town.get(f"/api/v1/applications/{family[0]}/addresses", Authorization=f"Receipt {family[1].digits}")
+            status, _ = town.get(f"/api/v1/applications/{family[0]}/addresses",
+                                 Authorization=f"Receipt {family[1].digits}")
             self.assertEqual((town.mail.messages, status), ([], 503))
             for node in others:
                 node.start()
@@ -148,7 +160,7 @@ class Firewall(Case):
             self.skipTest("needs a network namespace")
         network.shell("ip link set lo up; ip rule add pref 100 lookup local; ip rule del pref 0")
         with portal.Town(INSTANT, 3) as town:
-            town.kezek("actor", "set", 9, "--role", "operator", "--territory", 0, "--key-hash", town.kezek("key", "show").strip())
+            set_role(town, 9, "chief", "operator")
             town.kezek("leader", "move", 1)
             blocked = town.nodes[3]
             gauge = f'voter_reachable{{node="3",address="{blocked.endpoint}"}}'
@@ -167,8 +179,9 @@ class Firewall(Case):
 
 class Disks(Case):
     def setUp(self):
+        directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         try:
-            self.disk = SmallDisk(pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())), "disk", 512 << 20, "ext4")
+            self.disk = SmallDisk(directory, "disk", 512 << 20, "ext4")
         except OSError as error:
             self.skipTest(str(error))
         self.addCleanup(self.disk.unmount)
@@ -185,8 +198,7 @@ class Disks(Case):
             town.set_clock("2026-11-24T11:00:00+05:00")
             with self.disk.frozen():
                 self.assertIn(apply(town, 1), (503, 504))
-                wait_for_verdict(town, 503, "disk")
-                self.expect_unwritable(town, "")
+                self.expect_unwritable(town, "disk")
             self.expect_recovery(town)
 
     def test_a_gateway_serves_families_after_an_invitation_met_its_hung_disk(self):

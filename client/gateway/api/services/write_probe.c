@@ -12,10 +12,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define INTERVAL_MS 1000
-#define RECHECK_MS  200   /* The interval while a failure is not reported yet. */
-#define GRACE_MS    3000  /* A shorter failure, such as a change of the leader, is not reported. */
-#define APPLY_MS    10000 /* The time in which the leader must apply an entry. */
+#define INTERVAL_MS    1000
+#define RECHECK_MS     200  /* The interval while a failure is not reported yet. */
+#define GRACE_MS       3000 /* A shorter failure, such as a change of the leader, is not reported. */
+#define APPLY_MS       10000 /* The time in which the leader must apply an entry. */
+#define EXPLANATION_MS 2000  /* The time to find any node that can say why there is no leader. */
 /* A failed application expires, because a load balancer sends no more to a gateway that is not
  * ready. */
 #define FAILED_APPLICATION_MS 60000
@@ -34,7 +35,8 @@ struct kz_write_probe {
     struct kezek_client *client;
     struct kz_voter_probe *voters;
     bool has_wrong_role;
-    uint64_t awaited_index; /* The leader's last index at `awaited_since_ms`. */
+    struct kz_error unanswered; /* Why the last linearizable query failed. */
+    uint64_t awaited_index;     /* The leader's last index at `awaited_since_ms`. */
     uint64_t awaited_since_ms;
     struct kz_error
         application; /* The last failed application, which counts until the time below. */
@@ -139,16 +141,31 @@ static void on_status(void *data, const struct kezek_answer *answer)
     }
 }
 
+static void on_explanation(void *data, const struct kezek_answer *answer)
+{
+    struct kz_write_probe *probe = data;
+
+    if (answer->code == KEZEK_OK && answer->status->health != NULL && !answer->status->ready) {
+        fail(probe, OBSTACLE_NO_ANSWER,
+             "no leader with a quorum is reachable; node %" PRIu64 " reports: %s",
+             answer->status->node, answer->status->health);
+    } else {
+        fail_without_answer(probe, probe->unanswered.text);
+    }
+}
+
 static void on_members(void *data, const struct kezek_answer *answer)
 {
     struct kz_write_probe *probe = data;
-    const struct kezek_question query = {sizeof query, .what = KEZEK_ASK_STATUS,
-                                         .freshness = KEZEK_LOCAL};
+    struct kezek_question query = {sizeof query, .what = KEZEK_ASK_STATUS,
+                                   .freshness = KEZEK_LOCAL};
 
     if (answer->code == KEZEK_REFUSED || probe->has_wrong_role) {
         fail_for_role(probe);
     } else if (answer->code != KEZEK_OK) {
-        fail_without_answer(probe, answer->text);
+        (void)kz_error_set(&probe->unanswered, KZ_UNAVAILABLE, "%s", answer->text);
+        query.timeout_ms = EXPLANATION_MS;
+        ask(probe, &query, on_explanation);
     } else {
         kz_voter_probe_update(probe->voters, answer->members);
         ask(probe, &query, on_status);

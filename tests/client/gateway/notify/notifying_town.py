@@ -15,7 +15,8 @@ Family = tuple[int, portal.Code]
 
 
 class NotifyingTown(portal.Town):
-    def __init__(self, instant: str = "2026-11-24T10:00:00+05:00", entries: list[dict] | None = None, nodes: int = 1) -> None:
+    def __init__(self, instant: str = "2026-11-24T10:00:00+05:00", entries: list[dict] | None = None,
+                 nodes: int = 1) -> None:
         super().__init__(instant, nodes, 1, entries=entries)
         self.options = ["--messages", str(self.directory / "messages.socket")]
         self.family_count = 0
