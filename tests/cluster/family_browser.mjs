@@ -3,9 +3,9 @@
  *
  *   node family_browser.mjs DOMAIN TOWN IIN
  *
- * It fills in the application for TOWN, prints "ready", and sends it when its standard input ends. It then opens
- * the child's position, and prints the application's number. DOMAIN is resolved as usual, so Chromium itself chooses
- * among its addresses. Certificate errors are ignored. staff_browser.mjs lists what must be installed. */
+ * It fills in the application for TOWN, prints the server's IP address, and sends the application when its standard
+ * input ends. It then opens the child's position, and prints the application's number. Chromium itself chooses among
+ * the addresses of DOMAIN. Certificate errors are ignored. staff_browser.mjs lists what must be installed. */
 import { text } from "node:stream/consumers";
 
 import { require, TIMEOUT_MS } from "../client/portal/chromium.js";
@@ -19,7 +19,7 @@ const browser = await require("playwright-core").chromium.launch({
 const page = await browser.newPage({ viewport: { width: 360, height: 740 }, reducedMotion: "reduce" });
 page.setDefaultTimeout(2 * TIMEOUT_MS);
 try {
-  await page.goto(`https://${domain}/en/apply`);
+  const form = await page.goto(`https://${domain}/en/apply`);
   await page.getByRole("radio", { name: town }).check();
   await page.locator(".filled").click();
   await page.fill("#iin", iin);
@@ -27,7 +27,7 @@ try {
   await page.locator("#kind").waitFor();
   await page.locator(".filled").click();
   await page.locator(".sending button").waitFor();
-  console.log("ready");
+  console.log((await form.serverAddr()).ipAddress);
   await text(process.stdin);
   await page.locator(".sending button").click();
   await page.waitForURL("**/receipt/*");

@@ -241,7 +241,8 @@ class Visitors:
                                resolver, pathlib.Path(__file__).with_name("family_browser.mjs"), DOMAIN,
                                "Көктал", portal.iin(self.child_count)],
                               stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as browser:
-            demand(browser.stdout.readline() == "ready\n", "the browser could not fill in the application")
+            server = browser.stdout.readline().strip()
+            demand(server == self.outside.addresses[DOMAIN], f"the browser got the form from {server or 'nowhere'}")
             before_sending()
             began = time.monotonic()
             application = browser.communicate()[0].strip()

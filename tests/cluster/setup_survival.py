@@ -30,7 +30,8 @@ def lose(visitors: Visitors, victim: Machine, portals: list[Machine], called: Ch
     """Turns VICTIM off while a browser applies. If it has a portal, that is the one which the browser uses."""
     portals = sorted(portals, key=lambda machine: machine is not victim)
     visitors.outside.point(DOMAIN, *(machine.address for machine in portals))
-    visitors.apply_in_browser(victim.cut)  # As in a power cut, the browser's connection is not closed.
+    # The machine falls silent first, because Chromium would notice a closed connection or a link that goes down.
+    visitors.apply_in_browser(lambda: victim.run("sudo ip address flush dev host0"))
     victim.power_off()
     visitors.outside.addresses[DOMAIN] = portals[-1].address
     cluster.wait_for(lambda: visitors.state_of(called) == "called", what="the morning")
