@@ -111,6 +111,8 @@ class Observation:
         self.roots = roots - (explained_there - (needed & self.own_roots))
 
     def relayed(self, address: str, subject: str, text: str) -> Problem:
+        if subject in self.own:
+            text = text.replace(one_line(self.own[subject].text), "").strip()
         return Problem(subject, text and f"{address} reports: {text}",
                        [] if subject in self.own else [f"On {address}: sudo kezek-setup check"],
                        SLOW_GRACE_S if subject == statements.CANNOT_MAIL else GRACE_S, is_shared=True)

@@ -116,7 +116,8 @@ class Delivery(Operator):
     def test_only_the_reporter_mails_a_shared_problem(self):
         self.assertEqual(self.last(A, SHARED, is_reporter=False), ["a"])
         self.assertEqual(json.loads(paths.OWN_STATEMENT.read_text()), {"shared": "seen here"})
-        self.assertEqual(self.last(A, SHARED, stated={"two": {"shared": "seen there"}}), ["shared"])
+        stated = {"one": {"shared": "seen here"}, "two": {"shared": "seen there"}}
+        self.assertEqual(self.last(A, SHARED, stated=stated), ["shared"])
         self.assertIn("seen here\ntwo reports: seen there", self.text)
 
     def test_a_relayed_problem_does_not_end_when_its_machine_falls_silent(self):
