@@ -119,7 +119,7 @@ static uint32_t pessimistic_trip_ms(const struct kz_peer *peer)
 static const struct kz_peer *slowest_needed_voter(struct kz_core *core)
 {
     const struct kz_membership_fields *members = kz_driver_membership(core->driver);
-    const struct kz_peer *sorted[KZ_MEMBERS_MAX];
+    const struct kz_peer *sorted[KZ_MEMBERS_MAX] = {NULL};
     unsigned reached = 0;
     for (unsigned i = 0; i < members->count; i++) {
         uint64_t id = members->members[i].id;
