@@ -21,10 +21,10 @@
 
 /* The format's name in the file header. Change it whenever the layout or the meaning of the rows
  * changes, so that existing files are rebuilt. */
-#define NAME     "trail 4"
-#define ROW_SIZE sizeof(struct kz_step)
-#define ROWS_MIN 16384U
-#define ROWS_MAX (UINT32_MAX - 1)
+#define NAME          "trail 4"
+#define ROW_SIZE      sizeof(struct kz_step)
+#define MAP_UNIT_ROWS 4096U /* Their size is a multiple of every page size. */
+#define ROWS_MAX      (UINT32_MAX - 1)
 /* The maximum number of seals (commit records) to try, newest first, to find one that matches the
  * ledger. */
 #define SEALS_MAX     64
@@ -54,30 +54,50 @@ _Static_assert(offsetof(struct seal, zero) == offsetof(struct kz_step, applicati
 
 /* ---- Memory ---- */
 
-/* Makes room for COUNT more rows. A mapping grows without a copy. */
+/* Returns the number of leading rows that can be mapped from the file. Another process's file is
+ * never mapped, because that process may truncate it. */
+static uint32_t mappable_rows(const struct kz_change_index *changes)
+{
+    return changes->is_writable ? changes->saved - changes->saved % MAP_UNIT_ROWS : 0;
+}
+
+/* Moves the rows to a new array with room for at least WANTED. Its beginning is a read-only mapping
+ * of the file, and only the remainder is copied. */
+static enum kz_status remap(struct kz_change_index *changes, uint64_t wanted,
+                            struct kz_error *error)
+{
+    uint32_t mapped = mappable_rows(changes);
+    uint64_t capacity = wanted + (wanted - mapped) / 4 + SAVE_ROWS_MAX;
+    if (capacity > ROWS_MAX)
+        return kz_error_set(error, KZ_NO_SPACE,
+                            "the queue change index has reached its size limit");
+
+    size_t size = capacity * ROW_SIZE;
+    struct kz_step *rows = mmap(NULL, size, PROT_READ | PROT_WRITE,
+                                MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+    if (rows == MAP_FAILED)
+        return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the queue change index");
+    if (mapped > 0 && mmap(rows, mapped * ROW_SIZE, PROT_READ, MAP_SHARED | MAP_FIXED,
+                           changes->file, 0) == MAP_FAILED) {
+        enum kz_status status = kz_file_fail("map", "the queue change index", error);
+        (void)munmap(rows, size);
+        return status;
+    }
+    if (changes->rows != NULL) {
+        memcpy(&rows[mapped], &changes->rows[mapped], (changes->count - mapped) * ROW_SIZE);
+        (void)munmap(changes->rows, changes->capacity * ROW_SIZE);
+    }
+    changes->rows = rows;
+    changes->capacity = (uint32_t)capacity;
+    return KZ_OK;
+}
+
+/* Makes room for COUNT more rows. */
 static enum kz_status reserve(struct kz_change_index *changes, uint32_t count,
                               struct kz_error *error)
 {
     if (changes->capacity - changes->count >= count) return KZ_OK;
-    uint64_t wanted = (uint64_t)changes->count + count;
-    uint64_t larger = changes->capacity + (uint64_t)changes->capacity / 8;
-    if (larger < wanted) larger = wanted;
-    if (larger > ROWS_MAX)
-        return kz_error_set(error, KZ_NO_SPACE,
-                            "the queue change index has reached its size limit");
-    if (larger < ROWS_MIN) larger = ROWS_MIN;
-
-    size_t size = larger * ROW_SIZE;
-    void *rows = changes->rows == NULL
-                     ? mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0)
-                     : mremap(changes->rows, changes->capacity * ROW_SIZE, size, MREMAP_MAYMOVE);
-    if (rows == MAP_FAILED)
-        return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the queue change index");
-    /* The child that saves a state image does not need the rows, and they would slow the fork. */
-    (void)madvise(rows, size, MADV_DONTFORK);
-    changes->rows = rows;
-    changes->capacity = (uint32_t)larger;
-    return KZ_OK;
+    return remap(changes, (uint64_t)changes->count + count, error);
 }
 
 /* ---- Saving ---- */
@@ -207,18 +227,23 @@ static enum kz_status read_rows(struct kz_change_index *changes, const char *pat
     if (fstat(changes->file, &file) != 0) return kz_file_fail("read", path, error);
     uint64_t rows = (uint64_t)file.st_size / ROW_SIZE;
     if (!S_ISREG(file.st_mode) || rows == 0 || rows > ROWS_MAX) return KZ_MISMATCH;
-    enum kz_status status = reserve(changes, (uint32_t)rows, error);
-    if (status == KZ_OK)
-        status =
-            kz_file_read_at(changes->file, path, 0, rows * ROW_SIZE, changes->rows, &size, error);
+    changes->saved = (uint32_t)rows;
+    uint32_t mapped = mappable_rows(changes);
+    enum kz_status status = remap(changes, rows, error);
     if (status != KZ_OK) return status;
     KZ_ASSERT(changes->rows != NULL);
+    status = kz_file_read_at(changes->file, path, mapped * ROW_SIZE, (rows - mapped) * ROW_SIZE,
+                             &changes->rows[mapped], &size, error);
+    if (status != KZ_OK) return status;
     if (memcmp(changes->rows, header, sizeof *header) != 0) return KZ_MISMATCH;
     changes->count = 1;
-    for (uint32_t row = 1; row < size / ROW_SIZE; row++) {
+    for (uint32_t row = 1; row < mapped + size / ROW_SIZE; row++) {
         if (is_seal(&changes->rows[row]) && !take_sealed(changes, row)) break;
     }
-    return truncate_to_valid_seal(changes, log, error);
+    status = truncate_to_valid_seal(changes, log, error);
+    /* New rows must not be added to the mapped part. */
+    if (status == KZ_OK && changes->count < mapped) status = remap(changes, changes->count, error);
+    return status;
 }
 
 static void unmap(struct kz_change_index *changes)

@@ -30,8 +30,8 @@
  * Invariants:
  * 1. Steps are stored in the order of their entries. Opening the file drops the rows after the last
  *    valid seal, and the caller adds them again when it replays the ledger.
- * 2. The rows are in ordinary memory, and only opening, saving and closing use the file. With a
- *    mapped file, a stalled disk would block every query and every new entry.
+ * 2. New rows are in ordinary memory, because a write to a mapped file blocks on a stalled disk.
+ *    Saved rows are later mapped read-only, so that the kernel can evict them.
  */
 #ifndef KZ_HISTORY_CHANGE_INDEX_H
 #define KZ_HISTORY_CHANGE_INDEX_H
