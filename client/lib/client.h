@@ -174,7 +174,8 @@ struct kezek_client {
     /* True if the current connection goes to an address from a redirect, instead of to one of the
      * configured endpoints. */
     bool was_redirected;
-    /* The frame id of the client's own MEMBERS query, whose answer updates the cluster file. */
+    /* The frame id of the client's own query for the members, or 0 once an answer has updated the
+     * cluster file. */
     uint64_t members_tag;
     char last_failure[TROUBLE_SIZE]; /* A message that says why the last connection ended. */
     /* The most recent reason that a node gave for not accepting commands. */

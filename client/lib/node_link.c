@@ -266,6 +266,7 @@ void kz_link_on_members(struct kezek_client *client, const struct kz_frame *fram
     /* Ignore the member list if the connected node's key is not in it. This happens if that node
      * was removed from the cluster, or if the ledger has no node keys yet. */
     if (!is_member) return;
+    client->members_tag = 0;
     kz_trust_store_refresh(&client->trust_store, nodes, view.count, view.last_index);
     if (client->has_file_endpoints) kz_endpoints_load_trusted(client);
 }

@@ -12,6 +12,7 @@ struct question {
     kezek_answer_callback callback;
     struct kz_answer_storage *storage; /* The memory that the answer will point to. */
     uint8_t what;
+    bool lists_current_members;
     uint32_t count; /* The number of items that the query requested. */
     uint8_t frame[];
 };
@@ -129,6 +130,8 @@ enum kezek_code kz_queries_start(struct kezek_client *client, const struct kezek
         .callback = callback,
         .storage = storage,
         .what = parsed.query.what,
+        .lists_current_members = !parsed.query.local && (parsed.query.what == KZ_QUERY_MEMBERS ||
+                                                         parsed.query.what == KZ_QUERY_NODES),
         .count = parsed.query.count,
     };
     struct kz_writer writer = kz_writer_init(question->frame, capacity);
@@ -195,6 +198,9 @@ void kz_queries_on_answer(struct kezek_client *client, const struct kz_frame *fr
     if (kz_answer_decode(frame, &header, &reader) != KZ_OK || header.what != question->what) {
         kz_link_close(client, "the node's answer is malformed");
     } else if (header.code == KZ_ANSWER_APPLIED) {
+        /* The client's own query for the members may have failed, and it is not retried. */
+        if (question->lists_current_members && client->members_tag != 0)
+            kz_link_on_members(client, frame);
         handle_answer(client, (struct question *)kz_pending_take(client, at), &header, &reader);
     } else if (header.code == KZ_ANSWER_MALFORMED) {
         fail(kz_pending_take(client, at), KEZEK_PROTOCOL, "the node does not support this query");

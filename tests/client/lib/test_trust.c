@@ -214,6 +214,34 @@ static void the_cluster_file_refreshes_itself(void **state)
     scripted_finish(&script);
 }
 
+static void expect_success(void *data, const struct kezek_answer *answer)
+{
+    (void)data;
+    assert_int_equal(answer->code, KEZEK_OK);
+}
+
+static void a_program_that_learns_a_member_can_connect_to_it(void **state)
+{
+    struct kz_trusted_cluster cluster;
+    (void)state;
+    begin_with_file(NULL);
+    connect_to(A, 1);
+    scripted_welcome(&script, 1, 1, A);
+    (void)scripted_expect(&script, KZ_MESSAGE_QUERY); /* The client's own query gets no list. */
+
+    for (unsigned is_current = 0; is_current < 2; is_current++) {
+        const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_MEMBERS,
+                                                .freshness =
+                                                    is_current ? KEZEK_LINEARIZABLE : KEZEK_LOCAL};
+        assert_int_equal(kezek_client_ask(script.client, &question, expect_success, NULL, NULL),
+                         KEZEK_OK);
+        answer_members(scripted_expect(&script, KZ_MESSAGE_QUERY).tag);
+        assert_int_equal(kz_cluster_file_read(file, &cluster, NULL), KZ_OK);
+        assert_int_equal(cluster.count, 2 + is_current);
+    }
+    scripted_finish(&script);
+}
+
 static int make_folder(void **state)
 {
     (void)state;
@@ -237,6 +265,7 @@ int main(void)
         cmocka_unit_test(a_known_node_names_the_leaders_key),
         cmocka_unit_test(nothing_counts_before_the_welcome),
         cmocka_unit_test(the_cluster_file_refreshes_itself),
+        cmocka_unit_test(a_program_that_learns_a_member_can_connect_to_it),
     };
     return cmocka_run_group_tests(tests, make_folder, remove_folder);
 }
