@@ -95,7 +95,7 @@ def adopt_a_released_town(admin: Administrator, visitors: Visitors) -> None:
     before = first.run(configuration)
 
     admin.mistype(first, f"sudo kezek-setup town --domain {DOMAIN} --name A --mail-server none", "did not write")
-    demand(admin.check(first).keys() - {"holidays"} == {"keys", "backup"}, "check misjudges the town")
+    demand(admin.check(first).keys() - {"holidays"} == {"keys", "backup", "alerts"}, "check misjudges the town")
     demand("are not backed up" in admin.check(backup)["backup"], "check accepts a backup without the secrets")
     backup.run("""printf '#!/bin/sh\\necho "$1" >> /root/told\\n' | sudo tee /etc/kezek/tell""")
     backup.run("sudo systemctl stop kezek-backup")
