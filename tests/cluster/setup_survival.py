@@ -170,7 +170,8 @@ def take_over_after_an_upgrade(admin: Administrator, visitors: Visitors) -> None
         machine.run("sudo apt reinstall ./kezek_*.deb", LONG_S)
         first.run(WAIT_FOR_GATEWAY)
         upkeep(first, backup)
-        demand("backup" not in admin.check(first), f"the backup fails after the upgrade of {machine.name}")
+        _, lines = first.attempt("sudo kezek-setup check", LONG_S)  # The released version prints fewer of them.
+        demand(re.search(r"^ok +backup", lines, re.MULTILINE), f"after the upgrade of {machine.name}:\n{lines}")
     demand_following(first, second, third, backup)
 
     first.destroy()
