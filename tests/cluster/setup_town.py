@@ -143,7 +143,7 @@ def lose_everything(admin: Administrator, visitors: Visitors) -> None:
     set_village_hour(new, 3, 12)
     new.run("sudo systemctl restart kezek-messages")
     cluster.wait_for(lambda: len(visitors.mails_to(later.address)) == 2, what="the notification of the family's turn")
-    demand(visitors.mails_to(EMAIL) == [], "the backup raised an alert")
+    demand(not any("does not advance" in text for text in visitors.mails_to(EMAIL)), "the backup has stalled")
     backup.run("sudo systemctl start kezek-verify")
 
 

@@ -113,7 +113,7 @@ def restart_the_history(admin: Administrator, visitors: Visitors, new: machines.
                         witness: stock_witness.Witness, log_key: str) -> None:
     cluster.wait_for(lambda: "REFUSES" in new.attempt(SHOW)[1], what="the witness to refuse")
     upkeep(new, new)
-    alerts = visitors.mails_to(EMAIL)
+    alerts = [text for text in visitors.mails_to(EMAIL) if NAME in text]  # The backup reports the lost machine too.
     demand(len(alerts) == 1 and "CRITICAL" in alerts[0], f"the fork raised these alerts: {alerts}")
     demand("witness restart" in admin.check(new)["witnesses"], "check does not lead to the restart")
     log = printed_log(admin.answer(new, f"{SHOW} restart", ("Restart the history?", "yes")))

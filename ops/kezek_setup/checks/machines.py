@@ -69,15 +69,20 @@ def problems_of(machine: Machine, peer: Peer) -> Iterator[Problem]:
                        f"The clocks must agree, and each machine must reach the first one on port {mailbox.PORT}.",
                        *([replace_first(machine)] if roster.FIRST in peer.duties else [])],
                       URGENT_GRACE_S, is_shared=True, causes=[] if machine.state.link else [disk_failed()])
+    elif peer.heard is None and peer.machine_id and not machine.state.link:
+        yield Problem(machine_silent(peer.address), f"{describe(peer)} has never reported to this machine",
+                      ["This is normal for a few minutes after a takeover or an upgrade.",
+                       f"It must be running, be upgraded too, and reach this machine on port {mailbox.PORT}."],
+                      is_shared=True, causes=[disk_failed()])
 
 
 def check_machines(machine: Machine) -> Finding:
+    if machine.retirement:
+        return Finding("FIX", machine.retirement)
     if not machine.others:
         return Finding("-", "this machine knows no other, so its loss would not be reported")
     alive = [peer for peer in machine.others if peer.responds or peer.heard]
     text = f"alive: {', '.join(map(describe, alive))}"
-    if not machine.state.link and (unlinked := [peer.address for peer in alive if peer.heard is None]):
-        text += f"; no upkeep reports from {', '.join(unlinked)}, which may need an upgrade"
     return verdict((problem for peer in machine.others for problem in problems_of(machine, peer)), text)
 
 
@@ -94,7 +99,8 @@ def check_portals(machine: Machine) -> Finding:
         is_declined = not machine.state.answers or machine.state.answers.get("second_portal") == "no"
         return verdict([single]) if is_expected and not is_declined else Finding("-", single.text)
     # Each further portal mails its own failure, and a firewall may hide a working one from this machine.
-    serving = [peer.address for peer in further if not peer.is_lost and web.serves_portal(site, peer.address)]
+    serving = [peer.address for peer in further
+               if not peer.is_lost and web.serves_portal(site, peer.address, may_relay=False)]
     if not serving:
         return Finding("-", f"no further portal answers this machine: {', '.join(peer.address for peer in further)}")
     text = f"also served by {', '.join(serving)}"

@@ -14,6 +14,8 @@ from kezek_setup.transfer import mailbox
 PORTS = {roster.FIRST: [mailbox.PORT], roster.NODE: [node.CLIENT_PORT, node.PEER_PORT],
          roster.GATEWAY: [443, web.PROXY_PORT]}
 TIMEOUT_S = 3
+TRUST_S = 3600
+"""How long after the last parcel another survivor is relied on. Nothing shows that it can still send mail."""
 
 
 @dataclass
@@ -53,6 +55,8 @@ def find(state: State) -> list[Peer]:
         listed = [roster.Machine("", network.host_of(state.link["address"]), [roster.FIRST, roster.GATEWAY])]
     if state.link:
         stated, written = statements.received()
+        if abs(time.time() - written) > TRUST_S:
+            stated = {}
         heard = {machine.machine_id: written for machine in listed if roster.FIRST in machine.duties}
     else:
         stated = links.recent_statements(state)

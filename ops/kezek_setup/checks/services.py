@@ -39,9 +39,11 @@ def unready(machine: Machine, unit: str, text: str, key_path: Path, role: str, *
     if machine.responding and key_path.exists():
         with cluster.connect(key := cluster.Key.read(key_path)) as client:
             if client.refuses_key():
-                return failure_of(unit, f"the key of {unit} has no role", [
-                    "Unless that key has leaked, grant its role again.",
-                    machine.on_first(f"sudo kezek actor add --role {role} --key-hash {key.hash}")])
+                # The first machine has forgotten a further gateway with its key, so the role alone is not enough.
+                advice = ([machine.on_first("sudo kezek-setup invite gateway")] if machine.state.link else
+                          [f"Unless that key has leaked: {cluster.typed_command()} actor add --role {role} "
+                           f"--key-hash {key.hash}"])
+                return failure_of(unit, f"the key of {unit} has no role", advice)
     return failure_of(unit, text, [], NO_WRITES, *causes)
 
 

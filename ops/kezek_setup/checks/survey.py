@@ -24,6 +24,7 @@ class Machine:
     others: list[peers.Peer] = field(default_factory=list)
     route: alerts.Route = alerts.Route()
     is_upkeep: bool = False
+    retirement: str = ""  # The advice for a former first machine that another has replaced.
     failures: dict[str, str] = field(default_factory=dict)  # Why the facts of a check are missing, by its name.
 
     @property
@@ -79,7 +80,9 @@ def take(given_key: Path | None = None, is_upkeep: bool = False) -> Iterator[Mac
     with contextlib.ExitStack() as stack:
         with owned_by("upkeep", f"reading {paths.STATE}"):
             machine.state = tasks.Task("state", State.load, DISK_TIMEOUT_S).result()
-        if not machine.failures:
+            with contextlib.suppress(Failure):
+                machine.retirement = tasks.Task("retirement", paths.RETIRED.read_text, DISK_TIMEOUT_S).result()
+        if not machine.failures and not machine.retirement:
             reaching = tasks.Task("cluster", lambda: reach_cluster(given_key), NETWORK_TIMEOUT_S)
             probing = tasks.Task("peers", lambda: peers.find(machine.state), NETWORK_TIMEOUT_S)
             with owned_by("alerts", "reading the mail settings"):
@@ -90,10 +93,3 @@ def take(given_key: Path | None = None, is_upkeep: bool = False) -> Iterator[Mac
                 key, machine.responding, machine.has_quorum = reaching.result()
                 machine.client = stack.enter_context(cluster.connect(key)) if key else None
         yield machine
-
-
-def retirement() -> str:
-    """Returns the advice for a former first machine that another has replaced, or an empty string."""
-    with contextlib.suppress(Failure):
-        return tasks.Task("retirement", paths.RETIRED.read_text, DISK_TIMEOUT_S).result().strip()
-    return ""

@@ -48,6 +48,8 @@ def run_check(name: str, machine: Machine) -> Finding:
         raise Failure(machine.failures[name])
     if "upkeep" in machine.failures and name not in ("services", "disks", "certificate", "alerts"):
         return finding.unknown(f"cannot be checked without {paths.STATE}")
+    if machine.retirement and name not in ("machines", "services", "disks"):
+        return finding.unknown("not checked on a retired machine")
     return CHECKS[name](machine)
 
 
@@ -72,8 +74,6 @@ def run_checks(machine: Machine) -> dict[str, Finding]:
 
 
 def run(arguments: argparse.Namespace) -> int:
-    if advice := survey.retirement():
-        raise Failure(advice)
     cluster.local_target()  # It fails on a machine that is not part of a town.
     with survey.take(arguments.key) as machine:
         findings = run_checks(machine)

@@ -65,8 +65,6 @@ def write_metrics(findings: dict[str, Finding]) -> None:
 
 def run(arguments: argparse.Namespace) -> int:
     failures = do_round()
-    if survey.retirement():
-        return 0
     with paths.ALERTS_LOCK.open("w") as lock:
         system.wait_until(lambda: try_lock(lock), PATIENCE_S)
         with contextlib.suppress(OSError):

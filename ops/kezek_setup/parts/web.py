@@ -172,11 +172,12 @@ def install_certificate_copy(state: State, domain: str, certificate: str, key: s
     return Site(domain, paths.CERTIFICATE_COPY, paths.CERTIFICATE_KEY_COPY)
 
 
-def serves_portal(site: Site, host: str) -> bool:
-    """Returns true if nginx on HOST passes a request to a gateway. The certificate has a check of its own."""
+def serves_portal(site: Site, host: str, may_relay: bool = True) -> bool:
+    """Returns true if nginx on HOST passes a request to its gateway or, with MAY_RELAY, to any other."""
+    name = site.domain if may_relay else failover.RELAYED_NAME
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE
-    with contextlib.closing(http.client.HTTPConnection(site.domain)) as connection:
+    tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE  # The certificate has a check of its own.
+    with contextlib.closing(http.client.HTTPConnection(name)) as connection:
         try:
             plain = socket.create_connection((host, site.port), timeout=5)
             connection.sock = plain if site.proxy else tls.wrap_socket(plain, server_hostname=site.domain or None)

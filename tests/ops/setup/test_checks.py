@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Each check is ok in a model of a healthy town, and says FIX when the work that it stands for fails."""
 import contextlib
+import http.server
 import os
 import shutil
 import signal
@@ -17,10 +18,10 @@ import sandbox
 from kezek_setup.backup import links, store
 from kezek_setup.base import network, paths, system
 from kezek_setup.base.state import Guest, State
-from kezek_setup.checks import certificate, incidents, machines, survey
+from kezek_setup.checks import certificate, incidents, machines, peers, survey
 from kezek_setup.checks.peers import Peer
 from kezek_setup.commands import check
-from kezek_setup.parts import alerts, history, holidays, mail, roster, web
+from kezek_setup.parts import alerts, cluster, history, holidays, mail, roster, statements, web
 from kezek_setup.transfer import mailbox
 
 DAY_S = 86400
@@ -53,7 +54,7 @@ class Town(sandbox.Sandbox):
         self.patch(network, "get_status_page", lambda address, path: self.pages.get(
             address + path, (200, "".join(f"{name} {value}\n" for name, value in self.metrics.items()))))
         self.patch(network, "addresses_of", lambda name: {"m1", "m2"})
-        self.patch(web, "serves_portal", lambda site, host: host not in self.stopped)
+        self.patch(web, "serves_portal", lambda site, host, may_relay=True: host not in self.stopped)
         self.patch(roster, "node_hosts", lambda: {n: f"m{n}" for n in (1, 2, 3)})
         self.smtp = self.patch(smtplib, "SMTP", mock.MagicMock())().__enter__()
         self.smtp.mail.return_value = self.smtp.rcpt.return_value = 250, b"ok"
@@ -103,6 +104,7 @@ class Town(sandbox.Sandbox):
         _, third, backup = self.machine.others
         self.turns("machines", third, {"responds": False}, "invite node --replaces 3")
         self.turns("machines", third, {"heard": self.now - 300}, "its upkeep last reported 5 minutes ago")
+        self.turns("machines", backup, {"heard": None}, "has never reported")
         self.turns("machines", backup, {"heard": self.now - 300}, "invite backup")
         self.turns("portals", self.machine, {"others": [third, backup]}, "a single portal")
         self.turns("portals", self, {"stopped": {"m2"}}, "no further portal answers", "-")
@@ -126,6 +128,28 @@ class Town(sandbox.Sandbox):
         self.machine.state = State(link={"kind": "backup"})
         self.machine.others = [Peer("1", "m1", ["first", "gateway", "node"], 1, True, self.now - 300)]
         self.assertIn("invite restore", str(self.found("machines")))
+
+    def test_the_statements_of_an_old_parcel_are_not_trusted(self):
+        listed = [roster.Machine(name, name, ["node"]) for name in ("m2", "m3")]
+        self.patch(roster, "load", lambda state: roster.Roster(listed))
+        self.patch(peers, "responds", lambda host, port: True)
+        for age_s, is_reporter in (600, False), (7200, True):
+            statements.receive({"m2": {}}, self.now - age_s)
+            self.assertEqual(peers.is_reporter(peers.find(State(machine_id="m3", link={"kind": "node"}))), is_reporter)
+
+    def test_a_further_gateway_whose_key_was_revoked_is_invited_again(self):
+        self.create(paths.GATEWAY_KEY, cluster.Key.generate().pem)
+        self.patch(cluster, "connect", mock.MagicMock())
+        self.turns("services", self.pages, {"gateway/readyz": (503, "refused")}, "actor add --role portal")
+        self.machine.state = State(link={"kind": "gateway"})
+        self.turns("services", self.pages, {"gateway/readyz": (503, "refused")}, "invite gateway")
+
+    def test_a_retired_machine_still_checks_its_node(self):
+        self.create(paths.RETIRED, "Another has taken its place.")
+        self.patch(cluster, "local_target", list)
+        self.stopped = {"kezekd"}
+        self.assertEqual(check.run(mock.Mock(key=None)), 1)
+        self.assertRegex(self.output.getvalue(), "FIX +machines +Another has.*\nFIX +services +kezekd is not running")
 
     def test_disks(self):
         usage = self.patch(shutil, "disk_usage", mock.Mock(return_value=mock.Mock(free=1 << 40)))()
@@ -208,6 +232,23 @@ class Town(sandbox.Sandbox):
         self.turns("certificate", self, late, "on your proxy")
         os.environ["SSL_CERT_FILE"] = str(self.root / "6.pem")
         self.assertIn("browsers will refuse", self.found("certificate").text)
+
+
+class Relay(sandbox.Sandbox):
+    def test_a_portal_that_only_relays_does_not_count(self):
+        class Nginx(http.server.BaseHTTPRequestHandler):
+            def do_GET(self):
+                self.send_response_only(statuses[self.headers["Host"]])
+                self.end_headers()
+
+        server = self.enterContext(http.server.HTTPServer(("127.0.0.1", 0), Nginx))
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.shutdown)
+        self.patch(web, "PROXY_PORT", server.server_port)
+        for own_gateway in 200, 502:
+            statuses = {"a.test": 200, web.failover.RELAYED_NAME: own_gateway}
+            self.assertEqual(web.serves_portal(web.Site("a.test", proxy="proxy"), "127.0.0.1", may_relay=False),
+                             own_gateway == 200)
 
 
 if __name__ == "__main__":
