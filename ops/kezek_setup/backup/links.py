@@ -129,6 +129,16 @@ def fetch_parcel(state: State) -> ticket.Parcel:
     return parcel
 
 
+def update_survivor(state: State, parcel: ticket.Parcel) -> None:
+    """Updates the archive for a takeover and a gateway's files, each even if the other fails."""
+    try:
+        if "attachment" in parcel:
+            store.fetch_archive(first_machine(state), parcel, paths.ARCHIVE_COPY)
+    finally:
+        if state.link["kind"] == "gateway":
+            further_gateway.apply(state, parcel)
+
+
 def exchange(state: State) -> str:
     """On a linked machine, fetches the mailbox and reports the outcome. Returns the problem that it reported."""
     parcel = fetch_parcel(state)
@@ -139,16 +149,14 @@ def exchange(state: State) -> str:
             roster.store(parcel["roster"], is_backup=kind == "backup")
         if parcel["problem"]:
             raise Failure(f"{NOT_PROVIDED}: {parcel['problem']}")
-        if kind == "gateway":
-            further_gateway.apply(state, parcel)
         if kind == "backup":
             state.alert_settings = parcel["alert_settings"]
             state.save()
             paths.ARCHIVE_COPY.unlink(missing_ok=True)
             store.fetch(first_machine(state), parcel)
             problem = store.mirror_problem()
-        elif "attachment" in parcel:
-            store.fetch_archive(first_machine(state), parcel, paths.ARCHIVE_COPY)
+        else:
+            update_survivor(state, parcel)
     except (Failure, OSError) as error:
         problem = str(error)
     first_machine(state).report((statements.encode(statements.own()) if "statements" in parcel else "") + problem)

@@ -4,6 +4,7 @@
 It is a restore into the running cluster, from this machine's own copy of the backup's newest archive.
 """
 import argparse
+import time
 
 from kezek_setup.backup import store
 from kezek_setup.base import paths, system
@@ -13,17 +14,29 @@ from kezek_setup.commands import first_machine, invite
 from kezek_setup.parts import alerts, cluster, mail, portal, roster, web
 
 SUMMARY = "Take over the duties of a lost first machine."
-USAGE = "[--recovery-file FILE] [--abandon HASH]"
+USAGE = "[--recovery-file FILE] [OPTIONS]"
 DESCRIPTION = """\
 Run it on a surviving node or gateway, best on one that serves the portal. That machine then sends
 the notifications, renews the certificate and supplies the backup, and the others follow it by
 themselves. The lost machine's keys are revoked. After an interruption, run the command again."""
 NAME = "take-over"
 NOTIFIER_TIMEOUT_S = 120
+DOWNTIME_MAX_S = 15 * 60
+SECRETS_AGE_MAX_S = 24 * 3600
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
     first_machine.add_options(parser)
+    parser.add_argument("--accept-old-secrets", action="store_true",
+                        help="Use this machine's copy of the secrets although it may be outdated.")
+
+
+def refuse_old_secrets(age_s: float, uptime_s: float) -> None:
+    """This machine cannot know when the first one was lost. It may itself have been off or cut off before that."""
+    if age_s > min(uptime_s + DOWNTIME_MAX_S, SECRETS_AGE_MAX_S):
+        raise Failure(f"this machine last received the secrets at {system.format_time(time.time() - age_s)}. If the "
+                      "first machine was lost then, add --accept-old-secrets. Otherwise use another survivor, or run "
+                      "`sudo kezek-setup invite restore` on the backup machine, which has newer ones")
 
 
 def require_survivor(state: State) -> None:
@@ -85,9 +98,11 @@ def wait_for_notifier() -> None:
 
 
 def run(arguments: argparse.Namespace) -> int:
-    require_survivor(State.load())
-    town = first_machine.Secrets.open(paths.ARCHIVE_COPY, system.format_time(paths.ARCHIVE_COPY.stat().st_mtime),
-                                      arguments.recovery_file)
+    require_survivor(earlier := State.load())
+    confirmed = paths.ARCHIVE_COPY.stat().st_mtime
+    if not earlier.unfinished and not arguments.accept_old_secrets:
+        refuse_old_secrets(time.time() - confirmed, time.clock_gettime(time.CLOCK_BOOTTIME))
+    town = first_machine.Secrets.open(paths.ARCHIVE_COPY, system.format_time(confirmed), arguments.recovery_file)
     answers = town.answers | {"address": invite.reachable_address(None)}
     with locked() as state:
         require_survivor(state)

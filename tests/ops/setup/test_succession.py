@@ -7,13 +7,17 @@ import random
 import socketserver
 import sys
 import threading
+import time
 import unittest
+from unittest import mock
 
 import sandbox
+from kezek_setup import main
 from kezek_setup.backup import archive, links
 from kezek_setup.base import paths
 from kezek_setup.base.state import Guest, State
 from kezek_setup.base.system import Failure
+from kezek_setup.commands import take_over
 from kezek_setup.parts import cluster, introductions, roster, succession
 from kezek_setup.transfer import mailbox, server
 
@@ -126,6 +130,26 @@ class Introductions(Town):
     def test_another_key_than_the_guests_gets_no_link(self):
         introductions.remember_key(self.state, cluster.Key.generate().public)
         self.assertIsNone(introductions.link_secret(self.guest))
+
+
+class ArchiveCopy(sandbox.Sandbox):
+    def test_a_copy_that_may_be_outdated_must_be_accepted(self):
+        self.create(paths.CLUSTER_FILE, "")
+        for age_s, uptime_s, words, message in ((7200, 9000, [], "no file"), (300, 60, [], "no file"),
+                                                (7200, 60, [], "last received"), (10**5, 10**6, [], "last received"),
+                                                (7200, 60, ["--accept-old-secrets"], "no file")):
+            os.utime(self.create(paths.ARCHIVE_COPY, ""), (time.time() - age_s,) * 2)
+            self.patch(time, "clock_gettime", mock.Mock(return_value=uptime_s))
+            arguments = main.parse("take-over", ["--recovery-file", str(self.root / "missing"), *words])
+            self.assertRaisesRegex(Failure, message, take_over.run, arguments)
+
+    def test_the_archive_and_the_gateways_files_do_not_block_each_other(self):
+        self.patch(links, "first_machine", mock.Mock())
+        self.patch(links, "fetch_parcel", lambda state: {"attachment": {}, "problem": "", "written": time.time()})
+        steps = [self.patch(module, name, mock.Mock(side_effect=Failure("failed")))
+                 for module, name in ((links.store, "fetch_archive"), (links.further_gateway, "apply"))]
+        self.assertEqual(links.exchange(State(link={"kind": "gateway"})), "failed")
+        self.assertEqual([step.call_count for step in steps], [1, 1])
 
 
 class Secrets(unittest.TestCase):
