@@ -70,7 +70,7 @@ def upgrade_and_downgrade(operator: Operator, package: pathlib.Path) -> None:
 
 
 def refuse_an_unsafe_restart(operator: Operator) -> None:
-    """The new node is down. No installed cluster file lists it, and the key of the machine that restarts has no role."""
+    """The new node is down. No installed cluster file lists it, and the restarting machine's key has no role."""
     [(_, block)] = BLOCK.findall(operator.sections["Restart the nodes"])
     [new] = operator.places("new")
     machine = next(one for one in operator.nodes if one is not operator.home)
@@ -78,7 +78,7 @@ def refuse_an_unsafe_restart(operator: Operator) -> None:
     before = machine.run(show_process)
     new.run("sudo systemctl stop kezekd")
     output = machine.run(block.replace("--timeout 60", "--timeout 10").strip() + " || true")
-    demand(new.address in output and machine.run(show_process) == before, f"the block overlooked the new node: {output}")
+    demand(new.address in output and machine.run(show_process) == before, f"the block missed the new node: {output}")
     new.run("sudo systemctl start kezekd")
 
 
