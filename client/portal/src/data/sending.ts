@@ -36,6 +36,8 @@ const REFUSED = "refused.";
 
 /** Seconds between two tries when nothing says how long to wait. */
 const PAUSE = 5;
+/** Seconds after which an unanswered write is repeated. A working gateway answers sooner, even without a leader. */
+const SILENCE_MAX_S = 20;
 
 const deliveries = new Map<string, Delivery>();
 const listeners = new Set<(name: string, ended?: Ended) => void>();
@@ -63,7 +65,7 @@ async function attempt(name: string) {
   const ended: Ended = {};
   let wait = 0;
   clearTimeout(delivery.timer);
-  delivery.timer = later(name, WAIT_MAX_S); // A connection may be dead without an error.
+  delivery.timer = later(name, SILENCE_MAX_S); // A connection may be dead without an error.
   try {
     ended.answer = await ask(written.path, written);
     if (written.drawn !== undefined) await keepSurely((ended.answer as Schemas["Entered" | "Coded"]).application, written.drawn);
