@@ -4,6 +4,7 @@
 
 #include "client/common/process/logger.h"
 #include "client/common/process/service_access.h"
+#include "log/files/file_io.h"
 #include "log/files/image_files.h"
 #include "node/core/limits.h"
 #include "node/core/peers/replacement_hint.h"
@@ -13,12 +14,15 @@
 #include "statemachine/base/hex.h"
 
 #include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define HEX_SIZE (2 * KZ_ID_SIZE + 1)
-#define KEY_NAME "key"
+#define HEX_SIZE          (2 * KZ_ID_SIZE + 1)
+#define KEY_NAME          "key"
+#define CLUSTER_FILE_NAME "cluster.kezek"
 
 static void generate_incarnation(struct kz_identity *identity)
 {
@@ -176,6 +180,41 @@ static bool may_exist(const char *data, const char *name)
            errno != ENOENT;
 }
 
+/* Returns true if the beginning of the text file at PATH contains the id CLUSTER. */
+static bool names_cluster(const char *path, const uint8_t cluster[static KZ_ID_SIZE])
+{
+    char id[HEX_SIZE];
+    char text[4096];
+    size_t size = 0;
+    int file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    if (file < 0) return false;
+    enum kz_status status = kz_file_read_at(file, path, 0, sizeof text - 1, text, &size, NULL);
+    close(file);
+    if (status != KZ_OK) return false;
+    text[size] = '\0';
+    kz_hex_write(cluster, KZ_ID_SIZE, id);
+    return strstr(text, id) != NULL;
+}
+
+/* Refuses to bootstrap in an emptied directory. A cluster file beside the configuration lists the
+ * nodes' keys, so a node of that cluster that has no key has lost it. */
+static enum kz_status check_cluster_file(const struct kz_node_options *options,
+                                         struct kz_error *error)
+{
+    char path[KZ_PATH_SIZE + sizeof CLUSTER_FILE_NAME];
+    if (options->config[0] == '\0' || options->join || may_exist(options->data, KEY_NAME))
+        return KZ_OK;
+    const char *slash = strrchr(options->config, '/');
+    int directory_size = slash == NULL ? 0 : (int)(slash + 1 - options->config);
+    snprintf(path, sizeof path, "%.*s" CLUSTER_FILE_NAME, directory_size, options->config);
+    if (!names_cluster(path, options->cluster_id)) return KZ_OK;
+    return kz_error_set(error, KZ_MISMATCH,
+                        "%s has no ledger, but %s shows that this cluster already exists. Put the "
+                        "files back or mount their disk. If they are lost, " KZ_LOST_LEDGER_ADVICE
+                        ". A new cluster needs a new cluster id",
+                        options->data, path);
+}
+
 /* Refuses a directory that has lost its ledger. A first start creates the ledger before any of the
  * traces and before its first vote, so an interrupted first start is not refused. */
 static enum kz_status check_traces(const struct kz_node_options *options, struct kz_error *error)
@@ -195,7 +234,7 @@ static enum kz_status check_traces(const struct kz_node_options *options, struct
         if (is_replacement) return KZ_OK;
         if (trace == NULL && vote.term > 0) trace = "identity";
     }
-    if (trace == NULL) return KZ_OK;
+    if (trace == NULL) return check_cluster_file(options, error);
     return kz_error_set(error, KZ_MISMATCH,
                         "%s has no ledger, but `%s` shows that it had one. Put the files back or "
                         "mount their disk; a folder rescued-N holds what the node could save. If "
@@ -315,7 +354,8 @@ enum kz_status kz_directory_check(const struct kz_node_options *options, struct 
     if (status == KZ_USAGE) return kz_node_options_locate_data(options, error);
     if (is_readable) return check_files(options, &service, error);
     bool is_new = status == KZ_OK && access(options->data, F_OK) != 0 && errno == ENOENT;
-    return is_new ? make_identity(options, &directory, error) : status;
+    if (is_new) status = check_cluster_file(options, error);
+    return is_new && status == KZ_OK ? make_identity(options, &directory, error) : status;
 }
 
 void kz_directory_close(struct kz_directory *directory)

@@ -195,6 +195,30 @@ class Directories(unittest.TestCase):
         said = self.refused()
         self.assertIn(str(self.node.process.pid), said)
 
+    def configure_beside_cluster_file(self, cluster_id):
+        config = self.nodes.directory / "kezekd.conf"
+        config.touch()
+        config.with_name("cluster.kezek").write_text(f'{{"cluster": "{cluster_id}", "nodes": []}}')
+        self.node.extra = ["--config", str(config)]
+
+    def test_a_cluster_file_prevents_a_second_bootstrap(self):
+        self.configure_beside_cluster_file(self.node.cluster_id)
+        reason = "cluster.kezek shows that this cluster already exists"
+        for _ in "missing directory", "empty directory":
+            self.assertIn(reason, run(*self.node.arguments()[1:], "--check-config")[2])
+            self.assertIn(reason, self.refused(code=3))
+        self.node.roster = ""
+        self.node.start().wait_live()  # It may still join.
+
+    def test_the_file_of_another_cluster_allows_a_bootstrap(self):
+        self.configure_beside_cluster_file(OTHER_ID)
+        self.node.start().wait_live()
+
+    def test_a_cluster_file_may_be_prepared_with_the_key(self):
+        self.configure_beside_cluster_file(self.node.cluster_id)
+        self.assertEqual(run("key", "--data", str(self.node.directory))[0], 0)
+        self.node.start().wait_live()
+
     def test_a_first_start_without_what_it_needs(self):
         self.assertIn("requires --id and --cluster-id", self.refused("--id", "", "--cluster", "", code=2))
         self.assertIn("requires --id and --cluster-id", self.refused("--cluster-id", "", code=2))
