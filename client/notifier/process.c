@@ -150,7 +150,6 @@ static void close_all(struct process *process)
     kz_dispatcher_close(process->dispatcher);
     kz_mail_close(process->mail);
     kz_transfers_close(process->transfers);
-    kz_store_probe_close(process->disk);
     kz_retention_close(&process->retention);
     kz_cluster_clock_close(process->clock);
     kz_mirror_close(process->mirror, NULL, NULL);
@@ -312,13 +311,13 @@ int kz_notifier_run(const struct kz_gateway_options *options)
         kz_subscription_store_open(options->addresses, &process.store, &error) == KZ_OK &&
         open_cluster(&process, &error) && open_dispatcher(&process, &error) == KZ_OK &&
         kz_ipc_server_open(&process.loop, options->messages, KZ_IPC_LINE_MAX, on_request, &process,
-                           &process.server, &error) == KZ_OK;
+                           &process.server, &error) == KZ_OK &&
+        kz_store_probe_open(options->addresses, options->messages, &process.disk, &error) == KZ_OK;
     if (!is_open) {
         kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
         /* Exit code 2 means that the options are invalid, so a restart would not help. */
         return error.status == KZ_USAGE ? 2 : 1;
     }
-    process.disk = kz_store_probe_open(&process.loop, options->addresses);
     process.worked_ms = uv_now(&process.loop);
     watch_signals(&process);
     kz_logger_write(KZ_LEVEL_INFO, "listening socket=%s", options->messages);
@@ -328,7 +327,7 @@ int kz_notifier_run(const struct kz_gateway_options *options)
     kz_push_destroy(process.push);
     kz_rate_limit_destroy(process.requests.limits);
     kz_directory_destroy(process.directory);
-    kz_store_probe_destroy(process.disk);
+    kz_store_probe_close(process.disk);
     kz_subscription_store_close(process.store);
     (void)uv_loop_close(&process.loop);
     return 0;

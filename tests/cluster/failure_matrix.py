@@ -89,7 +89,7 @@ TABLE = {
     "notifier": {
         "killed":         (EVERYTHING, {"notifier": r"notifier is down"}),
         "stopped":        (EVERYTHING, {"notifier": r"respon|hung"}),
-        "disk_hung":      (EVERYTHING, {"notifier": rf"waiting for its disk|{HUNG}"}),
+        "disk_hung":      (EVERYTHING, {"notifier": HUNG, "log": HUNG}),
         "disk_full":      (EVERYTHING, {"notifier": FULL, "log": FULL}),
         "files_deleted":  (EVERYTHING, {"notifier": DELETED, "log": DELETED}),
         "cut_off":        (EVERYTHING, {"notifier": UNREACHABLE, "log": UNREACHABLE}),

@@ -12,8 +12,8 @@
 
 #define LINE_SIZE 1024 /* Less than PIPE_BUF, so that a write to a pipe is atomic. */
 
-/* The lines that were written and dropped in the current second. */
-static struct budget {
+/* The lines that this thread has written and dropped in the current second. */
+static _Thread_local struct budget {
     time_t second;
     unsigned written;
     unsigned long omitted;

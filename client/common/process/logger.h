@@ -9,8 +9,8 @@
  * 3. Dropped lines are counted. The event `lines_omitted` reports the count before the first line
  *    of a later second.
  *
- * Only the thread of the event loop may call these functions. A line must not contain the body of a
- * request or a credential. */
+ * Any thread may call these functions, and each has its own rate limit. A line must not contain the
+ * body of a request or a credential. */
 #ifndef KZ_PROCESS_LOGGER_H
 #define KZ_PROCESS_LOGGER_H
 

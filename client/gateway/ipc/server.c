@@ -21,6 +21,7 @@ struct kz_ipc_server {
     void *context;
     struct ipc_connection *connections;
     char path[1024];
+    char response[KZ_IPC_RESPONSE_SIZE];
 };
 
 struct ipc_connection {
@@ -71,9 +72,8 @@ static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out_buf
 
 static void handle_line(struct ipc_connection *connection)
 {
-    const struct kz_ipc_server *server = connection->server;
-    /* A static buffer is safe because a single thread handles one request at a time. */
-    static char text[KZ_IPC_RESPONSE_SIZE];
+    struct kz_ipc_server *server = connection->server;
+    char *text = server->response;
 
     connection->line[connection->size] = '\0';
     text[0] = '\0';

@@ -12,6 +12,10 @@
 /* The size of a buffer for one response, including the newline and the terminating zero. */
 #define KZ_IPC_RESPONSE_SIZE 16384
 
+/* The notifier has a second socket, whose path has this suffix. It responds to an empty line with
+ * the name of its hung disk in a sentence, or with an empty line if the disk answers. */
+#define KZ_NOTIFIER_DISK_SUFFIX ".disk"
+
 /* Handles the request LINE and writes a zero-terminated response to OUT. Neither the request nor
  * the response contains a line break. */
 typedef void (*kz_ipc_server_handler)(void *context, const char *line,

@@ -237,7 +237,8 @@ static void open_local_services(struct kz_gateway *gateway,
     }
     if (options->messages[0] != '\0') {
         gateway->notifier = kz_ipc_client_open(gateway->loop, options->messages);
-        gateway->notifier_probe = kz_notifier_probe_open(gateway->loop, gateway->notifier);
+        gateway->notifier_probe =
+            kz_notifier_probe_open(gateway->loop, gateway->notifier, options->messages);
     }
 }
 

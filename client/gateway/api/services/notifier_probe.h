@@ -8,7 +8,9 @@
 
 #include <stdbool.h>
 
-struct kz_notifier_probe *kz_notifier_probe_open(uv_loop_t *loop, struct kz_ipc_client *notifier);
+/* NOTIFIER is the client for SOCKET_PATH. */
+struct kz_notifier_probe *kz_notifier_probe_open(uv_loop_t *loop, struct kz_ipc_client *notifier,
+                                                 const char *socket_path);
 
 /* Stops the checks. Close the notifier's client in the same turn of the event loop, which frees
  * PROBE later. */
