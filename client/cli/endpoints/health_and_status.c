@@ -17,7 +17,8 @@ struct probe {
     struct kezek_question question;
     bool for_health;
     bool answered;
-    bool passed; /* The node has answered and, if `for_health` is set, is healthy. */
+    bool is_abandoned; /* A query has failed, although libkezek has retried it. */
+    bool passed;       /* The node has answered and, if `for_health` is set, is healthy. */
     uint64_t start_ms;
     uint64_t took_ms;
     struct kezek_status status;
@@ -32,6 +33,7 @@ static void on_status(void *data, const struct kezek_answer *answer)
     bool had_passed = probe->passed;
 
     probe->answered = answer->code == KEZEK_OK;
+    probe->is_abandoned = !probe->answered;
     if (probe->answered) probe->status = *answer->status;
     const char *trouble = probe->answered ? answer->status->health : answer->text;
     if (probe->for_health && trouble == NULL && probe->question.freshness == KEZEK_LOCAL) {
@@ -45,8 +47,8 @@ static void on_status(void *data, const struct kezek_answer *answer)
     (void)snprintf(probe->trouble, sizeof probe->trouble, "%s", trouble == NULL ? "" : trouble);
 }
 
-/* Queries all endpoints once. Returns true if another round could change the verdict: a node is not
- * healthy yet, or one took so long that the others' answers are outdated. */
+/* Queries the remaining endpoints once. Returns true if another round could change the verdict: a
+ * node is not healthy yet, or one took so long that the others' answers are outdated. */
 static bool run_round(const struct kz_endpoint_set *set, struct probe *probes, uint32_t timeout_ms)
 {
     const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_STATUS,
@@ -54,22 +56,22 @@ static bool run_round(const struct kz_endpoint_set *set, struct probe *probes, u
     uint64_t start_ms = kezek_now_ms();
 
     for (unsigned i = 0; i < set->count; i++) {
+        if (probes[i].is_abandoned) continue;
         probes[i].question = question;
         kz_endpoint_ask(probes[i].endpoint, &question, on_status, &probes[i]);
     }
     while (kz_endpoint_set_turn(set)) {
     }
 
-    bool is_open = kezek_now_ms() > start_ms + TIMEOUT_MS;
-    for (unsigned i = 0; i < set->count; i++) {
-        if (!probes[i].answered) return false; /* libkezek has already retried. */
-        is_open |= !probes[i].passed;
-    }
+    bool is_open = kezek_now_ms() >= start_ms + TIMEOUT_MS;
+    for (unsigned i = 0; i < set->count; i++)
+        is_open |= probes[i].answered && !probes[i].passed;
     return is_open;
 }
 
 /* Fills PROBES. A round gets at least ROUND_MS, so that a node that is asked just before the
- * deadline is not reported as silent. */
+ * deadline is not reported as silent. The last round begins after the deadline, because a silent
+ * node may have used up all the time since the others answered. */
 static void run_probes(const struct kz_endpoint_set *set, struct probe *probes, bool for_health,
                        uint64_t deadline_ms, uint32_t round_ms)
 {
@@ -79,12 +81,13 @@ static void run_probes(const struct kz_endpoint_set *set, struct probe *probes, 
     for (unsigned i = 0; i < set->count; i++)
         probes[i] =
             (struct probe){&set->endpoints[i], .for_health = for_health, .start_ms = now_ms};
-    do {
+    for (;;) {
         uint64_t left_ms = deadline_ms > now_ms + round_ms ? deadline_ms - now_ms : round_ms;
-        if (!run_round(set, probes, (uint32_t)left_ms) || !for_health) return;
+        if (!run_round(set, probes, (uint32_t)left_ms) || !for_health || now_ms >= deadline_ms)
+            return;
         (void)nanosleep(&pause, NULL);
         now_ms = kezek_now_ms();
-    } while (now_ms < deadline_ms);
+    }
 }
 
 /* Shortens a node's status row so that the table fits in 80 columns. Removes four less important

@@ -5,6 +5,7 @@ import json
 import os
 import pathlib
 import signal
+import socket
 import subprocess
 import sys
 import unittest
@@ -87,6 +88,33 @@ class CurrentMembers(GrownCluster):
         cluster.wait_for(lambda: self.probe("status", code=3, timeout=1) == {1: False, 2: True, 3: True})
         self.with_old_file("member", "remove", 1)
         self.assertEqual(self.probe("health"), {2: True, 3: True})
+
+
+class SilentEndpoint(unittest.TestCase):
+    def health_during_an_election(self, nodes):
+        """Returns the verdicts on node 1 and a silent endpoint. Node 1 gets a quorum while the command waits."""
+        nodes[2].kill()
+        cluster.wait_for(lambda: nodes[1].get("/readyz")[0] == 503)
+        silent = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        silent.settimeout(cluster.PATIENCE_S)
+        endpoints = f"{nodes[1].endpoint},127.0.0.1:{silent.getsockname()[1]}"
+        command = subprocess.Popen([KEZEK, "endpoint", "health", "-o", "json", "--endpoints", endpoints],
+                                   stdout=subprocess.PIPE)
+        self.addCleanup(command.kill)
+        with silent.accept()[0] as first_attempt:
+            while first_attempt.recv(4096):  # The command abandons it after half of its timeout.
+                pass
+        command.send_signal(signal.SIGSTOP)
+        nodes[2].start()
+        nodes.wait_ready()
+        command.send_signal(signal.SIGCONT)
+        return [row["healthy"] for row in json.loads(command.communicate(timeout=cluster.PATIENCE_S)[0])]
+
+    @unittest.skipIf("KZ_SHORT" in os.environ, "the command waits for the silent endpoint")
+    def test_a_node_that_recovers_meanwhile_is_healthy(self):
+        nodes = self.enterContext(cluster.Cluster(2)).start().wait_ready()
+        # A busy machine may pause the command too late, so there are several attempts.
+        cluster.wait_for(lambda: self.health_during_an_election(nodes) == [True, False], what="a current verdict")
 
 
 if __name__ == "__main__":
