@@ -38,8 +38,8 @@ struct kz_write_probe {
     struct kz_error unanswered; /* Why the last linearizable query failed. */
     uint64_t awaited_index;     /* The leader's last index at `awaited_since_ms`. */
     uint64_t awaited_since_ms;
-    struct kz_error
-        application; /* The last failed application, which counts until the time below. */
+    /* The last failed application, which counts until the time below. */
+    struct kz_error application;
     uint64_t application_until_ms;
     uint64_t passed_ms; /* The time of the last successful check, or of the start. */
     enum write_obstacle reported;
@@ -90,8 +90,7 @@ static void fail_for_role(struct kz_write_probe *probe)
 
     fail(probe, OBSTACLE_ROLE,
          "the gateway's key needs the role portal, but is revoked or has another role; unless that "
-         "is "
-         "intended, an administrator runs: kezek actor add --role portal --key-hash %s",
+         "is intended, an administrator runs: kezek actor add --role portal --key-hash %s",
          kz_hex_write(kezek_client_key_hash(probe->client), KZ_HASH_SIZE, key));
 }
 
