@@ -53,6 +53,9 @@ class StalledWrite(ThreeNodes):
 class OtherThreads(ThreeNodes):
     def test_an_idle_follower_notices_its_disk(self):
         follower = self.nodes[self.leader.number % 3 + 1]
+        applied = attack.last_applied(self.nodes)
+        cluster.wait_for(lambda: follower.metrics()["kezek_digest_at_index"] >= applied, what="the last checkpoint")
+        follower.restart().wait_ready()  # This completes its delayed writes, so only a probe can meet the hang.
         with hanging_disk.hanging(follower, "write"):
             self.assert_cluster_continues_without(follower, "a write to the ledger")
         self.assert_recovers(follower)

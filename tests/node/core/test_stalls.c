@@ -202,6 +202,7 @@ static void a_successor_that_hears_nothing_disrupts_only_one_term(void **state)
     uint64_t term = kz_sim_figures(&sim, 1).term;
     kz_sim_run(&sim, 20000);
     assert_int_equal(kz_sim_figures(&sim, 1).term, term);
+    assert_in_range(kz_sim_figures(&sim, 2).term, 1, term);
 }
 
 static void a_leader_that_hears_nothing_is_replaced(void **state)
@@ -240,17 +241,17 @@ static void slow_disks_on_all_nodes_cause_no_election(void **state)
 
 static void nodes_with_slow_disks_elect_a_leader(void **state)
 {
-    (void)state;
-    slow_down_all(1000);
-    for (int round = 0; round < 5; round++) {
+    for (unsigned delay_ms = 1000; delay_ms <= 6000; delay_ms += 1000) {
+        assert_int_equal(begin(state), 0);
+        slow_down_all(delay_ms);
         kz_sim_run(&sim, 15000);
-        uint64_t old = kz_sim_leader(&sim);
-        uint64_t term = kz_sim_figures(&sim, old).term;
-        kz_sim_isolate(&sim, old);
-        kz_sim_run(&sim, 20000);
-        assert_int_not_equal(kz_sim_leader(&sim), 0);
-        assert_in_range(kz_sim_figures(&sim, kz_sim_leader(&sim)).term, term + 1, term + 3);
-        kz_sim_heal(&sim);
+        assert_int_equal(kz_sim_leader(&sim), 1);
+        uint64_t term = kz_sim_figures(&sim, 1).term;
+        kz_sim_isolate(&sim, 1);
+        kz_sim_run(&sim, 10000 + 10 * delay_ms);
+        assert_in_range(kz_sim_leader(&sim), 2, 3);
+        assert_in_range(kz_sim_figures(&sim, 2).term, term + 1, term + 3);
+        end(state);
     }
 }
 
@@ -275,7 +276,7 @@ int main(void)
                                         begin, end),
         cmocka_unit_test(a_leader_that_hears_nothing_is_replaced),
         cmocka_unit_test(slow_disks_on_all_nodes_cause_no_election),
-        cmocka_unit_test_setup_teardown(nodes_with_slow_disks_elect_a_leader, begin, end),
+        cmocka_unit_test(nodes_with_slow_disks_elect_a_leader),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -40,10 +40,13 @@ class Case(City):
 class Files(Case):
     def test_an_idle_mirror_exits_when_its_directory_is_removed_and_then_downloads_it_again(self):
         self.start()
+        for node in self.nodes:  # Otherwise the write of their next checkpoint would reveal the loss.
+            node.kill()
         shutil.rmtree(self.follower.data)
         self.assertEqual(self.follower.wait(), 1)
         for text in self.status.read_text(), self.follower.log().splitlines()[-1]:
             self.assertRegex(text, "was removed while it was in use.*start it again")
+        self.nodes.start().wait_ready()
         self.start()
         (self.follower.data / "trail").write_bytes(b"")  # This file is only a cache.
         self.apply(10)
@@ -57,8 +60,9 @@ class Files(Case):
         self.assertEqual(self.follower.wait(), 1)
 
     def test_a_wrong_status_file_is_reported_and_does_not_stop_the_mirror(self):
-        log = self.follower.start("--status-file", str(self.nodes.directory)).wait_for("stored and verified")
-        self.assertEqual(log.count("is not a regular file; check --status-file"), 1)
+        self.follower.start("--status-file", str(self.nodes.directory)).wait_for("stored and verified")
+        self.assertEqual(self.follower.end(), 0)  # This writes the status once more.
+        self.assertEqual(self.follower.log().count("is not a regular file; check --status-file"), 1)
 
 
 class Lasting(Case):
