@@ -92,7 +92,7 @@ def change_the_members(operator: Operator) -> None:
 
     lost = operator.town[LOST]
     lost.run(f"sudo systemctl stop kezekd; sudo rm -r {DATA}; sudo systemctl start kezekd || true")
-    cluster.wait_for(lambda: re.search(r"halted .*--replaces 2", lost.run("sudo journalctl --unit kezekd")),
+    cluster.wait_for(lambda: re.search(r"replace the node.*--replaces 2", lost.run("sudo journalctl --unit kezekd")),
                      what="the node to say that it must be replaced")
     operator.follow("Replace a lost node")
     voters = {row["id"] for row in operator.kezek("member list") if row["role"] == "voter"}

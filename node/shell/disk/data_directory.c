@@ -208,11 +208,13 @@ static enum kz_status check_cluster_file(const struct kz_node_options *options,
     int directory_size = slash == NULL ? 0 : (int)(slash + 1 - options->config);
     snprintf(path, sizeof path, "%.*s" CLUSTER_FILE_NAME, directory_size, options->config);
     if (!names_cluster(path, options->cluster_id)) return KZ_OK;
+
+    char hint[KZ_REPLACEMENT_HINT_SIZE] = KZ_LOST_LEDGER_ADVICE;
+    if (options->cluster.count > 1) make_hint(options, &(struct kz_identity){.id = 0}, hint);
     return kz_error_set(error, KZ_MISMATCH,
                         "%s has no ledger, but %s shows that this cluster already exists. Put the "
-                        "files back or mount their disk. If they are lost, " KZ_LOST_LEDGER_ADVICE
-                        ". A new cluster needs a new cluster id",
-                        options->data, path);
+                        "files back or mount their disk. If they are lost, %s",
+                        options->data, path, hint);
 }
 
 /* Refuses a directory that has lost its ledger. A first start creates the ledger before any of the

@@ -11,7 +11,7 @@
 
 #define KZ_LOST_LEDGER_ADVICE                                                                \
     "replace the node (`kezek member add --replaces`) or, if no other node has the ledger, " \
-    "restore a backup (`kezek snapshot restore`)"
+    "restore a backup (see backup-and-recovery.md)"
 
 struct kz_directory {
     int lock;
