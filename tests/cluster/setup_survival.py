@@ -11,7 +11,7 @@ import cluster
 from attack import ROOT, Skip, demand
 from machines import Machine
 from setup_actors import (DOMAIN, LONG_S, TOWN, WAIT_FOR_GATEWAY, Administrator, Child, Visitors, add_village,
-                          call_first_child, kezek, roles, set_village_hour, upkeep)
+                          call_first_child, kezek, printed_command, roles, set_village_hour, upkeep)
 from setup_failures import type_with_interruptions
 
 TAKE_OVER = "sudo kezek-setup take-over --recovery-file recovery.txt"
@@ -139,7 +139,7 @@ def lose_each_machine(admin: Administrator, visitors: Visitors) -> None:
 
     winner, loser = race_to_take_over(admin, second, third)
     cluster.wait_for(lambda: len(visitors.mails_to(due.address)) == 2, what="the notification that was due")
-    demand(all(row["role"] == "none" for row in kezek(winner, "actor list") if row["key_hash"] in old_keys),
+    demand({row["role"] for row in kezek(winner, "actor list") if row["key_hash"] in old_keys} == {"none"},
            "a key of the lost machine still has a role")
     outside.point(DOMAIN, second.address)
     winner.run("sudo rm recovery.txt /run/kezek-setup/certificate-requested")  # An hour passes.
@@ -149,6 +149,25 @@ def lose_each_machine(admin: Administrator, visitors: Visitors) -> None:
     winner.run(RENEW)
     bring_back(admin, visitors, first, winner)
     demand(len(visitors.mails_to(due.address)) == 2, "the old notifier has sent the notification again")
+
+
+def empty_the_only_node(admin: Administrator, visitors: Visitors) -> None:
+    """The node refuses to start a second ledger. The town is restored in place, and its backup follows it again."""
+    first = admin.new_machine()
+    visitors.outside.point(DOMAIN, first.address)
+    admin.type(first, TOWN)
+    first.put(admin.take_recovery_file(first), "recovery.txt")
+    child = visitors.apply()
+    backup = add(admin, first, "backup")
+    upkeep(first)
+    first.run("sudo systemctl stop kezekd; sudo rm -r /var/lib/kezek; ! sudo systemctl start kezekd")
+    demand("invite restore" in admin.check(first)["services"], "check does not lead to the restore")
+    output = admin.type(first, f"{admin.invite(backup, 'restore')} --recovery-file recovery.txt")
+    demand("Delete it from this machine" in output, "the restore does not mention the recovery file")
+    visitors.demand_duplicate(child)
+    admin.type(backup, printed_command(output))
+    upkeep(first, backup)
+    demand("backup" not in admin.check(first) | admin.check(backup), "the backup does not follow the restored town")
 
 
 def take_over_after_an_upgrade(admin: Administrator, visitors: Visitors) -> None:

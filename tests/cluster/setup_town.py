@@ -225,7 +225,7 @@ def use_debian_13(admin: Administrator, visitors: Visitors) -> None:
 SCENARIOS = {function.__name__: function for function in (
     lose_everything, lose_the_first_machine, setup_failures.interrupt_and_mistype, setup_failures.fail_the_backup,
     setup_failures.use_other_certificates, setup_by_hand.adopt_a_released_town, setup_witnesses.keep_a_witness,
-    setup_survival.lose_each_machine, setup_survival.take_over_after_an_upgrade,
+    setup_survival.lose_each_machine, setup_survival.take_over_after_an_upgrade, setup_survival.empty_the_only_node,
     setup_alerts.tell_the_operator, use_debian_13)}
 
 

@@ -43,6 +43,11 @@ def check_backup(machine: Machine) -> Finding:
         return Finding("-", "the town's first machine watches it")
     backups = [(guest, report) for guest in machine.state.guests
                if guest.kind == roster.BACKUP and (report := links.latest_report(guest)) is not None]
+    known = [guest.address for guest in machine.state.guests if guest.kind == roster.BACKUP and guest.machine_id]
+    if known and not backups:
+        return verdict([Problem(NO_SECRETS, f"the backup at {known[0]} does not follow this machine yet",
+                                ["After a takeover, wait five minutes. Otherwise: sudo kezek-setup invite backup"],
+                                CHORE_GRACE_S)])
     if not backups:
         return verdict([Problem(NO_SECRETS, "no backup has the pseudonym keys and families' addresses, so they are "
                                 "lost with this machine", ["sudo kezek-setup invite backup"], CHORE_GRACE_S)])

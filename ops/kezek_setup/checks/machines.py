@@ -93,6 +93,8 @@ def check_portals(machine: Machine) -> Finding:
     if not further:
         if not machine.has_quorum:
             return UNREACHABLE
+        if any(guest.kind == roster.GATEWAY and links.latest_report(guest) for guest in machine.state.guests):
+            return unknown("a further portal is joining; check again in a minute")
         single = Problem("the town has a single portal", "a single portal, so families have none while this machine is "
                          "down", ["sudo kezek-setup invite gateway"], CHORE_GRACE_S)
         is_expected = sum(row["role"] == "voter" for row in machine.cluster.rows("member", "list")) >= 3

@@ -51,6 +51,14 @@ def hung(unit: str) -> Problem:
     return failure_of(unit, f"{unit} is running, but does not respond", [f"sudo systemctl restart {unit}"])
 
 
+def advise_start(machine: Machine, unit: str) -> list[str]:
+    advice = [f"sudo systemctl enable --now {unit}"]
+    if unit != node.UNIT or not machine.state.cluster_ids or node.has_data() or len(roster.node_hosts()) > 1:
+        return advice  # The check of the quorum explains how to replace one node of several.
+    return [f"If the files of {paths.NODE_DATA} can be put back: {advice[0]}",
+            "Otherwise, on the backup machine: sudo kezek-setup invite restore"]
+
+
 def ask_node() -> Iterator[Problem]:
     if address := files.read_options(paths.NODE_CONFIG).get("admin"):
         status, text = network.get_status_page(address, "/readyz")
@@ -86,7 +94,7 @@ def check_services(machine: Machine) -> Finding:
     units = expected_units(machine)
     running = [unit for unit in units if system.is_active(unit)]
     problems = [failure_of(unit, f"{unit} is not running:{system.service_log(unit)}",
-                           [f"sudo systemctl enable --now {unit}"]) for unit in units if unit not in running]
+                           advise_start(machine, unit)) for unit in units if unit not in running]
     if disabled := [unit for unit in running if not system.is_enabled(unit)]:
         problems.append(Problem(here("a service is not started at boot"), f"not started at boot: {', '.join(disabled)}",
                                 [f"sudo systemctl enable {' '.join(disabled)}"]))

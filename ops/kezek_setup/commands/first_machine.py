@@ -51,11 +51,11 @@ class Secrets:
 
     @staticmethod
     def open(path: Path, current_until: str, recovery_file: Path | None) -> "Secrets":
-        say(f"Using the secrets as of {current_until}. Families that asked for notifications after that must ask "
-            "again.")
         recovery_file = ask_recovery_file(recovery_file)
         key = recovery.Recovery.read(recovery_file)
         stored = archive.decrypt(path, key)
+        say(f"Using the secrets as of {current_until}. If the notifier's store is lost, families that asked for "
+            "notifications after that must ask again.")
         return Secrets(stored, json.loads(stored[archive.DESCRIPTION].content), key.administrator,
                        key.record(recovery_file))
 
@@ -208,7 +208,7 @@ def advise_on_nodes(administrator: cluster.Cluster) -> None:
 
 
 def advise_on_recovery_file(state: State, former: Secrets) -> None:
-    if state.recovery == former.recovery:
-        say(f"\nThe recovery file stays valid. Delete it from this machine: rm {shlex.quote(state.recovery['path'])}")
+    if former.recovery and state.recovery.get("key_hash") == former.recovery["key_hash"]:
+        say(f"\nThe recovery file stays valid. Delete it from this machine: rm {shlex.quote(former.recovery['path'])}")
     else:
         recovery.advise(state)

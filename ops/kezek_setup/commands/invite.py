@@ -82,6 +82,9 @@ def node_parcel(state: State, administrator: cluster.Cluster, replaces: int | No
     if replaces is not None and (replaces not in members or members[replaces]["connected"]):
         raise Failure(f"node {replaces} is {'connected, so it is not lost' if replaces in members else 'not a member'}"
                       f"; `{cluster.typed_command()} member list` shows the nodes")
+    for node_id in [node_id for node_id, row in members.items() if replaces is None and not row["connected"]]:
+        say(f"Node {node_id} is not connected. If it is lost, run this instead: sudo kezek-setup invite node "
+            f"--replaces {node_id}")
     highest = max(history.scan(administrator).highest_node_id, *members, *(guest.node_id for guest in state.guests))
     return {"node_id": highest + 1, "replaces": replaces or 0,
             "confines_reads": confinement.is_wanted_for_new_node(administrator)}

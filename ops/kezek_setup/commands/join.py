@@ -99,6 +99,8 @@ def join_as_gateway(state: State, parcel: ticket.Parcel, shared: ticket.Parcel) 
 
 def link_node(state: State, invitation: ticket.Ticket, parcel: ticket.Parcel, wants_portal: bool) -> str:
     """Links a new node to the first machine, as the second portal if the invitation offers that and it is possible."""
+    if wants_portal and "portal" in parcel and store.is_backup(state):
+        return "\nIt does not serve the portal, because it is also the backup, which must hold no secret in clear."
     if "link_secret" not in parcel or roster.is_first(state) or store.is_backup(state):
         return ""
     outcome, earlier = "", state.link

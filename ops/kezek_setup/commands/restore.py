@@ -161,7 +161,10 @@ def conclude(state: State, administrator: cluster.Cluster, backup: Secrets, doma
     first_machine.advise_on_nodes(administrator)
     has_linked_backup = any(guest.kind == "backup" and (guest.link_secret or links.latest_report(guest))
                             for guest in state.guests)
-    if not has_linked_backup:
+    is_new_cluster = "cluster_id" in state.unfinished  # The backup refuses it until it is invited again.
+    if is_new_cluster and any(guest.kind == "gateway" for guest in state.guests):
+        say("Each further portal needs a new invitation: sudo kezek-setup invite gateway")
+    if is_new_cluster or not has_linked_backup:
         say("\nThe other machines follow this one by themselves, unless they run version 0.3 or older. Such a gateway\n"
             "needs a new invitation, and such a backup the line below." if "claim" in state.unfinished else
             "\nThe town has no backup until a backup machine, the old one or another, joins this machine.")

@@ -107,6 +107,9 @@ class Town(sandbox.Sandbox):
         self.turns("machines", backup, {"heard": None}, "has never reported")
         self.turns("machines", backup, {"heard": self.now - 300}, "invite backup")
         self.turns("portals", self.machine, {"others": [third, backup]}, "a single portal")
+        self.machine.state.guests.append(Guest("gateway"))
+        self.patch(links, "latest_report", lambda guest: mailbox.Report(self.now, "2", "m2", ""))
+        self.turns("portals", self.machine, {"others": [third, backup]}, "is joining", "-")
         self.turns("portals", self, {"stopped": {"m2"}}, "no further portal answers", "-")
         self.turns("portals", network, {"addresses_of": lambda name: {"m1"}}, "DNS record", "-")
 
@@ -196,6 +199,7 @@ class Town(sandbox.Sandbox):
         for problem in "disk full", "{}disk full":
             self.turns("backup", vars(report), {"problem": problem}, "reports: disk full")
         self.turns("backup", self.machine.state, {"guests": []}, "invite backup")
+        self.turns("backup", links, {"latest_report": lambda guest: None}, "m4 does not follow this machine yet")
         self.patch(store, "CATCH_UP_TIMEOUT_S", 0)
         self.create(paths.BACKUP_STATUS, "its cause\n")
         self.assertIn("its cause", store.mirror_problem())
