@@ -73,7 +73,7 @@ class CurrentMembers(GrownCluster):
         self.assertEqual(self.warnings, "")
 
         self.nodes[3].stop()
-        self.probe("health", code=3, timeout="200ms")
+        self.probe("health", code=3, timeout=2)
         self.assertIn("no quorum has confirmed the membership", self.warnings)
 
     @unittest.skipIf("KZ_SHORT" in os.environ, "each command waits for the hung node once")

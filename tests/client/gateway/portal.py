@@ -210,7 +210,7 @@ class Town:
             process.terminate()
         wrong = {name: process.returncode for name, process in self.processes.items() if process.wait() != 0}
         self.nodes.__exit__(failure or (AssertionError if wrong else None))
-        assert failure or not wrong, f"these ended with a fault: {wrong}"
+        assert not wrong, f"these ended with a fault: {wrong}"
 
     def fill_listeners(self) -> None:
         """Takes all places of those who listen to events, and keeps them in `listeners`."""

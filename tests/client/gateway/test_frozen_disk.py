@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
 """A gateway serves families while the disk of its mirror accepts no write."""
+import sys
 import unittest
 
 import portal
@@ -45,4 +46,5 @@ class FrozenDisk(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    result = unittest.main(exit=False).result
+    sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)

@@ -31,7 +31,7 @@ if(TARGET kezekd)
     set_tests_properties(shell_disk_failures shell_probe shell_start_real shell_admin_real shell_accepting shell_images shell_nodes shell_memory PROPERTIES
         ENVIRONMENT "KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_FAILING_CALLS=${PROJECT_BINARY_DIR}/bin/libkezek-failing-calls.so;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cluster;PYTHONDONTWRITEBYTECODE=1")
     add_test(NAME shell_lost_files COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_lost_files.py)
-    set_tests_properties(shell_lost_files PROPERTIES
+    set_tests_properties(shell_lost_files PROPERTIES SKIP_RETURN_CODE 77
         ENVIRONMENT "KEZEKD=$<TARGET_FILE:kezekd>;KEZEK=$<TARGET_FILE:kezek>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cluster;PYTHONDONTWRITEBYTECODE=1")
     set_tests_properties(shell_nodes PROPERTIES COST 20)
     set_tests_properties(shell_memory PROPERTIES LABELS release) # 2,000 TLS handshakes and 200,000 queries

@@ -10,7 +10,7 @@ if(TARGET kezekd)
     add_test(NAME follower_health COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_health.py Lasting)
     set_tests_properties(follower_files follower_health PROPERTIES
         ENVIRONMENT "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>")
-    set_tests_properties(follower_health PROPERTIES LABELS release)
+    set_tests_properties(follower_health PROPERTIES LABELS release SKIP_RETURN_CODE 77)
 endif()
 
 # A sanitizer's runtime has an allocator of its own, and must be loaded first.

@@ -106,6 +106,15 @@ class City(Case):
         self.children += count
         self.run_program(KEZEK, "load", "-", stdin="\n".join(lines) + "\n")
 
+    def check_copy(self, to: int) -> None:
+        """The follower, which has ended, has what a node has."""
+        cluster.wait_for(lambda: self.nodes[1].metrics()["kezek_applied_index"] >= to, what=f"entry {to} at node 1")
+        self.nodes.stop()
+        self.run_program(KEZEK_AUDIT, "verify", "--data", str(self.follower.data))
+        own, nodes = (self.run_program(KEZEK_AUDIT, "export", "--data", str(data), "--to", str(to))
+                      for data in (self.follower.data, self.nodes[1].directory))
+        self.assertEqual(own, nodes)
+
     def last_index(self) -> int:
         """The last entry that the nodes applied."""
         rows = json.loads(self.run_program(KEZEK, "endpoint", "status", "-o", "json"))

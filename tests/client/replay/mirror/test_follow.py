@@ -12,15 +12,6 @@ from following import KEZEK, KEZEK_AUDIT, City, cluster
 
 
 class Follow(City):
-    def check_copy(self, to: int) -> None:
-        """The follower, which has ended, has what a node has."""
-        cluster.wait_for(lambda: self.nodes[1].metrics()["kezek_applied_index"] >= to, what=f"entry {to} at node 1")
-        self.nodes.stop()
-        self.run_program(KEZEK_AUDIT, "verify", "--data", str(self.follower.data))
-        own, nodes = (self.run_program(KEZEK_AUDIT, "export", "--data", str(data), "--to", str(to))
-                      for data in (self.follower.data, self.nodes[1].directory))
-        self.assertEqual(own, nodes)
-
     def test_it_goes_on_from_its_own_directory(self):
         self.apply()
         self.assertEqual(self.follower.start("--to", str(self.last_index())).wait(), 0)

@@ -5,9 +5,10 @@ import json
 import re
 import shutil
 import signal
+import sys
 import unittest
 
-from following import KEZEK, KEZEK_AUDIT, City, cluster
+from following import KEZEK, City, cluster
 
 import small_disk  # It is in the folder of `cluster`.
 
@@ -86,8 +87,9 @@ class Lasting(Case):
         disk.make_room()
         self.assert_recovers("No space left", "space is available again")
         self.assertEqual(self.follower.end(), 0)
-        self.assertEqual(self.follower.start("--to", str(self.last_index())).wait(), 0)
-        self.run_program(KEZEK_AUDIT, "verify", "--data", str(self.follower.data))
+        last = self.last_index()
+        self.assertEqual(self.follower.start("--to", str(last)).wait(), 0)
+        self.check_copy(last)
 
     def test_a_source_that_answers_but_has_no_quorum_is_reported(self):
         self.follower.cluster = ["--endpoints", self.nodes[1].endpoint]
@@ -122,4 +124,5 @@ class Lasting(Case):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    result = unittest.main(exit=False).result
+    sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)
