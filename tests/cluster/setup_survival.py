@@ -142,8 +142,9 @@ def lose_each_machine(admin: Administrator, visitors: Visitors) -> None:
     demand({row["role"] for row in kezek(winner, "actor list") if row["key_hash"] in old_keys} == {"none"},
            "a key of the lost machine still has a role")
     outside.point(DOMAIN, second.address)
+    demand_following(winner, loser, backup)  # Only then does the other portal pass challenges on to the winner.
     winner.run("sudo rm recovery.txt /run/kezek-setup/certificate-requested")  # An hour passes.
-    demand_following(winner, loser, backup)
+    upkeep(winner)
     visitors.subscribe(visitors.apply())
     demand(not admin.check(winner).keys() & {"backup", "certificate", "keys"}, "the takeover is incomplete")
     winner.run(RENEW)

@@ -131,7 +131,7 @@ def lose_everything(admin: Administrator, visitors: Visitors) -> None:
     demand("00-00-02" in str(visitors.request("territories")[1]), "the contacts are lost")
     new.put(proof.encode(), "saved.proof")
     admin.type(new, "kezek-audit check saved.proof --cluster-file /etc/kezek/cluster.kezek")
-    demand(admin.check(new).keys() == {"certificate", "keys", "backup"}, "check misjudges a restored town")
+    demand(admin.check(new).keys() == {"machines", "certificate", "keys", "backup"}, "check misjudges a restored town")
     admin.type(backup, printed_command(output))
     admin.type(new, "rm recovery.txt && sudo kezek-setup town && grep -q contacts /etc/kezek/gateway.conf")
     upkeep(new, backup)

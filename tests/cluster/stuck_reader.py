@@ -36,8 +36,10 @@ def held(node: cluster.Node) -> int:
 class StuckReader(unittest.TestCase):
     def start(self, *flags: str) -> None:
         self.nodes = self.enterContext(cluster.Cluster(3, *flags))
+        self.nodes.start().wait_ready().stop()
         for node in self.nodes:
-            (node.directory / "journal").mkdir(parents=True)  # in the way of the file
+            (node.directory / "journal").unlink(missing_ok=True)
+            (node.directory / "journal").mkdir()  # in the way of the file
         self.nodes.start().wait_ready()
         attack.found_town(self.nodes)
         self.load = self.enterContext(attack.Load(self.nodes, RATE, 1))

@@ -72,6 +72,7 @@ def problems_of(machine: Machine, peer: Peer) -> Iterator[Problem]:
     elif peer.heard is None and peer.machine_id and not machine.state.link:
         yield Problem(machine_silent(peer.address), f"{describe(peer)} has never reported to this machine",
                       ["This is normal for a few minutes after a takeover or an upgrade.",
+                       "After a restore of the ledger, it needs a new invitation.",
                        f"It must be running, be upgraded too, and reach this machine on port {mailbox.PORT}."],
                       is_shared=True, causes=[disk_failed()])
 

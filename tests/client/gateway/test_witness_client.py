@@ -106,7 +106,7 @@ class LargerTree(WitnessedTown):
         self.town.nodes[3].stop()
         self.town.stop("gateway")
         witness.reply, witness.paths = (409, "1000000\n"), []
-        self.town.start_gateway()
+        self.town.start_gateway(says=b"no leader")
         self.town.wait_for(lambda: len(witness.paths) >= 6)
         self.assertEqual(self.report()["one"]["state"], "ahead")
 
