@@ -37,7 +37,8 @@ def current_until(archive: Path) -> str:
 
 def describe_content() -> str:
     ledger, stored = paths.BACKUP_LEDGER / "ledger/data.mdb", archives(paths.BACKUP_ARCHIVES)
-    entries = f"entries until {system.format_time(ledger.stat().st_mtime)}" if ledger.exists() else "no ledger"
+    # The last entry can be older than this time, because a restart also writes to the file.
+    entries = f"a ledger file dated {system.format_time(ledger.stat().st_mtime)}" if ledger.exists() else "no ledger"
     return f"{entries}, and {f'the secrets as of {current_until(stored[-1])}' if stored else 'no secrets'}"
 
 
