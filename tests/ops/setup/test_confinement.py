@@ -17,7 +17,7 @@ CLUSTER_ID, ADDRESS = "ab" * 16, "127.0.0.1"
 class Confinement(sandbox.Sandbox):
     def setUp(self):
         super().setUp()
-        self.lists = {"member": [{"id": 1}], "territory": [{}, {}], "actor": [
+        self.lists = {"member": [{"id": 1, "connected": True}], "territory": [{}, {}], "actor": [
             {"key_hash": "partner-key", "role": "portal", "territory": 1},
             {"key_hash": "gateway-key", "role": "portal", "territory": 1},
             {"key_hash": "gateway-key", "role": "auditor", "territory": 0}]}
