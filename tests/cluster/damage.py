@@ -33,7 +33,7 @@ ENTRIES = 1_500
 """Acknowledged before the first round: some dozens of pages, and more than one block of results."""
 PAGE = 4096
 SCRUB = ("--scrub-rate", "20")
-AGAIN = re.compile("after a restart, the node verifies the ledger")
+AGAIN = re.compile("after a restart, the node verifies the ledger|while it was in use.*replace the node")
 HINT = re.compile(r"--id (\d+) --join --cluster-id [0-9a-f]{32} and an empty --data directory, then run: (kezek member add .*? --replaces \d+)")
 
 
