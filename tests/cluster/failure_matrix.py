@@ -247,8 +247,9 @@ class Cell:
             self.serve("gateway")
         elif served == POSITIONS:
             self.look_up("gateway", waiting)
-        for source in reports:
-            attack.demand(getattr(self, f"read_{source}")() not in ("", "ready\n"), f"{source} no longer reports it")
+        for source, pattern in reports.items():
+            text = getattr(self, f"read_{source}")()
+            attack.demand(bool(re.search(pattern, text)), f"{source} no longer reports /{pattern}/, but {text!r}")
 
     def run(self, process: str, failure: str, disk: SmallDisk | None) -> None:
         self.wait_ready()
