@@ -277,7 +277,8 @@ def main() -> int:
     parser.add_argument("measures", nargs="*", choices=[*MEASURES, []], metavar="MEASURE",
                         help="near, killed, cut; all unless given")
     options = parser.parse_args()
-    etcd.fetch_tools(options.tools)
+    etcd.fetch_tools(options.tools)  # The namespace has no route to the package server.
+    network.enter()
     try:
         with country.Country(COUNTRIES[-1]) as options.cities:
             for name in options.measures or MEASURES:
@@ -288,5 +289,4 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    network.enter()
     sys.exit(main())
