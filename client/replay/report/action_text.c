@@ -299,6 +299,14 @@ static void write_action(const struct kz_catalogue *catalogue, const struct kz_m
     add(&line, "%s", phrase);
 }
 
+void kz_action_text_effect(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
+                           const struct kz_action *action, char *out, size_t size)
+{
+    char text[LINE_SIZE];
+    write_action(catalogue, machine, action, text);
+    (void)snprintf(out, size, "%s", text);
+}
+
 void kz_action_text_line(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
                          const struct kz_action *action, FILE *out)
 {

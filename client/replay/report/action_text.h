@@ -22,6 +22,13 @@ void kz_action_text_evidence(struct kz_csv *csv, const struct kz_action *action)
 void kz_action_text_author(const struct kz_catalogue *catalogue, const struct kz_action *action,
                            char *out, size_t size);
 
+/* A buffer of this size holds any text of kz_action_text_effect(). */
+#define KZ_ACTION_EFFECT_SIZE 4096
+
+/* Writes what ACTION did to OUT, as one line without the index, the time and the author. */
+void kz_action_text_effect(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
+                           const struct kz_action *action, char *out, size_t size);
+
 /* Prints one line with the entry's index, local time, author and effect. Names are taken from the
  * current state of MACHINE. For example:
  *
