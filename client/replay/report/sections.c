@@ -151,7 +151,7 @@ void kz_section_waits(const struct kz_html *html, const struct kz_report_data *d
     }
     (void)fputs("<section>\n", html->out);
     kz_html_message(html, "h2", "waits");
-    if (all < KZ_WAIT_SAMPLE_MIN) {
+    if (all < KZ_PUBLIC_COUNT_MIN) {
         write_too_early(html, "p");
         (void)fputs("</section>\n", html->out);
         return;

@@ -181,7 +181,7 @@ uint32_t kz_statistics_wait(const uint64_t waits[static KZ_WAIT_BUCKETS], uint64
     uint32_t months = 0;
     for (uint32_t i = 0; i < KZ_WAIT_BUCKETS; i++)
         all += waits[i];
-    if (all < KZ_WAIT_SAMPLE_MIN) return 0;
+    if (all < KZ_PUBLIC_COUNT_MIN) return 0;
     for (uint64_t sum = 0; sum * 10 < all * tenths; months++)
         sum += waits[months];
     return months;

@@ -18,9 +18,9 @@
 /* The delay from which a territory's daily `morning` entry counts as late. */
 #define KZ_LATE_MINUTES 1
 #define KZ_SHARE_WHOLE  1000000
-/* A waiting time is reported only if it is based on at least this many children. A smaller sample
- * could reveal how long one child waited. */
-#define KZ_WAIT_SAMPLE_MIN 10
+/* A waiting time or a count of findings is published only if it is based on at least this many
+ * cases. A smaller sample could point to one family. */
+#define KZ_PUBLIC_COUNT_MIN 10
 
 /* The outcomes of the offers of a place that ended in one month. An offer is used if the family
  * took a place, and unused if it expired. */
@@ -86,7 +86,7 @@ void kz_statistics_begin(struct kz_statistics *statistics);
 
 /* Returns a quantile of WAITS, which is a histogram of waiting times by month. TENTHS selects the
  * quantile: for 9, nine in ten children waited for less than the returned number of months. Returns
- * 0 if there are fewer than KZ_WAIT_SAMPLE_MIN children. */
+ * 0 if there are fewer than KZ_PUBLIC_COUNT_MIN children. */
 uint32_t kz_statistics_wait(const uint64_t waits[static KZ_WAIT_BUCKETS], uint64_t tenths);
 
 void kz_statistics_finish(struct kz_statistics *statistics);

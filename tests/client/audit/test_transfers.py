@@ -270,7 +270,7 @@ class Towns(audit.Case):
         text = " ".join(re.sub(r"<[^>]*>", " ", page[page.index("<main>"):page.index("</main>")]).split())
         self.assertIn("Moves to another kindergarten 3 ", text)
         self.assertIn("Exchanges among three children 1 1 0 ", text)
-        self.assertIn(f"{LEFT} Auditors see these entries in kezek-audit findings. 3", text)
+        self.assertNotIn(LEFT, text)
         self.assertNotRegex(text, r"\b7\d\d\b")
 
 

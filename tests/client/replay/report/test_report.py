@@ -287,14 +287,11 @@ class Reports(audit.Case):
         self.assertEqual({whose for _, whose, _, _ in rows if "Ақсу" in whose},
                          {"Ақсу (№ 7)", "Ақсуат", "Ақсу (№ 1234)"})
 
-    def test_what_should_be_looked_at_is_told_without_a_child(self):
+    def test_findings_have_no_entry_index_and_no_author(self):
         self.import_text(0, (TESTS / "client/audit" / "town-with-misdeeds.jsonl").read_text())
         words = words_of(self.report())
-        section = words[words.index("What should be looked at?"):]
-        self.assertEqual(after(section, "A privilege without a paper", 4),
-                         ["clerk 12", "Change of category", "Entries: 72, 73", "2"])
-        self.assertIn("Entries: 80, 81, 82, 83, 84, 85, 86", section)
-        self.assertNotIn("52", " ".join(section).replace(",", " ").split())  # the child that entry 72 is about
+        section = " ".join(words[words.index("How many questions do the entries raise?"):])
+        self.assertNotRegex(section, r"clerk|privilege|\b(52|72|73|80)\b")
 
     def test_what_can_not_be_reported_is_refused(self):
         self.import_text(0, audit.lines_of(audit.MEMBERSHIP, audit.TERRITORY, audit.application(3, 1)))
