@@ -11,6 +11,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+struct kz_verdict;
+
 /* Exit codes. They have the same meanings as those of `kezek`. */
 enum kz_audit_exit {
     KZ_EXIT_OK = 0,
@@ -55,6 +57,9 @@ void kz_report(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 /* Prints the message of ERROR. Returns the exit code for its status. */
 int kz_report_error(const struct kz_error *error);
+
+/* Prints why VERDICT failed, if it did. Returns the exit code of `verify` for it. */
+int kz_report_verdict(const struct kz_verdict *verdict);
 
 /* ---- options.c ---- */
 

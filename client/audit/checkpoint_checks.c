@@ -44,6 +44,7 @@ struct positions_check {
 struct kz_checkpoint_checks {
     struct kz_checkpoint_verifier *verifier;
     const struct kz_trusted_cluster *trusted; /* The cluster file, or NULL. */
+    uint64_t bad_index; /* The first checkpoint whose positions had another hash, or 0. */
     unsigned next;
     struct positions_check
         pending[PENDING_CHECKS_MAX]; /* A ring buffer. The element at index `next` is the oldest. */
@@ -137,6 +138,7 @@ static enum kz_status finish_check(struct kz_checkpoint_checks *checks,
 {
     enum kz_status status =
         positions_match(check) ? KZ_OK : fail_positions(check->checkpoint_index, error);
+    if (status != KZ_OK && checks->bad_index == 0) checks->bad_index = check->checkpoint_index;
     if (check->hashes == NULL) {
         kz_waiting_release(&check->waiting, &kz_allocator_system);
     } else {
@@ -209,6 +211,13 @@ enum kz_status kz_checkpoint_checks_finish(struct kz_checkpoint_checks *checks,
         if (status == KZ_OK) status = check_status;
     }
     return status;
+}
+
+uint64_t kz_checkpoint_checks_find_bad(struct kz_checkpoint_checks *checks, struct kz_error *error)
+{
+    (void)kz_checkpoint_checks_finish(checks, error);
+    if (checks->bad_index > 0) (void)fail_positions(checks->bad_index, error);
+    return checks->bad_index;
 }
 
 void kz_checkpoint_checks_destroy(struct kz_checkpoint_checks *checks)

@@ -37,6 +37,9 @@ enum kz_status kz_checkpoint_checks_take(struct kz_checkpoint_checks *checks,
 enum kz_status kz_checkpoint_checks_finish(struct kz_checkpoint_checks *checks,
                                            struct kz_error *error);
 
+/* Does the same, but returns the index of the first such checkpoint, or 0 if there is none. */
+uint64_t kz_checkpoint_checks_find_bad(struct kz_checkpoint_checks *checks, struct kz_error *error);
+
 /* Checks, after a replay of the whole ledger, that the nodes in CLUSTER_FILE signed the ledger.
  * Does nothing if CLUSTER_FILE is NULL. Errors: KZ_CORRUPT if they did not; the message says what
  * to do. */

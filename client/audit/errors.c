@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Error reporting for `kezek-audit`, and the mapping of statuses to exit codes. */
 #include "client/audit/audit.h"
+#include "client/audit/verdict.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -24,4 +25,11 @@ int kz_report_error(const struct kz_error *error)
     case KZ_USAGE: return KZ_EXIT_USAGE;
     default: return KZ_EXIT_FAILED;
     }
+}
+
+int kz_report_verdict(const struct kz_verdict *verdict)
+{
+    if (verdict->error.status != KZ_OK) kz_report("%s", verdict->error.text);
+    if (verdict->witness_error.status != KZ_OK) kz_report("%s", verdict->witness_error.text);
+    return verdict->level == KZ_VERDICT_FAILED ? KZ_EXIT_NOT_VERIFIED : KZ_EXIT_OK;
 }

@@ -31,6 +31,7 @@ struct kz_signatures {
     uint32_t count;
     uint32_t size; /* The number of bytes used in `bytes`. */
     uint32_t thread_count;
+    uint64_t bad_index; /* The first entry whose signature was invalid, or 0. */
     struct signature list[COUNT_MAX];
     uint8_t bytes[BYTES_MAX];
 };
@@ -50,6 +51,7 @@ struct kz_signatures *kz_signatures_create(void)
     signatures->thread_count = cores < 1 ? 1 : cores > THREADS_MAX ? THREADS_MAX : (uint32_t)cores;
     signatures->count = 0;
     signatures->size = 0;
+    signatures->bad_index = 0;
     return signatures;
 }
 
@@ -92,19 +94,19 @@ static void check_all(struct kz_signatures *signatures)
     }
 }
 
-enum kz_status kz_signatures_finish(struct kz_signatures *signatures, struct kz_error *error)
+uint64_t kz_signatures_find_bad(struct kz_signatures *signatures, struct kz_error *error)
 {
     check_all(signatures);
-    uint32_t count = signatures->count;
+    for (uint32_t i = 0; i < signatures->count && signatures->bad_index == 0; i++) {
+        if (!signatures->list[i].is_valid) signatures->bad_index = signatures->list[i].index;
+    }
     signatures->count = 0;
     signatures->size = 0;
-    for (uint32_t i = 0; i < count; i++) {
-        if (signatures->list[i].is_valid) continue;
-        return kz_error_set(error, KZ_CORRUPT,
-                            "entry %" PRIu64 " is bad: its signature does not match its content",
-                            signatures->list[i].index);
-    }
-    return KZ_OK;
+    if (signatures->bad_index > 0)
+        (void)kz_error_set(error, KZ_CORRUPT,
+                           "entry %" PRIu64 " is bad: its signature does not match its content",
+                           signatures->bad_index);
+    return signatures->bad_index;
 }
 
 enum kz_status kz_signatures_add(struct kz_signatures *signatures, uint64_t index,
@@ -127,5 +129,5 @@ enum kz_status kz_signatures_add(struct kz_signatures *signatures, uint64_t inde
 
     bool has_space = signatures->count < COUNT_MAX &&
                      signatures->size + KZ_SIGNED_TEXT_SIZE_MAX + KZ_TRAILER_SIZE_MAX <= BYTES_MAX;
-    return has_space ? KZ_OK : kz_signatures_finish(signatures, error);
+    return has_space || kz_signatures_find_bad(signatures, error) == 0 ? KZ_OK : KZ_CORRUPT;
 }

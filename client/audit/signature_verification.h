@@ -14,14 +14,14 @@ struct kz_signatures *kz_signatures_create(void);
 void kz_signatures_destroy(struct kz_signatures *signatures); /* Accepts NULL. */
 
 /* Adds the signature of entry INDEX, and verifies the batch if it is full. ENTRY must have been
- * decoded from a record. CLUSTER is the cluster id that was in effect at that entry. Errors: those
- * of kz_signatures_finish(). */
+ * decoded from a record. CLUSTER is the cluster id that was in effect at that entry.
+ * Errors: KZ_CORRUPT if that batch has an invalid signature. */
 enum kz_status kz_signatures_add(struct kz_signatures *signatures, uint64_t index,
                                  const struct kz_entry *entry,
                                  const uint8_t cluster[static KZ_ID_SIZE], struct kz_error *error);
 
-/* Verifies all pending signatures. Errors: KZ_CORRUPT if one is invalid; ERROR names the first such
- * entry. */
-enum kz_status kz_signatures_finish(struct kz_signatures *signatures, struct kz_error *error);
+/* Verifies all pending signatures. Returns the first entry of any batch whose signature is invalid,
+ * and describes it in ERROR. Returns 0 if there is none. */
+uint64_t kz_signatures_find_bad(struct kz_signatures *signatures, struct kz_error *error);
 
 #endif

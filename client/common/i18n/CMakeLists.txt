@@ -4,7 +4,7 @@
 set(arrays "")
 foreach(language kk ru en)
     set(all "")
-    foreach(folder . staff auditors findings report notifications)
+    foreach(folder . staff auditors findings report statement notifications)
         set(file ${folder}/${language}.json)
         set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
         file(READ ${file} bytes HEX)

@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The sentences that summarize the verification of a ledger. */
+#include "client/audit/verdict.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#define NUMBER_SIZE 24
+
+bool kz_verdict_allows(const struct kz_verdict *verdict, uint64_t to)
+{
+    return verdict->level != KZ_VERDICT_FAILED || (to > 0 && to <= verdict->intact_up_to);
+}
+
+static const char *flaw_name(enum kz_flaw flaw)
+{
+    switch (flaw) {
+    case KZ_FLAW_NONE: break;
+    case KZ_FLAW_ENTRY: return "bad_entry";
+    case KZ_FLAW_SIGNATURE: return "bad_signature";
+    case KZ_FLAW_CHECKPOINT: return "bad_checkpoint";
+    case KZ_FLAW_SAVED_PROOF: return "bad_saved_proof";
+    case KZ_FLAW_NODE_KEYS: return "bad_node_keys";
+    case KZ_FLAW_IDENTITY: return "bad_identity";
+    case KZ_FLAW_WITNESSES: return "bad_witnesses";
+    }
+    return NULL;
+}
+
+/* Appends the sentence NAME, which may mention the entry INDEX, to TEXT. */
+static void append(const struct kz_catalogue *catalogue, const char *name, uint64_t index,
+                   char text[static KZ_VERDICT_TEXT_SIZE])
+{
+    char number[NUMBER_SIZE];
+    const struct kz_placeholder placeholder = {"n", number};
+    size_t size = strlen(text);
+
+    (void)snprintf(number, sizeof number, "%" PRIu64, index);
+    if (size > 0 && size + 1 < KZ_VERDICT_TEXT_SIZE) text[size++] = ' ';
+    kz_catalogue_format(catalogue, "copy_status", name, &placeholder, 1, text + size,
+                        KZ_VERDICT_TEXT_SIZE - size);
+}
+
+void kz_verdict_format_status(const struct kz_verdict *verdict,
+                              const struct kz_catalogue *catalogue,
+                              char out_text[static KZ_VERDICT_TEXT_SIZE])
+{
+    out_text[0] = '\0';
+    if (verdict->level == KZ_VERDICT_FAILED) {
+        append(catalogue, "failed", 0, out_text);
+        append(catalogue, flaw_name(verdict->flaw), verdict->flaw_index, out_text);
+        if (verdict->intact_up_to > 0) append(catalogue, "intact", verdict->intact_up_to, out_text);
+    } else {
+        append(catalogue, verdict->level == KZ_VERDICT_VERIFIED ? "verified" : "consistent",
+               verdict->signed_up_to, out_text);
+        if (verdict->signed_up_to == 0)
+            append(catalogue, "no_checkpoint", 0, out_text);
+        else if (verdict->signed_up_to < verdict->last)
+            append(catalogue, "unsigned_end", verdict->signed_up_to, out_text);
+    }
+    if (verdict->restore_count > 0)
+        append(catalogue, "restored", verdict->restores[verdict->restore_count - 1].kept, out_text);
+}

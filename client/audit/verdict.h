@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The outcome of verifying a whole ledger, and its summary in the user's language. */
+#ifndef KZ_AUDIT_VERDICT_H
+#define KZ_AUDIT_VERDICT_H
+
+#include "client/common/i18n/catalogue.h"
+#include "client/replay/proof/checkpoint_verifier.h"
+#include "client/replay/proof/witness_verdict.h"
+
+#define KZ_VERDICT_TEXT_SIZE 1200
+
+enum kz_verdict_level {
+    KZ_VERDICT_FAILED,
+    /* Every check passed, but with the node keys that the ledger itself lists. A rewritten ledger
+     * would pass too. */
+    KZ_VERDICT_CONSISTENT,
+    KZ_VERDICT_VERIFIED, /* Every check passed with the keys of a cluster file. */
+};
+
+/* The first check that a ledger failed. */
+enum kz_flaw {
+    KZ_FLAW_NONE,
+    KZ_FLAW_ENTRY,       /* An entry is damaged, or contradicts the rules. */
+    KZ_FLAW_SIGNATURE,   /* An entry's signature is not its author's. */
+    KZ_FLAW_CHECKPOINT,  /* A checkpoint is wrongly signed, or contradicts the entries. */
+    KZ_FLAW_SAVED_PROOF, /* The ledger contradicts a saved proof. */
+    KZ_FLAW_NODE_KEYS,   /* The nodes of the cluster file did not sign the ledger. */
+    KZ_FLAW_IDENTITY,    /* The node's identity file is damaged. */
+    KZ_FLAW_WITNESSES,   /* Only the witnesses fail. */
+};
+
+/* A restore from a backup, which kept the entries 1 to `kept` of an earlier cluster. */
+struct kz_verdict_restore {
+    uint64_t kept;
+    uint8_t cluster[KZ_ID_SIZE];
+};
+
+struct kz_verdict {
+    enum kz_verdict_level level;
+    enum kz_flaw flaw;
+    /* The entry with the bad signature or checkpoint, or the first one that could not be replayed.
+     * It is 0 for the other flaws. */
+    uint64_t flaw_index;
+    struct kz_error error;         /* Why the ledger itself fails, or the status KZ_OK. */
+    struct kz_error witness_error; /* Why the witnesses fail, or the status KZ_OK. */
+
+    uint64_t last;         /* The ledger's last entry. */
+    uint64_t signed_up_to; /* The last entry that `last_trusted` covers, or 0. */
+    /* The last entry that is signed and is not put in doubt by the flaw, or 0. It is not enough
+     * that an entry precedes the flaw, because only the next checkpoint exposes an edit. */
+    uint64_t intact_up_to;
+    struct kz_verified_checkpoint last_trusted;
+    uint8_t cluster[KZ_ID_SIZE]; /* The last cluster id, or all zeros if the ledger has none. */
+    uint8_t root[KZ_HASH_SIZE];  /* The Merkle root of all entries, unless `error` is set. */
+
+    unsigned restore_count;
+    struct kz_verdict_restore restores[KZ_VOTER_PERIODS_MAX]; /* The oldest comes first. */
+
+    bool has_witnesses; /* True if the next two members have been evaluated. */
+    struct kz_witness_verdict witnesses;
+    struct kz_tree_comparison witnessed_tree;
+};
+
+/* Returns true if a command may draw conclusions from the entries 1 to TO: either the ledger did
+ * not fail, or those entries are intact. */
+bool kz_verdict_allows(const struct kz_verdict *verdict, uint64_t to);
+
+/* Formats the status that a command prints before its conclusions, as one line without a newline.
+ * It gives the level or the flaw, the unsigned entries at the end, and the last restore. */
+void kz_verdict_format_status(const struct kz_verdict *verdict,
+                              const struct kz_catalogue *catalogue,
+                              char out_text[static KZ_VERDICT_TEXT_SIZE]);
+
+#endif

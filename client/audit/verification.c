@@ -1,0 +1,339 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Runs the checks that verification.h lists, and combines their outcomes into a verdict. */
+#include "client/audit/verification.h"
+
+#include "client/audit/checkpoint_checks.h"
+#include "client/audit/saved_proof_comparison.h"
+#include "client/audit/signature_verification.h"
+#include "client/audit/witness_statement.h"
+#include "client/replay/proof/ledger_voters.h"
+#include "log/files/identity_and_vote_file.h"
+#include "log/merkle/sha256.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include <time.h>
+
+struct verification_run {
+    const struct kz_verification *request;
+    kz_replay_visit on_step; /* The caller's callback, or NULL if a second replay serves it. */
+    struct kz_checkpoint_checks *checks;
+    const struct kz_checkpoint_verifier *verifier; /* It is owned by `checks`. */
+    struct kz_signatures *signatures;
+    struct kz_saved_proof saved;
+    const uint64_t *memberships;
+    uint32_t memberships_left;
+    struct kz_machine *machine; /* The state after a replay that succeeded, or NULL. */
+    struct kz_verdict verdict;
+};
+
+/* Records FLAW if STATUS is the first sign of a bad ledger. Returns STATUS. */
+static enum kz_status classify(struct verification_run *run, enum kz_flaw flaw,
+                               enum kz_status status)
+{
+    if (status == KZ_CORRUPT && run->verdict.flaw == KZ_FLAW_NONE) run->verdict.flaw = flaw;
+    return status;
+}
+
+/* ---- The replay ---- */
+
+static enum kz_status bad(struct kz_error *error, uint64_t index, const char *what)
+{
+    return kz_error_set(error, KZ_CORRUPT, "entry %" PRIu64 " is bad: %s", index, what);
+}
+
+/* Checks that the entry's signing key is the one registered for its author. Then adds the signature
+ * to a batch, which is verified later.
+ *
+ * If the author is not registered, the key is not compared. That is harmless. Before the first
+ * actor (user) is registered, anybody may write. After that, the rules refuse every entry from an
+ * unregistered author.
+ */
+static enum kz_status check_signature(struct verification_run *run,
+                                      const struct kz_replay_step *step, struct kz_error *error)
+{
+    const struct kz_signature *signature = &step->entry->signature;
+    uint8_t hash[KZ_SHA256_SIZE];
+    kz_sha256(signature->key, signature->key_size, hash);
+    if (step->writer != NULL && memcmp(hash, step->writer->key_hash, KZ_SHA256_SIZE) != 0)
+        return bad(error, step->index, "it is not signed with the key that its actor had");
+    return kz_signatures_add(run->signatures, step->index, step->entry,
+                             kz_checkpoint_verifier_cluster(run->verifier), error);
+}
+
+static enum kz_status check_checkpoints(struct verification_run *run,
+                                        const struct kz_replay_step *step, struct kz_error *error)
+{
+    kz_saved_proof_take(&run->saved, step, kz_checkpoint_verifier_last_trusted(run->verifier));
+    if (step->root != NULL) memcpy(run->verdict.root, step->root, KZ_HASH_SIZE);
+    return kz_checkpoint_checks_take(run->checks, step, error);
+}
+
+static enum kz_status check_membership(struct verification_run *run,
+                                       const struct kz_replay_step *step, struct kz_error *error)
+{
+    bool is_membership = step->entry->type == KZ_MEMBERSHIP;
+    if (step->index == 1 && !is_membership) {
+        return bad(error, 1, "the first entry is not a membership");
+    }
+    bool is_listed = run->memberships_left > 0 && *run->memberships == step->index;
+    if (is_membership != is_listed) {
+        return bad(error, step->index, "it does not match the table of memberships");
+    }
+    if (is_listed) {
+        run->memberships++;
+        run->memberships_left--;
+    }
+    return KZ_OK;
+}
+
+static enum kz_status check_step(void *context, const struct kz_replay_step *step,
+                                 struct kz_error *error)
+{
+    struct verification_run *run = context;
+    enum kz_status status = check_membership(run, step, error);
+    if (status == KZ_OK && step->entry->signature.key_size > 0)
+        status = classify(run, KZ_FLAW_SIGNATURE, check_signature(run, step, error));
+    if (status == KZ_OK)
+        status = classify(run, KZ_FLAW_CHECKPOINT, check_checkpoints(run, step, error));
+    if (status != KZ_OK || run->on_step == NULL) return status;
+    return run->on_step(run->request->context, step, error);
+}
+
+/* Makes FLAW in entry INDEX the ledger's flaw, unless INDEX is 0 or an earlier entry is bad.
+ * Returns true if it did. */
+static bool take_if_earlier(struct kz_verdict *verdict, enum kz_flaw flaw, uint64_t index)
+{
+    if (index == 0 || (verdict->flaw_index > 0 && verdict->flaw_index < index)) return false;
+    verdict->flaw = flaw;
+    verdict->flaw_index = index;
+    return true;
+}
+
+/* Replays the ledger, and then waits for the background checks of queue positions and signatures.
+ * Those lag behind the replay, so they may identify an earlier bad entry than the replay did. */
+static enum kz_status replay_all(struct verification_run *run, struct kz_error *error)
+{
+    struct kz_verdict *verdict = &run->verdict;
+    struct kz_error background;
+    uint64_t done = 0;
+    const struct kz_replay replay = {.log = run->request->log,
+                                     .to = verdict->last,
+                                     .hash = true,
+                                     .verb = "verified",
+                                     .on_step = check_step,
+                                     .context = run,
+                                     .done = &done};
+    run->memberships = kz_log_memberships(replay.log, &run->memberships_left);
+    enum kz_status status =
+        classify(run, KZ_FLAW_ENTRY, kz_replay_run(&replay, &run->machine, error));
+    if (status == KZ_CORRUPT) verdict->flaw_index = done + 1;
+
+    uint64_t index = kz_checkpoint_checks_find_bad(run->checks, &background);
+    if (take_if_earlier(verdict, KZ_FLAW_CHECKPOINT, index)) *error = background;
+    index = kz_signatures_find_bad(run->signatures, &background);
+    if (take_if_earlier(verdict, KZ_FLAW_SIGNATURE, index)) *error = background;
+    return verdict->flaw == KZ_FLAW_NONE ? status : KZ_CORRUPT;
+}
+
+/* ---- The checks after the replay ---- */
+
+/* Compares the entry in the saved proof with the same entry in the ledger. REPLAY_STATUS is the
+ * outcome of the preceding replay. The comparison runs even if the replay found corruption: the
+ * replay may identify only a range of entries, whereas the comparison can name the modified entry.
+ * If both fail, ERROR receives both messages. */
+static enum kz_status compare_saved_proof(struct kz_log *log, const struct kz_saved_proof *saved,
+                                          enum kz_status replay_status, struct kz_error *error)
+{
+    struct kz_error before = *error;
+    struct kz_error named;
+    if (replay_status != KZ_OK && replay_status != KZ_CORRUPT) return replay_status;
+    enum kz_status status = kz_saved_proof_compare(saved, log, &named);
+    if (status == KZ_OK) return replay_status;
+    if (replay_status == KZ_OK) return kz_error_set(error, status, "%s", named.text);
+    return kz_error_set(error, replay_status, "%s; %s", before.text, named.text);
+}
+
+static enum kz_status check_identity(const char *data, struct kz_error *error)
+{
+    struct kz_identity identity;
+    struct kz_vote vote;
+    enum kz_status status = kz_identity_read(data, &identity, &vote, error);
+    return status == KZ_NOT_FOUND ? KZ_OK : status;
+}
+
+/* Runs every check except that of the witnesses. */
+static enum kz_status check_ledger(struct verification_run *run, struct kz_error *error)
+{
+    const struct kz_verification *request = run->request;
+    struct kz_verdict *verdict = &run->verdict;
+    enum kz_status status = replay_all(run, error);
+
+    verdict->last_trusted = *kz_checkpoint_verifier_last_trusted(run->verifier);
+    memcpy(verdict->cluster, kz_checkpoint_verifier_cluster(run->verifier), KZ_ID_SIZE);
+    if (status == KZ_OK) {
+        status = kz_saved_proof_check_kept(&run->saved, request->log, error);
+        if (status != KZ_OK) return classify(run, KZ_FLAW_SAVED_PROOF, status);
+    }
+    status = compare_saved_proof(request->log, &run->saved, status, error);
+    if (status == KZ_OK)
+        status = kz_saved_proof_evaluate(&run->saved, verdict->last, &verdict->last_trusted, error);
+    if (status != KZ_OK) return classify(run, KZ_FLAW_SAVED_PROOF, status);
+
+    status = kz_checkpoint_checks_evaluate(run->checks, request->log, request->inputs->cluster_file,
+                                           error);
+    if (status != KZ_OK) return classify(run, KZ_FLAW_NODE_KEYS, status);
+    return classify(run, KZ_FLAW_IDENTITY, check_identity(request->data, error));
+}
+
+/* Evaluates the pinned witnesses. A failure of the policy is stored in the verdict.
+ * Errors: those of reading the ledger. */
+static enum kz_status check_witnesses(struct verification_run *run, struct kz_error *error)
+{
+    const struct kz_witness_policy *policy = &run->request->inputs->trusted.witnesses;
+    const struct kz_witnessed_note *note = &run->request->inputs->note;
+    struct kz_verdict *verdict = &run->verdict;
+    if (!kz_witness_policy_is_pinned(policy)) return KZ_OK;
+    enum kz_status status =
+        kz_witnessed_note_compare(note, run->request->log, &verdict->witnessed_tree, error);
+    if (status != KZ_OK) return status;
+
+    kz_witness_verdict_evaluate(policy, &note->checkpoint, verdict->witnessed_tree, time(NULL),
+                                &verdict->witnesses);
+    verdict->has_witnesses = true;
+    status = kz_witness_statement_check_ledger(&verdict->witnesses, note->path, verdict->last,
+                                               &verdict->witness_error);
+    (void)classify(run, KZ_FLAW_WITNESSES, status);
+    return KZ_OK;
+}
+
+static enum kz_status list_restores(struct verification_run *run, struct kz_error *error)
+{
+    struct kz_voter_history history;
+    uint64_t listed = 0;
+    enum kz_status status = kz_ledger_voters_read(run->request->log, &history, error);
+    if (status != KZ_OK) return status;
+
+    for (unsigned i = 0; i < history.count; i++) {
+        const uint8_t *cluster = history.periods[i].cluster;
+        uint64_t kept = kz_voter_history_kept(&history, cluster, history.cluster);
+        if (kept <= listed) continue;
+        struct kz_verdict_restore *restore = &run->verdict.restores[run->verdict.restore_count++];
+        restore->kept = listed = kept;
+        memcpy(restore->cluster, cluster, KZ_ID_SIZE);
+    }
+    return KZ_OK;
+}
+
+/* ---- The verdict ---- */
+
+/* Returns the value of `intact_up_to`. Witnesses or a saved proof that disagree put the nodes'
+ * signatures themselves in doubt, and so does a flaw that belongs to no single entry. */
+static uint64_t find_intact(const struct verification_run *run)
+{
+    const struct kz_verdict *verdict = &run->verdict;
+    bool are_witnesses_satisfied =
+        !kz_witness_policy_is_pinned(&run->request->inputs->trusted.witnesses) ||
+        (verdict->has_witnesses && verdict->witness_error.status == KZ_OK);
+
+    if (verdict->flaw == KZ_FLAW_NONE) return verdict->signed_up_to;
+    if (verdict->flaw_index == 0 || !are_witnesses_satisfied || run->saved.differs) return 0;
+    return verdict->signed_up_to < verdict->flaw_index ? verdict->signed_up_to
+                                                       : verdict->flaw_index - 1;
+}
+
+static enum kz_status reach_verdict(struct verification_run *run, struct kz_error *error)
+{
+    struct kz_verdict *verdict = &run->verdict;
+    enum kz_status status = check_ledger(run, error);
+    if (status == KZ_CORRUPT) {
+        verdict->error = *error;
+        /* The witnesses and the restores may explain a bad ledger, as far as it can be read. */
+        (void)check_witnesses(run, error);
+        (void)list_restores(run, error);
+    } else {
+        if (status == KZ_OK) status = check_witnesses(run, error);
+        if (status == KZ_OK) status = list_restores(run, error);
+        if (status != KZ_OK) return status;
+    }
+    if (verdict->last_trusted.entry > 0)
+        verdict->signed_up_to = verdict->last_trusted.checkpoint.at;
+    verdict->intact_up_to = find_intact(run);
+    if (verdict->flaw == KZ_FLAW_NONE)
+        verdict->level = run->request->inputs->cluster_file == NULL ? KZ_VERDICT_CONSISTENT
+                                                                    : KZ_VERDICT_VERIFIED;
+    return KZ_OK;
+}
+
+/* Replaces the final state with the state after entry TO, or with NULL if the verdict does not
+ * allow that entry. */
+static enum kz_status rewind_to(struct verification_run *run, uint64_t to, struct kz_error *error)
+{
+    bool is_allowed = kz_verdict_allows(&run->verdict, to);
+    if (is_allowed && to == run->verdict.last) return KZ_OK;
+
+    kz_machine_destroy(run->machine);
+    run->machine = NULL;
+    const struct kz_replay replay = {.log = run->request->log,
+                                     .to = to,
+                                     .hash = true,
+                                     .verb = "read",
+                                     .on_step = run->request->on_step,
+                                     .context = run->request->context};
+    return is_allowed ? kz_replay_run(&replay, &run->machine, error) : KZ_OK;
+}
+
+enum kz_status kz_verification_run(const struct kz_verification *verification,
+                                   struct kz_verdict *out_verdict, struct kz_machine **out_machine,
+                                   struct kz_error *error)
+{
+    const struct kz_verification_inputs *inputs = verification->inputs;
+    uint64_t last = kz_log_last_index(verification->log);
+    uint64_t to = verification->to == 0 ? last : verification->to;
+    enum kz_status status = KZ_OK;
+    struct verification_run run = {.request = verification,
+                                   .on_step = to == last ? verification->on_step : NULL,
+                                   .checks = kz_checkpoint_checks_create(
+                                       inputs->cluster_file == NULL ? NULL : &inputs->trusted),
+                                   .signatures = kz_signatures_create(),
+                                   .saved = {.path = inputs->proof_file, .proof = &inputs->proof},
+                                   .verdict = {.level = KZ_VERDICT_FAILED, .last = last}};
+
+    if (run.checks == NULL || run.signatures == NULL) {
+        status = kz_error_set(error, KZ_NO_MEMORY, "out of memory");
+    } else {
+        run.verifier = kz_checkpoint_checks_verifier(run.checks);
+        status = reach_verdict(&run, error);
+    }
+    kz_signatures_destroy(run.signatures);
+    kz_checkpoint_checks_destroy(run.checks);
+    if (status == KZ_OK) status = rewind_to(&run, to, error);
+    if (status == KZ_OK) *out_verdict = run.verdict;
+    if (status == KZ_OK && out_machine != NULL)
+        *out_machine = run.machine;
+    else
+        kz_machine_destroy(run.machine);
+    return status;
+}
+
+enum kz_status kz_verification_read_inputs(struct kz_verification_inputs *inputs,
+                                           struct kz_error *error)
+{
+    struct kz_signers signers;
+    enum kz_status status = KZ_OK;
+    if (inputs->cluster_file != NULL)
+        status = kz_saved_proof_read_cluster(inputs->cluster_file, &inputs->trusted, error);
+    else if (inputs->proof_file != NULL)
+        status =
+            kz_error_set(error, KZ_USAGE,
+                         "--checkpoint needs --cluster-file, which has the keys to verify it with");
+    if (status == KZ_OK)
+        status = kz_witnessed_note_read_pinned(&inputs->note, &inputs->trusted.witnesses,
+                                               inputs->cluster_file, error);
+    if (status != KZ_OK || inputs->proof_file == NULL) return status;
+
+    status = kz_saved_proof_read(inputs->proof_file, &inputs->proof, error);
+    if (status != KZ_OK) return status;
+    return kz_saved_proof_check(inputs->proof_file, &inputs->proof, &inputs->trusted, &signers,
+                                error);
+}
