@@ -38,7 +38,7 @@ static const struct kz_audit_command commands[] = {
      kz_audit_entry_listing},
     {"report",
      "--data DIR --out FILE [--cluster-file FILE] [--witnessed FILE] [--csv FILE] "
-     "[--lang kk|ru|en] [--from WHEN] [--to WHEN]",
+     "[--lang kk|ru|en] [--from WHEN] [--to WHEN] [--territory N]",
      "Summarize the queues' history in one HTML page for the public, and optionally as CSV.",
      kz_audit_report},
     {"overview",

@@ -2,20 +2,16 @@
 /* The command `kezek-audit report`, which summarizes the history of the queues in one HTML page for
  * the public.
  *
- * One replay of the ledger collects the statistics and verifies the entries. If a cluster file with
- * the nodes' public keys is given, another replay runs first to find the last entry that those
- * nodes signed. By default, the report then ends at that entry.
+ * The first replay verifies the whole ledger, as `verify` does. The second collects the figures.
+ * With a cluster file, it ends by default at the last entry that the nodes signed.
  *
  * The page must not depend on the clock, so it shows witnesses without the limit on their age. If
  * only that limit fails them, no page is written.
  */
 #include "client/audit/audit.h"
-#include "client/audit/checkpoint_checks.h"
-#include "client/audit/replay.h"
-#include "client/audit/saved_proof_comparison.h"
 #include "client/audit/time_to_index.h"
+#include "client/audit/verification.h"
 #include "client/audit/witness_statement.h"
-#include "client/audit/witnessed_note.h"
 #include "client/replay/report/statistics_csv.h"
 #include "statemachine/base/hex.h"
 
@@ -23,29 +19,25 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 struct report_request {
     const char *data;
     const char *out;
-    const char *csv;          /* The path of the CSV file, or NULL for none. */
-    const char *cluster_file; /* The path of the cluster file, or NULL for none. */
+    const char *csv; /* The path of the CSV file, or NULL for none. */
     const char *language;
     struct kz_when from;
     struct kz_when to;
-    struct kz_trusted_cluster known; /* The content of the cluster file, or all zeros. */
-    struct kz_witnessed_note note;
+    uint64_t territory; /* 0 for all. */
+    uint64_t window_days;
+    struct kz_verification_inputs inputs;
 };
 
 struct report_collector {
     uint64_t from;
-    /* The last entry that the nodes listed in the cluster file signed, or 0 without that file. */
-    uint64_t signed_up_to;
-    const struct kz_witness_verdict *witnesses; /* NULL if none are pinned. */
+    uint64_t to;
     struct kz_statistics statistics;
     struct kz_findings findings;
-    struct kz_checkpoint_checks *checks;
     uint64_t agreed;
     uint8_t root[KZ_HASH_SIZE]; /* The Merkle root up to the last entry. */
 };
@@ -54,8 +46,6 @@ static enum kz_status read_step(void *context, const struct kz_replay_step *step
                                 struct kz_error *error)
 {
     struct report_collector *collector = context;
-    enum kz_status status = kz_checkpoint_checks_take(collector->checks, step, error);
-    if (status != KZ_OK) return status;
     if (step->entry->type == KZ_DIGEST || step->entry->type == KZ_CHECKPOINT) collector->agreed++;
     if (step->root != NULL) memcpy(collector->root, step->root, sizeof collector->root);
     if (step->index == collector->from) {
@@ -97,185 +87,164 @@ static int write_file(const char *path, bool is_csv, const struct kz_report_data
     return KZ_EXIT_FAILED;
 }
 
-static int fail_report(const struct kz_error *error)
+static bool is_given(const struct kz_when *when)
 {
-    int exit_code = kz_report_error(error);
-    if (exit_code == KZ_EXIT_NOT_VERIFIED)
-        kz_report("cannot report on a ledger with a bad entry; use --to to end the report before "
-                  "that entry");
+    return when->is_time || when->index != 0;
+}
+
+/* Returns the verdict of the pinned witnesses without the limit on the age of their signatures. */
+static struct kz_witness_verdict evaluate_without_age(const struct kz_verification_inputs *inputs,
+                                                      const struct kz_verdict *verdict)
+{
+    struct kz_witness_verdict witnesses;
+    struct kz_witness_policy policy = inputs->trusted.witnesses;
+    policy.max_age_hours = 0;
+    kz_witness_verdict_evaluate(&policy, &inputs->note.checkpoint, verdict->witnessed_tree, 0,
+                                &witnesses);
+    return witnesses;
+}
+
+static int write_files(const struct report_request *request, const struct kz_catalogue *catalogue,
+                       const struct kz_verdict *verdict, const struct report_collector *collector,
+                       const struct kz_machine *machine)
+{
+    char root[2 * KZ_HASH_SIZE + 1];
+    uint64_t restores[KZ_VOTER_PERIODS_MAX];
+    struct kz_witness_verdict witnesses;
+    kz_hex_write(collector->root, sizeof collector->root, root);
+    for (unsigned i = 0; i < verdict->restore_count; i++)
+        restores[i] = verdict->restores[i].kept;
+    if (verdict->has_witnesses) witnesses = evaluate_without_age(&request->inputs, verdict);
+
+    uint64_t signed_up_to = verdict->flaw_index > 0 ? verdict->intact_up_to : verdict->signed_up_to;
+    const struct kz_report_data data = {
+        .statistics = &collector->statistics,
+        .machine = machine,
+        .agreed = collector->agreed,
+        .signed_up_to = request->inputs.cluster_file == NULL ? 0 : signed_up_to,
+        .has_later_flaw = verdict->error.status != KZ_OK,
+        .witnesses = verdict->has_witnesses ? &witnesses : NULL,
+        .findings = &collector->findings,
+        .window_days = (uint32_t)request->window_days,
+        .is_excerpt = request->territory != 0 || is_given(&request->from) || is_given(&request->to),
+        .restores = restores,
+        .restore_count = verdict->restore_count,
+        .root = root};
+    int exit_code = write_file(request->out, false, &data, catalogue, request);
+    if (exit_code == KZ_EXIT_OK && request->csv != NULL)
+        exit_code = write_file(request->csv, true, &data, catalogue, request);
     return exit_code;
 }
 
-static int read_and_write(struct kz_log *log, uint64_t to, struct report_collector *collector,
-                          const struct kz_catalogue *catalogue,
-                          const struct report_request *request)
+static int collect_and_write(struct kz_log *log, const struct report_request *request,
+                             const struct kz_catalogue *catalogue, const struct kz_verdict *verdict,
+                             struct report_collector *collector)
 {
     struct kz_error error = {.text = ""};
     struct kz_machine *machine = NULL;
     const struct kz_replay replay = {.log = log,
-                                     .to = to,
+                                     .to = collector->to,
                                      .hash = true,
                                      .verb = "read",
                                      .on_step = read_step,
                                      .context = collector};
-    enum kz_status status = kz_replay_run(&replay, &machine, &error);
-    if (status == KZ_OK) status = kz_checkpoint_checks_finish(collector->checks, &error);
-    if (status != KZ_OK) {
-        kz_machine_destroy(machine);
-        return fail_report(&error);
-    }
-    char root[2 * KZ_HASH_SIZE + 1];
-    kz_hex_write(collector->root, sizeof collector->root, root);
-    const struct kz_report_data report_data = {.statistics = &collector->statistics,
-                                               .machine = machine,
-                                               .agreed = collector->agreed,
-                                               .signed_up_to = collector->signed_up_to,
-                                               .witnesses = collector->witnesses,
-                                               .findings = &collector->findings,
-                                               .root = root};
-    int exit_code = write_file(request->out, false, &report_data, catalogue, request);
-    if (exit_code == KZ_EXIT_OK && request->csv != NULL)
-        exit_code = write_file(request->csv, true, &report_data, catalogue, request);
+    if (kz_replay_run(&replay, &machine, &error) != KZ_OK) return kz_report_error(&error);
+
+    int exit_code = KZ_EXIT_NOT_FOUND;
+    if (kz_replay_check_territory(machine, (uint32_t)request->territory))
+        exit_code = write_files(request, catalogue, verdict, collector, machine);
     kz_machine_destroy(machine);
     return exit_code;
 }
 
-static enum kz_status verify_step(void *context, const struct kz_replay_step *step,
-                                  struct kz_error *error)
+/* Writes the report on the entries FROM to TO. Prints any error, and returns an exit code. */
+static int write_report(struct kz_log *log, const struct report_request *request,
+                        const struct kz_catalogue *catalogue, const struct kz_verdict *verdict,
+                        uint64_t from, uint64_t to)
 {
-    return kz_checkpoint_checks_take(context, step, error);
-}
-
-/* Finds the last entry that the nodes in the cluster file have signed, and stores its index in
- * OUT_INDEX. The report will end at entry TO, so corruption is ignored if it comes after a trusted
- * checkpoint that covers TO. Prints any error, and returns an exit code. */
-static int find_signed(struct kz_log *log, const struct report_request *request, uint64_t to,
-                       uint64_t *out_index)
-{
-    struct kz_error error = {.text = ""};
-    struct kz_machine *machine = NULL;
-    struct kz_checkpoint_checks *checks = kz_checkpoint_checks_create(&request->known);
-    if (checks == NULL) {
-        kz_report("not enough memory for the signatures");
-        return KZ_EXIT_FAILED;
-    }
-    const struct kz_replay replay = {.log = log,
-                                     .to = kz_log_last_index(log),
-                                     .hash = true,
-                                     .verb = "verified",
-                                     .on_step = verify_step,
-                                     .context = checks};
-    const struct kz_verified_checkpoint *last_trusted =
-        kz_checkpoint_verifier_last_trusted(kz_checkpoint_checks_verifier(checks));
-    enum kz_status status = kz_replay_run(&replay, &machine, &error);
-    if (status == KZ_CORRUPT && last_trusted->entry != 0 && last_trusted->checkpoint.at >= to)
-        status = KZ_OK;
-    if (status == KZ_OK) status = kz_checkpoint_checks_finish(checks, &error);
-    if (status == KZ_OK)
-        status = kz_checkpoint_checks_evaluate(checks, log, request->cluster_file, &error);
-    *out_index = last_trusted->checkpoint.at;
-    kz_machine_destroy(machine);
-    kz_checkpoint_checks_destroy(checks);
-    return status == KZ_OK ? KZ_EXIT_OK : fail_report(&error);
-}
-
-static int write_report(const struct kz_ledger_access *source, const struct kz_catalogue *catalogue,
-                        const struct report_request *request,
-                        const struct kz_witness_verdict *witnesses)
-{
-    uint64_t from = 0;
-    uint64_t to = 0;
-    uint64_t signed_up_to = 0;
-    int exit_code = kz_when_find_first(source, &request->from, 0, &from);
-    if (exit_code == KZ_EXIT_OK) exit_code = kz_when_find_last(source, &request->to, 0, &to);
-    if (exit_code == KZ_EXIT_OK && request->cluster_file != NULL)
-        exit_code = find_signed(source->log, request, to, &signed_up_to);
-    if (exit_code != KZ_EXIT_OK) return exit_code;
-    bool is_open = !request->to.is_time && request->to.index == 0;
-    if (is_open && signed_up_to > 0) to = signed_up_to;
     if (from > to) {
         kz_report("nothing to report: the range would begin at entry %" PRIu64
                   " and end at %" PRIu64,
                   from, to);
         return KZ_EXIT_USAGE;
     }
-
     struct report_collector *collector = calloc(1, sizeof *collector);
-    if (collector != NULL) {
-        collector->from = from;
-        collector->signed_up_to = signed_up_to;
-        collector->witnesses = witnesses;
-        collector->checks = kz_checkpoint_checks_create(NULL);
-    }
-    if (collector == NULL || collector->checks == NULL) {
+    if (collector == NULL) {
         kz_report("not enough memory for the statistics");
-        exit_code = KZ_EXIT_FAILED;
-    } else {
-        exit_code = read_and_write(source->log, to, collector, catalogue, request);
+        return KZ_EXIT_FAILED;
     }
-    if (collector != NULL) {
-        kz_checkpoint_checks_destroy(collector->checks);
-        kz_statistics_finish(&collector->statistics);
-        kz_findings_finish(&collector->findings);
-    }
+    collector->from = from;
+    collector->to = to;
+    collector->statistics.territory = (uint32_t)request->territory;
+    collector->findings.territory = (uint32_t)request->territory;
+    int exit_code = collect_and_write(log, request, catalogue, verdict, collector);
+    kz_statistics_finish(&collector->statistics);
+    kz_findings_finish(&collector->findings);
     free(collector);
     return exit_code;
 }
 
-/* Writes the report with the pinned witnesses, and fails if they do. */
-static int write_witnessed_report(const struct kz_ledger_access *source,
-                                  const struct kz_catalogue *catalogue,
-                                  const struct report_request *request)
+/* Returns true if VERDICT permits a report that ends at entry TO. Otherwise prints the reason. */
+static bool check_permitted(const struct kz_verification_inputs *inputs,
+                            const struct kz_verdict *verdict, uint64_t to)
 {
-    const struct kz_witnessed_note *note = &request->note;
-    uint64_t last = kz_log_last_index(source->log);
-    struct kz_witness_policy policy = request->known.witnesses;
-    struct kz_witness_verdict now;
-    struct kz_witness_verdict timeless;
-    struct kz_error error = {.text = ""};
-    struct kz_tree_comparison tree = {.relation = KZ_TREE_DIFFERENT};
-    if (kz_witnessed_note_compare(note, source->log, &tree, &error) != KZ_OK)
-        return kz_report_error(&error);
-
-    kz_witness_verdict_evaluate(&policy, &note->checkpoint, tree, time(NULL), &now);
-    policy.max_age_hours = 0;
-    kz_witness_verdict_evaluate(&policy, &note->checkpoint, tree, 0, &timeless);
-    int exit_code = KZ_EXIT_OK;
-    if (kz_witness_verdict_fails(&now) == kz_witness_verdict_fails(&timeless))
-        exit_code = write_report(source, catalogue, request, &timeless);
-    else
+    if (kz_verdict_allows(verdict, to)) return true;
+    if (verdict->flaw == KZ_FLAW_WITNESSES) {
+        const struct kz_witness_verdict witnesses = evaluate_without_age(inputs, verdict);
+        if (kz_witness_verdict_fails(&witnesses)) return true;
         kz_report("no report was written, because the witnesses do not satisfy max_age_hours");
-    if (kz_witness_statement_check_ledger(&now, note->path, last, &error) == KZ_OK)
-        return exit_code;
-    kz_witness_statement_print(&now, last);
-    return kz_report_error(&error);
+        return false;
+    }
+    kz_report("no report was written, because the ledger failed verification");
+    if (verdict->intact_up_to > 0)
+        kz_report("use --to %" PRIu64 " to report on the signed entries before the problem",
+                  verdict->intact_up_to);
+    return false;
 }
 
-static int read_inputs(struct report_request *request)
+static int verify_and_report(const struct kz_ledger_access *source,
+                             const struct report_request *request,
+                             const struct kz_catalogue *catalogue)
 {
+    uint64_t from = 0;
+    uint64_t to = 0;
+    uint32_t territory = (uint32_t)request->territory;
+    int exit_code = kz_when_find_first(source, &request->from, territory, &from);
+    if (exit_code == KZ_EXIT_OK)
+        exit_code = kz_when_find_last(source, &request->to, territory, &to);
+    if (exit_code != KZ_EXIT_OK) return exit_code;
+
+    struct kz_verdict verdict;
     struct kz_error error = {.text = ""};
-    enum kz_status status = KZ_OK;
-    if (request->cluster_file != NULL)
-        status = kz_saved_proof_read_cluster(request->cluster_file, &request->known, &error);
-    if (status == KZ_OK)
-        status = kz_witnessed_note_read_pinned(&request->note, &request->known.witnesses,
-                                               request->cluster_file, &error);
-    return status == KZ_OK ? KZ_EXIT_OK : kz_report_error(&error);
+    const struct kz_verification verification = {
+        .data = request->data, .log = source->log, .inputs = &request->inputs};
+    if (kz_verification_run(&verification, &verdict, NULL, &error) != KZ_OK)
+        return kz_report_error(&error);
+
+    if (check_permitted(&request->inputs, &verdict, to)) {
+        if (!is_given(&request->to) && request->inputs.cluster_file != NULL)
+            to = verdict.signed_up_to;
+        exit_code = write_report(source->log, request, catalogue, &verdict, from, to);
+    }
+    if (verdict.witness_error.status != KZ_OK)
+        kz_witness_statement_print(&verdict.witnesses, verdict.last);
+    return verdict.level == KZ_VERDICT_FAILED ? kz_report_verdict(&verdict) : exit_code;
 }
 
 int kz_audit_report(const struct kz_audit_command *self, int count, char **arguments)
 {
     int exit_code = KZ_EXIT_OK;
-    struct report_request request = {.language = "en"};
+    struct report_request request = {.language = "en", .window_days = 30};
     const struct kz_option options[] = {
         {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
         {"--out", kz_option_text, .out = &request.out, .flags = KZ_OPTION_REQUIRED},
-        {"--cluster-file", kz_option_text, .out = &request.cluster_file},
-        {"--witnessed", kz_option_text, .out = &request.note.path},
+        {"--cluster-file", kz_option_text, .out = &request.inputs.cluster_file},
+        {"--witnessed", kz_option_text, .out = &request.inputs.note.path},
         {"--csv", kz_option_text, .out = &request.csv},
         {"--lang", kz_option_text, .out = &request.language},
         {"--from", kz_option_when, .out = &request.from},
         {"--to", kz_option_when, .out = &request.to},
+        {"--territory", kz_option_number, .out = &request.territory, .min = 1, .max = UINT32_MAX},
     };
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))
@@ -284,12 +253,12 @@ int kz_audit_report(const struct kz_audit_command *self, int count, char **argum
     struct kz_catalogue *catalogue = kz_audit_open_language(&request.language);
     if (catalogue == NULL) return KZ_EXIT_USAGE;
     struct kz_ledger_access source;
-    exit_code = read_inputs(&request);
+    struct kz_error error = {.text = ""};
+    if (kz_verification_read_inputs(&request.inputs, &error) != KZ_OK)
+        exit_code = kz_report_error(&error);
     if (exit_code == KZ_EXIT_OK) exit_code = kz_audit_open(request.data, KZ_LOG_READ_ONLY, &source);
     if (exit_code == KZ_EXIT_OK) {
-        exit_code = kz_witness_policy_is_pinned(&request.known.witnesses)
-                        ? write_witnessed_report(&source, catalogue, &request)
-                        : write_report(&source, catalogue, &request, NULL);
+        exit_code = verify_and_report(&source, &request, catalogue);
         kz_ledger_access_close(&source);
     }
     kz_catalogue_close(catalogue);

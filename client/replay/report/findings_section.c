@@ -7,48 +7,75 @@
  *    village or a short period, the public events would show which entry a rare kind refers to.
  * 3. The other kinds are added up. A small sum is withheld even if it is 0, because the withholding
  *    would otherwise reveal that there is a finding. */
-#include "client/replay/report/sections.h"
+#include "client/replay/report/findings_section.h"
 
-static void write_kind(const struct kz_html *html, enum kz_finding_kind kind, uint64_t count)
+/* A published count, with the catalogue's group and name of its label. */
+struct row {
+    const char *group;
+    const char *name;
+    uint64_t count; /* 0 if the count is withheld. */
+};
+
+/* Selects the counts that may be published. Returns the number of rows. */
+static size_t select_rows(const struct kz_findings *findings,
+                          struct row out_rows[static KZ_FINDING_END + 1])
 {
-    char name[KZ_HTML_MESSAGE_SIZE];
-    kz_catalogue_format(html->catalogue, "notice", kz_finding_name(kind), NULL, 0, name,
-                        sizeof name);
+    size_t row_count = 0;
+    uint64_t rare_count = 0;
+    for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++) {
+        uint64_t count = kz_findings_count(findings, kind);
+        if (count < KZ_PUBLIC_COUNT_MIN)
+            rare_count += count;
+        else
+            out_rows[row_count++] = (struct row){"notice", kz_finding_name(kind), count};
+    }
+    out_rows[row_count] = (struct row){"report", row_count > 0 ? "findings_other" : "findings_all",
+                                       rare_count < KZ_PUBLIC_COUNT_MIN ? 0 : rare_count};
+    return row_count + 1;
+}
+
+static void write_row(const struct kz_html *html, const struct row *row)
+{
+    char label[KZ_HTML_MESSAGE_SIZE];
+    kz_catalogue_format(html->catalogue, row->group, row->name, NULL, 0, label, sizeof label);
     (void)fputs("<tr>", html->out);
-    kz_html_put(html, "td", name);
-    kz_html_put_number(html, "td", count);
+    kz_html_put(html, "td", label);
+    if (row->count == 0)
+        kz_html_count(html, "td", "at_most", KZ_PUBLIC_COUNT_MIN - 1);
+    else
+        kz_html_put_number(html, "td", row->count);
     (void)fputs("</tr>\n", html->out);
 }
 
-static void write_kinds(const struct kz_html *html, const struct kz_findings *findings)
+void kz_findings_section_write_html(const struct kz_html *html, const struct kz_report_data *data)
 {
-    uint64_t rare_count = 0;
-    bool has_rows = false;
-    (void)fputs("<table>\n", html->out);
-    for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++) {
-        uint64_t count = kz_findings_count(findings, kind);
-        if (count < KZ_PUBLIC_COUNT_MIN) {
-            rare_count += count;
-        } else {
-            write_kind(html, kind, count);
-            has_rows = true;
-        }
-    }
-    (void)fputs("<tr>", html->out);
-    kz_html_message(html, "td", has_rows ? "findings_other" : "findings_all");
-    if (rare_count < KZ_PUBLIC_COUNT_MIN)
-        kz_html_count(html, "td", "fewer_than", KZ_PUBLIC_COUNT_MIN);
-    else
-        kz_html_put_number(html, "td", rare_count);
-    (void)fputs("</tr>\n</table>\n", html->out);
-}
-
-void kz_section_findings(const struct kz_html *html, const struct kz_report_data *data)
-{
-    (void)fputs("<section class=\"long\">\n", html->out);
+    struct row rows[KZ_FINDING_END + 1];
+    size_t row_count = select_rows(data->findings, rows);
+    (void)fputs("<section>\n", html->out);
+    kz_html_message(html, "h2", "method");
+    kz_html_count(html, "p", "method_note", data->window_days);
+    kz_html_message(html, "p class=\"quiet\"", "method_limits");
+    (void)fputs("</section>\n<section class=\"long\">\n", html->out);
     kz_html_message(html, "h2", "findings");
     kz_html_message(html, "p", "findings_note");
-    write_kinds(html, data->findings);
+    (void)fputs("<table>\n", html->out);
+    for (size_t i = 0; i < row_count; i++)
+        write_row(html, &rows[i]);
+    (void)fputs("</table>\n", html->out);
     kz_html_count(html, "p class=\"quiet\"", "findings_rare", KZ_PUBLIC_COUNT_MIN);
     (void)fputs("</section>\n", html->out);
+}
+
+void kz_findings_section_write_csv(struct kz_csv *csv, const struct kz_report_data *data)
+{
+    struct row rows[KZ_FINDING_END + 1];
+    size_t row_count = select_rows(data->findings, rows);
+    for (size_t i = 0; i < row_count; i++) {
+        if (rows[i].count == 0) continue;
+        kz_csv_message(csv, "report", "findings");
+        kz_csv_text(csv, "", 0);
+        kz_csv_message(csv, rows[i].group, rows[i].name);
+        kz_csv_number(csv, rows[i].count);
+        kz_csv_end_row(csv);
+    }
 }

@@ -17,9 +17,18 @@ struct kz_report_data {
     /* The index of the last entry that a trusted checkpoint covers, or 0 if there is none. Trust is
      * based on the node keys in the cluster file. */
     uint64_t signed_up_to;
+    bool has_later_flaw; /* True if the ledger fails verification after the report's entries. */
     /* NULL if no witnesses are pinned. It must be evaluated without a limit on the age. */
     const struct kz_witness_verdict *witnesses;
     const struct kz_findings *findings;
+    /* The number of places that would have gone to another child without the entries that one
+     * member of staff wrote in the preceding `window_days`. */
+    uint64_t questioned_place_count;
+    uint32_t window_days;
+    bool is_excerpt; /* True if the report is limited to a territory or a period. */
+    /* For each restore from a backup, the index of the last entry that was kept. */
+    const uint64_t *restores;
+    size_t restore_count;
     const char *root; /* The ledger's Merkle root, in hexadecimal. */
 };
 

@@ -112,7 +112,9 @@ void kz_section_places(const struct kz_html *html, const struct kz_report_data *
     if (flow.held > 0) write_row(html, REFERRED, "held", flow.held);
     write_row(html, FREE, "free", flow.free);
     write_row(html, RETURNED, "returned", flow.withdrawn);
-    (void)fputs("</table>\n</section>\n", html->out);
+    (void)fputs("</table>\n", html->out);
+    kz_html_message(html, "p class=\"quiet\"", "places_note");
+    (void)fputs("</section>\n", html->out);
 }
 
 /* Writes what distinguishes TERRITORY from others of its name: its number, and the district and

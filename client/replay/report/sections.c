@@ -26,18 +26,12 @@ static void write_category(const struct kz_html *html, enum kz_category category
     kz_html_put(html, "td", text);
 }
 
-static void write_too_early(const struct kz_html *html, const char *tag)
-{
-    char text[KZ_HTML_MESSAGE_SIZE];
-    kz_catalogue_format(html->catalogue, "wait", "too_early", NULL, 0, text, sizeof text);
-    kz_html_put(html, tag, text);
-}
-
 int32_t kz_section_utc_offset_minutes(const struct kz_report_data *data)
 {
     struct kz_territory_fields territory = {0};
     struct kz_policy_fields policy;
-    (void)kz_machine_territory_at(data->machine, 1, &territory, &policy);
+    if (!kz_machine_territory(data->machine, data->statistics->territory, &territory, &policy))
+        (void)kz_machine_territory_at(data->machine, 1, &territory, &policy);
     return territory.utc_offset_minutes;
 }
 
@@ -66,6 +60,24 @@ static void draw_category_shares(const struct kz_html *html, const char *caption
     kz_chart_bar(html, parts, 2, 36, true);
 }
 
+static void write_ratio(const struct kz_html *html, const struct kz_statistics *statistics)
+{
+    const struct kz_period *period = &statistics->period;
+    uint64_t sample_min = RATIO_SAMPLE_MIN * (uint64_t)statistics->places.territory_count;
+    kz_html_message(html, "h3", "order");
+    kz_html_count(html, "p", "order_note", period->ratio_offers);
+    if (period->ratio_offers == 0) return;
+
+    if (period->ratio_offers < sample_min)
+        kz_html_count(html, "p", "order_few", sample_min);
+    else
+        draw_category_shares(html, "by_rule", period->ratio_expected,
+                             period->ratio_offers * KZ_SHARE_WHOLE);
+    draw_category_shares(html, "in_fact", period->ratio_first_priority, period->ratio_offers);
+    kz_chart_key(html, 1, "category", "first_priority");
+    kz_chart_key(html, 3, "category", "general");
+}
+
 void kz_section_turns(const struct kz_html *html, const struct kz_report_data *data)
 {
     const struct kz_statistics *statistics = data->statistics;
@@ -87,32 +99,22 @@ void kz_section_turns(const struct kz_html *html, const struct kz_report_data *d
         (void)fputs("</tr>\n", html->out);
     }
     (void)fputs("</table>\n</div>\n<div class=\"keep\">\n", html->out);
-    kz_html_message(html, "h3", "order");
-    if (period->ratio_offers < RATIO_SAMPLE_MIN * (uint64_t)statistics->places.territory_count) {
-        write_too_early(html, "p");
-    } else {
-        kz_html_count(html, "p", "order_note", period->ratio_offers);
-        draw_category_shares(html, "by_rule", period->ratio_expected,
-                             period->ratio_offers * KZ_SHARE_WHOLE);
-        draw_category_shares(html, "in_fact", period->ratio_first_priority, period->ratio_offers);
-        kz_chart_key(html, 1, "category", "first_priority");
-        kz_chart_key(html, 3, "category", "general");
-    }
+    write_ratio(html, statistics);
     (void)fputs("</div>\n</section>\n", html->out);
 }
 
 /* ---- Waiting times ---- */
 
-/* Writes the element TAG with a quantile of the waiting time, in months. TENTHS selects the
- * quantile: 5 is the median, and 9 is the 90th percentile. */
-static void write_wait(const struct kz_html *html, const char *tag, const char *name,
-                       const uint64_t waits[static KZ_WAIT_BUCKETS], uint64_t tenths)
+/* Writes a table cell with a quantile of the waiting time, in months. TENTHS selects the quantile:
+ * 5 is the median, and 9 is the 90th percentile. */
+static void write_wait(const struct kz_html *html, const uint64_t waits[static KZ_WAIT_BUCKETS],
+                       uint64_t tenths)
 {
     uint32_t months = kz_statistics_wait(waits, tenths);
     if (months == 0)
-        kz_html_put(html, tag, "–");
+        kz_html_put(html, "td", "–");
     else
-        kz_html_count(html, tag, name, months);
+        kz_html_count(html, "td", months == 1 ? "less_than_one" : "less_than", months);
 }
 
 /* Draws WAITS as a histogram whose columns each span the same number of months. */
@@ -151,13 +153,15 @@ void kz_section_waits(const struct kz_html *html, const struct kz_report_data *d
     }
     (void)fputs("<section>\n", html->out);
     kz_html_message(html, "h2", "waits");
+    kz_html_count(html, "p", "waits_enrolled", all);
     if (all < KZ_PUBLIC_COUNT_MIN) {
-        write_too_early(html, "p");
+        kz_html_count(html, "p", "waits_few", KZ_PUBLIC_COUNT_MIN);
         (void)fputs("</section>\n", html->out);
         return;
     }
     kz_html_message(html, "p", "waits_half");
-    write_wait(html, "p class=\"figure\"", "months", waits, 5);
+    uint32_t median = kz_statistics_wait(waits, 5);
+    kz_html_count(html, "p class=\"figure\"", median == 1 ? "one_month" : "months", median);
     kz_html_message(html, "p class=\"quiet\"", "waits_note");
     draw_waits(html, waits);
     (void)fputs("<table class=\"wide\">\n<tr><th></th>", html->out);
@@ -167,11 +171,13 @@ void kz_section_waits(const struct kz_html *html, const struct kz_report_data *d
     for (size_t i = 0; i < sizeof categories / sizeof categories[0]; i++) {
         (void)fputs("<tr>", html->out);
         write_category(html, categories[i]);
-        write_wait(html, "td", "less_than", period->waits[categories[i]], 5);
-        write_wait(html, "td", "less_than", period->waits[categories[i]], 9);
+        write_wait(html, period->waits[categories[i]], 5);
+        write_wait(html, period->waits[categories[i]], 9);
         (void)fputs("</tr>\n", html->out);
     }
-    (void)fputs("</table>\n</section>\n", html->out);
+    (void)fputs("</table>\n", html->out);
+    kz_html_count(html, "p class=\"quiet\"", "waits_few", KZ_PUBLIC_COUNT_MIN);
+    (void)fputs("</section>\n", html->out);
 }
 
 /* ---- Offers of places that families did not use ---- */
@@ -300,6 +306,7 @@ void kz_section_mornings(const struct kz_html *html, const struct kz_report_data
     kz_html_put_number(html, "p class=\"figure\"", period->mornings - period->late);
     kz_html_fill(html, "p", "mornings_all", fillings, 2);
     if (period->missed > 0) kz_html_count(html, "p", "missed", period->missed);
+    kz_html_message(html, "p class=\"quiet\"", "mornings_note");
     if (period->late > 0) {
         kz_html_message(html, "h3", "latest");
         (void)fputs("<table>\n", html->out);

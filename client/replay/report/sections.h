@@ -31,15 +31,12 @@ void kz_section_unused(const struct kz_html *html, const struct kz_report_data *
 void kz_section_territories(const struct kz_html *html, const char *language,
                             const struct kz_report_data *data);
 
-/* Writes the section on findings, which are the entries that an auditor should review. */
-void kz_section_findings(const struct kz_html *html, const struct kz_report_data *data);
-
 /* Returns the counts of kindergarten places, summed over all territories. The number of free places
  * comes from the state machine. As a check, each territory's free places are also counted from the
  * ledger's entries. OUT_DISCREPANCY receives the sum of the differences, which should be 0. */
 struct kz_flow kz_section_flow(const struct kz_report_data *data, uint64_t *out_discrepancy);
 
-/* Returns the UTC offset of the first territory, in whose time zone the report gives times. */
+/* Returns the UTC offset of the report's times: that of the selected territory, or of the first. */
 int32_t kz_section_utc_offset_minutes(const struct kz_report_data *data);
 
 /* Writes the element TAG with the message NAME, whose {date} and {hour} are those of TIME. */

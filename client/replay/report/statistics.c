@@ -157,6 +157,9 @@ bool kz_statistics_add_entry(struct kz_statistics *statistics, const struct kz_m
     statistics->last_time = entry->time;
     if (statistics->period.first_time == 0) statistics->period.first_time = entry->time;
     if (result != KZ_RESULT_OK) return true;
+    if (statistics->territory != 0 &&
+        statistics->territory != kz_machine_territory_of(machine, entry))
+        return true;
 
     uint32_t cursor = 0;
     struct kz_machine_change change;

@@ -66,6 +66,7 @@ struct kz_period {
 };
 
 struct kz_statistics {
+    uint32_t territory; /* The only territory that is counted, or 0 for all. */
     uint64_t last_index;
     int64_t last_time;
     uint64_t waiting[KZ_CATEGORY_END]; /* The number of applications that are waiting now. */
@@ -75,8 +76,8 @@ struct kz_statistics {
 };
 
 /* Updates STATISTICS for ENTRY, which must be the last entry that MACHINE applied. RESULT is the
- * outcome of applying it. STATISTICS must be zeroed before the first call. Returns false if memory
- * runs out. */
+ * outcome of applying it. STATISTICS must be zeroed before the first call, except for its
+ * `territory`. Returns false if memory runs out. */
 bool kz_statistics_add_entry(struct kz_statistics *statistics, const struct kz_machine *machine,
                              const struct kz_entry *entry, enum kz_result result);
 

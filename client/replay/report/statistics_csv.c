@@ -2,6 +2,8 @@
 /* Writes the report's statistics as CSV, one section after another. */
 #include "client/replay/report/statistics_csv.h"
 
+#include "client/replay/report/findings_section.h"
+#include "client/replay/report/verdict_section.h"
 #include "client/replay/report/witness_summary.h"
 #include "statemachine/base/infallible_allocation.h"
 
@@ -194,4 +196,6 @@ void kz_statistics_csv_write(struct kz_csv *csv, const struct kz_report_data *da
     write_mornings(csv, period->late_dates);
     write_transfers(csv, &data->statistics->transfers);
     kz_witness_summary_write_csv(csv, data);
+    kz_verdict_section_write_csv(csv, data);
+    kz_findings_section_write_csv(csv, data);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The witnesses in the HTML report and in its CSV file. Times are those of the first territory. */
+/* The witnesses in the HTML report and in its CSV file. */
 #include "client/replay/report/witness_summary.h"
 
 #include "client/replay/report/sections.h"

@@ -162,16 +162,16 @@ class Checkpoints(Ledger):
         known = "--cluster-file", self.cluster_file
         page, _ = self.report(0, self.lines, *known)
         self.assertIn('<header class="good">', page)
-        self.assertIn("Everything adds up", page)
+        self.assertIn("The ledger is intact", page)
         self.assertIn(f"Signed: entries 1 to {self.second}.", page)
         self.assertIn(f"Entries checked again:\u00a0{self.second}.", page)  # the report ends there
         for arguments, says in (((), "--cluster-file"),
                                 ((*known, "--to", len(self.lines)), f"Signed: entries 1 to {self.second}.")):
             page, _ = self.report(0, self.lines, *arguments)
             self.assertIn('<header class="open">', page)
-            self.assertIn("The signatures are not checked", page)
+            self.assertIn("The ledger is not verified", page)
             self.assertIn(says, page)
-            self.assertNotIn("Everything adds up", page)
+            self.assertNotIn("The ledger is intact", page)
 
     def test_a_forged_ledger_gets_no_report(self):
         forged = [line for line in self.lines if line["type"] != "checkpoint"]

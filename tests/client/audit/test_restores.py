@@ -131,6 +131,15 @@ class Restores(unittest.TestCase):
         self.assertIn("lost in the restore",
                       self.audit("verify", "--data", "b3", "--cluster-file", "after-b1.kezek", code=7))
 
+    def test_the_report_names_each_restore(self) -> None:
+        for copy, restores in ("a", []), ("c", [self.end("a"), self.end("b1")]):
+            self.audit("report", "--data", copy, "--cluster-file", "after-b1.kezek", "--out", "page", "--csv", "table")
+            page, table = (self.place / "page").read_text(), (self.place / "table").read_text()
+            self.assertEqual("restored from a backup" in page.split("</h1>")[0], bool(restores))
+            for kept in restores:
+                self.assertIn(f"The last entry that was kept:\u00a0{kept}.", page)
+                self.assertIn(f'restored from a backup",{kept}\n', table)
+
     def test_compare_names_the_restore(self) -> None:
         self.audit("compare", "a", "c")
         self.assertIn(f"c was restored after entry {self.end('b1')}, and lacks the later entries of b3",

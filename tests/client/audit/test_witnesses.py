@@ -305,7 +305,7 @@ class Report(Witnessed):
             self.assertIn('<header class="bad">', page)
             self.assertIn(says, page)
             self.assertIn(says, rows[0][1])
-            self.assertNotIn("Everything adds up", page)
+            self.assertNotIn("The ledger is intact", page)
 
     def test_an_accepted_restart_stays_in_the_report(self) -> None:
         origin = ORIGIN + "/restart-5"

@@ -26,6 +26,7 @@ from model.story import Told  # noqa: E402
 
 CATEGORIES = {"out_of_turn": "out of turn", "first_priority": "first priority", "general": "no priority"}
 ENOUGH = 10
+FINDINGS = "How many other questions do the entries raise?"
 SEEDS = range(1, 2 if "KZ_SHORT" in os.environ else 5)
 ENTRIES = 1500
 
@@ -51,11 +52,15 @@ def months_between(first: datetime.date, last: datetime.date) -> int:
     return (last.year - first.year) * 12 + last.month - first.month - (last.day < first.day)
 
 
+def less_than(months: int) -> str:
+    return "< 1 month" if months == 1 else f"< {months} months"
+
+
 def quantile(waits: list[int], tenths: int) -> str:
     """The months that so many tenths waited less than."""
     if len(waits) < ENOUGH:
         return "–"
-    return f"< {sorted(waits)[-(-len(waits) * tenths // 10) - 1] + 1} months"
+    return less_than(sorted(waits)[-(-len(waits) * tenths // 10) - 1] + 1)
 
 
 class Count:
@@ -143,7 +148,7 @@ class Reports(audit.Case):
         enrolled = sum(map(len, count.waits.values()))
         free, referred = free_places(count.model.state), count.referred()
         self.assertEqual(count.before + counts["reported"], enrolled + referred + free + counts["returned"])
-        self.assertIn("Not one place has disappeared", words)
+        self.assertIn("Not one place has disappeared from the ledger", words)
         follows("Places that kindergartens reported", counts["reported"])
         if count.before > 0:
             self.assertIn(f"And places that were there before: {count.before:,}.", words)
@@ -159,7 +164,7 @@ class Reports(audit.Case):
         if enrolled >= ENOUGH:
             waits = words[words.index("How long did children wait?"):]
             everybody = sum(count.waits.values(), [])
-            self.assertEqual("< " + after(waits, "Half of the children waited less than")[0], quantile(everybody, 5))
+            self.assertEqual("< " + after(waits, "At least half of the enrolled children waited less than")[0], quantile(everybody, 5))
             for category, name in CATEGORIES.items():
                 expected = [quantile(count.waits[category], tenths) for tenths in (5, 9)]
                 self.assertEqual(after(waits, name, 2), expected, category)
@@ -190,7 +195,7 @@ class Reports(audit.Case):
         for category, name in CATEGORIES.items():
             self.assertEqual(sums[name, "Waiting"], count.waiting(category))
             months = sums[name, "Half waited less than, in months"]
-            self.assertEqual(f"< {months} months" if months else "–", quantile(count.waits[category], 5))
+            self.assertEqual(less_than(months) if months else "–", quantile(count.waits[category], 5))
 
     def compare_mornings(self, words: list[str], count: Count) -> None:
         late = sum(map(len, count.late.values()))
@@ -225,7 +230,7 @@ class Reports(audit.Case):
         self.import_text(0, audit.lines_of(*story.entries))
         words = words_of(self.report())
         self.assertIn("Calls while both groups waited: 205.", words)  # not the five before them
-        self.assertEqual(after(words, "By the rules", 2), ["40%", "60%"])
+        self.assertEqual(after(words, "By the ratio that was set", 2), ["40%", "60%"])
         self.assertEqual(after(words, "In fact", 2), ["40%", "60%"])
 
     def test_the_period_begins_with_the_first_entry_that_has_a_time(self):
@@ -290,8 +295,61 @@ class Reports(audit.Case):
     def test_findings_have_no_entry_index_and_no_author(self):
         self.import_text(0, (TESTS / "client/audit" / "town-with-misdeeds.jsonl").read_text())
         words = words_of(self.report())
-        section = " ".join(words[words.index("How many questions do the entries raise?"):])
+        section = " ".join(words[words.index(FINDINGS):words.index("What became of the places?")])
         self.assertNotRegex(section, r"clerk|privilege|\b(52|72|73|80)\b")
+
+    def numbers(self) -> collections.Counter:
+        """Returns the last report's spreadsheet, keyed by the first three cells of each row."""
+        rows = list(csv.reader((self.place / "numbers.csv").read_text(encoding="utf-8-sig").splitlines()))
+        return collections.Counter({tuple(row[:3]): int(row[3]) for row in rows[1:]})
+
+    def test_a_kind_of_finding_is_named_only_from_ten_cases(self):
+        story = Told()
+        story.write("territory", territory=2, name="Ақсу", utc_offset_minutes=300)
+        story.at("2026-11-16", "12:00")
+        first = story.apply_for()
+        for _ in range(ENOUGH):
+            story.apply_for("out_of_turn")
+        story.expect("unknown_kindergarten", "vacancy", kindergarten=9, birth_year=2022, kind="ordinary", places=1)
+        self.import_text(0, audit.lines_of(*story.entries))
+        privilege, together = "A privilege without a paper", "All reasons together"
+        for arguments, published in (((), {privilege: 10}), (("--territory", 1), {privilege: 10}), (("--territory", 2), {}),
+                                     (("--from", first + 2), {together: 10}), (("--from", first + 3), {})):
+            with self.subTest(arguments):
+                words = words_of(self.report(*arguments))
+                self.assertEqual({key[2]: n for key, n in self.numbers().items() if key[0] == FINDINGS}, published)
+                self.assertEqual(privilege in words, privilege in published)
+                self.assertEqual("at most 9" in words, together not in published)
+
+    def test_the_reports_of_the_territories_add_up_to_the_whole(self):
+        def additive(*arguments) -> collections.Counter:
+            self.report(*arguments)
+            questions = "What became", "Whose turn", "How many turns", "How many children"
+            return +collections.Counter({key: n for key, n in self.numbers().items() if key[0].startswith(questions)})
+
+        entries = list(generate(5, 600, transfers=True))
+        self.import_text(0, audit.lines_of(*entries))
+        territories = {entry["territory"] for entry in entries if entry["type"] == "territory" and entry["result"] == "ok"}
+        parts = [additive("--territory", number) for number in territories]
+        self.assertGreater(sum(map(bool, parts)), 1)
+        self.assertEqual(sum(parts, collections.Counter()), additive())
+
+    def test_the_report_of_a_territory_has_its_name_and_its_time(self):
+        story = Told()
+        story.write("territory", territory=2, name="Ақсу", utc_offset_minutes=360)
+        story.at("2026-11-15", "12:30")
+        story.apply_for()
+        self.import_text(0, audit.lines_of(*story.entries))
+        words = words_of(self.report("--territory", 2, "--to", "2026-11-15T13:10"))
+        self.assertEqual([word for word in words if "Ақ" in word], ["Ақсу"])
+        self.assertIn("Checked up to: 15 November 2026, 13:00", words)
+
+    def test_a_question_without_enough_data_is_answered_with_the_reason(self):
+        self.import_text(0, audit.lines_of(audit.MEMBERSHIP | {"time": 0}))
+        words = words_of(self.report())
+        self.assertEqual(after(words, "How did these two groups"), ["Calls while both groups waited: 0."])
+        self.assertIn("at least 10 children", after(words, "How long did children wait?", 2)[1])
+        self.assertNotRegex(" ".join(words), "too early|1970")
 
     def test_what_can_not_be_reported_is_refused(self):
         self.import_text(0, audit.lines_of(audit.MEMBERSHIP, audit.TERRITORY, audit.application(3, 1)))
@@ -299,6 +357,8 @@ class Reports(audit.Case):
         for code, sentence, *arguments in (
             (2, "--lang must be kk, ru or en", "--out", page, "--lang", "de"),
             (2, "nothing to report", "--out", page, "--from", 3, "--to", 2),
+            (2, "--territory must be a number", "--out", page, "--territory", 0),
+            (4, "territory 9", "--out", page, "--territory", 9),
             (2, "--out", "--lang", "en"),
             (1, "cannot write", "--out", self.place / "none" / "report.html"),
         ):
@@ -308,7 +368,7 @@ class Reports(audit.Case):
         ledger.write_bytes(ledger.read_bytes().replace(name, name[::-1]))
         outcome = self.expect(7, "report", "--data", self.data, "--out", page)
         self.assertIn("entry 2 is damaged", outcome.error)
-        self.assertIn("use --to to end the report before that entry", outcome.error)
+        self.assertIn("no report was written", outcome.error)
         self.assertFalse(page.exists())
 
 
