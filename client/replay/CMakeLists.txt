@@ -1,4 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
-foreach(part explain proof history report mirror)
+foreach(part explain favour proof history report mirror)
     add_subdirectory(${part})
 endforeach()

@@ -1,0 +1,208 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The change log. The stacks of all facts of a subject share one linked list, newest first. */
+#include "client/replay/favour/change_log.h"
+
+#include <assert.h>
+
+#define SEGMENT_SHIFT 8
+
+static_assert(KZ_FACT_END <= 32, "a set of facts is a 32-bit mask");
+
+void kz_change_log_init(struct kz_change_log *log, uint32_t days)
+{
+    const struct kz_allocator *system = &kz_allocator_system;
+    *log = (struct kz_change_log){.period_ms = days * KZ_FAVOUR_DAY_MS};
+    kz_table_init(&log->acts, system, sizeof(struct kz_act), SEGMENT_SHIFT);
+    kz_table_init(&log->changes, system, sizeof(struct kz_change), SEGMENT_SHIFT);
+    kz_table_init(&log->subjects, system, sizeof(struct kz_subject), SEGMENT_SHIFT);
+    kz_table_init(&log->territories, system, sizeof(struct kz_territory_changes), SEGMENT_SHIFT);
+    (void)kz_table_add(&log->territories);
+}
+
+void kz_change_log_finish(struct kz_change_log *log)
+{
+    for (uint32_t slot = 0; slot < log->territories.used; slot++) {
+        struct kz_territory_changes *territory = kz_table_at(&log->territories, slot);
+        kz_application_map_finish(&territory->queues);
+        free(territory->changed.items);
+        free(territory->added_days.items);
+        for (uint32_t i = 0; i < territory->rounds.count; i++)
+            free(territory->rounds.items[i].applications.items);
+        free(territory->rounds.items);
+    }
+    kz_wish_table_finish(&log->wishes);
+    kz_table_finish(&log->acts);
+    kz_table_finish(&log->changes);
+    kz_table_finish(&log->subjects);
+    kz_table_finish(&log->territories);
+    kz_application_map_finish(&log->applications);
+    kz_application_map_finish(&log->kindergartens);
+    kz_application_map_finish(&log->territory_slots);
+}
+
+struct kz_territory_changes *kz_change_log_territory(struct kz_change_log *log, uint32_t number)
+{
+    uint32_t link = number == 0 ? 1 : kz_application_map_get(&log->territory_slots, number);
+    if (link != 0) return kz_table_at(&log->territories, link - 1);
+
+    uint32_t slot = kz_table_add(&log->territories);
+    struct kz_territory_changes *territory = kz_table_at(&log->territories, slot);
+    kz_application_map_set(&log->territory_slots, number, slot + 1);
+    territory->number = number;
+    territory->settings = (struct kz_subject){.territory = territory, .kind = KZ_SUBJECT_TERRITORY};
+    return territory;
+}
+
+struct kz_subject *kz_change_log_find(const struct kz_change_log *log,
+                                      const struct kz_application_map *map, uint32_t number)
+{
+    uint32_t link = kz_application_map_get(map, number);
+    return link == 0 ? NULL : kz_table_at(&log->subjects, link - 1);
+}
+
+struct kz_subject *kz_change_log_subject(struct kz_change_log *log, uint32_t territory,
+                                         enum kz_subject_kind kind, uint32_t number)
+{
+    struct kz_territory_changes *owner = kz_change_log_territory(log, territory);
+    struct kz_application_map *map = &log->applications;
+    switch (kind) {
+    case KZ_SUBJECT_APPLICATION: break;
+    case KZ_SUBJECT_KINDERGARTEN: map = &log->kindergartens; break;
+    case KZ_SUBJECT_QUEUE: map = &owner->queues; break;
+    case KZ_SUBJECT_TERRITORY: return &owner->settings;
+    }
+    struct kz_subject *subject = kz_change_log_find(log, map, number);
+    if (subject != NULL) return subject;
+
+    uint32_t slot = kz_table_add(&log->subjects);
+    kz_application_map_set(map, number, slot + 1);
+    subject = kz_table_at(&log->subjects, slot);
+    *subject = (struct kz_subject){.territory = owner, .number = number, .kind = (uint8_t)kind};
+    return subject;
+}
+
+/* Returns the first change of FACT in the list that begins with CHANGE, or NULL. */
+static struct kz_change *first_of(struct kz_change *change, enum kz_fact fact)
+{
+    while (change != NULL && change->fact != fact)
+        change = change->older;
+    return change;
+}
+
+struct kz_change *kz_change_log_last(const struct kz_change_log *log,
+                                     const struct kz_subject *subject, enum kz_fact fact)
+{
+    struct kz_change *change = subject == NULL ? NULL : first_of(subject->newest, fact);
+    return change != NULL && kz_change_log_is_recent(log, change->act) ? change : NULL;
+}
+
+/* Pops the stack of FACT down to LAST and including it, or empties it if LAST is NULL. */
+static void pop(struct kz_subject *subject, enum kz_fact fact, const struct kz_change *last)
+{
+    for (struct kz_change **link = &subject->newest; *link != NULL;) {
+        struct kz_change *change = *link;
+        if (change->fact == fact)
+            *link = change->older;
+        else
+            link = &change->older;
+        if (change == last) return;
+    }
+}
+
+/* Records that the changes down to LAST were reversed. Returns true if they cancel out. */
+static bool reverse(const struct kz_change_log *log, struct kz_subject *subject,
+                    const struct kz_change *last, struct kz_change_origin origin)
+{
+    bool cancels = true;
+    for (struct kz_change *change = subject->newest; change != last->older; change = change->older) {
+        if (change->fact != last->fact) continue;
+        struct kz_act *act = change->act;
+        bool is_own = origin.act != NULL && origin.act->author == act->author;
+        if (origin.may_reverse && !change->is_indirect && act->reversed_at == 0) {
+            act->reversed_at = log->now;
+            act->is_reversed_by_author = is_own;
+        }
+        cancels &= change->has_passed || (is_own && kz_change_log_is_recent(log, act));
+    }
+    return cancels;
+}
+
+static void push(struct kz_change_log *log, struct kz_subject *subject, enum kz_fact fact,
+                 struct kz_change_origin origin)
+{
+    struct kz_change *change = kz_table_at(&log->changes, kz_table_add(&log->changes));
+    *change = (struct kz_change){.older = subject->newest,
+                                 .act = origin.act,
+                                 .before = subject->facts,
+                                 .fact = (uint8_t)fact,
+                                 .is_indirect = origin.is_indirect};
+    subject->newest = change;
+    subject->has_moved |= fact == KZ_FACT_QUEUE;
+    if (origin.act->time > subject->changed_at) subject->changed_at = origin.act->time;
+    if (!subject->is_listed) KZ_ARRAY_PUSH(subject->territory->changed, subject);
+    subject->is_listed = true;
+}
+
+void kz_change_log_set(struct kz_change_log *log, struct kz_subject *subject, enum kz_fact fact,
+                       const struct kz_facts *after, struct kz_change_origin origin)
+{
+    if (kz_facts_equal(&subject->facts, after, fact)) return;
+
+    struct kz_change *restored = first_of(subject->newest, fact);
+    while (restored != NULL && !kz_facts_equal(&restored->before, after, fact))
+        restored = first_of(restored->older, fact);
+    bool cancels = restored != NULL && reverse(log, subject, restored, origin);
+
+    if (origin.act == NULL)
+        pop(subject, fact, NULL);
+    else if (cancels)
+        pop(subject, fact, restored);
+    else
+        push(log, subject, fact, origin);
+    if (origin.act != NULL && !origin.is_indirect) subject->territory->revision++;
+    kz_facts_copy(&subject->facts, after, fact);
+}
+
+/* Returns true if CHANGE is undone. The changes must be passed newest first. STOPPED is the set of
+ * facts whose stacks cannot be unwound any further. */
+static bool unwinds(const struct kz_change_log *log, const struct kz_change *change, uint32_t author,
+                    uint32_t *stopped)
+{
+    bool is_spent = change->standing_gains != NULL && *change->standing_gains > 0;
+    if (change->act->author != author || !kz_change_log_is_recent(log, change->act) || is_spent ||
+        change->fact >= KZ_FACT_ACCESS)
+        *stopped |= 1U << change->fact;
+    return (*stopped & 1U << change->fact) == 0;
+}
+
+bool kz_change_log_undo(const struct kz_change_log *log, const struct kz_subject *subject,
+                        uint32_t author, struct kz_facts *out_facts, struct kz_change_list *out_list)
+{
+    uint32_t stopped = 0;
+    bool differs = false;
+    *out_facts = subject->facts;
+    for (struct kz_change *change = subject->newest; change != NULL; change = change->older)
+        if (unwinds(log, change, author, &stopped))
+            kz_facts_copy(out_facts, &change->before, change->fact);
+
+    stopped = 0;
+    for (struct kz_change *change = subject->newest; change != NULL; change = change->older) {
+        if (!unwinds(log, change, author, &stopped) ||
+            kz_facts_equal(out_facts, &subject->facts, change->fact))
+            continue;
+        differs = true;
+        if (out_list != NULL) KZ_ARRAY_PUSH(out_list->changes, change);
+    }
+    return differs;
+}
+
+void kz_change_log_prune(const struct kz_change_log *log, struct kz_territory_changes *territory)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < territory->changed.count; i++) {
+        struct kz_subject *subject = territory->changed.items[i];
+        subject->is_listed = subject->newest != NULL && log->now - subject->changed_at <= log->period_ms;
+        if (subject->is_listed) territory->changed.items[kept++] = subject;
+    }
+    territory->changed.count = kept;
+}

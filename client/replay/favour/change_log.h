@@ -1,0 +1,156 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The changes that staff made to facts, kept so that one author's changes can be undone.
+ *
+ * Invariants:
+ * 1. Records never move, and live as long as the log.
+ * 2. A subject's `facts` are the present ones, for as long as it has a change.
+ * 3. Every subject with a recent change is in its territory's list `changed`.
+ */
+#ifndef KZ_FAVOUR_CHANGE_LOG_H
+#define KZ_FAVOUR_CHANGE_LOG_H
+
+#include "client/replay/favour/facts.h"
+#include "statemachine/containers/record_table.h"
+
+#define KZ_FAVOUR_DAY_MS INT64_C(86400000)
+
+/* An accepted entry that has an author. */
+struct kz_act {
+    int64_t time;
+    int64_t reversed_at; /* The time at which a fact first got its earlier value back, or 0. */
+    const struct kz_act *code; /* For a portal's entry, the `secret` that gave the author access. */
+    uint32_t index;
+    uint32_t author;
+    uint32_t application;
+    uint8_t role;
+    uint8_t type;
+    bool lacks_document;
+    bool is_reversed_by_author;
+};
+
+struct kz_change {
+    struct kz_change *older; /* The subject's previous change, of any fact. */
+    struct kz_act *act;
+    /* Points to the number of standing gains for which this change passed its child, or is NULL.
+     * The change is spent while that number is positive. */
+    const uint32_t *standing_gains;
+    struct kz_facts before;
+    uint8_t fact;
+    bool has_passed;
+    bool is_indirect; /* True if the clock made the change, as a result of `act`. */
+};
+
+enum kz_subject_kind {
+    KZ_SUBJECT_APPLICATION,
+    KZ_SUBJECT_KINDERGARTEN,
+    KZ_SUBJECT_QUEUE,
+    KZ_SUBJECT_TERRITORY,
+};
+
+struct kz_subject {
+    struct kz_territory_changes *territory;
+    struct kz_change *newest;
+    int64_t changed_at; /* The time of the newest act that ever changed it. */
+    uint32_t number;
+    uint8_t kind;
+    bool is_listed;
+    bool has_moved; /* True if the application ever changed its queue. */
+    struct kz_facts facts;
+    /* The other members belong to an application, and are NULL or 0 where they do not apply. */
+    const struct kz_act *code; /* Its last `secret`. */
+    struct kz_act *shortening; /* The entry that shortened its present call or referral. */
+    struct kz_act *extension;  /* The `extend` of its present referral. */
+    int32_t unextended_last_day;
+    uint32_t successor; /* The member that took its place in its last exchange. */
+    uint32_t exchanged_place;
+    int64_t exchanged_at;
+};
+
+/* A day off that an entry turned into a working day. */
+struct kz_added_day {
+    struct kz_act *act;
+    int32_t date;
+};
+
+/* The grants of one queue that its last comparison has computed in advance. */
+struct kz_round {
+    uint32_t queue;
+    uint32_t compared_at;
+    uint32_t revision; /* That of the territory at the comparison. */
+    uint64_t bulletin;
+    KZ_ARRAY(uint32_t) applications; /* The next one is the last item. */
+};
+
+struct kz_territory_changes {
+    uint32_t number; /* 0 stands for what all territories share. */
+    uint32_t revision; /* It grows whenever an author's own entry changes a fact. */
+    bool has_applications;
+    bool has_ended_import;
+    struct kz_subject settings;
+    struct kz_application_map queues;
+    KZ_ARRAY(struct kz_subject *) changed;
+    KZ_ARRAY(struct kz_added_day) added_days;
+    KZ_ARRAY(struct kz_round) rounds;
+};
+
+struct kz_change_log {
+    int64_t period_ms;
+    int64_t now; /* The time of the current entry. */
+    struct kz_wish_table wishes;
+    struct kz_table acts;
+    struct kz_table changes;
+    struct kz_table subjects;
+    struct kz_table territories; /* Slot 0 holds territory 0. */
+    /* These maps give the slot of a record, plus 1. */
+    struct kz_application_map applications;
+    struct kz_application_map kindergartens;
+    struct kz_application_map territory_slots;
+};
+
+void kz_change_log_init(struct kz_change_log *log, uint32_t days);
+void kz_change_log_finish(struct kz_change_log *log);
+
+/* Returns true if ACT is not NULL, and is within the period. */
+static inline bool kz_change_log_is_recent(const struct kz_change_log *log, const struct kz_act *act)
+{
+    return act != NULL && log->now - act->time <= log->period_ms;
+}
+
+/* These functions return a record, and create it if necessary. */
+struct kz_territory_changes *kz_change_log_territory(struct kz_change_log *log, uint32_t number);
+struct kz_subject *kz_change_log_subject(struct kz_change_log *log, uint32_t territory,
+                                         enum kz_subject_kind kind, uint32_t number);
+
+/* Returns the subject that MAP, one of the log's maps, has for NUMBER, or NULL. */
+struct kz_subject *kz_change_log_find(const struct kz_change_log *log,
+                                      const struct kz_application_map *map, uint32_t number);
+
+/* Returns the top of the stack of FACT if it is recent, and otherwise NULL. SUBJECT may be NULL. */
+struct kz_change *kz_change_log_last(const struct kz_change_log *log,
+                                     const struct kz_subject *subject, enum kz_fact fact);
+
+/* The origin of a new value. */
+struct kz_change_origin {
+    struct kz_act *act; /* NULL if the value has no author. */
+    bool is_indirect;
+    /* False if a return to an earlier value is only the normal course of an application. */
+    bool may_reverse;
+};
+
+/* Gives FACT of SUBJECT the value that it has in AFTER. */
+void kz_change_log_set(struct kz_change_log *log, struct kz_subject *subject, enum kz_fact fact,
+                       const struct kz_facts *after, struct kz_change_origin origin);
+
+struct kz_change_list {
+    KZ_ARRAY(struct kz_change *) changes;
+};
+
+/* Stores in OUT_FACTS what SUBJECT would be without the changes of AUTHOR. Returns false if it would
+ * be the same. Appends the undone changes to OUT_LIST, unless that is NULL. */
+bool kz_change_log_undo(const struct kz_change_log *log, const struct kz_subject *subject,
+                        uint32_t author, struct kz_facts *out_facts, struct kz_change_list *out_list);
+
+/* Removes the subjects without a recent change from the list of TERRITORY. */
+void kz_change_log_prune(const struct kz_change_log *log, struct kz_territory_changes *territory);
+
+#endif

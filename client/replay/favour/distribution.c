@@ -1,0 +1,406 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The distribution of an offer. Places only become fewer during a run, so a child that accepts none
+ * of them is never examined again, and a run reads each list once. */
+#include "client/replay/favour/distribution.h"
+
+#define READ_BATCH    16
+#define SEGMENT_SHIFT 5
+
+/* ---- Contenders ---- */
+
+static struct kz_offered_places *places_of(const struct kz_distribution *distribution, uint32_t kindergarten)
+{
+    uint32_t ordinal = kz_application_map_get(&distribution->place_ordinals, kindergarten);
+    return ordinal == 0 ? NULL : &distribution->places.items[ordinal - 1];
+}
+
+static bool wishes_for_offer(const struct kz_distribution *distribution, const uint32_t wishes[static KZ_WISHES_MAX])
+{
+    if (wishes[0] == 0) return distribution->offer.kind == KZ_OFFER_BULLETIN;
+    for (int i = 0; i < KZ_WISHES_MAX && wishes[i] != 0; i++)
+        if (places_of(distribution, wishes[i]) != NULL) return true;
+    return false;
+}
+
+struct kz_contender *kz_distribution_contender(struct kz_distribution *distribution, uint32_t number)
+{
+    const struct kz_change_log *log = distribution->log;
+    uint32_t ordinal = kz_application_map_get(&distribution->contender_ordinals, number);
+    if (ordinal != 0) return kz_table_at(&distribution->contenders, ordinal - 1);
+
+    uint32_t slot = kz_table_add(&distribution->contenders);
+    struct kz_contender *contender = kz_table_at(&distribution->contenders, slot);
+    const struct kz_subject *subject = kz_change_log_find(log, &log->applications, number);
+    kz_application_map_set(&distribution->contender_ordinals, number, slot + 1);
+    contender->number = number;
+    contender->real = subject != NULL ? subject->facts : kz_facts_of_application(distribution->machine, &log->wishes, number);
+    return contender;
+}
+
+static bool is_undone(const struct kz_contender *contender)
+{
+    return contender->undone != NULL && !contender->undone->is_left_out;
+}
+
+const struct kz_facts *kz_distribution_facts(const struct kz_contender *contender)
+{
+    return is_undone(contender) ? &contender->undone->facts : &contender->real;
+}
+
+static uint32_t set_of(const struct kz_facts *facts)
+{
+    return facts->is_owed ? KZ_OWED : facts->category;
+}
+
+static bool is_in_queue(const struct kz_distribution *distribution, const struct kz_contender *contender)
+{
+    const struct kz_facts *facts = kz_distribution_facts(contender);
+    return facts->queue == kz_facts_queue(distribution->offer.queue) &&
+           (!is_undone(contender) || kz_facts_equal(facts, &contender->real, KZ_FACT_CHILD));
+}
+
+/* Returns true if CONTENDER would be in STATE, but really is not. */
+static bool has_lost(const struct kz_contender *contender, enum kz_application_state state)
+{
+    const struct kz_facts *facts = kz_distribution_facts(contender);
+    return facts->standing.state == state && !kz_facts_equal(facts, &contender->real, KZ_FACT_STANDING);
+}
+
+static bool is_waiting(const struct kz_distribution *distribution, const struct kz_contender *contender)
+{
+    const struct kz_facts *facts = kz_distribution_facts(contender);
+    return (facts->standing.state == KZ_WAITING || has_lost(contender, KZ_CALLED)) && facts->is_live &&
+           is_in_queue(distribution, contender);
+}
+
+/* Orders two pointers to contenders by R5. */
+static int by_date(const void *left, const void *right)
+{
+    const struct kz_contender *a = *(struct kz_contender *const *)left;
+    const struct kz_contender *b = *(struct kz_contender *const *)right;
+    int order = kz_array_order(kz_distribution_facts(a)->applied_at, kz_distribution_facts(b)->applied_at);
+    return order != 0 ? order : kz_array_order(a->number, b->number);
+}
+
+/* Returns the contender at RANK in the real waiting SET, or NULL past its end. */
+static struct kz_contender *waiting_at(struct kz_distribution *distribution, uint32_t set, uint32_t rank)
+{
+    uint64_t numbers[READ_BATCH];
+    uint32_t size = distribution->calling.waiting[set];
+    while (rank >= distribution->waiting[set].list.count) {
+        if (size == 0 || distribution->read_count >= kz_calling_position(&distribution->calling, set, size - 1))
+            return NULL;
+        uint32_t count = kz_machine_queue_order(distribution->machine, distribution->offer.queue,
+                                                distribution->read_count + 1, numbers, READ_BATCH);
+        distribution->read_count += count;
+        for (uint32_t i = 0; i < count; i++) {
+            uint32_t number = (uint32_t)numbers[i];
+            if (distribution->skips_other_wishes &&
+                !wishes_for_offer(distribution, kz_wish_table_get(&distribution->log->wishes, number)->kindergartens))
+                continue;
+            struct kz_contender *contender = kz_distribution_contender(distribution, number);
+            struct kz_contenders *waiting = &distribution->waiting[set_of(&contender->real)];
+            KZ_ARRAY_PUSH(waiting->list, contender);
+        }
+    }
+    return distribution->waiting[set].list.items[rank];
+}
+
+/* ---- One run ---- */
+
+struct run {
+    struct kz_distribution *distribution;
+    enum kz_world world;
+    struct kz_facts settings;
+    uint32_t cycle;
+    uint32_t turns_left;
+    uint32_t real_ranks[KZ_WAITING_SETS];
+    uint32_t undone_ranks[KZ_WAITING_SETS];
+    struct kz_contenders owed; /* The twins that became owed during the run. */
+};
+
+static uint32_t places_left(const struct run *run, uint32_t kindergarten)
+{
+    const struct kz_offered_places *places = places_of(run->distribution, kindergarten);
+    return places == NULL ? 0 : places->left;
+}
+
+/* Returns the first wish of CONTENDER that has at least COUNT places left, or 0. */
+static uint32_t first_wish(const struct run *run, const struct kz_contender *contender, uint32_t count)
+{
+    const struct kz_distribution *distribution = run->distribution;
+    const uint32_t *wishes = kz_distribution_facts(contender)->wishes;
+    if (distribution->offer.kind != KZ_OFFER_BULLETIN && has_lost(contender, KZ_CALLED))
+        return places_left(run, distribution->offer.kindergarten) >= count ? distribution->offer.kindergarten : 0;
+    if (!run->settings.by_wishes || wishes[0] == 0) return 0;
+
+    for (int i = 0; i < KZ_WISHES_MAX && wishes[i] != 0; i++)
+        if (places_left(run, wishes[i]) >= count) return wishes[i];
+    for (uint32_t i = 0; i < distribution->undone_settings.count; i++) {
+        const struct kz_undone *undone = distribution->undone_settings.items[i];
+        const struct kz_subject *subject = undone->subject;
+        if (subject->kind == KZ_SUBJECT_KINDERGARTEN && !undone->is_left_out && places_left(run, subject->number) >= count &&
+            kz_wish_table_get(&distribution->log->wishes, contender->number)->index < subject->newest->act->index)
+            return subject->number;
+    }
+    return 0;
+}
+
+static bool can_be_selected(const struct run *run, const struct kz_contender *contender)
+{
+    if (contender->awards[run->world].is_given || !is_waiting(run->distribution, contender)) return false;
+    bool has_wishes = run->settings.by_wishes && kz_distribution_facts(contender)->wishes[0] != 0;
+    return (run->distribution->offer.kind == KZ_OFFER_BULLETIN && !has_wishes) || first_wish(run, contender, 1) != 0;
+}
+
+static struct kz_contender *earlier(struct kz_contender *a, struct kz_contender *b)
+{
+    return a != NULL && by_date(&a, &b) < 0 ? a : b;
+}
+
+/* Returns true if an application with its real facts may accept a place. The rules accept a claim
+ * or a single only while no waiting family chooses an open place. */
+static bool needs_real_queue(const struct run *run)
+{
+    enum kz_offer_kind kind = run->distribution->offer.kind;
+    if (kind == KZ_OFFER_BULLETIN) return true;
+    return run->settings.by_wishes && (kind == KZ_OFFER_OPEN || run->distribution->undone_settings.count > 0);
+}
+
+static struct kz_contender *first_of(struct run *run, uint32_t set)
+{
+    struct kz_distribution *distribution = run->distribution;
+    struct kz_contender *first = NULL;
+    for (; needs_real_queue(run); run->real_ranks[set]++) {
+        first = waiting_at(distribution, set, run->real_ranks[set]);
+        if (first == NULL || (!is_undone(first) && can_be_selected(run, first))) break;
+    }
+    for (; run->undone_ranks[set] < distribution->undone.list.count; run->undone_ranks[set]++) {
+        struct kz_contender *next = distribution->undone.list.items[run->undone_ranks[set]];
+        if (!is_undone(next) || set_of(&next->undone->facts) != set || !can_be_selected(run, next)) continue;
+        first = earlier(first, next);
+        break;
+    }
+    for (uint32_t i = 0; set == KZ_OWED && i < run->owed.list.count; i++)
+        if (can_be_selected(run, run->owed.list.items[i])) first = earlier(first, run->owed.list.items[i]);
+    return first;
+}
+
+/* Returns the waiting set that R7 tries at STEP. */
+static uint32_t set_at(const struct kz_facts *settings, uint32_t cycle, uint32_t step)
+{
+    if (step < 2) return step == 0 ? KZ_OWED : KZ_OUT_OF_TURN;
+    return (cycle < settings->ratio.first_priority) == (step == 2) ? KZ_FIRST_PRIORITY : KZ_GENERAL;
+}
+
+static void give(struct run *run, struct kz_contender *contender, uint32_t kindergarten, uint32_t set)
+{
+    struct kz_offered_places *places = places_of(run->distribution, kindergarten);
+    contender->awards[run->world] = (struct kz_award){true, kindergarten, run->cycle, set};
+    KZ_ARRAY_PUSH(run->distribution->awarded[run->world].list, contender);
+    if (places != NULL) places->left--;
+    run->turns_left--;
+}
+
+/* Gives CONTENDER the place that it chooses (R32) or a call, and makes its twins owed (R25). */
+static void grant(struct run *run, struct kz_contender *contender, uint32_t set)
+{
+    const struct kz_facts *facts = kz_distribution_facts(contender);
+    uint32_t first = first_wish(run, contender, 1);
+    uint32_t with_twin = 0;
+    uint32_t for_two = 0;
+    uint32_t number = facts->twin;
+    for (int i = 0; i < 2 && number != 0 && number != contender->number; i++) {
+        struct kz_contender *twin = kz_distribution_contender(run->distribution, number);
+        const struct kz_award *award = &twin->awards[run->world];
+        number = kz_distribution_facts(twin)->twin;
+        if (!is_in_queue(run->distribution, twin)) continue;
+
+        uint32_t held = award->is_given ? award->kindergarten : kz_distribution_facts(twin)->standing.kindergarten;
+        if (first != 0 && with_twin == 0 && places_left(run, held) > 0 && kz_facts_wish_rank(facts, held) < KZ_WISHES_MAX)
+            with_twin = held;
+        if (award->is_given || !is_waiting(run->distribution, twin)) continue;
+        for_two = first_wish(run, contender, 2);
+        if (set != KZ_OWED) KZ_ARRAY_PUSH(run->owed.list, twin);
+    }
+    if (for_two != 0) first = for_two;
+    give(run, contender, with_twin != 0 ? with_twin : first, set);
+}
+
+static bool grant_next(struct run *run)
+{
+    uint32_t f = run->settings.ratio.first_priority;
+    for (uint32_t step = 0; step < KZ_WAITING_SETS; step++) {
+        uint32_t set = set_at(&run->settings, run->cycle, step);
+        struct kz_contender *next = first_of(run, set);
+        if (next == NULL) continue;
+        grant(run, next, set);
+        if (step == 3) run->cycle = run->cycle < f ? f : 0;
+        if (step >= 2) run->cycle = (run->cycle + 1) % (f + run->settings.ratio.general);
+        return true;
+    }
+    return false;
+}
+
+/* Gives their places back to the children whose referrals the author ended. */
+static void restore_referrals(struct run *run)
+{
+    const struct kz_contenders *undone = &run->distribution->undone;
+    for (uint32_t i = 0; i < undone->list.count && run->turns_left > 0; i++) {
+        struct kz_contender *contender = undone->list.items[i];
+        const struct kz_facts *facts = kz_distribution_facts(contender);
+        if (has_lost(contender, KZ_REFERRED) && facts->is_live && is_in_queue(run->distribution, contender) &&
+            places_left(run, facts->standing.kindergarten) > 0)
+            give(run, contender, facts->standing.kindergarten, KZ_OWED);
+    }
+}
+
+/* Returns true if CONTENDER is a mover that wishes for TO, and attends FROM unless that is 0. */
+static bool would_move(const struct run *run, const struct kz_contender *contender, uint32_t from, uint32_t to)
+{
+    const struct kz_facts *facts = kz_distribution_facts(contender);
+    return facts->attends != 0 && (from == 0 || facts->attends == from) && !facts->is_in_transfer &&
+           kz_facts_wish_rank(facts, to) < KZ_WISHES_MAX && is_in_queue(run->distribution, contender);
+}
+
+static int by_mover_order(const void *left, const void *right)
+{
+    return kz_array_order(kz_distribution_facts(*(struct kz_contender *const *)left)->mover_order,
+                          kz_distribution_facts(*(struct kz_contender *const *)right)->mover_order);
+}
+
+static void give_to_movers(struct run *run, uint32_t from)
+{
+    struct kz_distribution *distribution = run->distribution;
+    uint32_t to = distribution->offer.kindergarten;
+    struct kz_contenders movers = {0};
+    uint32_t count = kz_machine_children(distribution->machine, to, KZ_CHILDREN_WISHING, 0, NULL, 0);
+    uint64_t *numbers = kz_alloc_zeroed((count + 1) * sizeof *numbers);
+    (void)kz_machine_children(distribution->machine, to, KZ_CHILDREN_WISHING, 0, numbers, count);
+
+    for (uint32_t i = 0; i < count + distribution->undone.list.count; i++) {
+        struct kz_contender *mover = i < count ? kz_distribution_contender(distribution, (uint32_t)numbers[i])
+                                               : distribution->undone.list.items[i - count];
+        if (would_move(run, mover, from, to)) KZ_ARRAY_PUSH(movers.list, mover);
+    }
+    KZ_ARRAY_SORT(movers.list, by_mover_order);
+    for (uint32_t i = 0; i < movers.list.count && run->turns_left > 0; i++)
+        if (!movers.list.items[i]->awards[run->world].is_given) give(run, movers.list.items[i], to, KZ_OWED);
+    free(movers.list.items);
+    free(numbers);
+}
+
+static void distribute(struct run *run)
+{
+    const struct kz_place_offer *offer = &run->distribution->offer;
+    struct kz_contender *child = kz_distribution_contender(run->distribution, offer->application);
+    if (offer->kind == KZ_OFFER_EXCHANGE) {
+        struct kz_contender *holder = kz_distribution_contender(run->distribution, offer->holder);
+        if (would_move(run, holder, offer->kindergarten, offer->holder_destination))
+            give_to_movers(run, child->real.attends);
+        else
+            give(run, holder, offer->kindergarten, KZ_OWED);
+        return;
+    }
+    restore_referrals(run);
+    while (run->turns_left > 0)
+        if (!grant_next(run)) break;
+    if (run->turns_left == 0) return;
+    if (offer->kind == KZ_OFFER_SINGLE) give_to_movers(run, 0);
+    if (offer->kind == KZ_OFFER_CLAIM && !child->awards[run->world].is_given &&
+        kz_distribution_facts(child)->is_live && is_in_queue(run->distribution, child))
+        give(run, child, offer->kindergarten, KZ_OWED);
+}
+
+void kz_distribution_run(struct kz_distribution *distribution, enum kz_world world)
+{
+    struct run run = {distribution, world, distribution->settings, distribution->calling.cycle,
+                      .turns_left = distribution->offer.turns};
+    struct kz_contenders *awarded = &distribution->awarded[world];
+    while (awarded->list.count > 0)
+        awarded->list.items[--awarded->list.count]->awards[world] = (struct kz_award){0};
+    for (uint32_t i = 0; i < distribution->places.count; i++)
+        distribution->places.items[i].left = distribution->places.items[i].count;
+    for (uint32_t i = 0; i < distribution->undone_settings.count; i++) {
+        const struct kz_undone *undone = distribution->undone_settings.items[i];
+        if (undone->is_left_out) continue;
+        if (undone->subject->kind == KZ_SUBJECT_TERRITORY) run.settings = undone->facts;
+        if (undone->subject->kind == KZ_SUBJECT_QUEUE) run.cycle = undone->facts.cycle;
+    }
+    run.cycle %= (uint32_t)run.settings.ratio.first_priority + run.settings.ratio.general;
+    distribute(&run);
+    free(run.owed.list.items);
+}
+
+/* ---- Setting up ---- */
+
+void kz_distribution_init(struct kz_distribution *distribution, struct kz_change_log *log,
+                          const struct kz_machine *machine, const struct kz_place_offer *offer)
+{
+    const struct kz_subject *settings = &kz_change_log_territory(log, offer->queue.territory)->settings;
+    *distribution = (struct kz_distribution){machine, log, *offer, .settings = kz_facts_of_territory(machine, offer->queue.territory)};
+    distribution->skips_other_wishes = offer->kind != KZ_OFFER_BULLETIN ||
+        (distribution->settings.by_wishes && kz_change_log_last(log, settings, KZ_FACT_BY_WISHES) == NULL);
+    (void)kz_machine_calling(machine, offer->queue, &distribution->calling);
+    kz_table_init(&distribution->contenders, &kz_allocator_system, sizeof(struct kz_contender), SEGMENT_SHIFT);
+}
+
+void kz_distribution_finish(struct kz_distribution *distribution)
+{
+    for (int world = 0; world < KZ_WORLD_END; world++)
+        free(distribution->awarded[world].list.items);
+    for (int set = 0; set < KZ_WAITING_SETS; set++)
+        free(distribution->waiting[set].list.items);
+    free(distribution->places.items);
+    free(distribution->undone.list.items);
+    free(distribution->undone_settings.items);
+    kz_application_map_finish(&distribution->place_ordinals);
+    kz_application_map_finish(&distribution->contender_ordinals);
+    kz_table_finish(&distribution->contenders);
+}
+
+void kz_distribution_add_places(struct kz_distribution *distribution, uint32_t kindergarten, uint32_t count)
+{
+    const struct kz_change_log *log = distribution->log;
+    const struct kz_offered_places places = {kindergarten, count, count};
+    KZ_ASSERT(distribution->read_count == 0);
+    KZ_ARRAY_PUSH(distribution->places, places);
+    kz_application_map_set(&distribution->place_ordinals, kindergarten, distribution->places.count);
+    if (kz_change_log_last(log, kz_change_log_find(log, &log->kindergartens, kindergarten), KZ_FACT_OPEN) != NULL)
+        distribution->skips_other_wishes = false;
+}
+
+void kz_distribution_undo(struct kz_distribution *distribution, struct kz_undone *undone, uint32_t count)
+{
+    while (distribution->undone.list.count > 0)
+        distribution->undone.list.items[--distribution->undone.list.count]->undone = NULL;
+    distribution->undone_settings.count = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        if (undone[i].subject->kind != KZ_SUBJECT_APPLICATION) {
+            KZ_ARRAY_PUSH(distribution->undone_settings, &undone[i]);
+            continue;
+        }
+        struct kz_contender *contender = kz_distribution_contender(distribution, undone[i].subject->number);
+        contender->undone = &undone[i];
+        KZ_ARRAY_PUSH(distribution->undone.list, contender);
+    }
+    KZ_ARRAY_SORT(distribution->undone.list, by_date);
+}
+
+bool kz_distribution_precedes(const struct kz_distribution *distribution,
+                              const struct kz_contender *contender, const struct kz_contender *winner)
+{
+    const struct kz_facts *facts = kz_distribution_facts(contender);
+    const struct kz_award *award = &winner->awards[KZ_WORLD_REAL];
+    if (!is_waiting(distribution, contender)) return false;
+    if (distribution->settings.by_wishes) {
+        bool accepts = award->kindergarten != 0 && facts->wishes[0] != 0
+                           ? kz_facts_wish_rank(facts, award->kindergarten) < KZ_WISHES_MAX
+                           : wishes_for_offer(distribution, facts->wishes);
+        if (!accepts) return false;
+    }
+    for (uint32_t step = 0; set_at(&distribution->settings, award->cycle, step) != award->set; step++)
+        if (set_at(&distribution->settings, award->cycle, step) == set_of(facts)) return true;
+    int order = kz_array_order(facts->applied_at, winner->real.applied_at);
+    return set_of(facts) == award->set && (order != 0 ? order < 0 : contender->number < winner->number);
+}

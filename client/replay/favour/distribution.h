@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Distributes the places of one offer by R7, R25 and R32, with some facts replaced, and without
+ * changing the state machine. The queue is read once for all distributions of an offer, and only as
+ * far as they need. */
+#ifndef KZ_FAVOUR_DISTRIBUTION_H
+#define KZ_FAVOUR_DISTRIBUTION_H
+
+#include "client/replay/favour/change_log.h"
+
+enum kz_offer_kind {
+    KZ_OFFER_BULLETIN,
+    KZ_OFFER_OPEN,     /* Open places, which go to the families that wish for them. */
+    KZ_OFFER_CLAIM,    /* The same, and then to `application`. */
+    KZ_OFFER_SINGLE,   /* The same, and then to the movers. */
+    KZ_OFFER_EXCHANGE, /* The place that `holder` leaves to `application`. */
+};
+
+/* What an entry is about to give away. */
+struct kz_place_offer {
+    enum kz_offer_kind kind;
+    struct kz_queue_id queue;
+    uint32_t turns;
+    uint32_t application;  /* The entry's child. */
+    uint32_t kindergarten; /* The kindergarten that it gets, or 0 if that is not known yet. */
+    uint32_t holder;
+    uint32_t holder_destination;
+};
+
+/* A subject as it would be without one author's changes. */
+struct kz_undone {
+    struct kz_subject *subject;
+    struct kz_facts facts;
+    uint32_t author;
+    bool is_left_out; /* True to use the real facts after all. */
+    bool is_named;
+};
+
+/* The worlds in which an offer is distributed. */
+enum kz_world { KZ_WORLD_REAL, KZ_WORLD_UNDONE, KZ_WORLD_TRIAL, KZ_WORLD_END };
+
+/* What a child gets. A call has kindergarten 0. */
+struct kz_award {
+    bool is_given;
+    uint32_t kindergarten;
+    uint32_t cycle; /* The cycle position before the child's turn. */
+    uint32_t set;   /* The waiting set from which it was selected. */
+};
+
+struct kz_contender {
+    uint32_t number;
+    struct kz_facts real;
+    struct kz_undone *undone;
+    struct kz_award awards[KZ_WORLD_END];
+};
+
+struct kz_contenders {
+    KZ_ARRAY(struct kz_contender *) list;
+};
+
+struct kz_offered_places {
+    uint32_t kindergarten;
+    uint32_t count;
+    uint32_t left;
+};
+
+struct kz_distribution {
+    const struct kz_machine *machine;
+    const struct kz_change_log *log;
+    struct kz_place_offer offer;
+    struct kz_contenders awarded[KZ_WORLD_END]; /* In the order of their turns. */
+
+    /* The other members are private. */
+    struct kz_calling calling;
+    struct kz_facts settings;
+    KZ_ARRAY(struct kz_offered_places) places;
+    struct kz_application_map place_ordinals;
+    struct kz_table contenders;
+    struct kz_application_map contender_ordinals;
+    /* The part of the queue that was read, without those that can accept no place in any world. */
+    struct kz_contenders waiting[KZ_WAITING_SETS];
+    uint32_t read_count;
+    bool skips_other_wishes;
+    /* The undone applications in order of date, and the other undone subjects. */
+    struct kz_contenders undone;
+    KZ_ARRAY(const struct kz_undone *) undone_settings;
+};
+
+void kz_distribution_init(struct kz_distribution *distribution, struct kz_change_log *log,
+                          const struct kz_machine *machine, const struct kz_place_offer *offer);
+void kz_distribution_finish(struct kz_distribution *distribution);
+
+/* Adds COUNT places of KINDERGARTEN to the offer. All places must be added before the first run. */
+void kz_distribution_add_places(struct kz_distribution *distribution, uint32_t kindergarten, uint32_t count);
+
+/* Makes the following runs use the COUNT subjects at UNDONE, instead of any earlier ones. */
+void kz_distribution_undo(struct kz_distribution *distribution, struct kz_undone *undone, uint32_t count);
+
+/* Distributes the places, and replaces the awards of WORLD with the result. */
+void kz_distribution_run(struct kz_distribution *distribution, enum kz_world world);
+
+/* Returns the record of the application NUMBER, which lives as long as DISTRIBUTION. */
+struct kz_contender *kz_distribution_contender(struct kz_distribution *distribution, uint32_t number);
+
+/* Returns the facts of CONTENDER that a run would use now. */
+const struct kz_facts *kz_distribution_facts(const struct kz_contender *contender);
+
+/* Returns true if CONTENDER, as undone, would have been selected at the real turn of WINNER. */
+bool kz_distribution_precedes(const struct kz_distribution *distribution,
+                              const struct kz_contender *contender, const struct kz_contender *winner);
+
+#endif

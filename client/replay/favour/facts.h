@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The facts that decide who gets a place, as plain values that can be compared and replaced one by
+ * one. */
+#ifndef KZ_FAVOUR_FACTS_H
+#define KZ_FAVOUR_FACTS_H
+
+#include "client/replay/explain/application_map.h"
+#include "client/replay/favour/array.h"
+#include "statemachine/rules/machine.h"
+
+enum kz_fact {
+    /* Of an application. */
+    KZ_FACT_QUEUE,
+    KZ_FACT_CATEGORY,
+    KZ_FACT_DATE,
+    KZ_FACT_STANDING,
+    KZ_FACT_LIVE,
+    KZ_FACT_OWED,
+    KZ_FACT_WISHES,
+    KZ_FACT_TWIN,
+    KZ_FACT_CHILD,
+    KZ_FACT_ATTENDS,
+    KZ_FACT_MOVER_ORDER,
+    /* Of a queue, a kindergarten and a territory. */
+    KZ_FACT_CYCLE,
+    KZ_FACT_OPEN,
+    KZ_FACT_RATIO,
+    KZ_FACT_BY_WISHES,
+    /* These settings are never undone. They act through the periods that they end (deadlines.h). */
+    KZ_FACT_ACCESS,
+    KZ_FACT_REFERRAL_DAYS,
+    KZ_FACT_STOP_LIST_DAYS,
+    KZ_FACT_UNUSED_LIMIT,
+    KZ_FACT_END,
+};
+
+/* The facts of one subject. Those that belong to other kinds of subjects are 0. */
+struct kz_facts {
+    int64_t applied_at;
+    uint32_t queue; /* See kz_facts_queue(). */
+    struct {
+        uint32_t state;
+        uint32_t kindergarten; /* That of the referral, or 0. */
+    } standing;
+    uint32_t wishes[KZ_WISHES_MAX];
+    uint32_t twin;
+    uint32_t attends;
+    uint32_t mover_order; /* The index of the last `wish` of a child that attends (R47), or 0. */
+    uint32_t cycle;
+    uint8_t child[KZ_ID_SIZE];
+    uint8_t category;
+    bool is_live;
+    bool is_owed;
+    bool is_in_transfer; /* Only the clock begins a transfer, so this is no enum kz_fact. */
+    bool is_open;
+    bool by_wishes;
+    struct {
+        uint8_t first_priority;
+        uint8_t general;
+    } ratio;
+    struct {
+        uint8_t days;
+        uint8_t unit;
+    } access;
+    uint8_t referral_days;
+    uint8_t stop_list_days;
+    uint8_t unused_limit;
+};
+
+/* Returns a positive number that identifies a queue within its territory. */
+static inline uint32_t kz_facts_queue(struct kz_queue_id id)
+{
+    return 2U * id.birth_year + id.kind;
+}
+
+bool kz_facts_equal(const struct kz_facts *a, const struct kz_facts *b, enum kz_fact fact);
+void kz_facts_copy(struct kz_facts *to, const struct kz_facts *from, enum kz_fact fact);
+
+/* Returns the rank of KINDERGARTEN among the wishes, from 0, or KZ_WISHES_MAX if it is absent. */
+uint32_t kz_facts_wish_rank(const struct kz_facts *facts, uint32_t kindergarten);
+
+struct kz_wish_list {
+    uint32_t index; /* The index of the application's last `wish`. */
+    uint32_t kindergartens[KZ_WISHES_MAX];
+};
+
+/* The wishes of all applications. It is exact for those that wait, so that a search for the next
+ * child can skip most of a queue without asking the state machine. A zeroed struct is empty. */
+struct kz_wish_table {
+    struct kz_application_map ordinals;
+    KZ_ARRAY(struct kz_wish_list) lists;
+};
+
+/* Updates TABLE after MACHINE has accepted ENTRY. */
+void kz_wish_table_take(struct kz_wish_table *table, const struct kz_machine *machine,
+                        const struct kz_entry *entry);
+
+/* Returns the list of APPLICATION, which is all zeros if it never had wishes. */
+const struct kz_wish_list *kz_wish_table_get(const struct kz_wish_table *table, uint32_t application);
+void kz_wish_table_finish(struct kz_wish_table *table);
+
+/* These functions read present facts, which are all 0 if the subject does not exist. */
+struct kz_facts kz_facts_of_application(const struct kz_machine *machine,
+                                        const struct kz_wish_table *wishes, uint32_t number);
+struct kz_facts kz_facts_of_territory(const struct kz_machine *machine, uint32_t number);
+
+/* Returns the local date of TIME in TERRITORY. */
+int32_t kz_facts_date(const struct kz_machine *machine, uint32_t territory, int64_t time);
+
+#endif

@@ -1,0 +1,220 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The offers of grants, claims and transfers, and the places that are given outside the order. */
+#include "client/replay/favour/offers.h"
+
+#include "client/replay/favour/attribution.h"
+
+#define MEMBERS_MAX 3
+
+struct examination {
+    struct kz_offers *offers;
+    const struct kz_machine *machine;
+    const struct kz_entry *entry;
+    struct kz_application_view child; /* The application that the entry names. */
+};
+
+static bool is_offered(const struct kz_places_view *places, struct kz_queue_id queue, uint64_t bulletin)
+{
+    return places->birth_year == queue.birth_year && places->kind == queue.kind &&
+           places->bulletin == bulletin && !places->reported;
+}
+
+/* Returns the free places of KINDERGARTEN in BULLETIN, or its open places if BULLETIN is 0. */
+static uint32_t count_places(const struct examination *examination, uint32_t kindergarten, uint64_t bulletin)
+{
+    struct kz_places_view places;
+    for (uint64_t cursor = 0; kz_machine_next_places_at(examination->machine, kindergarten, &cursor, &places);)
+        if (is_offered(&places, examination->child.queue, bulletin)) return places.free_places;
+    return 0;
+}
+
+/* ---- Grants ---- */
+
+static uint32_t count_turns(const struct examination *examination)
+{
+    struct kz_queue_view queue = {0};
+    struct kz_bulletin_view bulletin;
+    struct kz_queue_id id = examination->child.queue;
+    (void)kz_machine_queue(examination->machine, id, &queue);
+    uint32_t waiting = queue.owed + queue.out_of_turn + queue.first_priority + queue.general;
+
+    for (uint64_t cursor = 0; kz_machine_next_bulletin(examination->machine, id.territory, &cursor, &bulletin);)
+        if (bulletin.index == examination->entry->grant.bulletin && kz_facts_queue(bulletin.queue) == kz_facts_queue(id))
+            return waiting > bulletin.calls_due ? bulletin.calls_due : bulletin.free_places - bulletin.grants;
+    return queue.open_places;
+}
+
+static struct kz_round *round_of(struct kz_territory_changes *territory, uint32_t queue)
+{
+    for (uint32_t i = 0; i < territory->rounds.count; i++)
+        if (territory->rounds.items[i].queue == queue) return &territory->rounds.items[i];
+    KZ_ARRAY_PUSH(territory->rounds, (struct kz_round){.queue = queue});
+    return &territory->rounds.items[territory->rounds.count - 1];
+}
+
+static void compare_round(const struct examination *examination, struct kz_round *round)
+{
+    struct kz_distribution distribution;
+    struct kz_places_view places;
+    struct kz_offers *offers = examination->offers;
+    const struct kz_place_offer offer = {.kind = round->bulletin == 0 ? KZ_OFFER_OPEN : KZ_OFFER_BULLETIN,
+                                         .queue = examination->child.queue,
+                                         .turns = count_turns(examination),
+                                         .application = (uint32_t)examination->child.number};
+    kz_distribution_init(&distribution, offers->log, examination->machine, &offer);
+    for (uint64_t cursor = 0; kz_machine_next_places(examination->machine, offer.queue.territory, &cursor, &places);)
+        if (is_offered(&places, offer.queue, round->bulletin))
+            kz_distribution_add_places(&distribution, places.kindergarten, places.free_places);
+    kz_comparison_run(&distribution, &offers->undone, offers->outcomes);
+
+    const struct kz_contenders *real = &distribution.awarded[KZ_WORLD_REAL];
+    KZ_ASSERT(real->list.count > 0 && real->list.items[0]->number == offer.application);
+    for (uint32_t i = real->list.count - 1; i > 0; i--)
+        KZ_ARRAY_PUSH(round->applications, real->list.items[i]->number);
+    kz_distribution_finish(&distribution);
+}
+
+static uint32_t examine_grant(const struct examination *examination, struct kz_territory_changes *territory)
+{
+    const struct kz_grant_fields *grant = &examination->entry->grant;
+    struct kz_round *round = round_of(territory, kz_facts_queue(examination->child.queue));
+    uint32_t left = round->applications.count;
+    if (left > 0 && round->applications.items[left - 1] == grant->application &&
+        round->bulletin == grant->bulletin && round->revision == territory->revision) {
+        round->applications.count--;
+        return round->compared_at;
+    }
+    round->applications.count = 0;
+    round->bulletin = grant->bulletin;
+    round->revision = territory->revision;
+    round->compared_at = (uint32_t)kz_machine_applied(examination->machine) + 1;
+    if (kz_comparison_collect(&examination->offers->undone, examination->offers->log, examination->child.queue))
+        compare_round(examination, round);
+    return round->compared_at;
+}
+
+/* ---- Claims and transfers ---- */
+
+/* Compares an offer that has one place of its kindergarten for each turn. */
+static void compare_kindergarten(const struct examination *examination, const struct kz_place_offer *offer)
+{
+    struct kz_distribution distribution;
+    struct kz_offers *offers = examination->offers;
+    if (!kz_comparison_collect(&offers->undone, offers->log, offer->queue)) return;
+    kz_distribution_init(&distribution, offers->log, examination->machine, offer);
+    kz_distribution_add_places(&distribution, offer->kindergarten, offer->turns);
+    kz_comparison_run(&distribution, &offers->undone, offers->outcomes);
+    kz_distribution_finish(&distribution);
+}
+
+/* Returns false if KINDERGARTEN has no open place. */
+static bool compare_open_places(const struct examination *examination, enum kz_offer_kind kind, uint32_t kindergarten)
+{
+    const struct kz_place_offer offer = {.kind = kind,
+                                         .queue = examination->child.queue,
+                                         .turns = count_places(examination, kindergarten, 0),
+                                         .application = (uint32_t)examination->child.number,
+                                         .kindergarten = kindergarten};
+    if (offer.turns > 0) compare_kindergarten(examination, &offer);
+    return offer.turns > 0;
+}
+
+static void examine_claim(const struct examination *examination)
+{
+    uint32_t kindergarten = examination->entry->claim.kindergarten;
+    uint64_t bulletin = examination->child.bulletin;
+    if (bulletin == 0 || count_places(examination, kindergarten, bulletin) == 0)
+        (void)compare_open_places(examination, KZ_OFFER_CLAIM, kindergarten);
+}
+
+static void examine_transfer(const struct examination *examination)
+{
+    const struct kz_transfer_fields *transfer = &examination->entry->transfer;
+    struct kz_application_view members[MEMBERS_MAX] = {examination->child};
+    if (!kz_machine_application(examination->machine, transfer->partner, &members[1])) {
+        for (int i = 0; i < KZ_WISHES_MAX; i++)
+            if (compare_open_places(examination, KZ_OFFER_SINGLE, members[0].wishes[i])) break;
+        return;
+    }
+    uint32_t count = kz_machine_application(examination->machine, transfer->second_partner, &members[2]) ? 3 : 2;
+    for (uint32_t i = 0; i < count; i++) {
+        const struct kz_application_view *holder = &members[(i + 1) % count];
+        const struct kz_place_offer offer = {.kind = KZ_OFFER_EXCHANGE,
+                                             .queue = holder->queue,
+                                             .turns = 1,
+                                             .application = (uint32_t)members[i].number,
+                                             .kindergarten = holder->attends,
+                                             .holder = (uint32_t)holder->number,
+                                             .holder_destination = members[(i + 2) % count].attends};
+        compare_kindergarten(examination, &offer);
+    }
+}
+
+/* ---- Places outside the order ---- */
+
+/* Records that ACT gave APPLICATION a place in KINDERGARTEN, unless no other child was next. */
+static void compare_with_next(const struct examination *examination, const struct kz_act *act,
+                              uint32_t application, uint32_t kindergarten)
+{
+    struct kz_distribution distribution;
+    struct kz_outcomes *outcomes = examination->offers->outcomes;
+    const struct kz_place_offer offer = {KZ_OFFER_BULLETIN, examination->child.queue, .turns = 1, .application = application};
+    kz_distribution_init(&distribution, examination->offers->log, examination->machine, &offer);
+    kz_distribution_add_places(&distribution, kindergarten, 1);
+    kz_distribution_run(&distribution, KZ_WORLD_REAL);
+
+    const struct kz_contenders *next = &distribution.awarded[KZ_WORLD_REAL];
+    if (next->list.count > 0 && next->list.items[0]->number != application) {
+        struct kz_difference *difference = kz_outcomes_add(outcomes, examination->machine, offer.queue, examination->entry->time);
+        KZ_ARRAY_PUSH(difference->acts, act);
+        (void)kz_outcomes_add_effect(outcomes, difference, KZ_GAIN_FINAL, application, kindergarten);
+        (void)kz_outcomes_add_effect(outcomes, difference, KZ_LOSS_OPEN, next->list.items[0]->number, kindergarten);
+    }
+    kz_distribution_finish(&distribution);
+}
+
+static void examine_outside_order(struct examination *examination, const struct kz_act *act)
+{
+    const struct kz_entry *entry = examination->entry;
+    const struct kz_change_log *log = examination->offers->log;
+    const struct kz_application_view *child = &examination->child;
+    const struct kz_subject *subject = kz_change_log_find(log, &log->applications, (uint32_t)kz_record_application(entry));
+    if (subject == NULL || !kz_machine_application(examination->machine, subject->number, &examination->child)) return;
+
+    if (entry->type == KZ_ATTEND && act != NULL && subject->facts.is_live)
+        compare_with_next(examination, act, subject->number, entry->attend.kindergarten);
+    if (entry->type == KZ_LEAVE && act != NULL && subject->successor != 0 && log->now - subject->exchanged_at <= log->period_ms)
+        compare_with_next(examination, act, subject->successor, subject->exchanged_place);
+    if (entry->type == KZ_ENROL && kz_change_log_is_recent(log, subject->extension) &&
+        kz_facts_date(examination->machine, child->queue.territory, log->now) > subject->unextended_last_day &&
+        kz_attribution_is_acceptable(examination->machine, entry))
+        compare_with_next(examination, subject->extension, subject->number, child->kindergarten);
+}
+
+uint32_t kz_offers_examine(struct kz_offers *offers, const struct kz_machine *machine,
+                           const struct kz_entry *entry, const struct kz_act *act)
+{
+    enum kz_entry_type type = entry->type;
+    if (type == KZ_ATTEND || type == KZ_LEAVE || type == KZ_ENROL)
+        examine_outside_order(&(struct examination){offers, machine, .entry = entry}, act);
+    if (type != KZ_GRANT && type != KZ_CLAIM && type != KZ_TRANSFER) return 0;
+
+    struct examination examination = {offers, machine, .entry = entry};
+    uint64_t number = kz_record_application(entry);
+    struct kz_territory_changes *territory = kz_change_log_territory(offers->log, kz_machine_application_territory(machine, number));
+    if (territory->revision == 0 && territory->changed.count == 0) return 0;
+    if (!kz_attribution_is_acceptable(machine, entry) || !kz_machine_application(machine, number, &examination.child))
+        return 0;
+
+    if (type == KZ_GRANT) return examine_grant(&examination, territory);
+    if (type == KZ_CLAIM)
+        examine_claim(&examination);
+    else
+        examine_transfer(&examination);
+    return (uint32_t)kz_machine_applied(machine) + 1;
+}
+
+void kz_offers_finish(struct kz_offers *offers)
+{
+    free(offers->undone.subjects.items);
+}

@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The differences that comparisons found, and what became of their children afterwards. */
+#ifndef KZ_FAVOUR_OUTCOMES_H
+#define KZ_FAVOUR_OUTCOMES_H
+
+#include "client/replay/favour/change_log.h"
+#include "client/replay/favour/favours.h"
+
+enum kz_effect_stage {
+    KZ_GAIN_EXPECTED, /* The entry that gives the place has not been seen. */
+    KZ_GAIN_HELD,
+    KZ_GAIN_FINAL,
+    KZ_GAIN_GIVEN_UP,
+    KZ_LOSS_OPEN,
+    KZ_LOSS_FINAL,
+};
+
+/* The gain or the loss of one child. */
+struct kz_effect {
+    struct kz_difference *difference;
+    struct kz_effect *older; /* The previous effect on the same application. */
+    struct kz_favour_child child;
+    enum kz_effect_stage stage;
+    int64_t ended_at; /* The time at which a passed child got a place or left. */
+    bool is_direct;   /* True if the author changed this child's own application. */
+};
+
+/* The result of one comparison that counts. */
+struct kz_difference {
+    struct kz_queue_id queue;
+    uint32_t index; /* The entry before which the comparison was made. */
+    uint32_t standing_gains;
+    int64_t time;
+    KZ_ARRAY(const struct kz_act *) acts;
+    KZ_ARRAY(struct kz_effect *) effects;
+};
+
+/* Records never move. */
+struct kz_outcomes {
+    struct kz_table differences;
+    struct kz_table effects;
+    struct kz_application_map newest; /* The slot, plus 1, of each application's last effect. */
+};
+
+void kz_outcomes_init(struct kz_outcomes *outcomes);
+void kz_outcomes_finish(struct kz_outcomes *outcomes);
+
+/* Adds a difference for the entry that MACHINE will apply next, at TIME. */
+struct kz_difference *kz_outcomes_add(struct kz_outcomes *outcomes, const struct kz_machine *machine,
+                                      struct kz_queue_id queue, int64_t time);
+struct kz_effect *kz_outcomes_add_effect(struct kz_outcomes *outcomes, struct kz_difference *difference,
+                                         enum kz_effect_stage stage, uint32_t application, uint32_t kindergarten);
+
+/* Follows the children that MACHINE's last entry changed. If that entry gives a place, COMPARED_AT
+ * is the index of the comparison that it belongs to. */
+void kz_outcomes_take(struct kz_outcomes *outcomes, const struct kz_machine *machine, uint32_t compared_at);
+
+#endif
