@@ -8,6 +8,6 @@ kz_program(kezek-audit
     commands/findings.c commands/follow.c commands/import.c commands/merkle_root.c commands/positions.c commands/proof.c
     commands/overview.c commands/query.c commands/report.c commands/verify.c
     LINKS kz_cli kz_statemachine kz_proof kz_backup kz_json kz_crypto kz_history kz_catalogue kz_report kz_mirror
-          kz_overview Threads::Threads)
+          kz_listing kz_overview Threads::Threads)
 install(TARGETS kezek-audit RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 kz_manual(kezek-audit 1)

@@ -30,8 +30,11 @@ static const struct kz_audit_command commands[] = {
      "Explain an application's position changes. --passed-by N shows which entry put N ahead, and "
      "who wrote it.",
      kz_audit_explain},
-    {"findings", "--data DIR [--from WHEN] [--to WHEN] [--territory N] [--lang kk|ru|en]",
-     "List entries to review, such as undocumented privileges, earlier dates and refused commands.",
+    {"findings",
+     "--data DIR [--cluster-file FILE] [--witnessed FILE] [--from WHEN] [--to WHEN] "
+     "[--territory N] [--days N] [--lang kk|ru|en] [-o table|csv|json]",
+     "List who got a place because of entries of staff in the --days (30) before, and other "
+     "entries to review.",
      kz_audit_findings},
     {"journal", "--data DIR [--from WHEN] [--to WHEN] [--territory N] [--lang kk|ru|en]",
      "List all entries with their time, author and effect, as CSV for a spreadsheet.",

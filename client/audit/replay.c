@@ -51,6 +51,7 @@ static enum kz_status apply(const struct kz_replay *replay, const struct kz_read
     struct kz_actor_fields writer;
     bool has_writer = kz_machine_actor(machine, entry->actor, &writer);
     uint64_t index = chunk->batch->first_index + i;
+    if (replay->before_step != NULL) replay->before_step(replay->context, machine, entry);
     enum kz_status status = kz_machine_apply(machine, index, entry, &outcome);
     if (status == KZ_NEWER) {
         return kz_error_set(error, KZ_NEWER,

@@ -25,12 +25,17 @@ struct kz_replay_step {
     const uint8_t *root;
 };
 
+/* A callback that receives ENTRY before MACHINE applies it. */
+typedef void (*kz_replay_preview)(void *context, const struct kz_machine *machine,
+                                  const struct kz_entry *entry);
+
 struct kz_replay {
     struct kz_log *log;
     uint64_t to;
     /* True to compute the ledger's Merkle root at each `barrier` entry and at the last entry. */
     bool hash;
-    const char *verb; /* The verb for the progress line, such as "verified". */
+    const char *verb;              /* The verb for the progress line, such as "verified". */
+    kz_replay_preview before_step; /* Optional. */
     /* An optional callback that is called after each entry. */
     enum kz_status (*on_step)(void *context, const struct kz_replay_step *step,
                               struct kz_error *error);

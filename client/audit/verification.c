@@ -100,6 +100,14 @@ static enum kz_status check_step(void *context, const struct kz_replay_step *ste
     return run->on_step(run->request->context, step, error);
 }
 
+static void preview_step(void *context, const struct kz_machine *machine,
+                         const struct kz_entry *entry)
+{
+    const struct verification_run *run = context;
+    if (run->on_step != NULL && run->request->before_step != NULL)
+        run->request->before_step(run->request->context, machine, entry);
+}
+
 /* Makes FLAW in entry INDEX the ledger's flaw, unless INDEX is 0 or an earlier entry is bad.
  * Returns true if it did. */
 static bool take_if_earlier(struct kz_verdict *verdict, enum kz_flaw flaw, uint64_t index)
@@ -121,6 +129,7 @@ static enum kz_status replay_all(struct verification_run *run, struct kz_error *
                                      .to = verdict->last,
                                      .hash = true,
                                      .verb = "verified",
+                                     .before_step = preview_step,
                                      .on_step = check_step,
                                      .context = run,
                                      .done = &done};
@@ -278,6 +287,7 @@ static enum kz_status rewind_to(struct verification_run *run, uint64_t to, struc
                                      .to = to,
                                      .hash = true,
                                      .verb = "read",
+                                     .before_step = run->request->before_step,
                                      .on_step = run->request->on_step,
                                      .context = run->request->context};
     return is_allowed ? kz_replay_run(&replay, &run->machine, error) : KZ_OK;

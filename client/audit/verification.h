@@ -43,6 +43,7 @@ struct kz_verification {
     /* An optional callback for the entries 1 to `to`, with Merkle roots. It may receive entries of
      * a ledger that fails later, so it must not print conclusions. */
     kz_replay_visit on_step;
+    kz_replay_preview before_step; /* Optional. It precedes each call of `on_step`. */
     void *context;
 };
 

@@ -1,121 +1,142 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The command `kezek-audit findings`, which lists the entries that an auditor should review, with
- * their authors. */
-#include "client/replay/report/findings.h"
+/* The command `kezek-audit findings`, which verifies a ledger and lists the places and the entries
+ * that need an explanation. */
 #include "client/audit/audit.h"
-#include "client/audit/replay.h"
 #include "client/audit/time_to_index.h"
-#include "client/replay/report/action_text.h"
-#include "client/replay/report/attendance_findings.h"
+#include "client/audit/verification.h"
+#include "client/replay/report/listing/listing.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 
-#define HEADING_SIZE 200
-
-struct collector {
-    struct kz_findings findings;
-    uint64_t from;
+struct findings_request {
+    const char *data;
+    const char *language;
+    const char *format;
+    struct kz_when from;
+    struct kz_when to;
+    uint64_t territory;
+    uint64_t days;
+    struct kz_verification_inputs inputs;
 };
+
+static void prepare_step(void *context, const struct kz_machine *machine,
+                         const struct kz_entry *entry)
+{
+    struct kz_listing *listing = context;
+    kz_favours_prepare(listing->favours, machine, entry);
+}
 
 static enum kz_status take_step(void *context, const struct kz_replay_step *step,
                                 struct kz_error *error)
 {
-    struct collector *collector = context;
-    struct kz_action action;
-    uint32_t kinds = 0;
-    if (step->index == collector->from) kz_findings_clear(&collector->findings);
-    if (kz_findings_take(&collector->findings, step->machine, step->entry, step->result,
-                         step->writer, &action, &kinds))
+    if (kz_listing_take(context, step->machine, step->entry, step->result, step->writer))
         return KZ_OK;
     return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the findings");
 }
 
-static void print_finding(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
-                          const struct kz_finding *finding)
+static void print_listing(const struct kz_listing *listing, const char *format,
+                          enum kz_verdict_level level, const char *status)
 {
-    char text[HEADING_SIZE];
-    for (uint64_t i = 0; i < finding->count && i < KZ_FINDING_ACTIONS_MAX; i++) {
-        struct kz_action action = finding->actions[i];
-        action.is_over = kz_attendance_finding_is_over(machine, finding->kind, &action);
-        kz_action_text_line(catalogue, machine, &action, stdout);
-    }
-    if (finding->count <= KZ_FINDING_ACTIONS_MAX) return;
-
-    char number[24];
-    (void)snprintf(number, sizeof number, "%" PRIu64, finding->count - KZ_FINDING_ACTIONS_MAX);
-    const struct kz_placeholder filling = {"n", number};
-    kz_catalogue_format(catalogue, "notice", "more", &filling, 1, text, sizeof text);
-    (void)printf("            %s\n", text);
+    static const char *const levels[] = {[KZ_VERDICT_FAILED] = "failed",
+                                         [KZ_VERDICT_CONSISTENT] = "consistent",
+                                         [KZ_VERDICT_VERIFIED] = "verified"};
+    if (strcmp(format, "json") == 0)
+        kz_listing_write_json(listing, levels[level], status, stdout);
+    else if (strcmp(format, "csv") == 0)
+        kz_listing_write_csv(listing, stdout);
+    else
+        kz_listing_write_text(listing, stdout);
 }
 
-/* Prints all findings of KIND under one heading. */
-static void print_kind(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
-                       const struct kz_findings *notices, enum kz_finding_kind kind)
+static int verify_and_print(const struct kz_verification *verification, const char *format,
+                            const struct kz_catalogue *catalogue)
 {
-    uint64_t count = kz_findings_count(notices, kind);
-    char text[HEADING_SIZE];
-    if (count == 0) return;
+    char status[KZ_VERDICT_TEXT_SIZE];
+    struct kz_listing *listing = verification->context;
+    struct kz_verdict verdict;
+    struct kz_machine *machine = NULL;
+    struct kz_error error = {.text = ""};
+    if (kz_verification_run(verification, &verdict, &machine, &error) != KZ_OK)
+        return kz_report_error(&error);
 
-    kz_catalogue_format(catalogue, "notice", kz_finding_name(kind), NULL, 0, text, sizeof text);
-    (void)printf("%s: %" PRIu64 "\n", text, count);
-    for (size_t i = 0; i < notices->count; i++)
-        if (notices->list[i].kind == kind) print_finding(catalogue, machine, &notices->list[i]);
-    (void)printf("\n");
+    kz_verdict_format_status(&verdict, catalogue, status);
+    (void)fprintf(stderr, "%s\n", status);
+    if (verdict.error.status != KZ_OK) (void)kz_report_error(&verdict.error);
+    if (verdict.witness_error.status != KZ_OK) (void)kz_report_error(&verdict.witness_error);
+    if (machine != NULL) {
+        (void)kz_replay_check_territory(machine, listing->options.territory);
+        kz_listing_conclude(listing, machine, catalogue);
+        print_listing(listing, format, verdict.level, status);
+        kz_machine_destroy(machine);
+    } else if (verdict.intact_up_to > 0) {
+        kz_report("to list the findings of the intact entries, add --to %" PRIu64,
+                  verdict.intact_up_to);
+    }
+    return verdict.level == KZ_VERDICT_FAILED ? KZ_EXIT_NOT_VERIFIED : KZ_EXIT_OK;
 }
 
 static int find(const struct kz_ledger_access *source, const struct kz_catalogue *catalogue,
-                const struct kz_when *from, const struct kz_when *to, struct collector *collector)
+                const struct findings_request *request)
 {
-    uint64_t last = 0;
-    uint32_t territory = collector->findings.territory;
-    char text[HEADING_SIZE];
-    struct kz_machine *machine = NULL;
-    struct kz_error error = {.text = ""};
-    int exit_code = kz_when_find_first(source, from, territory, &collector->from);
-    if (exit_code == KZ_EXIT_OK) exit_code = kz_when_find_last(source, to, territory, &last);
+    struct kz_listing listing;
+    struct kz_favour_options options = {.days = (uint32_t)request->days,
+                                        .territory = (uint32_t)request->territory};
+    struct kz_verification verification = {.data = request->data,
+                                           .log = source->log,
+                                           .inputs = &request->inputs,
+                                           .before_step = prepare_step,
+                                           .on_step = take_step,
+                                           .context = &listing};
+    int exit_code = kz_when_find_first(source, &request->from, options.territory, &options.from);
+    if (exit_code == KZ_EXIT_OK)
+        exit_code = kz_when_find_last(source, &request->to, options.territory, &verification.to);
     if (exit_code != KZ_EXIT_OK) return exit_code;
-    const struct kz_replay replay = {
-        .log = source->log, .to = last, .verb = "read", .on_step = take_step, .context = collector};
-    if (kz_replay_run(&replay, &machine, &error) != KZ_OK) return kz_report_error(&error);
-    (void)kz_replay_check_territory(machine, territory);
+    if (options.from > verification.to) {
+        kz_report("the period is empty: it would begin at entry %" PRIu64 " and end at %" PRIu64
+                  "; check --from and --to",
+                  options.from, verification.to);
+    }
 
-    const char *end = collector->findings.count == 0 ? "nothing" : "note";
-    for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++)
-        print_kind(catalogue, machine, &collector->findings, kind);
-    kz_catalogue_format(catalogue, "notice", end, NULL, 0, text, sizeof text);
-    (void)puts(text);
-    kz_machine_destroy(machine);
-    return KZ_EXIT_OK;
+    kz_listing_init(&listing, &options);
+    exit_code = verify_and_print(&verification, request->format, catalogue);
+    kz_listing_finish(&listing);
+    return exit_code;
 }
 
 int kz_audit_findings(const struct kz_audit_command *self, int count, char **arguments)
 {
     int exit_code = KZ_EXIT_OK;
-    const char *data = NULL;
-    const char *language = "en";
-    struct kz_when from = {0};
-    struct kz_when to = {0};
-    uint64_t territory = 0;
+    struct kz_error error = {.text = ""};
+    struct findings_request request = {
+        .language = "en", .format = "table", .days = KZ_FAVOUR_DAYS_DEFAULT};
     const struct kz_option options[] = {
-        {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},
-        {"--from", kz_option_when, .out = &from},
-        {"--to", kz_option_when, .out = &to},
-        {"--territory", kz_option_number, .out = &territory, .min = 1, .max = UINT32_MAX},
-        {"--lang", kz_option_text, .out = &language},
+        {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
+        {"--cluster-file", kz_option_text, .out = &request.inputs.cluster_file},
+        {"--witnessed", kz_option_text, .out = &request.inputs.note.path},
+        {"--from", kz_option_when, .out = &request.from},
+        {"--to", kz_option_when, .out = &request.to},
+        {"--territory", kz_option_number, .out = &request.territory, .min = 1, .max = UINT32_MAX},
+        {"--days", kz_option_number, .out = &request.days, .min = 1, .max = KZ_FAVOUR_DAYS_MAX},
+        {"--lang", kz_option_text, .out = &request.language},
+        {"-o", kz_option_text, .out = &request.format},
     };
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))
         return exit_code;
+    if (strcmp(request.format, "table") != 0 && strcmp(request.format, "csv") != 0 &&
+        strcmp(request.format, "json") != 0) {
+        kz_report("-o must be table, csv or json, not \"%s\"", request.format);
+        return KZ_EXIT_USAGE;
+    }
+    if (kz_verification_read_inputs(&request.inputs, &error) != KZ_OK)
+        return kz_report_error(&error);
 
-    struct kz_catalogue *catalogue = kz_audit_open_language(&language);
+    struct kz_catalogue *catalogue = kz_audit_open_language(&request.language);
     if (catalogue == NULL) return KZ_EXIT_USAGE;
     struct kz_ledger_access source;
-    exit_code = kz_audit_open(data, KZ_LOG_READ_ONLY, &source);
+    exit_code = kz_audit_open(request.data, KZ_LOG_READ_ONLY, &source);
     if (exit_code == KZ_EXIT_OK) {
-        struct collector collector = {.findings.territory = (uint32_t)territory};
-        exit_code = find(&source, catalogue, &from, &to, &collector);
-        kz_findings_finish(&collector.findings);
+        exit_code = find(&source, catalogue, &request);
         kz_ledger_access_close(&source);
     }
     kz_catalogue_close(catalogue);

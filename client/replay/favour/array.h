@@ -5,21 +5,23 @@
 
 #include "statemachine/base/infallible_allocation.h"
 
-#define KZ_ARRAY(type)          \
-    struct {                    \
+#define KZ_ARRAY(type)           \
+    struct {                     \
         __typeof__(type) *items; \
-        uint32_t count;         \
-        uint32_t capacity;      \
+        uint32_t count;          \
+        uint32_t capacity;       \
     }
 
 #define KZ_ARRAY_ITEM_SIZE(array) sizeof(__typeof__(*(array).items))
 
-#define KZ_ARRAY_PUSH(array, item)                                                        \
-    ((array).items = kz_alloc_reserve((array).items, (array).count, &(array).capacity, KZ_ARRAY_ITEM_SIZE(array)), \
+#define KZ_ARRAY_PUSH(array, item)                                                     \
+    ((array).items = kz_alloc_reserve((array).items, (array).count, &(array).capacity, \
+                                      KZ_ARRAY_ITEM_SIZE(array)),                      \
      (array).items[(array).count++] = (item))
 
 #define KZ_ARRAY_SORT(array, compare) \
-    ((array).count < 2 ? (void)0 : qsort((array).items, (array).count, KZ_ARRAY_ITEM_SIZE(array), compare))
+    ((array).count < 2 ? (void)0      \
+                       : qsort((array).items, (array).count, KZ_ARRAY_ITEM_SIZE(array), compare))
 
 /* Returns a negative number, 0 or a positive number, as the comparison function of a sort does. */
 static inline int kz_array_order(int64_t a, int64_t b)

@@ -11,20 +11,25 @@ bool kz_attribution_is_acceptable(const struct kz_machine *machine, const struct
 {
     struct kz_outcome outcome;
     return entry->time >= kz_machine_time(machine) &&
-           (kz_type_is_clock(entry->type) || !kz_machine_is_duplicate(machine, entry, entry->time, &outcome)) &&
+           (kz_type_is_clock(entry->type) ||
+            !kz_machine_is_duplicate(machine, entry, entry->time, &outcome)) &&
            kz_machine_validate(machine, entry) == KZ_RESULT_OK;
 }
 
-static bool is_exempt(struct kz_change_log *log, const struct kz_machine *machine, const struct kz_entry *entry)
+static bool is_exempt(struct kz_change_log *log, const struct kz_machine *machine,
+                      const struct kz_entry *entry)
 {
     struct kz_application_view view;
     if (entry->type == KZ_ENROL || entry->type == KZ_VACANCY) return true;
     if (entry->type == KZ_CLAIM)
-        return kz_machine_application(machine, entry->claim.application, &view) && view.state == KZ_CALLED;
+        return kz_machine_application(machine, entry->claim.application, &view) &&
+               view.state == KZ_CALLED;
 
-    const struct kz_territory_changes *territory = kz_change_log_territory(log, kz_machine_territory_of(machine, entry));
+    const struct kz_territory_changes *territory =
+        kz_change_log_territory(log, kz_machine_territory_of(machine, entry));
     if (entry->type == KZ_APPLICATION)
-        return entry->application.has_applied_at ? !territory->has_ended_import : entry->application.category == KZ_GENERAL;
+        return entry->application.has_applied_at ? !territory->has_ended_import
+                                                 : entry->application.category == KZ_GENERAL;
     return entry->type == KZ_ATTEND ? !territory->has_ended_import : !territory->has_applications;
 }
 
@@ -51,7 +56,8 @@ static bool find_author(const struct kz_change_log *log, const struct kz_machine
         act->role = writer.role;
         return true;
     }
-    const struct kz_subject *subject = kz_change_log_find(log, &log->applications, act->application);
+    const struct kz_subject *subject =
+        kz_change_log_find(log, &log->applications, act->application);
     if (subject == NULL || !kz_change_log_is_recent(log, subject->code)) return false;
     act->code = subject->code;
     act->author = subject->code->author;
@@ -63,7 +69,8 @@ static void prepare_application(struct kz_change_log *log, const struct kz_machi
                                 uint32_t territory, struct kz_act *act)
 {
     struct kz_application_view view;
-    struct kz_subject *subject = kz_change_log_subject(log, territory, KZ_SUBJECT_APPLICATION, act->application);
+    struct kz_subject *subject =
+        kz_change_log_subject(log, territory, KZ_SUBJECT_APPLICATION, act->application);
     subject->facts = kz_facts_of_application(machine, &log->wishes, act->application);
     if (act->type == KZ_SECRET) subject->code = act;
     if (act->type == KZ_EXTEND && kz_machine_application(machine, act->application, &view) &&
@@ -73,19 +80,23 @@ static void prepare_application(struct kz_change_log *log, const struct kz_machi
     }
 }
 
-static void prepare_settings(struct kz_change_log *log, const struct kz_machine *machine, uint32_t territory)
+static void prepare_settings(struct kz_change_log *log, const struct kz_machine *machine,
+                             uint32_t territory)
 {
     struct kz_queue_view queue;
-    kz_change_log_territory(log, territory)->settings.facts = kz_facts_of_territory(machine, territory);
+    kz_change_log_territory(log, territory)->settings.facts =
+        kz_facts_of_territory(machine, territory);
     for (uint32_t cursor = 0; kz_machine_next_queue(machine, territory, &cursor, &queue);)
-        kz_change_log_subject(log, territory, KZ_SUBJECT_QUEUE, kz_facts_queue(queue.id))->facts.cycle = queue.cycle;
+        kz_change_log_subject(log, territory, KZ_SUBJECT_QUEUE, kz_facts_queue(queue.id))
+            ->facts.cycle = queue.cycle;
 }
 
 static void prepare_working_day(struct kz_change_log *log, const struct kz_machine *machine,
                                 uint32_t territory, struct kz_added_day day)
 {
     struct kz_territory_changes *calendar = kz_change_log_territory(log, territory);
-    if (!kz_machine_is_working_day(machine, territory, day.date)) KZ_ARRAY_PUSH(calendar->added_days, day);
+    if (!kz_machine_is_working_day(machine, territory, day.date))
+        KZ_ARRAY_PUSH(calendar->added_days, day);
 }
 
 struct kz_act *kz_attribution_prepare(struct kz_change_log *log, const struct kz_machine *machine,
@@ -110,7 +121,8 @@ struct kz_act *kz_attribution_prepare(struct kz_change_log *log, const struct kz
     if (entry->type == KZ_CALENDAR && entry->calendar.working)
         prepare_working_day(log, machine, 0, (struct kz_added_day){act, entry->calendar.date});
     if (entry->type == KZ_LOCAL_CALENDAR && entry->local_calendar.working)
-        prepare_working_day(log, machine, territory, (struct kz_added_day){act, entry->local_calendar.date});
+        prepare_working_day(log, machine, territory,
+                            (struct kz_added_day){act, entry->local_calendar.date});
     return act;
 }
 
@@ -123,7 +135,8 @@ struct recording {
     struct kz_change_origin origin;
 };
 
-static void set_all(const struct recording *recording, struct kz_subject *subject, const struct kz_facts *after)
+static void set_all(const struct recording *recording, struct kz_subject *subject,
+                    const struct kz_facts *after)
 {
     if (subject->newest != NULL || recording->origin.act != NULL)
         for (enum kz_fact fact = 0; fact < KZ_FACT_END; fact++)
@@ -139,18 +152,22 @@ static struct kz_act *twin_link(const struct recording *recording, uint64_t twin
     uint32_t first = kz_facts_of_application(recording->machine, &log->wishes, called).twin;
     const struct kz_change *link = NULL;
     if (first != twin)
-        link = kz_change_log_last(log, kz_change_log_find(log, &log->applications, first), KZ_FACT_TWIN);
+        link = kz_change_log_last(log, kz_change_log_find(log, &log->applications, first),
+                                  KZ_FACT_TWIN);
     if (link == NULL)
-        link = kz_change_log_last(log, kz_change_log_find(log, &log->applications, called), KZ_FACT_TWIN);
+        link = kz_change_log_last(log, kz_change_log_find(log, &log->applications, called),
+                                  KZ_FACT_TWIN);
     return link == NULL ? NULL : link->act;
 }
 
 /* Creates the subject of an application that the entry does not name, with its earlier facts. */
 static struct kz_subject *add_application(const struct recording *recording,
-                                          const struct kz_machine_change *change, const struct kz_facts *after)
+                                          const struct kz_machine_change *change,
+                                          const struct kz_facts *after)
 {
-    struct kz_subject *subject = kz_change_log_subject(recording->log, change->after.queue.territory,
-                                                       KZ_SUBJECT_APPLICATION, (uint32_t)change->application);
+    struct kz_subject *subject =
+        kz_change_log_subject(recording->log, change->after.queue.territory, KZ_SUBJECT_APPLICATION,
+                              (uint32_t)change->application);
     subject->facts = *after;
     if (recording->entry->type == KZ_APPLICATION) {
         subject->facts.category = KZ_GENERAL;
@@ -176,7 +193,8 @@ static void record_morning(struct kz_change_log *log, struct kz_subject *subject
     kz_change_log_set(log, subject, KZ_FACT_STANDING, after, origin);
 }
 
-static void record_application(const struct recording *recording, const struct kz_machine_change *change)
+static void record_application(const struct recording *recording,
+                               const struct kz_machine_change *change)
 {
     struct kz_change_log *log = recording->log;
     enum kz_entry_type type = recording->entry->type;
@@ -190,25 +208,30 @@ static void record_application(const struct recording *recording, const struct k
     if (type == KZ_GRANT && change->after.owed) cause = twin_link(recording, number);
 
     struct kz_subject *subject = kz_change_log_find(log, &log->applications, number);
-    if (subject == NULL && recording->origin.act == NULL && shortening == NULL && cause == NULL) return;
+    if (subject == NULL && recording->origin.act == NULL && shortening == NULL && cause == NULL)
+        return;
     const struct kz_facts after = kz_facts_of_application(recording->machine, &log->wishes, number);
     if (subject == NULL) subject = add_application(recording, change, &after);
 
     if (type == KZ_MORNING) record_morning(log, subject, &after, cause);
     if (type == KZ_GRANT)
-        kz_change_log_set(log, subject, KZ_FACT_OWED, &after, (struct kz_change_origin){cause, .is_indirect = true});
+        kz_change_log_set(log, subject, KZ_FACT_OWED, &after,
+                          (struct kz_change_origin){cause, .is_indirect = true});
     set_all(recording, subject, &after);
     if (!has_new_state) return;
     subject->shortening = shortening;
     subject->extension = NULL;
 }
 
-static void record_cycles(const struct recording *recording, const struct kz_territory_changes *territory)
+static void record_cycles(const struct recording *recording,
+                          const struct kz_territory_changes *territory)
 {
     struct kz_queue_view queue;
     if (territory->queues.count == 0) return;
-    for (uint32_t cursor = 0; kz_machine_next_queue(recording->machine, territory->number, &cursor, &queue);) {
-        struct kz_subject *subject = kz_change_log_find(recording->log, &territory->queues, kz_facts_queue(queue.id));
+    for (uint32_t cursor = 0;
+         kz_machine_next_queue(recording->machine, territory->number, &cursor, &queue);) {
+        struct kz_subject *subject =
+            kz_change_log_find(recording->log, &territory->queues, kz_facts_queue(queue.id));
         if (subject != NULL) set_all(recording, subject, &(struct kz_facts){.cycle = queue.cycle});
     }
 }
@@ -218,7 +241,8 @@ static void record_territory(const struct recording *recording)
     const struct kz_entry *entry = recording->entry;
     struct kz_change_log *log = recording->log;
     if (entry->type == KZ_APPLICATION) {
-        struct kz_territory_changes *territory = kz_change_log_territory(log, entry->application.territory);
+        struct kz_territory_changes *territory =
+            kz_change_log_territory(log, entry->application.territory);
         territory->has_ended_import |= !entry->application.has_applied_at;
         territory->has_applications = true;
         kz_change_log_territory(log, 0)->has_applications = true;
@@ -228,19 +252,23 @@ static void record_territory(const struct recording *recording)
         territory->has_ended_import = true;
         record_cycles(recording, territory);
     } else if (entry->type == KZ_POLICY) {
-        struct kz_territory_changes *territory = kz_change_log_territory(log, entry->policy.territory);
+        struct kz_territory_changes *territory =
+            kz_change_log_territory(log, entry->policy.territory);
         const struct kz_facts after = kz_facts_of_territory(recording->machine, territory->number);
         set_all(recording, &territory->settings, &after);
         record_cycles(recording, territory);
     } else if (entry->type == KZ_KINDERGARTEN) {
         const struct kz_kindergarten_fields *fields = &entry->kindergarten;
-        set_all(recording, kz_change_log_subject(log, fields->territory, KZ_SUBJECT_KINDERGARTEN, fields->kindergarten),
+        set_all(recording,
+                kz_change_log_subject(log, fields->territory, KZ_SUBJECT_KINDERGARTEN,
+                                      fields->kindergarten),
                 &(struct kz_facts){.is_open = fields->open});
     }
 }
 
 /* If CHANGE completed an exchange, records which member took this child's place. */
-static void record_exchange(const struct recording *recording, const struct kz_machine_change *change)
+static void record_exchange(const struct recording *recording,
+                            const struct kz_machine_change *change)
 {
     struct kz_machine_change other;
     struct kz_change_log *log = recording->log;
@@ -248,7 +276,9 @@ static void record_exchange(const struct recording *recording, const struct kz_m
 
     for (uint32_t cursor = 0; kz_machine_next_change(recording->machine, &cursor, &other);) {
         if (other.before.destination != change->before.attends) continue;
-        struct kz_subject *subject = kz_change_log_subject(log, change->after.queue.territory, KZ_SUBJECT_APPLICATION, (uint32_t)change->application);
+        struct kz_subject *subject =
+            kz_change_log_subject(log, change->after.queue.territory, KZ_SUBJECT_APPLICATION,
+                                  (uint32_t)change->application);
         subject->facts = kz_facts_of_application(recording->machine, &log->wishes, subject->number);
         subject->successor = (uint32_t)other.application;
         subject->exchanged_place = change->before.attends;

@@ -114,7 +114,8 @@ static bool reverse(const struct kz_change_log *log, struct kz_subject *subject,
                     const struct kz_change *last, struct kz_change_origin origin)
 {
     bool cancels = true;
-    for (struct kz_change *change = subject->newest; change != last->older; change = change->older) {
+    for (struct kz_change *change = subject->newest; change != last->older;
+         change = change->older) {
         if (change->fact != last->fact) continue;
         struct kz_act *act = change->act;
         bool is_own = origin.act != NULL && origin.act->author == act->author;
@@ -165,8 +166,8 @@ void kz_change_log_set(struct kz_change_log *log, struct kz_subject *subject, en
 
 /* Returns true if CHANGE is undone. The changes must be passed newest first. STOPPED is the set of
  * facts whose stacks cannot be unwound any further. */
-static bool unwinds(const struct kz_change_log *log, const struct kz_change *change, uint32_t author,
-                    uint32_t *stopped)
+static bool unwinds(const struct kz_change_log *log, const struct kz_change *change,
+                    uint32_t author, uint32_t *stopped)
 {
     bool is_spent = change->standing_gains != NULL && *change->standing_gains > 0;
     if (change->act->author != author || !kz_change_log_is_recent(log, change->act) || is_spent ||
@@ -176,7 +177,8 @@ static bool unwinds(const struct kz_change_log *log, const struct kz_change *cha
 }
 
 bool kz_change_log_undo(const struct kz_change_log *log, const struct kz_subject *subject,
-                        uint32_t author, struct kz_facts *out_facts, struct kz_change_list *out_list)
+                        uint32_t author, struct kz_facts *out_facts,
+                        struct kz_change_list *out_list)
 {
     uint32_t stopped = 0;
     bool differs = false;
@@ -201,7 +203,8 @@ void kz_change_log_prune(const struct kz_change_log *log, struct kz_territory_ch
     uint32_t kept = 0;
     for (uint32_t i = 0; i < territory->changed.count; i++) {
         struct kz_subject *subject = territory->changed.items[i];
-        subject->is_listed = subject->newest != NULL && log->now - subject->changed_at <= log->period_ms;
+        subject->is_listed =
+            subject->newest != NULL && log->now - subject->changed_at <= log->period_ms;
         if (subject->is_listed) territory->changed.items[kept++] = subject;
     }
     territory->changed.count = kept;

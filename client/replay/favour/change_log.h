@@ -82,7 +82,7 @@ struct kz_round {
 };
 
 struct kz_territory_changes {
-    uint32_t number; /* 0 stands for what all territories share. */
+    uint32_t number;   /* 0 stands for what all territories share. */
     uint32_t revision; /* It grows whenever an author's own entry changes a fact. */
     bool has_applications;
     bool has_ended_import;
@@ -111,7 +111,8 @@ void kz_change_log_init(struct kz_change_log *log, uint32_t days);
 void kz_change_log_finish(struct kz_change_log *log);
 
 /* Returns true if ACT is not NULL, and is within the period. */
-static inline bool kz_change_log_is_recent(const struct kz_change_log *log, const struct kz_act *act)
+static inline bool kz_change_log_is_recent(const struct kz_change_log *log,
+                                           const struct kz_act *act)
 {
     return act != NULL && log->now - act->time <= log->period_ms;
 }
@@ -145,10 +146,11 @@ struct kz_change_list {
     KZ_ARRAY(struct kz_change *) changes;
 };
 
-/* Stores in OUT_FACTS what SUBJECT would be without the changes of AUTHOR. Returns false if it would
- * be the same. Appends the undone changes to OUT_LIST, unless that is NULL. */
+/* Stores in OUT_FACTS what SUBJECT would be without the changes of AUTHOR. Returns false if it
+ * would be the same. Appends the undone changes to OUT_LIST, unless that is NULL. */
 bool kz_change_log_undo(const struct kz_change_log *log, const struct kz_subject *subject,
-                        uint32_t author, struct kz_facts *out_facts, struct kz_change_list *out_list);
+                        uint32_t author, struct kz_facts *out_facts,
+                        struct kz_change_list *out_list);
 
 /* Removes the subjects without a recent change from the list of TERRITORY. */
 void kz_change_log_prune(const struct kz_change_log *log, struct kz_territory_changes *territory);

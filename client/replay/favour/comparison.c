@@ -10,7 +10,8 @@ static bool concerns(const struct kz_subject *subject, const struct kz_facts *fa
     return subject->kind != KZ_SUBJECT_QUEUE || subject->number == queue;
 }
 
-static void collect_subject(struct kz_undone_list *list, const struct kz_change_log *log, struct kz_subject *subject, uint32_t queue)
+static void collect_subject(struct kz_undone_list *list, const struct kz_change_log *log,
+                            struct kz_subject *subject, uint32_t queue)
 {
     bool is_here = concerns(subject, &subject->facts, queue);
     if (!is_here && !subject->has_moved) return;
@@ -21,7 +22,8 @@ static void collect_subject(struct kz_undone_list *list, const struct kz_change_
             first = first->older;
         if (first != change) continue;
         struct kz_undone undone = {.subject = subject, .author = change->act->author};
-        if (kz_change_log_undo(log, subject, undone.author, &undone.facts, NULL) && (is_here || concerns(subject, &undone.facts, queue)))
+        if (kz_change_log_undo(log, subject, undone.author, &undone.facts, NULL) &&
+            (is_here || concerns(subject, &undone.facts, queue)))
             KZ_ARRAY_PUSH(list->subjects, undone);
     }
 }
@@ -31,11 +33,13 @@ static int by_author(const void *left, const void *right)
     const struct kz_undone *a = left;
     const struct kz_undone *b = right;
     if (a->author != b->author) return kz_array_order(a->author, b->author);
-    if (a->subject->kind != b->subject->kind) return kz_array_order(a->subject->kind, b->subject->kind);
+    if (a->subject->kind != b->subject->kind)
+        return kz_array_order(a->subject->kind, b->subject->kind);
     return kz_array_order(a->subject->number, b->subject->number);
 }
 
-bool kz_comparison_collect(struct kz_undone_list *list, struct kz_change_log *log, struct kz_queue_id queue)
+bool kz_comparison_collect(struct kz_undone_list *list, struct kz_change_log *log,
+                           struct kz_queue_id queue)
 {
     struct kz_territory_changes *territory = kz_change_log_territory(log, queue.territory);
     list->subjects.count = 0;
@@ -59,22 +63,27 @@ struct comparison {
 };
 
 /* Returns true if a family with these FACTS prefers the award A, which is given, to B. */
-static bool is_better(const struct kz_facts *facts, const struct kz_award *a, const struct kz_award *b)
+static bool is_better(const struct kz_facts *facts, const struct kz_award *a,
+                      const struct kz_award *b)
 {
     if (!b->is_given) return true;
-    if (a->kindergarten == 0 || b->kindergarten == 0 || a->kindergarten == b->kindergarten) return false;
+    if (a->kindergarten == 0 || b->kindergarten == 0 || a->kindergarten == b->kindergarten)
+        return false;
     uint32_t rank = kz_facts_wish_rank(facts, b->kindergarten);
     return rank == KZ_WISHES_MAX || kz_facts_wish_rank(facts, a->kindergarten) < rank;
 }
 
 /* Lists the children that are better off in WORLD than in OTHER. */
-static void find_better_off(const struct kz_distribution *distribution, enum kz_world world, enum kz_world other, struct kz_contenders *out)
+static void find_better_off(const struct kz_distribution *distribution, enum kz_world world,
+                            enum kz_world other, struct kz_contenders *out)
 {
     out->list.count = 0;
     for (uint32_t i = 0; i < distribution->awarded[world].list.count; i++) {
         struct kz_contender *child = distribution->awarded[world].list.items[i];
-        const struct kz_facts *facts = world == KZ_WORLD_REAL ? &child->real : kz_distribution_facts(child);
-        if (is_better(facts, &child->awards[world], &child->awards[other])) KZ_ARRAY_PUSH(out->list, child);
+        const struct kz_facts *facts =
+            world == KZ_WORLD_REAL ? &child->real : kz_distribution_facts(child);
+        if (is_better(facts, &child->awards[world], &child->awards[other]))
+            KZ_ARRAY_PUSH(out->list, child);
     }
 }
 
@@ -99,7 +108,8 @@ static bool matters(struct kz_distribution *distribution, struct kz_undone *undo
 
     for (uint32_t i = 0; i < trial->list.count; i++) {
         const struct kz_award *awards = trial->list.items[i]->awards;
-        if (!awards[KZ_WORLD_UNDONE].is_given || awards[KZ_WORLD_UNDONE].kindergarten != awards[KZ_WORLD_TRIAL].kindergarten)
+        if (!awards[KZ_WORLD_UNDONE].is_given ||
+            awards[KZ_WORLD_UNDONE].kindergarten != awards[KZ_WORLD_TRIAL].kindergarten)
             return true;
     }
     return trial->list.count != distribution->awarded[KZ_WORLD_UNDONE].list.count;
@@ -114,7 +124,8 @@ static void name(const struct comparison *comparison, struct kz_undone *undone, 
     if (undone == NULL) return;
 
     undone->is_named = true;
-    (void)kz_change_log_undo(comparison->distribution->log, undone->subject, undone->author, &facts, &list);
+    (void)kz_change_log_undo(comparison->distribution->log, undone->subject, undone->author, &facts,
+                             &list);
     for (uint32_t i = 0; i < list.changes.count; i++) {
         struct kz_change *change = list.changes.items[i];
         KZ_ARRAY_PUSH(comparison->difference->acts, change->act);
@@ -124,13 +135,15 @@ static void name(const struct comparison *comparison, struct kz_undone *undone, 
     free(list.changes.items);
 }
 
-static void add_passed(const struct comparison *comparison, const struct kz_contender *child, uint32_t kindergarten, enum naming naming)
+static void add_passed(const struct comparison *comparison, const struct kz_contender *child,
+                       uint32_t kindergarten, enum naming naming)
 {
     const struct kz_facts *real = &child->real;
     bool has_place = child->awards[KZ_WORLD_REAL].is_given || real->standing.state == KZ_REFERRED ||
                      (real->attends != 0 && kz_distribution_facts(child)->attends == 0);
     struct kz_effect *effect = kz_outcomes_add_effect(comparison->outcomes, comparison->difference,
-                                                      has_place ? KZ_LOSS_FINAL : KZ_LOSS_OPEN, child->number, kindergarten);
+                                                      has_place ? KZ_LOSS_FINAL : KZ_LOSS_OPEN,
+                                                      child->number, kindergarten);
     if (!real->is_live && real->attends == 0) effect->child.outcome = KZ_PASSED_LEFT;
     effect->is_direct = child->undone != NULL;
     name(comparison, child->undone, naming);
@@ -145,7 +158,8 @@ static bool gets_something(const struct kz_contender *child)
 static void add_others_ahead(const struct comparison *comparison)
 {
     const struct kz_distribution *distribution = comparison->distribution;
-    if (distribution->offer.kind != KZ_OFFER_BULLETIN && distribution->offer.kind != KZ_OFFER_OPEN) return;
+    if (distribution->offer.kind != KZ_OFFER_BULLETIN && distribution->offer.kind != KZ_OFFER_OPEN)
+        return;
 
     for (uint32_t i = 0; i < distribution->undone.list.count; i++) {
         const struct kz_contender *child = distribution->undone.list.items[i];
@@ -175,7 +189,8 @@ static void name_other_causes(const struct comparison *comparison)
             name(comparison, undone, AS_CAUSE);
     if (comparison->difference->acts.count > 0) return;
     for (struct kz_undone *undone = comparison->undone; undone < end; undone++)
-        if (may_matter(distribution, undone) || matters(distribution, undone)) name(comparison, undone, AS_CAUSE);
+        if (may_matter(distribution, undone) || matters(distribution, undone))
+            name(comparison, undone, AS_CAUSE);
 }
 
 static void compare(struct comparison *comparison)
@@ -187,11 +202,13 @@ static void compare(struct comparison *comparison)
     find_better_off(distribution, KZ_WORLD_UNDONE, KZ_WORLD_REAL, &comparison->passed);
     if (!counts(comparison)) return;
 
-    comparison->difference = kz_outcomes_add(comparison->outcomes, distribution->machine, distribution->offer.queue, distribution->log->now);
+    comparison->difference = kz_outcomes_add(comparison->outcomes, distribution->machine,
+                                             distribution->offer.queue, distribution->log->now);
     for (uint32_t i = 0; i < comparison->gained.list.count; i++) {
         const struct kz_contender *child = comparison->gained.list.items[i];
-        struct kz_effect *effect = kz_outcomes_add_effect(comparison->outcomes, comparison->difference, KZ_GAIN_EXPECTED, child->number,
-                               child->awards[KZ_WORLD_REAL].kindergarten);
+        struct kz_effect *effect =
+            kz_outcomes_add_effect(comparison->outcomes, comparison->difference, KZ_GAIN_EXPECTED,
+                                   child->number, child->awards[KZ_WORLD_REAL].kindergarten);
         effect->is_direct = child->undone != NULL;
         name(comparison, child->undone, AS_CAUSE);
     }
@@ -203,18 +220,23 @@ static void compare(struct comparison *comparison)
     name_other_causes(comparison);
 }
 
-void kz_comparison_run(struct kz_distribution *distribution, struct kz_undone_list *list, struct kz_outcomes *outcomes)
+void kz_comparison_run(struct kz_distribution *distribution, struct kz_undone_list *list,
+                       struct kz_outcomes *outcomes)
 {
     struct comparison comparison = {.distribution = distribution, .outcomes = outcomes};
     struct kz_place_offer *offer = &distribution->offer;
     kz_distribution_run(distribution, KZ_WORLD_REAL);
     if (offer->kindergarten == 0)
-        offer->kindergarten = kz_distribution_contender(distribution, offer->application)->awards[KZ_WORLD_REAL].kindergarten;
+        offer->kindergarten = kz_distribution_contender(distribution, offer->application)
+                                  ->awards[KZ_WORLD_REAL]
+                                  .kindergarten;
 
     for (uint32_t end = 0; end < list->subjects.count;) {
         uint32_t first = end;
         comparison.undone = &list->subjects.items[first];
-        for (; end < list->subjects.count && list->subjects.items[end].author == comparison.undone->author; end++)
+        for (; end < list->subjects.count &&
+               list->subjects.items[end].author == comparison.undone->author;
+             end++)
             list->subjects.items[end].is_named = false;
         comparison.undone_count = end - first;
         compare(&comparison);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Compares the real distribution of an offer with those in which one author's changes are undone. */
+/* Compares the real distribution of an offer with those in which one author's changes are undone.
+ */
 #ifndef KZ_FAVOUR_COMPARISON_H
 #define KZ_FAVOUR_COMPARISON_H
 
@@ -11,9 +12,11 @@ struct kz_undone_list {
 };
 
 /* Fills LIST with what each author has changed in QUEUE. Returns false if that is nothing. */
-bool kz_comparison_collect(struct kz_undone_list *list, struct kz_change_log *log, struct kz_queue_id queue);
+bool kz_comparison_collect(struct kz_undone_list *list, struct kz_change_log *log,
+                           struct kz_queue_id queue);
 
 /* Distributes the offer as it is and for each author in LIST, and records the differences. */
-void kz_comparison_run(struct kz_distribution *distribution, struct kz_undone_list *list, struct kz_outcomes *outcomes);
+void kz_comparison_run(struct kz_distribution *distribution, struct kz_undone_list *list,
+                       struct kz_outcomes *outcomes);
 
 #endif

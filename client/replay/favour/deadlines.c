@@ -15,7 +15,8 @@ static struct kz_act *added_day(const struct kz_change_log *log, const struct kz
         if (!kz_change_log_is_recent(log, day->act)) break;
         if (day->date >= kz_facts_date(machine, territory, log->now) &&
             kz_machine_is_working_day(machine, territory, day->date) &&
-            kz_machine_application(machine, change->application, &view) && day->date <= view.last_day)
+            kz_machine_application(machine, change->application, &view) &&
+            day->date <= view.last_day)
             return day->act;
     }
     return NULL;
@@ -24,18 +25,21 @@ static struct kz_act *added_day(const struct kz_change_log *log, const struct kz
 struct kz_act *kz_deadlines_shortening(struct kz_change_log *log, const struct kz_machine *machine,
                                        const struct kz_machine_change *change)
 {
-    struct kz_territory_changes *territory = kz_change_log_territory(log, change->after.queue.territory);
+    struct kz_territory_changes *territory =
+        kz_change_log_territory(log, change->after.queue.territory);
     const struct kz_facts *now = &territory->settings.facts;
 
     if (change->after.state == KZ_CALLED) {
-        const struct kz_change *last = kz_change_log_last(log, &territory->settings, KZ_FACT_ACCESS);
+        const struct kz_change *last =
+            kz_change_log_last(log, &territory->settings, KZ_FACT_ACCESS);
         bool counts_all_days = now->access.unit == KZ_CALENDAR_DAYS;
         if (last != NULL && (now->access.days < last->before.access.days ||
                              (counts_all_days && last->before.access.unit == KZ_WORKING)))
             return last->act;
         if (counts_all_days) return NULL;
     } else {
-        const struct kz_change *last = kz_change_log_last(log, &territory->settings, KZ_FACT_REFERRAL_DAYS);
+        const struct kz_change *last =
+            kz_change_log_last(log, &territory->settings, KZ_FACT_REFERRAL_DAYS);
         if (last != NULL && now->referral_days < last->before.referral_days) return last->act;
     }
     struct kz_act *local = added_day(log, machine, territory, change);
@@ -43,9 +47,11 @@ struct kz_act *kz_deadlines_shortening(struct kz_change_log *log, const struct k
     return local == NULL || (common != NULL && common->index > local->index) ? common : local;
 }
 
-struct kz_act *kz_deadlines_penalty(struct kz_change_log *log, const struct kz_machine_change *change)
+struct kz_act *kz_deadlines_penalty(struct kz_change_log *log,
+                                    const struct kz_machine_change *change)
 {
-    const struct kz_subject *settings = &kz_change_log_territory(log, change->after.queue.territory)->settings;
+    const struct kz_subject *settings =
+        &kz_change_log_territory(log, change->after.queue.territory)->settings;
 
     if (change->before.state == KZ_REFERRED && change->after.state == KZ_PAUSED) {
         const struct kz_change *last = kz_change_log_last(log, settings, KZ_FACT_STOP_LIST_DAYS);
@@ -53,7 +59,8 @@ struct kz_act *kz_deadlines_penalty(struct kz_change_log *log, const struct kz_m
     }
     if (change->before.state == KZ_CALLED && change->after.state == KZ_RESTING) {
         const struct kz_change *last = kz_change_log_last(log, settings, KZ_FACT_UNUSED_LIMIT);
-        if (last != NULL && (last->before.unused_limit == 0 || change->after.unused < last->before.unused_limit))
+        if (last != NULL &&
+            (last->before.unused_limit == 0 || change->after.unused < last->before.unused_limit))
             return last->act;
     }
     return NULL;

@@ -12,6 +12,7 @@ struct kz_act *kz_deadlines_shortening(struct kz_change_log *log, const struct k
 
 /* Returns the recent entry without which the application would wait after CHANGE, instead of being
  * paused or resting, or NULL. CHANGE must belong to a `morning`. */
-struct kz_act *kz_deadlines_penalty(struct kz_change_log *log, const struct kz_machine_change *change);
+struct kz_act *kz_deadlines_penalty(struct kz_change_log *log,
+                                    const struct kz_machine_change *change);
 
 #endif

@@ -8,13 +8,15 @@
 
 /* ---- Contenders ---- */
 
-static struct kz_offered_places *places_of(const struct kz_distribution *distribution, uint32_t kindergarten)
+static struct kz_offered_places *places_of(const struct kz_distribution *distribution,
+                                           uint32_t kindergarten)
 {
     uint32_t ordinal = kz_application_map_get(&distribution->place_ordinals, kindergarten);
     return ordinal == 0 ? NULL : &distribution->places.items[ordinal - 1];
 }
 
-static bool wishes_for_offer(const struct kz_distribution *distribution, const uint32_t wishes[static KZ_WISHES_MAX])
+static bool wishes_for_offer(const struct kz_distribution *distribution,
+                             const uint32_t wishes[static KZ_WISHES_MAX])
 {
     if (wishes[0] == 0) return distribution->offer.kind == KZ_OFFER_BULLETIN;
     for (int i = 0; i < KZ_WISHES_MAX && wishes[i] != 0; i++)
@@ -22,7 +24,8 @@ static bool wishes_for_offer(const struct kz_distribution *distribution, const u
     return false;
 }
 
-struct kz_contender *kz_distribution_contender(struct kz_distribution *distribution, uint32_t number)
+struct kz_contender *kz_distribution_contender(struct kz_distribution *distribution,
+                                               uint32_t number)
 {
     const struct kz_change_log *log = distribution->log;
     uint32_t ordinal = kz_application_map_get(&distribution->contender_ordinals, number);
@@ -33,7 +36,9 @@ struct kz_contender *kz_distribution_contender(struct kz_distribution *distribut
     const struct kz_subject *subject = kz_change_log_find(log, &log->applications, number);
     kz_application_map_set(&distribution->contender_ordinals, number, slot + 1);
     contender->number = number;
-    contender->real = subject != NULL ? subject->facts : kz_facts_of_application(distribution->machine, &log->wishes, number);
+    contender->real = subject != NULL
+                          ? subject->facts
+                          : kz_facts_of_application(distribution->machine, &log->wishes, number);
     return contender;
 }
 
@@ -52,7 +57,8 @@ static uint32_t set_of(const struct kz_facts *facts)
     return facts->is_owed ? KZ_OWED : facts->category;
 }
 
-static bool is_in_queue(const struct kz_distribution *distribution, const struct kz_contender *contender)
+static bool is_in_queue(const struct kz_distribution *distribution,
+                        const struct kz_contender *contender)
 {
     const struct kz_facts *facts = kz_distribution_facts(contender);
     return facts->queue == kz_facts_queue(distribution->offer.queue) &&
@@ -63,14 +69,16 @@ static bool is_in_queue(const struct kz_distribution *distribution, const struct
 static bool has_lost(const struct kz_contender *contender, enum kz_application_state state)
 {
     const struct kz_facts *facts = kz_distribution_facts(contender);
-    return facts->standing.state == state && !kz_facts_equal(facts, &contender->real, KZ_FACT_STANDING);
+    return facts->standing.state == state &&
+           !kz_facts_equal(facts, &contender->real, KZ_FACT_STANDING);
 }
 
-static bool is_waiting(const struct kz_distribution *distribution, const struct kz_contender *contender)
+static bool is_waiting(const struct kz_distribution *distribution,
+                       const struct kz_contender *contender)
 {
     const struct kz_facts *facts = kz_distribution_facts(contender);
-    return (facts->standing.state == KZ_WAITING || has_lost(contender, KZ_CALLED)) && facts->is_live &&
-           is_in_queue(distribution, contender);
+    return (facts->standing.state == KZ_WAITING || has_lost(contender, KZ_CALLED)) &&
+           facts->is_live && is_in_queue(distribution, contender);
 }
 
 /* Orders two pointers to contenders by R5. */
@@ -78,17 +86,20 @@ static int by_date(const void *left, const void *right)
 {
     const struct kz_contender *a = *(struct kz_contender *const *)left;
     const struct kz_contender *b = *(struct kz_contender *const *)right;
-    int order = kz_array_order(kz_distribution_facts(a)->applied_at, kz_distribution_facts(b)->applied_at);
+    int order =
+        kz_array_order(kz_distribution_facts(a)->applied_at, kz_distribution_facts(b)->applied_at);
     return order != 0 ? order : kz_array_order(a->number, b->number);
 }
 
 /* Returns the contender at RANK in the real waiting SET, or NULL past its end. */
-static struct kz_contender *waiting_at(struct kz_distribution *distribution, uint32_t set, uint32_t rank)
+static struct kz_contender *waiting_at(struct kz_distribution *distribution, uint32_t set,
+                                       uint32_t rank)
 {
     uint64_t numbers[READ_BATCH];
     uint32_t size = distribution->calling.waiting[set];
     while (rank >= distribution->waiting[set].list.count) {
-        if (size == 0 || distribution->read_count >= kz_calling_position(&distribution->calling, set, size - 1))
+        if (size == 0 ||
+            distribution->read_count >= kz_calling_position(&distribution->calling, set, size - 1))
             return NULL;
         uint32_t count = kz_machine_queue_order(distribution->machine, distribution->offer.queue,
                                                 distribution->read_count + 1, numbers, READ_BATCH);
@@ -96,7 +107,9 @@ static struct kz_contender *waiting_at(struct kz_distribution *distribution, uin
         for (uint32_t i = 0; i < count; i++) {
             uint32_t number = (uint32_t)numbers[i];
             if (distribution->skips_other_wishes &&
-                !wishes_for_offer(distribution, kz_wish_table_get(&distribution->log->wishes, number)->kindergartens))
+                !wishes_for_offer(
+                    distribution,
+                    kz_wish_table_get(&distribution->log->wishes, number)->kindergartens))
                 continue;
             struct kz_contender *contender = kz_distribution_contender(distribution, number);
             struct kz_contenders *waiting = &distribution->waiting[set_of(&contender->real)];
@@ -126,12 +139,15 @@ static uint32_t places_left(const struct run *run, uint32_t kindergarten)
 }
 
 /* Returns the first wish of CONTENDER that has at least COUNT places left, or 0. */
-static uint32_t first_wish(const struct run *run, const struct kz_contender *contender, uint32_t count)
+static uint32_t first_wish(const struct run *run, const struct kz_contender *contender,
+                           uint32_t count)
 {
     const struct kz_distribution *distribution = run->distribution;
     const uint32_t *wishes = kz_distribution_facts(contender)->wishes;
     if (distribution->offer.kind != KZ_OFFER_BULLETIN && has_lost(contender, KZ_CALLED))
-        return places_left(run, distribution->offer.kindergarten) >= count ? distribution->offer.kindergarten : 0;
+        return places_left(run, distribution->offer.kindergarten) >= count
+                   ? distribution->offer.kindergarten
+                   : 0;
     if (!run->settings.by_wishes || wishes[0] == 0) return 0;
 
     for (int i = 0; i < KZ_WISHES_MAX && wishes[i] != 0; i++)
@@ -139,8 +155,10 @@ static uint32_t first_wish(const struct run *run, const struct kz_contender *con
     for (uint32_t i = 0; i < distribution->undone_settings.count; i++) {
         const struct kz_undone *undone = distribution->undone_settings.items[i];
         const struct kz_subject *subject = undone->subject;
-        if (subject->kind == KZ_SUBJECT_KINDERGARTEN && !undone->is_left_out && places_left(run, subject->number) >= count &&
-            kz_wish_table_get(&distribution->log->wishes, contender->number)->index < subject->newest->act->index)
+        if (subject->kind == KZ_SUBJECT_KINDERGARTEN && !undone->is_left_out &&
+            places_left(run, subject->number) >= count &&
+            kz_wish_table_get(&distribution->log->wishes, contender->number)->index <
+                subject->newest->act->index)
             return subject->number;
     }
     return 0;
@@ -148,9 +166,11 @@ static uint32_t first_wish(const struct run *run, const struct kz_contender *con
 
 static bool can_be_selected(const struct run *run, const struct kz_contender *contender)
 {
-    if (contender->awards[run->world].is_given || !is_waiting(run->distribution, contender)) return false;
+    if (contender->awards[run->world].is_given || !is_waiting(run->distribution, contender))
+        return false;
     bool has_wishes = run->settings.by_wishes && kz_distribution_facts(contender)->wishes[0] != 0;
-    return (run->distribution->offer.kind == KZ_OFFER_BULLETIN && !has_wishes) || first_wish(run, contender, 1) != 0;
+    return (run->distribution->offer.kind == KZ_OFFER_BULLETIN && !has_wishes) ||
+           first_wish(run, contender, 1) != 0;
 }
 
 static struct kz_contender *earlier(struct kz_contender *a, struct kz_contender *b)
@@ -164,7 +184,8 @@ static bool needs_real_queue(const struct run *run)
 {
     enum kz_offer_kind kind = run->distribution->offer.kind;
     if (kind == KZ_OFFER_BULLETIN) return true;
-    return run->settings.by_wishes && (kind == KZ_OFFER_OPEN || run->distribution->undone_settings.count > 0);
+    return run->settings.by_wishes &&
+           (kind == KZ_OFFER_OPEN || run->distribution->undone_settings.count > 0);
 }
 
 static struct kz_contender *first_of(struct run *run, uint32_t set)
@@ -177,12 +198,14 @@ static struct kz_contender *first_of(struct run *run, uint32_t set)
     }
     for (; run->undone_ranks[set] < distribution->undone.list.count; run->undone_ranks[set]++) {
         struct kz_contender *next = distribution->undone.list.items[run->undone_ranks[set]];
-        if (!is_undone(next) || set_of(&next->undone->facts) != set || !can_be_selected(run, next)) continue;
+        if (!is_undone(next) || set_of(&next->undone->facts) != set || !can_be_selected(run, next))
+            continue;
         first = earlier(first, next);
         break;
     }
     for (uint32_t i = 0; set == KZ_OWED && i < run->owed.list.count; i++)
-        if (can_be_selected(run, run->owed.list.items[i])) first = earlier(first, run->owed.list.items[i]);
+        if (can_be_selected(run, run->owed.list.items[i]))
+            first = earlier(first, run->owed.list.items[i]);
     return first;
 }
 
@@ -193,7 +216,8 @@ static uint32_t set_at(const struct kz_facts *settings, uint32_t cycle, uint32_t
     return (cycle < settings->ratio.first_priority) == (step == 2) ? KZ_FIRST_PRIORITY : KZ_GENERAL;
 }
 
-static void give(struct run *run, struct kz_contender *contender, uint32_t kindergarten, uint32_t set)
+static void give(struct run *run, struct kz_contender *contender, uint32_t kindergarten,
+                 uint32_t set)
 {
     struct kz_offered_places *places = places_of(run->distribution, kindergarten);
     contender->awards[run->world] = (struct kz_award){true, kindergarten, run->cycle, set};
@@ -216,8 +240,10 @@ static void grant(struct run *run, struct kz_contender *contender, uint32_t set)
         number = kz_distribution_facts(twin)->twin;
         if (!is_in_queue(run->distribution, twin)) continue;
 
-        uint32_t held = award->is_given ? award->kindergarten : kz_distribution_facts(twin)->standing.kindergarten;
-        if (first != 0 && with_twin == 0 && places_left(run, held) > 0 && kz_facts_wish_rank(facts, held) < KZ_WISHES_MAX)
+        uint32_t held = award->is_given ? award->kindergarten
+                                        : kz_distribution_facts(twin)->standing.kindergarten;
+        if (first != 0 && with_twin == 0 && places_left(run, held) > 0 &&
+            kz_facts_wish_rank(facts, held) < KZ_WISHES_MAX)
             with_twin = held;
         if (award->is_given || !is_waiting(run->distribution, twin)) continue;
         for_two = first_wish(run, contender, 2);
@@ -249,18 +275,21 @@ static void restore_referrals(struct run *run)
     for (uint32_t i = 0; i < undone->list.count && run->turns_left > 0; i++) {
         struct kz_contender *contender = undone->list.items[i];
         const struct kz_facts *facts = kz_distribution_facts(contender);
-        if (has_lost(contender, KZ_REFERRED) && facts->is_live && is_in_queue(run->distribution, contender) &&
+        if (has_lost(contender, KZ_REFERRED) && facts->is_live &&
+            is_in_queue(run->distribution, contender) &&
             places_left(run, facts->standing.kindergarten) > 0)
             give(run, contender, facts->standing.kindergarten, KZ_OWED);
     }
 }
 
 /* Returns true if CONTENDER is a mover that wishes for TO, and attends FROM unless that is 0. */
-static bool would_move(const struct run *run, const struct kz_contender *contender, uint32_t from, uint32_t to)
+static bool would_move(const struct run *run, const struct kz_contender *contender, uint32_t from,
+                       uint32_t to)
 {
     const struct kz_facts *facts = kz_distribution_facts(contender);
     return facts->attends != 0 && (from == 0 || facts->attends == from) && !facts->is_in_transfer &&
-           kz_facts_wish_rank(facts, to) < KZ_WISHES_MAX && is_in_queue(run->distribution, contender);
+           kz_facts_wish_rank(facts, to) < KZ_WISHES_MAX &&
+           is_in_queue(run->distribution, contender);
 }
 
 static int by_mover_order(const void *left, const void *right)
@@ -274,18 +303,21 @@ static void give_to_movers(struct run *run, uint32_t from)
     struct kz_distribution *distribution = run->distribution;
     uint32_t to = distribution->offer.kindergarten;
     struct kz_contenders movers = {0};
-    uint32_t count = kz_machine_children(distribution->machine, to, KZ_CHILDREN_WISHING, 0, NULL, 0);
+    uint32_t count =
+        kz_machine_children(distribution->machine, to, KZ_CHILDREN_WISHING, 0, NULL, 0);
     uint64_t *numbers = kz_alloc_zeroed((count + 1) * sizeof *numbers);
     (void)kz_machine_children(distribution->machine, to, KZ_CHILDREN_WISHING, 0, numbers, count);
 
     for (uint32_t i = 0; i < count + distribution->undone.list.count; i++) {
-        struct kz_contender *mover = i < count ? kz_distribution_contender(distribution, (uint32_t)numbers[i])
-                                               : distribution->undone.list.items[i - count];
+        struct kz_contender *mover =
+            i < count ? kz_distribution_contender(distribution, (uint32_t)numbers[i])
+                      : distribution->undone.list.items[i - count];
         if (would_move(run, mover, from, to)) KZ_ARRAY_PUSH(movers.list, mover);
     }
     KZ_ARRAY_SORT(movers.list, by_mover_order);
     for (uint32_t i = 0; i < movers.list.count && run->turns_left > 0; i++)
-        if (!movers.list.items[i]->awards[run->world].is_given) give(run, movers.list.items[i], to, KZ_OWED);
+        if (!movers.list.items[i]->awards[run->world].is_given)
+            give(run, movers.list.items[i], to, KZ_OWED);
     free(movers.list.items);
     free(numbers);
 }
@@ -337,12 +369,17 @@ void kz_distribution_run(struct kz_distribution *distribution, enum kz_world wor
 void kz_distribution_init(struct kz_distribution *distribution, struct kz_change_log *log,
                           const struct kz_machine *machine, const struct kz_place_offer *offer)
 {
-    const struct kz_subject *settings = &kz_change_log_territory(log, offer->queue.territory)->settings;
-    *distribution = (struct kz_distribution){machine, log, *offer, .settings = kz_facts_of_territory(machine, offer->queue.territory)};
-    distribution->skips_other_wishes = offer->kind != KZ_OFFER_BULLETIN ||
-        (distribution->settings.by_wishes && kz_change_log_last(log, settings, KZ_FACT_BY_WISHES) == NULL);
+    const struct kz_subject *settings =
+        &kz_change_log_territory(log, offer->queue.territory)->settings;
+    *distribution = (struct kz_distribution){
+        machine, log, *offer, .settings = kz_facts_of_territory(machine, offer->queue.territory)};
+    distribution->skips_other_wishes =
+        offer->kind != KZ_OFFER_BULLETIN ||
+        (distribution->settings.by_wishes &&
+         kz_change_log_last(log, settings, KZ_FACT_BY_WISHES) == NULL);
     (void)kz_machine_calling(machine, offer->queue, &distribution->calling);
-    kz_table_init(&distribution->contenders, &kz_allocator_system, sizeof(struct kz_contender), SEGMENT_SHIFT);
+    kz_table_init(&distribution->contenders, &kz_allocator_system, sizeof(struct kz_contender),
+                  SEGMENT_SHIFT);
 }
 
 void kz_distribution_finish(struct kz_distribution *distribution)
@@ -359,18 +396,21 @@ void kz_distribution_finish(struct kz_distribution *distribution)
     kz_table_finish(&distribution->contenders);
 }
 
-void kz_distribution_add_places(struct kz_distribution *distribution, uint32_t kindergarten, uint32_t count)
+void kz_distribution_add_places(struct kz_distribution *distribution, uint32_t kindergarten,
+                                uint32_t count)
 {
     const struct kz_change_log *log = distribution->log;
     const struct kz_offered_places places = {kindergarten, count, count};
     KZ_ASSERT(distribution->read_count == 0);
     KZ_ARRAY_PUSH(distribution->places, places);
     kz_application_map_set(&distribution->place_ordinals, kindergarten, distribution->places.count);
-    if (kz_change_log_last(log, kz_change_log_find(log, &log->kindergartens, kindergarten), KZ_FACT_OPEN) != NULL)
+    if (kz_change_log_last(log, kz_change_log_find(log, &log->kindergartens, kindergarten),
+                           KZ_FACT_OPEN) != NULL)
         distribution->skips_other_wishes = false;
 }
 
-void kz_distribution_undo(struct kz_distribution *distribution, struct kz_undone *undone, uint32_t count)
+void kz_distribution_undo(struct kz_distribution *distribution, struct kz_undone *undone,
+                          uint32_t count)
 {
     while (distribution->undone.list.count > 0)
         distribution->undone.list.items[--distribution->undone.list.count]->undone = NULL;
@@ -380,7 +420,8 @@ void kz_distribution_undo(struct kz_distribution *distribution, struct kz_undone
             KZ_ARRAY_PUSH(distribution->undone_settings, &undone[i]);
             continue;
         }
-        struct kz_contender *contender = kz_distribution_contender(distribution, undone[i].subject->number);
+        struct kz_contender *contender =
+            kz_distribution_contender(distribution, undone[i].subject->number);
         contender->undone = &undone[i];
         KZ_ARRAY_PUSH(distribution->undone.list, contender);
     }
@@ -388,7 +429,8 @@ void kz_distribution_undo(struct kz_distribution *distribution, struct kz_undone
 }
 
 bool kz_distribution_precedes(const struct kz_distribution *distribution,
-                              const struct kz_contender *contender, const struct kz_contender *winner)
+                              const struct kz_contender *contender,
+                              const struct kz_contender *winner)
 {
     const struct kz_facts *facts = kz_distribution_facts(contender);
     const struct kz_award *award = &winner->awards[KZ_WORLD_REAL];
@@ -399,8 +441,10 @@ bool kz_distribution_precedes(const struct kz_distribution *distribution,
                            : wishes_for_offer(distribution, facts->wishes);
         if (!accepts) return false;
     }
-    for (uint32_t step = 0; set_at(&distribution->settings, award->cycle, step) != award->set; step++)
+    for (uint32_t step = 0; set_at(&distribution->settings, award->cycle, step) != award->set;
+         step++)
         if (set_at(&distribution->settings, award->cycle, step) == set_of(facts)) return true;
     int order = kz_array_order(facts->applied_at, winner->real.applied_at);
-    return set_of(facts) == award->set && (order != 0 ? order < 0 : contender->number < winner->number);
+    return set_of(facts) == award->set &&
+           (order != 0 ? order < 0 : contender->number < winner->number);
 }

@@ -90,22 +90,26 @@ void kz_distribution_init(struct kz_distribution *distribution, struct kz_change
 void kz_distribution_finish(struct kz_distribution *distribution);
 
 /* Adds COUNT places of KINDERGARTEN to the offer. All places must be added before the first run. */
-void kz_distribution_add_places(struct kz_distribution *distribution, uint32_t kindergarten, uint32_t count);
+void kz_distribution_add_places(struct kz_distribution *distribution, uint32_t kindergarten,
+                                uint32_t count);
 
 /* Makes the following runs use the COUNT subjects at UNDONE, instead of any earlier ones. */
-void kz_distribution_undo(struct kz_distribution *distribution, struct kz_undone *undone, uint32_t count);
+void kz_distribution_undo(struct kz_distribution *distribution, struct kz_undone *undone,
+                          uint32_t count);
 
 /* Distributes the places, and replaces the awards of WORLD with the result. */
 void kz_distribution_run(struct kz_distribution *distribution, enum kz_world world);
 
 /* Returns the record of the application NUMBER, which lives as long as DISTRIBUTION. */
-struct kz_contender *kz_distribution_contender(struct kz_distribution *distribution, uint32_t number);
+struct kz_contender *kz_distribution_contender(struct kz_distribution *distribution,
+                                               uint32_t number);
 
 /* Returns the facts of CONTENDER that a run would use now. */
 const struct kz_facts *kz_distribution_facts(const struct kz_contender *contender);
 
 /* Returns true if CONTENDER, as undone, would have been selected at the real turn of WINNER. */
 bool kz_distribution_precedes(const struct kz_distribution *distribution,
-                              const struct kz_contender *contender, const struct kz_contender *winner);
+                              const struct kz_contender *contender,
+                              const struct kz_contender *winner);
 
 #endif

@@ -4,7 +4,10 @@
 
 #include "statemachine/record/date.h"
 
-#define MEMBER(name) {offsetof(struct kz_facts, name), sizeof((struct kz_facts *)NULL)->name}
+#define MEMBER(name)                                                           \
+    {                                                                          \
+        offsetof(struct kz_facts, name), sizeof((struct kz_facts *)NULL)->name \
+    }
 
 static const struct {
     size_t offset;
@@ -58,7 +61,9 @@ void kz_wish_table_take(struct kz_wish_table *table, const struct kz_machine *ma
     struct kz_application_view view;
     uint32_t application = (uint32_t)kz_record_application(entry);
     /* These frequent entries leave no application waiting with other wishes. */
-    if (application == 0 || entry->type == KZ_GRANT || entry->type == KZ_CLAIM || entry->type == KZ_ENROL) return;
+    if (application == 0 || entry->type == KZ_GRANT || entry->type == KZ_CLAIM ||
+        entry->type == KZ_ENROL)
+        return;
 
     uint32_t ordinal = kz_application_map_get(&table->ordinals, application);
     if (ordinal == 0) {
@@ -76,7 +81,8 @@ void kz_wish_table_take(struct kz_wish_table *table, const struct kz_machine *ma
     }
 }
 
-const struct kz_wish_list *kz_wish_table_get(const struct kz_wish_table *table, uint32_t application)
+const struct kz_wish_list *kz_wish_table_get(const struct kz_wish_table *table,
+                                             uint32_t application)
 {
     static const struct kz_wish_list none;
     uint32_t ordinal = kz_application_map_get(&table->ordinals, application);

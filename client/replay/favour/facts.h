@@ -96,7 +96,8 @@ void kz_wish_table_take(struct kz_wish_table *table, const struct kz_machine *ma
                         const struct kz_entry *entry);
 
 /* Returns the list of APPLICATION, which is all zeros if it never had wishes. */
-const struct kz_wish_list *kz_wish_table_get(const struct kz_wish_table *table, uint32_t application);
+const struct kz_wish_list *kz_wish_table_get(const struct kz_wish_table *table,
+                                             uint32_t application);
 void kz_wish_table_finish(struct kz_wish_table *table);
 
 /* These functions read present facts, which are all 0 if the subject does not exist. */

@@ -38,7 +38,8 @@ void kz_favours_destroy(struct kz_favours *favours)
     free(favours);
 }
 
-void kz_favours_prepare(struct kz_favours *favours, const struct kz_machine *machine, const struct kz_entry *entry)
+void kz_favours_prepare(struct kz_favours *favours, const struct kz_machine *machine,
+                        const struct kz_entry *entry)
 {
     favours->index = kz_machine_applied(machine) + 1;
     favours->log.now = entry->time;
@@ -53,7 +54,8 @@ bool kz_favours_take(struct kz_favours *favours, const struct kz_machine *machin
     KZ_ASSERT(favours->index == kz_machine_applied(machine));
     if (result != KZ_RESULT_OK || kz_type_is_cluster(entry->type)) return false;
     kz_attribution_record(&favours->log, machine, entry, favours->act);
-    if (entry->type != KZ_APPLICATION) kz_outcomes_take(&favours->outcomes, machine, favours->compared_at);
+    if (entry->type != KZ_APPLICATION)
+        kz_outcomes_take(&favours->outcomes, machine, favours->compared_at);
     return favours->act != NULL;
 }
 

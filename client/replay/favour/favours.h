@@ -66,7 +66,8 @@ struct kz_favours;
 struct kz_favours *kz_favours_create(const struct kz_favour_options *options);
 void kz_favours_destroy(struct kz_favours *favours); /* FAVOURS may be NULL. */
 
-void kz_favours_prepare(struct kz_favours *favours, const struct kz_machine *machine, const struct kz_entry *entry);
+void kz_favours_prepare(struct kz_favours *favours, const struct kz_machine *machine,
+                        const struct kz_entry *entry);
 
 /* Returns true if a favour may come to name ENTRY. */
 bool kz_favours_take(struct kz_favours *favours, const struct kz_machine *machine,

@@ -18,7 +18,8 @@ static int by_group(const void *left, const void *right)
 {
     const struct member *a = left;
     const struct member *b = right;
-    return a->group != b->group ? kz_array_order(a->group, b->group) : kz_array_order(a->slot, b->slot);
+    return a->group != b->group ? kz_array_order(a->group, b->group)
+                                : kz_array_order(a->slot, b->slot);
 }
 
 static uint32_t root_of(struct member *members, uint32_t i)
@@ -43,7 +44,9 @@ static void group(struct members *members)
             uint32_t index = difference->acts.items[j]->index;
             uint32_t link = kz_application_map_get(&last_use, index);
             kz_application_map_set(&last_use, index, i + 1);
-            if (link == 0 || items[link - 1].difference->queue.territory != difference->queue.territory) continue;
+            if (link == 0 ||
+                items[link - 1].difference->queue.territory != difference->queue.territory)
+                continue;
             uint32_t root = root_of(items, link - 1);
             items[root_of(items, i)].group = root;
         }
@@ -64,14 +67,17 @@ static bool is_new(struct kz_application_map *seen, uint32_t key, uint32_t stamp
 
 static bool is_listed_gain(const struct kz_effect *effect, uint64_t from)
 {
-    return (effect->stage == KZ_GAIN_HELD || effect->stage == KZ_GAIN_FINAL) && effect->child.index >= from;
+    return (effect->stage == KZ_GAIN_HELD || effect->stage == KZ_GAIN_FINAL) &&
+           effect->child.index >= from;
 }
 
-static bool is_selected(const struct kz_difference *difference, const struct kz_favour_options *options)
+static bool is_selected(const struct kz_difference *difference,
+                        const struct kz_favour_options *options)
 {
     if (options->territory != 0 && options->territory != difference->queue.territory) return false;
     for (uint32_t i = 0; i < difference->effects.count; i++)
-        if (is_listed_gain(difference->effects.items[i], options->from)) return difference->acts.count > 0;
+        if (is_listed_gain(difference->effects.items[i], options->from))
+            return difference->acts.count > 0;
     return false;
 }
 
@@ -83,18 +89,21 @@ struct builder {
     struct kz_application_map passed;
 };
 
-static void add_difference(struct builder *builder, struct kz_favour *favour, const struct kz_difference *difference)
+static void add_difference(struct builder *builder, struct kz_favour *favour,
+                           const struct kz_difference *difference)
 {
     uint32_t stamp = builder->list->favours.count + 1;
     for (uint32_t i = 0; i < difference->acts.count; i++)
         for (const struct kz_act *act = difference->acts.items[i]; act != NULL; act = act->code)
-            if (is_new(&builder->entries, act->index, stamp)) KZ_ARRAY_PUSH(favour->entries, act->index);
+            if (is_new(&builder->entries, act->index, stamp))
+                KZ_ARRAY_PUSH(favour->entries, act->index);
 
     for (uint32_t i = 0; i < difference->effects.count; i++) {
         const struct kz_effect *effect = difference->effects.items[i];
         struct kz_favour_child child = effect->child;
         if (is_listed_gain(effect, builder->from)) KZ_ARRAY_PUSH(favour->gained, child);
-        if (effect->stage < KZ_LOSS_OPEN || !is_new(&builder->passed, child.application, stamp)) continue;
+        if (effect->stage < KZ_LOSS_OPEN || !is_new(&builder->passed, child.application, stamp))
+            continue;
         int64_t end = child.outcome == KZ_PASSED_WAITING ? builder->now : effect->ended_at;
         child.days = (uint32_t)((end - child.time + KZ_FAVOUR_DAY_MS / 2) / KZ_FAVOUR_DAY_MS);
         KZ_ARRAY_PUSH(favour->passed, child);
@@ -110,7 +119,8 @@ static int by_place(const void *left, const void *right)
 {
     const struct kz_favour_child *a = left;
     const struct kz_favour_child *b = right;
-    return a->index != b->index ? kz_array_order(a->index, b->index) : kz_array_order(a->application, b->application);
+    return a->index != b->index ? kz_array_order(a->index, b->index)
+                                : kz_array_order(a->application, b->application);
 }
 
 static uint32_t count_places(const struct kz_favour_list *list)
@@ -143,7 +153,8 @@ void kz_grouping_build(const struct kz_change_log *log, const struct kz_outcomes
     for (uint32_t i = 0; i < members.list.count;) {
         const struct member *first = &members.list.items[i];
         const struct kz_act *act = first->difference->acts.items[0];
-        struct kz_favour favour = {first->difference->queue.territory, act->author, .role = act->role};
+        struct kz_favour favour = {first->difference->queue.territory, act->author,
+                                   .role = act->role};
         for (; i < members.list.count && members.list.items[i].group == first->group; i++) {
             add_difference(&builder, &favour, members.list.items[i].difference);
             favour.signs |= kz_ranking_signs(ranking, members.list.items[i].difference);

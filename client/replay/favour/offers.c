@@ -13,17 +13,20 @@ struct examination {
     struct kz_application_view child; /* The application that the entry names. */
 };
 
-static bool is_offered(const struct kz_places_view *places, struct kz_queue_id queue, uint64_t bulletin)
+static bool is_offered(const struct kz_places_view *places, struct kz_queue_id queue,
+                       uint64_t bulletin)
 {
     return places->birth_year == queue.birth_year && places->kind == queue.kind &&
            places->bulletin == bulletin && !places->reported;
 }
 
 /* Returns the free places of KINDERGARTEN in BULLETIN, or its open places if BULLETIN is 0. */
-static uint32_t count_places(const struct examination *examination, uint32_t kindergarten, uint64_t bulletin)
+static uint32_t count_places(const struct examination *examination, uint32_t kindergarten,
+                             uint64_t bulletin)
 {
     struct kz_places_view places;
-    for (uint64_t cursor = 0; kz_machine_next_places_at(examination->machine, kindergarten, &cursor, &places);)
+    for (uint64_t cursor = 0;
+         kz_machine_next_places_at(examination->machine, kindergarten, &cursor, &places);)
         if (is_offered(&places, examination->child.queue, bulletin)) return places.free_places;
     return 0;
 }
@@ -38,9 +41,12 @@ static uint32_t count_turns(const struct examination *examination)
     (void)kz_machine_queue(examination->machine, id, &queue);
     uint32_t waiting = queue.owed + queue.out_of_turn + queue.first_priority + queue.general;
 
-    for (uint64_t cursor = 0; kz_machine_next_bulletin(examination->machine, id.territory, &cursor, &bulletin);)
-        if (bulletin.index == examination->entry->grant.bulletin && kz_facts_queue(bulletin.queue) == kz_facts_queue(id))
-            return waiting > bulletin.calls_due ? bulletin.calls_due : bulletin.free_places - bulletin.grants;
+    for (uint64_t cursor = 0;
+         kz_machine_next_bulletin(examination->machine, id.territory, &cursor, &bulletin);)
+        if (bulletin.index == examination->entry->grant.bulletin &&
+            kz_facts_queue(bulletin.queue) == kz_facts_queue(id))
+            return waiting > bulletin.calls_due ? bulletin.calls_due
+                                                : bulletin.free_places - bulletin.grants;
     return queue.open_places;
 }
 
@@ -57,12 +63,14 @@ static void compare_round(const struct examination *examination, struct kz_round
     struct kz_distribution distribution;
     struct kz_places_view places;
     struct kz_offers *offers = examination->offers;
-    const struct kz_place_offer offer = {.kind = round->bulletin == 0 ? KZ_OFFER_OPEN : KZ_OFFER_BULLETIN,
+    const struct kz_place_offer offer = {.kind = round->bulletin == 0 ? KZ_OFFER_OPEN
+                                                                      : KZ_OFFER_BULLETIN,
                                          .queue = examination->child.queue,
                                          .turns = count_turns(examination),
                                          .application = (uint32_t)examination->child.number};
     kz_distribution_init(&distribution, offers->log, examination->machine, &offer);
-    for (uint64_t cursor = 0; kz_machine_next_places(examination->machine, offer.queue.territory, &cursor, &places);)
+    for (uint64_t cursor = 0;
+         kz_machine_next_places(examination->machine, offer.queue.territory, &cursor, &places);)
         if (is_offered(&places, offer.queue, round->bulletin))
             kz_distribution_add_places(&distribution, places.kindergarten, places.free_places);
     kz_comparison_run(&distribution, &offers->undone, offers->outcomes);
@@ -74,7 +82,8 @@ static void compare_round(const struct examination *examination, struct kz_round
     kz_distribution_finish(&distribution);
 }
 
-static uint32_t examine_grant(const struct examination *examination, struct kz_territory_changes *territory)
+static uint32_t examine_grant(const struct examination *examination,
+                              struct kz_territory_changes *territory)
 {
     const struct kz_grant_fields *grant = &examination->entry->grant;
     struct kz_round *round = round_of(territory, kz_facts_queue(examination->child.queue));
@@ -88,7 +97,8 @@ static uint32_t examine_grant(const struct examination *examination, struct kz_t
     round->bulletin = grant->bulletin;
     round->revision = territory->revision;
     round->compared_at = (uint32_t)kz_machine_applied(examination->machine) + 1;
-    if (kz_comparison_collect(&examination->offers->undone, examination->offers->log, examination->child.queue))
+    if (kz_comparison_collect(&examination->offers->undone, examination->offers->log,
+                              examination->child.queue))
         compare_round(examination, round);
     return round->compared_at;
 }
@@ -96,7 +106,8 @@ static uint32_t examine_grant(const struct examination *examination, struct kz_t
 /* ---- Claims and transfers ---- */
 
 /* Compares an offer that has one place of its kindergarten for each turn. */
-static void compare_kindergarten(const struct examination *examination, const struct kz_place_offer *offer)
+static void compare_kindergarten(const struct examination *examination,
+                                 const struct kz_place_offer *offer)
 {
     struct kz_distribution distribution;
     struct kz_offers *offers = examination->offers;
@@ -108,7 +119,8 @@ static void compare_kindergarten(const struct examination *examination, const st
 }
 
 /* Returns false if KINDERGARTEN has no open place. */
-static bool compare_open_places(const struct examination *examination, enum kz_offer_kind kind, uint32_t kindergarten)
+static bool compare_open_places(const struct examination *examination, enum kz_offer_kind kind,
+                                uint32_t kindergarten)
 {
     const struct kz_place_offer offer = {.kind = kind,
                                          .queue = examination->child.queue,
@@ -136,7 +148,8 @@ static void examine_transfer(const struct examination *examination)
             if (compare_open_places(examination, KZ_OFFER_SINGLE, members[0].wishes[i])) break;
         return;
     }
-    uint32_t count = kz_machine_application(examination->machine, transfer->second_partner, &members[2]) ? 3 : 2;
+    uint32_t count =
+        kz_machine_application(examination->machine, transfer->second_partner, &members[2]) ? 3 : 2;
     for (uint32_t i = 0; i < count; i++) {
         const struct kz_application_view *holder = &members[(i + 1) % count];
         const struct kz_place_offer offer = {.kind = KZ_OFFER_EXCHANGE,
@@ -145,7 +158,8 @@ static void examine_transfer(const struct examination *examination)
                                              .application = (uint32_t)members[i].number,
                                              .kindergarten = holder->attends,
                                              .holder = (uint32_t)holder->number,
-                                             .holder_destination = members[(i + 2) % count].attends};
+                                             .holder_destination =
+                                                 members[(i + 2) % count].attends};
         compare_kindergarten(examination, &offer);
     }
 }
@@ -158,17 +172,21 @@ static void compare_with_next(const struct examination *examination, const struc
 {
     struct kz_distribution distribution;
     struct kz_outcomes *outcomes = examination->offers->outcomes;
-    const struct kz_place_offer offer = {KZ_OFFER_BULLETIN, examination->child.queue, .turns = 1, .application = application};
+    const struct kz_place_offer offer = {KZ_OFFER_BULLETIN, examination->child.queue, .turns = 1,
+                                         .application = application};
     kz_distribution_init(&distribution, examination->offers->log, examination->machine, &offer);
     kz_distribution_add_places(&distribution, kindergarten, 1);
     kz_distribution_run(&distribution, KZ_WORLD_REAL);
 
     const struct kz_contenders *next = &distribution.awarded[KZ_WORLD_REAL];
     if (next->list.count > 0 && next->list.items[0]->number != application) {
-        struct kz_difference *difference = kz_outcomes_add(outcomes, examination->machine, offer.queue, examination->entry->time);
+        struct kz_difference *difference =
+            kz_outcomes_add(outcomes, examination->machine, offer.queue, examination->entry->time);
         KZ_ARRAY_PUSH(difference->acts, act);
-        (void)kz_outcomes_add_effect(outcomes, difference, KZ_GAIN_FINAL, application, kindergarten);
-        (void)kz_outcomes_add_effect(outcomes, difference, KZ_LOSS_OPEN, next->list.items[0]->number, kindergarten);
+        (void)kz_outcomes_add_effect(outcomes, difference, KZ_GAIN_FINAL, application,
+                                     kindergarten);
+        (void)kz_outcomes_add_effect(outcomes, difference, KZ_LOSS_OPEN,
+                                     next->list.items[0]->number, kindergarten);
     }
     kz_distribution_finish(&distribution);
 }
@@ -178,15 +196,20 @@ static void examine_outside_order(struct examination *examination, const struct 
     const struct kz_entry *entry = examination->entry;
     const struct kz_change_log *log = examination->offers->log;
     const struct kz_application_view *child = &examination->child;
-    const struct kz_subject *subject = kz_change_log_find(log, &log->applications, (uint32_t)kz_record_application(entry));
-    if (subject == NULL || !kz_machine_application(examination->machine, subject->number, &examination->child)) return;
+    const struct kz_subject *subject =
+        kz_change_log_find(log, &log->applications, (uint32_t)kz_record_application(entry));
+    if (subject == NULL ||
+        !kz_machine_application(examination->machine, subject->number, &examination->child))
+        return;
 
     if (entry->type == KZ_ATTEND && act != NULL && subject->facts.is_live)
         compare_with_next(examination, act, subject->number, entry->attend.kindergarten);
-    if (entry->type == KZ_LEAVE && act != NULL && subject->successor != 0 && log->now - subject->exchanged_at <= log->period_ms)
+    if (entry->type == KZ_LEAVE && act != NULL && subject->successor != 0 &&
+        log->now - subject->exchanged_at <= log->period_ms)
         compare_with_next(examination, act, subject->successor, subject->exchanged_place);
     if (entry->type == KZ_ENROL && kz_change_log_is_recent(log, subject->extension) &&
-        kz_facts_date(examination->machine, child->queue.territory, log->now) > subject->unextended_last_day &&
+        kz_facts_date(examination->machine, child->queue.territory, log->now) >
+            subject->unextended_last_day &&
         kz_attribution_is_acceptable(examination->machine, entry))
         compare_with_next(examination, subject->extension, subject->number, child->kindergarten);
 }
@@ -201,9 +224,11 @@ uint32_t kz_offers_examine(struct kz_offers *offers, const struct kz_machine *ma
 
     struct examination examination = {offers, machine, .entry = entry};
     uint64_t number = kz_record_application(entry);
-    struct kz_territory_changes *territory = kz_change_log_territory(offers->log, kz_machine_application_territory(machine, number));
+    struct kz_territory_changes *territory =
+        kz_change_log_territory(offers->log, kz_machine_application_territory(machine, number));
     if (territory->revision == 0 && territory->changed.count == 0) return 0;
-    if (!kz_attribution_is_acceptable(machine, entry) || !kz_machine_application(machine, number, &examination.child))
+    if (!kz_attribution_is_acceptable(machine, entry) ||
+        !kz_machine_application(machine, number, &examination.child))
         return 0;
 
     if (type == KZ_GRANT) return examine_grant(&examination, territory);

@@ -7,8 +7,10 @@
 void kz_outcomes_init(struct kz_outcomes *outcomes)
 {
     *outcomes = (struct kz_outcomes){0};
-    kz_table_init(&outcomes->differences, &kz_allocator_system, sizeof(struct kz_difference), SEGMENT_SHIFT);
-    kz_table_init(&outcomes->effects, &kz_allocator_system, sizeof(struct kz_effect), SEGMENT_SHIFT);
+    kz_table_init(&outcomes->differences, &kz_allocator_system, sizeof(struct kz_difference),
+                  SEGMENT_SHIFT);
+    kz_table_init(&outcomes->effects, &kz_allocator_system, sizeof(struct kz_effect),
+                  SEGMENT_SHIFT);
 }
 
 void kz_outcomes_finish(struct kz_outcomes *outcomes)
@@ -23,11 +25,14 @@ void kz_outcomes_finish(struct kz_outcomes *outcomes)
     kz_application_map_finish(&outcomes->newest);
 }
 
-struct kz_difference *kz_outcomes_add(struct kz_outcomes *outcomes, const struct kz_machine *machine,
-                                      struct kz_queue_id queue, int64_t time)
+struct kz_difference *kz_outcomes_add(struct kz_outcomes *outcomes,
+                                      const struct kz_machine *machine, struct kz_queue_id queue,
+                                      int64_t time)
 {
-    struct kz_difference *difference = kz_table_at(&outcomes->differences, kz_table_add(&outcomes->differences));
-    *difference = (struct kz_difference){queue, (uint32_t)kz_machine_applied(machine) + 1, .time = time};
+    struct kz_difference *difference =
+        kz_table_at(&outcomes->differences, kz_table_add(&outcomes->differences));
+    *difference =
+        (struct kz_difference){queue, (uint32_t)kz_machine_applied(machine) + 1, .time = time};
     return difference;
 }
 
@@ -37,8 +42,10 @@ static struct kz_effect *newest_of(const struct kz_outcomes *outcomes, uint32_t 
     return link == 0 ? NULL : kz_table_at(&outcomes->effects, link - 1);
 }
 
-struct kz_effect *kz_outcomes_add_effect(struct kz_outcomes *outcomes, struct kz_difference *difference,
-                                         enum kz_effect_stage stage, uint32_t application, uint32_t kindergarten)
+struct kz_effect *kz_outcomes_add_effect(struct kz_outcomes *outcomes,
+                                         struct kz_difference *difference,
+                                         enum kz_effect_stage stage, uint32_t application,
+                                         uint32_t kindergarten)
 {
     uint32_t slot = kz_table_add(&outcomes->effects);
     struct kz_effect *effect = kz_table_at(&outcomes->effects, slot);
@@ -58,51 +65,61 @@ struct kz_effect *kz_outcomes_add_effect(struct kz_outcomes *outcomes, struct kz
 
 static bool holds_offer(const struct kz_machine_standing *standing)
 {
-    return standing->state == KZ_CALLED || standing->state == KZ_REFERRED || standing->transfer != 0;
+    return standing->state == KZ_CALLED || standing->state == KZ_REFERRED ||
+           standing->transfer != 0;
 }
 
 static bool gets_offer(const struct kz_machine_change *change)
 {
-    return holds_offer(&change->after) && (change->before.state != change->after.state || change->before.transfer != change->after.transfer);
+    return holds_offer(&change->after) && (change->before.state != change->after.state ||
+                                           change->before.transfer != change->after.transfer);
 }
 
-static void follow_gain(struct kz_effect *effect, const struct kz_machine *machine, const struct kz_machine_change *change)
+static void follow_gain(struct kz_effect *effect, const struct kz_machine *machine,
+                        const struct kz_machine_change *change)
 {
     struct kz_application_view view;
     if (holds_offer(&change->after)) {
-        if (effect->child.kindergarten == 0 && kz_machine_application(machine, change->application, &view))
+        if (effect->child.kindergarten == 0 &&
+            kz_machine_application(machine, change->application, &view))
             effect->child.kindergarten = view.kindergarten;
         return;
     }
-    bool is_used = change->before.transfer != 0 ? change->after.attends == change->before.destination
-                                                : change->after.state == KZ_ENROLLED;
+    bool is_used = change->before.transfer != 0
+                       ? change->after.attends == change->before.destination
+                       : change->after.state == KZ_ENROLLED;
     effect->stage = is_used ? KZ_GAIN_FINAL : KZ_GAIN_GIVEN_UP;
     effect->difference->standing_gains -= !is_used;
 }
 
 /* A child that has left may be reinstated, so only a place ends its loss for good. */
-static void follow_loss(struct kz_effect *effect, int64_t now, const struct kz_machine_change *change)
+static void follow_loss(struct kz_effect *effect, int64_t now,
+                        const struct kz_machine_change *change)
 {
     const struct kz_machine_standing *after = &change->after;
     if (gets_offer(change) || (after->attends != 0 && change->before.attends == 0)) {
         effect->stage = KZ_LOSS_FINAL;
         effect->child.outcome = KZ_PASSED_PLACED;
     } else {
-        bool has_left = after->state == KZ_WITHDRAWN || (after->state == KZ_ENROLLED && after->attends == 0);
+        bool has_left =
+            after->state == KZ_WITHDRAWN || (after->state == KZ_ENROLLED && after->attends == 0);
         effect->child.outcome = has_left ? KZ_PASSED_LEFT : KZ_PASSED_WAITING;
     }
     effect->ended_at = now;
 }
 
-void kz_outcomes_take(struct kz_outcomes *outcomes, const struct kz_machine *machine, uint32_t compared_at)
+void kz_outcomes_take(struct kz_outcomes *outcomes, const struct kz_machine *machine,
+                      uint32_t compared_at)
 {
     struct kz_machine_change change;
     int64_t now = kz_machine_time(machine);
     if (outcomes->effects.used == 0) return;
 
     for (uint32_t cursor = 0; kz_machine_next_change(machine, &cursor, &change);) {
-        for (struct kz_effect *effect = newest_of(outcomes, (uint32_t)change.application); effect != NULL; effect = effect->older) {
-            if (effect->stage == KZ_GAIN_EXPECTED && effect->difference->index == compared_at && gets_offer(&change)) {
+        for (struct kz_effect *effect = newest_of(outcomes, (uint32_t)change.application);
+             effect != NULL; effect = effect->older) {
+            if (effect->stage == KZ_GAIN_EXPECTED && effect->difference->index == compared_at &&
+                gets_offer(&change)) {
                 effect->stage = KZ_GAIN_HELD;
                 effect->child.index = (uint32_t)kz_machine_applied(machine);
                 effect->child.time = now;

@@ -46,13 +46,17 @@ void kz_outcomes_init(struct kz_outcomes *outcomes);
 void kz_outcomes_finish(struct kz_outcomes *outcomes);
 
 /* Adds a difference for the entry that MACHINE will apply next, at TIME. */
-struct kz_difference *kz_outcomes_add(struct kz_outcomes *outcomes, const struct kz_machine *machine,
-                                      struct kz_queue_id queue, int64_t time);
-struct kz_effect *kz_outcomes_add_effect(struct kz_outcomes *outcomes, struct kz_difference *difference,
-                                         enum kz_effect_stage stage, uint32_t application, uint32_t kindergarten);
+struct kz_difference *kz_outcomes_add(struct kz_outcomes *outcomes,
+                                      const struct kz_machine *machine, struct kz_queue_id queue,
+                                      int64_t time);
+struct kz_effect *kz_outcomes_add_effect(struct kz_outcomes *outcomes,
+                                         struct kz_difference *difference,
+                                         enum kz_effect_stage stage, uint32_t application,
+                                         uint32_t kindergarten);
 
 /* Follows the children that MACHINE's last entry changed. If that entry gives a place, COMPARED_AT
  * is the index of the comparison that it belongs to. */
-void kz_outcomes_take(struct kz_outcomes *outcomes, const struct kz_machine *machine, uint32_t compared_at);
+void kz_outcomes_take(struct kz_outcomes *outcomes, const struct kz_machine *machine,
+                      uint32_t compared_at);
 
 #endif

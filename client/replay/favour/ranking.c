@@ -36,7 +36,8 @@ struct kz_ranking *kz_ranking_create(const struct kz_change_log *log)
             KZ_ARRAY_PUSH(ranking->authors, (struct workload){0});
             kz_application_map_set(&ranking->ordinals, act->author, ranking->authors.count);
         }
-        struct workload *own = &ranking->authors.items[kz_application_map_get(&ranking->ordinals, act->author) - 1];
+        struct workload *own =
+            &ranking->authors.items[kz_application_map_get(&ranking->ordinals, act->author) - 1];
         own->by_type[act->type]++;
         own->total++;
         ranking->roles[act->role].by_type[act->type]++;
@@ -55,7 +56,8 @@ void kz_ranking_destroy(struct kz_ranking *ranking)
 static bool is_frequent(const struct kz_ranking *ranking, const struct kz_act *act)
 {
     if (act->author == 0) return false;
-    const struct workload *own = &ranking->authors.items[kz_application_map_get(&ranking->ordinals, act->author) - 1];
+    const struct workload *own =
+        &ranking->authors.items[kz_application_map_get(&ranking->ordinals, act->author) - 1];
     const struct workload *all = &ranking->roles[act->role];
     int64_t count = own->by_type[act->type];
     int64_t others = (int64_t)all->total - own->total;
@@ -68,7 +70,8 @@ uint32_t kz_ranking_signs(const struct kz_ranking *ranking, const struct kz_diff
     uint32_t signs = 0;
     uint32_t touched = 0;
     for (uint32_t i = 0; i < difference->effects.count; i++)
-        touched += difference->effects.items[i]->is_direct && difference->effects.items[i]->stage >= KZ_LOSS_OPEN;
+        touched += difference->effects.items[i]->is_direct &&
+                   difference->effects.items[i]->stage >= KZ_LOSS_OPEN;
     if (touched > 1) signs |= 1U << KZ_SIGN_SEVERAL;
 
     for (uint32_t i = 0; i < difference->acts.count; i++) {
@@ -76,7 +79,8 @@ uint32_t kz_ranking_signs(const struct kz_ranking *ranking, const struct kz_diff
         int64_t limit = act->is_reversed_by_author ? ranking->log->period_ms : REVERSAL_MS;
         if (act->reversed_at >= difference->time && act->reversed_at - difference->time <= limit)
             signs |= 1U << KZ_SIGN_UNDONE;
-        if (act->index < difference->index && difference->time - act->time <= SHORTLY_MS) signs |= 1U << KZ_SIGN_SHORTLY_BEFORE;
+        if (act->index < difference->index && difference->time - act->time <= SHORTLY_MS)
+            signs |= 1U << KZ_SIGN_SHORTLY_BEFORE;
         if (act->lacks_document) signs |= 1U << KZ_SIGN_NO_DOCUMENT;
         if (is_frequent(ranking, act)) signs |= 1U << KZ_SIGN_FREQUENT;
     }
@@ -98,13 +102,16 @@ static int by_rank(const void *left, const void *right)
     int order = kz_array_order(b->score, a->score);
     if (order == 0) order = kz_array_order(longest_wait(b), longest_wait(a));
     if (order == 0) order = kz_array_order(a->gained.items[0].index, b->gained.items[0].index);
-    return order != 0 ? order : kz_array_order(a->entries.items[a->entries.count - 1], b->entries.items[b->entries.count - 1]);
+    return order != 0 ? order
+                      : kz_array_order(a->entries.items[a->entries.count - 1],
+                                       b->entries.items[b->entries.count - 1]);
 }
 
 void kz_ranking_sort(struct kz_favour_list *list)
 {
     for (uint32_t i = 0; i < list->favours.count; i++)
         for (int sign = 0; sign < KZ_SIGN_END; sign++)
-            list->favours.items[i].score += (list->favours.items[i].signs >> sign & 1) * weights[sign];
+            list->favours.items[i].score +=
+                (list->favours.items[i].signs >> sign & 1) * weights[sign];
     KZ_ARRAY_SORT(list->favours, by_rank);
 }

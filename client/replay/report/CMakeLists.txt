@@ -13,6 +13,10 @@ kz_library(kz_report
     LINKS kz_statemachine kz_catalogue kz_json kz_proof)
 target_include_directories(kz_report PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/include)
 
+kz_library(kz_listing
+    listing/listing.c listing/listing_csv.c listing/listing_json.c listing/listing_text.c
+    LINKS kz_report kz_favour kz_json)
+
 kz_library(kz_overview
     overview/area.c overview/area_json.c overview/area_sums.c overview/history_counts.c overview/overview_csv.c
     overview/overview_json.c overview/present_state.c overview/snapshot.c

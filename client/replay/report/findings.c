@@ -176,6 +176,16 @@ static void check_accepted(struct kz_finding_check *check)
     }
 }
 
+/* Returns true if a family asked for a place that had just gone, or its application had just
+ * changed its state. */
+static bool is_lost_race(const struct kz_action *action)
+{
+    if (action->type == KZ_CLAIM && action->result == KZ_RESULT_NO_PLACE) return true;
+    return action->author == KZ_PORTAL &&
+           (action->result == KZ_RESULT_NO_ACCESS || action->result == KZ_RESULT_CLOSED ||
+            action->result == KZ_RESULT_WRONG_STATE);
+}
+
 static void check_action(struct kz_finding_check *check)
 {
     const struct kz_action *action = check->action;
@@ -187,7 +197,7 @@ static void check_action(struct kz_finding_check *check)
         kz_check_mark(check, KZ_FINDING_CLOCK_REFUSED);
     else if (action->result == KZ_RESULT_NOT_ALLOWED)
         kz_check_mark(check, KZ_FINDING_NOT_ALLOWED);
-    else if (action->result != KZ_RESULT_REPEATED)
+    else if (action->result != KZ_RESULT_REPEATED && !is_lost_race(action))
         kz_check_mark(check, KZ_FINDING_REFUSED);
 }
 
@@ -208,23 +218,19 @@ bool kz_findings_take(struct kz_findings *findings, const struct kz_machine *mac
 
 uint64_t kz_findings_count(const struct kz_findings *findings, enum kz_finding_kind kind)
 {
-    uint64_t count = 0;
-    for (size_t i = 0; i < findings->count; i++)
-        if (findings->list[i].kind == kind) count += findings->list[i].count;
-    return count;
+    return findings->counts[kind];
 }
 
 void kz_findings_clear(struct kz_findings *findings)
 {
-    free(findings->list);
-    findings->list = NULL;
-    findings->count = 0;
-    kz_count_map_finish(&findings->newest);
+    for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++)
+        findings->counts[kind] = findings->found[kind].count = 0;
 }
 
 void kz_findings_finish(struct kz_findings *findings)
 {
-    kz_findings_clear(findings);
+    for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++)
+        free(findings->found[kind].items);
     kz_actions_finish(&findings->actions);
     kz_count_map_finish(&findings->import_ended);
     kz_count_map_finish(&findings->offsets);

@@ -1,15 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Collects findings, which are the entries that an auditor should review. The rules allow most of
- * these entries, so a finding only asks its author for an explanation. See docs/using/audit.md,
- * "Findings". */
+ * these entries, so a finding only asks its author for an explanation. See docs/reference/audit.md,
+ * "Entries to review". */
 #ifndef KZ_REPORT_FINDINGS_H
 #define KZ_REPORT_FINDINGS_H
 
+#include "client/replay/favour/array.h"
 #include "client/replay/report/child_index.h"
 #include "client/replay/report/entry_summary.h"
-
-/* The maximum number of entries whose details are kept for one finding. */
-#define KZ_FINDING_ACTIONS_MAX 20
 
 /* The kinds of findings, in the order in which they are reported. kz_finding_name() returns the
  * catalogue key of each kind's description. */
@@ -63,22 +61,13 @@ enum kz_finding_kind {
  * "notice". */
 const char *kz_finding_name(enum kz_finding_kind kind);
 
-/* A finding: a group of entries that need review for the same reason, and that have the same entry
- * type, result and author. */
-struct kz_finding {
-    uint32_t older; /* The index, plus 1, of the same actor's previous finding, or 0. */
-    enum kz_finding_kind kind;
-    uint64_t count;
-    /* The summaries of the first KZ_FINDING_ACTIONS_MAX of these entries. */
-    struct kz_action actions[KZ_FINDING_ACTIONS_MAX];
-};
-
 /* The collected findings, and the state that is needed to detect them. A zeroed struct is the
  * initial state. */
 struct kz_findings {
-    uint32_t territory;      /* The territory whose findings are kept, or 0 for all. */
-    struct kz_finding *list; /* The findings, in order of first occurrence. */
-    size_t count;
+    uint32_t territory; /* The territory whose findings are kept, or 0 for all. */
+    bool keeps_actions; /* False to keep only the counts. */
+    uint64_t counts[KZ_FINDING_END];
+    KZ_ARRAY(struct kz_action) found[KZ_FINDING_END]; /* In the order of the ledger. */
 
     struct kz_actions actions;
     /* Marks the territories that have finished importing the waiting list that they kept before
@@ -104,8 +93,6 @@ struct kz_findings {
     struct kz_count_map last_active;
     /* Maps an actor to the time, in minutes, at which it last wrote after being idle. */
     struct kz_count_map woken;
-    /* Maps an actor to the index, plus 1, of its newest finding. Actor 0 has the key UINT32_MAX. */
-    struct kz_count_map newest;
     struct kz_child_index children;
     uint32_t kindergarten_count;
 };

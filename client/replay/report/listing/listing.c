@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Collects the findings of both sorts in one replay. */
+#include "client/replay/report/listing/listing.h"
+
+#include "client/replay/report/attendance_findings.h"
+
+#include <inttypes.h>
+
+void kz_listing_init(struct kz_listing *listing, const struct kz_favour_options *options)
+{
+    *listing =
+        (struct kz_listing){.options = *options,
+                            .favours = kz_favours_create(options),
+                            .findings = {.territory = options->territory, .keeps_actions = true}};
+}
+
+void kz_listing_finish(struct kz_listing *listing)
+{
+    kz_favours_destroy(listing->favours);
+    kz_findings_finish(&listing->findings);
+    free(listing->actions.items);
+}
+
+bool kz_listing_take(struct kz_listing *listing, const struct kz_machine *machine,
+                     const struct kz_entry *entry, enum kz_result result,
+                     const struct kz_actor_fields *writer)
+{
+    struct kz_action action;
+    uint32_t kinds = 0;
+    if (kz_machine_applied(machine) == listing->options.from) kz_findings_clear(&listing->findings);
+    if (!kz_findings_take(&listing->findings, machine, entry, result, writer, &action, &kinds))
+        return false;
+    if (kz_favours_take(listing->favours, machine, entry, result))
+        KZ_ARRAY_PUSH(listing->actions, action);
+    return true;
+}
+
+void kz_listing_conclude(struct kz_listing *listing, const struct kz_machine *machine,
+                         const struct kz_catalogue *catalogue)
+{
+    listing->list = kz_favours_conclude(listing->favours);
+    listing->machine = machine;
+    listing->catalogue = catalogue;
+    if (kz_machine_applied(machine) < listing->options.from) kz_findings_clear(&listing->findings);
+    for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++) {
+        for (uint32_t i = 0; i < listing->findings.found[kind].count; i++) {
+            struct kz_action *action = &listing->findings.found[kind].items[i];
+            action->is_over = kz_attendance_finding_is_over(machine, kind, action);
+        }
+    }
+}
+
+static int by_index(const void *key, const void *action)
+{
+    return kz_array_order(*(const uint32_t *)key,
+                          (int64_t)((const struct kz_action *)action)->index);
+}
+
+const struct kz_action *kz_listing_action(const struct kz_listing *listing,
+                                          const struct kz_favour *favour, uint32_t position)
+{
+    const struct kz_action *action =
+        bsearch(&favour->entries.items[position], listing->actions.items, listing->actions.count,
+                sizeof *action, by_index);
+    KZ_ASSERT(action != NULL);
+    return action;
+}
+
+const char *kz_listing_sign_name(enum kz_favour_sign sign)
+{
+    static const char *const names[KZ_SIGN_END] = {
+        [KZ_SIGN_UNDONE] = "undone",           [KZ_SIGN_SEVERAL] = "several_ahead",
+        [KZ_SIGN_NO_DOCUMENT] = "no_document", [KZ_SIGN_SHORTLY_BEFORE] = "shortly_before",
+        [KZ_SIGN_FREQUENT] = "frequent",
+    };
+    return names[sign];
+}
+
+const char *kz_listing_outcome_name(enum kz_favour_outcome outcome)
+{
+    static const char *const names[] = {
+        [KZ_PASSED_WAITING] = "waiting", [KZ_PASSED_PLACED] = "placed", [KZ_PASSED_LEFT] = "left"};
+    return names[outcome];
+}
+
+void kz_listing_format_signs(const struct kz_listing *listing, const struct kz_favour *favour,
+                             char out[static KZ_LISTING_TEXT_SIZE])
+{
+    size_t size = 0;
+    out[0] = '\0';
+    for (enum kz_favour_sign sign = 0; sign < KZ_SIGN_END && size + 2 < KZ_LISTING_TEXT_SIZE;
+         sign++) {
+        if ((favour->signs >> sign & 1) == 0) continue;
+        if (size > 0) out[size++] = ' ';
+        kz_catalogue_format(listing->catalogue, "sign", kz_listing_sign_name(sign), NULL, 0,
+                            out + size, KZ_LISTING_TEXT_SIZE - size);
+        size += strlen(out + size);
+    }
+}
+
+void kz_listing_format_outcome(const struct kz_listing *listing,
+                               const struct kz_favour_child *child,
+                               char out[static KZ_LISTING_TEXT_SIZE])
+{
+    char days[16];
+    const struct kz_placeholder filling = {"n", days};
+    bool is_at_once = child->outcome == KZ_PASSED_PLACED && child->days == 0;
+    (void)snprintf(days, sizeof days, "%" PRIu32, child->days);
+    kz_catalogue_format(listing->catalogue, "favour",
+                        is_at_once ? "placed_at_once" : kz_listing_outcome_name(child->outcome),
+                        &filling, 1, out, KZ_LISTING_TEXT_SIZE);
+}

@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The list of findings as CSV. Each entry and each child has its own row, so that a spreadsheet can
+ * filter by application or author. */
+#include "client/replay/report/action_text.h"
+#include "client/replay/report/listing/listing.h"
+
+/* The cells that all rows of a finding share. */
+struct finding_rows {
+    const struct kz_listing *listing;
+    struct kz_csv csv;
+    uint32_t rank;
+    const char *kind;
+    const struct kz_favour *favour; /* NULL for an entry to review. */
+    const struct kz_action *first;
+};
+
+static void write_optional(struct kz_csv *csv, uint64_t number)
+{
+    if (number == 0)
+        kz_csv_empty_cell(csv);
+    else
+        kz_csv_number(csv, number);
+}
+
+static void begin_row(struct finding_rows *rows, const char *part)
+{
+    char text[KZ_LISTING_TEXT_SIZE] = "";
+    struct kz_csv *csv = &rows->csv;
+    struct kz_territory_fields territory = {.name.bytes = ""};
+    struct kz_policy_fields policy;
+    uint32_t number = rows->favour != NULL ? rows->favour->territory : rows->first->territory;
+    kz_csv_number(csv, rows->rank);
+    kz_csv_message(csv, "notice", rows->kind);
+    if (rows->favour != NULL) {
+        kz_csv_number(csv, rows->favour->score);
+        kz_listing_format_signs(rows->listing, rows->favour, text);
+    } else {
+        kz_csv_empty_cell(csv);
+    }
+    kz_csv_text(csv, text, strlen(text));
+    (void)kz_machine_territory(rows->listing->machine, number, &territory, &policy);
+    write_optional(csv, number);
+    kz_csv_text(csv, territory.name.bytes, territory.name.size);
+    kz_action_text_author(csv->catalogue, rows->first, text, sizeof text);
+    kz_csv_text(csv, text, strlen(text));
+    kz_csv_message(csv, "favour", part);
+}
+
+static void write_kindergarten(struct finding_rows *rows, uint32_t number)
+{
+    struct kz_kindergarten_fields kindergarten = {.name.bytes = ""};
+    (void)kz_machine_kindergarten(rows->listing->machine, number, &kindergarten);
+    kz_csv_text(&rows->csv, kindergarten.name.bytes, kindergarten.name.size);
+}
+
+static void write_entry(struct finding_rows *rows, const struct kz_action *action)
+{
+    char text[KZ_ACTION_EFFECT_SIZE];
+    struct kz_csv *csv = &rows->csv;
+    begin_row(rows, action->actor == rows->first->actor ? "entry" : "entry_with_code");
+    kz_csv_number(csv, action->index);
+    kz_csv_time(csv, action->time, action->utc_offset_minutes);
+    write_optional(csv, action->application);
+    write_kindergarten(rows, action->kindergarten);
+    kz_csv_empty_cell(csv);
+    kz_action_text_effect(csv->catalogue, rows->listing->machine, action, text, sizeof text);
+    kz_csv_text(csv, text, strlen(text));
+    kz_csv_end_row(csv);
+}
+
+static void write_child(struct finding_rows *rows, const struct kz_favour_child *child,
+                        bool is_passed)
+{
+    char text[KZ_LISTING_TEXT_SIZE] = "";
+    struct kz_csv *csv = &rows->csv;
+    begin_row(rows, is_passed ? "passed" : "gained");
+    kz_csv_number(csv, child->index);
+    kz_csv_time(csv, child->time, rows->first->utc_offset_minutes);
+    kz_csv_number(csv, child->application);
+    write_kindergarten(rows, child->kindergarten);
+    if (is_passed) {
+        kz_csv_number(csv, child->days);
+        kz_listing_format_outcome(rows->listing, child, text);
+    } else {
+        kz_csv_empty_cell(csv);
+    }
+    kz_csv_text(csv, text, strlen(text));
+    kz_csv_end_row(csv);
+}
+
+static void write_favour(struct finding_rows *rows, const struct kz_favour *favour)
+{
+    rows->rank++;
+    rows->favour = favour;
+    rows->first = kz_listing_action(rows->listing, favour, 0);
+    for (uint32_t i = 0; i < favour->entries.count; i++)
+        write_entry(rows, kz_listing_action(rows->listing, favour, i));
+    for (uint32_t i = 0; i < favour->gained.count; i++)
+        write_child(rows, &favour->gained.items[i], false);
+    for (uint32_t i = 0; i < favour->passed.count; i++)
+        write_child(rows, &favour->passed.items[i], true);
+}
+
+void kz_listing_write_csv(const struct kz_listing *listing, FILE *out)
+{
+    static const char *const columns[] = {
+        "rank", "kind",  "score", "signs",       "territory_number", "territory", "author",
+        "part", "index", "time",  "application", "kindergarten",     "days",      "description"};
+    struct finding_rows rows = {.listing = listing, .kind = "favour"};
+    kz_csv_begin(&rows.csv, out, listing->catalogue);
+    for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++)
+        kz_csv_message(&rows.csv, "finding_column", columns[i]);
+    kz_csv_end_row(&rows.csv);
+
+    for (uint32_t i = 0; i < listing->list->favours.count; i++)
+        write_favour(&rows, &listing->list->favours.items[i]);
+    rows.favour = NULL;
+    for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++) {
+        rows.kind = kz_finding_name(kind);
+        for (uint32_t i = 0; i < listing->findings.found[kind].count; i++) {
+            rows.rank++;
+            rows.first = &listing->findings.found[kind].items[i];
+            write_entry(&rows, rows.first);
+        }
+    }
+}

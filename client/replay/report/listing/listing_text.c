@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The list of findings as text for a terminal. */
+#include "client/replay/report/action_text.h"
+#include "client/replay/report/listing/listing.h"
+#include "statemachine/record/date.h"
+
+#include <inttypes.h>
+
+#define INDENT "            " /* The width of the index in an entry's line. */
+
+/* Writes a message whose placeholder {n}, if it has one, is NUMBER. */
+static void write_message(const struct kz_listing *listing, const char *group, const char *name,
+                          uint32_t number, FILE *out)
+{
+    char digits[16];
+    char text[KZ_LISTING_TEXT_SIZE];
+    const struct kz_placeholder filling = {"n", digits};
+    (void)snprintf(digits, sizeof digits, "%" PRIu32, number);
+    kz_catalogue_format(listing->catalogue, group, name, &filling, 1, text, sizeof text);
+    (void)fputs(text, out);
+}
+
+static void write_name(struct kz_text name, FILE *out)
+{
+    (void)fprintf(out, "%.*s", (int)name.size, name.bytes);
+}
+
+static void write_child(const struct kz_listing *listing, const char *part,
+                        const struct kz_favour_child *child, int32_t utc_offset_minutes, FILE *out)
+{
+    char date[KZ_DATE_TEXT_SIZE];
+    int32_t minutes = 0;
+    struct kz_kindergarten_fields kindergarten;
+    kz_date_format(kz_date_at(child->time, utc_offset_minutes, &minutes), date);
+    (void)fprintf(out, INDENT "%s        ", date);
+    write_message(listing, "favour", part, 0, out);
+    (void)fprintf(out, ": № %" PRIu32 ", ", child->application);
+    if (kz_machine_kindergarten(listing->machine, child->kindergarten, &kindergarten))
+        write_name(kindergarten.name, out);
+    else
+        write_message(listing, "favour", "call", 0, out);
+}
+
+static void write_favour(const struct kz_listing *listing, uint32_t rank,
+                         const struct kz_favour *favour, FILE *out)
+{
+    char text[KZ_LISTING_TEXT_SIZE];
+    struct kz_territory_fields territory = {.name.bytes = ""};
+    struct kz_policy_fields policy;
+    (void)kz_machine_territory(listing->machine, favour->territory, &territory, &policy);
+    kz_action_text_author(listing->catalogue, kz_listing_action(listing, favour, 0), text,
+                          sizeof text);
+    (void)fprintf(out, "\n%" PRIu32 ". ", rank);
+    write_name(territory.name, out);
+    (void)fprintf(out, ", %s.", text);
+    kz_listing_format_signs(listing, favour, text);
+    (void)fprintf(out, "%s%s\n", favour->signs == 0 ? "" : " ", text);
+
+    for (uint32_t i = 0; i < favour->entries.count; i++)
+        kz_action_text_line(listing->catalogue, listing->machine,
+                            kz_listing_action(listing, favour, i), out);
+    for (uint32_t i = 0; i < favour->gained.count; i++) {
+        write_child(listing, "gained", &favour->gained.items[i], territory.utc_offset_minutes, out);
+        (void)fputc('\n', out);
+    }
+    for (uint32_t i = 0; i < favour->passed.count; i++) {
+        write_child(listing, "passed", &favour->passed.items[i], territory.utc_offset_minutes, out);
+        kz_listing_format_outcome(listing, &favour->passed.items[i], text);
+        (void)fprintf(out, "; %s\n", text);
+    }
+}
+
+static void write_favours(const struct kz_listing *listing, FILE *out)
+{
+    const struct kz_favour_list *list = listing->list;
+    write_message(listing, "favour", "title", 0, out);
+    (void)fprintf(out, ": %" PRIu32 "\n", list->place_count);
+    write_message(listing, "favour", "note", listing->options.days, out);
+    (void)fputc('\n', out);
+    for (uint32_t i = 0; i < list->favours.count; i++)
+        write_favour(listing, i + 1, &list->favours.items[i], out);
+    (void)fputc('\n', out);
+}
+
+void kz_listing_write_text(const struct kz_listing *listing, FILE *out)
+{
+    bool is_empty = listing->list->favours.count == 0;
+    if (!is_empty) write_favours(listing, out);
+    for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++) {
+        uint32_t count = listing->findings.found[kind].count;
+        if (count == 0) continue;
+        is_empty = false;
+        write_message(listing, "notice", kz_finding_name(kind), 0, out);
+        (void)fprintf(out, ": %" PRIu32 "\n", count);
+        for (uint32_t i = 0; i < count; i++)
+            kz_action_text_line(listing->catalogue, listing->machine,
+                                &listing->findings.found[kind].items[i], out);
+        (void)fputc('\n', out);
+    }
+    write_message(listing, "notice", is_empty ? "nothing" : "note", 0, out);
+    (void)fputc('\n', out);
+}
