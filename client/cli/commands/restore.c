@@ -54,6 +54,10 @@ static void print_notes(const struct kz_restore *operation)
                           "because they may have been acknowledged",
                           operation->end.index - operation->unapplied_count + 1);
     }
+    (void)kz_cli_fail(EXIT_OK,
+                      "a restore checks the ledger's checksums, but not its signatures or results. "
+                      "To check those, run: kezek-audit verify --data %s",
+                      operation->source);
     list_nodes(&operation->former, nodes);
     (void)kz_cli_fail(EXIT_OK,
                       "the ledger ends with entry %" PRIu64 " of term %" PRIu64

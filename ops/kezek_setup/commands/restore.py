@@ -116,7 +116,7 @@ def start_new_cluster(state: State, found: source.Source, backup: Secrets, addre
     if not cluster.is_administrator(actors, granting.hash):
         granting = key
     if "ledger" not in state.unfinished:
-        say("Verifying and restoring the ledger")
+        say("Restoring the ledger")
         system.run("systemctl", "disable", "--quiet", node.UNIT)  # A reboot must not bootstrap an empty cluster.
         node.configure(state, 1, cluster_id, address, False, backup.node_options)
         restored = json.loads(system.run(

@@ -104,6 +104,7 @@ class Restore(Case):
         source, self.data = self.data, self.place / "other"
         done = self.restore(source, "--cluster-id", "cd" * 16)
         self.assertIn(f"entries from {LONG + 1} on are kept", done.stderr)
+        self.assertIn("checksums, but not its signatures or results", done.stderr)
         lines = self.export(self.data)
         self.assertEqual(lines[:-1], self.export(source))
         self.assertEqual(len(lines), LONG + 2)
