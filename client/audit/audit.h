@@ -11,6 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+struct kz_statement_style;
 struct kz_verdict;
 
 /* Exit codes. They have the same meanings as those of `kezek`. */
@@ -22,6 +23,13 @@ enum kz_audit_exit {
     KZ_EXIT_NOT_VERIFIED = 7,
 };
 
+/* What a subcommand does about the authenticity of the copy that it opens. */
+enum kz_audit_trust {
+    KZ_AUDIT_WARNS,    /* It first says that it does not verify the copy. This is the default. */
+    KZ_AUDIT_VERIFIES, /* It runs the checks of verification.h, and reports their outcome. */
+    KZ_AUDIT_NO_CONCLUSION, /* It only passes entries on, or opens no copy. */
+};
+
 /* A subcommand. Each has a file in commands/. `run` receives the arguments that follow the
  * subcommand's name, and returns the exit code. */
 struct kz_audit_command {
@@ -29,6 +37,7 @@ struct kz_audit_command {
     const char *usage; /* The options, as the usage line shows them. */
     const char *help;
     int (*run)(const struct kz_audit_command *self, int count, char **arguments);
+    enum kz_audit_trust trust;
 };
 
 int kz_audit_verify(const struct kz_audit_command *self, int count, char **arguments);
@@ -73,12 +82,24 @@ bool kz_audit_read_options(const struct kz_audit_command *self, const struct kz_
                            size_t option_count, int count, char **arguments, int *out_exit);
 
 /* Opens the translations for `--lang LANGUAGE`. It accepts "kz" for Kazakh, and changes *LANGUAGE
- * to the standard code "kk". For an unknown language, it prints an error and returns NULL. */
+ * to the standard code "kk". The warning about an unverified copy will use that language too.
+ * For an unknown language, it prints an error and returns NULL. */
 struct kz_catalogue *kz_audit_open_language(const char **language);
+
+/* Does the same for a statement, and sets OUT_STYLE, which borrows the result. LANGUAGE is NULL if
+ * the option was not given. */
+struct kz_catalogue *kz_audit_open_statement(const char *language,
+                                             struct kz_statement_style *out_style);
 
 /* ---- open_ledger.c ---- */
 
-/* Opens the ledger in the directory PATH. Returns an exit code, and prints any error. */
+/* These two functions control the warning of kz_audit_open() for the rest of the process. LANGUAGE
+ * must stay valid. */
+void kz_audit_set_trust(enum kz_audit_trust trust);
+void kz_audit_set_warning_language(const char *language);
+
+/* Opens the ledger in the directory PATH. Unless the subcommand is exempt, the first call warns on
+ * standard error that the copy is unverified. Returns an exit code, and prints any error. */
 int kz_audit_open(const char *path, enum kz_log_mode mode, struct kz_ledger_access *out_source);
 
 #endif

@@ -5,26 +5,24 @@
 #include "statemachine/record/key_fingerprint.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-static const char *name_of(uint8_t role)
+#define NAME_SIZE    96
+#define NAME_WIDTH   24
+#define NUMBER_WIDTH 13
+
+/* Returns the message for an author that has no role, or NULL if ROLE is a role. */
+static const char *message_of(uint8_t role)
 {
     switch (role) {
-    case KZ_AUTHOR_CLOCK: return "the clock";
-    case KZ_AUTHOR_CLUSTER: return "the cluster";
-    case KZ_AUTHOR_IMPORT: return "before the first actor";
-    case KZ_AUTHOR_UNKNOWN: return "an unknown actor";
-    default: return kz_enum_name(&kz_role_names, role);
+    case KZ_AUTHOR_CLOCK: return "author_clock";
+    case KZ_AUTHOR_CLUSTER: return "author_cluster";
+    case KZ_AUTHOR_IMPORT: return "author_import";
+    case KZ_AUTHOR_UNKNOWN: return "author_unknown";
+    default: return NULL;
     }
-}
-
-/* Returns true if actors with ROLE are staff, who must sign their commands. The role `portal` is
- * the exception: it submits commands on behalf of families, and is authenticated only by its
- * connection. */
-static bool is_staff(uint8_t role)
-{
-    return role < KZ_ROLE_END && role != KZ_PORTAL;
 }
 
 /* Returns the role and the actor (user) ID under which the entry in STEP is counted. Normally this
@@ -90,27 +88,46 @@ enum kz_status kz_authors_count(struct kz_authors *authors, const struct kz_repl
     authors->list[slot].entries++;
     authors->list[slot].signatures += is_signed;
     authors->list[slot].refused += step->result != KZ_RESULT_OK && !is_fingerprint;
-    if (is_staff(author.role) && !is_signed) {
-        authors->staff_unsigned++;
-        authors->last_unsigned = step->index;
-    }
     return KZ_OK;
 }
 
-static void print_row(FILE *out, const struct kz_author *row, bool by_actor)
+static void print_row(const struct kz_statement_style *style, const struct kz_author *row,
+                      bool by_actor)
 {
-    char name[40];
-    if (by_actor && row->actor != 0)
-        (void)snprintf(name, sizeof name, "%s %" PRIu32, name_of(row->role), row->actor);
+    char name[NAME_SIZE];
+    const char *message = message_of(row->role);
+    if (message != NULL)
+        kz_catalogue_format(style->catalogue, "statement", message, NULL, 0, name, sizeof name);
+    else if (style->is_localized)
+        kz_catalogue_format(style->catalogue, "role", kz_enum_name(&kz_role_names, row->role), NULL,
+                            0, name, sizeof name);
     else
-        (void)snprintf(name, sizeof name, "%s", name_of(row->role));
-    (void)fprintf(out, "%-24s %12" PRIu64 " %12" PRIu64 " %12" PRIu64 "\n", name, row->entries,
-                  row->signatures, row->refused);
+        (void)snprintf(name, sizeof name, "%s", kz_enum_name(&kz_role_names, row->role));
+
+    size_t size = strlen(name);
+    if (by_actor && row->actor != 0)
+        (void)snprintf(name + size, sizeof name - size, " %" PRIu32, row->actor);
+    kz_statement_print_padded(name, -NAME_WIDTH);
+    (void)printf("%*" PRIu64 "%*" PRIu64 "%*" PRIu64 "\n", NUMBER_WIDTH, row->entries, NUMBER_WIDTH,
+                 row->signatures, NUMBER_WIDTH, row->refused);
 }
 
-void kz_authors_print(const struct kz_authors *authors, bool by_actor, FILE *out)
+static void print_columns(const struct kz_statement_style *style)
 {
-    (void)fprintf(out, "%-24s %12s %12s %12s\n", "written by", "entries", "signed", "refused");
+    static const char *const columns[] = {"author", "entries", "signed", "refused"};
+    for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++) {
+        char name[NAME_SIZE];
+        kz_catalogue_format(style->catalogue, "statement_label", columns[i], NULL, 0, name,
+                            sizeof name);
+        kz_statement_print_padded(name, i == 0 ? -NAME_WIDTH : NUMBER_WIDTH);
+    }
+    (void)printf("\n");
+}
+
+void kz_authors_print(const struct kz_authors *authors, bool by_actor,
+                      const struct kz_statement_style *style)
+{
+    print_columns(style);
     for (size_t i = 0; i < authors->count;) {
         struct kz_author row = authors->list[i++];
         while (!by_actor && i < authors->count && authors->list[i].role == row.role) {
@@ -118,13 +135,8 @@ void kz_authors_print(const struct kz_authors *authors, bool by_actor, FILE *out
             row.refused += authors->list[i].refused;
             row.signatures += authors->list[i++].signatures;
         }
-        print_row(out, &row, by_actor);
+        print_row(style, &row, by_actor);
     }
-    if (authors->staff_unsigned > 0)
-        (void)fprintf(out,
-                      "not signed, though of staff: %" PRIu64 ", the last is entry %" PRIu64
-                      ". Only an import may bring such entries in.\n",
-                      authors->staff_unsigned, authors->last_unsigned);
 }
 
 void kz_authors_finish(struct kz_authors *authors)

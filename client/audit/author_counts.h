@@ -5,9 +5,8 @@
 #define KZ_AUDIT_AUTHOR_COUNTS_H
 
 #include "client/audit/replay.h"
+#include "client/audit/statement_lines.h"
 #include "client/replay/report/entry_summary.h"
-
-#include <stdio.h>
 
 /* The entry counts for one actor (a registered user or program) in one role. An actor whose role
  * changed has one of these structs for each role. */
@@ -27,9 +26,6 @@ struct kz_authors {
     /* True once the ledger has registered its first actor, with an accepted `actor` entry. */
     bool has_actors;
     bool has_fingerprint; /* True once the ledger records the pseudonym keys' fingerprint. */
-    /* The number of unsigned entries by staff. `last_unsigned` is the index of the last one. */
-    uint64_t staff_unsigned;
-    uint64_t last_unsigned;
 };
 
 /* Adds the replayed entry in STEP to the counts of its author. Errors: KZ_NO_MEMORY. */
@@ -37,7 +33,8 @@ enum kz_status kz_authors_count(struct kz_authors *authors, const struct kz_repl
                                 struct kz_error *error);
 
 /* Prints a table with one row per role or, if BY_ACTOR is true, one row per actor. */
-void kz_authors_print(const struct kz_authors *authors, bool by_actor, FILE *out);
+void kz_authors_print(const struct kz_authors *authors, bool by_actor,
+                      const struct kz_statement_style *style);
 
 void kz_authors_finish(struct kz_authors *authors);
 

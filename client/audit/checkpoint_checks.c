@@ -200,22 +200,10 @@ enum kz_status kz_checkpoint_checks_take(struct kz_checkpoint_checks *checks,
     return compare(checks, step->index, &step->entry->checkpoint, error);
 }
 
-enum kz_status kz_checkpoint_checks_finish(struct kz_checkpoint_checks *checks,
-                                           struct kz_error *error)
-{
-    enum kz_status status = KZ_OK;
-    for (unsigned i = 0; i < PENDING_CHECKS_MAX; i++) {
-        struct positions_check *check = &checks->pending[(checks->next + i) % PENDING_CHECKS_MAX];
-        struct kz_error later;
-        enum kz_status check_status = finish_check(checks, check, status == KZ_OK ? error : &later);
-        if (status == KZ_OK) status = check_status;
-    }
-    return status;
-}
-
 uint64_t kz_checkpoint_checks_find_bad(struct kz_checkpoint_checks *checks, struct kz_error *error)
 {
-    (void)kz_checkpoint_checks_finish(checks, error);
+    for (unsigned i = 0; i < PENDING_CHECKS_MAX; i++)
+        (void)finish_check(checks, &checks->pending[(checks->next + i) % PENDING_CHECKS_MAX], NULL);
     if (checks->bad_index > 0) (void)fail_positions(checks->bad_index, error);
     return checks->bad_index;
 }
@@ -224,7 +212,7 @@ void kz_checkpoint_checks_destroy(struct kz_checkpoint_checks *checks)
 {
     struct kz_error error;
     if (checks == NULL) return;
-    (void)kz_checkpoint_checks_finish(checks, &error);
+    (void)kz_checkpoint_checks_find_bad(checks, &error);
     forget_known(checks);
     kz_checkpoint_verifier_destroy(checks->verifier);
     free(checks);

@@ -33,11 +33,8 @@ enum kz_status kz_checkpoint_checks_take(struct kz_checkpoint_checks *checks,
                                          const struct kz_replay_step *step, struct kz_error *error);
 
 /* Waits until the background threads have hashed the queue positions, and compares each hash with
- * its checkpoint. Errors: KZ_CORRUPT if one differs; ERROR names the first such checkpoint. */
-enum kz_status kz_checkpoint_checks_finish(struct kz_checkpoint_checks *checks,
-                                           struct kz_error *error);
-
-/* Does the same, but returns the index of the first such checkpoint, or 0 if there is none. */
+ * its checkpoint. Returns the index of the first checkpoint that differs, and describes it in
+ * ERROR. Returns 0 if there is none. */
 uint64_t kz_checkpoint_checks_find_bad(struct kz_checkpoint_checks *checks, struct kz_error *error);
 
 /* Checks, after a replay of the whole ledger, that the nodes in CLUSTER_FILE signed the ledger.

@@ -12,60 +12,68 @@
 
 static const struct kz_audit_command commands[] = {
     {"verify",
-     "--data DIR [--cluster-file FILE] [--witnessed FILE] [--checkpoint FILE] [--by role|actor]",
+     "--data DIR [--cluster-file FILE] [--witnessed FILE] [--checkpoint FILE] [--by role|actor] "
+     "[--lang kk|ru|en]",
      "Verify every checksum, hash, signature and result, and count the entries of each author.",
-     kz_audit_verify},
+     kz_audit_verify, KZ_AUDIT_VERIFIES},
     {"proof", "--data DIR (--application N [--at WHEN] | --index N) [--witnessed FILE]",
      "Create a proof of a position or an entry, which anybody with the cluster file can verify.",
-     kz_audit_proof},
-    {"check", "FILE --cluster-file FILE", "Verify a proof. No ledger is needed.", kz_audit_check},
+     kz_audit_proof, KZ_AUDIT_WARNS},
+    {"check", "FILE --cluster-file FILE [--lang kk|ru|en]", "Verify a proof. No ledger is needed.",
+     kz_audit_check, KZ_AUDIT_NO_CONCLUSION},
     {"positions", "--data DIR [--at WHEN] [--territory N] [--birth-year YEAR] [--kind KIND]",
-     "List all applications and their positions as CSV.", kz_audit_positions},
+     "List all applications and their positions as CSV.", kz_audit_positions, KZ_AUDIT_WARNS},
     {"attendance", "--data DIR [--at WHEN] [--territory N]",
      "List the children that attend a kindergarten, with their wishes and transfers, as CSV.",
-     kz_audit_attendance},
+     kz_audit_attendance, KZ_AUDIT_WARNS},
     {"explain",
      "--data DIR --application N [--by day] [--passed-by N] [--from WHEN] [--to WHEN] "
      "[--lang kk|ru|en] [-o table|json]",
      "Explain an application's position changes. --passed-by N shows which entry put N ahead, and "
      "who wrote it.",
-     kz_audit_explain},
+     kz_audit_explain, KZ_AUDIT_WARNS},
     {"findings",
      "--data DIR [--cluster-file FILE] [--witnessed FILE] [--from WHEN] [--to WHEN] "
      "[--territory N] [--days N] [--lang kk|ru|en] [-o table|csv|json]",
      "List who got a place because of entries of staff in the --days (30) before, and other "
      "entries to review.",
-     kz_audit_findings},
+     kz_audit_findings, KZ_AUDIT_VERIFIES},
     {"journal", "--data DIR [--from WHEN] [--to WHEN] [--territory N] [--lang kk|ru|en]",
      "List all entries with their time, author and effect, as CSV for a spreadsheet.",
-     kz_audit_entry_listing},
+     kz_audit_entry_listing, KZ_AUDIT_WARNS},
     {"report",
      "--data DIR --out FILE [--cluster-file FILE] [--witnessed FILE] [--csv FILE] "
      "[--lang kk|ru|en] [--from WHEN] [--to WHEN] [--territory N]",
      "Summarize the queues' history in one HTML page for the public, and optionally as CSV.",
-     kz_audit_report},
+     kz_audit_report, KZ_AUDIT_VERIFIES},
     {"overview",
      "--data DIR [--territory N] [--area district|region|country] [--at WHEN] [--by ROWS] "
      "[--contacts FILE] [--lang kk|ru|en] [-o csv|json]",
      "Print the figures of the department's overview: who waits, wishes, places and referrals.",
-     kz_audit_overview},
+     kz_audit_overview, KZ_AUDIT_WARNS},
     {"table", "--data DIR [--at WHEN] [--territory N] [--lang kk|ru|en]",
      "List all applications with their dates and kindergartens, as CSV for a spreadsheet.",
-     kz_audit_table},
+     kz_audit_table, KZ_AUDIT_WARNS},
     {"digest", "--data DIR [--at WHEN]", "Print the digest of the state machine's state.",
-     kz_audit_digest},
-    {"root", "--data DIR [--at WHEN]", "Print the Merkle root of the entries.", kz_audit_root},
-    {"compare", "DIR DIR", "Find the first entry at which two ledgers differ.", kz_audit_compare},
+     kz_audit_digest, KZ_AUDIT_WARNS},
+    {"root", "--data DIR [--at WHEN]", "Print the Merkle root of the entries.", kz_audit_root,
+     KZ_AUDIT_WARNS},
+    {"compare", "DIR DIR", "Find the first entry at which two ledgers differ.", kz_audit_compare,
+     KZ_AUDIT_WARNS},
     {"export", "--data DIR [--from WHEN] [--to WHEN] [--out FILE]",
-     "Export the ledger as JSON Lines.", kz_audit_export},
-    {"import", "--from FILE.jsonl --data DIR", "Build a ledger from a JSON Lines file.",
-     kz_audit_import},
+     "Export the ledger as JSON Lines.", kz_audit_export, KZ_AUDIT_NO_CONCLUSION},
+    {"import", "--from FILE.jsonl --data DIR",
+     "Build a ledger from a JSON Lines file, and check it against its own checkpoints and "
+     "signatures.",
+     kz_audit_import, KZ_AUDIT_VERIFIES},
     {"follow",
      "--data DIR [--cluster-file FILE] [--endpoints ADDR:PORT,…] [--key FILE] "
      "[--to INDEX] [--image-every N] [--status-file FILE]",
-     "Keep a mirror: a verified, up-to-date copy of a running cluster's ledger.", kz_audit_follow},
+     "Keep a mirror: an up-to-date copy of a running cluster's ledger, checked against the rules.",
+     kz_audit_follow, KZ_AUDIT_NO_CONCLUSION},
     {"found", "--data DIR --cluster-id HEX --cluster 1=ADDR:PORT[#KEY],2=…",
-     "Bootstrap a cluster from an imported or restored ledger.", kz_audit_bootstrap},
+     "Bootstrap a cluster from an imported or restored ledger.", kz_audit_bootstrap,
+     KZ_AUDIT_WARNS},
 };
 static const size_t command_count = sizeof commands / sizeof commands[0];
 
@@ -127,6 +135,7 @@ static int run(int count, char **arguments)
     }
     for (size_t i = 0; i < command_count; i++) {
         if (strcmp(name, commands[i].name) == 0) {
+            kz_audit_set_trust(commands[i].trust);
             return commands[i].run(&commands[i], count - 2, arguments + 2);
         }
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads the options of a subcommand of kezek-audit, and prints its help. */
 #include "client/audit/audit.h"
+#include "client/audit/statement_lines.h"
 #include "client/audit/time_to_index.h"
 #include "client/common/i18n/catalogue.h"
 #include "client/replay/report/overview/overview_csv.h"
@@ -85,6 +86,20 @@ struct kz_catalogue *kz_audit_open_language(const char **language)
     /* People often type the country code "kz" when they mean the language code "kk". */
     if (strcmp(*language, "kz") == 0) *language = "kk";
     struct kz_catalogue *catalogue = kz_catalogue_open(*language);
-    if (catalogue == NULL) kz_report("--lang must be kk, ru or en, not \"%s\"", *language);
+    if (catalogue == NULL)
+        kz_report("--lang must be kk, ru or en, not \"%s\"", *language);
+    else
+        kz_audit_set_warning_language(*language);
+    return catalogue;
+}
+
+struct kz_catalogue *kz_audit_open_statement(const char *language,
+                                             struct kz_statement_style *out_style)
+{
+    const char *code = language == NULL ? "en" : language;
+    struct kz_catalogue *catalogue = kz_audit_open_language(&code);
+    if (catalogue != NULL)
+        *out_style =
+            (struct kz_statement_style){.catalogue = catalogue, .is_localized = language != NULL};
     return catalogue;
 }

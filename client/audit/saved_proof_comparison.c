@@ -74,13 +74,20 @@ static enum kz_status check_link(const char *path, const struct kz_signed_checkp
                         path, at, link->checkpoint.size, at);
 }
 
+bool kz_saved_proof_is_lost(const struct kz_proof_text *proof,
+                            const struct kz_trusted_cluster *cluster_file)
+{
+    uint64_t kept = kz_cluster_file_kept(cluster_file, proof->checkpoint.cluster);
+    return kept > 0 && kept < proof->checkpoint.fields.at;
+}
+
 enum kz_status kz_saved_proof_check(const char *path, const struct kz_proof_text *proof,
                                     const struct kz_trusted_cluster *cluster_file,
                                     struct kz_signers *out_signers, struct kz_error *error)
 {
     struct kz_error reason = {.text = ""};
     uint64_t kept = kz_cluster_file_kept(cluster_file, proof->checkpoint.cluster);
-    bool is_lost = kept > 0 && kept < proof->checkpoint.fields.at;
+    bool is_lost = kz_saved_proof_is_lost(proof, cluster_file);
 
     if (kz_proof_text_check(proof, cluster_file, out_signers, &reason) == KZ_OK)
         return is_lost ? fail_lost(path, proof, kept, error)

@@ -26,6 +26,10 @@ enum kz_status kz_saved_proof_read(const char *path, struct kz_proof_text *out_p
 enum kz_status kz_saved_proof_read_cluster(const char *path, struct kz_trusted_cluster *out_cluster,
                                            struct kz_error *error);
 
+/* Returns true if, according to CLUSTER_FILE, a restore lost entries that PROOF covers. */
+bool kz_saved_proof_is_lost(const struct kz_proof_text *proof,
+                            const struct kz_trusted_cluster *cluster_file);
+
 /* Verifies PROOF, which was read from PATH, with CLUSTER_FILE. Errors: KZ_CORRUPT if it is invalid,
  * belongs to another cluster, or covers entries that were lost in a restore. If CLUSTER_FILE pins
  * witnesses, a witness link must fit the proof, but its cosignatures are not evaluated. */

@@ -28,15 +28,15 @@ static const char *flaw_name(enum kz_flaw flaw)
     return NULL;
 }
 
-/* Appends the sentence NAME, which may mention the entry INDEX, to TEXT. */
-static void append(const struct kz_catalogue *catalogue, const char *name, uint64_t index,
+/* Appends the sentence NAME, which may mention VALUE, to TEXT. */
+static void append(const struct kz_catalogue *catalogue, const char *name, uint64_t value,
                    char text[static KZ_VERDICT_TEXT_SIZE])
 {
     char number[NUMBER_SIZE];
     const struct kz_placeholder placeholder = {"n", number};
     size_t size = strlen(text);
 
-    (void)snprintf(number, sizeof number, "%" PRIu64, index);
+    (void)snprintf(number, sizeof number, "%" PRIu64, value);
     if (size > 0 && size + 1 < KZ_VERDICT_TEXT_SIZE) text[size++] = ' ';
     kz_catalogue_format(catalogue, "copy_status", name, &placeholder, 1, text + size,
                         KZ_VERDICT_TEXT_SIZE - size);
@@ -58,6 +58,8 @@ void kz_verdict_format_status(const struct kz_verdict *verdict,
             append(catalogue, "no_checkpoint", 0, out_text);
         else if (verdict->signed_up_to < verdict->last)
             append(catalogue, "unsigned_end", verdict->signed_up_to, out_text);
+        if (verdict->staff_unsigned_count > 0)
+            append(catalogue, "staff_unsigned", verdict->staff_unsigned_count, out_text);
     }
     if (verdict->restore_count > 0)
         append(catalogue, "restored", verdict->restores[verdict->restore_count - 1].kept, out_text);

@@ -53,6 +53,11 @@ struct kz_verdict {
     uint8_t cluster[KZ_ID_SIZE]; /* The last cluster id, or all zeros if the ledger has none. */
     uint8_t root[KZ_HASH_SIZE];  /* The Merkle root of all entries, unless `error` is set. */
 
+    /* The entries of staff that have no signature. They were imported, or their signatures were
+     * removed. */
+    uint64_t staff_unsigned_count;
+    uint64_t staff_unsigned_last;
+
     unsigned restore_count;
     struct kz_verdict_restore restores[KZ_VOTER_PERIODS_MAX]; /* The oldest comes first. */
 
@@ -66,7 +71,7 @@ struct kz_verdict {
 bool kz_verdict_allows(const struct kz_verdict *verdict, uint64_t to);
 
 /* Formats the status that a command prints before its conclusions, as one line without a newline.
- * It gives the level or the flaw, the unsigned entries at the end, and the last restore. */
+ * It gives the level or the flaw, the unsigned entries, and the last restore. */
 void kz_verdict_format_status(const struct kz_verdict *verdict,
                               const struct kz_catalogue *catalogue,
                               char out_text[static KZ_VERDICT_TEXT_SIZE]);

@@ -7,6 +7,7 @@
 #include "client/audit/signature_verification.h"
 #include "client/audit/witness_statement.h"
 #include "client/replay/proof/ledger_voters.h"
+#include "client/replay/report/entry_summary.h"
 #include "log/files/identity_and_vote_file.h"
 #include "log/merkle/sha256.h"
 
@@ -87,10 +88,28 @@ static enum kz_status check_membership(struct verification_run *run,
     return KZ_OK;
 }
 
+/* Returns true if actors with ROLE are staff, who must sign their commands. The role `portal` is
+ * the exception: it submits commands on behalf of families, and is authenticated only by its
+ * connection. */
+static bool is_staff(uint8_t role)
+{
+    return role < KZ_ROLE_END && role != KZ_PORTAL;
+}
+
+static void count_unsigned(struct kz_verdict *verdict, const struct kz_replay_step *step)
+{
+    if (step->entry->signature.key_size > 0 ||
+        !is_staff(kz_author_of(step->entry, step->writer, true)))
+        return;
+    verdict->staff_unsigned_count++;
+    verdict->staff_unsigned_last = step->index;
+}
+
 static enum kz_status check_step(void *context, const struct kz_replay_step *step,
                                  struct kz_error *error)
 {
     struct verification_run *run = context;
+    count_unsigned(&run->verdict, step);
     enum kz_status status = check_membership(run, step, error);
     if (status == KZ_OK && step->entry->signature.key_size > 0)
         status = classify(run, KZ_FLAW_SIGNATURE, check_signature(run, step, error));

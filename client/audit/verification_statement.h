@@ -4,23 +4,20 @@
 #ifndef KZ_AUDIT_VERIFICATION_STATEMENT_H
 #define KZ_AUDIT_VERIFICATION_STATEMENT_H
 
-#include "client/replay/proof/checkpoint_verifier.h"
-#include "client/replay/proof/witness_verdict.h"
+#include "client/audit/author_counts.h"
+#include "client/audit/statement_lines.h"
+#include "client/audit/verdict.h"
 #include "log/log.h"
 
 struct kz_statement {
+    struct kz_statement_style style;
     struct kz_log *log;
-    const char *finding; /* The problem that was found, or NULL if there is none. */
-    /* The cluster id at the end of the ledger, or all zeros if the ledger has none. */
-    const uint8_t *cluster;
-    /* The Merkle root of all entries. It is not printed if a problem was found. */
-    const uint8_t *root;
+    const struct kz_verdict *verdict;
     /* The path of the cluster file with the trusted node keys, or NULL if the keys were taken from
      * the ledger itself. */
     const char *cluster_file;
-    const struct kz_verified_checkpoint *last_trusted;
-    const struct kz_witness_verdict *witnesses; /* NULL if no witnesses were evaluated. */
-    const char *witness_finding;                /* Why the witnesses fail, or NULL. */
+    const struct kz_authors *authors;
+    bool by_actor; /* True to count the entries of each actor instead of each role. */
 };
 
 /* Prints the statement on standard output. Errors: those of kz_log_read(). */

@@ -3,7 +3,6 @@
 #include "client/audit/witness_statement.h"
 
 #include "statemachine/base/assert.h"
-#include "statemachine/record/date.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -12,83 +11,87 @@
 
 /* ---- The statement ---- */
 
-static void print_summary(const struct kz_witness_verdict *verdict)
+static const char *summary_message(enum kz_witnessed_outcome outcome)
 {
-    const struct kz_witness_policy *policy = &verdict->policy;
-    (void)printf("witnessed   ");
-    switch (verdict->outcome) {
+    switch (outcome) {
     case KZ_WITNESSED:
     case KZ_WITNESSED_BY_TOO_FEW:
-    case KZ_WITNESSED_OLD_TREE:
-        (void)printf("entries 1 to %" PRIu64 " of %s, by %u of %u pinned witnesses (%u required)\n",
-                     verdict->size, policy->origin, verdict->counted, policy->witnesses.count,
-                     policy->required);
-        break;
-    case KZ_WITNESSED_NOTHING: (void)printf("nothing: no cosignatures were given\n"); break;
-    case KZ_WITNESSED_OTHER_ORIGIN:
-        (void)printf("nothing of %s: the cosignatures are for %s\n", policy->origin,
-                     verdict->origin);
-        break;
-    case KZ_WITNESSED_RESTART:
-        (void)printf("nothing of %s: the history was restarted after entry %" PRIu64 " as %s\n",
-                     policy->origin, verdict->restart_index, verdict->origin);
-        break;
-    case KZ_WITNESSED_OTHER_ROOT:
-        (void)printf("a different history of %s, with %" PRIu64 " entries\n", policy->origin,
-                     verdict->size);
-        break;
-    case KZ_WITNESSED_MORE:
-        (void)printf("a longer history of %s, with %" PRIu64 " entries\n", policy->origin,
-                     verdict->size);
-        break;
+    case KZ_WITNESSED_OLD_TREE: break;
+    case KZ_WITNESSED_NOTHING: return "witnessed_nothing";
+    case KZ_WITNESSED_OTHER_ORIGIN: return "witnessed_other_origin";
+    case KZ_WITNESSED_RESTART: return "witnessed_restart";
+    case KZ_WITNESSED_OTHER_ROOT: return "witnessed_other_root";
+    case KZ_WITNESSED_MORE: return "witnessed_more";
     }
+    return "witnessed";
 }
 
-static void print_witness(const struct kz_witness_verdict *verdict, unsigned i)
+static const char *cosignature_message(enum kz_cosignature_state state)
+{
+    switch (state) {
+    case KZ_COSIGNATURE_MISSING: break;
+    case KZ_COSIGNATURE_INVALID: return "cosignature_invalid";
+    case KZ_COSIGNATURE_COUNTED: return "cosigned";
+    case KZ_COSIGNATURE_TOO_OLD: return "cosigned_too_early";
+    case KZ_COSIGNATURE_IN_FUTURE: return "cosigned_in_future";
+    }
+    return "cosignature_missing";
+}
+
+static void print_summary(const struct kz_statement_style *style,
+                          const struct kz_witness_verdict *verdict)
+{
+    const struct kz_statement_values values = {
+        .last = verdict->outcome == KZ_WITNESSED_RESTART ? verdict->restart_index : verdict->size,
+        .count = verdict->counted,
+        .total = verdict->policy.witnesses.count,
+        .required = verdict->policy.required,
+        .name = verdict->policy.origin,
+        .other = verdict->origin};
+    kz_statement_print_line(style, "witnessed", summary_message(verdict->outcome), &values);
+    if (style->is_localized && verdict->outcome == KZ_WITNESSED_OLD_TREE)
+        kz_statement_print_line(style, "warning", "witnessed_old_entries", &values);
+}
+
+static void print_witness(const struct kz_statement_style *style,
+                          const struct kz_witness_verdict *verdict, unsigned i)
 {
     const struct kz_witness_finding *finding = &verdict->findings[i];
-    int32_t minutes = 0;
-    char date[KZ_DATE_TEXT_SIZE];
-    char hour[KZ_HOUR_TEXT_SIZE];
+    char time[KZ_STATEMENT_TIME_SIZE];
+    const struct kz_statement_values values = {.name = verdict->policy.witnesses.keys[i].name,
+                                               .time = time,
+                                               .count = verdict->policy.max_age_hours};
+    kz_statement_format_time(style, finding->time_ms, time);
+    kz_statement_print_line(style, "witness", cosignature_message(finding->state), &values);
+}
 
-    (void)printf("witness     %s: ", verdict->policy.witnesses.keys[i].name);
-    if (finding->time_ms == 0) {
-        (void)puts(finding->state == KZ_COSIGNATURE_MISSING
-                       ? "no cosignature"
-                       : "the cosignature is not valid for the pinned key");
-        return;
+void kz_witness_statement_print_in(const struct kz_statement_style *style,
+                                   const struct kz_witness_verdict *verdict, uint64_t last)
+{
+    uint64_t seen = kz_witness_verdict_seen(verdict);
+    const struct kz_statement_values later = {.first = seen + 1, .last = last};
+
+    print_summary(style, verdict);
+    for (unsigned i = 0; i < verdict->finding_count; i++)
+        print_witness(style, verdict, i);
+    if (seen > 0 && seen < last)
+        kz_statement_print_line(
+            style, "later", seen + 1 == last ? "unwitnessed_entry" : "unwitnessed_entries", &later);
+    if (verdict->policy.required > 0 &&
+        2 * verdict->policy.required <= verdict->policy.witnesses.count)
+        kz_statement_print_line(style, "warning", "no_witness_majority", NULL);
+    for (unsigned i = verdict->pinned_restart_count; i-- > 0;) {
+        const struct kz_statement_values restart = {.last = verdict->pinned_restarts[i]};
+        kz_statement_print_line(style, "restarted", "restarted", &restart);
     }
-    kz_date_format(kz_date_at(finding->time_ms, 0, &minutes), date);
-    kz_hour_format(minutes, hour);
-    (void)printf("cosigned at %s %s UTC", date, hour);
-    if (finding->state == KZ_COSIGNATURE_TOO_OLD)
-        (void)printf(", which is too old: max_age_hours is %" PRIu32,
-                     verdict->policy.max_age_hours);
-    if (finding->state == KZ_COSIGNATURE_IN_FUTURE)
-        (void)printf(", which is in the future: check this computer's clock");
-    (void)printf("\n");
 }
 
 void kz_witness_statement_print(const struct kz_witness_verdict *verdict, uint64_t last)
 {
-    uint64_t seen = kz_witness_verdict_seen(verdict);
-
-    print_summary(verdict);
-    for (unsigned i = 0; i < verdict->finding_count; i++)
-        print_witness(verdict, i);
-    if (seen > 0 && seen + 1 == last)
-        (void)printf("later       entry %" PRIu64 ": not yet witnessed\n", last);
-    else if (seen > 0 && seen < last)
-        (void)printf("later       entries %" PRIu64 " to %" PRIu64 ": not yet witnessed\n",
-                     seen + 1, last);
-    if (verdict->policy.required > 0 &&
-        2 * verdict->policy.required <= verdict->policy.witnesses.count)
-        (void)puts("warning     the cluster file requires no majority of its witnesses, so it "
-                   "would also accept a second history that only the others saw");
-    for (unsigned i = verdict->pinned_restart_count; i-- > 0;)
-        (void)printf("restarted   the history was restarted after entry %" PRIu64
-                     ", and the witnesses did not compare it with the earlier one\n",
-                     verdict->pinned_restarts[i]);
+    struct kz_catalogue *english = kz_catalogue_open("en");
+    const struct kz_statement_style style = {.catalogue = english};
+    if (english != NULL) kz_witness_statement_print_in(&style, verdict, last);
+    kz_catalogue_close(english);
 }
 
 /* ---- Failures ---- */

@@ -3,10 +3,15 @@
 #ifndef KZ_AUDIT_WITNESS_STATEMENT_H
 #define KZ_AUDIT_WITNESS_STATEMENT_H
 
+#include "client/audit/statement_lines.h"
 #include "client/replay/proof/witness_verdict.h"
 
 /* Prints on standard output which witnesses saw what, and when. The history that was verified ends
  * with entry LAST. */
+void kz_witness_statement_print_in(const struct kz_statement_style *style,
+                                   const struct kz_witness_verdict *verdict, uint64_t last);
+
+/* Does the same in English and UTC, for a command whose --lang applies only to its files. */
 void kz_witness_statement_print(const struct kz_witness_verdict *verdict, uint64_t last);
 
 /* These two functions return KZ_OK unless VERDICT fails. Otherwise they return KZ_CORRUPT, and

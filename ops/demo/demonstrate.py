@@ -74,6 +74,13 @@ class Demonstration:
             subprocess.run(command, check=True, stdout=file)
         return ""
 
+    def audit_copy(self, *arguments: str) -> str:
+        """Returns the output of kezek-audit. Its reminder to verify the copy is shown only if the command fails."""
+        done = subprocess.run([self.programs / "kezek-audit", *arguments], capture_output=True, text=True, check=False)
+        if done.returncode != 0:
+            raise RuntimeError(f"kezek-audit {arguments[0]} failed: {done.stderr.strip()}")
+        return done.stdout
+
     def kezek(self, *arguments: str, output: pathlib.Path | None = None) -> str:
         return self.run("kezek", *arguments, "--endpoints", self.nodes.endpoints, output=output)
 
@@ -89,8 +96,8 @@ class Demonstration:
         told = self.run("kezek-audit", "import", "--from", str(lines), "--data", str(draft))
         for node in self.nodes:
             shutil.copytree(draft, node.directory)
-            self.run("kezek-audit", "found", "--data", str(node.directory), "--cluster-id", node.cluster_id,
-                     "--cluster", node.roster)
+            self.audit_copy("found", "--data", str(node.directory), "--cluster-id", node.cluster_id,
+                            "--cluster", node.roster)
         self.step(f"the village of Көктал, nine months of its queue: {told.strip()}")
 
     def set_clock(self, day: int, hour: int) -> None:
@@ -231,11 +238,11 @@ class Demonstration:
             export = self.directory / f"export-node{node.number}.jsonl"
             self.run("kezek-audit", "export", "--data", str(node.directory), "--to", index, output=export)
             exports.append(f"node {node.number}={export}")
-            digests.append(f"node {node.number}=" + self.run(
-                "kezek-audit", "digest", "--data", str(node.directory), "--at", index).strip())
+            digests.append(f"node {node.number}=" + self.audit_copy(
+                "digest", "--data", str(node.directory), "--at", index).strip())
         replay = self.directory / "replay"
         self.run("kezek-audit", "import", "--from", exports[0].split("=")[1], "--data", str(replay))
-        digests.append("offline replay=" + self.run("kezek-audit", "digest", "--data", str(replay)).strip())
+        digests.append("offline replay=" + self.audit_copy("digest", "--data", str(replay)).strip())
         arguments = [sys.executable, str(HERE / "summary.py"), "--story", "--territory", str(CITY)]
         for export in exports:
             arguments += ["--export", export]
@@ -257,8 +264,8 @@ class Demonstration:
         return max((json.loads(row)["application"] for row in first), key=went_back)
 
     def explain(self, application: int, form: str) -> str:
-        return self.run("kezek-audit", "explain", "--data", str(self.directory / "replay"), "--lang", "en",
-                        "--application", str(application), "-o", form)
+        return self.audit_copy("explain", "--data", str(self.directory / "replay"), "--lang", "en",
+                               "--application", str(application), "-o", form)
 
     def open_portal(self) -> None:
         """The nodes serve again, and the portal with them. One child's number is explained and proven."""

@@ -7,13 +7,15 @@
 #include "client/common/json/json_lines.h"
 #include "statemachine/base/hex.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <time.h>
 
+#define KIND_SIZE 96
+
 /* Prints the proved entry as a JSON line, as `kezek-audit export` would. Whether the rules accepted
  * the entry is omitted, because a proof does not cover that. */
-static enum kz_status print_entry(const struct kz_entry_proof *proof, struct kz_error *error)
+static enum kz_status print_entry(const struct kz_statement_style *style,
+                                  const struct kz_entry_proof *proof, struct kz_error *error)
 {
     struct kz_entry entry;
     char line[KZ_LINE_SIZE_MAX];
@@ -25,60 +27,76 @@ static enum kz_status print_entry(const struct kz_entry_proof *proof, struct kz_
     if (status != KZ_OK)
         return kz_error_set(error, KZ_CORRUPT, "the proof does not contain a valid ledger entry");
     (void)kz_line_format(proof->index, 0, &entry, KZ_RESULT_NONE, line);
-    (void)printf("right: the ledger has this entry\n%s\n", line);
+    kz_statement_print_line(style, NULL, "proved_entry", NULL);
+    (void)puts(line);
     return KZ_OK;
 }
 
-static enum kz_status print_position(const struct kz_position_proof *proof, uint64_t at,
+static enum kz_status print_position(const struct kz_statement_style *style,
+                                     const struct kz_position_proof *proof, uint64_t at,
                                      struct kz_error *error)
 {
     struct kz_positions_queue queue;
     if (!kz_position_proof_queue(proof, &queue) || queue.kind >= KZ_KIND_END)
         return kz_error_set(error, KZ_CORRUPT, "the proof does not describe a valid queue");
-    (void)printf("right: after entry %" PRIu64 ", application %" PRIu64 " was number %" PRIu64
-                 " of %" PRIu64 " waiting in territory %" PRIu32 ", birth year %u, %s\n",
-                 at, proof->application, proof->position, queue.count, queue.territory,
-                 queue.birth_year, kz_enum_name(&kz_kind_names, queue.kind));
+
+    char kind[KIND_SIZE];
+    struct kz_statement_values values = {.last = at,
+                                         .application = proof->application,
+                                         .count = proof->position,
+                                         .total = queue.count,
+                                         .territory = queue.territory,
+                                         .year = queue.birth_year,
+                                         .name = kz_enum_name(&kz_kind_names, queue.kind)};
+    if (style->is_localized) {
+        kz_catalogue_format(style->catalogue, "kind", values.name, NULL, 0, kind, sizeof kind);
+        values.name = kind;
+    }
+    kz_statement_print_line(style, NULL, "proved_position", &values);
     return KZ_OK;
 }
 
-static enum kz_status print(const struct kz_proof_text *proof, const struct kz_signers *signers,
+static enum kz_status print(const struct kz_statement_style *style,
+                            const struct kz_proof_text *proof, const struct kz_signers *signers,
                             struct kz_error *error)
 {
     const struct kz_checkpoint_fields *checkpoint = &proof->checkpoint.fields;
     char root[2 * KZ_HASH_SIZE + 1];
     char cluster[2 * KZ_ID_SIZE + 1];
     enum kz_status status = KZ_OK;
+    const struct kz_statement_values values = {
+        .last = checkpoint->at,
+        .count = signers->signers,
+        .total = signers->nodes,
+        .name = kz_hex_write(proof->checkpoint.cluster, KZ_ID_SIZE, cluster),
+        .other = kz_hex_write(checkpoint->root, KZ_HASH_SIZE, root)};
 
-    kz_hex_write(checkpoint->root, KZ_HASH_SIZE, root);
-    if (proof->kind == KZ_PROOF_OF_ENTRY) status = print_entry(&proof->entry, error);
+    if (proof->kind == KZ_PROOF_OF_ENTRY) status = print_entry(style, &proof->entry, error);
     if (proof->kind == KZ_PROOF_OF_POSITION)
-        status = print_position(&proof->position, checkpoint->at, error);
+        status = print_position(style, &proof->position, checkpoint->at, error);
     if (proof->kind == KZ_PROOF_OF_CHECKPOINT)
-        (void)printf("right: the ledger's first %" PRIu64 " entries have the Merkle root %s\n",
-                     checkpoint->at, root);
-    if (status == KZ_OK)
-        (void)printf("signed by %u of %u nodes of the cluster %s, at entry %" PRIu64 "\n",
-                     signers->signers, signers->nodes,
-                     kz_hex_write(proof->checkpoint.cluster, KZ_ID_SIZE, cluster), checkpoint->at);
+        kz_statement_print_line(style, NULL, "proved_root", &values);
+    if (status == KZ_OK) kz_statement_print_line(style, NULL, "proof_signed", &values);
     return status;
 }
 
 /* If an earlier cluster signed PROOF, prints what the cluster file says about the restore. That is
  * an unverified claim: only the ledger can show that the restore changed no entry. */
-static void print_restore(const struct kz_proof_text *proof, const struct kz_trusted_cluster *known)
+static void print_restore(const struct kz_statement_style *style, const struct kz_proof_text *proof,
+                          const struct kz_trusted_cluster *known)
 {
     char cluster[2 * KZ_ID_SIZE + 1];
     uint64_t kept = kz_cluster_file_kept(known, proof->checkpoint.cluster);
     if (kept == 0) return;
-    (void)printf("restored since: according to the cluster file, the cluster %s kept entries 1 to "
-                 "%" PRIu64 "; `kezek-audit verify --checkpoint` confirms this with a ledger\n",
-                 kz_hex_write(known->id, KZ_ID_SIZE, cluster), kept);
+    const struct kz_statement_values values = {
+        .last = kept, .name = kz_hex_write(known->id, KZ_ID_SIZE, cluster)};
+    kz_statement_print_line(style, NULL, "proof_restored", &values);
 }
 
 /* Prints what the signed PROOF at PATH shows. If too few of the witnesses that KNOWN pins saw its
  * history, prints only what they saw, and fails. */
-static enum kz_status conclude(const char *path, const struct kz_proof_text *proof,
+static enum kz_status conclude(const struct kz_statement_style *style, const char *path,
+                               const struct kz_proof_text *proof,
                                const struct kz_trusted_cluster *known,
                                const struct kz_signers *signers, struct kz_error *error)
 {
@@ -91,20 +109,53 @@ static enum kz_status conclude(const char *path, const struct kz_proof_text *pro
                                     (struct kz_tree_comparison){.relation = KZ_TREE_CONSISTENT},
                                     time(NULL), &verdict);
         if (kz_witness_verdict_fails(&verdict)) {
-            kz_witness_statement_print(&verdict, at);
-            return kz_witness_statement_check_proof(&verdict, path, at, error);
+            enum kz_status status = kz_witness_statement_check_proof(&verdict, path, at, error);
+            kz_statement_print_failure(style, "proof_not_witnessed", error);
+            kz_witness_statement_print_in(style, &verdict, at);
+            return status;
         }
     }
-    enum kz_status status = print(proof, signers, error);
-    if (status != KZ_OK) return status;
-    print_restore(proof, known);
+    enum kz_status status = print(style, proof, signers, error);
+    if (status != KZ_OK) {
+        kz_statement_print_failure(style, "proof_unreadable", error);
+        return status;
+    }
+    print_restore(style, proof, known);
     if (!is_pinned) return KZ_OK;
 
-    kz_witness_statement_print(&verdict, at);
+    kz_witness_statement_print_in(style, &verdict, at);
     if (proof->kind == KZ_PROOF_OF_POSITION && verdict.counted > 0)
-        (void)printf("note        the witnesses saw the history behind this position, not the "
-                     "position; `kezek-audit verify --checkpoint` confirms it with a ledger\n");
+        kz_statement_print_line(style, "note", "position_not_witnessed", NULL);
     return KZ_OK;
+}
+
+/* Returns the message that explains why kz_saved_proof_check() rejected PROOF. */
+static const char *explain_rejection(const struct kz_proof_text *proof,
+                                     const struct kz_trusted_cluster *known)
+{
+    struct kz_signers signers;
+    struct kz_error error;
+    enum kz_status status = kz_proof_text_check(proof, known, &signers, &error);
+    if (status != KZ_OK) return status == KZ_MISMATCH ? "proof_of_other_cluster" : "proof_invalid";
+    return kz_saved_proof_is_lost(proof, known) ? "proof_lost" : "proof_not_witnessed";
+}
+
+static enum kz_status check(const struct kz_statement_style *style, const char *path,
+                            const char *cluster_file, struct kz_error *error)
+{
+    struct kz_trusted_cluster known;
+    struct kz_proof_text proof;
+    struct kz_signers signers;
+    enum kz_status status = kz_saved_proof_read_cluster(cluster_file, &known, error);
+    if (status == KZ_OK) status = kz_saved_proof_read(path, &proof, error);
+    if (status != KZ_OK) {
+        kz_statement_print_failure(style, "proof_unreadable", error);
+        return status;
+    }
+    status = kz_saved_proof_check(path, &proof, &known, &signers, error);
+    if (status == KZ_OK) return conclude(style, path, &proof, &known, &signers, error);
+    kz_statement_print_failure(style, explain_rejection(&proof, &known), error);
+    return status;
 }
 
 int kz_audit_check(const struct kz_audit_command *self, int count, char **arguments)
@@ -112,19 +163,19 @@ int kz_audit_check(const struct kz_audit_command *self, int count, char **argume
     int exit_code = KZ_EXIT_OK;
     const char *path = NULL;
     const char *cluster_file = NULL;
-    struct kz_trusted_cluster known;
-    struct kz_proof_text proof;
-    struct kz_signers signers;
+    const char *language = NULL;
+    struct kz_statement_style style;
     struct kz_error error = {.text = ""};
     const struct kz_option options[] = {
         {"FILE", kz_option_text, .out = &path, .flags = KZ_OPTION_REQUIRED | KZ_OPTION_POSITIONAL},
         {"--cluster-file", kz_option_text, .out = &cluster_file, .flags = KZ_OPTION_REQUIRED},
+        {"--lang", kz_option_text, .out = &language},
     };
-    if (!kz_audit_read_options(self, options, 2, count, arguments, &exit_code)) return exit_code;
+    if (!kz_audit_read_options(self, options, 3, count, arguments, &exit_code)) return exit_code;
 
-    enum kz_status status = kz_saved_proof_read_cluster(cluster_file, &known, &error);
-    if (status == KZ_OK) status = kz_saved_proof_read(path, &proof, &error);
-    if (status == KZ_OK) status = kz_saved_proof_check(path, &proof, &known, &signers, &error);
-    if (status == KZ_OK) status = conclude(path, &proof, &known, &signers, &error);
+    struct kz_catalogue *catalogue = kz_audit_open_statement(language, &style);
+    if (catalogue == NULL) return KZ_EXIT_USAGE;
+    enum kz_status status = check(&style, path, cluster_file, &error);
+    kz_catalogue_close(catalogue);
     return status == KZ_OK ? KZ_EXIT_OK : kz_report_error(&error);
 }

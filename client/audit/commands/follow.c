@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The command `kezek-audit follow`, which keeps a mirror of a running cluster's ledger and verifies
- * each new entry. */
+/* The command `kezek-audit follow`, which keeps a mirror of a running cluster's ledger and checks
+ * the result of each new entry and every checkpoint. */
 #include "client/audit/audit.h"
 #include "client/replay/mirror/libuv_loop_setup.h"
 #include "client/replay/mirror/mirror.h"
@@ -194,6 +194,8 @@ static int follow(const struct kz_mirror_options *given, uint64_t to, const char
         if (error.status != KZ_LOCKED) write_status(&session, error.text);
         return kz_report_error(&error);
     }
+    kz_report("a mirror checks results and checkpoints, but not the signatures of staff or "
+              "witnesses; `kezek-audit verify` checks those too");
     static const int numbers[] = {SIGINT, SIGTERM};
     for (size_t i = 0; i < 2; i++) {
         (void)uv_signal_init(&loop, &session.signals[i]);

@@ -7,6 +7,8 @@
  *
  * The import recomputes every result with the queue rules, and stores the recomputed one. If a line
  * states a different result, the import reports the line, continues, and finally exits with code 7.
+ * If the file has checkpoints or signatures, the finished ledger is verified as by `verify` without
+ * a cluster file. A ledger that fails is kept as evidence, and the exit code is 7 as well.
  *
  * The ledger is built in DIR/ledger.draft and renamed when it is complete, so an invalid line
  * leaves DIR empty.
@@ -14,6 +16,7 @@
 #include "client/audit/audit.h"
 #include "client/audit/line_reader.h"
 #include "client/audit/replay.h"
+#include "client/audit/verification.h"
 #include "client/common/json/application_date_checks.h"
 #include "client/common/json/json_lines.h"
 #include "log/backup/staging_directory.h"
@@ -39,6 +42,7 @@ struct import {
     uint64_t line_count; /* The number of lines read, including blank ones. */
     uint64_t term;
     uint64_t difference_count;
+    bool needs_verification; /* True after a checkpoint, a digest or a signed entry. */
     struct kz_line line;
 };
 
@@ -140,6 +144,9 @@ static enum kz_status take_line(struct import *import, struct kz_error *error)
         return line_error(import, error, "the ledger cannot hold any more entries");
     import->index++;
     import->term = term;
+    import->needs_verification |= line->entry.type == KZ_CHECKPOINT ||
+                                  line->entry.type == KZ_DIGEST ||
+                                  line->entry.signature.key_size > 0;
     import->results[import->batch->count - 1] = (uint8_t)outcome.result;
     if (line->result != KZ_RESULT_NONE && line->result != outcome.result) {
         import->difference_count++;
@@ -195,6 +202,39 @@ static enum kz_status build(struct import *import, struct kz_line_reader *reader
     return status;
 }
 
+/* Verifies the ledger in DATA with its own keys. Prints any failure, and returns an exit code. */
+static int verify_copy(const char *data)
+{
+    const struct kz_verification_inputs inputs = {.cluster_file = NULL};
+    struct kz_error error = {.text = ""};
+    struct kz_ledger_access copy;
+    struct kz_verdict verdict;
+    int exit_code = kz_audit_open(data, KZ_LOG_READ_ONLY, &copy);
+    if (exit_code != KZ_EXIT_OK) return exit_code;
+
+    const struct kz_verification verification = {.data = data, .log = copy.log, .inputs = &inputs};
+    enum kz_status status = kz_verification_run(&verification, &verdict, NULL, &error);
+    kz_ledger_access_close(&copy);
+    return status == KZ_OK ? kz_report_verdict(&verdict) : kz_report_error(&error);
+}
+
+/* Prints the outcome of an import whose ledger is complete in DATA. Returns the exit code. */
+static int conclude(const struct import *import, const char *data)
+{
+    int exit_code = import->needs_verification ? verify_copy(data) : KZ_EXIT_OK;
+    if (exit_code != KZ_EXIT_OK)
+        kz_report("%s was built, but is NOT VERIFIED. Keep %s, and compare the copy with one from "
+                  "another source",
+                  data, import->file_name);
+    if (import->difference_count > 0) {
+        kz_report("%" PRIu64 " entries imported; %" PRIu64 " results differ", import->index,
+                  import->difference_count);
+        return KZ_EXIT_NOT_VERIFIED;
+    }
+    if (exit_code == KZ_EXIT_OK) (void)printf("%" PRIu64 " entries imported\n", import->index);
+    return exit_code;
+}
+
 static int import_file(struct import *import, const char *data)
 {
     struct kz_error error = {.text = ""};
@@ -209,14 +249,7 @@ static int import_file(struct import *import, const char *data)
         kz_staging_close(&staging);
     }
     kz_line_reader_close(reader);
-    if (status != KZ_OK) return kz_report_error(&error);
-    if (import->difference_count == 0) {
-        (void)printf("%" PRIu64 " entries imported\n", import->index);
-        return KZ_EXIT_OK;
-    }
-    kz_report("%" PRIu64 " entries imported; %" PRIu64 " results differ", import->index,
-              import->difference_count);
-    return KZ_EXIT_NOT_VERIFIED;
+    return status == KZ_OK ? conclude(import, data) : kz_report_error(&error);
 }
 
 int kz_audit_import(const struct kz_audit_command *self, int count, char **arguments)

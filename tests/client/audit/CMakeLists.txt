@@ -20,6 +20,12 @@ foreach(name checkpoints compare findings overview points table transfers witnes
 endforeach()
 kz_shorten(test_audit_overview)
 
+add_test(NAME test_audit_verdicts
+    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_verdicts.py $<TARGET_FILE:kezek-audit>)
+
+add_test(NAME test_audit_statements
+    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_statements.py $<TARGET_FILE:kezek-audit>)
+
 if(TARGET kezekd)
     add_test(NAME test_audit_restores COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_restores.py)
     set_tests_properties(test_audit_restores PROPERTIES ENVIRONMENT KEZEKD=$<TARGET_FILE:kezekd>)

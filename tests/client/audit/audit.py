@@ -3,6 +3,7 @@
 
 import json
 import pathlib
+import re
 import subprocess
 import tempfile
 import unittest
@@ -53,7 +54,9 @@ class Outcome:
     def __init__(self, process):
         self.code = process.returncode
         self.out = process.stdout.decode()
-        self.error = process.stderr.decode()
+        # `warning` is the first line of a command that does not verify its copy, and `error` is the rest.
+        self.warning, self.error = re.fullmatch(r"([^\n]*: kezek-audit verify --data DIR --cluster-file FILE\n|)(.*)",
+                                                process.stderr.decode(), re.DOTALL).groups()
 
 
 class Case(unittest.TestCase):
@@ -79,6 +82,13 @@ class Case(unittest.TestCase):
         file = self.place / "lines.jsonl"
         file.write_bytes(text if isinstance(text, bytes) else text.encode())
         return self.expect(code, "import", "--from", file, "--data", data or self.data)
+
+    def import_any(self, lines, data):
+        """Imports LINES, which may be forged, into DATA."""
+        file = self.place / "lines.jsonl"
+        file.write_text(lines_of(*lines))
+        outcome = self.run_audit("import", "--from", file, "--data", data)
+        self.assertEqual(outcome.code, 7 if "was built, but is NOT VERIFIED" in outcome.error else 0, outcome.error)
 
     def export(self, data=None, *arguments):
         return self.expect(0, "export", "--data", data or self.data, *arguments).out

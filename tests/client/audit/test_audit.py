@@ -504,7 +504,7 @@ class Digests(audit.Case):
 
     def verify(self, code, *digests):
         data = self.place / f"case-{len(list(self.place.iterdir()))}"
-        self.import_text(0, lines_of(*self.entries, *digests), data)
+        self.import_text(code, lines_of(*self.entries, *digests), data)
         return self.expect(code, "verify", "--data", data)
 
     def test_right_ones_are_verified(self):

@@ -92,7 +92,7 @@ class Ledger(audit.Case):
         data = self.place / f"ledger-{self.count}"
         self.count += 1
         numbered = [line | {"index": i} for i, line in enumerate(lines, 1)]
-        self.import_text(0, audit.lines_of(*numbered), data)
+        self.import_any(numbered, data)
         return data
 
     def queues(self, data):

@@ -97,7 +97,7 @@ class Signatures(audit.Case):
     def verify(self, code, *arguments):
         data = self.place / f"ledger-{self.count}"
         self.count += 1
-        self.import_text(0, audit.lines_of(*self.lines), data)
+        self.import_text(code, audit.lines_of(*self.lines), data)
         return self.expect(code, "verify", "--data", data, *arguments)
 
     def test_right_ones_are_verified_and_counted(self):

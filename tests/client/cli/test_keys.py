@@ -137,7 +137,7 @@ class Keys(unittest.TestCase):
         lines = self.audit("export", "--data", leader.directory).stdout
         index = next(entry["index"] for entry in map(json.loads, lines.splitlines()) if entry["type"] == "calendar")
         file.write_text(lines.replace('"actor":1,"type":"calendar"', '"actor":2,"type":"calendar"'))
-        self.audit("import", "--from", file, "--data", copy)
+        self.audit("import", "--from", file, "--data", copy, code=7)
         self.assertIn(f"entry {index} is bad", self.audit("verify", "--data", copy, code=7).stderr)
 
 

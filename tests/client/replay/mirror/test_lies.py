@@ -50,15 +50,15 @@ class Lies(Case):
         self.place = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="kz-lies-")))
         os.environ["XDG_CONFIG_HOME"] = str(self.place / "config")
 
-    def build(self, *entries: dict) -> pathlib.Path:
-        """Returns: the directory of a ledger of ENTRIES."""
+    def build(self, *entries: dict, code: int = 0) -> pathlib.Path:
+        """Returns: the directory of a ledger of ENTRIES, whose import exits with CODE."""
         data = self.place / f"ledger-{len(list(self.place.iterdir()))}"
         (self.place / "lines").write_text(lines_of(*entries))
-        self.run_program(KEZEK_AUDIT, "import", "--from", str(self.place / "lines"), "--data", str(data))
+        self.run_program(KEZEK_AUDIT, "import", "--from", str(self.place / "lines"), "--data", str(data), code=code)
         return data
 
-    def node(self, *entries: dict) -> Node:
-        return self.enterContext(Node(self.build(*entries)))
+    def node(self, *entries: dict, code: int = 0) -> Node:
+        return self.enterContext(Node(self.build(*entries, code=code)))
 
     def follow(self, node: Node, code: int, *words: str) -> Follower:
         """Follows NODE until that ends with CODE."""
@@ -75,6 +75,9 @@ class Lies(Case):
         self.assertIn(here, next(line for line in kept if line.startswith("here: ")))
         answer = self.run_program(KEZEK_AUDIT, "show", "3", "--data", str(follower.data), "-o", "json")
         self.assertIn(f'"as_of":{index - 1}', answer)
+
+    def test_a_mirror_says_what_it_does_not_check(self):
+        self.assertIn("but not the signatures of staff", self.follow(self.node(*ENTRIES), 0, "--to", "6").log())
 
     def test_a_wrong_result(self):
         node = self.node(*ENTRIES)
@@ -101,7 +104,7 @@ class Lies(Case):
         digest = {"index": 7, "time": PUBLISH["time"], "type": "digest", "at": 6, "version": 1, "state": state, "results": results}
         self.follow(self.node(*ENTRIES, digest), 0, "--to", "7")
         follower = Follower(self.place, "", "other")
-        node = self.node(*ENTRIES, digest | {"state": "ab" * 16})
+        node = self.node(*ENTRIES, digest | {"state": "ab" * 16}, code=7)
         follower.cluster = ["--endpoints", node.address]
         self.assertEqual(follower.start().wait(), 7, follower.log())
         self.assertIn("disagrees on the state", follower.log())
@@ -120,7 +123,7 @@ class Lies(Case):
                       "results": hashlib.sha256(bytes(7)).hexdigest(), "queues": 1}
         right, wrong = (second.signed_by(cluster, checkpoint | {"positions": positions[numbers]}, [signer]) for numbers in ((4, 5), (5, 4)))
         self.run_program(KEZEK_AUDIT, "verify", "--data", str(self.build(*entries, right)))
-        follower = self.follow(self.node(*entries, wrong), 7)
+        follower = self.follow(self.node(*entries, wrong, code=7), 7)
         kept = (follower.data / "difference-8.txt").read_text()
         self.assertRegex(kept, f'sent: .*"positions":"{positions[5, 4]}"')
         self.assertRegex(kept, f'here: .*"positions":"{positions[4, 5]}"')

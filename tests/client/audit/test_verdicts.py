@@ -1,0 +1,160 @@
+# SPDX-License-Identifier: Apache-2.0
+"""No command gives a better verdict on a copy than `verify` does: test_verdicts.py KEZEK-AUDIT"""
+
+import pathlib
+import re
+import sys
+import unittest
+
+import audit
+from test_checkpoints import OTHER, Ledger, membership, second
+from test_signatures import CLERK, Key
+from test_witnesses import COURT, PAPER, Witnessed
+
+
+class Commands(Ledger):
+    def assert_rejected(self, reason: str, *options: object) -> None:
+        """Every verifying command fails for the same reason, and none gives a conclusion."""
+        page = self.place / "report.html"
+        verify = self.expect(7, "verify", "--data", self.data, *options)
+        self.assertIn(reason, verify.error)
+        self.assertIn(verify.error, self.expect(7, "report", "--data", self.data, "--out", page, *options).error)
+        if page.exists():
+            self.assertIn("--witnessed", options)
+            self.assertIn('<header class="bad">', page.read_text())
+        findings = self.expect(7, "findings", "--data", self.data, *options)
+        self.assertIn(verify.error, findings.error)
+        self.assertNotIn("Nothing was found", findings.out)
+
+
+class Forgeries(Commands):
+    """After the second checkpoint, a clerk signs a privilege without a document."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        key = Key(self.place / "key", "ed25519")
+        time = self.lines[-1]["time"]
+        self.add({"time": time, "type": "actor"} | CLERK | {"number": 1, "role": "administrator", "key_hash": key.hash})
+        self.add(key.sign({"time": time, "type": "actor", "actor": 1, "key_hash": key.hash} | CLERK))
+        self.privilege = {"time": time, "type": "reclassify", "actor": 2, "application": 8, "category": "out_of_turn",
+                          "evidence": "00" * 16}
+        self.add(key.sign(self.privilege))
+        self.entry = len(self.lines)
+        self.trusted = "--cluster-file", self.cluster_file
+
+    def edit(self, index: int, **changes: object) -> None:
+        self.lines[index - 1] = self.lines[index - 1] | changes
+
+    def restore(self) -> None:
+        """Continues the ledger as a new cluster, whose nodes sign all that they were given."""
+        self.add(membership(self.signers[3:], OTHER) | {"time": self.lines[-1]["time"]})
+        self.checkpoint(self.signers[3:], OTHER)
+        self.cluster_file.write_text(second.cluster_file(OTHER, self.signers[3:]))
+
+    def assert_contradicts_itself(self, reason: str) -> None:
+        imported = self.import_text(7, audit.lines_of(*self.lines))
+        self.assertIn(reason, imported.error)
+        self.assertEqual(imported.out, "")
+        self.assert_rejected(reason)
+        self.assert_rejected(reason, *self.trusted)
+
+    def status(self, code: int, *options: object) -> str:
+        """Returns the status line of `verify`, which `findings` must print too."""
+        line = self.expect(code, "verify", "--data", self.data, "--lang", "en", *options).out.splitlines()[0]
+        findings = self.expect(code, "findings", "--data", self.data, *options)
+        self.assertIn(line, findings.out + findings.error)
+        return line
+
+    def test_an_honest_copy_is_verified_only_with_a_cluster_file(self) -> None:
+        self.assertEqual(self.import_text(0, audit.lines_of(*self.lines)).error, "")
+        self.assertIn("consistent but unverified", self.status(0))
+        self.assertEqual(self.status(0, *self.trusted),
+                         f"The copy is verified: the nodes of the cluster file signed entries 1 to {self.second}. "
+                         f"The nodes had not yet signed anything after entry {self.second}.")
+
+    def test_an_edited_entry_of_staff_is_rejected_without_any_checkpoint(self) -> None:
+        self.edit(self.entry, evidence="ee" * 16)
+        for index in self.first + 1, self.second + 1:
+            self.lines[index - 1] = self.lines[index - 2] | {"index": index}
+        self.assert_contradicts_itself(f"entry {self.entry} is bad: its signature does not match")
+
+    def test_an_edited_entry_whose_signature_was_removed_is_rejected(self) -> None:
+        at = self.checkpoint()
+        self.lines[self.entry - 1] = self.privilege | {"index": self.entry, "evidence": "ee" * 16}
+        self.assert_contradicts_itself(f"an entry from {self.second + 1} to {at} is bad")
+
+    def test_an_entry_signed_with_another_key_is_rejected(self) -> None:
+        self.edit(self.entry, **Key(self.place / "other", "ed25519").sign(self.privilege))
+        self.assert_contradicts_itself("not signed with the key that its actor had")
+
+    def test_a_false_signature_is_rejected_although_a_restored_cluster_signed_it(self) -> None:
+        self.edit(self.entry, evidence="ee" * 16)
+        self.restore()
+        self.assert_contradicts_itself(f"entry {self.entry} is bad: its signature does not match")
+        self.assertIn(f"does not affect entries 1 to {self.entry - 1}.", self.status(7, *self.trusted))
+
+    def test_a_restore_and_a_removed_signature_are_mentioned(self) -> None:
+        self.lines[-1] = self.privilege | {"index": self.entry}
+        self.restore()
+        self.import_text(0, audit.lines_of(*self.lines))
+        self.assertIn(f"author's signature: 1. The ledger was restored from a backup after entry {self.entry}.",
+                      self.status(0, *self.trusted))
+
+    def test_false_positions_are_rejected_although_a_later_checkpoint_is_valid(self) -> None:
+        at = self.checkpoint(positions="ab" * 32)
+        self.checkpoint()
+        self.assert_contradicts_itself(f"entry {at + 1} is bad: the replay disagrees on the positions")
+        self.assertIn(f"does not affect entries 1 to {at}.", self.status(7))
+
+    def test_a_checkpoint_of_a_minority_is_rejected(self) -> None:
+        self.checkpoint(self.signers[:1])
+        self.assert_contradicts_itself("not a majority")
+
+    def test_a_consistent_ledger_of_other_nodes_is_rejected_with_the_cluster_file(self) -> None:
+        self.add(membership(self.signers[3:]) | {"time": self.lines[-1]["time"]})
+        self.checkpoint(self.signers[3:])
+        self.import_text(0, audit.lines_of(*self.lines))
+        self.assert_rejected("Get a newer cluster file", *self.trusted)
+
+    def test_damaged_bytes_are_rejected(self) -> None:
+        self.import_text(0, audit.lines_of(*self.lines))
+        file, name = self.data / "ledger/data.mdb", audit.TERRITORY["name"].encode()
+        file.write_bytes(file.read_bytes().replace(name, name[::-1]))
+        self.assert_rejected("entry 3 is damaged", *self.trusted)
+
+    def test_ending_before_the_checkpoint_does_not_hide_an_edit(self) -> None:
+        edited, page = self.first + 2, self.place / "report.html"
+        self.edit(edited, child="ee" * 16)
+        self.import_text(7, audit.lines_of(*self.lines[:self.second + 1]))
+        self.assertIn(f"does not affect entries 1 to {self.first}.", self.status(7))
+        self.assertNotIn("Nothing was found", self.expect(7, "findings", "--data", self.data, "--to", edited).out)
+        self.expect(7, "report", "--data", self.data, "--out", page, "--to", edited)
+        self.assertFalse(page.exists())
+
+
+class Witnesses(Witnessed, Commands):
+    def test_a_rewritten_or_truncated_history_is_rejected(self) -> None:
+        for reason, tree in ("was rewritten", self.rewritten(PAPER, COURT)), ("truncated", self.longer(PAPER, COURT)):
+            self.assert_rejected(reason, "--cluster-file", self.cluster_file, "--witnessed", self.save(tree))
+
+
+class Warnings(Ledger):
+    def test_every_command_that_does_not_verify_says_so_first_and_once(self) -> None:
+        data = self.build(self.lines)
+        commands = re.findall(r"(?m)^  ([a-z]+(?: [a-z]+)?)  ", self.expect(0, "--help").out)
+        arguments = {"proof": ("--index", 4), "explain": ("--application", 4), "overview": ("--territory", 1),
+                     "found": ("--cluster-id", OTHER, "--cluster", "1=127.0.0.1:1")}
+        self.assertIn("territory list", commands)
+        for command in sorted(set(commands) - {"verify", "report", "findings", "import", "export", "check", "follow"}):
+            with self.subTest(command=command):
+                copy = (data, data) if command == "compare" else ("--data", data)
+                outcome = self.run_audit(*command.split(), *copy, *arguments.get(command, ()))
+                self.assertIn("does not verify the copy", outcome.warning, outcome.error)
+                self.assertNotIn("does not verify", outcome.out + outcome.error)
+        self.assertIn("не проверяет подлинность", self.expect(0, "table", "--data", data, "--lang", "ru").warning)
+        self.assertEqual(self.expect(0, "verify", "--data", data).warning, "")
+
+
+if __name__ == "__main__":
+    audit.PROGRAM = pathlib.Path(sys.argv.pop())
+    unittest.main()
