@@ -116,7 +116,7 @@ const struct subcommand kz_subcommands[] = {
      NULL},
     {"snapshot save", "NEWDIR [--data DIR]", "Copy the current ledger into a new directory.",
      kz_cli_snapshot_save, "directory", "data", NULL},
-    {"snapshot status", "DIR", "Check a ledger's checksums, and show its last index and term.",
+    {"snapshot status", "DIR", "Check a ledger's checksums, and show where it ends.",
      kz_cli_snapshot_status, "directory", NULL, NULL},
     {"snapshot restore", "DIR [--cluster 1=ADDR:PORT[#KEY],2=…]",
      "Create a new cluster from a ledger. Run this on each node.", kz_cli_snapshot_restore,
