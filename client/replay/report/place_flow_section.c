@@ -150,6 +150,8 @@ void kz_section_territories(const struct kz_html *html, const char *language,
     kz_chart_key(html, REFERRED, "report", "referred");
     kz_chart_key(html, FREE, "report", "free");
     kz_chart_key(html, RETURNED, "report", "returned");
+    if (kz_transfer_counts_any(&data->statistics->transfers))
+        kz_html_message(html, "p class=\"quiet\"", "by_town_transfers");
     for (uint32_t i = 0; i < places->territory_count; i++) {
         const struct kz_flow *flow = &places->territories[i].flow;
         (void)fputs("<div class=\"town\"><span>", html->out);

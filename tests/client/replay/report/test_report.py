@@ -347,7 +347,7 @@ class Reports(audit.Case):
     def test_a_question_without_enough_data_is_answered_with_the_reason(self):
         self.import_text(0, audit.lines_of(audit.MEMBERSHIP | {"time": 0}))
         words = words_of(self.report())
-        self.assertEqual(after(words, "How did these two groups"), ["Calls while both groups waited: 0."])
+        self.assertEqual(after(words, "How were calls shared"), ["Calls while both groups waited: 0."])
         self.assertIn("at least 10 children", after(words, "How long did children wait?", 2)[1])
         self.assertNotRegex(" ".join(words), "too early|1970")
 
