@@ -43,7 +43,7 @@ static const struct kz_audit_command commands[] = {
      kz_audit_entry_listing, KZ_AUDIT_WARNS},
     {"report",
      "--data DIR --out FILE [--cluster-file FILE] [--witnessed FILE] [--csv FILE] "
-     "[--lang kk|ru|en] [--from WHEN] [--to WHEN] [--territory N]",
+     "[--lang kk|ru|en] [--from WHEN] [--to WHEN] [--territory N] [--days N]",
      "Summarize the queues' history in one HTML page for the public, and optionally as CSV.",
      kz_audit_report, KZ_AUDIT_VERIFIES},
     {"overview",

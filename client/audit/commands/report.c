@@ -12,6 +12,7 @@
 #include "client/audit/time_to_index.h"
 #include "client/audit/verification.h"
 #include "client/audit/witness_statement.h"
+#include "client/replay/favour/favours.h"
 #include "client/replay/report/statistics_csv.h"
 #include "statemachine/base/hex.h"
 
@@ -38,9 +39,18 @@ struct report_collector {
     uint64_t to;
     struct kz_statistics statistics;
     struct kz_findings findings;
+    struct kz_favours *favours;
+    uint64_t questioned_place_count;
     uint64_t agreed;
     uint8_t root[KZ_HASH_SIZE]; /* The Merkle root up to the last entry. */
 };
+
+static void prepare_step(void *context, const struct kz_machine *machine,
+                         const struct kz_entry *entry)
+{
+    struct report_collector *collector = context;
+    kz_favours_prepare(collector->favours, machine, entry);
+}
 
 static enum kz_status read_step(void *context, const struct kz_replay_step *step,
                                 struct kz_error *error)
@@ -52,6 +62,7 @@ static enum kz_status read_step(void *context, const struct kz_replay_step *step
         kz_statistics_begin(&collector->statistics);
         kz_findings_clear(&collector->findings);
     }
+    (void)kz_favours_take(collector->favours, step->machine, step->entry, step->result);
     struct kz_action action;
     uint32_t kinds = 0;
     if (!kz_statistics_add_entry(&collector->statistics, step->machine, step->entry,
@@ -125,6 +136,7 @@ static int write_files(const struct report_request *request, const struct kz_cat
         .has_later_flaw = verdict->error.status != KZ_OK,
         .witnesses = verdict->has_witnesses ? &witnesses : NULL,
         .findings = &collector->findings,
+        .questioned_place_count = collector->questioned_place_count,
         .window_days = (uint32_t)request->window_days,
         .is_excerpt = request->territory != 0 || is_given(&request->from) || is_given(&request->to),
         .restores = restores,
@@ -146,9 +158,11 @@ static int collect_and_write(struct kz_log *log, const struct report_request *re
                                      .to = collector->to,
                                      .hash = true,
                                      .verb = "read",
+                                     .before_step = prepare_step,
                                      .on_step = read_step,
                                      .context = collector};
     if (kz_replay_run(&replay, &machine, &error) != KZ_OK) return kz_report_error(&error);
+    collector->questioned_place_count = kz_favours_conclude(collector->favours)->place_count;
 
     int exit_code = KZ_EXIT_NOT_FOUND;
     if (kz_replay_check_territory(machine, (uint32_t)request->territory))
@@ -173,13 +187,18 @@ static int write_report(struct kz_log *log, const struct report_request *request
         kz_report("not enough memory for the statistics");
         return KZ_EXIT_FAILED;
     }
+    const struct kz_favour_options options = {.days = (uint32_t)request->window_days,
+                                              .territory = (uint32_t)request->territory,
+                                              .from = from};
     collector->from = from;
     collector->to = to;
-    collector->statistics.territory = (uint32_t)request->territory;
-    collector->findings.territory = (uint32_t)request->territory;
+    collector->statistics.territory = options.territory;
+    collector->findings.territory = options.territory;
+    collector->favours = kz_favours_create(&options);
     int exit_code = collect_and_write(log, request, catalogue, verdict, collector);
     kz_statistics_finish(&collector->statistics);
     kz_findings_finish(&collector->findings);
+    kz_favours_destroy(collector->favours);
     free(collector);
     return exit_code;
 }
@@ -234,7 +253,7 @@ static int verify_and_report(const struct kz_ledger_access *source,
 int kz_audit_report(const struct kz_audit_command *self, int count, char **arguments)
 {
     int exit_code = KZ_EXIT_OK;
-    struct report_request request = {.language = "en", .window_days = 30};
+    struct report_request request = {.language = "en", .window_days = KZ_FAVOUR_DAYS_DEFAULT};
     const struct kz_option options[] = {
         {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
         {"--out", kz_option_text, .out = &request.out, .flags = KZ_OPTION_REQUIRED},
@@ -245,6 +264,8 @@ int kz_audit_report(const struct kz_audit_command *self, int count, char **argum
         {"--from", kz_option_when, .out = &request.from},
         {"--to", kz_option_when, .out = &request.to},
         {"--territory", kz_option_number, .out = &request.territory, .min = 1, .max = UINT32_MAX},
+        {"--days", kz_option_number, .out = &request.window_days, .min = 1,
+         .max = KZ_FAVOUR_DAYS_MAX},
     };
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))

@@ -54,6 +54,7 @@ void kz_findings_section_write_html(const struct kz_html *html, const struct kz_
     (void)fputs("<section>\n", html->out);
     kz_html_message(html, "h2", "method");
     kz_html_count(html, "p", "method_note", data->window_days);
+    kz_html_message(html, "p class=\"quiet\"", "method_count");
     kz_html_message(html, "p class=\"quiet\"", "method_limits");
     (void)fputs("</section>\n<section class=\"long\">\n", html->out);
     kz_html_message(html, "h2", "findings");
