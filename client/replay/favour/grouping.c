@@ -67,7 +67,7 @@ static bool is_new(struct kz_application_map *seen, uint32_t key, uint32_t stamp
 
 static bool is_listed_gain(const struct kz_effect *effect, uint64_t from)
 {
-    return (effect->stage == KZ_GAIN_HELD || effect->stage == KZ_GAIN_FINAL) &&
+    return effect->stage >= KZ_GAIN_HELD && effect->stage <= KZ_GAIN_FINAL &&
            effect->child.index >= from;
 }
 

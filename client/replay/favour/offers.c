@@ -183,8 +183,9 @@ static void compare_with_next(const struct examination *examination, const struc
         struct kz_difference *difference =
             kz_outcomes_add(outcomes, examination->machine, offer.queue, examination->entry->time);
         KZ_ARRAY_PUSH(difference->acts, act);
-        (void)kz_outcomes_add_effect(outcomes, difference, KZ_GAIN_FINAL, application,
-                                     kindergarten);
+        (void)kz_outcomes_add_effect(outcomes, difference,
+                                     act->type == KZ_ATTEND ? KZ_GAIN_RECORDED : KZ_GAIN_FINAL,
+                                     application, kindergarten);
         (void)kz_outcomes_add_effect(outcomes, difference, KZ_LOSS_OPEN,
                                      next->list.items[0]->number, kindergarten);
     }

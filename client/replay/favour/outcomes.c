@@ -59,7 +59,7 @@ struct kz_effect *kz_outcomes_add_effect(struct kz_outcomes *outcomes,
     };
     kz_application_map_set(&outcomes->newest, application, slot + 1);
     KZ_ARRAY_PUSH(difference->effects, effect);
-    difference->standing_gains += stage == KZ_GAIN_FINAL;
+    difference->standing_gains += stage == KZ_GAIN_RECORDED || stage == KZ_GAIN_FINAL;
     return effect;
 }
 
@@ -125,7 +125,9 @@ void kz_outcomes_take(struct kz_outcomes *outcomes, const struct kz_machine *mac
                 effect->child.time = now;
                 effect->difference->standing_gains++;
             }
-            if (effect->stage == KZ_GAIN_HELD) follow_gain(effect, machine, &change);
+            if (effect->stage == KZ_GAIN_HELD ||
+                (effect->stage == KZ_GAIN_RECORDED && change.after.state != KZ_ENROLLED))
+                follow_gain(effect, machine, &change);
             if (effect->stage == KZ_LOSS_OPEN) follow_loss(effect, now, &change);
         }
     }

@@ -9,6 +9,7 @@
 enum kz_effect_stage {
     KZ_GAIN_EXPECTED, /* The entry that gives the place has not been seen. */
     KZ_GAIN_HELD,
+    KZ_GAIN_RECORDED, /* By `attend`, which `reinstate` takes back. */
     KZ_GAIN_FINAL,
     KZ_GAIN_GIVEN_UP,
     KZ_LOSS_OPEN,
