@@ -139,11 +139,13 @@ static void add_passed(const struct comparison *comparison, const struct kz_cont
                        uint32_t kindergarten, enum naming naming)
 {
     const struct kz_facts *real = &child->real;
-    bool has_place = child->awards[KZ_WORLD_REAL].is_given || real->standing.state == KZ_REFERRED ||
-                     (real->attends != 0 && kz_distribution_facts(child)->attends == 0);
+    enum kz_effect_stage stage =
+        child->awards[KZ_WORLD_REAL].is_given ? KZ_LOSS_FINAL : KZ_LOSS_OPEN;
     struct kz_effect *effect = kz_outcomes_add_effect(comparison->outcomes, comparison->difference,
-                                                      has_place ? KZ_LOSS_FINAL : KZ_LOSS_OPEN,
-                                                      child->number, kindergarten);
+                                                      stage, child->number, kindergarten);
+    effect->is_mover = kz_distribution_facts(child)->attends != 0;
+    if (real->standing.state == KZ_REFERRED || (real->attends != 0 && !effect->is_mover))
+        effect->child.outcome = KZ_PASSED_PLACED;
     if (!real->is_live && real->attends == 0) effect->child.outcome = KZ_PASSED_LEFT;
     effect->is_direct = child->undone != NULL;
     name(comparison, child->undone, naming);

@@ -92,20 +92,20 @@ static void follow_gain(struct kz_effect *effect, const struct kz_machine *machi
     effect->difference->standing_gains -= !is_used;
 }
 
-/* A child that has left may be reinstated, so only a place ends its loss for good. */
+/* A withdrawal or an `attend` can be taken back, so only a new offer ends a loss for good. */
 static void follow_loss(struct kz_effect *effect, int64_t now,
                         const struct kz_machine_change *change)
 {
     const struct kz_machine_standing *after = &change->after;
-    if (gets_offer(change) || (after->attends != 0 && change->before.attends == 0)) {
-        effect->stage = KZ_LOSS_FINAL;
-        effect->child.outcome = KZ_PASSED_PLACED;
-    } else {
-        bool has_left =
-            after->state == KZ_WITHDRAWN || (after->state == KZ_ENROLLED && after->attends == 0);
-        effect->child.outcome = has_left ? KZ_PASSED_LEFT : KZ_PASSED_WAITING;
-    }
-    effect->ended_at = now;
+    enum kz_favour_outcome outcome = KZ_PASSED_WAITING;
+    if (holds_offer(after) || (after->attends != 0 && !effect->is_mover))
+        outcome = KZ_PASSED_PLACED;
+    else if (after->state == KZ_WITHDRAWN || (after->state == KZ_ENROLLED && after->attends == 0))
+        outcome = KZ_PASSED_LEFT;
+
+    if (outcome != effect->child.outcome) effect->ended_at = now;
+    effect->child.outcome = outcome;
+    if (gets_offer(change)) effect->stage = KZ_LOSS_FINAL;
 }
 
 void kz_outcomes_take(struct kz_outcomes *outcomes, const struct kz_machine *machine,

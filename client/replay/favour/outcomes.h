@@ -23,6 +23,7 @@ struct kz_effect {
     struct kz_favour_child child;
     enum kz_effect_stage stage;
     int64_t ended_at; /* The time at which a passed child got a place or left. */
+    bool is_mover;    /* True if a passed child wanted to leave a kindergarten. */
     bool is_direct;   /* True if the author changed this child's own application. */
 };
 
