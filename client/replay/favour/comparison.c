@@ -87,6 +87,26 @@ static void find_better_off(const struct kz_distribution *distribution, enum kz_
     }
 }
 
+static bool contains(const struct kz_contenders *group, const struct kz_contender *child)
+{
+    for (uint32_t i = 0; i < group->list.count; i++)
+        if (group->list.items[i] == child) return true;
+    return false;
+}
+
+/* Removes the children of PART from GROUP, if they are a proper subset of it. A child whose wishes
+ * were changed can be better off in both worlds, and the other children then show its side. */
+static void remove_subset(struct kz_contenders *group, const struct kz_contenders *part)
+{
+    uint32_t kept = 0;
+    if (part->list.count >= group->list.count) return;
+    for (uint32_t i = 0; i < part->list.count; i++)
+        if (!contains(group, part->list.items[i])) return;
+    for (uint32_t i = 0; i < group->list.count; i++)
+        if (!contains(part, group->list.items[i])) group->list.items[kept++] = group->list.items[i];
+    group->list.count = kept;
+}
+
 static bool counts(const struct comparison *comparison)
 {
     for (uint32_t i = 0; i < comparison->gained.list.count; i++) {
@@ -203,6 +223,8 @@ static void compare(struct comparison *comparison)
     find_better_off(distribution, KZ_WORLD_REAL, KZ_WORLD_UNDONE, &comparison->gained);
     find_better_off(distribution, KZ_WORLD_UNDONE, KZ_WORLD_REAL, &comparison->passed);
     if (!counts(comparison)) return;
+    remove_subset(&comparison->gained, &comparison->passed);
+    remove_subset(&comparison->passed, &comparison->gained);
 
     comparison->difference = kz_outcomes_add(comparison->outcomes, distribution->machine,
                                              distribution->offer.queue, distribution->log->now);
