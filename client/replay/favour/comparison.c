@@ -180,9 +180,6 @@ static bool gets_something(const struct kz_contender *child)
 static void add_others_ahead(const struct comparison *comparison)
 {
     const struct kz_distribution *distribution = comparison->distribution;
-    if (distribution->offer.kind != KZ_OFFER_BULLETIN && distribution->offer.kind != KZ_OFFER_OPEN)
-        return;
-
     for (uint32_t i = 0; i < distribution->undone.list.count; i++) {
         const struct kz_contender *child = distribution->undone.list.items[i];
         for (uint32_t j = 0; j < comparison->gained.list.count && !gets_something(child); j++) {

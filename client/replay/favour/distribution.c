@@ -283,13 +283,12 @@ static void restore_referrals(struct run *run)
 }
 
 /* Returns true if CONTENDER is a mover that wishes for TO, and attends FROM unless that is 0. */
-static bool would_move(const struct run *run, const struct kz_contender *contender, uint32_t from,
-                       uint32_t to)
+static bool would_move(const struct kz_distribution *distribution,
+                       const struct kz_contender *contender, uint32_t from, uint32_t to)
 {
     const struct kz_facts *facts = kz_distribution_facts(contender);
     return facts->attends != 0 && (from == 0 || facts->attends == from) && !facts->is_in_transfer &&
-           kz_facts_wish_rank(facts, to) < KZ_WISHES_MAX &&
-           is_in_queue(run->distribution, contender);
+           kz_facts_wish_rank(facts, to) < KZ_WISHES_MAX && is_in_queue(distribution, contender);
 }
 
 static int by_mover_order(const void *left, const void *right)
@@ -312,7 +311,7 @@ static void give_to_movers(struct run *run, uint32_t from)
         struct kz_contender *mover =
             i < count ? kz_distribution_contender(distribution, (uint32_t)numbers[i])
                       : distribution->undone.list.items[i - count];
-        if (would_move(run, mover, from, to)) KZ_ARRAY_PUSH(movers.list, mover);
+        if (would_move(distribution, mover, from, to)) KZ_ARRAY_PUSH(movers.list, mover);
     }
     KZ_ARRAY_SORT(movers.list, by_mover_order);
     for (uint32_t i = 0; i < movers.list.count && run->turns_left > 0; i++)
@@ -328,7 +327,7 @@ static void distribute(struct run *run)
     struct kz_contender *child = kz_distribution_contender(run->distribution, offer->application);
     if (offer->kind == KZ_OFFER_EXCHANGE) {
         struct kz_contender *holder = kz_distribution_contender(run->distribution, offer->holder);
-        if (would_move(run, holder, offer->kindergarten, offer->holder_destination))
+        if (would_move(run->distribution, holder, offer->kindergarten, offer->holder_destination))
             give_to_movers(run, child->real.attends);
         else
             give(run, holder, offer->kindergarten, KZ_OWED);
@@ -434,7 +433,14 @@ bool kz_distribution_precedes(const struct kz_distribution *distribution,
 {
     const struct kz_facts *facts = kz_distribution_facts(contender);
     const struct kz_award *award = &winner->awards[KZ_WORLD_REAL];
-    if (!is_waiting(distribution, contender)) return false;
+    enum kz_offer_kind kind = distribution->offer.kind;
+    if (!is_waiting(distribution, contender) || kind == KZ_OFFER_EXCHANGE)
+        return facts->mover_order < winner->real.mover_order &&
+               would_move(distribution, contender,
+                          kind == KZ_OFFER_EXCHANGE ? winner->real.attends : 0,
+                          award->kindergarten);
+    if (kind == KZ_OFFER_CLAIM || kind == KZ_OFFER_SINGLE)
+        return distribution->settings.by_wishes && wishes_for_offer(distribution, facts->wishes);
     if (distribution->settings.by_wishes) {
         bool accepts = award->kindergarten != 0 && facts->wishes[0] != 0
                            ? kz_facts_wish_rank(facts, award->kindergarten) < KZ_WISHES_MAX
