@@ -160,6 +160,18 @@ static struct kz_act *twin_link(const struct recording *recording, uint64_t twin
     return link == NULL ? NULL : link->act;
 }
 
+/* Returns the recent entry that diverted SUBJECT from its first wish to KINDERGARTEN, or NULL. */
+static struct kz_act *diversion(const struct kz_change_log *log, const struct kz_subject *subject,
+                                uint32_t kindergarten)
+{
+    const struct kz_change *last = kz_change_log_last(log, subject, KZ_FACT_WISHES);
+    if (kindergarten == 0 || last == NULL || last->has_passed || last->before.wishes[0] == 0)
+        return NULL;
+    bool is_diverted = kz_facts_wish_rank(&last->before, kindergarten) == KZ_WISHES_MAX &&
+                       kz_facts_wish_rank(&subject->facts, last->before.wishes[0]) == KZ_WISHES_MAX;
+    return is_diverted ? last->act : NULL;
+}
+
 /* Creates the subject of an application that the entry does not name, with its earlier facts. */
 static struct kz_subject *add_application(const struct recording *recording,
                                           const struct kz_machine_change *change,
@@ -214,9 +226,12 @@ static void record_application(const struct recording *recording,
     if (subject == NULL) subject = add_application(recording, change, &after);
 
     if (type == KZ_MORNING) record_morning(log, subject, &after, cause);
-    if (type == KZ_GRANT)
-        kz_change_log_set(log, subject, KZ_FACT_OWED, &after,
-                          (struct kz_change_origin){cause, .is_indirect = true});
+    if (type == KZ_GRANT) {
+        struct kz_change_origin origin = {cause, .is_indirect = true};
+        kz_change_log_set(log, subject, KZ_FACT_OWED, &after, origin);
+        origin.act = diversion(log, subject, after.standing.kindergarten);
+        kz_change_log_set(log, subject, KZ_FACT_STANDING, &after, origin);
+    }
     set_all(recording, subject, &after);
     if (!has_new_state) return;
     subject->shortening = shortening;
