@@ -49,9 +49,9 @@ static bool find_author(const struct kz_change_log *log, const struct kz_machine
                         const struct kz_entry *entry, struct kz_act *act)
 {
     struct kz_actor_fields writer;
-    if (!kz_machine_actor(machine, entry->actor, &writer))
-        return !kz_machine_role_may_write(KZ_PORTAL, entry->type);
-    if (writer.role != KZ_PORTAL) {
+    if (!kz_machine_actor(machine, entry->actor, &writer)) {
+        if (!kz_machine_role_may_write(KZ_PORTAL, entry->type)) return true;
+    } else if (writer.role != KZ_PORTAL) {
         act->author = entry->actor;
         act->role = writer.role;
         return true;
