@@ -5,6 +5,7 @@
 #include "client/audit/replay.h"
 #include "client/audit/time_to_index.h"
 #include "client/replay/report/action_text.h"
+#include "statemachine/base/assert.h"
 #include "statemachine/record/date.h"
 
 #include <stdio.h>
@@ -12,20 +13,34 @@
 #include <string.h>
 
 #define AUTHOR_SIZE 200
+#define CALL_COLUMN_COUNT 4
 
-/* The origin of each application: who entered it, and whether a clerk saw a document that justifies
- * its current priority category. */
+/* The facts about an application that the state machine does not keep. */
+struct application_origin {
+    int64_t time; /* When and by whom it was entered. */
+    int32_t utc_offset_minutes;
+    uint32_t actor;
+    uint32_t application;
+    uint8_t author;
+    uint8_t evidence; /* Whether a clerk saw a document for its current category. */
+    /* Its standing at the last entry that called it, or gave it a place without a call. */
+    struct {
+        int64_t applied_at;
+        uint32_t index; /* 0 if there is no such entry. */
+        uint8_t category;
+        uint8_t evidence;
+    } call;
+};
+
 struct origins {
     struct kz_actions actions;
-    /* Descriptions of the entries that created the applications, sorted by application number. */
-    struct kz_action *list;
+    struct application_origin *list; /* Sorted by application number. */
     size_t count;
     size_t capacity;
 };
 
-/* Returns the description of the entry that created APPLICATION, or NULL if there is no such
- * application. */
-static struct kz_action *find(const struct origins *origins, uint64_t application)
+/* Returns the origin of APPLICATION, which must exist. */
+static struct application_origin *find(const struct origins *origins, uint64_t application)
 {
     size_t first = 0;
     size_t end = origins->count;
@@ -36,8 +51,8 @@ static struct kz_action *find(const struct origins *origins, uint64_t applicatio
         else
             end = middle;
     }
-    bool is_found = first < origins->count && origins->list[first].application == application;
-    return is_found ? &origins->list[first] : NULL;
+    KZ_ASSERT(first < origins->count && origins->list[first].application == application);
+    return &origins->list[first];
 }
 
 /* Ensures that the list has capacity for one more item. Returns false if there is not enough
@@ -46,11 +61,25 @@ static bool grow(struct origins *origins)
 {
     if (origins->count < origins->capacity) return true;
     size_t capacity = origins->capacity == 0 ? 1024 : 2 * origins->capacity;
-    struct kz_action *list = realloc(origins->list, capacity * sizeof *list);
+    struct application_origin *list = realloc(origins->list, capacity * sizeof *list);
     if (list == NULL) return false;
     origins->list = list;
     origins->capacity = capacity;
     return true;
+}
+
+/* Records an accepted `grant` or `claim`. A claim by a grant keeps the standing of the call, because
+ * a privilege can be removed between the two. */
+static void record_call(struct application_origin *origin, const struct kz_replay_step *step)
+{
+    struct kz_application_view view;
+    bool exists = kz_machine_application(step->machine, origin->application, &view);
+    KZ_ASSERT(exists);
+    if (step->entry->type == KZ_CLAIM && view.by_grant) return;
+    origin->call.applied_at = view.applied_at;
+    origin->call.index = (uint32_t)step->index;
+    origin->call.category = view.category;
+    origin->call.evidence = origin->evidence;
 }
 
 static enum kz_status record_origin(void *context, const struct kz_replay_step *step,
@@ -63,9 +92,18 @@ static enum kz_status record_origin(void *context, const struct kz_replay_step *
                                          step->result, step->writer, &action);
     if (!has_memory) return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the table");
     if (step->result != KZ_RESULT_OK) return KZ_OK;
-    if (action.type == KZ_APPLICATION) origins->list[origins->count++] = action;
-    struct kz_action *origin = find(origins, action.application);
-    if (action.type == KZ_RECLASSIFY && origin != NULL) origin->evidence = action.evidence;
+    if (action.type == KZ_APPLICATION)
+        origins->list[origins->count++] = (struct application_origin){
+            .time = action.time,
+            .utc_offset_minutes = action.utc_offset_minutes,
+            .actor = action.actor,
+            .application = (uint32_t)action.application,
+            .author = action.author,
+            .evidence = action.evidence,
+        };
+    if (action.type == KZ_RECLASSIFY) find(origins, action.application)->evidence = action.evidence;
+    if (action.type == KZ_GRANT || action.type == KZ_CLAIM)
+        record_call(find(origins, action.application), step);
     return KZ_OK;
 }
 
@@ -74,7 +112,7 @@ static void write_columns(struct kz_csv *csv)
     static const char *const columns[] = {"application",  "territory", "birth_year", "kind",
                                           "category",     "applied",   "state",      "position",
                                           "kindergarten", "last_day"};
-    static const char *const more[] = {"entered", "entered_by", "paper", "child"};
+    static const char *const more[] = {"entered", "entered_by", "paper", "child", "call_entry", "call_category", "call_paper", "call_applied"};
     for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++)
         kz_csv_message(csv, "table", columns[i]);
     for (size_t i = 0; i < sizeof more / sizeof more[0]; i++)
@@ -85,15 +123,31 @@ static void write_columns(struct kz_csv *csv)
 /* Writes the CSV cells that say when and by whom the application was entered, and whether a clerk
  * saw a supporting document. The last cell is the child's pseudonym (a keyed hash of the identity
  * number). An education department uses it to join this table with its own records. */
-static void write_origin(struct kz_csv *csv, const struct kz_action *origin,
+static void write_origin(struct kz_csv *csv, const struct application_origin *origin,
                          const struct kz_application_view *view)
 {
     char author[AUTHOR_SIZE];
-    kz_action_text_author(csv->catalogue, origin, author, sizeof author);
+    const struct kz_action action = {.author = origin->author, .actor = origin->actor};
+    kz_action_text_author(csv->catalogue, &action, author, sizeof author);
     kz_csv_time(csv, origin->time, origin->utc_offset_minutes);
     kz_csv_text(csv, author, strlen(author));
-    kz_action_text_evidence(csv, origin);
+    kz_action_text_evidence(csv, &(struct kz_action){.evidence = origin->evidence});
     kz_csv_hex(csv, view->child, KZ_ID_SIZE);
+}
+
+static void write_call(struct kz_csv *csv, const struct application_origin *origin,
+                       int32_t utc_offset_minutes)
+{
+    int32_t minutes = 0;
+    if (origin->call.index == 0) {
+        for (int i = 0; i < CALL_COLUMN_COUNT; i++)
+            kz_csv_empty_cell(csv);
+        return;
+    }
+    kz_csv_number(csv, origin->call.index);
+    kz_csv_message(csv, "category", kz_enum_name(&kz_category_names, origin->call.category));
+    kz_action_text_evidence(csv, &(struct kz_action){.evidence = origin->call.evidence});
+    kz_csv_date(csv, kz_date_at(origin->call.applied_at, utc_offset_minutes, &minutes));
 }
 
 /* Writes the name of the kindergarten NUMBER, or an empty cell if NUMBER is 0. */
@@ -102,7 +156,7 @@ static void write_kindergarten(struct kz_csv *csv, const struct kz_machine *mach
 {
     struct kz_kindergarten_fields fields;
     if (number != 0 && kz_machine_kindergarten(machine, number, &fields))
-        kz_csv_text(csv, fields.name.bytes, fields.name.size);
+        kz_action_text_name(csv, fields.name);
     else
         kz_csv_empty_cell(csv);
 }
@@ -116,7 +170,7 @@ static void write_row(struct kz_csv *csv, const struct kz_machine *machine,
     if (!kz_machine_territory(machine, view->queue.territory, &territory, &policy)) return;
 
     kz_csv_number(csv, view->number);
-    kz_csv_text(csv, territory.name.bytes, territory.name.size);
+    kz_action_text_name(csv, territory.name);
     kz_csv_number(csv, view->queue.birth_year);
     kz_csv_message(csv, "kind", kz_enum_name(&kz_kind_names, view->queue.kind));
     kz_csv_message(csv, "category", kz_enum_name(&kz_category_names, view->category));
@@ -131,7 +185,9 @@ static void write_row(struct kz_csv *csv, const struct kz_machine *machine,
         kz_csv_date(csv, view->last_day);
     else
         kz_csv_empty_cell(csv);
-    write_origin(csv, find(origins, view->number), view);
+    const struct application_origin *origin = find(origins, view->number);
+    write_origin(csv, origin, view);
+    write_call(csv, origin, territory.utc_offset_minutes);
     kz_csv_end_row(csv);
 }
 

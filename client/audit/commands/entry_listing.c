@@ -4,8 +4,8 @@
 #include "client/audit/audit.h"
 #include "client/audit/replay.h"
 #include "client/audit/time_to_index.h"
-#include "client/replay/report/action_text.h"
 #include "client/replay/report/findings.h"
+#include "client/replay/report/journal/journal_writer.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -23,6 +23,7 @@ struct listing_request {
 
 struct entry_listing {
     struct kz_csv csv;
+    struct kz_journal_writer writer;
     struct kz_findings findings;
     uint64_t from;
     uint64_t territory;
@@ -38,10 +39,12 @@ static enum kz_status write_step(void *context, const struct kz_replay_step *ste
     if (!kz_findings_take(&entry_listing->findings, step->machine, step->entry, step->result,
                           step->writer, &action, &kinds))
         return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the entry listing");
-    if (step->index < entry_listing->from) return KZ_OK;
-    if (entry_listing->territory != 0 && entry_listing->territory != action.territory) return KZ_OK;
-    kz_action_text_row(&entry_listing->csv, step->machine, &action, kinds);
-    entry_listing->rows++;
+    if (step->index >= entry_listing->from &&
+        (entry_listing->territory == 0 || entry_listing->territory == action.territory)) {
+        kz_journal_writer_row(&entry_listing->writer, step->machine, step->entry, &action, kinds);
+        entry_listing->rows++;
+    }
+    kz_journal_writer_advance(&entry_listing->writer, step->entry, &action);
     return KZ_OK;
 }
 
@@ -57,13 +60,15 @@ static int write(const struct kz_ledger_access *source, const struct listing_req
         exit_code = kz_when_find_last(source, &request->to, territory, &to);
     if (exit_code != KZ_EXIT_OK) return exit_code;
 
-    kz_action_text_columns(&entry_listing->csv);
+    kz_journal_writer_init(&entry_listing->writer, &entry_listing->csv, kz_replay_machine());
     const struct kz_replay replay = {.log = source->log,
                                      .to = to,
                                      .verb = "read",
                                      .on_step = write_step,
                                      .context = entry_listing};
-    if (kz_replay_run(&replay, &machine, &error) != KZ_OK) return kz_report_error(&error);
+    enum kz_status status = kz_replay_run(&replay, &machine, &error);
+    kz_journal_writer_finish(&entry_listing->writer);
+    if (status != KZ_OK) return kz_report_error(&error);
     (void)kz_replay_check_territory(machine, territory);
     kz_machine_destroy(machine);
     if (entry_listing->rows >= SPREADSHEET_ROWS_MAX)

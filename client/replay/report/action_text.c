@@ -4,15 +4,16 @@
 #include "client/replay/report/action_text.h"
 
 #include "client/replay/report/findings.h"
+#include "client/replay/report/journal/entry_fields.h"
+#include "client/replay/report/phrase.h"
 #include "client/replay/report/transfer_counts.h"
+#include "statemachine/base/assert.h"
 #include "statemachine/record/date.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <string.h>
 
 #define PHRASE_SIZE 200
-#define LINE_SIZE   1024
 
 /* ---- Translated names ---- */
 
@@ -48,7 +49,6 @@ void kz_action_text_columns(struct kz_csv *csv)
     };
     for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++)
         kz_csv_message(csv, columns[i].group, columns[i].name);
-    kz_csv_end_row(csv);
 }
 
 static void write_number(struct kz_csv *csv, uint64_t number)
@@ -67,6 +67,13 @@ static void write_category(struct kz_csv *csv, uint8_t category)
         kz_csv_message(csv, "category", kz_enum_name(&kz_category_names, category));
 }
 
+void kz_action_text_name(struct kz_csv *csv, struct kz_text name)
+{
+    struct kz_phrase phrase = {0};
+    kz_phrase_add_name(&phrase, name);
+    kz_phrase_finish_as_cell(&phrase, csv);
+}
+
 static void write_location(struct kz_csv *csv, const struct kz_machine *machine,
                            const struct kz_action *action)
 {
@@ -74,11 +81,11 @@ static void write_location(struct kz_csv *csv, const struct kz_machine *machine,
     struct kz_policy_fields policy;
     struct kz_kindergarten_fields kindergarten = {0};
     if (kz_machine_territory(machine, action->territory, &territory, &policy))
-        kz_csv_text(csv, territory.name.bytes, territory.name.size);
+        kz_action_text_name(csv, territory.name);
     else
         write_number(csv, action->territory);
     if (kz_machine_kindergarten(machine, action->kindergarten, &kindergarten))
-        kz_csv_text(csv, kindergarten.name.bytes, kindergarten.name.size);
+        kz_action_text_name(csv, kindergarten.name);
     else
         write_number(csv, action->kindergarten);
 }
@@ -126,8 +133,7 @@ static const char *name_of(const struct kz_action *action)
     return kz_enum_name(&kz_entry_type_names, action->type);
 }
 
-/* Writes the name of ACTION. The name of a `local_calendar` entry includes its date, because the
- * CSV file has no column for that and its columns cannot change. */
+/* Writes the name of ACTION. The name of a `local_calendar` entry includes its date. */
 static void translate_name(const struct kz_catalogue *catalogue, const struct kz_action *action,
                            char out[static PHRASE_SIZE])
 {
@@ -137,7 +143,7 @@ static void translate_name(const struct kz_catalogue *catalogue, const struct kz
     kz_catalogue_format(catalogue, "entry", name_of(action), &filling, 1, out, PHRASE_SIZE);
 }
 
-void kz_action_text_row(struct kz_csv *csv, const struct kz_machine *machine,
+void kz_action_text_cells(struct kz_csv *csv, const struct kz_machine *machine,
                         const struct kz_action *action, uint32_t kinds)
 {
     char author[PHRASE_SIZE];
@@ -146,7 +152,10 @@ void kz_action_text_row(struct kz_csv *csv, const struct kz_machine *machine,
     translate_author(csv->catalogue, action->author, author);
     translate_name(csv->catalogue, action, name);
     kz_csv_number(csv, action->index);
-    kz_csv_time(csv, action->time, action->utc_offset_minutes);
+    if (action->time == 0) /* The first entries of a cluster have no time (R1). */
+        kz_csv_empty_cell(csv);
+    else
+        kz_csv_time(csv, action->time, action->utc_offset_minutes);
     kz_csv_text(csv, author, strlen(author));
     write_number(csv, action->actor);
     kz_csv_text(csv, name, strlen(name));
@@ -162,7 +171,6 @@ void kz_action_text_row(struct kz_csv *csv, const struct kz_machine *machine,
     kz_action_text_evidence(csv, action);
     kz_csv_message(csv, "result", action->result_key);
     write_findings(csv, kinds);
-    kz_csv_end_row(csv);
 }
 
 /* ---- Lines of text ---- */
@@ -178,139 +186,186 @@ void kz_action_text_author(const struct kz_catalogue *catalogue, const struct kz
         (void)snprintf(out, size, "%s %" PRIu32, author, action->actor);
 }
 
-/* A line that is built from comma-separated parts. */
-struct line {
-    char *text;
-    size_t size;
-};
-
-static void add(struct line *line, const char *format, ...) __attribute__((format(printf, 2, 3)));
-
-static void add(struct line *line, const char *format, ...)
+/* Begins the next of the comma-separated parts of LINE, and returns LINE. */
+static struct kz_phrase *next_part(struct kz_phrase *line)
 {
-    char part[3 * PHRASE_SIZE];
-    va_list arguments;
-    va_start(arguments, format);
-    (void)vsnprintf(part, sizeof part, format, arguments);
-    va_end(arguments);
-    int added = snprintf(line->text + line->size, LINE_SIZE - line->size, "%s%s",
-                         line->size == 0 ? "" : ", ", part);
-    line->size += (size_t)added;
-    if (line->size >= LINE_SIZE) line->size = LINE_SIZE - 1;
+    kz_phrase_separate(line, ", ");
+    return line;
 }
 
-static void add_categories(struct line *line, const struct kz_catalogue *catalogue,
-                           const struct kz_action *action)
+static void add_pair(struct kz_phrase *line, const char *label, enum kz_value_format format,
+                     int64_t before, int64_t after)
 {
-    char before[PHRASE_SIZE] = "";
-    char after[PHRASE_SIZE];
+    kz_phrase_add_label(next_part(line), label);
+    if (before != after) {
+        kz_phrase_add_value(line, format, before);
+        kz_phrase_add(line, " → ");
+    }
+    kz_phrase_add_value(line, format, after);
+}
+
+static void add_value(struct kz_phrase *line, const char *label, enum kz_value_format format,
+                      int64_t value)
+{
+    if (value != 0) add_pair(line, label, format, value, value);
+}
+
+static void add_message(struct kz_phrase *line, const char *name)
+{
+    kz_phrase_add_message(next_part(line), "journal", name);
+}
+
+static void add_categories(struct kz_phrase *line, const struct kz_action *action)
+{
     if (action->new_category >= KZ_CATEGORY_END) return;
-    translate(catalogue, "category", kz_enum_name(&kz_category_names, action->new_category), after);
-    if (action->old_category < KZ_CATEGORY_END)
-        translate(catalogue, "category", kz_enum_name(&kz_category_names, action->old_category),
-                  before);
-    add(line, "%s%s%s", before, before[0] == 0 ? "" : " → ", after);
+    next_part(line);
+    if (action->old_category < KZ_CATEGORY_END) {
+        kz_phrase_add_value(line, KZ_VALUE_CATEGORY, action->old_category);
+        kz_phrase_add(line, " → ");
+    }
+    kz_phrase_add_value(line, KZ_VALUE_CATEGORY, action->new_category);
 }
 
-/* Appends the message NAME from the catalogue's group "journal", with VALUE substituted for the
- * placeholder PLACEHOLDER. */
-static void add_message(struct line *line, const struct kz_catalogue *catalogue, const char *name,
-                        const char *placeholder, const char *value)
-{
-    char text[PHRASE_SIZE];
-    const struct kz_placeholder filling = {placeholder, value};
-    kz_catalogue_format(catalogue, "journal", name, &filling, 1, text, sizeof text);
-    add(line, "%s", text);
-}
-
-static void add_dates(struct line *line, const struct kz_catalogue *catalogue,
-                      const struct kz_action *action)
+static void add_dates(struct kz_phrase *line, const struct kz_action *action)
 {
     int32_t minutes = 0;
-    char date[KZ_DATE_TEXT_SIZE];
-    kz_date_format(kz_date_at(action->applied_at, action->utc_offset_minutes, &minutes), date);
-    if (action->applied_at != 0) add_message(line, catalogue, "applied_in_line", "date", date);
-    kz_date_format(action->last_day, date);
-    if (action->last_day != 0) add_message(line, catalogue, "last_day_in_line", "date", date);
-    kz_date_format(action->until, date);
-    if (action->until != 0) add_message(line, catalogue, "until_in_line", "date", date);
+    bool is_redated = action->type == KZ_REDATE && action->result == KZ_RESULT_OK;
+    int64_t before = is_redated ? action->change.old_applied_at : action->applied_at;
+    if (action->applied_at != 0)
+        add_pair(line, "applied_at", KZ_VALUE_DATE,
+                 kz_date_at(before, action->utc_offset_minutes, &minutes),
+                 kz_date_at(action->applied_at, action->utc_offset_minutes, &minutes));
+    add_value(line, "last_day", KZ_VALUE_DATE, action->last_day);
+    add_value(line, "until", KZ_VALUE_DATE, action->until);
+}
+
+static void add_settings(struct kz_phrase *line, const struct kz_policy_values pair[static 2])
+{
+    const int16_t *before = pair[0].values;
+    const int16_t *after = pair[1].values;
+    const unsigned ratio = KZ_POLICY_VALUE_RATIO;
+    if (kz_policy_values_change_ratio(pair)) {
+        char text[PHRASE_SIZE];
+        (void)snprintf(text, sizeof text, "%d:%d → %d:%d", before[ratio], before[ratio + 1],
+                       after[ratio], after[ratio + 1]);
+        kz_phrase_add_label(next_part(line), "ratio");
+        kz_phrase_add(line, text);
+    }
+    for (unsigned i = 0; i < KZ_POLICY_VALUE_COUNT; i++) {
+        const struct kz_field *field = kz_policy_values_field(i);
+        if (before[i] != after[i] && i != ratio && i != ratio + 1)
+            add_pair(line, field->name, kz_entry_fields_format(field), before[i], after[i]);
+    }
+}
+
+/* Appends the values that the accepted ACTION replaced, and their replacements. */
+static void add_change(struct kz_phrase *line, const struct kz_action *action)
+{
+    const union kz_value_change *change = &action->change;
+    switch (action->type) {
+    case KZ_POLICY: add_settings(line, change->policy); break;
+    case KZ_WISH:
+        kz_phrase_add_label(next_part(line), "wishes");
+        kz_phrase_add_wishes(line, change->wishes[0]);
+        kz_phrase_add(line, " → ");
+        kz_phrase_add_wishes(line, change->wishes[1]);
+        break;
+    case KZ_CORRECT:
+        kz_phrase_add_queue(next_part(line), change->old_queue.birth_year, change->old_queue.kind);
+        kz_phrase_add(line, " → ");
+        kz_phrase_add_queue(line, action->birth_year, action->kind);
+        break;
+    case KZ_KINDERGARTEN:
+        if (change->kindergarten.is_new) add_message(line, "created_in_line");
+        if (change->kindergarten.is_renamed) add_message(line, "renamed_in_line");
+        add_pair(line, "open", KZ_VALUE_FLAG, change->kindergarten.is_open[0],
+                 change->kindergarten.is_open[1]);
+        break;
+    case KZ_TWIN:
+        if (action->twin == 0) add_message(line, "unlinked_in_line");
+        break;
+    default: break;
+    }
 }
 
 /* Appends whether ACTION has a supporting document. If an `attend` or `identify` entry has none,
  * its result says so. The other entry types keep the wording of released versions. */
-static void add_evidence(struct line *line, const struct kz_catalogue *catalogue,
-                         const struct kz_action *action)
+static void add_evidence(struct kz_phrase *line, const struct kz_action *action)
 {
     bool is_shown = action->evidence == KZ_EVIDENCE_SHOWN;
     if (action->type == KZ_ATTEND || action->type == KZ_IDENTIFY) {
-        if (is_shown) add_message(line, catalogue, "document_in_line", "", "");
+        if (is_shown) add_message(line, "document_in_line");
     } else if (action->evidence != KZ_EVIDENCE_NOT_NEEDED) {
-        add_message(line, catalogue, is_shown ? "shown_in_line" : "missing_in_line", "", "");
+        add_message(line, is_shown ? "shown_in_line" : "missing_in_line");
     }
 }
 
-static void add_applications(struct line *line, const struct kz_action *action)
+static void add_application(struct kz_phrase *line, uint64_t number)
+{
+    kz_phrase_add(line, "№ ");
+    kz_phrase_add_value(line, KZ_VALUE_NUMBER, (int64_t)number);
+}
+
+static void add_applications(struct kz_phrase *line, const struct kz_action *action)
 {
     const uint64_t numbers[] = {action->application, action->twin, action->transfer.partner,
                                 action->transfer.second_partner};
     for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++)
-        if (numbers[i] != 0) add(line, "№ %" PRIu64, numbers[i]);
+        if (numbers[i] != 0) add_application(next_part(line), numbers[i]);
 }
 
 /* Appends the child's other application, with its territory if that is another one. */
-static void add_same_child(struct line *line, const struct kz_catalogue *catalogue,
-                           const struct kz_machine *machine, const struct kz_action *action)
+static void add_same_child(struct kz_phrase *line, const struct kz_action *action)
 {
-    char number[24];
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;
     if (action->same_child == 0) return;
-    (void)snprintf(number, sizeof number, "%" PRIu64, action->same_child);
-    add_message(line, catalogue, "same_child_in_line", "n", number);
+    kz_phrase_add_label(next_part(line), "same_child");
+    add_application(line, action->same_child);
     if (action->same_child_territory != action->territory &&
-        kz_machine_territory(machine, action->same_child_territory, &territory, &policy))
-        add(line, "%.*s", (int)territory.name.size, territory.name.bytes);
-    if (action->is_over) add_message(line, catalogue, "over_in_line", "", "");
+        kz_machine_territory(line->machine, action->same_child_territory, &territory, &policy))
+        kz_phrase_add_name(next_part(line), territory.name);
+    if (action->is_over) add_message(line, "over_in_line");
 }
 
-/* Writes a description of ACTION to TEXT. */
-static void write_action(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
-                         const struct kz_action *action, char text[static LINE_SIZE])
+static void add_action(struct kz_phrase *line, const struct kz_action *action)
 {
-    struct line line = {text, 0};
-    char phrase[PHRASE_SIZE];
+    char name[PHRASE_SIZE];
     struct kz_kindergarten_fields kindergarten;
-    translate_name(catalogue, action, phrase);
-    add(&line, "%s", phrase);
-    add_applications(&line, action);
+    translate_name(line->catalogue, action, name);
+    kz_phrase_add(line, name);
+    add_applications(line, action);
     if (action->kindergarten != 0 &&
-        kz_machine_kindergarten(machine, action->kindergarten, &kindergarten))
-        add(&line, "%.*s", (int)kindergarten.name.size, kindergarten.name.bytes);
-    if (action->places != 0) {
-        (void)snprintf(phrase, sizeof phrase, "%" PRId32, action->places);
-        add_message(&line, catalogue, "places_in_line", "n", phrase);
-    }
-    add_categories(&line, catalogue, action);
-    add_dates(&line, catalogue, action);
-    add_evidence(&line, catalogue, action);
-    add_same_child(&line, catalogue, machine, action);
-    if (action->result == KZ_RESULT_OK) return;
-    translate(catalogue, "result", action->result_key, phrase);
-    add(&line, "%s", phrase);
+        kz_machine_kindergarten(line->machine, action->kindergarten, &kindergarten))
+        kz_phrase_add_name(next_part(line), kindergarten.name);
+    add_value(line, "places", KZ_VALUE_NUMBER, action->places);
+    add_categories(line, action);
+    add_dates(line, action);
+    if (action->result == KZ_RESULT_OK) add_change(line, action);
+    add_evidence(line, action);
+    add_same_child(line, action);
+    if (action->result != KZ_RESULT_OK)
+        kz_phrase_add_message(next_part(line), "result", action->result_key);
 }
 
 void kz_action_text_effect(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
                            const struct kz_action *action, char *out, size_t size)
 {
-    char text[LINE_SIZE];
-    write_action(catalogue, machine, action, text);
-    (void)snprintf(out, size, "%s", text);
+    struct kz_phrase line = {.catalogue = catalogue, .machine = machine};
+    KZ_ASSERT(size > 0);
+    add_action(&line, action);
+    size_t kept = line.size < size ? line.size : size - 1;
+    while (kept > 0 && ((unsigned char)line.text[kept] & 0xc0) == 0x80)
+        kept--;
+    memcpy(out, line.text, kept);
+    out[kept] = 0;
+    kz_phrase_finish(&line);
 }
 
 void kz_action_text_line(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
                          const struct kz_action *action, FILE *out)
 {
-    char text[LINE_SIZE];
+    char text[KZ_ACTION_EFFECT_SIZE];
     char author[PHRASE_SIZE];
     char date[KZ_DATE_TEXT_SIZE];
     char hour[KZ_HOUR_TEXT_SIZE];
@@ -318,6 +373,6 @@ void kz_action_text_line(const struct kz_catalogue *catalogue, const struct kz_m
     kz_date_format(kz_date_at(action->time, action->utc_offset_minutes, &minutes), date);
     kz_hour_format(minutes, hour);
     kz_action_text_author(catalogue, action, author, sizeof author);
-    write_action(catalogue, machine, action, text);
+    kz_action_text_effect(catalogue, machine, action, text, sizeof text);
     (void)fprintf(out, "%10" PRIu64 "  %s %s  %s: %s\n", action->index, date, hour, author, text);
 }

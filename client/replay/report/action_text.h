@@ -7,12 +7,15 @@
 #include "client/replay/report/csv.h"
 #include "client/replay/report/entry_summary.h"
 
-/* These two functions write the header row and the row for ACTION. KINDS is a bit mask of the
- * reasons why an auditor should review the action (enum kz_finding_kind). MACHINE has just applied
- * the action's entry. */
+/* These two functions write the headings and the cells for ACTION, and do not end the row. KINDS is
+ * a bit mask of the reasons why an auditor should review the action (enum kz_finding_kind). MACHINE
+ * has just applied the action's entry. */
 void kz_action_text_columns(struct kz_csv *csv);
-void kz_action_text_row(struct kz_csv *csv, const struct kz_machine *machine,
+void kz_action_text_cells(struct kz_csv *csv, const struct kz_machine *machine,
                         const struct kz_action *action, uint32_t kinds);
+
+/* Writes a CSV cell with a NAME from the ledger, in which control characters are escaped. */
+void kz_action_text_name(struct kz_csv *csv, struct kz_text name);
 
 /* Writes a CSV cell that says whether the clerk saw a supporting document for ACTION. The cell is
  * empty if none is required. */
@@ -23,9 +26,10 @@ void kz_action_text_author(const struct kz_catalogue *catalogue, const struct kz
                            char *out, size_t size);
 
 /* A buffer of this size holds any text of kz_action_text_effect(). */
-#define KZ_ACTION_EFFECT_SIZE 4096
+#define KZ_ACTION_EFFECT_SIZE 8192
 
-/* Writes what ACTION did to OUT, as one line without the index, the time and the author. */
+/* Writes what ACTION did to OUT, as one line without the index, the time and the author. Control
+ * characters in names are escaped. A text that does not fit ends at a character boundary. */
 void kz_action_text_effect(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
                            const struct kz_action *action, char *out, size_t size);
 

@@ -48,6 +48,8 @@ static void read_fields(struct kz_action *action, const struct kz_entry *entry)
         break;
     case KZ_APPLICATION:
         action->territory = entry->application.territory;
+        action->birth_year = entry->application.birth_year;
+        action->kind = entry->application.kind;
         action->applied_at = entry->application.applied_at;
         read_category(action, entry->application.category, entry->application.evidence);
         break;
@@ -58,6 +60,8 @@ static void read_fields(struct kz_action *action, const struct kz_entry *entry)
     case KZ_VACANCY:
     case KZ_RETRACT:
         action->kindergarten = entry->places.kindergarten;
+        action->birth_year = entry->places.birth_year;
+        action->kind = entry->places.kind;
         action->places = entry->places.places;
         break;
     case KZ_PUBLISH:
@@ -108,7 +112,7 @@ static struct kz_machine_standing standing_before(const struct kz_machine *machi
                                         .destination = view->destination};
 }
 
-/* Adds the territory, the previous category and the kindergarten of the action's application. For a
+/* Adds the queue, the previous category and the kindergarten of the action's application. For a
  * member of a transfer, that kindergarten is its destination. Returns false if memory runs out. */
 static bool add_application(struct kz_actions *actions, const struct kz_machine *machine,
                             struct kz_action *action)
@@ -121,6 +125,8 @@ static bool add_application(struct kz_actions *actions, const struct kz_machine 
     if (referral == NULL) return false;
 
     action->territory = view.queue.territory;
+    action->birth_year = view.queue.birth_year;
+    action->kind = view.queue.kind;
     if (action->type == KZ_RECLASSIFY) action->old_category = before.category;
     action->was_in_transfer = before.destination != 0;
     if (action->type == KZ_LEAVE) action->kindergarten = before.attends;
@@ -203,6 +209,9 @@ bool kz_actions_read(struct kz_actions *actions, const struct kz_machine *machin
     actions->has_actors = kz_machine_has_actors(machine);
     read_fields(&action, entry);
     if (!add_application(actions, machine, &action)) return false;
+    if (result == KZ_RESULT_OK &&
+        !kz_replaced_values_take(&actions->replaced, machine, entry, &action.change))
+        return false;
     add_territory(machine, &action);
     action.result_key = result_key_of(machine, entry, &action);
     *out_action = action;
@@ -212,4 +221,5 @@ bool kz_actions_read(struct kz_actions *actions, const struct kz_machine *machin
 void kz_actions_finish(struct kz_actions *actions)
 {
     kz_count_map_finish(&actions->referrals);
+    kz_replaced_values_finish(&actions->replaced);
 }

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An action: a summary of who wrote a ledger entry and what the entry did. It holds the data for
- * one row of the CSV file that `kezek-audit journal` writes. */
+/* An action: a summary of who wrote a ledger entry and what the entry did. It points neither into
+ * the entry nor into the state machine, so it can be stored and printed later. */
 #ifndef KZ_REPORT_ENTRY_SUMMARY_H
 #define KZ_REPORT_ENTRY_SUMMARY_H
 
 #include "client/replay/report/count_map.h"
+#include "client/replay/report/replaced_values.h"
 #include "statemachine/rules/machine.h"
 
 #include <stdbool.h>
@@ -55,6 +56,9 @@ struct kz_action {
      * because the entry takes effect although the rules refuse it. */
     bool is_fingerprint;
     bool was_in_transfer; /* True if the application was in a transfer before the entry. */
+    /* The queue of the entry's places, or that of its application after the entry. */
+    uint8_t kind;
+    uint16_t birth_year;
     uint32_t actor;
     uint32_t territory;
     uint32_t kindergarten;
@@ -68,6 +72,7 @@ struct kz_action {
     int32_t until;                      /* In a `postpone` entry, the end date of the rest. */
     struct kz_transfer_fields transfer; /* In a `transfer` entry, its members. */
     struct kz_calendar_fields day;      /* In a `local_calendar` entry, its date and value. */
+    union kz_value_change change;       /* It is set only if the entry was accepted. */
     /* In a finding about two applications of one child, the other application and its territory,
      * and whether the finding no longer applies. kz_actions_read() does not set these. */
     uint64_t same_child;
@@ -82,6 +87,7 @@ struct kz_actions {
     bool has_fingerprint;
     /* Maps each application that has been assigned a place to the id of that kindergarten. */
     struct kz_count_map referrals;
+    struct kz_replaced_values replaced;
 };
 
 /* Writes a summary of ENTRY to OUT_ACTION. ENTRY is the last entry that MACHINE applied, and RESULT

@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Remembers settings, wishes and the states of kindergartens, so that the summary of an entry can
+ * say what the entry replaced. The state machine has only the new values. Remembering them is much
+ * cheaper than the second state machine with which the journal compares all values. */
+#ifndef KZ_REPORT_REPLACED_VALUES_H
+#define KZ_REPORT_REPLACED_VALUES_H
+
+#include "client/replay/report/count_map.h"
+#include "statemachine/record/schema.h"
+#include "statemachine/rules/machine.h"
+
+#define KZ_POLICY_VALUE_COUNT 13
+/* The index of the value `first_priority`. The next one is `general`. */
+#define KZ_POLICY_VALUE_RATIO     2
+#define KZ_POLICY_VALUE_BY_WISHES 10
+
+/* The settings of a territory, in the order of a `policy` entry's fields after `territory`. */
+struct kz_policy_values {
+    int16_t values[KZ_POLICY_VALUE_COUNT];
+};
+
+/* POLICY must come from the state machine, so that its values are in range. */
+struct kz_policy_values kz_policy_values_of(const struct kz_policy_fields *policy);
+const struct kz_field *kz_policy_values_field(unsigned i);
+bool kz_policy_values_change_ratio(const struct kz_policy_values pair[static 2]);
+
+/* What an accepted entry changed. Each pair has the values before and after the entry. */
+union kz_value_change {
+    struct kz_policy_values policy[2];
+    uint32_t wishes[2][KZ_WISHES_MAX];
+    struct kz_queue_id old_queue; /* For `correct`. */
+    int64_t old_applied_at;       /* For `redate`. */
+    struct {
+        bool is_new;
+        bool is_renamed;
+        bool is_open[2];
+    } kindergarten;
+};
+
+/* Values of one size, by the number of their object. */
+struct kz_value_table {
+    struct kz_count_map ordinals; /* The place of each value in `values`, from 1. */
+    uint8_t *values;
+    uint32_t count;
+    uint32_t capacity;
+};
+
+/* A zeroed struct is the state before the first entry. */
+struct kz_replaced_values {
+    struct kz_value_table policies;
+    struct kz_value_table wishes;
+    struct kz_value_table kindergartens;
+};
+
+/* Call this for every accepted ENTRY, just after MACHINE has applied it. Sets the member of
+ * OUT_CHANGE for the entry's type, if there is one. Returns false if memory runs out. */
+bool kz_replaced_values_take(struct kz_replaced_values *replaced, const struct kz_machine *machine,
+                             const struct kz_entry *entry, union kz_value_change *out_change);
+void kz_replaced_values_finish(struct kz_replaced_values *replaced);
+
+#endif
