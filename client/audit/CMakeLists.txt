@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_program(kezek-audit
-    author_counts.c change_index_builder.c checkpoint_checks.c errors.c line_reader.c main.c open_ledger.c options.c
+    author_counts.c author_scan.c change_index_builder.c checkpoint_checks.c errors.c line_reader.c main.c open_ledger.c options.c
     overtaking_explanation.c read_ahead.c replay.c saved_proof_comparison.c saved_text.c signature_verification.c
     statement_lines.c time_to_index.c verdict.c verification.c verification_statement.c witness_statement.c witnessed_note.c
     commands/application_table.c commands/attendance.c commands/bootstrap_cluster.c commands/check_proof.c

@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define AUTHOR_SIZE 200
+#define AUTHOR_SIZE       200
 #define CALL_COLUMN_COUNT 4
 
 /* The facts about an application that the state machine does not keep. */
@@ -68,8 +68,8 @@ static bool grow(struct origins *origins)
     return true;
 }
 
-/* Records an accepted `grant` or `claim`. A claim by a grant keeps the standing of the call, because
- * a privilege can be removed between the two. */
+/* Records an accepted `grant` or `claim`. A claim by a grant keeps the standing of the call,
+ * because a privilege can be removed between the two. */
 static void record_call(struct application_origin *origin, const struct kz_replay_step *step)
 {
     struct kz_application_view view;
@@ -112,7 +112,8 @@ static void write_columns(struct kz_csv *csv)
     static const char *const columns[] = {"application",  "territory", "birth_year", "kind",
                                           "category",     "applied",   "state",      "position",
                                           "kindergarten", "last_day"};
-    static const char *const more[] = {"entered", "entered_by", "paper", "child", "call_entry", "call_category", "call_paper", "call_applied"};
+    static const char *const more[] = {"entered",    "entered_by",    "paper",      "child",
+                                       "call_entry", "call_category", "call_paper", "call_applied"};
     for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++)
         kz_csv_message(csv, "table", columns[i]);
     for (size_t i = 0; i < sizeof more / sizeof more[0]; i++)

@@ -2,12 +2,16 @@
 /* The command `kezek-audit explain`, which describes why an application's position changed, by
  * entry or by day. */
 #include "client/audit/audit.h"
+#include "client/audit/author_scan.h"
 #include "client/audit/change_index_builder.h"
 #include "client/audit/overtaking_explanation.h"
 #include "client/audit/time_to_index.h"
 #include "client/common/i18n/catalogue.h"
 #include "client/replay/explain/daily_position_changes.h"
 #include "client/replay/history/application_history.h"
+#include "client/replay/report/action_text.h"
+#include "client/replay/report/phrase.h"
+#include "statemachine/base/infallible_allocation.h"
 #include "statemachine/record/date.h"
 
 #include <inttypes.h>
@@ -42,6 +46,11 @@ struct explanation {
     uint64_t lines; /* The number of lines printed. */
     bool by_day;
     struct kz_daily_summary days;
+    struct kz_phrase *day_authors; /* The authors of each line of `days`. */
+    uint32_t day_authors_capacity;
+    struct kz_author_scan authors;
+    enum kz_status status; /* Nothing more is printed after an error. */
+    struct kz_error error;
 };
 
 /* ---- Translated descriptions ---- */
@@ -75,6 +84,26 @@ static void describe_move(const struct kz_catalogue *catalogue, const struct kz_
     kz_catalogue_format(catalogue, "note", "between", NULL, 0, out + size, TEXT_SIZE - size);
 }
 
+/* Writes a suffix such as " [clerk 12]". It is empty for the clock and for an import. */
+static void describe_author(const struct kz_catalogue *catalogue,
+                            const struct kz_authorship *authorship, char out[static TEXT_SIZE])
+{
+    char author[TEXT_SIZE];
+    char issuer[TEXT_SIZE];
+    char index[NUMBER_SIZE];
+    out[0] = 0;
+    if (authorship->entry.author >= KZ_ROLE_END) return;
+    kz_action_text_author(catalogue, &authorship->entry, author, sizeof author);
+    kz_action_text_author(catalogue, &authorship->new_code, issuer, sizeof issuer);
+    (void)snprintf(index, sizeof index, "%" PRIu64, authorship->new_code.index);
+    const struct kz_placeholder placeholders[] = {
+        {"author", author}, {"issuer", issuer}, {"entry", index}};
+    out[0] = ' ';
+    kz_catalogue_format(catalogue, "explained",
+                        authorship->new_code.index == 0 ? "author" : "author_with_new_code",
+                        placeholders, 3, out + 1, TEXT_SIZE - 1);
+}
+
 /* ---- Printing ---- */
 
 /* Prints the translated message NAME, for example the column headings. */
@@ -85,14 +114,27 @@ static void print_explained(const struct kz_catalogue *catalogue, const char *na
     (void)puts(text);
 }
 
+static json_t *author_json(const struct kz_authorship *authorship)
+{
+    json_t *author = json_pack("{sI ss}", "actor", (json_int_t)authorship->entry.actor, "role",
+                               kz_enum_name(&kz_role_names, authorship->entry.author));
+    if (authorship->new_code.index != 0)
+        (void)json_object_set_new(author, "new_code_index",
+                                  json_integer((json_int_t)authorship->new_code.index));
+    return author;
+}
+
 /* Programs parse this output, so it has only the causes that released versions printed. */
-static void print_json(const struct kz_step *step, const struct kz_move *move, const char *text)
+static void print_json(const struct kz_step *step, const struct kz_move *move, const char *text,
+                       const struct kz_authorship *authorship)
 {
     if (kz_cause_is_note(move->cause)) return;
     json_t *object =
         json_pack("{sI sI ss si si ss}", "index", (json_int_t)step->index, "time",
                   (json_int_t)step->time, "cause", kz_cause_name(kz_cause_released(move->cause)),
                   "before", (int)move->before, "after", (int)move->after, "text", text);
+    if (authorship->entry.author < KZ_ROLE_END)
+        (void)json_object_set_new(object, "author", author_json(authorship));
     (void)json_dumpf(object, stdout, JSON_COMPACT);
     (void)fputc('\n', stdout);
     json_decref(object);
@@ -105,7 +147,8 @@ static void write_position(uint32_t position, char out[static NUMBER_SIZE])
     if (position == 0) (void)snprintf(out, NUMBER_SIZE, "-");
 }
 
-static void print_row(const struct kz_step *step, const struct kz_move *move, const char *text)
+static void print_row(const struct kz_step *step, const struct kz_move *move, const char *text,
+                      const char *author)
 {
     char date[KZ_DATE_TEXT_SIZE];
     char hour[KZ_HOUR_TEXT_SIZE];
@@ -116,28 +159,30 @@ static void print_row(const struct kz_step *step, const struct kz_move *move, co
     kz_hour_format(minutes, hour);
     write_position(move->before, before);
     write_position(move->after, after);
-    (void)printf("%10" PRIu32 "  %s %s  %6s  %6s  %s\n", step->index, date, hour, before, after,
-                 text);
+    (void)printf("%10" PRIu32 "  %s %s  %6s  %6s  %s%s\n", step->index, date, hour, before, after,
+                 text, author);
 }
 
 /* Prints MOVE, a change of the application's position in its queue. STEP describes the ledger entry
  * that caused the change. */
 static void print_move(struct explanation *explanation, const struct kz_step *step,
-                       const struct kz_move *move)
+                       const struct kz_move *move, const struct kz_authorship *authorship)
 {
     char text[TEXT_SIZE];
+    char author[TEXT_SIZE];
     describe_move(explanation->catalogue, move, kz_move_exceeds_count(move), text);
     if (explanation->is_json) {
-        print_json(step, move, text);
+        print_json(step, move, text, authorship);
         return;
     }
     if (explanation->lines++ == 0) print_explained(explanation->catalogue, "entries");
-    print_row(step, move, text);
+    describe_author(explanation->catalogue, authorship, author);
+    print_row(step, move, text, author);
 }
 
 /* Prints how the position changed on one day, with one line for each of the COUNT CAUSES. */
 static void print_day(const struct kz_catalogue *catalogue, const struct kz_day_cause *causes,
-                      size_t count)
+                      const struct kz_phrase *authors, size_t count)
 {
     char date[KZ_DATE_TEXT_SIZE];
     char before[NUMBER_SIZE];
@@ -150,8 +195,9 @@ static void print_day(const struct kz_catalogue *catalogue, const struct kz_day_
         char text[TEXT_SIZE];
         if (causes[i].by != 0) (void)snprintf(by, sizeof by, "%+" PRId32, causes[i].by);
         describe_move(catalogue, &causes[i].move, causes[i].exceeds_count, text);
-        if (i == 0) (void)printf("%s  %6s  %6s  %6s  %s\n", date, before, after, by, text);
-        if (i > 0) (void)printf("%34s  %s\n", by, text);
+        if (i == 0) (void)printf("%s  %6s  %6s  %6s  %s", date, before, after, by, text);
+        if (i > 0) (void)printf("%34s  %s", by, text);
+        (void)puts(authors[i].size == 0 ? "" : authors[i].text);
     }
 }
 
@@ -163,21 +209,47 @@ static void print_days(struct explanation *explanation)
     for (size_t begin = 0; begin < days->count; begin = end) {
         while (end < days->count && days->causes[end].date == days->causes[begin].date)
             end++;
-        print_day(explanation->catalogue, &days->causes[begin], end - begin);
+        print_day(explanation->catalogue, &days->causes[begin], &explanation->day_authors[begin],
+                  end - begin);
     }
     explanation->lines = days->count;
 }
 
 /* ---- The command ---- */
 
+/* Adds MOVE to the daily summary, and its author to the line that received it. */
+static void add_to_day(struct explanation *explanation, const struct kz_step *step,
+                       const struct kz_move *move, const struct kz_authorship *authorship)
+{
+    struct kz_daily_summary *days = &explanation->days;
+    explanation->day_authors =
+        kz_alloc_reserve(explanation->day_authors, (uint32_t)days->count,
+                         &explanation->day_authors_capacity, sizeof *explanation->day_authors);
+    explanation->day_authors[days->count] = (struct kz_phrase){0};
+    kz_daily_summary_take(days, step, move);
+
+    size_t line = days->count - 1;
+    while (days->causes[line].move.cause != move->cause)
+        line--;
+    char author[TEXT_SIZE];
+    struct kz_phrase *authors = &explanation->day_authors[line];
+    describe_author(explanation->catalogue, authorship, author);
+    if (author[0] != 0 && (authors->size == 0 || strstr(authors->text, author) == NULL))
+        kz_phrase_add(authors, author);
+}
+
 static void on_move(void *context, const struct kz_step *step, const struct kz_move *move)
 {
     struct explanation *explanation = context;
-    if (step->index < explanation->from) return;
+    struct kz_authorship authorship;
+    if (step->index < explanation->from || explanation->status != KZ_OK) return;
+    explanation->status =
+        kz_author_scan_find(&explanation->authors, step->index, &authorship, &explanation->error);
+    if (explanation->status != KZ_OK) return;
     if (explanation->by_day)
-        kz_daily_summary_take(&explanation->days, step, move);
+        add_to_day(explanation, step, move, &authorship);
     else
-        print_move(explanation, step, move);
+        print_move(explanation, step, move, &authorship);
 }
 
 /* Prints the daily summary if it was requested, and a note if the output is empty or very long. */
@@ -215,17 +287,17 @@ static int explain(const struct kz_ledger_access *source, const struct explain_r
                   explanation->from, to);
         return KZ_EXIT_USAGE;
     }
+    if (request->passed_by != 0)
+        return kz_overtaking_explain(source->log, territory, request->application,
+                                     request->passed_by, to, explanation->catalogue);
     if (kz_audit_open_change_index(request->data, source->log, to, &changes, &error) != KZ_OK)
         return kz_report_error(&error);
-    if (request->passed_by != 0) {
-        exit_code = kz_overtaking_explain(source->log, &changes, request->application,
-                                          request->passed_by, to, explanation->catalogue);
-        kz_change_index_close(&changes);
-        return exit_code;
-    }
+    explanation->authors = (struct kz_author_scan){.log = source->log, .changes = &changes};
     bool is_found =
         kz_application_history_read(&changes, request->application, to, on_move, explanation);
+    kz_author_scan_finish(&explanation->authors);
     kz_change_index_close(&changes);
+    if (explanation->status != KZ_OK) return kz_report_error(&explanation->error);
     if (!is_found && to >= request->application) {
         kz_report("application %" PRIu64 " was refused", request->application);
         return KZ_EXIT_NOT_FOUND;
@@ -244,6 +316,9 @@ static int run(const struct explain_request *request, const struct kz_catalogue 
                                       .is_json = strcmp(request->format, "json") == 0,
                                       .by_day = request->by != NULL};
     exit_code = explain(&directory, request, &explanation);
+    for (size_t i = 0; i < explanation.days.count; i++)
+        kz_phrase_finish(&explanation.day_authors[i]);
+    free(explanation.day_authors);
     kz_daily_summary_finish(&explanation.days);
     kz_ledger_access_close(&directory);
     return exit_code;

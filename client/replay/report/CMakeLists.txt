@@ -11,6 +11,7 @@ kz_library(kz_report
     finding_check.c findings.c findings_section.c html_report.c html_writer.c place_flow.c place_flow_section.c
     sections.c statistics.c statistics_csv.c transfer_counts.c transfers_section.c verdict_section.c witness_summary.c
     journal/entry_fields.c journal/journal_writer.c journal/state_difference.c phrase.c replaced_values.c
+    passing/pair_history.c passing/passing_reasons.c passing/passing_text.c
     LINKS kz_statemachine kz_catalogue kz_json kz_proof)
 target_include_directories(kz_report PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/include)
 

@@ -144,7 +144,7 @@ static void translate_name(const struct kz_catalogue *catalogue, const struct kz
 }
 
 void kz_action_text_cells(struct kz_csv *csv, const struct kz_machine *machine,
-                        const struct kz_action *action, uint32_t kinds)
+                          const struct kz_action *action, uint32_t kinds)
 {
     char author[PHRASE_SIZE];
     char name[PHRASE_SIZE];

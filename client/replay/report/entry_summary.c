@@ -7,6 +7,8 @@
 
 #include <string.h>
 
+#define NEW_CODE_AGE_MS_MAX (30 * INT64_C(86400000))
+
 uint8_t kz_author_of(const struct kz_entry *entry, const struct kz_actor_fields *writer,
                      bool has_actors)
 {
@@ -14,6 +16,13 @@ uint8_t kz_author_of(const struct kz_entry *entry, const struct kz_actor_fields 
     if (kz_type_is_cluster(entry->type)) return KZ_AUTHOR_CLUSTER;
     if (writer != NULL) return writer->role;
     return has_actors ? KZ_AUTHOR_UNKNOWN : KZ_AUTHOR_IMPORT;
+}
+
+bool kz_action_follows_new_code(const struct kz_action *action, const struct kz_action *earlier)
+{
+    return action->author == KZ_PORTAL && earlier->type == KZ_SECRET &&
+           earlier->application == action->application &&
+           action->time - earlier->time <= NEW_CODE_AGE_MS_MAX;
 }
 
 /* ---- Data from the entry ---- */

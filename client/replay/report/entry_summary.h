@@ -80,6 +80,11 @@ struct kz_action {
     bool is_over;
 };
 
+/* Returns true if ACTION came through a portal at most 30 days after the accepted entry EARLIER had
+ * replaced the code of its application. Staff knew that code, so the family may not be the
+ * author. */
+bool kz_action_follows_new_code(const struct kz_action *action, const struct kz_action *earlier);
+
 /* The facts about earlier entries that are needed to summarize the next one. A zeroed struct is the
  * state before the first entry. */
 struct kz_actions {

@@ -143,7 +143,7 @@ class Findings(audit.Case):
             "A referral to a place that does not exist": [revoked], "More time for the papers": [extended],
         })
         said = self.expect(0, "findings", "--data", self.data).out
-        self.assertRegex(said, r"administrator 1: Change of the date of application, № \d+, date of application: 2026-09-14, paper")
+        self.assertRegex(said, r"administrator 1: Change of the date of application, № \d+, .*: 2026-10-24 → 2026-09-14, paper")
         self.assertIn(f"clerk 2: Link between children of one family, № {first}, № {second}, paper shown\n", said)
         self.assertIn("last day: 2026-11-10\n", said)
         self.assertRegex(said, r"clerk 2: Referral to a missing place cancelled, № \d+, =Ақбота")
@@ -180,13 +180,13 @@ class Journals(audit.Case):
         for lang, separator in (("en", ","), ("ru", ";"), ("kk", ";")):
             rows = self.rows(lang, separator)
             self.assertEqual([row[0] for row in rows[1:]], [str(i) for i in range(1, count + 1)])
-            self.assertEqual({len(row) for row in rows}, {15})
+            self.assertEqual({len(row) for row in rows}, {20})
         rows = {row[0]: row for row in self.rows("en", ",", "--from", 72, "--to", 80)}
-        self.assertEqual(rows["72"], ["72", "2025-09-03 02:41", "clerk", "12", "Change of category", "52", "Қызылжар", "", "",
+        self.assertEqual(rows["72"][:15], ["72", "2025-09-03 02:41", "clerk", "12", "Change of category", "52", "Қызылжар", "", "",
                                       "no priority", "out of turn", "", "not shown", "done",
                                       "A privilege without a paper; A privilege outside working hours"])
         self.assertEqual(rows["75"][7:9], ["Әйгөлек «Өрнек»", "5"])
-        self.assertEqual(rows["80"][2:6] + rows["80"][13:],
+        self.assertEqual(rows["80"][2:6] + rows["80"][13:15],
                          ["portal", "30", "Change of category", "22", "refused: no right", "Something tried without a right"])
         self.assertEqual(len(self.rows("en", ",", "--territory", 9)), 1)
 

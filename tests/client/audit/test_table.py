@@ -40,13 +40,14 @@ class Tables(audit.Case):
         name = "'" + KINDERGARTEN["name"]  # no formula
         self.assertEqual(self.rows("--lang", "en", separator=",")[1:], [
             ["4", "Қарағанды", "2021", "ordinary", "no priority", "2026-10-23", "has a referral", "", name,
-             "2026-10-30", "2026-10-24 05:00", "before access was given", "", f"{1:032x}"],
+             "2026-10-30", "2026-10-24 05:00", "before access was given", "", f"{1:032x}",
+             "9", "no priority", "", "2026-10-23"],
             ["5", "Қарағанды", "2021", "ordinary", "no priority", "2026-10-24", "waiting", "1", "", "", "2026-10-24 05:00",
-             "before access was given", "", f"{2:032x}"],
+             "before access was given", "", f"{2:032x}", "", "", "", ""],
         ])
         for lang in ("kk", "ru"):
             rows = self.rows("--lang", lang, separator=";")
-            self.assertEqual([len(row) for row in rows], [14, 14, 14])
+            self.assertEqual([len(row) for row in rows], [18, 18, 18])
             self.assertEqual(rows[1][8], name)
 
     def test_a_name_that_a_spreadsheet_would_convert_stays_text(self):

@@ -68,9 +68,10 @@ def rows_by_day(moves: list[Move], dates: list[str]) -> Iterator[str]:
 
 class Explanations(audit.Case):
     def explained(self, number, language, *arguments):
-        """The lines about an application, as the program writes them."""
+        """The lines about an application, as the program writes them, without their authors."""
         words = ("explain", "--data", self.data, "--application", number, "--lang", language, "-o", "json", *arguments)
-        return [json.loads(line) for line in self.expect(0, *words).out.splitlines()]
+        return [{key: value for key, value in json.loads(line).items() if key != "author"}
+                for line in self.expect(0, *words).out.splitlines()]
 
     def import_entries(self, entries):
         self.import_text(0, audit.lines_of(*entries))
@@ -85,7 +86,7 @@ class Explanations(audit.Case):
             self.assertEqual(self.explained(number, language), expected, f"application {number}")
             if any(move.cause in NOTES for move in moves):
                 table = self.expect(0, "explain", "--data", self.data, "--application", number, "--lang", language).out
-                self.assertEqual([(int(row[:10]), row[46:]) for row in table.splitlines()[1:]],
+                self.assertEqual([(int(row[:10]), row[46:].split(" [")[0]) for row in table.splitlines()[1:]],
                                  [(move.index, line_of(move, language)["text"]) for move in moves], f"application {number}")
             causes.update(move.cause for move in moves)
         return causes

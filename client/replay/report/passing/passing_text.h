@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Prints how one application passed another. */
+#ifndef KZ_PASSING_PASSING_TEXT_H
+#define KZ_PASSING_PASSING_TEXT_H
+
+#include "client/common/i18n/catalogue.h"
+#include "client/replay/report/passing/pair_history.h"
+
+#include <stdio.h>
+
+/* Prints, in ledger order and with their reasons: each call or place that the passing application
+ * got first, the last entry that put it ahead, and a later entry that put it behind again. Names
+ * are taken from the current state of MACHINE. */
+void kz_passing_text_print(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
+                           const struct kz_pair_history *history, FILE *out);
+
+#endif
