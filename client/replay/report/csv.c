@@ -30,9 +30,13 @@ void kz_csv_text(struct kz_csv *csv, const char *text, size_t size)
     kz_csv_empty_cell(csv);
     (void)fputc('"', csv->out);
     if (kz_csv_guard_is_needed(text, size)) (void)fputc('\'', csv->out);
-    for (size_t i = 0; i < size; i++) {
-        if (text[i] == '"') (void)fputc('"', csv->out);
-        (void)fputc(text[i], csv->out);
+    while (size > 0) {
+        const char *quote = memchr(text, '"', size);
+        size_t run_size = quote == NULL ? size : (size_t)(quote - text) + 1;
+        (void)fwrite(text, 1, run_size, csv->out);
+        if (quote != NULL) (void)fputc('"', csv->out);
+        text += run_size;
+        size -= run_size;
     }
     (void)fputc('"', csv->out);
 }
