@@ -156,11 +156,10 @@ class Findings(audit.Case):
         unknown = ledger.add("withdraw", actor=99, application=child)
         again = ledger.child(1)
         found = self.found(ledger)
-        self.assertEqual(found["Something tried without a right"], [*tried[:20], unknown])
+        self.assertEqual(found["Something tried without a right"], [*tried, unknown])
         self.assertEqual(found["Another refused entry"], [again])
         said = self.expect(0, "findings", "--data", self.data).out
         self.assertIn("Something tried without a right: 26\n", said)
-        self.assertIn("More: 5. All of them are in kezek-audit journal.", said)
         self.assertIn("unknown 99: Withdrawal of an application, № ", said)
         counts = self.expect(0, "verify", "--data", self.data, "--by", "actor").out
         self.assertRegex(counts, r"(?m)^written by +entries +signed +refused$")

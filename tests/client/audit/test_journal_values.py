@@ -59,6 +59,7 @@ class Journal(DeskTown):
                                    **({} if is_cluster else {"actor": 99, "result": "not_allowed"})})
                 pairs += [(first, index, key) for key in fields if fields[key] != other[key]]
         self.assertGreaterEqual(len(pairs), 300)
+        self.import_text(7, audit.lines_of(*self.lines))  # The golden checkpoints do not match this ledger.
         for language, separator in ("en", ","), ("ru", ";"), ("kk", ";"):
             rows = self.rows("journal", "--lang", language, separator=separator)
             self.assertEqual({key for one, other, key in pairs if rows[one][FIELDS:] == rows[other][FIELDS:]},

@@ -147,8 +147,8 @@ class Passing(Pair):
 
 class Authors(Pair):
     def authors(self, application, *arguments):
-        return [re.findall(r"\[(.*?)]", line) for line in self.output("explain", applicat
-                          ion, *arguments).splitlines()[3:]]
+        lines = self.output("explain", application, *arguments).splitlines()[3:]
+        return [re.findall(r"\[(.*?)]", line) for line in lines]
 
     def test_a_history_names_the_role_that_each_author_had_at_the_time(self):
         self.role(CLERK, "portal", by=CLERK, result="not_allowed")
