@@ -116,7 +116,10 @@ struct kz_act *kz_attribution_prepare(struct kz_change_log *log, const struct kz
     uint32_t territory = kz_machine_territory_of(machine, entry);
     *act = found;
     if (act->application != 0) prepare_application(log, machine, territory, act);
-    if (entry->type == KZ_APPLICATION) act->application = act->index;
+    if (entry->type == KZ_APPLICATION) {
+        act->application = act->index;
+        act->is_backdated = entry->application.has_applied_at;
+    }
     if (entry->type == KZ_POLICY) prepare_settings(log, machine, territory);
     if (entry->type == KZ_CALENDAR && entry->calendar.working)
         prepare_working_day(log, machine, 0, (struct kz_added_day){act, entry->calendar.date});

@@ -25,6 +25,7 @@ struct kz_act {
     uint8_t role;
     uint8_t type;
     bool lacks_document;
+    bool is_backdated; /* True for an `application` with `applied_at`. */
     bool is_reversed_by_author;
 };
 

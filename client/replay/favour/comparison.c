@@ -168,6 +168,7 @@ static void add_passed(const struct comparison *comparison, const struct kz_cont
         effect->child.outcome = KZ_PASSED_PLACED;
     if (!real->is_live && real->attends == 0) effect->child.outcome = KZ_PASSED_LEFT;
     effect->is_direct = child->undone != NULL;
+    effect->was_referred = kz_distribution_facts(child)->standing.state == KZ_REFERRED;
     name(comparison, child->undone, naming);
 }
 
@@ -212,6 +213,26 @@ static void name_other_causes(const struct comparison *comparison)
             name(comparison, undone, AS_CAUSE);
 }
 
+/* Returns the positions by which the undone changes moved CHILD ahead. A child that would have no
+ * application is counted from the end of the queue. */
+static uint32_t leap_of(const struct kz_distribution *distribution,
+                        const struct kz_contender *child)
+{
+    struct kz_facts from = *kz_distribution_facts(child);
+    struct kz_facts to = child->real;
+    uint32_t territory = distribution->offer.queue.territory;
+    if (to.standing.state != KZ_WAITING || distribution->offer.kind == KZ_OFFER_CLAIM) return 0;
+    if (from.standing.state == KZ_REFERRED || from.standing.state == KZ_CALLED) return 0;
+    to.is_owed = child->awards[KZ_WORLD_REAL].set == KZ_OWED;
+    if (child->undone == NULL && to.is_owed == from.is_owed) return 0;
+    if (!kz_facts_equal(&from, &to, KZ_FACT_CHILD))
+        from = (struct kz_facts){INT64_MAX, from.queue, .category = KZ_GENERAL};
+
+    uint32_t before = kz_facts_position(distribution->machine, territory, &from);
+    uint32_t after = kz_facts_position(distribution->machine, territory, &to);
+    return before > after ? before - after : 0;
+}
+
 static void compare(struct comparison *comparison)
 {
     struct kz_distribution *distribution = comparison->distribution;
@@ -230,7 +251,7 @@ static void compare(struct comparison *comparison)
         struct kz_effect *effect =
             kz_outcomes_add_effect(comparison->outcomes, comparison->difference, KZ_GAIN_EXPECTED,
                                    child->number, child->awards[KZ_WORLD_REAL].kindergarten);
-        effect->is_direct = child->undone != NULL;
+        effect->leap = leap_of(distribution, child);
         name(comparison, child->undone, AS_CAUSE);
     }
     for (uint32_t i = 0; i < comparison->passed.list.count; i++) {

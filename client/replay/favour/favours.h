@@ -26,6 +26,9 @@ enum kz_favour_sign {
     KZ_SIGN_NO_DOCUMENT,
     KZ_SIGN_SHORTLY_BEFORE,
     KZ_SIGN_FREQUENT,
+    KZ_SIGN_FAR_AHEAD,
+    KZ_SIGN_REPLACED_CODE,
+    KZ_SIGN_UNUSUAL,
     KZ_SIGN_END,
 };
 
@@ -51,6 +54,7 @@ struct kz_favour {
     uint8_t role;   /* KZ_ROLE_NONE if the ledger had no actors yet. */
     uint32_t signs; /* One bit for each enum kz_favour_sign. */
     uint32_t score;
+    uint32_t leap; /* The positions by which the entry with these signs moved a child ahead. */
     KZ_ARRAY(uint32_t) entries; /* The indexes of the author's entries, in ascending order. */
     KZ_ARRAY(struct kz_favour_child) gained;
     KZ_ARRAY(struct kz_favour_child) passed;

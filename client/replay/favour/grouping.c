@@ -142,7 +142,7 @@ void kz_grouping_build(const struct kz_change_log *log, const struct kz_outcomes
 {
     struct members members = {0};
     struct builder builder = {log->now, options->from, .list = out_list};
-    struct kz_ranking *ranking = kz_ranking_create(log);
+    struct kz_ranking *ranking = kz_ranking_create(log, outcomes);
     for (uint32_t slot = 0; slot < outcomes->differences.used; slot++) {
         const struct kz_difference *difference = kz_table_at(&outcomes->differences, slot);
         const struct member member = {difference, slot, difference->queue.territory};
@@ -157,7 +157,7 @@ void kz_grouping_build(const struct kz_change_log *log, const struct kz_outcomes
                                    .role = act->role};
         for (; i < members.list.count && members.list.items[i].group == first->group; i++) {
             add_difference(&builder, &favour, members.list.items[i].difference);
-            favour.signs |= kz_ranking_signs(ranking, members.list.items[i].difference);
+            kz_ranking_assess(ranking, members.list.items[i].difference, &favour);
         }
         KZ_ARRAY_SORT(favour.entries, by_index);
         KZ_ARRAY_PUSH(out_list->favours, favour);

@@ -22,9 +22,11 @@ struct kz_effect {
     struct kz_effect *older; /* The previous effect on the same application. */
     struct kz_favour_child child;
     enum kz_effect_stage stage;
-    int64_t ended_at; /* The time at which a passed child got a place or left. */
-    bool is_mover;    /* True if a passed child wanted to leave a kindergarten. */
-    bool is_direct;   /* True if the author changed this child's own application. */
+    int64_t ended_at;  /* The time at which a passed child got a place or left. */
+    uint32_t leap;     /* The positions by which the author moved a child that gained. */
+    bool is_mover;     /* True if a passed child wanted to leave a kindergarten. */
+    bool was_referred; /* True if the author ended a passed child's referral. */
+    bool is_direct;    /* True if the author changed a passed child's own application. */
 };
 
 /* The result of one comparison that counts. */

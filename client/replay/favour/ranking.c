@@ -1,15 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The signs and their weights, which docs/reference/audit.md states for auditors. */
+/* The signs and their weights, which docs/reference/audit.md states for auditors. A favour has the
+ * signs of its strongest entry, so that a busy clerk's unrelated entries do not add up. */
 #include "client/replay/favour/ranking.h"
 
-#define SHORTLY_MS      (2 * KZ_FAVOUR_DAY_MS)
+#define SHORTLY_MS      (3 * KZ_FAVOUR_DAY_MS)
 #define REVERSAL_MS     (7 * KZ_FAVOUR_DAY_MS)
 #define FREQUENT_MIN    5
 #define FREQUENT_FACTOR 3
+#define FAR_POSITIONS   20
+#define UNUSUAL_ONE_IN  20
 
 static const uint32_t weights[KZ_SIGN_END] = {
-    [KZ_SIGN_UNDONE] = 4,         [KZ_SIGN_SEVERAL] = 3,  [KZ_SIGN_NO_DOCUMENT] = 3,
-    [KZ_SIGN_SHORTLY_BEFORE] = 2, [KZ_SIGN_FREQUENT] = 1,
+    [KZ_SIGN_UNDONE] = 4,         [KZ_SIGN_SEVERAL] = 4,  [KZ_SIGN_NO_DOCUMENT] = 2,
+    [KZ_SIGN_SHORTLY_BEFORE] = 2, [KZ_SIGN_FREQUENT] = 1, [KZ_SIGN_FAR_AHEAD] = 3,
+    [KZ_SIGN_REPLACED_CODE] = 2,  [KZ_SIGN_UNUSUAL] = 2,
 };
 
 /* The entries of one author, or of all authors with one role. */
@@ -23,12 +27,39 @@ struct kz_ranking {
     struct kz_application_map ordinals;
     KZ_ARRAY(struct workload) authors;
     struct workload roles[KZ_ROLE_END];
+    struct workload named; /* The entries that changed a place. */
 };
 
-struct kz_ranking *kz_ranking_create(const struct kz_change_log *log)
+/* Returns the type under which ACT is counted. A new application has the same effect as a change of
+ * its date or category. */
+static uint8_t type_of(const struct kz_act *act)
+{
+    if (act->type != KZ_APPLICATION) return act->type;
+    return act->is_backdated ? KZ_REDATE : KZ_RECLASSIFY;
+}
+
+static void count_named(struct workload *named, const struct kz_outcomes *outcomes)
+{
+    struct kz_application_map seen = {0};
+    for (uint32_t slot = 0; slot < outcomes->differences.used; slot++) {
+        const struct kz_difference *difference = kz_table_at(&outcomes->differences, slot);
+        for (uint32_t i = 0; i < difference->acts.count && difference->standing_gains > 0; i++) {
+            const struct kz_act *act = difference->acts.items[i];
+            if (kz_application_map_get(&seen, act->index) != 0) continue;
+            kz_application_map_set(&seen, act->index, 1);
+            named->by_type[type_of(act)]++;
+            named->total++;
+        }
+    }
+    kz_application_map_finish(&seen);
+}
+
+struct kz_ranking *kz_ranking_create(const struct kz_change_log *log,
+                                     const struct kz_outcomes *outcomes)
 {
     struct kz_ranking *ranking = kz_alloc_zeroed(sizeof *ranking);
     ranking->log = log;
+    count_named(&ranking->named, outcomes);
     for (uint32_t slot = 0; slot < log->acts.used; slot++) {
         const struct kz_act *act = kz_table_at(&log->acts, slot);
         if (act->author == 0) continue;
@@ -38,9 +69,9 @@ struct kz_ranking *kz_ranking_create(const struct kz_change_log *log)
         }
         struct workload *own =
             &ranking->authors.items[kz_application_map_get(&ranking->ordinals, act->author) - 1];
-        own->by_type[act->type]++;
+        own->by_type[type_of(act)]++;
         own->total++;
-        ranking->roles[act->role].by_type[act->type]++;
+        ranking->roles[act->role].by_type[type_of(act)]++;
         ranking->roles[act->role].total++;
     }
     return ranking;
@@ -59,32 +90,111 @@ static bool is_frequent(const struct kz_ranking *ranking, const struct kz_act *a
     const struct workload *own =
         &ranking->authors.items[kz_application_map_get(&ranking->ordinals, act->author) - 1];
     const struct workload *all = &ranking->roles[act->role];
-    int64_t count = own->by_type[act->type];
+    int64_t count = own->by_type[type_of(act)];
     int64_t others = (int64_t)all->total - own->total;
     return count >= FREQUENT_MIN && others > 0 &&
-           count * others >= FREQUENT_FACTOR * (all->by_type[act->type] - count) * own->total;
+           count * others >= FREQUENT_FACTOR * (all->by_type[type_of(act)] - count) * own->total;
 }
 
-uint32_t kz_ranking_signs(const struct kz_ranking *ranking, const struct kz_difference *difference)
-{
-    uint32_t signs = 0;
-    uint32_t touched = 0;
-    for (uint32_t i = 0; i < difference->effects.count; i++)
-        touched += difference->effects.items[i]->is_direct &&
-                   difference->effects.items[i]->stage >= KZ_LOSS_OPEN;
-    if (touched > 1) signs |= 1U << KZ_SIGN_SEVERAL;
+/* What one difference did to its children. */
+struct impact {
+    const struct kz_difference *difference;
+    struct kz_application_map ordinals; /* Of each application's effect. */
+    uint32_t gained;
+    uint32_t set_aside; /* The passed children whose own applications were changed. */
+    uint32_t leap_max;
+};
 
-    for (uint32_t i = 0; i < difference->acts.count; i++) {
-        const struct kz_act *act = difference->acts.items[i];
-        int64_t limit = act->is_reversed_by_author ? ranking->log->period_ms : REVERSAL_MS;
-        if (act->reversed_at >= difference->time && act->reversed_at - difference->time <= limit)
-            signs |= 1U << KZ_SIGN_UNDONE;
-        if (act->index < difference->index && difference->time - act->time <= SHORTLY_MS)
-            signs |= 1U << KZ_SIGN_SHORTLY_BEFORE;
-        if (act->lacks_document) signs |= 1U << KZ_SIGN_NO_DOCUMENT;
-        if (is_frequent(ranking, act)) signs |= 1U << KZ_SIGN_FREQUENT;
+static const struct kz_effect *effect_of(const struct impact *impact, const struct kz_act *act)
+{
+    static const struct kz_effect none;
+    uint32_t ordinal = kz_application_map_get(&impact->ordinals, act->application);
+    return ordinal == 0 ? &none : impact->difference->effects.items[ordinal - 1];
+}
+
+static uint32_t leap_of(const struct impact *impact, const struct kz_act *act)
+{
+    return act->type == KZ_TWIN ? impact->leap_max : effect_of(impact, act)->leap;
+}
+
+static bool is_one_of_several(const struct impact *impact, const struct kz_act *act)
+{
+    if (!effect_of(impact, act)->is_direct) return false;
+    if (impact->set_aside > impact->gained) return true;
+    for (uint32_t i = 0; i < impact->difference->acts.count; i++) {
+        const struct kz_act *other = impact->difference->acts.items[i];
+        const struct kz_effect *effect = effect_of(impact, other);
+        if (other->application != act->application && other->type == act->type &&
+            effect->is_direct && !effect->was_referred &&
+            llabs(other->time - act->time) <= KZ_FAVOUR_DAY_MS)
+            return true;
     }
-    return signs;
+    return false;
+}
+
+/* Returns true if the new code of the application was used to step back, or to take over an
+ * application whose child was changed. */
+static bool uses_replaced_code(const struct impact *impact, const struct kz_act *act)
+{
+    for (uint32_t i = 0; act->type == KZ_IDENTIFY && i < impact->difference->acts.count; i++) {
+        const struct kz_act *other = impact->difference->acts.items[i];
+        if (other->application == act->application && other->code != NULL) return true;
+    }
+    return act->code != NULL && effect_of(impact, act)->is_direct;
+}
+
+static bool has_sign(const struct kz_ranking *ranking, const struct impact *impact,
+                     const struct kz_act *act, enum kz_favour_sign sign)
+{
+    const struct kz_difference *difference = impact->difference;
+    const struct kz_effect *effect = effect_of(impact, act);
+    int64_t reversal_ms = act->is_reversed_by_author ? ranking->log->period_ms : REVERSAL_MS;
+    switch (sign) {
+    case KZ_SIGN_UNDONE:
+        return act->reversed_at >= difference->time &&
+               act->reversed_at - difference->time <= reversal_ms;
+    case KZ_SIGN_SEVERAL: return is_one_of_several(impact, act);
+    case KZ_SIGN_NO_DOCUMENT: return act->lacks_document;
+    /* A returned place is always given again on the next morning, so that timing means nothing. */
+    case KZ_SIGN_SHORTLY_BEFORE:
+        return !effect->was_referred && act->type != KZ_EXTEND && act->index < difference->index &&
+               difference->time - act->time <= SHORTLY_MS;
+    case KZ_SIGN_FREQUENT: return is_frequent(ranking, act);
+    case KZ_SIGN_FAR_AHEAD: return leap_of(impact, act) >= FAR_POSITIONS;
+    case KZ_SIGN_REPLACED_CODE: return uses_replaced_code(impact, act);
+    case KZ_SIGN_UNUSUAL:
+        return (uint64_t)ranking->named.by_type[type_of(act)] * UNUSUAL_ONE_IN <=
+               ranking->named.total;
+    case KZ_SIGN_END: break;
+    }
+    return false;
+}
+
+void kz_ranking_assess(const struct kz_ranking *ranking, const struct kz_difference *difference,
+                       struct kz_favour *favour)
+{
+    struct impact impact = {.difference = difference};
+    for (uint32_t i = 0; i < difference->effects.count; i++) {
+        const struct kz_effect *effect = difference->effects.items[i];
+        kz_application_map_set(&impact.ordinals, effect->child.application, i + 1);
+        impact.gained += effect->stage < KZ_LOSS_OPEN;
+        impact.set_aside += effect->is_direct;
+        if (effect->leap > impact.leap_max) impact.leap_max = effect->leap;
+    }
+    for (uint32_t i = 0; i < difference->acts.count; i++) {
+        uint32_t signs = 0;
+        uint32_t score = 0;
+        for (enum kz_favour_sign sign = 0; sign < KZ_SIGN_END; sign++) {
+            if (!has_sign(ranking, &impact, difference->acts.items[i], sign)) continue;
+            signs |= 1U << sign;
+            score += weights[sign];
+        }
+        if (score <= favour->score) continue;
+        favour->signs = signs;
+        favour->score = score;
+        favour->leap = leap_of(&impact, difference->acts.items[i]);
+    }
+    kz_application_map_finish(&impact.ordinals);
 }
 
 static uint32_t longest_wait(const struct kz_favour *favour)
@@ -100,6 +210,7 @@ static int by_rank(const void *left, const void *right)
     const struct kz_favour *a = left;
     const struct kz_favour *b = right;
     int order = kz_array_order(b->score, a->score);
+    if (order == 0) order = kz_array_order(b->leap, a->leap);
     if (order == 0) order = kz_array_order(longest_wait(b), longest_wait(a));
     if (order == 0) order = kz_array_order(a->gained.items[0].index, b->gained.items[0].index);
     return order != 0 ? order
@@ -109,9 +220,5 @@ static int by_rank(const void *left, const void *right)
 
 void kz_ranking_sort(struct kz_favour_list *list)
 {
-    for (uint32_t i = 0; i < list->favours.count; i++)
-        for (int sign = 0; sign < KZ_SIGN_END; sign++)
-            list->favours.items[i].score +=
-                (list->favours.items[i].signs >> sign & 1) * weights[sign];
     KZ_ARRAY_SORT(list->favours, by_rank);
 }

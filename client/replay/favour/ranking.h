@@ -7,14 +7,16 @@
 
 struct kz_ranking;
 
-/* Counts the work of each author in LOG, which must outlive the ranking. */
-struct kz_ranking *kz_ranking_create(const struct kz_change_log *log);
+/* Counts what is usual in the whole ledger. LOG must outlive the ranking. */
+struct kz_ranking *kz_ranking_create(const struct kz_change_log *log,
+                                     const struct kz_outcomes *outcomes);
 void kz_ranking_destroy(struct kz_ranking *ranking);
 
-/* Returns one bit for each enum kz_favour_sign that DIFFERENCE shows. */
-uint32_t kz_ranking_signs(const struct kz_ranking *ranking, const struct kz_difference *difference);
+/* Gives FAVOUR the signs and the score of an entry of DIFFERENCE, if one scores higher than it. */
+void kz_ranking_assess(const struct kz_ranking *ranking, const struct kz_difference *difference,
+                       struct kz_favour *favour);
 
-/* Computes the scores from the signs, and puts the highest first. */
+/* Puts the highest score first. */
 void kz_ranking_sort(struct kz_favour_list *list);
 
 #endif

@@ -69,9 +69,14 @@ const struct kz_action *kz_listing_action(const struct kz_listing *listing,
 const char *kz_listing_sign_name(enum kz_favour_sign sign)
 {
     static const char *const names[KZ_SIGN_END] = {
-        [KZ_SIGN_UNDONE] = "undone",           [KZ_SIGN_SEVERAL] = "several_ahead",
-        [KZ_SIGN_NO_DOCUMENT] = "no_document", [KZ_SIGN_SHORTLY_BEFORE] = "shortly_before",
+        [KZ_SIGN_UNDONE] = "undone",
+        [KZ_SIGN_SEVERAL] = "several_ahead",
+        [KZ_SIGN_NO_DOCUMENT] = "no_document",
+        [KZ_SIGN_SHORTLY_BEFORE] = "shortly_before",
         [KZ_SIGN_FREQUENT] = "frequent",
+        [KZ_SIGN_FAR_AHEAD] = "far_ahead",
+        [KZ_SIGN_REPLACED_CODE] = "replaced_code",
+        [KZ_SIGN_UNUSUAL] = "unusual",
     };
     return names[sign];
 }
