@@ -10,8 +10,8 @@
 /* No further object is added to a longer text. A cell of Excel holds 32,767 characters. */
 #define TEXT_SIZE_MAX 24000
 
-/* The comparison of one object. Its heading is written with the first value that differs. */
-struct comparison {
+/* The difference in one object. Its heading is written with the first value that differs. */
+struct difference {
     struct kz_phrase *sides;
     const char *subject; /* The heading's key in the group "field", or NULL for no heading. */
     enum kz_value_format format;
@@ -22,7 +22,7 @@ struct comparison {
 };
 
 /* Writes everything that precedes the value LABEL on one SIDE, and returns that side's phrase. */
-static struct kz_phrase *begin_value(struct comparison *object, int side, const char *label)
+static struct kz_phrase *begin_value(struct difference *object, int side, const char *label)
 {
     struct kz_phrase *phrase = &object->sides[side];
     kz_phrase_separate(phrase, object->has_begun[side] ? "; " : " | ");
@@ -41,7 +41,7 @@ static struct kz_phrase *begin_value(struct comparison *object, int side, const 
     return phrase;
 }
 
-static void compare(struct comparison *object, const char *label, enum kz_value_format format,
+static void compare(struct difference *object, const char *label, enum kz_value_format format,
                     int64_t before, int64_t after)
 {
     if (before == after && !object->is_new) return;
@@ -49,7 +49,7 @@ static void compare(struct comparison *object, const char *label, enum kz_value_
     kz_phrase_add_value(begin_value(object, 1, label), format, after);
 }
 
-static void compare_bytes(struct comparison *object, const char *label, const uint8_t *before,
+static void compare_bytes(struct difference *object, const char *label, const uint8_t *before,
                           const uint8_t *after, size_t size)
 {
     if (memcmp(before, after, size) == 0) return;
@@ -57,7 +57,7 @@ static void compare_bytes(struct comparison *object, const char *label, const ui
     kz_phrase_add_hex(begin_value(object, 1, label), after, size);
 }
 
-static void compare_texts(struct comparison *object, const char *label,
+static void compare_texts(struct difference *object, const char *label,
                           void (*add)(struct kz_phrase *, struct kz_text), struct kz_text before,
                           struct kz_text after)
 {
@@ -72,7 +72,7 @@ static void compare_texts(struct comparison *object, const char *label,
 
 static void compare_territory(struct kz_phrase sides[static 2], uint32_t number)
 {
-    struct comparison object = {sides, "territory", .number = number};
+    struct difference object = {sides, "territory", .number = number};
     struct kz_territory_fields before = {0};
     struct kz_territory_fields after = {0};
     struct kz_policy_fields policies[2] = {{0}};
@@ -93,7 +93,7 @@ static void compare_territory(struct kz_phrase sides[static 2], uint32_t number)
 
 static void compare_kindergarten(struct kz_phrase sides[static 2], uint32_t number)
 {
-    struct comparison object = {sides, "kindergarten", .number = number};
+    struct difference object = {sides, "kindergarten", .number = number};
     struct kz_kindergarten_fields before = {0};
     struct kz_kindergarten_fields after = {0};
     object.is_new = !kz_machine_kindergarten(sides[0].machine, number, &before);
@@ -104,7 +104,7 @@ static void compare_kindergarten(struct kz_phrase sides[static 2], uint32_t numb
 
 static void compare_actor(struct kz_phrase sides[static 2], uint32_t number)
 {
-    struct comparison object = {sides, "number", .number = number};
+    struct difference object = {sides, "number", .number = number};
     struct kz_actor_fields before = {0};
     struct kz_actor_fields after = {0};
     object.is_new = !kz_machine_actor(sides[0].machine, number, &before);
@@ -118,7 +118,7 @@ static void compare_actor(struct kz_phrase sides[static 2], uint32_t number)
 
 static void compare_day(struct kz_phrase sides[static 2], uint32_t territory, int32_t date)
 {
-    struct comparison object = {sides, "date", KZ_VALUE_DATE, .number = date};
+    struct difference object = {sides, "date", KZ_VALUE_DATE, .number = date};
     compare(&object, "working", KZ_VALUE_FLAG,
             kz_machine_is_working_day(sides[0].machine, territory, date),
             kz_machine_is_working_day(sides[1].machine, territory, date));
@@ -126,7 +126,7 @@ static void compare_day(struct kz_phrase sides[static 2], uint32_t territory, in
 
 static void compare_details(struct kz_phrase sides[static 2], const struct kz_details_fields *entry)
 {
-    struct comparison object = {.sides = sides};
+    struct difference object = {.sides = sides};
     struct kz_text contents[2] = {{0}};
     uint64_t indexes[2];
     for (int side = 0; side < 2; side++)
@@ -143,7 +143,7 @@ static void compare_stages(struct kz_phrase sides[static 2], uint32_t territory)
     enum { REPORTED, PUBLISHED, IN_PRIORITY, OPEN, STAGE_COUNT };
     static const char *const labels[STAGE_COUNT] = {"reported_places", "published_places",
                                                     "priority_places", "open_places"};
-    struct comparison object = {sides, "territory", .number = territory};
+    struct difference object = {sides, "territory", .number = territory};
     int64_t counts[2][STAGE_COUNT] = {{0}};
     for (int side = 0; side < 2; side++) {
         struct kz_places_view places;
@@ -175,7 +175,7 @@ static void compare_named_object(struct kz_phrase sides[static 2], const struct 
     case KZ_PUBLISH:
     case KZ_MORNING: compare_stages(sides, entry->clock.territory); break;
     case KZ_VERSION_ENTRY:
-        compare(&(struct comparison){.sides = sides}, "rules", KZ_VALUE_NUMBER,
+        compare(&(struct difference){.sides = sides}, "rules", KZ_VALUE_NUMBER,
                 kz_machine_rules(sides[0].machine), kz_machine_rules(sides[1].machine));
         break;
     default: break; /* The state machine lists the applications and places that changed. */
@@ -184,7 +184,7 @@ static void compare_named_object(struct kz_phrase sides[static 2], const struct 
 
 /* ---- Applications and free places ---- */
 
-static void compare_code(struct comparison *object, uint64_t number)
+static void compare_code(struct difference *object, uint64_t number)
 {
     uint8_t secrets[2][KZ_ID_SIZE] = {{0}};
     for (int side = 0; side < 2; side++)
@@ -196,7 +196,7 @@ static void compare_code(struct comparison *object, uint64_t number)
 
 static void compare_application(struct kz_phrase sides[static 2], uint64_t number)
 {
-    struct comparison object = {sides, "application", .number = (int64_t)number};
+    struct difference object = {sides, "application", .number = (int64_t)number};
     struct kz_application_view before = {0};
     struct kz_application_view after = {0};
     object.is_new = !kz_machine_application(sides[0].machine, number, &before);
@@ -245,7 +245,7 @@ static int64_t count_places(const struct kz_machine *machine, struct changed_obj
 
 static void compare_places(struct kz_phrase sides[static 2], struct changed_object changed)
 {
-    struct comparison object = {sides, "kindergarten", .number = (int64_t)changed.number,
+    struct difference object = {sides, "kindergarten", .number = (int64_t)changed.number,
                                 .queue = changed.queue};
     compare(&object, "free_places", KZ_VALUE_NUMBER, count_places(sides[0].machine, changed),
             count_places(sides[1].machine, changed));
@@ -301,7 +301,7 @@ void kz_state_difference_describe(struct kz_phrase sides[static 2], const struct
     }
     free(list);
 
-    struct comparison rest = {.sides = sides};
+    struct difference rest = {.sides = sides};
     for (int side = 0; side < 2 && omitted_count > 0; side++)
         kz_phrase_add_value(begin_value(&rest, side, "omitted"), KZ_VALUE_NUMBER, omitted_count);
 }
