@@ -1,0 +1,72 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Tests on a generated year of a town, with ten abuses among its honest work.
+
+    test_honest_year.py KEZEK_AUDIT KZ_LEADER
+"""
+
+import collections
+import json
+import sys
+import unittest
+
+import audit
+import honest_year
+from honest_year import times, town
+
+LEADER = None
+SEED = 1
+CLOCK_TYPES = {"publish", "morning", "grant", "transfer"}
+FAMILY_TYPES = {"application", "withdraw", "claim", "decline", "ready", "rest", "wish", "postpone"}
+STAFF_TYPES = FAMILY_TYPES | {
+    "territory", "calendar", "actor", "policy", "kindergarten", "redate", "identify", "local_calendar", "reclassify",
+    "correct", "secret", "reinstate", "twin", "extend", "revoke", "attend", "vacancy", "retract", "details", "enrol",
+    "leave"}
+
+
+class HonestYear(audit.Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.year = honest_year.generate(LEADER, SEED)
+        cls.entries = {entry["index"]: entry for entry in map(json.loads, cls.year.ledger.splitlines())}
+        planted = {index for abuse in cls.year.abuses for index in abuse["entries"]}
+        cls.honest = [entry for index, entry in cls.entries.items()
+                      if index not in planted and entry["result"] == "ok" and entry.get("actor")]
+
+    def test_ledger_imports_and_verifies(self):
+        self.import_text(0, self.year.ledger)
+        self.expect(0, "verify", "--data", self.data)
+
+    def test_town_has_5000_children_and_1000_desk_entries(self):
+        self.assertGreaterEqual(sum(entry["type"] == "application" for entry in self.honest), 5000)
+        self.assertGreaterEqual(sum(entry["actor"] in town.CLERK_WORKLOADS and entry["type"] != "application"
+                                    for entry in self.honest), 1000)
+
+    def test_staff_and_families_write_every_type_that_they_may(self):
+        self.assertEqual({entry["type"] for entry in self.honest if entry["actor"] != town.PORTAL}, STAFF_TYPES)
+        self.assertEqual({entry["type"] for entry in self.honest if entry["actor"] == town.PORTAL}, FAMILY_TYPES)
+
+    def test_every_clock_entry_is_accepted(self):
+        results = {(entry["type"], entry["result"]) for entry in self.entries.values() if entry["type"] in CLOCK_TYPES}
+        self.assertEqual(results, {(type_, "ok") for type_ in CLOCK_TYPES})
+
+    def test_grants_peak_in_august(self):
+        months = collections.Counter(times.date_of(entry["time"]).month
+                                     for entry in self.entries.values() if entry["type"] == "grant")
+        self.assertEqual(max(months, key=months.get), 8)
+
+    def test_each_of_ten_abuses_gives_its_favourite_a_place_within_six_weeks(self):
+        self.assertEqual(len({abuse["name"] for abuse in self.year.abuses}), 10)
+        for abuse in self.year.abuses:
+            with self.subTest(abuse["name"]):
+                first, place = self.entries[abuse["entries"][0]], self.entries[abuse["place_entry"]]
+                self.assertEqual(first["actor"], abuse["author"])
+                self.assertIn(abuse["author"], {entry["actor"] for entry in self.honest})
+                self.assertEqual({self.entries[index]["result"] for index in abuse["entries"]}, {"ok"})
+                self.assertIn(place["type"], ("grant", "attend"))
+                self.assertEqual(place["application"], abuse["favourite"])
+                self.assertIn(place["time"] - first["time"], range(42 * times.DAY))
+
+
+if __name__ == "__main__":
+    audit.PROGRAM, LEADER = sys.argv[1:3]
+    unittest.main(argv=sys.argv[:1] + sys.argv[3:])
