@@ -164,7 +164,8 @@ static void add_passed(const struct comparison *comparison, const struct kz_cont
     struct kz_effect *effect = kz_outcomes_add_effect(comparison->outcomes, comparison->difference,
                                                       stage, child->number, kindergarten);
     effect->is_mover = kz_distribution_facts(child)->attends != 0;
-    if (real->standing.state == KZ_REFERRED || (real->attends != 0 && !effect->is_mover))
+    if (real->standing.state == KZ_CALLED || real->standing.state == KZ_REFERRED ||
+        (real->attends != 0 && !effect->is_mover))
         effect->child.outcome = KZ_PASSED_PLACED;
     if (!real->is_live && real->attends == 0) effect->child.outcome = KZ_PASSED_LEFT;
     effect->is_direct = child->undone != NULL;
