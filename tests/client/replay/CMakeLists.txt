@@ -1,4 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
-foreach(part proof explain mirror report)
+foreach(part proof explain favour mirror report)
     add_subdirectory(${part})
 endforeach()

@@ -1,0 +1,202 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A naive model of "Changes" in docs/internals/favours.md. It compares all facts before and after every entry."""
+
+from collections import defaultdict
+from dataclasses import dataclass, field
+
+from model.entries import CLOCK_DRIVEN
+from model.localtime import DAY_MS, local_date, parse_date
+from model.state import LIVE
+
+PORTAL_TYPES = ("application", "withdraw", "claim", "decline", "ready", "rest", "wish", "postpone")
+
+
+@dataclass(frozen=True)
+class Act:
+    """An entry that has an author. `secret` is the index of the entry behind a portal's entry, or 0."""
+
+    index: int
+    time: int
+    author: int
+    secret: int = 0
+
+
+@dataclass
+class Change:
+    act: Act
+    earlier: object
+    has_passed: bool = False
+    spent_by: list = field(default_factory=list)
+
+    def is_spent(self):
+        return any(comparison.stands() for comparison in self.spent_by)
+
+
+def facts_of(state):
+    """Returns {subject: {name: value}}. A subject is an application's number, or a pair of a kind and a key."""
+    facts = {("kindergarten", number): {"open": one.open} for number, one in state.kindergartens.items()}
+    facts |= {("queue", queue): {"cycle": cycle} for queue, cycle in state.cycle.items()}
+    for number, t in state.territories.items():
+        facts["territory", number] = {
+            "ratio": (t.first_priority, t.general), "by_wishes": t.by_wishes, "called": (t.access_days, t.access_unit),
+            "referred": (t.referral_days, "working"), "stop_list_days": t.stop_list_days, "unused_limit": t.unused_limit}
+    for number, a in state.applications.items():
+        facts[number] = {
+            "queue": a.queue(), "category": a.category, "applied_at": a.applied_at, "live": a.state in LIVE,
+            "state": (a.state, a.referral.place[0] if a.referral else 0), "owed": a.owed, "wishes": tuple(a.wishes),
+            "twin": a.twin, "child": a.child, "attends": a.attends,
+            "wish_index": a.wish_index if a.attends and a.wishes else 0}
+    return facts
+
+
+class Changes:
+    def __init__(self, state, days):
+        self.state = state
+        self.days = days
+        self.time = 0
+        self.facts = {}
+        self.stacks = defaultdict(list)
+        self.secrets = {}
+        self.imported = set()
+        self.working_days = []  # (territory or None, date, act) for each day off that became a working day
+        self.shortened = {}  # by application, the act that shortened its present call or referral
+
+    def is_recent(self, act):
+        return act is not None and self.time - act.time <= self.days * DAY_MS
+
+    def last(self, subject, name):
+        """Returns the last change of a fact, if it is recent."""
+        stack = self.stacks[subject, name]
+        return stack[-1] if stack and self.is_recent(stack[-1].act) else None
+
+    def territory_of(self, subject):
+        match subject:
+            case ("territory", number) | ("queue", (number, _, _)):
+                return number
+            case ("kindergarten", number):
+                return self.state.kindergartens[number].territory
+        return self.state.applications[subject].territory
+
+    def before(self, entry):
+        """Prepares for an accepted entry, and returns it as an act if it has an author."""
+        self.time = entry["time"]
+        type_ = entry["type"]
+        application = self.state.applications.get(entry.get("application"))
+        territory = application.territory if application else entry.get("territory")
+        if type_ == "grant" or (type_ == "application" and "applied_at" not in entry):
+            self.imported.add(territory)
+        act = None if self.is_exempt(type_, application, territory) else self.act_of(entry)
+        if type_ == "secret":
+            self.secrets[application.number] = act
+        if act and entry.get("working"):
+            date = parse_date(entry["date"])
+            if not self.state.calendar_of(territory).is_working_day(date):
+                self.working_days.append((territory, date, act))
+        return act
+
+    def is_exempt(self, type_, application, territory):
+        match type_:
+            case "claim":
+                return application.state == "called"
+            case "policy" | "kindergarten" | "local_calendar":
+                return not self.state.of_territory(territory)
+            case "calendar":
+                return not self.state.applications
+            case "application" | "attend":
+                return territory not in self.imported
+        return type_ in ("enrol", *CLOCK_DRIVEN)
+
+    def act_of(self, entry):
+        actor = self.state.actors.get(entry.get("actor"))
+        if actor.role != "portal" if actor else entry["type"] not in PORTAL_TYPES:
+            return Act(entry["index"], self.time, entry["actor"] if actor else 0)
+        secret = self.secrets.get(entry.get("application"))
+        return Act(entry["index"], self.time, secret.author, secret.index) if self.is_recent(secret) else None
+
+    def after(self, entry, act):
+        """Records the new values of facts, and returns the territories that have any."""
+        old, self.facts = self.facts, facts_of(self.state)
+        initial = {"category": "general", "applied_at": self.time, "open": False}
+        changed = [subject for subject, values in self.facts.items() if values != old.get(subject)]
+        territories = set()
+        for subject in changed:
+            for name, value in self.facts[subject].items():
+                earlier = old.get(subject, initial).get(name, value)
+                if earlier == value:
+                    continue
+                cause = act
+                if (entry["type"], name, value) == ("grant", "owed", True):
+                    cause = self.twin_act(entry["application"], subject)
+                if (entry["type"], name) == ("grant", "state"):
+                    cause = self.diverting_act(subject, value[1])
+                if (entry["type"], name) == ("morning", "state") and earlier[0] in ("called", "referred"):
+                    cause, earlier = self.lapse_act(self.state.applications[subject], earlier)
+                if name == "state" and value[0] in ("called", "referred"):
+                    self.shortened[subject] = self.shortening_act(self.state.applications[subject])
+                self.record(self.stacks[subject, name], cause, earlier, value)
+                territories.add(self.territory_of(subject))
+        return territories
+
+    def record(self, stack, act, earlier, value):
+        if act is None:
+            stack.clear()
+            return
+        for depth, change in reversed(list(enumerate(stack))):
+            if not (change.has_passed or (self.is_recent(change.act) and change.act.author == act.author)):
+                break
+            if change.earlier == value:
+                del stack[depth:]
+                return
+        stack.append(Change(act, earlier))
+
+    def twin_act(self, called, twin):
+        first = self.facts[called]["twin"]
+        change = (first != twin and self.last(first, "twin")) or self.last(called, "twin")
+        return change and change.act
+
+    def diverting_act(self, number, kindergarten):
+        change = self.last(number, "wishes")
+        if not (kindergarten and change and change.earlier) or change.has_passed or kindergarten in change.earlier:
+            return None
+        return None if change.earlier[0] in self.facts[number]["wishes"] else change.act
+
+    def shortening_act(self, application):
+        territory = ("territory", application.territory)
+        days, unit = self.facts[territory][application.state]
+        change = self.last(territory, application.state)
+        if change and (days < change.earlier[0] or (change.earlier[1], unit) == ("working", "calendar")):
+            return change.act
+        today = local_date(self.time, self.state.territories[application.territory].utc_offset_minutes)
+        last_day = (application.referral or application.grant.bulletin).last_day
+        acts = [act for number, date, act in self.working_days
+                if number in (None, application.territory) and today <= date <= last_day and self.is_recent(act)
+                and self.state.calendar_of(application.territory).is_working_day(date)]
+        return acts[-1] if acts and unit == "working" else None
+
+    def lapse_act(self, application, earlier):
+        """Returns the act to which the end of a call or referral belongs, and the state without that act."""
+        if act := self.shortened[application.number]:
+            return act, earlier
+        territory = ("territory", application.territory)
+        pause, limit = self.last(territory, "stop_list_days"), self.last(territory, "unused_limit")
+        if application.state == "paused" and pause and pause.earlier == 0:
+            return pause.act, ("waiting", 0)
+        if (earlier[0], application.state) == ("called", "resting") and limit:
+            if limit.earlier == 0 or application.unused_grants < limit.earlier:
+                return limit.act, ("waiting", 0)
+        return None, earlier
+
+    def undo(self, territory):
+        """Returns {author: {subject: {name: the unwound changes, newest first}}}."""
+        undone = defaultdict(lambda: defaultdict(dict))
+        for (subject, name), stack in self.stacks.items():
+            unwound = []
+            for change in reversed(stack):
+                if not self.is_recent(change.act) or change.act.author != stack[-1].act.author or change.is_spent():
+                    break
+                unwound.append(change)
+            if name in ("called", "referred", "stop_list_days", "unused_limit"):
+                continue
+            if unwound and unwound[-1].earlier != self.facts[subject][name] and self.territory_of(subject) == territory:
+                undone[stack[-1].act.author][subject][name] = unwound
+        return undone
