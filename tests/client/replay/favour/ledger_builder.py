@@ -57,7 +57,7 @@ class Ledger:
 
     def policy(self, actor, territory=1, **settings):
         current = {name: getattr(self.state.territories[territory], name) for name in FIELDS["policy"][3:]}
-        return self.write(actor, "policy", territory=territory, evening="18:00", morning="07:00", **(current | settings))
+        return self.write(actor, "policy", territory=territory, evening="18:00", morning="07:00", **current | settings)
 
     def join(self, *wishes, actor=PORTAL, **fields):
         number = self.write(actor, "application", child=f"{len(self.entries):032x}", **fields)

@@ -39,7 +39,8 @@ def facts_of(state):
     for number, t in state.territories.items():
         facts["territory", number] = {
             "ratio": (t.first_priority, t.general), "by_wishes": t.by_wishes, "called": (t.access_days, t.access_unit),
-            "referred": (t.referral_days, "working"), "stop_list_days": t.stop_list_days, "unused_limit": t.unused_limit}
+            "referred": (t.referral_days, "working"), "stop_list_days": t.stop_list_days,
+            "unused_limit": t.unused_limit}
     for number, a in state.applications.items():
         facts[number] = {
             "queue": a.queue(), "category": a.category, "applied_at": a.applied_at, "live": a.state in LIVE,

@@ -50,7 +50,8 @@ def is_ahead(a, number, real):
         accepts = place in a.wishes if place != CALL else any(map(offer.places.get, a.wishes))
     else:
         accepts = offer.kind == "bulletin"
-    return accepts and (number not in real.cycles or next_to_call([a, winner], real.cycles[number], *real.ratio)[0] is a)
+    cycle = real.cycles.get(number)
+    return accepts and (cycle is None or next_to_call([a, winner], cycle, *real.ratio)[0] is a)
 
 
 class Audit:
@@ -136,7 +137,8 @@ class Audit:
     def compare(self, entry, real, undone):
         offer = real.offer
         world = World(self.changes, offer, undone)
-        undone = {s: c for s, c in undone.items() if s not in world.all or offer.queue in (world.all[s].queue, real.all[s].queue)}
+        undone = {s: c for s, c in undone.items()
+                  if s not in world.all or offer.queue in (world.all[s].queue, real.all[s].queue)}
         got, would = real.got, World(self.changes, offer, undone).distribute()
         gained = {n for n in got if is_better(got[n], would.get(n), real.all[n].wishes)}
         passed = {n for n in would if is_better(would[n], got.get(n), world.all[n].wishes)}
@@ -193,8 +195,8 @@ class Audit:
         gain = Gain(entry["index"], place)
         for number in World(self.changes, Offer("bulletin", a.queue(), {place: 1}, 1), {}).distribute():
             if number != a.number:
-                self.comparisons.append(
-                    Comparison(a.territory, entry["index"], {act}, {a.number: gain}, {number: "place"}, {entry["type"]}))
+                self.comparisons.append(Comparison(a.territory, entry["index"], {act}, {a.number: gain},
+                                                   {number: "place"}, {entry["type"]}))
         return gain
 
     def wait(self, number, index, wants):
@@ -202,7 +204,8 @@ class Audit:
         outcome = since = None
         for entry, facts in (one for one in self.history if one[0]["index"] >= index):
             a = facts[number]
-            is_over = not wants or (entry["type"] in ("grant", "claim", "transfer") and number in map(entry.get, MEMBERS))
+            gives_place = entry["type"] in ("grant", "claim", "transfer")
+            is_over = not wants or (gives_place and number in map(entry.get, MEMBERS))
             is_placed = is_over or a["state"][0] in ("called", "referred") or (a["attends"] and wants == "place")
             now = "placed" if is_placed else "waiting" if a["live"] or a["attends"] else "left"
             if now != outcome:

@@ -9,9 +9,9 @@ from model.localtime import DAY_MS, MINUTE_MS
 from model.state import LIVE
 
 CATEGORIES = ("general", "general", "first_priority", "first_priority", "out_of_turn")
-SETTINGS = {"first_priority": (1, 2, 255), "general": (1, 2, 3), "access_days": (1, 1, 2, 3), "referral_days": (1, 2, 3),
-            "access_unit": ("working", "calendar"), "stop_list_days": (0, 0, 2), "unused_limit": (0, 1, 2),
-            "by_wishes": (True, True, True, False)}
+SETTINGS = {"first_priority": (1, 2, 255), "general": (1, 2, 3), "access_days": (1, 1, 2, 3),
+            "referral_days": (1, 2, 3), "access_unit": ("working", "calendar"), "stop_list_days": (0, 0, 2),
+            "unused_limit": (0, 1, 2), "by_wishes": (True, True, True, False)}
 CHIEFS = (ADMINISTRATOR, CHIEF, CHIEF)
 STAFF = (CHIEF, CLERK, CLERK, OTHER_CLERK)
 ANYBODY = (*STAFF, PORTAL, PORTAL, PORTAL)
@@ -112,9 +112,11 @@ class RandomLedger(Ledger):
                 special = choice(({}, {"category": choice(CATEGORIES)}, {"applied_at": self.earlier_time()}))
                 return fields if actor == PORTAL else fields | special
             case "vacancy" | "retract":
-                return {"kindergarten": choice(kindergartens), "birth_year": choice(self.years), "places": choice((1, 1, 2))}
+                return {"kindergarten": choice(kindergartens), "birth_year": choice(self.years),
+                        "places": choice((1, 1, 2))}
             case "kindergarten":
-                return {"territory": territory, "kindergarten": 10 * territory + choice((3, 4)), "open": choice((True, True, False))}
+                return {"territory": territory, "kindergarten": 10 * territory + choice((3, 4)),
+                        "open": choice((True, True, False))}
             case "calendar" | "local_calendar":
                 return {"date": self.date(self.random.randrange(5)), "working": choice((True, True, False))}
             case "reclassify":

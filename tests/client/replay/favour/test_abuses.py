@@ -8,7 +8,7 @@ import sys
 import unittest
 
 import audit
-from ledger_builder import CHIEF, CLERK, OTHER_CLERK, PORTAL
+from ledger_builder import ADMINISTRATOR, CHIEF, CLERK, OTHER_CLERK, PORTAL
 from model.localtime import DAY_MS
 from scenario import Scenario
 
@@ -53,6 +53,17 @@ class FavouriteIsAdvanced(Abuse):
         self.admit(self.first)
         self.assert_favour(CHIEF, [entry], [self.second], gained=[self.first])
 
+    def test_application_handed_over_between_two_grants(self):
+        self.town.write(CLERK, "rest", self.favourite)
+        self.town.vacancy(11, places=2)
+        self.town.advance_to("18:00")
+        self.town.time += DAY_MS * 2 // 3
+        while not self.town.state.applications[self.first].referral:
+            self.assertTrue(self.town.tick())
+        entry = self.town.write(CHIEF, "identify", self.second, child="f" * 32)
+        self.town.run_clock()
+        self.assert_favour(CHIEF, [entry], [self.third], gained=[self.second])
+
     def test_withdrawn_application_reinstated(self):
         self.town.write(PORTAL, "withdraw", self.first)
         entry = self.town.write(CLERK, "reinstate", self.first)
@@ -71,6 +82,14 @@ class FavouriteIsAdvanced(Abuse):
         self.town.write(CLERK, "twin", self.first, twin=0)
         self.admit(self.favourite)
         self.assert_favour(CLERK, [entry], [self.second])
+
+    def test_false_third_child_linked_to_real_twins(self):
+        self.town.write(OTHER_CLERK, "twin", self.first, twin=self.second)
+        self.town.pass_nights(31)
+        entry = self.town.write(CLERK, "twin", self.second, twin=self.favourite)
+        for child in (self.first, self.second, self.favourite):
+            self.admit(child)
+        self.assert_favour(CLERK, [entry], [self.third])
 
     def test_privilege_for_one_night(self):
         self.town.wish(PORTAL, self.favourite)
@@ -210,6 +229,15 @@ class OthersAreHeldBack(Abuse):
         self.offer()
         self.assert_favour(CLERK, [entry], [self.first], gained=[self.second])
 
+    def test_linked_as_twins_so_that_the_single_better_place_is_left(self):
+        for child in self.ahead:
+            self.town.wish(PORTAL, child, 11, 12)
+        entry = self.town.write(CLERK, "twin", self.first, twin=self.second)
+        self.town.write(CLERK, "twin", self.second, twin=self.first)
+        self.town.vacancy(12, places=2)
+        self.offer()
+        self.assert_favour(CLERK, [entry], [self.first], gained=[self.third])
+
     def test_mover_put_last_by_repeating_its_wishes(self):
         for child in (*self.ahead, self.favourite):
             self.town.write(PORTAL, "withdraw", child)
@@ -258,6 +286,14 @@ class SettingsAreChanged(Abuse):
         self.town.wish(PORTAL, self.first, 12)
         self.town.write(PORTAL, "claim", self.favourite, kindergarten=12)
         self.assert_favour(CHIEF, [entry], [self.first])
+
+    def test_stop_list_introduced_while_the_family_holds_a_referral(self):
+        self.town.policy(ADMINISTRATOR, by_wishes=False, transfers=False)
+        self.offer()
+        self.town.write(PORTAL, "claim", self.first, kindergarten=11)
+        entry = self.town.policy(CHIEF, stop_list_days=20)
+        self.town.pass_nights(9)
+        self.assert_favour(CHIEF, [entry], [self.first], gained=[self.second])
 
     def test_referral_shortened_so_that_it_lapses(self):
         self.town.pass_nights()
