@@ -56,7 +56,7 @@ static bool find_author(const struct kz_change_log *log, const struct kz_machine
         act->role = writer.role;
         return true;
     }
-    const struct kz_subject *subject =
+    const struct kz_fact_subject *subject =
         kz_change_log_find(log, &log->applications, act->application);
     if (subject == NULL || !kz_change_log_is_recent(log, subject->code)) return false;
     act->code = subject->code;
@@ -69,7 +69,7 @@ static void prepare_application(struct kz_change_log *log, const struct kz_machi
                                 uint32_t territory, struct kz_act *act)
 {
     struct kz_application_view view;
-    struct kz_subject *subject =
+    struct kz_fact_subject *subject =
         kz_change_log_subject(log, territory, KZ_SUBJECT_APPLICATION, act->application);
     subject->facts = kz_facts_of_application(machine, &log->wishes, act->application);
     if (act->type == KZ_SECRET) subject->code = act;
@@ -138,7 +138,7 @@ struct recording {
     struct kz_change_origin origin;
 };
 
-static void set_all(const struct recording *recording, struct kz_subject *subject,
+static void set_all(const struct recording *recording, struct kz_fact_subject *subject,
                     const struct kz_facts *after)
 {
     if (subject->newest != NULL || recording->origin.act != NULL)
@@ -153,7 +153,7 @@ static struct kz_act *twin_link(const struct recording *recording, uint64_t twin
     const struct kz_change_log *log = recording->log;
     uint32_t called = (uint32_t)recording->entry->grant.application;
     uint32_t first = kz_facts_of_application(recording->machine, &log->wishes, called).twin;
-    const struct kz_change *link = NULL;
+    const struct kz_fact_change *link = NULL;
     if (first != twin)
         link = kz_change_log_last(log, kz_change_log_find(log, &log->applications, first),
                                   KZ_FACT_TWIN);
@@ -164,10 +164,10 @@ static struct kz_act *twin_link(const struct recording *recording, uint64_t twin
 }
 
 /* Returns the recent entry that diverted SUBJECT from its first wish to KINDERGARTEN, or NULL. */
-static struct kz_act *diversion(const struct kz_change_log *log, const struct kz_subject *subject,
-                                uint32_t kindergarten)
+static struct kz_act *diversion(const struct kz_change_log *log,
+                                const struct kz_fact_subject *subject, uint32_t kindergarten)
 {
-    const struct kz_change *last = kz_change_log_last(log, subject, KZ_FACT_WISHES);
+    const struct kz_fact_change *last = kz_change_log_last(log, subject, KZ_FACT_WISHES);
     if (kindergarten == 0 || last == NULL || last->has_passed || last->before.wishes[0] == 0)
         return NULL;
     bool is_diverted = kz_facts_wish_rank(&last->before, kindergarten) == KZ_WISHES_MAX &&
@@ -176,11 +176,11 @@ static struct kz_act *diversion(const struct kz_change_log *log, const struct kz
 }
 
 /* Creates the subject of an application that the entry does not name, with its earlier facts. */
-static struct kz_subject *add_application(const struct recording *recording,
-                                          const struct kz_machine_change *change,
-                                          const struct kz_facts *after)
+static struct kz_fact_subject *add_application(const struct recording *recording,
+                                               const struct kz_machine_change *change,
+                                               const struct kz_facts *after)
 {
-    struct kz_subject *subject =
+    struct kz_fact_subject *subject =
         kz_change_log_subject(recording->log, change->after.queue.territory, KZ_SUBJECT_APPLICATION,
                               (uint32_t)change->application);
     subject->facts = *after;
@@ -195,7 +195,7 @@ static struct kz_subject *add_application(const struct recording *recording,
 }
 
 /* Records the new state that a `morning` gave to SUBJECT. */
-static void record_morning(struct kz_change_log *log, struct kz_subject *subject,
+static void record_morning(struct kz_change_log *log, struct kz_fact_subject *subject,
                            const struct kz_facts *after, struct kz_act *penalty)
 {
     struct kz_change_origin origin = {subject->shortening, .is_indirect = true,
@@ -222,7 +222,7 @@ static void record_application(const struct recording *recording,
     if (type == KZ_MORNING) cause = kz_deadlines_penalty(log, change);
     if (type == KZ_GRANT && change->after.owed) cause = twin_link(recording, number);
 
-    struct kz_subject *subject = kz_change_log_find(log, &log->applications, number);
+    struct kz_fact_subject *subject = kz_change_log_find(log, &log->applications, number);
     if (subject == NULL && recording->origin.act == NULL && shortening == NULL && cause == NULL)
         return;
     const struct kz_facts after = kz_facts_of_application(recording->machine, &log->wishes, number);
@@ -248,7 +248,7 @@ static void record_cycles(const struct recording *recording,
     if (territory->queues.count == 0) return;
     for (uint32_t cursor = 0;
          kz_machine_next_queue(recording->machine, territory->number, &cursor, &queue);) {
-        struct kz_subject *subject =
+        struct kz_fact_subject *subject =
             kz_change_log_find(recording->log, &territory->queues, kz_facts_queue(queue.id));
         if (subject != NULL) set_all(recording, subject, &(struct kz_facts){.cycle = queue.cycle});
     }
@@ -294,7 +294,7 @@ static void record_exchange(const struct recording *recording,
 
     for (uint32_t cursor = 0; kz_machine_next_change(recording->machine, &cursor, &other);) {
         if (other.before.destination != change->before.attends) continue;
-        struct kz_subject *subject =
+        struct kz_fact_subject *subject =
             kz_change_log_subject(log, change->after.queue.territory, KZ_SUBJECT_APPLICATION,
                                   (uint32_t)change->application);
         subject->facts = kz_facts_of_application(recording->machine, &log->wishes, subject->number);

@@ -13,8 +13,8 @@ void kz_change_log_init(struct kz_change_log *log, uint32_t days)
     const struct kz_allocator *system = &kz_allocator_system;
     *log = (struct kz_change_log){.period_ms = days * KZ_FAVOUR_DAY_MS};
     kz_table_init(&log->acts, system, sizeof(struct kz_act), SEGMENT_SHIFT);
-    kz_table_init(&log->changes, system, sizeof(struct kz_change), SEGMENT_SHIFT);
-    kz_table_init(&log->subjects, system, sizeof(struct kz_subject), SEGMENT_SHIFT);
+    kz_table_init(&log->changes, system, sizeof(struct kz_fact_change), SEGMENT_SHIFT);
+    kz_table_init(&log->subjects, system, sizeof(struct kz_fact_subject), SEGMENT_SHIFT);
     kz_table_init(&log->territories, system, sizeof(struct kz_territory_changes), SEGMENT_SHIFT);
     (void)kz_table_add(&log->territories);
 }
@@ -49,19 +49,20 @@ struct kz_territory_changes *kz_change_log_territory(struct kz_change_log *log, 
     struct kz_territory_changes *territory = kz_table_at(&log->territories, slot);
     kz_application_map_set(&log->territory_slots, number, slot + 1);
     territory->number = number;
-    territory->settings = (struct kz_subject){.territory = territory, .kind = KZ_SUBJECT_TERRITORY};
+    territory->settings =
+        (struct kz_fact_subject){.territory = territory, .kind = KZ_SUBJECT_TERRITORY};
     return territory;
 }
 
-struct kz_subject *kz_change_log_find(const struct kz_change_log *log,
-                                      const struct kz_application_map *map, uint32_t number)
+struct kz_fact_subject *kz_change_log_find(const struct kz_change_log *log,
+                                           const struct kz_application_map *map, uint32_t number)
 {
     uint32_t link = kz_application_map_get(map, number);
     return link == 0 ? NULL : kz_table_at(&log->subjects, link - 1);
 }
 
-struct kz_subject *kz_change_log_subject(struct kz_change_log *log, uint32_t territory,
-                                         enum kz_subject_kind kind, uint32_t number)
+struct kz_fact_subject *kz_change_log_subject(struct kz_change_log *log, uint32_t territory,
+                                              enum kz_subject_kind kind, uint32_t number)
 {
     struct kz_territory_changes *owner = kz_change_log_territory(log, territory);
     struct kz_application_map *map = &log->applications;
@@ -71,36 +72,38 @@ struct kz_subject *kz_change_log_subject(struct kz_change_log *log, uint32_t ter
     case KZ_SUBJECT_QUEUE: map = &owner->queues; break;
     case KZ_SUBJECT_TERRITORY: return &owner->settings;
     }
-    struct kz_subject *subject = kz_change_log_find(log, map, number);
+    struct kz_fact_subject *subject = kz_change_log_find(log, map, number);
     if (subject != NULL) return subject;
 
     uint32_t slot = kz_table_add(&log->subjects);
     kz_application_map_set(map, number, slot + 1);
     subject = kz_table_at(&log->subjects, slot);
-    *subject = (struct kz_subject){.territory = owner, .number = number, .kind = (uint8_t)kind};
+    *subject =
+        (struct kz_fact_subject){.territory = owner, .number = number, .kind = (uint8_t)kind};
     return subject;
 }
 
 /* Returns the first change of FACT in the list that begins with CHANGE, or NULL. */
-static struct kz_change *first_of(struct kz_change *change, enum kz_fact fact)
+static struct kz_fact_change *first_of(struct kz_fact_change *change, enum kz_fact fact)
 {
     while (change != NULL && change->fact != fact)
         change = change->older;
     return change;
 }
 
-struct kz_change *kz_change_log_last(const struct kz_change_log *log,
-                                     const struct kz_subject *subject, enum kz_fact fact)
+struct kz_fact_change *kz_change_log_last(const struct kz_change_log *log,
+                                          const struct kz_fact_subject *subject, enum kz_fact fact)
 {
-    struct kz_change *change = subject == NULL ? NULL : first_of(subject->newest, fact);
+    struct kz_fact_change *change = subject == NULL ? NULL : first_of(subject->newest, fact);
     return change != NULL && kz_change_log_is_recent(log, change->act) ? change : NULL;
 }
 
 /* Pops the stack of FACT down to LAST and including it, or empties it if LAST is NULL. */
-static void pop(struct kz_subject *subject, enum kz_fact fact, const struct kz_change *last)
+static void pop(struct kz_fact_subject *subject, enum kz_fact fact,
+                const struct kz_fact_change *last)
 {
-    for (struct kz_change **link = &subject->newest; *link != NULL;) {
-        struct kz_change *change = *link;
+    for (struct kz_fact_change **link = &subject->newest; *link != NULL;) {
+        struct kz_fact_change *change = *link;
         if (change->fact == fact)
             *link = change->older;
         else
@@ -110,11 +113,11 @@ static void pop(struct kz_subject *subject, enum kz_fact fact, const struct kz_c
 }
 
 /* Records that the changes down to LAST were reversed. Returns true if they cancel out. */
-static bool reverse(const struct kz_change_log *log, struct kz_subject *subject,
-                    const struct kz_change *last, struct kz_change_origin origin)
+static bool reverse(const struct kz_change_log *log, struct kz_fact_subject *subject,
+                    const struct kz_fact_change *last, struct kz_change_origin origin)
 {
     bool cancels = true;
-    for (struct kz_change *change = subject->newest; change != last->older;
+    for (struct kz_fact_change *change = subject->newest; change != last->older;
          change = change->older) {
         if (change->fact != last->fact) continue;
         struct kz_act *act = change->act;
@@ -128,15 +131,15 @@ static bool reverse(const struct kz_change_log *log, struct kz_subject *subject,
     return cancels;
 }
 
-static void push(struct kz_change_log *log, struct kz_subject *subject, enum kz_fact fact,
+static void push(struct kz_change_log *log, struct kz_fact_subject *subject, enum kz_fact fact,
                  struct kz_change_origin origin)
 {
-    struct kz_change *change = kz_table_at(&log->changes, kz_table_add(&log->changes));
-    *change = (struct kz_change){.older = subject->newest,
-                                 .act = origin.act,
-                                 .before = subject->facts,
-                                 .fact = (uint8_t)fact,
-                                 .is_indirect = origin.is_indirect};
+    struct kz_fact_change *change = kz_table_at(&log->changes, kz_table_add(&log->changes));
+    *change = (struct kz_fact_change){.older = subject->newest,
+                                      .act = origin.act,
+                                      .before = subject->facts,
+                                      .fact = (uint8_t)fact,
+                                      .is_indirect = origin.is_indirect};
     subject->newest = change;
     subject->has_moved |= fact == KZ_FACT_QUEUE;
     if (origin.act->time > subject->changed_at) subject->changed_at = origin.act->time;
@@ -144,12 +147,13 @@ static void push(struct kz_change_log *log, struct kz_subject *subject, enum kz_
     subject->is_listed = true;
 }
 
-void kz_change_log_set(struct kz_change_log *log, struct kz_subject *subject, enum kz_fact fact,
-                       const struct kz_facts *after, struct kz_change_origin origin)
+void kz_change_log_set(struct kz_change_log *log, struct kz_fact_subject *subject,
+                       enum kz_fact fact, const struct kz_facts *after,
+                       struct kz_change_origin origin)
 {
     if (kz_facts_equal(&subject->facts, after, fact)) return;
 
-    struct kz_change *restored = first_of(subject->newest, fact);
+    struct kz_fact_change *restored = first_of(subject->newest, fact);
     while (restored != NULL && !kz_facts_equal(&restored->before, after, fact))
         restored = first_of(restored->older, fact);
     bool cancels = restored != NULL && reverse(log, subject, restored, origin);
@@ -166,7 +170,7 @@ void kz_change_log_set(struct kz_change_log *log, struct kz_subject *subject, en
 
 /* Returns true if CHANGE is undone. The changes must be passed newest first. STOPPED is the set of
  * facts whose stacks cannot be unwound any further. */
-static bool unwinds(const struct kz_change_log *log, const struct kz_change *change,
+static bool unwinds(const struct kz_change_log *log, const struct kz_fact_change *change,
                     uint32_t author, uint32_t *stopped)
 {
     bool is_spent = change->standing_gains != NULL && *change->standing_gains > 0;
@@ -176,19 +180,19 @@ static bool unwinds(const struct kz_change_log *log, const struct kz_change *cha
     return (*stopped & 1U << change->fact) == 0;
 }
 
-bool kz_change_log_undo(const struct kz_change_log *log, const struct kz_subject *subject,
+bool kz_change_log_undo(const struct kz_change_log *log, const struct kz_fact_subject *subject,
                         uint32_t author, struct kz_facts *out_facts,
                         struct kz_change_list *out_list)
 {
     uint32_t stopped = 0;
     bool differs = false;
     *out_facts = subject->facts;
-    for (struct kz_change *change = subject->newest; change != NULL; change = change->older)
+    for (struct kz_fact_change *change = subject->newest; change != NULL; change = change->older)
         if (unwinds(log, change, author, &stopped))
             kz_facts_copy(out_facts, &change->before, change->fact);
 
     stopped = 0;
-    for (struct kz_change *change = subject->newest; change != NULL; change = change->older) {
+    for (struct kz_fact_change *change = subject->newest; change != NULL; change = change->older) {
         if (!unwinds(log, change, author, &stopped) ||
             kz_facts_equal(out_facts, &subject->facts, change->fact))
             continue;
@@ -202,7 +206,7 @@ void kz_change_log_prune(const struct kz_change_log *log, struct kz_territory_ch
 {
     uint32_t kept = 0;
     for (uint32_t i = 0; i < territory->changed.count; i++) {
-        struct kz_subject *subject = territory->changed.items[i];
+        struct kz_fact_subject *subject = territory->changed.items[i];
         subject->is_listed =
             subject->newest != NULL && log->now - subject->changed_at <= log->period_ms;
         if (subject->is_listed) territory->changed.items[kept++] = subject;

@@ -29,8 +29,8 @@ struct kz_act {
     bool is_reversed_by_author;
 };
 
-struct kz_change {
-    struct kz_change *older; /* The subject's previous change, of any fact. */
+struct kz_fact_change {
+    struct kz_fact_change *older; /* The subject's previous change, of any fact. */
     struct kz_act *act;
     /* Points to the number of standing gains for which this change passed its child, or is NULL.
      * The change is spent while that number is positive. */
@@ -48,9 +48,9 @@ enum kz_subject_kind {
     KZ_SUBJECT_TERRITORY,
 };
 
-struct kz_subject {
+struct kz_fact_subject {
     struct kz_territory_changes *territory;
-    struct kz_change *newest;
+    struct kz_fact_change *newest;
     int64_t changed_at; /* The time of the newest act that ever changed it. */
     uint32_t number;
     uint8_t kind;
@@ -87,9 +87,9 @@ struct kz_territory_changes {
     uint32_t revision; /* It grows whenever an author's own entry changes a fact. */
     bool has_applications;
     bool has_ended_import;
-    struct kz_subject settings;
+    struct kz_fact_subject settings;
     struct kz_application_map queues;
-    KZ_ARRAY(struct kz_subject *) changed;
+    KZ_ARRAY(struct kz_fact_subject *) changed;
     KZ_ARRAY(struct kz_added_day) added_days;
     KZ_ARRAY(struct kz_round) rounds;
 };
@@ -120,16 +120,16 @@ static inline bool kz_change_log_is_recent(const struct kz_change_log *log,
 
 /* These functions return a record, and create it if necessary. */
 struct kz_territory_changes *kz_change_log_territory(struct kz_change_log *log, uint32_t number);
-struct kz_subject *kz_change_log_subject(struct kz_change_log *log, uint32_t territory,
-                                         enum kz_subject_kind kind, uint32_t number);
+struct kz_fact_subject *kz_change_log_subject(struct kz_change_log *log, uint32_t territory,
+                                              enum kz_subject_kind kind, uint32_t number);
 
 /* Returns the subject that MAP, one of the log's maps, has for NUMBER, or NULL. */
-struct kz_subject *kz_change_log_find(const struct kz_change_log *log,
-                                      const struct kz_application_map *map, uint32_t number);
+struct kz_fact_subject *kz_change_log_find(const struct kz_change_log *log,
+                                           const struct kz_application_map *map, uint32_t number);
 
 /* Returns the top of the stack of FACT if it is recent, and otherwise NULL. SUBJECT may be NULL. */
-struct kz_change *kz_change_log_last(const struct kz_change_log *log,
-                                     const struct kz_subject *subject, enum kz_fact fact);
+struct kz_fact_change *kz_change_log_last(const struct kz_change_log *log,
+                                          const struct kz_fact_subject *subject, enum kz_fact fact);
 
 /* The origin of a new value. */
 struct kz_change_origin {
@@ -140,16 +140,17 @@ struct kz_change_origin {
 };
 
 /* Gives FACT of SUBJECT the value that it has in AFTER. */
-void kz_change_log_set(struct kz_change_log *log, struct kz_subject *subject, enum kz_fact fact,
-                       const struct kz_facts *after, struct kz_change_origin origin);
+void kz_change_log_set(struct kz_change_log *log, struct kz_fact_subject *subject,
+                       enum kz_fact fact, const struct kz_facts *after,
+                       struct kz_change_origin origin);
 
 struct kz_change_list {
-    KZ_ARRAY(struct kz_change *) changes;
+    KZ_ARRAY(struct kz_fact_change *) changes;
 };
 
 /* Stores in OUT_FACTS what SUBJECT would be without the changes of AUTHOR. Returns false if it
  * would be the same. Appends the undone changes to OUT_LIST, unless that is NULL. */
-bool kz_change_log_undo(const struct kz_change_log *log, const struct kz_subject *subject,
+bool kz_change_log_undo(const struct kz_change_log *log, const struct kz_fact_subject *subject,
                         uint32_t author, struct kz_facts *out_facts,
                         struct kz_change_list *out_list);
 

@@ -4,20 +4,22 @@
 
 /* ---- Collecting the authors ---- */
 
-static bool concerns(const struct kz_subject *subject, const struct kz_facts *facts, uint32_t queue)
+static bool concerns(const struct kz_fact_subject *subject, const struct kz_facts *facts,
+                     uint32_t queue)
 {
     if (subject->kind == KZ_SUBJECT_APPLICATION) return facts->queue == queue;
     return subject->kind != KZ_SUBJECT_QUEUE || subject->number == queue;
 }
 
 static void collect_subject(struct kz_undone_list *list, const struct kz_change_log *log,
-                            struct kz_subject *subject, uint32_t queue)
+                            struct kz_fact_subject *subject, uint32_t queue)
 {
     bool is_here = concerns(subject, &subject->facts, queue);
     if (!is_here && !subject->has_moved) return;
 
-    for (const struct kz_change *change = subject->newest; change != NULL; change = change->older) {
-        const struct kz_change *first = subject->newest;
+    for (const struct kz_fact_change *change = subject->newest; change != NULL;
+         change = change->older) {
+        const struct kz_fact_change *first = subject->newest;
         while (first->act->author != change->act->author)
             first = first->older;
         if (first != change) continue;
@@ -147,7 +149,7 @@ static void name(const struct comparison *comparison, struct kz_undone *undone, 
     (void)kz_change_log_undo(comparison->distribution->log, undone->subject, undone->author, &facts,
                              &list);
     for (uint32_t i = 0; i < list.changes.count; i++) {
-        struct kz_change *change = list.changes.items[i];
+        struct kz_fact_change *change = list.changes.items[i];
         KZ_ARRAY_PUSH(comparison->difference->acts, change->act);
         change->has_passed |= naming != AS_CAUSE;
         if (naming == AS_SPENT) change->standing_gains = &comparison->difference->standing_gains;
@@ -196,7 +198,7 @@ static void add_others_ahead(const struct comparison *comparison)
 /* Returns true if UNDONE can affect other children without gaining or being passed itself. */
 static bool may_matter(struct kz_distribution *distribution, const struct kz_undone *undone)
 {
-    const struct kz_subject *subject = undone->subject;
+    const struct kz_fact_subject *subject = undone->subject;
     return subject->kind != KZ_SUBJECT_APPLICATION || undone->facts.twin != subject->facts.twin ||
            gets_something(kz_distribution_contender(distribution, subject->number));
 }

@@ -30,7 +30,7 @@ struct kz_act *kz_deadlines_shortening(struct kz_change_log *log, const struct k
     const struct kz_facts *now = &territory->settings.facts;
 
     if (change->after.state == KZ_CALLED) {
-        const struct kz_change *last =
+        const struct kz_fact_change *last =
             kz_change_log_last(log, &territory->settings, KZ_FACT_ACCESS);
         bool counts_all_days = now->access.unit == KZ_CALENDAR_DAYS;
         if (last != NULL && (now->access.days < last->before.access.days ||
@@ -38,7 +38,7 @@ struct kz_act *kz_deadlines_shortening(struct kz_change_log *log, const struct k
             return last->act;
         if (counts_all_days) return NULL;
     } else {
-        const struct kz_change *last =
+        const struct kz_fact_change *last =
             kz_change_log_last(log, &territory->settings, KZ_FACT_REFERRAL_DAYS);
         if (last != NULL && now->referral_days < last->before.referral_days) return last->act;
     }
@@ -50,15 +50,16 @@ struct kz_act *kz_deadlines_shortening(struct kz_change_log *log, const struct k
 struct kz_act *kz_deadlines_penalty(struct kz_change_log *log,
                                     const struct kz_machine_change *change)
 {
-    const struct kz_subject *settings =
+    const struct kz_fact_subject *settings =
         &kz_change_log_territory(log, change->after.queue.territory)->settings;
 
     if (change->before.state == KZ_REFERRED && change->after.state == KZ_PAUSED) {
-        const struct kz_change *last = kz_change_log_last(log, settings, KZ_FACT_STOP_LIST_DAYS);
+        const struct kz_fact_change *last =
+            kz_change_log_last(log, settings, KZ_FACT_STOP_LIST_DAYS);
         if (last != NULL && last->before.stop_list_days == 0) return last->act;
     }
     if (change->before.state == KZ_CALLED && change->after.state == KZ_RESTING) {
-        const struct kz_change *last = kz_change_log_last(log, settings, KZ_FACT_UNUSED_LIMIT);
+        const struct kz_fact_change *last = kz_change_log_last(log, settings, KZ_FACT_UNUSED_LIMIT);
         if (last != NULL &&
             (last->before.unused_limit == 0 || change->after.unused < last->before.unused_limit))
             return last->act;

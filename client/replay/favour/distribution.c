@@ -33,7 +33,7 @@ struct kz_contender *kz_distribution_contender(struct kz_distribution *distribut
 
     uint32_t slot = kz_table_add(&distribution->contenders);
     struct kz_contender *contender = kz_table_at(&distribution->contenders, slot);
-    const struct kz_subject *subject = kz_change_log_find(log, &log->applications, number);
+    const struct kz_fact_subject *subject = kz_change_log_find(log, &log->applications, number);
     kz_application_map_set(&distribution->contender_ordinals, number, slot + 1);
     contender->number = number;
     contender->real = subject != NULL
@@ -121,7 +121,7 @@ static struct kz_contender *waiting_at(struct kz_distribution *distribution, uin
 
 /* ---- One run ---- */
 
-struct run {
+struct allotment {
     struct kz_distribution *distribution;
     enum kz_world world;
     struct kz_facts settings;
@@ -132,14 +132,14 @@ struct run {
     struct kz_contenders owed; /* The twins that became owed during the run. */
 };
 
-static uint32_t places_left(const struct run *run, uint32_t kindergarten)
+static uint32_t places_left(const struct allotment *run, uint32_t kindergarten)
 {
     const struct kz_offered_places *places = places_of(run->distribution, kindergarten);
     return places == NULL ? 0 : places->left;
 }
 
 /* Returns the first wish of CONTENDER that has at least COUNT places left, or 0. */
-static uint32_t first_wish(const struct run *run, const struct kz_contender *contender,
+static uint32_t first_wish(const struct allotment *run, const struct kz_contender *contender,
                            uint32_t count)
 {
     const struct kz_distribution *distribution = run->distribution;
@@ -154,7 +154,7 @@ static uint32_t first_wish(const struct run *run, const struct kz_contender *con
         if (places_left(run, wishes[i]) >= count) return wishes[i];
     for (uint32_t i = 0; i < distribution->undone_settings.count; i++) {
         const struct kz_undone *undone = distribution->undone_settings.items[i];
-        const struct kz_subject *subject = undone->subject;
+        const struct kz_fact_subject *subject = undone->subject;
         if (subject->kind == KZ_SUBJECT_KINDERGARTEN && !undone->is_left_out &&
             places_left(run, subject->number) >= count &&
             kz_wish_table_get(&distribution->log->wishes, contender->number)->index <
@@ -164,7 +164,7 @@ static uint32_t first_wish(const struct run *run, const struct kz_contender *con
     return 0;
 }
 
-static bool can_be_selected(const struct run *run, const struct kz_contender *contender)
+static bool can_be_selected(const struct allotment *run, const struct kz_contender *contender)
 {
     if (contender->awards[run->world].is_given || !is_waiting(run->distribution, contender))
         return false;
@@ -180,7 +180,7 @@ static struct kz_contender *earlier(struct kz_contender *a, struct kz_contender 
 
 /* Returns true if an application with its real facts may accept a place. The rules accept a claim
  * or a single only while no waiting family chooses an open place. */
-static bool needs_real_queue(const struct run *run)
+static bool needs_real_queue(const struct allotment *run)
 {
     enum kz_offer_kind kind = run->distribution->offer.kind;
     if (kind == KZ_OFFER_BULLETIN) return true;
@@ -188,7 +188,7 @@ static bool needs_real_queue(const struct run *run)
            (kind == KZ_OFFER_OPEN || run->distribution->undone_settings.count > 0);
 }
 
-static struct kz_contender *first_of(struct run *run, uint32_t set)
+static struct kz_contender *first_of(struct allotment *run, uint32_t set)
 {
     struct kz_distribution *distribution = run->distribution;
     struct kz_contender *first = NULL;
@@ -216,7 +216,7 @@ static uint32_t set_at(const struct kz_facts *settings, uint32_t cycle, uint32_t
     return (cycle < settings->ratio.first_priority) == (step == 2) ? KZ_FIRST_PRIORITY : KZ_GENERAL;
 }
 
-static void give(struct run *run, struct kz_contender *contender, uint32_t kindergarten,
+static void give(struct allotment *run, struct kz_contender *contender, uint32_t kindergarten,
                  uint32_t set)
 {
     struct kz_offered_places *places = places_of(run->distribution, kindergarten);
@@ -227,7 +227,7 @@ static void give(struct run *run, struct kz_contender *contender, uint32_t kinde
 }
 
 /* Gives CONTENDER the place that it chooses (R32) or a call, and makes its twins owed (R25). */
-static void grant(struct run *run, struct kz_contender *contender, uint32_t set)
+static void grant(struct allotment *run, struct kz_contender *contender, uint32_t set)
 {
     const struct kz_facts *facts = kz_distribution_facts(contender);
     uint32_t first = first_wish(run, contender, 1);
@@ -253,7 +253,7 @@ static void grant(struct run *run, struct kz_contender *contender, uint32_t set)
     give(run, contender, with_twin != 0 ? with_twin : first, set);
 }
 
-static bool grant_next(struct run *run)
+static bool grant_next(struct allotment *run)
 {
     uint32_t f = run->settings.ratio.first_priority;
     for (uint32_t step = 0; step < KZ_WAITING_SETS; step++) {
@@ -269,7 +269,7 @@ static bool grant_next(struct run *run)
 }
 
 /* Gives their places back to the children whose referrals the author ended. */
-static void restore_referrals(struct run *run)
+static void restore_referrals(struct allotment *run)
 {
     const struct kz_contenders *undone = &run->distribution->undone;
     for (uint32_t i = 0; i < undone->list.count && run->turns_left > 0; i++) {
@@ -297,7 +297,7 @@ static int by_mover_order(const void *left, const void *right)
                           kz_distribution_facts(*(struct kz_contender *const *)right)->mover_order);
 }
 
-static void give_to_movers(struct run *run, uint32_t from)
+static void give_to_movers(struct allotment *run, uint32_t from)
 {
     struct kz_distribution *distribution = run->distribution;
     uint32_t to = distribution->offer.kindergarten;
@@ -321,7 +321,7 @@ static void give_to_movers(struct run *run, uint32_t from)
     free(numbers);
 }
 
-static void distribute(struct run *run)
+static void distribute(struct allotment *run)
 {
     const struct kz_place_offer *offer = &run->distribution->offer;
     struct kz_contender *child = kz_distribution_contender(run->distribution, offer->application);
@@ -345,8 +345,8 @@ static void distribute(struct run *run)
 
 void kz_distribution_run(struct kz_distribution *distribution, enum kz_world world)
 {
-    struct run run = {distribution, world, distribution->settings, distribution->calling.cycle,
-                      .turns_left = distribution->offer.turns};
+    struct allotment run = {distribution, world, distribution->settings,
+                            distribution->calling.cycle, .turns_left = distribution->offer.turns};
     struct kz_contenders *awarded = &distribution->awarded[world];
     while (awarded->list.count > 0)
         awarded->list.items[--awarded->list.count]->awards[world] = (struct kz_award){0};
@@ -368,7 +368,7 @@ void kz_distribution_run(struct kz_distribution *distribution, enum kz_world wor
 void kz_distribution_init(struct kz_distribution *distribution, struct kz_change_log *log,
                           const struct kz_machine *machine, const struct kz_place_offer *offer)
 {
-    const struct kz_subject *settings =
+    const struct kz_fact_subject *settings =
         &kz_change_log_territory(log, offer->queue.territory)->settings;
     *distribution = (struct kz_distribution){
         machine, log, *offer, .settings = kz_facts_of_territory(machine, offer->queue.territory)};

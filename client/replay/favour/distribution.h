@@ -28,7 +28,7 @@ struct kz_place_offer {
 
 /* A subject as it would be without one author's changes. */
 struct kz_undone {
-    struct kz_subject *subject;
+    struct kz_fact_subject *subject;
     struct kz_facts facts;
     uint32_t author;
     bool is_left_out; /* True to use the real facts after all. */

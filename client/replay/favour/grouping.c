@@ -10,7 +10,7 @@ struct member {
     uint32_t group; /* First the territory, and then the position of an earlier member. */
 };
 
-struct members {
+struct group_members {
     KZ_ARRAY(struct member) list;
 };
 
@@ -32,7 +32,7 @@ static uint32_t root_of(struct member *members, uint32_t i)
 }
 
 /* Sorts MEMBERS so that each favour's differences are adjacent and in order of time. */
-static void group(struct members *members)
+static void group(struct group_members *members)
 {
     struct kz_application_map last_use = {0}; /* By an entry's index, a position plus 1. */
     KZ_ARRAY_SORT(members->list, by_group);
@@ -81,7 +81,7 @@ static bool is_selected(const struct kz_difference *difference,
     return false;
 }
 
-struct builder {
+struct list_builder {
     int64_t now;
     uint64_t from;
     struct kz_favour_list *list;
@@ -89,7 +89,7 @@ struct builder {
     struct kz_application_map passed;
 };
 
-static void add_difference(struct builder *builder, struct kz_favour *favour,
+static void add_difference(struct list_builder *builder, struct kz_favour *favour,
                            const struct kz_difference *difference)
 {
     uint32_t stamp = builder->list->favours.count + 1;
@@ -140,8 +140,8 @@ static uint32_t count_places(const struct kz_favour_list *list)
 void kz_grouping_build(const struct kz_change_log *log, const struct kz_outcomes *outcomes,
                        const struct kz_favour_options *options, struct kz_favour_list *out_list)
 {
-    struct members members = {0};
-    struct builder builder = {log->now, options->from, .list = out_list};
+    struct group_members members = {0};
+    struct list_builder builder = {log->now, options->from, .list = out_list};
     struct kz_ranking *ranking = kz_ranking_create(log, outcomes);
     for (uint32_t slot = 0; slot < outcomes->differences.used; slot++) {
         const struct kz_difference *difference = kz_table_at(&outcomes->differences, slot);

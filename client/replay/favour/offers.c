@@ -197,7 +197,7 @@ static void examine_outside_order(struct examination *examination, const struct 
     const struct kz_entry *entry = examination->entry;
     const struct kz_change_log *log = examination->offers->log;
     const struct kz_application_view *child = &examination->child;
-    const struct kz_subject *subject =
+    const struct kz_fact_subject *subject =
         kz_change_log_find(log, &log->applications, (uint32_t)kz_record_application(entry));
     if (subject == NULL ||
         !kz_machine_application(examination->machine, subject->number, &examination->child))
