@@ -11,6 +11,7 @@ rows:
   imported         `verify`, a gateway's first start, memory and disk space, for the country as it was imported
   year             the same after a year without activity; building that ledger takes over 5 minutes
   large            the same with further applications, up to 10 million entries times the scale
+  findings         `findings` and `verify`, for the imported country and after four weeks of work; needs GNU time
 
 Figures are only printed. The exit code is 1 if a measurement failed, and the other rows are still measured.
 """
@@ -22,6 +23,7 @@ import signal
 import sys
 import traceback
 
+import country_findings
 import country_replay
 import country_serving
 import nodes
@@ -36,6 +38,7 @@ MEASUREMENTS = {
     "imported": country_replay.imported,
     "year": country_replay.idle_year,
     "large": country_replay.large,
+    "findings": country_findings.compare,
 }
 SCALE_MIN, SCALE_MAX = 0.005, 10
 

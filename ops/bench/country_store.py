@@ -11,6 +11,7 @@ import sys
 from collections.abc import Iterator
 
 import country_ledger
+import country_work
 from country_site import NOON, Site, hash_key, run
 
 LARGE_ENTRY_COUNT = 10_000_000
@@ -43,20 +44,24 @@ class Store:
         yield unfinished
         unfinished.rename(path)
 
-    def generated(self, name: str, scale: float, *options: str) -> pathlib.Path:
-        """Returns the ledger that country_ledger.py writes with these options."""
+    def generated(self, name: str, scale: float, *options: str, script: str = country_ledger.__file__) -> pathlib.Path:
+        """Returns the ledger that the script writes with these options."""
         path = self.directory / name
         if not path.exists():
-            command = [sys.executable, country_ledger.__file__, "--scale", str(scale), *options]
+            command = [sys.executable, script, "--scale", str(scale), *options]
             with self.building(path) as unfinished, subprocess.Popen(command, stdout=subprocess.PIPE) as generator:
                 subprocess.run([self.build / "bin/kezek-audit", "import", "--from", "/dev/stdin", "--data", unfinished],
                                stdin=generator.stdout, stdout=subprocess.DEVNULL, check=True)
                 if generator.wait() != 0:
-                    raise RuntimeError(f"{country_ledger.__file__} exited with {generator.returncode}")
+                    raise RuntimeError(f"{script} exited with {generator.returncode}")
         return path
 
     def country(self, scale: float) -> pathlib.Path:
         return self.generated(f"country-{scale:g}", scale, "--key-hashes", *self.key_hashes)
+
+    def working(self, scale: float) -> pathlib.Path:
+        return self.generated(f"working-{scale:g}", scale, "--leader", str(self.build / "bin/kz_leader"),
+                              script=country_work.__file__)
 
     def without_actors(self, scale: float) -> pathlib.Path:
         """Returns the country for kezek-bench, whose applications with a privilege would need a clerk's signature."""
