@@ -247,8 +247,9 @@ static void compare(struct comparison *comparison)
     remove_subset(&comparison->gained, &comparison->passed);
     remove_subset(&comparison->passed, &comparison->gained);
 
-    comparison->difference = kz_outcomes_add(comparison->outcomes, distribution->machine,
-                                             distribution->offer.queue, distribution->log->now);
+    comparison->difference = kz_outcomes_add(
+        comparison->outcomes, (uint32_t)kz_machine_applied(distribution->machine) + 1,
+        distribution->offer.queue, distribution->log->now);
     for (uint32_t i = 0; i < comparison->gained.list.count; i++) {
         const struct kz_contender *child = comparison->gained.list.items[i];
         struct kz_effect *effect =

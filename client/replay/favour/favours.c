@@ -5,12 +5,14 @@
 #include "client/replay/favour/attribution.h"
 #include "client/replay/favour/grouping.h"
 #include "client/replay/favour/offers.h"
+#include "client/replay/favour/removals.h"
 
 struct kz_favours {
     struct kz_favour_options options;
     struct kz_change_log log;
     struct kz_outcomes outcomes;
     struct kz_offers offers;
+    struct kz_removals removals;
     struct kz_favour_list list;
     /* What kz_favours_prepare() found out about the current entry. */
     uint64_t index;
@@ -23,6 +25,7 @@ struct kz_favours *kz_favours_create(const struct kz_favour_options *options)
     struct kz_favours *favours = kz_alloc_zeroed(sizeof *favours);
     favours->options = *options;
     favours->offers = (struct kz_offers){.log = &favours->log, .outcomes = &favours->outcomes};
+    favours->removals = (struct kz_removals){.log = &favours->log, .outcomes = &favours->outcomes};
     kz_change_log_init(&favours->log, options->days);
     kz_outcomes_init(&favours->outcomes);
     return favours;
@@ -32,6 +35,7 @@ void kz_favours_destroy(struct kz_favours *favours)
 {
     if (favours == NULL) return;
     kz_grouping_finish(&favours->list);
+    kz_removals_finish(&favours->removals);
     kz_offers_finish(&favours->offers);
     kz_outcomes_finish(&favours->outcomes);
     kz_change_log_finish(&favours->log);
@@ -54,14 +58,17 @@ bool kz_favours_take(struct kz_favours *favours, const struct kz_machine *machin
     KZ_ASSERT(favours->index == kz_machine_applied(machine));
     if (result != KZ_RESULT_OK || kz_type_is_cluster(entry->type)) return false;
     kz_attribution_record(&favours->log, machine, entry, favours->act);
-    if (entry->type != KZ_APPLICATION)
+    if (entry->type != KZ_APPLICATION) {
         kz_outcomes_take(&favours->outcomes, machine, favours->compared_at);
+        kz_removals_take(&favours->removals, machine, entry, favours->act);
+    }
     return favours->act != NULL;
 }
 
 const struct kz_favour_list *kz_favours_conclude(struct kz_favours *favours)
 {
     KZ_ASSERT(favours->list.favours.count == 0);
+    kz_removals_conclude(&favours->removals);
     kz_grouping_build(&favours->log, &favours->outcomes, &favours->options, &favours->list);
     return &favours->list;
 }

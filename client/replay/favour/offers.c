@@ -181,7 +181,8 @@ static void compare_with_next(const struct examination *examination, const struc
     const struct kz_contenders *next = &distribution.awarded[KZ_WORLD_REAL];
     if (next->list.count > 0 && next->list.items[0]->number != application) {
         struct kz_difference *difference =
-            kz_outcomes_add(outcomes, examination->machine, offer.queue, examination->entry->time);
+            kz_outcomes_add(outcomes, (uint32_t)kz_machine_applied(examination->machine) + 1,
+                            offer.queue, examination->entry->time);
         KZ_ARRAY_PUSH(difference->acts, act);
         (void)kz_outcomes_add_effect(outcomes, difference,
                                      act->type == KZ_ATTEND ? KZ_GAIN_RECORDED : KZ_GAIN_FINAL,

@@ -25,14 +25,12 @@ void kz_outcomes_finish(struct kz_outcomes *outcomes)
     kz_application_map_finish(&outcomes->newest);
 }
 
-struct kz_difference *kz_outcomes_add(struct kz_outcomes *outcomes,
-                                      const struct kz_machine *machine, struct kz_queue_id queue,
-                                      int64_t time)
+struct kz_difference *kz_outcomes_add(struct kz_outcomes *outcomes, uint32_t index,
+                                      struct kz_queue_id queue, int64_t time)
 {
     struct kz_difference *difference =
         kz_table_at(&outcomes->differences, kz_table_add(&outcomes->differences));
-    *difference =
-        (struct kz_difference){queue, (uint32_t)kz_machine_applied(machine) + 1, .time = time};
+    *difference = (struct kz_difference){queue, index, .time = time};
     return difference;
 }
 

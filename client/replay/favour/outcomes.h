@@ -49,10 +49,9 @@ struct kz_outcomes {
 void kz_outcomes_init(struct kz_outcomes *outcomes);
 void kz_outcomes_finish(struct kz_outcomes *outcomes);
 
-/* Adds a difference for the entry that MACHINE will apply next, at TIME. */
-struct kz_difference *kz_outcomes_add(struct kz_outcomes *outcomes,
-                                      const struct kz_machine *machine, struct kz_queue_id queue,
-                                      int64_t time);
+/* Adds a difference for the entry with this INDEX and TIME. */
+struct kz_difference *kz_outcomes_add(struct kz_outcomes *outcomes, uint32_t index,
+                                      struct kz_queue_id queue, int64_t time);
 struct kz_effect *kz_outcomes_add_effect(struct kz_outcomes *outcomes,
                                          struct kz_difference *difference,
                                          enum kz_effect_stage stage, uint32_t application,

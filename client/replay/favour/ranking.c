@@ -119,7 +119,8 @@ static uint32_t leap_of(const struct impact *impact, const struct kz_act *act)
 
 static bool is_one_of_several(const struct impact *impact, const struct kz_act *act)
 {
-    if (!effect_of(impact, act)->is_direct) return false;
+    bool removes_places = act->type == KZ_RETRACT || act->type == KZ_KINDERGARTEN;
+    if (!effect_of(impact, act)->is_direct && !removes_places) return false;
     if (impact->set_aside > impact->gained) return true;
     for (uint32_t i = 0; i < impact->difference->acts.count; i++) {
         const struct kz_act *other = impact->difference->acts.items[i];

@@ -10,7 +10,7 @@
 #include "client/replay/report/findings_section.h"
 
 /* A published count, with the catalogue's group and name of its label. */
-struct row {
+struct finding_count {
     const char *group;
     const char *name;
     uint64_t count; /* 0 if the count is withheld. */
@@ -18,7 +18,7 @@ struct row {
 
 /* Selects the counts that may be published. Returns the number of rows. */
 static size_t select_rows(const struct kz_findings *findings,
-                          struct row out_rows[static KZ_FINDING_END + 1])
+                          struct finding_count out_rows[static KZ_FINDING_END + 1])
 {
     size_t row_count = 0;
     uint64_t rare_count = 0;
@@ -27,14 +27,15 @@ static size_t select_rows(const struct kz_findings *findings,
         if (count < KZ_PUBLIC_COUNT_MIN)
             rare_count += count;
         else
-            out_rows[row_count++] = (struct row){"notice", kz_finding_name(kind), count};
+            out_rows[row_count++] = (struct finding_count){"notice", kz_finding_name(kind), count};
     }
-    out_rows[row_count] = (struct row){"report", row_count > 0 ? "findings_other" : "findings_all",
-                                       rare_count < KZ_PUBLIC_COUNT_MIN ? 0 : rare_count};
+    out_rows[row_count] =
+        (struct finding_count){"report", row_count > 0 ? "findings_other" : "findings_all",
+                               rare_count < KZ_PUBLIC_COUNT_MIN ? 0 : rare_count};
     return row_count + 1;
 }
 
-static void write_row(const struct kz_html *html, const struct row *row)
+static void write_row(const struct kz_html *html, const struct finding_count *row)
 {
     char label[KZ_HTML_MESSAGE_SIZE];
     kz_catalogue_format(html->catalogue, row->group, row->name, NULL, 0, label, sizeof label);
@@ -49,7 +50,7 @@ static void write_row(const struct kz_html *html, const struct row *row)
 
 void kz_findings_section_write_html(const struct kz_html *html, const struct kz_report_data *data)
 {
-    struct row rows[KZ_FINDING_END + 1];
+    struct finding_count rows[KZ_FINDING_END + 1];
     size_t row_count = select_rows(data->findings, rows);
     (void)fputs("<section>\n", html->out);
     kz_html_message(html, "h2", "method");
@@ -69,7 +70,7 @@ void kz_findings_section_write_html(const struct kz_html *html, const struct kz_
 
 void kz_findings_section_write_csv(struct kz_csv *csv, const struct kz_report_data *data)
 {
-    struct row rows[KZ_FINDING_END + 1];
+    struct finding_count rows[KZ_FINDING_END + 1];
     size_t row_count = select_rows(data->findings, rows);
     for (size_t i = 0; i < row_count; i++) {
         if (rows[i].count == 0) continue;

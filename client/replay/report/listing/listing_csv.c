@@ -40,7 +40,7 @@ static void begin_row(struct finding_rows *rows, const char *part)
     kz_csv_text(csv, text, strlen(text));
     (void)kz_machine_territory(rows->listing->machine, number, &territory, &policy);
     write_optional(csv, number);
-    kz_csv_text(csv, territory.name.bytes, territory.name.size);
+    kz_action_text_name(csv, territory.name);
     kz_action_text_author(csv->catalogue, rows->first, text, sizeof text);
     kz_csv_text(csv, text, strlen(text));
     kz_csv_message(csv, "favour", part);
@@ -50,7 +50,7 @@ static void write_kindergarten(struct finding_rows *rows, uint32_t number)
 {
     struct kz_kindergarten_fields kindergarten = {.name.bytes = ""};
     (void)kz_machine_kindergarten(rows->listing->machine, number, &kindergarten);
-    kz_csv_text(&rows->csv, kindergarten.name.bytes, kindergarten.name.size);
+    kz_action_text_name(&rows->csv, kindergarten.name);
 }
 
 static void write_entry(struct finding_rows *rows, const struct kz_action *action)

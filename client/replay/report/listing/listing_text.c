@@ -2,6 +2,7 @@
 /* The list of findings as text for a terminal. */
 #include "client/replay/report/action_text.h"
 #include "client/replay/report/listing/listing.h"
+#include "client/replay/report/phrase.h"
 #include "statemachine/record/date.h"
 
 #include <inttypes.h>
@@ -22,7 +23,10 @@ static void write_message(const struct kz_listing *listing, const char *group, c
 
 static void write_name(struct kz_text name, FILE *out)
 {
-    (void)fprintf(out, "%.*s", (int)name.size, name.bytes);
+    struct kz_phrase phrase = {0};
+    kz_phrase_add_name(&phrase, name);
+    if (phrase.text != NULL) (void)fputs(phrase.text, out);
+    kz_phrase_finish(&phrase);
 }
 
 static void write_child(const struct kz_listing *listing, const char *part,

@@ -11,6 +11,7 @@ from model.order import next_to_call
 from model.wishes import choice, open_places
 from naive_changes import Act, Changes
 from naive_distribution import CALL, Offer, World
+from naive_removals import Removals
 
 
 @dataclass
@@ -59,6 +60,7 @@ class Audit:
         self.model = Model()
         self.state = self.model.state
         self.changes = Changes(self.state, days)
+        self.removals = Removals(self.changes)
         self.entries = entries
         self.comparisons = []
         self.rounds = {}  # by queue: the grants that are still expected, and their comparisons
@@ -72,6 +74,11 @@ class Audit:
                 self.apply(entry)
             else:
                 self.model.apply(entry)
+        for kept, removed in self.removals.pairs():
+            gains = {kept.number: Gain(kept.index, kept.kindergarten)}
+            acts = {act for _, act in removed}
+            self.comparisons += [Comparison(kept.queue[0], act.index, acts, gains, {lost.number: "place"}, {"removal"})
+                                 for lost, act in removed]
 
     def apply(self, entry):
         act = self.changes.before(entry)
@@ -81,6 +88,7 @@ class Audit:
             self.check_outside_order(entry, act, application)
         self.model.apply(entry)
         territories = self.changes.after(entry, act)
+        self.removals.after(entry, act)
         if act:
             self.rounds = {queue: one for queue, one in self.rounds.items() if queue[0] not in territories}
         self.history.append((entry, self.changes.facts))

@@ -304,6 +304,34 @@ class SettingsAreChanged(Abuse):
         self.assert_favour(CHIEF, [entry], [self.first], gained=[self.second])
 
 
+class PlacesAreRemovedAfterwards(Abuse):
+    """The head has one place, and reports four to reach the favourite."""
+
+    def test_earlier_referrals_are_revoked(self):
+        self.offer(places=4)
+        entries = [self.town.write(CLERK, "revoke", child) for child in self.ahead]
+        self.assert_favour(CLERK, entries, self.ahead)
+
+    def test_earlier_referrals_lapse_and_their_places_are_retracted(self):
+        self.offer(places=4)
+        for child in (self.favourite, self.control):
+            self.town.enrol(child)
+        self.town.pass_nights(8)
+        self.assert_favour(11, [self.town.write(11, "retract", kindergarten=11, places=3)], self.ahead)
+
+    def test_earlier_calls_end_when_the_places_are_retracted(self):
+        for child in self.ahead:
+            self.town.wish(PORTAL, child)
+        self.offer(places=4)
+        self.assert_favour(11, [self.town.write(11, "retract", kindergarten=11, places=3)], self.ahead)
+
+    def test_revoking_the_last_referrals_favours_nobody(self):
+        self.offer(places=4)
+        for child in (self.second, self.third, self.favourite):
+            self.town.write(CLERK, "revoke", child)
+        self.assertEqual(self.favours(), [])
+
+
 if __name__ == "__main__":
     audit.PROGRAM = sys.argv.pop(1)
     unittest.main()

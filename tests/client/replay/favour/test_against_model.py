@@ -20,7 +20,7 @@ ENTRIES = 300
 
 # The ways of giving a place, and the changes of facts, that must lead to findings in these ledgers.
 CASES = {
-    "bulletin", "open", "claim", "single", "exchange", "attend", "enrol", "ahead", "secret",
+    "bulletin", "open", "claim", "single", "exchange", "attend", "enrol", "ahead", "secret", "removal",
     "applied_at by application", "applied_at by redate", "by_wishes by policy", "category by application",
     "category by reclassify", "child by identify", "live by reinstate", "live by withdraw", "open by kindergarten",
     "queue by correct", "ratio by policy", "state by decline", "state by local_calendar",
