@@ -231,8 +231,8 @@ static uint32_t leap_of(const struct kz_distribution *distribution,
     if (!kz_facts_equal(&from, &to, KZ_FACT_CHILD))
         from = (struct kz_facts){INT64_MAX, from.queue, .category = KZ_GENERAL};
 
-    uint32_t before = kz_facts_position(distribution->machine, territory, &from);
-    uint32_t after = kz_facts_position(distribution->machine, territory, &to);
+    uint32_t before = kz_facts_position(distribution->machine, territory, child->number, &from);
+    uint32_t after = kz_facts_position(distribution->machine, territory, child->number, &to);
     return before > after ? before - after : 0;
 }
 
@@ -250,6 +250,7 @@ static void compare(struct comparison *comparison)
     comparison->difference = kz_outcomes_add(
         comparison->outcomes, (uint32_t)kz_machine_applied(distribution->machine) + 1,
         distribution->offer.queue, distribution->log->now);
+    comparison->difference->is_exchange = distribution->offer.kind == KZ_OFFER_EXCHANGE;
     for (uint32_t i = 0; i < comparison->gained.list.count; i++) {
         const struct kz_contender *child = comparison->gained.list.items[i];
         struct kz_effect *effect =

@@ -145,7 +145,7 @@ int32_t kz_facts_date(const struct kz_machine *machine, uint32_t territory, int6
 }
 
 uint32_t kz_facts_position(const struct kz_machine *machine, uint32_t territory,
-                           const struct kz_facts *facts)
+                           uint32_t application, const struct kz_facts *facts)
 {
     struct kz_calling calling;
     struct kz_application_view other = {0};
@@ -161,7 +161,8 @@ uint32_t kz_facts_position(const struct kz_machine *machine, uint32_t territory,
         (void)kz_machine_queue_order(machine, id, kz_calling_position(&calling, set, middle),
                                      &number, 1);
         (void)kz_machine_application(machine, number, &other);
-        if (other.applied_at < facts->applied_at)
+        if (other.applied_at < facts->applied_at ||
+            (other.applied_at == facts->applied_at && number < application))
             low = middle + 1;
         else
             high = middle;

@@ -105,10 +105,9 @@ struct kz_facts kz_facts_of_application(const struct kz_machine *machine,
                                         const struct kz_wish_table *wishes, uint32_t number);
 struct kz_facts kz_facts_of_territory(const struct kz_machine *machine, uint32_t number);
 
-/* Returns the position that an application with these FACTS would have, as the first of its date.
- */
+/* Returns the position that APPLICATION would have with these FACTS. */
 uint32_t kz_facts_position(const struct kz_machine *machine, uint32_t territory,
-                           const struct kz_facts *facts);
+                           uint32_t application, const struct kz_facts *facts);
 
 /* Returns the local date of TIME in TERRITORY. */
 int32_t kz_facts_date(const struct kz_machine *machine, uint32_t territory, int64_t time);

@@ -29,6 +29,7 @@ enum kz_favour_sign {
     KZ_SIGN_FAR_AHEAD,
     KZ_SIGN_REPLACED_CODE,
     KZ_SIGN_UNUSUAL,
+    KZ_SIGN_TRADED,
     KZ_SIGN_END,
 };
 

@@ -34,6 +34,7 @@ struct kz_difference {
     struct kz_queue_id queue;
     uint32_t index; /* The entry before which the comparison was made. */
     uint32_t standing_gains;
+    bool is_exchange;
     int64_t time;
     KZ_ARRAY(const struct kz_act *) acts;
     KZ_ARRAY(struct kz_effect *) effects;

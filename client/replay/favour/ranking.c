@@ -11,9 +11,9 @@
 #define UNUSUAL_ONE_IN  20
 
 static const uint32_t weights[KZ_SIGN_END] = {
-    [KZ_SIGN_UNDONE] = 4,         [KZ_SIGN_SEVERAL] = 4,  [KZ_SIGN_NO_DOCUMENT] = 2,
+    [KZ_SIGN_UNDONE] = 6,         [KZ_SIGN_SEVERAL] = 5,  [KZ_SIGN_NO_DOCUMENT] = 2,
     [KZ_SIGN_SHORTLY_BEFORE] = 2, [KZ_SIGN_FREQUENT] = 1, [KZ_SIGN_FAR_AHEAD] = 3,
-    [KZ_SIGN_REPLACED_CODE] = 2,  [KZ_SIGN_UNUSUAL] = 2,
+    [KZ_SIGN_REPLACED_CODE] = 2,  [KZ_SIGN_UNUSUAL] = 2,  [KZ_SIGN_TRADED] = 6,
 };
 
 /* The entries of one author, or of all authors with one role. */
@@ -67,6 +67,7 @@ struct kz_ranking *kz_ranking_create(const struct kz_change_log *log,
             KZ_ARRAY_PUSH(ranking->authors, (struct workload){0});
             kz_application_map_set(&ranking->ordinals, act->author, ranking->authors.count);
         }
+        KZ_ASSERT(ranking->authors.items != NULL);
         struct workload *own =
             &ranking->authors.items[kz_application_map_get(&ranking->ordinals, act->author) - 1];
         own->by_type[type_of(act)]++;
@@ -166,6 +167,9 @@ static bool has_sign(const struct kz_ranking *ranking, const struct impact *impa
     case KZ_SIGN_UNUSUAL:
         return (uint64_t)ranking->named.by_type[type_of(act)] * UNUSUAL_ONE_IN <=
                ranking->named.total;
+    case KZ_SIGN_TRADED:
+        return (act->type == KZ_ATTEND && difference->is_exchange) ||
+               (act->type == KZ_LEAVE && act->index == difference->index);
     case KZ_SIGN_END: break;
     }
     return false;

@@ -15,6 +15,8 @@ from honest_year import times, town
 
 LEADER = None
 SEED = 1
+# The honest staff of this town write the same entries with the same effect many times a year.
+LIKE_HONEST_WORK = {"forged_privilege", "stolen_code", "unreported_place"}
 CLOCK_TYPES = {"publish", "morning", "grant", "transfer"}
 FAMILY_TYPES = {"application", "withdraw", "claim", "decline", "ready", "rest", "wish", "postpone"}
 STAFF_TYPES = FAMILY_TYPES | {
@@ -32,9 +34,17 @@ class HonestYear(audit.Case):
         cls.honest = [entry for index, entry in cls.entries.items()
                       if index not in planted and entry["result"] == "ok" and entry.get("actor")]
 
-    def test_ledger_imports_and_verifies(self):
+    def test_findings_list_all_abuses_and_rank_the_distinguishable_ones_first(self):
         self.import_text(0, self.year.ledger)
-        self.expect(0, "verify", "--data", self.data)
+        favours = json.loads(self.expect(0, "findings", "--data", self.data, "-o", "json").out)["favours"]
+        for abuse in self.year.abuses:
+            with self.subTest(abuse["name"]):
+                ranks = [favour["rank"] for favour in favours if favour["author"]["actor"] == abuse["author"]
+                         and any(entry["index"] in abuse["entries"] for entry in favour["entries"])
+                         and any(child["application"] == abuse["favourite"] for child in favour["gained"])]
+                self.assertTrue(ranks)
+                if abuse["name"] not in LIKE_HONEST_WORK:
+                    self.assertLessEqual(ranks[0], 20)
 
     def test_town_has_5000_children_and_1000_desk_entries(self):
         self.assertGreaterEqual(sum(entry["type"] == "application" for entry in self.honest), 5000)

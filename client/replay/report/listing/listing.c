@@ -77,6 +77,7 @@ const char *kz_listing_sign_name(enum kz_favour_sign sign)
         [KZ_SIGN_FAR_AHEAD] = "far_ahead",
         [KZ_SIGN_REPLACED_CODE] = "replaced_code",
         [KZ_SIGN_UNUSUAL] = "unusual",
+        [KZ_SIGN_TRADED] = "traded",
     };
     return names[sign];
 }
