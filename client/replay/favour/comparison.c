@@ -233,6 +233,7 @@ static uint32_t leap_of(const struct kz_distribution *distribution,
 
     uint32_t before = kz_facts_position(distribution->machine, territory, child->number, &from);
     uint32_t after = kz_facts_position(distribution->machine, territory, child->number, &to);
+    if (from.queue == to.queue) before--; /* The child itself is among those ahead of it. */
     return before > after ? before - after : 0;
 }
 
