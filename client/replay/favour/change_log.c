@@ -26,8 +26,12 @@ void kz_change_log_finish(struct kz_change_log *log)
         kz_application_map_finish(&territory->queues);
         free(territory->changed.items);
         free(territory->added_days.items);
-        for (uint32_t i = 0; i < territory->rounds.count; i++)
-            free(territory->rounds.items[i].applications.items);
+        for (uint32_t i = 0; i < territory->rounds.count; i++) {
+            struct kz_round *round = &territory->rounds.items[i];
+            free(round->applications.items);
+            free(round->shortlist.applications.items);
+            kz_application_map_finish(&round->shortlist.kindergartens);
+        }
         free(territory->rounds.items);
     }
     kz_wish_table_finish(&log->wishes);
@@ -38,6 +42,7 @@ void kz_change_log_finish(struct kz_change_log *log)
     kz_application_map_finish(&log->applications);
     kz_application_map_finish(&log->kindergartens);
     kz_application_map_finish(&log->territory_slots);
+    kz_application_map_finish(&log->earlier_values);
 }
 
 struct kz_territory_changes *kz_change_log_territory(struct kz_change_log *log, uint32_t number)
@@ -98,6 +103,13 @@ struct kz_fact_change *kz_change_log_last(const struct kz_change_log *log,
     return change != NULL && kz_change_log_is_recent(log, change->act) ? change : NULL;
 }
 
+/* Returns a key of `earlier_values`, which is never 0. */
+static uint32_t value_key(const struct kz_fact_subject *subject, const struct kz_facts *facts,
+                          enum kz_fact fact)
+{
+    return (kz_facts_hash(facts, fact) ^ subject->number) << 1 | 1;
+}
+
 /* Pops the stack of FACT down to LAST and including it, or empties it if LAST is NULL. */
 static void pop(struct kz_fact_subject *subject, enum kz_fact fact,
                 const struct kz_fact_change *last)
@@ -141,6 +153,7 @@ static void push(struct kz_change_log *log, struct kz_fact_subject *subject, enu
                                       .fact = (uint8_t)fact,
                                       .is_indirect = origin.is_indirect};
     subject->newest = change;
+    kz_application_map_set(&log->earlier_values, value_key(subject, &subject->facts, fact), 1);
     subject->has_moved |= fact == KZ_FACT_QUEUE;
     if (origin.act->time > subject->changed_at) subject->changed_at = origin.act->time;
     if (!subject->is_listed) KZ_ARRAY_PUSH(subject->territory->changed, subject);
@@ -153,7 +166,9 @@ void kz_change_log_set(struct kz_change_log *log, struct kz_fact_subject *subjec
 {
     if (kz_facts_equal(&subject->facts, after, fact)) return;
 
-    struct kz_fact_change *restored = first_of(subject->newest, fact);
+    struct kz_fact_change *restored = NULL;
+    if (kz_application_map_get(&log->earlier_values, value_key(subject, after, fact)) != 0)
+        restored = first_of(subject->newest, fact);
     while (restored != NULL && !kz_facts_equal(&restored->before, after, fact))
         restored = first_of(restored->older, fact);
     bool cancels = restored != NULL && reverse(log, subject, restored, origin);

@@ -73,6 +73,13 @@ struct kz_added_day {
     int32_t date;
 };
 
+/* A list that includes every waiting application of one queue that wishes for one of some
+ * kindergartens. It may also have duplicates and other applications. */
+struct kz_shortlist {
+    struct kz_application_map kindergartens;
+    KZ_ARRAY(uint32_t) applications;
+};
+
 /* The grants of one queue that its last comparison has computed in advance. */
 struct kz_round {
     uint32_t queue;
@@ -80,6 +87,7 @@ struct kz_round {
     uint32_t revision; /* That of the territory at the comparison. */
     uint64_t bulletin;
     KZ_ARRAY(uint32_t) applications; /* The next one is the last item. */
+    struct kz_shortlist shortlist;
 };
 
 struct kz_territory_changes {
@@ -106,6 +114,8 @@ struct kz_change_log {
     struct kz_application_map applications;
     struct kz_application_map kindergartens;
     struct kz_application_map territory_slots;
+    /* The hashes of all earlier values that were pushed. A new value needs no search of a stack. */
+    struct kz_application_map earlier_values;
 };
 
 void kz_change_log_init(struct kz_change_log *log, uint32_t days);

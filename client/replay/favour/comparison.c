@@ -11,18 +11,47 @@ static bool concerns(const struct kz_fact_subject *subject, const struct kz_fact
     return subject->kind != KZ_SUBJECT_QUEUE || subject->number == queue;
 }
 
-static void collect_subject(struct kz_undone_list *list, const struct kz_change_log *log,
-                            struct kz_fact_subject *subject, uint32_t queue)
+static bool may_compete(const struct kz_facts *facts, uint32_t kindergarten)
 {
+    return facts->standing.state == KZ_CALLED || facts->standing.kindergarten == kindergarten ||
+           facts->twin != 0 || kz_facts_wish_rank(facts, kindergarten) < KZ_WISHES_MAX;
+}
+
+/* Returns false if SUBJECT has no part in OFFER, whichever of its changes are undone. */
+static bool may_affect(const struct kz_fact_subject *subject, const struct kz_place_offer *offer)
+{
+    if (subject->kind != KZ_SUBJECT_APPLICATION || subject->number == offer->application ||
+        subject->number == offer->holder || may_compete(&subject->facts, offer->kindergarten))
+        return true;
+    for (const struct kz_fact_change *change = subject->newest; change != NULL;
+         change = change->older)
+        if (may_compete(&change->before, offer->kindergarten)) return true;
+    return false;
+}
+
+static bool is_collected(const struct kz_undone_list *list, const struct kz_fact_subject *subject,
+                         uint32_t author)
+{
+    for (uint32_t i = list->subjects.count; i-- > 0 && list->subjects.items[i].subject == subject;)
+        if (list->subjects.items[i].author == author) return true;
+    return false;
+}
+
+static void collect_subject(struct kz_undone_list *list, const struct kz_change_log *log,
+                            struct kz_fact_subject *subject, uint32_t queue,
+                            const struct kz_place_offer *offer)
+{
+    uint32_t seen_facts = 0;
     bool is_here = concerns(subject, &subject->facts, queue);
     if (!is_here && !subject->has_moved) return;
+    if (offer != NULL && !may_affect(subject, offer)) return;
 
     for (const struct kz_fact_change *change = subject->newest; change != NULL;
          change = change->older) {
-        const struct kz_fact_change *first = subject->newest;
-        while (first->act->author != change->act->author)
-            first = first->older;
-        if (first != change) continue;
+        /* Only the author of the top of a stack has anything to undo. */
+        if ((seen_facts & 1U << change->fact) != 0) continue;
+        seen_facts |= 1U << change->fact;
+        if (is_collected(list, subject, change->act->author)) continue;
         struct kz_undone undone = {.subject = subject, .author = change->act->author};
         if (kz_change_log_undo(log, subject, undone.author, &undone.facts, NULL) &&
             (is_here || concerns(subject, &undone.facts, queue)))
@@ -41,13 +70,18 @@ static int by_author(const void *left, const void *right)
 }
 
 bool kz_comparison_collect(struct kz_undone_list *list, struct kz_change_log *log,
-                           struct kz_queue_id queue)
+                           struct kz_queue_id queue, const struct kz_place_offer *offer)
 {
     struct kz_territory_changes *territory = kz_change_log_territory(log, queue.territory);
+    /* Any family may count as wishing for a kindergarten that would be closed. */
+    if (offer != NULL &&
+        kz_change_log_last(log, kz_change_log_find(log, &log->kindergartens, offer->kindergarten),
+                           KZ_FACT_OPEN) != NULL)
+        offer = NULL;
     list->subjects.count = 0;
     kz_change_log_prune(log, territory);
     for (uint32_t i = 0; i < territory->changed.count; i++)
-        collect_subject(list, log, territory->changed.items[i], kz_facts_queue(queue));
+        collect_subject(list, log, territory->changed.items[i], kz_facts_queue(queue), offer);
     KZ_ARRAY_SORT(list->subjects, by_author);
     return list->subjects.count > 0;
 }

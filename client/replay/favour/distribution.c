@@ -92,31 +92,32 @@ static int by_date(const void *left, const void *right)
 }
 
 /* Returns the contender at RANK in the real waiting SET, or NULL past its end. */
-static struct kz_contender *waiting_at(struct kz_distribution *distribution, uint32_t set,
-                                       uint32_t rank)
+static struct kz_contender *waiting_at(struct kz_distribution *distribution,
+                                       enum kz_queue_reading_kind kind, uint32_t set, uint32_t rank)
 {
+    struct kz_queue_reading *reading = &distribution->readings[kind];
     uint64_t numbers[READ_BATCH];
     uint32_t size = distribution->calling.waiting[set];
-    while (rank >= distribution->waiting[set].list.count) {
+    while (rank >= reading->waiting[set].list.count) {
         if (size == 0 ||
-            distribution->read_count >= kz_calling_position(&distribution->calling, set, size - 1))
+            reading->count >= kz_calling_position(&distribution->calling, set, size - 1))
             return NULL;
         uint32_t count = kz_machine_queue_order(distribution->machine, distribution->offer.queue,
-                                                distribution->read_count + 1, numbers, READ_BATCH);
-        distribution->read_count += count;
+                                                reading->count + 1, numbers, READ_BATCH);
+        reading->count += count;
         for (uint32_t i = 0; i < count; i++) {
             uint32_t number = (uint32_t)numbers[i];
-            if (distribution->skips_other_wishes &&
+            if (kind == KZ_READING_FILTERED &&
                 !wishes_for_offer(
                     distribution,
                     kz_wish_table_get(&distribution->log->wishes, number)->kindergartens))
                 continue;
             struct kz_contender *contender = kz_distribution_contender(distribution, number);
-            struct kz_contenders *waiting = &distribution->waiting[set_of(&contender->real)];
+            struct kz_contenders *waiting = &reading->waiting[set_of(&contender->real)];
             KZ_ARRAY_PUSH(waiting->list, contender);
         }
     }
-    return distribution->waiting[set].list.items[rank];
+    return reading->waiting[set].list.items[rank];
 }
 
 /* ---- One run ---- */
@@ -127,7 +128,7 @@ struct allotment {
     struct kz_facts settings;
     uint32_t cycle;
     uint32_t turns_left;
-    uint32_t real_ranks[KZ_WAITING_SETS];
+    uint32_t real_ranks[KZ_READING_END][KZ_WAITING_SETS];
     uint32_t undone_ranks[KZ_WAITING_SETS];
     struct kz_contenders owed; /* The twins that became owed during the run. */
 };
@@ -178,22 +179,37 @@ static struct kz_contender *earlier(struct kz_contender *a, struct kz_contender 
     return a != NULL && by_date(&a, &b) < 0 ? a : b;
 }
 
-/* Returns true if an application with its real facts may accept a place. The rules accept a claim
- * or a single only while no waiting family chooses an open place. */
-static bool needs_real_queue(const struct allotment *run)
+/* Returns the reading that has all applications that may accept one of the remaining places. */
+static enum kz_queue_reading_kind reading_for(const struct allotment *run)
 {
-    enum kz_offer_kind kind = run->distribution->offer.kind;
+    for (uint32_t i = 0; i < run->distribution->undone_settings.count; i++) {
+        const struct kz_undone *undone = run->distribution->undone_settings.items[i];
+        if (undone->subject->kind == KZ_SUBJECT_KINDERGARTEN && !undone->is_left_out &&
+            places_left(run, undone->subject->number) > 0)
+            return KZ_READING_COMPLETE;
+    }
+    return run->settings.by_wishes ? KZ_READING_FILTERED : KZ_READING_COMPLETE;
+}
+
+/* Returns true if an application with its real facts may accept a place. The rules accept a claim
+ * or a single only while no waiting family chooses an open place. That holds in an undone world
+ * too, unless wishes count only there, or the kindergarten would be closed. */
+static bool needs_real_queue(const struct allotment *run, enum kz_queue_reading_kind reading)
+{
+    const struct kz_distribution *distribution = run->distribution;
+    enum kz_offer_kind kind = distribution->offer.kind;
     if (kind == KZ_OFFER_BULLETIN) return true;
-    return run->settings.by_wishes &&
-           (kind == KZ_OFFER_OPEN || run->distribution->undone_settings.count > 0);
+    return run->settings.by_wishes && (kind == KZ_OFFER_OPEN || !distribution->settings.by_wishes ||
+                                       reading == KZ_READING_COMPLETE);
 }
 
 static struct kz_contender *first_of(struct allotment *run, uint32_t set)
 {
     struct kz_distribution *distribution = run->distribution;
     struct kz_contender *first = NULL;
-    for (; needs_real_queue(run); run->real_ranks[set]++) {
-        first = waiting_at(distribution, set, run->real_ranks[set]);
+    enum kz_queue_reading_kind reading = reading_for(run);
+    for (; needs_real_queue(run, reading); run->real_ranks[reading][set]++) {
+        first = waiting_at(distribution, reading, set, run->real_ranks[reading][set]);
         if (first == NULL || (!is_undone(first) && can_be_selected(run, first))) break;
     }
     for (; run->undone_ranks[set] < distribution->undone.list.count; run->undone_ranks[set]++) {
@@ -365,17 +381,11 @@ void kz_distribution_run(struct kz_distribution *distribution, enum kz_world wor
 
 /* ---- Setting up ---- */
 
-void kz_distribution_init(struct kz_distribution *distribution, struct kz_change_log *log,
+void kz_distribution_init(struct kz_distribution *distribution, const struct kz_change_log *log,
                           const struct kz_machine *machine, const struct kz_place_offer *offer)
 {
-    const struct kz_fact_subject *settings =
-        &kz_change_log_territory(log, offer->queue.territory)->settings;
     *distribution = (struct kz_distribution){
         machine, log, *offer, .settings = kz_facts_of_territory(machine, offer->queue.territory)};
-    distribution->skips_other_wishes =
-        offer->kind != KZ_OFFER_BULLETIN ||
-        (distribution->settings.by_wishes &&
-         kz_change_log_last(log, settings, KZ_FACT_BY_WISHES) == NULL);
     (void)kz_machine_calling(machine, offer->queue, &distribution->calling);
     kz_table_init(&distribution->contenders, &kz_allocator_system, sizeof(struct kz_contender),
                   SEGMENT_SHIFT);
@@ -386,7 +396,8 @@ void kz_distribution_finish(struct kz_distribution *distribution)
     for (int world = 0; world < KZ_WORLD_END; world++)
         free(distribution->awarded[world].list.items);
     for (int set = 0; set < KZ_WAITING_SETS; set++)
-        free(distribution->waiting[set].list.items);
+        for (int kind = 0; kind < KZ_READING_END; kind++)
+            free(distribution->readings[kind].waiting[set].list.items);
     free(distribution->places.items);
     free(distribution->undone.list.items);
     free(distribution->undone_settings.items);
@@ -398,14 +409,59 @@ void kz_distribution_finish(struct kz_distribution *distribution)
 void kz_distribution_add_places(struct kz_distribution *distribution, uint32_t kindergarten,
                                 uint32_t count)
 {
-    const struct kz_change_log *log = distribution->log;
     const struct kz_offered_places places = {kindergarten, count, count};
-    KZ_ASSERT(distribution->read_count == 0);
+    KZ_ASSERT(distribution->contenders.used == 0);
     KZ_ARRAY_PUSH(distribution->places, places);
     kz_application_map_set(&distribution->place_ordinals, kindergarten, distribution->places.count);
-    if (kz_change_log_last(log, kz_change_log_find(log, &log->kindergartens, kindergarten),
-                           KZ_FACT_OPEN) != NULL)
-        distribution->skips_other_wishes = false;
+}
+
+static uint32_t queue_length(const struct kz_distribution *distribution)
+{
+    uint32_t length = 0;
+    for (int set = 0; set < KZ_WAITING_SETS; set++)
+        length += distribution->calling.waiting[set];
+    return length;
+}
+
+void kz_distribution_load_shortlist(struct kz_distribution *distribution,
+                                    const struct kz_shortlist *shortlist)
+{
+    struct kz_queue_reading *reading = &distribution->readings[KZ_READING_FILTERED];
+    KZ_ASSERT(distribution->contenders.used == 0);
+    if (distribution->offer.kind != KZ_OFFER_OPEN) return;
+    for (uint32_t i = 0; i < distribution->places.count; i++)
+        if (kz_application_map_get(&shortlist->kindergartens,
+                                   distribution->places.items[i].kindergarten) == 0)
+            return;
+
+    for (uint32_t i = 0; i < shortlist->applications.count; i++) {
+        uint32_t number = shortlist->applications.items[i];
+        if (kz_application_map_get(&distribution->contender_ordinals, number) != 0) continue;
+        struct kz_contender *contender = kz_distribution_contender(distribution, number);
+        struct kz_contenders *waiting = &reading->waiting[set_of(&contender->real)];
+        if (is_waiting(distribution, contender) &&
+            wishes_for_offer(distribution, contender->real.wishes))
+            KZ_ARRAY_PUSH(waiting->list, contender);
+    }
+    for (int set = 0; set < KZ_WAITING_SETS; set++)
+        KZ_ARRAY_SORT(reading->waiting[set].list, by_date);
+    reading->count = queue_length(distribution);
+}
+
+void kz_distribution_save_shortlist(const struct kz_distribution *distribution,
+                                    struct kz_shortlist *shortlist)
+{
+    const struct kz_queue_reading *reading = &distribution->readings[KZ_READING_FILTERED];
+    if (distribution->offer.kind != KZ_OFFER_OPEN || reading->count < queue_length(distribution))
+        return;
+    kz_application_map_finish(&shortlist->kindergartens);
+    for (uint32_t i = 0; i < distribution->places.count; i++)
+        kz_application_map_set(&shortlist->kindergartens,
+                               distribution->places.items[i].kindergarten, 1);
+    shortlist->applications.count = 0;
+    for (int set = 0; set < KZ_WAITING_SETS; set++)
+        for (uint32_t i = 0; i < reading->waiting[set].list.count; i++)
+            KZ_ARRAY_PUSH(shortlist->applications, reading->waiting[set].list.items[i]->number);
 }
 
 void kz_distribution_undo(struct kz_distribution *distribution, struct kz_undone *undone,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Distributes the places of one offer by R7, R25 and R32, with some facts replaced, and without
- * changing the state machine. The queue is read once for all distributions of an offer, and only as
- * far as they need. */
+ * changing the state machine. All distributions of an offer share what was read of the queue, and
+ * read only as far as they need. */
 #ifndef KZ_FAVOUR_DISTRIBUTION_H
 #define KZ_FAVOUR_DISTRIBUTION_H
 
@@ -63,6 +63,15 @@ struct kz_offered_places {
     uint32_t left;
 };
 
+/* The part of the queue that was read. */
+struct kz_queue_reading {
+    struct kz_contenders waiting[KZ_WAITING_SETS];
+    uint32_t count;
+};
+
+/* A filtered reading omits the applications whose wishes exclude all places on offer. */
+enum kz_queue_reading_kind { KZ_READING_FILTERED, KZ_READING_COMPLETE, KZ_READING_END };
+
 struct kz_distribution {
     const struct kz_machine *machine;
     const struct kz_change_log *log;
@@ -76,22 +85,27 @@ struct kz_distribution {
     struct kz_application_map place_ordinals;
     struct kz_table contenders;
     struct kz_application_map contender_ordinals;
-    /* The part of the queue that was read, without those that can accept no place in any world. */
-    struct kz_contenders waiting[KZ_WAITING_SETS];
-    uint32_t read_count;
-    bool skips_other_wishes;
+    struct kz_queue_reading readings[KZ_READING_END];
     /* The undone applications in order of date, and the other undone subjects. */
     struct kz_contenders undone;
     KZ_ARRAY(const struct kz_undone *) undone_settings;
 };
 
-void kz_distribution_init(struct kz_distribution *distribution, struct kz_change_log *log,
+void kz_distribution_init(struct kz_distribution *distribution, const struct kz_change_log *log,
                           const struct kz_machine *machine, const struct kz_place_offer *offer);
 void kz_distribution_finish(struct kz_distribution *distribution);
 
 /* Adds COUNT places of KINDERGARTEN to the offer. All places must be added before the first run. */
 void kz_distribution_add_places(struct kz_distribution *distribution, uint32_t kindergarten,
                                 uint32_t count);
+
+/* While open places are left over, each of their grants would read the whole queue. Before the
+ * first run, the first function reads SHORTLIST instead, if it covers the places. After the last
+ * run, the second one replaces SHORTLIST, if all families that wish for the places are known. */
+void kz_distribution_load_shortlist(struct kz_distribution *distribution,
+                                    const struct kz_shortlist *shortlist);
+void kz_distribution_save_shortlist(const struct kz_distribution *distribution,
+                                    struct kz_shortlist *shortlist);
 
 /* Makes the following runs use the COUNT subjects at UNDONE, instead of any earlier ones. */
 void kz_distribution_undo(struct kz_distribution *distribution, struct kz_undone *undone,

@@ -2,6 +2,7 @@
 /* Reads facts from the state machine. */
 #include "client/replay/favour/facts.h"
 
+#include "statemachine/base/xxh3_hash.h"
 #include "statemachine/record/date.h"
 
 #define MEMBER(name)                                                           \
@@ -38,6 +39,11 @@ bool kz_facts_equal(const struct kz_facts *a, const struct kz_facts *b, enum kz_
 {
     size_t offset = members[fact].offset;
     return memcmp((const char *)a + offset, (const char *)b + offset, members[fact].size) == 0;
+}
+
+uint32_t kz_facts_hash(const struct kz_facts *facts, enum kz_fact fact)
+{
+    return (uint32_t)kz_checksum((const char *)facts + members[fact].offset, members[fact].size);
 }
 
 void kz_facts_copy(struct kz_facts *to, const struct kz_facts *from, enum kz_fact fact)

@@ -74,6 +74,7 @@ static inline uint32_t kz_facts_queue(struct kz_queue_id id)
 }
 
 bool kz_facts_equal(const struct kz_facts *a, const struct kz_facts *b, enum kz_fact fact);
+uint32_t kz_facts_hash(const struct kz_facts *facts, enum kz_fact fact);
 void kz_facts_copy(struct kz_facts *to, const struct kz_facts *from, enum kz_fact fact);
 
 /* Returns the rank of KINDERGARTEN among the wishes, from 0, or KZ_WISHES_MAX if it is absent. */

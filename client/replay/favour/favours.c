@@ -59,6 +59,7 @@ bool kz_favours_take(struct kz_favours *favours, const struct kz_machine *machin
     if (result != KZ_RESULT_OK || kz_type_is_cluster(entry->type)) return false;
     kz_attribution_record(&favours->log, machine, entry, favours->act);
     if (entry->type != KZ_APPLICATION) {
+        kz_offers_take(&favours->offers, machine);
         kz_outcomes_take(&favours->outcomes, machine, favours->compared_at);
         kz_removals_take(&favours->removals, machine, entry, favours->act);
     }

@@ -73,7 +73,9 @@ static void compare_round(const struct examination *examination, struct kz_round
          kz_machine_next_places(examination->machine, offer.queue.territory, &cursor, &places);)
         if (is_offered(&places, offer.queue, round->bulletin))
             kz_distribution_add_places(&distribution, places.kindergarten, places.free_places);
+    kz_distribution_load_shortlist(&distribution, &round->shortlist);
     kz_comparison_run(&distribution, &offers->undone, offers->outcomes);
+    kz_distribution_save_shortlist(&distribution, &round->shortlist);
 
     const struct kz_contenders *real = &distribution.awarded[KZ_WORLD_REAL];
     KZ_ASSERT(real->list.count > 0 && real->list.items[0]->number == offer.application);
@@ -98,7 +100,7 @@ static uint32_t examine_grant(const struct examination *examination,
     round->revision = territory->revision;
     round->compared_at = (uint32_t)kz_machine_applied(examination->machine) + 1;
     if (kz_comparison_collect(&examination->offers->undone, examination->offers->log,
-                              examination->child.queue))
+                              examination->child.queue, NULL))
         compare_round(examination, round);
     return round->compared_at;
 }
@@ -111,7 +113,7 @@ static void compare_kindergarten(const struct examination *examination,
 {
     struct kz_distribution distribution;
     struct kz_offers *offers = examination->offers;
-    if (!kz_comparison_collect(&offers->undone, offers->log, offer->queue)) return;
+    if (!kz_comparison_collect(&offers->undone, offers->log, offer->queue, offer)) return;
     kz_distribution_init(&distribution, offers->log, examination->machine, offer);
     kz_distribution_add_places(&distribution, offer->kindergarten, offer->turns);
     kz_comparison_run(&distribution, &offers->undone, offers->outcomes);
@@ -239,6 +241,19 @@ uint32_t kz_offers_examine(struct kz_offers *offers, const struct kz_machine *ma
     else
         examine_transfer(&examination);
     return (uint32_t)kz_machine_applied(machine) + 1;
+}
+
+void kz_offers_take(struct kz_offers *offers, const struct kz_machine *machine)
+{
+    struct kz_machine_change change;
+    for (uint32_t cursor = 0; kz_machine_next_change(machine, &cursor, &change);) {
+        if (change.after.state != KZ_WAITING) continue;
+        struct kz_queue_id queue = change.after.queue;
+        struct kz_round *round =
+            round_of(kz_change_log_territory(offers->log, queue.territory), kz_facts_queue(queue));
+        if (round->shortlist.kindergartens.count > 0)
+            KZ_ARRAY_PUSH(round->shortlist.applications, (uint32_t)change.application);
+    }
 }
 
 void kz_offers_finish(struct kz_offers *offers)
