@@ -66,12 +66,14 @@ static int verify_and_print(const struct kz_verification *verification, const ch
     if (machine != NULL) {
         (void)kz_replay_check_territory(machine, listing->options.territory);
         kz_listing_conclude(listing, machine, catalogue);
-        print_listing(listing, format, verdict.level, status);
-        kz_machine_destroy(machine);
     } else if (verdict.intact_up_to > 0) {
         kz_report("to list the findings of the intact entries, add --to %" PRIu64,
                   verdict.intact_up_to);
     }
+    if (verdict.level == KZ_VERDICT_VERIFIED) listing->signed_up_to = verdict.signed_up_to;
+    if (machine != NULL || strcmp(format, "json") == 0)
+        print_listing(listing, format, verdict.level, status);
+    kz_machine_destroy(machine);
     return verdict.level == KZ_VERDICT_FAILED ? KZ_EXIT_NOT_VERIFIED : KZ_EXIT_OK;
 }
 

@@ -134,7 +134,10 @@ static bool reverse(const struct kz_change_log *log, struct kz_fact_subject *sub
         if (change->fact != last->fact) continue;
         struct kz_act *act = change->act;
         bool is_own = origin.act != NULL && origin.act->author == act->author;
-        if (origin.may_reverse && !change->is_indirect && act->reversed_at == 0) {
+        /* A family may ask again for the kindergartens that an `attend` took from its list. */
+        bool is_side_effect =
+            change->is_indirect || (act->type == KZ_ATTEND && change->fact == KZ_FACT_WISHES);
+        if (origin.may_reverse && !is_side_effect && act->reversed_at == 0) {
             act->reversed_at = log->now;
             act->is_reversed_by_author = is_own;
         }

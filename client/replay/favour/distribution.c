@@ -347,6 +347,8 @@ static void distribute(struct allotment *run)
             give_to_movers(run, child->real.attends);
         else
             give(run, holder, offer->kindergarten, KZ_OWED);
+        if (run->turns_left > 0 && kz_distribution_facts(child)->attends == 0)
+            give(run, holder, offer->kindergarten, KZ_OWED);
         return;
     }
     restore_referrals(run);

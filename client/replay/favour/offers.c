@@ -168,16 +168,18 @@ static void examine_transfer(const struct examination *examination)
 
 /* ---- Places outside the order ---- */
 
-/* Records that ACT gave APPLICATION a place in KINDERGARTEN, unless no other child was next. */
+/* Records that ACT gave APPLICATION a place in KINDERGARTEN, or a call if that is 0, unless no
+ * other child was next. */
 static void compare_with_next(const struct examination *examination, const struct kz_act *act,
-                              uint32_t application, uint32_t kindergarten)
+                              uint32_t application, uint32_t kindergarten,
+                              enum kz_effect_stage stage)
 {
     struct kz_distribution distribution;
     struct kz_outcomes *outcomes = examination->offers->outcomes;
     const struct kz_place_offer offer = {KZ_OFFER_BULLETIN, examination->child.queue, .turns = 1,
                                          .application = application};
     kz_distribution_init(&distribution, examination->offers->log, examination->machine, &offer);
-    kz_distribution_add_places(&distribution, kindergarten, 1);
+    if (kindergarten != 0) kz_distribution_add_places(&distribution, kindergarten, 1);
     kz_distribution_run(&distribution, KZ_WORLD_REAL);
 
     const struct kz_contenders *next = &distribution.awarded[KZ_WORLD_REAL];
@@ -186,9 +188,7 @@ static void compare_with_next(const struct examination *examination, const struc
             kz_outcomes_add(outcomes, (uint32_t)kz_machine_applied(examination->machine) + 1,
                             offer.queue, examination->entry->time);
         KZ_ARRAY_PUSH(difference->acts, act);
-        (void)kz_outcomes_add_effect(outcomes, difference,
-                                     act->type == KZ_ATTEND ? KZ_GAIN_RECORDED : KZ_GAIN_FINAL,
-                                     application, kindergarten);
+        (void)kz_outcomes_add_effect(outcomes, difference, stage, application, kindergarten);
         (void)kz_outcomes_add_effect(outcomes, difference, KZ_LOSS_OPEN,
                                      next->list.items[0]->number, kindergarten);
     }
@@ -207,22 +207,32 @@ static void examine_outside_order(struct examination *examination, const struct 
         return;
 
     if (entry->type == KZ_ATTEND && act != NULL && subject->facts.is_live)
-        compare_with_next(examination, act, subject->number, entry->attend.kindergarten);
+        compare_with_next(examination, act, subject->number, entry->attend.kindergarten,
+                          KZ_GAIN_RECORDED);
+    if (entry->type == KZ_IDENTIFY && act != NULL &&
+        memcmp(entry->identify.child, child->child, KZ_ID_SIZE) != 0) {
+        if (child->attends != 0)
+            compare_with_next(examination, act, subject->number, child->attends, KZ_GAIN_FINAL);
+        else if (child->state == KZ_CALLED || child->state == KZ_REFERRED)
+            compare_with_next(examination, act, subject->number, child->kindergarten, KZ_GAIN_HELD);
+    }
     if (entry->type == KZ_LEAVE && act != NULL && subject->successor != 0 &&
         log->now - subject->exchanged_at <= log->period_ms)
-        compare_with_next(examination, act, subject->successor, subject->exchanged_place);
+        compare_with_next(examination, act, subject->successor, subject->exchanged_place,
+                          KZ_GAIN_FINAL);
     if (entry->type == KZ_ENROL && kz_change_log_is_recent(log, subject->extension) &&
         kz_facts_date(examination->machine, child->queue.territory, log->now) >
             subject->unextended_last_day &&
         kz_attribution_is_acceptable(examination->machine, entry))
-        compare_with_next(examination, subject->extension, subject->number, child->kindergarten);
+        compare_with_next(examination, subject->extension, subject->number, child->kindergarten,
+                          KZ_GAIN_FINAL);
 }
 
 uint32_t kz_offers_examine(struct kz_offers *offers, const struct kz_machine *machine,
                            const struct kz_entry *entry, const struct kz_act *act)
 {
     enum kz_entry_type type = entry->type;
-    if (type == KZ_ATTEND || type == KZ_LEAVE || type == KZ_ENROL)
+    if (type == KZ_ATTEND || type == KZ_IDENTIFY || type == KZ_LEAVE || type == KZ_ENROL)
         examine_outside_order(&(struct examination){offers, machine, .entry = entry}, act);
     if (type != KZ_GRANT && type != KZ_CLAIM && type != KZ_TRANSFER) return 0;
 

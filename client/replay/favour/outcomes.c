@@ -57,7 +57,8 @@ struct kz_effect *kz_outcomes_add_effect(struct kz_outcomes *outcomes,
     };
     kz_application_map_set(&outcomes->newest, application, slot + 1);
     KZ_ARRAY_PUSH(difference->effects, effect);
-    difference->standing_gains += stage == KZ_GAIN_RECORDED || stage == KZ_GAIN_FINAL;
+    difference->standing_gains +=
+        stage == KZ_GAIN_HELD || stage == KZ_GAIN_RECORDED || stage == KZ_GAIN_FINAL;
     return effect;
 }
 

@@ -25,6 +25,7 @@ class Commands(Ledger):
         findings = self.expect(7, "findings", "--data", self.data, *options)
         self.assertIn(verify.error, findings.error)
         self.assertNotIn("Nothing was found", findings.out)
+        self.assertIn('"level":"failed"', self.expect(7, "findings", "--data", self.data, "-o", "json", *options).out)
 
 
 class Forgeries(Commands):
@@ -71,6 +72,14 @@ class Forgeries(Commands):
         self.assertEqual(self.status(0, *self.trusted),
                          f"The copy is verified: the nodes of the cluster file signed entries 1 to {self.second}. "
                          f"The nodes had not yet signed anything after entry {self.second}.")
+
+    def test_findings_mark_an_entry_that_was_appended_after_the_last_checkpoint(self) -> None:
+        self.add(self.privilege | {"application": 9, "time": self.lines[-1]["time"]})
+        self.import_text(0, audit.lines_of(*self.lines))
+        for format_ in "table", "csv":
+            words = "findings", "--data", self.data, "-o", format_, *self.trusted
+            self.assertIn("No node signature", self.expect(0, *words).out)
+            self.assertNotIn("No node signature", self.expect(0, *words, "--to", self.second).out)
 
     def test_an_edited_entry_of_staff_is_rejected_without_any_checkpoint(self) -> None:
         self.edit(self.entry, evidence="ee" * 16)

@@ -17,6 +17,8 @@ struct kz_listing {
     struct kz_favours *favours; /* The caller passes it to kz_favours_prepare(). */
     struct kz_findings findings;
     KZ_ARRAY(struct kz_action) actions; /* The entries that a favour may name, by index. */
+    /* The last entry that the nodes of a cluster file signed, or 0. Later entries are marked. */
+    uint64_t signed_up_to;
     /* kz_listing_conclude() sets the other members. */
     const struct kz_favour_list *list;
     const struct kz_machine *machine;
@@ -36,7 +38,8 @@ void kz_listing_conclude(struct kz_listing *listing, const struct kz_machine *ma
                          const struct kz_catalogue *catalogue);
 
 /* These functions write the list. The caller detects write errors with ferror(). The JSON object
- * begins with the LEVEL and the STATUS text of the ledger's verification. */
+ * begins with the LEVEL and the STATUS text of the ledger's verification, and has nothing else if
+ * the listing was not concluded. */
 void kz_listing_write_text(const struct kz_listing *listing, FILE *out);
 void kz_listing_write_csv(const struct kz_listing *listing, FILE *out);
 void kz_listing_write_json(const struct kz_listing *listing, const char *level, const char *status,
@@ -47,6 +50,11 @@ void kz_listing_write_json(const struct kz_listing *listing, const char *level, 
 /* Returns the summary of the entry that FAVOUR names at POSITION. The first is its author's own. */
 const struct kz_action *kz_listing_action(const struct kz_listing *listing,
                                           const struct kz_favour *favour, uint32_t position);
+
+static inline bool kz_listing_is_unsigned(const struct kz_listing *listing, uint64_t index)
+{
+    return listing->signed_up_to != 0 && index > listing->signed_up_to;
+}
 
 const char *kz_listing_sign_name(enum kz_favour_sign sign);
 const char *kz_listing_outcome_name(enum kz_favour_outcome outcome);

@@ -46,6 +46,15 @@ static void begin_row(struct finding_rows *rows, const char *part)
     kz_csv_message(csv, "favour", part);
 }
 
+static void end_row(struct finding_rows *rows, uint64_t index)
+{
+    if (kz_listing_is_unsigned(rows->listing, index))
+        kz_csv_message(&rows->csv, "favour", "unsigned");
+    else
+        kz_csv_empty_cell(&rows->csv);
+    kz_csv_end_row(&rows->csv);
+}
+
 static void write_kindergarten(struct finding_rows *rows, uint32_t number)
 {
     struct kz_kindergarten_fields kindergarten = {.name.bytes = ""};
@@ -65,7 +74,7 @@ static void write_entry(struct finding_rows *rows, const struct kz_action *actio
     kz_csv_empty_cell(csv);
     kz_action_text_effect(csv->catalogue, rows->listing->machine, action, text, sizeof text);
     kz_csv_text(csv, text, strlen(text));
-    kz_csv_end_row(csv);
+    end_row(rows, action->index);
 }
 
 static void write_child(struct finding_rows *rows, const struct kz_favour_child *child,
@@ -85,7 +94,7 @@ static void write_child(struct finding_rows *rows, const struct kz_favour_child 
         kz_csv_empty_cell(csv);
     }
     kz_csv_text(csv, text, strlen(text));
-    kz_csv_end_row(csv);
+    end_row(rows, child->index);
 }
 
 static void write_favour(struct finding_rows *rows, const struct kz_favour *favour)
@@ -104,8 +113,9 @@ static void write_favour(struct finding_rows *rows, const struct kz_favour *favo
 void kz_listing_write_csv(const struct kz_listing *listing, FILE *out)
 {
     static const char *const columns[] = {
-        "rank", "kind",  "score", "signs",       "territory_number", "territory", "author",
-        "part", "index", "time",  "application", "kindergarten",     "days",      "description"};
+        "rank",        "kind",         "score", "signs",       "territory_number",
+        "territory",   "author",       "part",  "index",       "time",
+        "application", "kindergarten", "days",  "description", "warning"};
     struct finding_rows rows = {.listing = listing, .kind = "favour"};
     kz_csv_begin(&rows.csv, out, listing->catalogue);
     for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++)

@@ -87,7 +87,14 @@ void kz_listing_write_json(const struct kz_listing *listing, const char *level, 
                            FILE *out)
 {
     const struct kz_favour_list *list = listing->list;
-    write_value("{\"verification\":", json_pack("{ss ss}", "level", level, "text", status), out);
+    write_value("{\"verification\":",
+                json_pack("{ss sI ss}", "level", level, "signed_up_to",
+                          (json_int_t)listing->signed_up_to, "text", status),
+                out);
+    if (list == NULL) {
+        (void)fputs("}\n", out);
+        return;
+    }
     (void)fprintf(out, ",\"days\":%" PRIu32 ",\"places\":%" PRIu32 ",\"favours\":[",
                   listing->options.days, list->place_count);
     for (uint32_t i = 0; i < list->favours.count; i++)

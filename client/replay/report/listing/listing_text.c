@@ -29,6 +29,19 @@ static void write_name(struct kz_text name, FILE *out)
     kz_phrase_finish(&phrase);
 }
 
+static void write_note(const struct kz_listing *listing, const char *name, FILE *out)
+{
+    (void)fputs(INDENT, out);
+    write_message(listing, "favour", name, 0, out);
+    (void)fputc('\n', out);
+}
+
+static void write_entry(const struct kz_listing *listing, const struct kz_action *action, FILE *out)
+{
+    kz_action_text_line(listing->catalogue, listing->machine, action, out);
+    if (kz_listing_is_unsigned(listing, action->index)) write_note(listing, "unsigned", out);
+}
+
 static void write_child(const struct kz_listing *listing, const char *part,
                         const struct kz_favour_child *child, int32_t utc_offset_minutes, FILE *out)
 {
@@ -61,12 +74,12 @@ static void write_favour(const struct kz_listing *listing, uint32_t rank,
     (void)fprintf(out, "%s%s\n", favour->signs == 0 ? "" : " ", text);
 
     for (uint32_t i = 0; i < favour->entries.count; i++)
-        kz_action_text_line(listing->catalogue, listing->machine,
-                            kz_listing_action(listing, favour, i), out);
+        write_entry(listing, kz_listing_action(listing, favour, i), out);
     for (uint32_t i = 0; i < favour->gained.count; i++) {
         write_child(listing, "gained", &favour->gained.items[i], territory.utc_offset_minutes, out);
         (void)fputc('\n', out);
     }
+    if (favour->passed.count == 0) write_note(listing, "nobody_passed", out);
     for (uint32_t i = 0; i < favour->passed.count; i++) {
         write_child(listing, "passed", &favour->passed.items[i], territory.utc_offset_minutes, out);
         kz_listing_format_outcome(listing, &favour->passed.items[i], text);
@@ -97,8 +110,7 @@ void kz_listing_write_text(const struct kz_listing *listing, FILE *out)
         write_message(listing, "notice", kz_finding_name(kind), 0, out);
         (void)fprintf(out, ": %" PRIu32 "\n", count);
         for (uint32_t i = 0; i < count; i++)
-            kz_action_text_line(listing->catalogue, listing->machine,
-                                &listing->findings.found[kind].items[i], out);
+            write_entry(listing, &listing->findings.found[kind].items[i], out);
         (void)fputc('\n', out);
     }
     write_message(listing, "notice", is_empty ? "nothing" : "note", 0, out);

@@ -97,6 +97,8 @@ class World:
         for a in self.after_queue():
             if self.free[offer.kindergarten] and a.number not in self.got:
                 self.give(a, offer.kindergarten)
+        if offer.kind == "exchange" and not self.got and not self.all[offer.child].attends:
+            self.give(self.all[offer.leaver], offer.kindergarten)
         return self.got
 
     def serve_queue(self):

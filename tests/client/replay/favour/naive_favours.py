@@ -181,6 +181,11 @@ class Audit:
         match entry["type"]:
             case "attend" if act and a.state != "enrolled":
                 self.recorded[a.number] = self.gain_outside_order(entry, act, a, entry["kindergarten"])
+            case "identify" if entry["child"] != a.child and a.attends:
+                self.gain_outside_order(entry, act, a, a.attends)
+            case "identify" if entry["child"] != a.child and (a.grant or a.referral):
+                gain = self.gain_outside_order(entry, act, a, a.referral.place[0] if a.referral else CALL)
+                self.held.setdefault(a.number, []).append(gain)
             case "reinstate" if a.number in self.recorded:
                 self.recorded[a.number].stands = False
             case "extend" if a.referral:

@@ -44,6 +44,12 @@ class FavouriteIsAdvanced(Abuse):
         self.admit(self.favourite)
         self.assert_favour(CHIEF, [entry], [self.first])
 
+    def test_child_is_replaced_after_the_referral(self):
+        self.offer()
+        entry = self.town.write(CHIEF, "identify", self.first, child="ee" * 16)
+        self.town.enrol(self.first)
+        self.assert_favour(CHIEF, [entry], [self.second], gained=[self.first])
+
     def test_place_recorded_outside_the_queue(self):
         entry = self.town.write(CLERK, "attend", self.favourite, kindergarten=11)
         self.assert_favour(CLERK, [entry], [self.first])

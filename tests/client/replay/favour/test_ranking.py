@@ -75,12 +75,14 @@ class Signs(Scenario):
         self.assertEqual(self.signs(), [["unusual"]] + 19 * [[]])
 
     def test_recorded_place_that_is_exchanged(self):
+        self.town.wish(PORTAL, self.favourite, 12)
         self.town.write(CLERK, "attend", self.favourite, kindergarten=13)
         self.town.pass_nights(4)
         self.town.wish(PORTAL, self.favourite, 12)
         self.town.wish(PORTAL, self.pupils[12], 13)
         self.town.run_clock()
         self.assertEqual(self.signs(), [["traded"]])
+        self.assertIn(self.favourite, self.favours()[0][2])
 
 
 class Formats(Scenario):
