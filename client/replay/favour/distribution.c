@@ -3,124 +3,7 @@
  * of them is never examined again, and a run reads each list once. */
 #include "client/replay/favour/distribution.h"
 
-#define READ_BATCH    16
-#define SEGMENT_SHIFT 5
-
-/* ---- Contenders ---- */
-
-static struct kz_offered_places *places_of(const struct kz_distribution *distribution,
-                                           uint32_t kindergarten)
-{
-    uint32_t ordinal = kz_application_map_get(&distribution->place_ordinals, kindergarten);
-    return ordinal == 0 ? NULL : &distribution->places.items[ordinal - 1];
-}
-
-static bool wishes_for_offer(const struct kz_distribution *distribution,
-                             const uint32_t wishes[static KZ_WISHES_MAX])
-{
-    if (wishes[0] == 0) return distribution->offer.kind == KZ_OFFER_BULLETIN;
-    for (int i = 0; i < KZ_WISHES_MAX && wishes[i] != 0; i++)
-        if (places_of(distribution, wishes[i]) != NULL) return true;
-    return false;
-}
-
-struct kz_contender *kz_distribution_contender(struct kz_distribution *distribution,
-                                               uint32_t number)
-{
-    const struct kz_change_log *log = distribution->log;
-    uint32_t ordinal = kz_application_map_get(&distribution->contender_ordinals, number);
-    if (ordinal != 0) return kz_table_at(&distribution->contenders, ordinal - 1);
-
-    uint32_t slot = kz_table_add(&distribution->contenders);
-    struct kz_contender *contender = kz_table_at(&distribution->contenders, slot);
-    const struct kz_fact_subject *subject = kz_change_log_find(log, &log->applications, number);
-    kz_application_map_set(&distribution->contender_ordinals, number, slot + 1);
-    contender->number = number;
-    contender->real = subject != NULL
-                          ? subject->facts
-                          : kz_facts_of_application(distribution->machine, &log->wishes, number);
-    return contender;
-}
-
-static bool is_undone(const struct kz_contender *contender)
-{
-    return contender->undone != NULL && !contender->undone->is_left_out;
-}
-
-const struct kz_facts *kz_distribution_facts(const struct kz_contender *contender)
-{
-    return is_undone(contender) ? &contender->undone->facts : &contender->real;
-}
-
-static uint32_t set_of(const struct kz_facts *facts)
-{
-    return facts->is_owed ? KZ_OWED : facts->category;
-}
-
-static bool is_in_queue(const struct kz_distribution *distribution,
-                        const struct kz_contender *contender)
-{
-    const struct kz_facts *facts = kz_distribution_facts(contender);
-    return facts->queue == kz_facts_queue(distribution->offer.queue) &&
-           (!is_undone(contender) || kz_facts_equal(facts, &contender->real, KZ_FACT_CHILD));
-}
-
-/* Returns true if CONTENDER would be in STATE, but really is not. */
-static bool has_lost(const struct kz_contender *contender, enum kz_application_state state)
-{
-    const struct kz_facts *facts = kz_distribution_facts(contender);
-    return facts->standing.state == state &&
-           !kz_facts_equal(facts, &contender->real, KZ_FACT_STANDING);
-}
-
-static bool is_waiting(const struct kz_distribution *distribution,
-                       const struct kz_contender *contender)
-{
-    const struct kz_facts *facts = kz_distribution_facts(contender);
-    return (facts->standing.state == KZ_WAITING || has_lost(contender, KZ_CALLED)) &&
-           facts->is_live && is_in_queue(distribution, contender);
-}
-
-/* Orders two pointers to contenders by R5. */
-static int by_date(const void *left, const void *right)
-{
-    const struct kz_contender *a = *(struct kz_contender *const *)left;
-    const struct kz_contender *b = *(struct kz_contender *const *)right;
-    int order =
-        kz_array_order(kz_distribution_facts(a)->applied_at, kz_distribution_facts(b)->applied_at);
-    return order != 0 ? order : kz_array_order(a->number, b->number);
-}
-
-/* Returns the contender at RANK in the real waiting SET, or NULL past its end. */
-static struct kz_contender *waiting_at(struct kz_distribution *distribution,
-                                       enum kz_queue_reading_kind kind, uint32_t set, uint32_t rank)
-{
-    struct kz_queue_reading *reading = &distribution->readings[kind];
-    uint64_t numbers[READ_BATCH];
-    uint32_t size = distribution->calling.waiting[set];
-    while (rank >= reading->waiting[set].list.count) {
-        if (size == 0 ||
-            reading->count >= kz_calling_position(&distribution->calling, set, size - 1))
-            return NULL;
-        uint32_t count = kz_machine_queue_order(distribution->machine, distribution->offer.queue,
-                                                reading->count + 1, numbers, READ_BATCH);
-        reading->count += count;
-        for (uint32_t i = 0; i < count; i++) {
-            uint32_t number = (uint32_t)numbers[i];
-            if (kind == KZ_READING_FILTERED &&
-                !wishes_for_offer(
-                    distribution,
-                    kz_wish_table_get(&distribution->log->wishes, number)->kindergartens))
-                continue;
-            struct kz_contender *contender = kz_distribution_contender(distribution, number);
-            struct kz_contenders *waiting = &reading->waiting[set_of(&contender->real)];
-            KZ_ARRAY_PUSH(waiting->list, contender);
-        }
-    }
-    return reading->waiting[set].list.items[rank];
-}
-
-/* ---- One run ---- */
+#include "client/replay/favour/contenders.h"
 
 struct allotment {
     struct kz_distribution *distribution;
@@ -135,7 +18,7 @@ struct allotment {
 
 static uint32_t places_left(const struct allotment *run, uint32_t kindergarten)
 {
-    const struct kz_offered_places *places = places_of(run->distribution, kindergarten);
+    const struct kz_offered_places *places = kz_contenders_places(run->distribution, kindergarten);
     return places == NULL ? 0 : places->left;
 }
 
@@ -145,7 +28,8 @@ static uint32_t first_wish(const struct allotment *run, const struct kz_contende
 {
     const struct kz_distribution *distribution = run->distribution;
     const uint32_t *wishes = kz_distribution_facts(contender)->wishes;
-    if (distribution->offer.kind != KZ_OFFER_BULLETIN && has_lost(contender, KZ_CALLED))
+    if (distribution->offer.kind != KZ_OFFER_BULLETIN &&
+        kz_contender_has_lost(contender, KZ_CALLED))
         return places_left(run, distribution->offer.kindergarten) >= count
                    ? distribution->offer.kindergarten
                    : 0;
@@ -167,7 +51,8 @@ static uint32_t first_wish(const struct allotment *run, const struct kz_contende
 
 static bool can_be_selected(const struct allotment *run, const struct kz_contender *contender)
 {
-    if (contender->awards[run->world].is_given || !is_waiting(run->distribution, contender))
+    if (contender->awards[run->world].is_given ||
+        !kz_contender_is_waiting(run->distribution, contender))
         return false;
     bool has_wishes = run->settings.by_wishes && kz_distribution_facts(contender)->wishes[0] != 0;
     return (run->distribution->offer.kind == KZ_OFFER_BULLETIN && !has_wishes) ||
@@ -176,7 +61,7 @@ static bool can_be_selected(const struct allotment *run, const struct kz_contend
 
 static struct kz_contender *earlier(struct kz_contender *a, struct kz_contender *b)
 {
-    return a != NULL && by_date(&a, &b) < 0 ? a : b;
+    return a != NULL && kz_contenders_by_date(&a, &b) < 0 ? a : b;
 }
 
 /* Returns the reading that has all applications that may accept one of the remaining places. */
@@ -209,12 +94,13 @@ static struct kz_contender *first_of(struct allotment *run, uint32_t set)
     struct kz_contender *first = NULL;
     enum kz_queue_reading_kind reading = reading_for(run);
     for (; needs_real_queue(run, reading); run->real_ranks[reading][set]++) {
-        first = waiting_at(distribution, reading, set, run->real_ranks[reading][set]);
-        if (first == NULL || (!is_undone(first) && can_be_selected(run, first))) break;
+        first = kz_contenders_waiting_at(distribution, reading, set, run->real_ranks[reading][set]);
+        if (first == NULL || (!kz_contender_is_undone(first) && can_be_selected(run, first))) break;
     }
     for (; run->undone_ranks[set] < distribution->undone.list.count; run->undone_ranks[set]++) {
         struct kz_contender *next = distribution->undone.list.items[run->undone_ranks[set]];
-        if (!is_undone(next) || set_of(&next->undone->facts) != set || !can_be_selected(run, next))
+        if (!kz_contender_is_undone(next) || kz_contenders_set_of(&next->undone->facts) != set ||
+            !can_be_selected(run, next))
             continue;
         first = earlier(first, next);
         break;
@@ -235,7 +121,7 @@ static uint32_t set_at(const struct kz_facts *settings, uint32_t cycle, uint32_t
 static void give(struct allotment *run, struct kz_contender *contender, uint32_t kindergarten,
                  uint32_t set)
 {
-    struct kz_offered_places *places = places_of(run->distribution, kindergarten);
+    struct kz_offered_places *places = kz_contenders_places(run->distribution, kindergarten);
     contender->awards[run->world] = (struct kz_award){true, kindergarten, run->cycle, set};
     KZ_ARRAY_PUSH(run->distribution->awarded[run->world].list, contender);
     if (places != NULL) places->left--;
@@ -254,14 +140,14 @@ static void grant(struct allotment *run, struct kz_contender *contender, uint32_
         struct kz_contender *twin = kz_distribution_contender(run->distribution, number);
         const struct kz_award *award = &twin->awards[run->world];
         number = kz_distribution_facts(twin)->twin;
-        if (!is_in_queue(run->distribution, twin)) continue;
+        if (!kz_contender_is_in_queue(run->distribution, twin)) continue;
 
         uint32_t held = award->is_given ? award->kindergarten
                                         : kz_distribution_facts(twin)->standing.kindergarten;
         if (first != 0 && with_twin == 0 && places_left(run, held) > 0 &&
             kz_facts_wish_rank(facts, held) < KZ_WISHES_MAX)
             with_twin = held;
-        if (award->is_given || !is_waiting(run->distribution, twin)) continue;
+        if (award->is_given || !kz_contender_is_waiting(run->distribution, twin)) continue;
         for_two = first_wish(run, contender, 2);
         if (set != KZ_OWED) KZ_ARRAY_PUSH(run->owed.list, twin);
     }
@@ -291,8 +177,8 @@ static void restore_referrals(struct allotment *run)
     for (uint32_t i = 0; i < undone->list.count && run->turns_left > 0; i++) {
         struct kz_contender *contender = undone->list.items[i];
         const struct kz_facts *facts = kz_distribution_facts(contender);
-        if (has_lost(contender, KZ_REFERRED) && facts->is_live &&
-            is_in_queue(run->distribution, contender) &&
+        if (kz_contender_has_lost(contender, KZ_REFERRED) && facts->is_live &&
+            kz_contender_is_in_queue(run->distribution, contender) &&
             places_left(run, facts->standing.kindergarten) > 0)
             give(run, contender, facts->standing.kindergarten, KZ_OWED);
     }
@@ -304,7 +190,8 @@ static bool would_move(const struct kz_distribution *distribution,
 {
     const struct kz_facts *facts = kz_distribution_facts(contender);
     return facts->attends != 0 && (from == 0 || facts->attends == from) && !facts->is_in_transfer &&
-           kz_facts_wish_rank(facts, to) < KZ_WISHES_MAX && is_in_queue(distribution, contender);
+           kz_facts_wish_rank(facts, to) < KZ_WISHES_MAX &&
+           kz_contender_is_in_queue(distribution, contender);
 }
 
 static int by_mover_order(const void *left, const void *right)
@@ -357,7 +244,7 @@ static void distribute(struct allotment *run)
     if (run->turns_left == 0) return;
     if (offer->kind == KZ_OFFER_SINGLE) give_to_movers(run, 0);
     if (offer->kind == KZ_OFFER_CLAIM && !child->awards[run->world].is_given &&
-        kz_distribution_facts(child)->is_live && is_in_queue(run->distribution, child))
+        kz_distribution_facts(child)->is_live && kz_contender_is_in_queue(run->distribution, child))
         give(run, child, offer->kindergarten, KZ_OWED);
 }
 
@@ -381,110 +268,6 @@ void kz_distribution_run(struct kz_distribution *distribution, enum kz_world wor
     free(run.owed.list.items);
 }
 
-/* ---- Setting up ---- */
-
-void kz_distribution_init(struct kz_distribution *distribution, const struct kz_change_log *log,
-                          const struct kz_machine *machine, const struct kz_place_offer *offer)
-{
-    *distribution = (struct kz_distribution){
-        machine, log, *offer, .settings = kz_facts_of_territory(machine, offer->queue.territory)};
-    (void)kz_machine_calling(machine, offer->queue, &distribution->calling);
-    kz_table_init(&distribution->contenders, &kz_allocator_system, sizeof(struct kz_contender),
-                  SEGMENT_SHIFT);
-}
-
-void kz_distribution_finish(struct kz_distribution *distribution)
-{
-    for (int world = 0; world < KZ_WORLD_END; world++)
-        free(distribution->awarded[world].list.items);
-    for (int set = 0; set < KZ_WAITING_SETS; set++)
-        for (int kind = 0; kind < KZ_READING_END; kind++)
-            free(distribution->readings[kind].waiting[set].list.items);
-    free(distribution->places.items);
-    free(distribution->undone.list.items);
-    free(distribution->undone_settings.items);
-    kz_application_map_finish(&distribution->place_ordinals);
-    kz_application_map_finish(&distribution->contender_ordinals);
-    kz_table_finish(&distribution->contenders);
-}
-
-void kz_distribution_add_places(struct kz_distribution *distribution, uint32_t kindergarten,
-                                uint32_t count)
-{
-    const struct kz_offered_places places = {kindergarten, count, count};
-    KZ_ASSERT(distribution->contenders.used == 0);
-    KZ_ARRAY_PUSH(distribution->places, places);
-    kz_application_map_set(&distribution->place_ordinals, kindergarten, distribution->places.count);
-}
-
-static uint32_t queue_length(const struct kz_distribution *distribution)
-{
-    uint32_t length = 0;
-    for (int set = 0; set < KZ_WAITING_SETS; set++)
-        length += distribution->calling.waiting[set];
-    return length;
-}
-
-void kz_distribution_load_shortlist(struct kz_distribution *distribution,
-                                    const struct kz_shortlist *shortlist)
-{
-    struct kz_queue_reading *reading = &distribution->readings[KZ_READING_FILTERED];
-    KZ_ASSERT(distribution->contenders.used == 0);
-    if (distribution->offer.kind != KZ_OFFER_OPEN) return;
-    for (uint32_t i = 0; i < distribution->places.count; i++)
-        if (kz_application_map_get(&shortlist->kindergartens,
-                                   distribution->places.items[i].kindergarten) == 0)
-            return;
-
-    for (uint32_t i = 0; i < shortlist->applications.count; i++) {
-        uint32_t number = shortlist->applications.items[i];
-        if (kz_application_map_get(&distribution->contender_ordinals, number) != 0) continue;
-        struct kz_contender *contender = kz_distribution_contender(distribution, number);
-        struct kz_contenders *waiting = &reading->waiting[set_of(&contender->real)];
-        if (is_waiting(distribution, contender) &&
-            wishes_for_offer(distribution, contender->real.wishes))
-            KZ_ARRAY_PUSH(waiting->list, contender);
-    }
-    for (int set = 0; set < KZ_WAITING_SETS; set++)
-        KZ_ARRAY_SORT(reading->waiting[set].list, by_date);
-    reading->count = queue_length(distribution);
-}
-
-void kz_distribution_save_shortlist(const struct kz_distribution *distribution,
-                                    struct kz_shortlist *shortlist)
-{
-    const struct kz_queue_reading *reading = &distribution->readings[KZ_READING_FILTERED];
-    if (distribution->offer.kind != KZ_OFFER_OPEN || reading->count < queue_length(distribution))
-        return;
-    kz_application_map_finish(&shortlist->kindergartens);
-    for (uint32_t i = 0; i < distribution->places.count; i++)
-        kz_application_map_set(&shortlist->kindergartens,
-                               distribution->places.items[i].kindergarten, 1);
-    shortlist->applications.count = 0;
-    for (int set = 0; set < KZ_WAITING_SETS; set++)
-        for (uint32_t i = 0; i < reading->waiting[set].list.count; i++)
-            KZ_ARRAY_PUSH(shortlist->applications, reading->waiting[set].list.items[i]->number);
-}
-
-void kz_distribution_undo(struct kz_distribution *distribution, struct kz_undone *undone,
-                          uint32_t count)
-{
-    while (distribution->undone.list.count > 0)
-        distribution->undone.list.items[--distribution->undone.list.count]->undone = NULL;
-    distribution->undone_settings.count = 0;
-    for (uint32_t i = 0; i < count; i++) {
-        if (undone[i].subject->kind != KZ_SUBJECT_APPLICATION) {
-            KZ_ARRAY_PUSH(distribution->undone_settings, &undone[i]);
-            continue;
-        }
-        struct kz_contender *contender =
-            kz_distribution_contender(distribution, undone[i].subject->number);
-        contender->undone = &undone[i];
-        KZ_ARRAY_PUSH(distribution->undone.list, contender);
-    }
-    KZ_ARRAY_SORT(distribution->undone.list, by_date);
-}
-
 bool kz_distribution_precedes(const struct kz_distribution *distribution,
                               const struct kz_contender *contender,
                               const struct kz_contender *winner)
@@ -492,23 +275,25 @@ bool kz_distribution_precedes(const struct kz_distribution *distribution,
     const struct kz_facts *facts = kz_distribution_facts(contender);
     const struct kz_award *award = &winner->awards[KZ_WORLD_REAL];
     enum kz_offer_kind kind = distribution->offer.kind;
-    if (!is_waiting(distribution, contender) || kind == KZ_OFFER_EXCHANGE)
+    if (!kz_contender_is_waiting(distribution, contender) || kind == KZ_OFFER_EXCHANGE)
         return facts->mover_order < winner->real.mover_order &&
                would_move(distribution, contender,
                           kind == KZ_OFFER_EXCHANGE ? winner->real.attends : 0,
                           award->kindergarten);
     if (kind == KZ_OFFER_CLAIM || kind == KZ_OFFER_SINGLE)
-        return distribution->settings.by_wishes && wishes_for_offer(distribution, facts->wishes);
+        return distribution->settings.by_wishes &&
+               kz_contenders_wish_for_offer(distribution, facts->wishes);
     if (distribution->settings.by_wishes) {
         bool accepts = award->kindergarten != 0 && facts->wishes[0] != 0
                            ? kz_facts_wish_rank(facts, award->kindergarten) < KZ_WISHES_MAX
-                           : wishes_for_offer(distribution, facts->wishes);
+                           : kz_contenders_wish_for_offer(distribution, facts->wishes);
         if (!accepts) return false;
     }
     for (uint32_t step = 0; set_at(&distribution->settings, award->cycle, step) != award->set;
          step++)
-        if (set_at(&distribution->settings, award->cycle, step) == set_of(facts)) return true;
+        if (set_at(&distribution->settings, award->cycle, step) == kz_contenders_set_of(facts))
+            return true;
     int order = kz_array_order(facts->applied_at, winner->real.applied_at);
-    return set_of(facts) == award->set &&
+    return kz_contenders_set_of(facts) == award->set &&
            (order != 0 ? order < 0 : contender->number < winner->number);
 }

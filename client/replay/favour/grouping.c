@@ -123,18 +123,26 @@ static int by_place(const void *left, const void *right)
                                 : kz_array_order(a->application, b->application);
 }
 
+/* Sorts the gains of FAVOUR, and keeps one of those that several differences found. */
+static void merge_gains(struct kz_favour *favour)
+{
+    uint32_t count = 0;
+    KZ_ARRAY_SORT(favour->gained, by_place);
+    for (uint32_t i = 0; i < favour->gained.count; i++)
+        if (count == 0 || by_place(&favour->gained.items[count - 1], &favour->gained.items[i]) != 0)
+            favour->gained.items[count++] = favour->gained.items[i];
+    favour->gained.count = count;
+}
+
 static uint32_t count_places(const struct kz_favour_list *list)
 {
-    KZ_ARRAY(struct kz_favour_child) all = {0};
-    uint32_t count = 0;
+    struct kz_favour all = {0};
     for (uint32_t i = 0; i < list->favours.count; i++)
         for (uint32_t j = 0; j < list->favours.items[i].gained.count; j++)
-            KZ_ARRAY_PUSH(all, list->favours.items[i].gained.items[j]);
-    KZ_ARRAY_SORT(all, by_place);
-    for (uint32_t i = 0; i < all.count; i++)
-        count += i == 0 || by_place(&all.items[i - 1], &all.items[i]) != 0;
-    free(all.items);
-    return count;
+            KZ_ARRAY_PUSH(all.gained, list->favours.items[i].gained.items[j]);
+    merge_gains(&all);
+    free(all.gained.items);
+    return all.gained.count;
 }
 
 void kz_grouping_build(const struct kz_change_log *log, const struct kz_outcomes *outcomes,
@@ -159,6 +167,7 @@ void kz_grouping_build(const struct kz_change_log *log, const struct kz_outcomes
             add_difference(&builder, &favour, members.list.items[i].difference);
             kz_ranking_assess(ranking, members.list.items[i].difference, &favour);
         }
+        merge_gains(&favour);
         KZ_ARRAY_SORT(favour.entries, by_index);
         KZ_ARRAY_PUSH(out_list->favours, favour);
     }

@@ -16,6 +16,7 @@ from naive_favours import Audit
 from random_ledger import RandomLedger
 
 SEEDS = range(int(os.environ.get("KZ_SEEDS", 20 if "KZ_SHORT" in os.environ else 200)))
+REGRESSION_SEEDS = [590]  # A comparison and a removal find the same gain.
 ENTRIES = 300
 
 # The ways of giving a place, and the changes of facts, that must lead to findings in these ledgers.
@@ -49,7 +50,7 @@ class RandomLedgers(Case):
 
     def test_ledgers_with_many_changes_have_the_favours_of_the_model(self):
         cases = set()
-        for seed in SEEDS:
+        for seed in (*SEEDS, *REGRESSION_SEEDS):
             with self.subTest(seed=seed):
                 ledger = RandomLedger(seed, ENTRIES)
                 cases |= self.compare(ledger.entries, ledger.days)

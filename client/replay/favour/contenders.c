@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Sets up a distribution, and reads its contenders from the state machine when they are needed. */
+#include "client/replay/favour/contenders.h"
+
+#define READ_BATCH    16
+#define SEGMENT_SHIFT 5
+
+struct kz_contender *kz_distribution_contender(struct kz_distribution *distribution,
+                                               uint32_t number)
+{
+    const struct kz_change_log *log = distribution->log;
+    uint32_t ordinal = kz_application_map_get(&distribution->contender_ordinals, number);
+    if (ordinal != 0) return kz_table_at(&distribution->contenders, ordinal - 1);
+
+    uint32_t slot = kz_table_add(&distribution->contenders);
+    struct kz_contender *contender = kz_table_at(&distribution->contenders, slot);
+    const struct kz_fact_subject *subject = kz_change_log_find(log, &log->applications, number);
+    kz_application_map_set(&distribution->contender_ordinals, number, slot + 1);
+    contender->number = number;
+    contender->real = subject != NULL
+                          ? subject->facts
+                          : kz_facts_of_application(distribution->machine, &log->wishes, number);
+    return contender;
+}
+
+const struct kz_facts *kz_distribution_facts(const struct kz_contender *contender)
+{
+    return kz_contender_is_undone(contender) ? &contender->undone->facts : &contender->real;
+}
+
+struct kz_contender *kz_contenders_waiting_at(struct kz_distribution *distribution,
+                                              enum kz_queue_reading_kind kind, uint32_t set,
+                                              uint32_t rank)
+{
+    struct kz_queue_reading *reading = &distribution->readings[kind];
+    uint64_t numbers[READ_BATCH];
+    uint32_t size = distribution->calling.waiting[set];
+    while (rank >= reading->waiting[set].list.count) {
+        if (size == 0 ||
+            reading->count >= kz_calling_position(&distribution->calling, set, size - 1))
+            return NULL;
+        uint32_t count = kz_machine_queue_order(distribution->machine, distribution->offer.queue,
+                                                reading->count + 1, numbers, READ_BATCH);
+        reading->count += count;
+        for (uint32_t i = 0; i < count; i++) {
+            uint32_t number = (uint32_t)numbers[i];
+            if (kind == KZ_READING_FILTERED &&
+                !kz_contenders_wish_for_offer(
+                    distribution,
+                    kz_wish_table_get(&distribution->log->wishes, number)->kindergartens))
+                continue;
+            struct kz_contender *contender = kz_distribution_contender(distribution, number);
+            struct kz_contenders *waiting =
+                &reading->waiting[kz_contenders_set_of(&contender->real)];
+            KZ_ARRAY_PUSH(waiting->list, contender);
+        }
+    }
+    return reading->waiting[set].list.items[rank];
+}
+
+/* ---- Setting up ---- */
+
+void kz_distribution_init(struct kz_distribution *distribution, const struct kz_change_log *log,
+                          const struct kz_machine *machine, const struct kz_place_offer *offer)
+{
+    *distribution = (struct kz_distribution){
+        machine, log, *offer, .settings = kz_facts_of_territory(machine, offer->queue.territory)};
+    (void)kz_machine_calling(machine, offer->queue, &distribution->calling);
+    kz_table_init(&distribution->contenders, &kz_allocator_system, sizeof(struct kz_contender),
+                  SEGMENT_SHIFT);
+}
+
+void kz_distribution_finish(struct kz_distribution *distribution)
+{
+    for (int world = 0; world < KZ_WORLD_END; world++)
+        free(distribution->awarded[world].list.items);
+    for (int set = 0; set < KZ_WAITING_SETS; set++)
+        for (int kind = 0; kind < KZ_READING_END; kind++)
+            free(distribution->readings[kind].waiting[set].list.items);
+    free(distribution->places.items);
+    free(distribution->undone.list.items);
+    free(distribution->undone_settings.items);
+    kz_application_map_finish(&distribution->place_ordinals);
+    kz_application_map_finish(&distribution->contender_ordinals);
+    kz_table_finish(&distribution->contenders);
+}
+
+void kz_distribution_add_places(struct kz_distribution *distribution, uint32_t kindergarten,
+                                uint32_t count)
+{
+    const struct kz_offered_places places = {kindergarten, count, count};
+    KZ_ASSERT(distribution->contenders.used == 0);
+    KZ_ARRAY_PUSH(distribution->places, places);
+    kz_application_map_set(&distribution->place_ordinals, kindergarten, distribution->places.count);
+}
+
+static uint32_t queue_length(const struct kz_distribution *distribution)
+{
+    uint32_t length = 0;
+    for (int set = 0; set < KZ_WAITING_SETS; set++)
+        length += distribution->calling.waiting[set];
+    return length;
+}
+
+void kz_distribution_load_shortlist(struct kz_distribution *distribution,
+                                    const struct kz_shortlist *shortlist)
+{
+    struct kz_queue_reading *reading = &distribution->readings[KZ_READING_FILTERED];
+    KZ_ASSERT(distribution->contenders.used == 0);
+    if (distribution->offer.kind != KZ_OFFER_OPEN) return;
+    for (uint32_t i = 0; i < distribution->places.count; i++)
+        if (kz_application_map_get(&shortlist->kindergartens,
+                                   distribution->places.items[i].kindergarten) == 0)
+            return;
+
+    for (uint32_t i = 0; i < shortlist->applications.count; i++) {
+        uint32_t number = shortlist->applications.items[i];
+        if (kz_application_map_get(&distribution->contender_ordinals, number) != 0) continue;
+        struct kz_contender *contender = kz_distribution_contender(distribution, number);
+        struct kz_contenders *waiting = &reading->waiting[kz_contenders_set_of(&contender->real)];
+        if (kz_contender_is_waiting(distribution, contender) &&
+            kz_contenders_wish_for_offer(distribution, contender->real.wishes))
+            KZ_ARRAY_PUSH(waiting->list, contender);
+    }
+    for (int set = 0; set < KZ_WAITING_SETS; set++)
+        KZ_ARRAY_SORT(reading->waiting[set].list, kz_contenders_by_date);
+    reading->count = queue_length(distribution);
+}
+
+void kz_distribution_save_shortlist(const struct kz_distribution *distribution,
+                                    struct kz_shortlist *shortlist)
+{
+    const struct kz_queue_reading *reading = &distribution->readings[KZ_READING_FILTERED];
+    if (distribution->offer.kind != KZ_OFFER_OPEN || reading->count < queue_length(distribution))
+        return;
+    kz_application_map_finish(&shortlist->kindergartens);
+    for (uint32_t i = 0; i < distribution->places.count; i++)
+        kz_application_map_set(&shortlist->kindergartens,
+                               distribution->places.items[i].kindergarten, 1);
+    shortlist->applications.count = 0;
+    for (int set = 0; set < KZ_WAITING_SETS; set++)
+        for (uint32_t i = 0; i < reading->waiting[set].list.count; i++)
+            KZ_ARRAY_PUSH(shortlist->applications, reading->waiting[set].list.items[i]->number);
+}
+
+void kz_distribution_undo(struct kz_distribution *distribution, struct kz_undone *undone,
+                          uint32_t count)
+{
+    while (distribution->undone.list.count > 0)
+        distribution->undone.list.items[--distribution->undone.list.count]->undone = NULL;
+    distribution->undone_settings.count = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        if (undone[i].subject->kind != KZ_SUBJECT_APPLICATION) {
+            KZ_ARRAY_PUSH(distribution->undone_settings, &undone[i]);
+            continue;
+        }
+        struct kz_contender *contender =
+            kz_distribution_contender(distribution, undone[i].subject->number);
+        contender->undone = &undone[i];
+        KZ_ARRAY_PUSH(distribution->undone.list, contender);
+    }
+    KZ_ARRAY_SORT(distribution->undone.list, kz_contenders_by_date);
+}
