@@ -44,8 +44,11 @@ static const char when_help[] =
 enum kz_status kz_option_when(const struct kz_option *option, const char *text,
                               struct kz_error *error)
 {
-    if (kz_when_parse(text, option->out)) return KZ_OK;
-    return kz_option_reject(option, text, KZ_WHEN_FORMS, error);
+    struct kz_when *when = option->out;
+    if (!kz_when_parse(text, when)) return kz_option_reject(option, text, KZ_WHEN_FORMS, error);
+    when->option = option->name;
+    when->text = text;
+    return KZ_OK;
 }
 
 static void print_help(const struct kz_audit_command *command)

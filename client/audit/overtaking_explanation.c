@@ -40,7 +40,8 @@ static int check_application(struct kz_log *log, const struct kz_machine *machin
 }
 
 int kz_overtaking_explain(struct kz_log *log, uint32_t territory, uint64_t application,
-                          uint64_t passing, uint64_t to, const struct kz_catalogue *catalogue)
+                          uint64_t passing, uint64_t from, uint64_t to,
+                          const struct kz_catalogue *catalogue)
 {
     struct pair_replay pair = {
         .history = {.applications = {[KZ_PAIR_PASSED] = application, [KZ_PAIR_PASSING] = passing},
@@ -54,7 +55,8 @@ int kz_overtaking_explain(struct kz_log *log, uint32_t territory, uint64_t appli
     if (kz_replay_run(&replay, &machine, &error) != KZ_OK) exit_code = kz_report_error(&error);
     for (int i = 0; i < 2 && exit_code == KZ_EXIT_OK; i++)
         exit_code = check_application(log, machine, pair.history.applications[i]);
-    if (exit_code == KZ_EXIT_OK) kz_passing_text_print(catalogue, machine, &pair.history, stdout);
+    if (exit_code == KZ_EXIT_OK)
+        kz_passing_text_print(catalogue, machine, &pair.history, from, stdout);
     kz_machine_destroy(machine);
     kz_actions_finish(&pair.actions);
     kz_pair_history_finish(&pair.history);

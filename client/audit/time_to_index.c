@@ -7,11 +7,15 @@
 #include "client/audit/read_ahead.h"
 #include "client/replay/history/state_at_entry.h"
 #include "client/replay/history/time_search.h"
+#include "statemachine/record/date.h"
 
 #include <inttypes.h>
+#include <unistd.h>
 
 #define MINUTE_MS INT64_C(60000)
 #define AHEAD_MAX (840 * MINUTE_MS) /* The largest UTC offset allowed: 14 hours. */
+#define YEAR_MIN  2000              /* An index in this range may have been meant as a year. */
+#define YEAR_MAX  2099
 
 /* ---- Searching by time ---- */
 
@@ -131,13 +135,50 @@ static void warn_if_past_end(const struct kz_ledger_access *source, const struct
     int64_t ahead = when->has_offset ? when->utc_offset_minutes * MINUTE_MS : AHEAD_MAX;
     if (kz_time_search_find(source->log, when->begin - ahead, &next, &error) == KZ_OK &&
         next > last)
-        kz_report("the ledger ends before that time, at entry %" PRIu64, last);
+        kz_report("%s %s: the ledger ends before that time, at entry %" PRIu64, when->option,
+                  when->text, last);
+}
+
+/* Prints when the ledger begins if no entry before NEXT, the first entry after WHEN, has a time.
+ * The first entries of a cluster have none (R1). Returns true if it printed. */
+static bool warn_if_before_start(struct kz_log *log, const struct kz_when *when, uint64_t next)
+{
+    uint64_t first = 0;
+    struct kz_error error;
+    struct kz_batch *batch = NULL;
+    if (kz_time_search_find(log, 1, &first, &error) != KZ_OK || next > first ||
+        kz_log_read(log, first, 1, KZ_RECORD_SIZE_MAX, &batch, &error) != KZ_OK)
+        return false;
+    struct kz_entry entry;
+    uint32_t size = 0;
+    const uint8_t *record = kz_batch_record(batch, 0, &size);
+    bool is_valid = kz_record_decode(record, size, &entry) == KZ_OK;
+    kz_batch_release(batch);
+    if (!is_valid) return false;
+
+    char date[KZ_DATE_TEXT_SIZE];
+    char hour[KZ_HOUR_TEXT_SIZE];
+    int32_t minutes = 0;
+    kz_date_format(kz_date_at(entry.time, 0, &minutes), date);
+    kz_hour_format(minutes, hour);
+    kz_report("%s %s: the ledger begins after that time, on %s at %s UTC. Give a later time",
+              when->option, when->text, date, hour);
+    return true;
+}
+
+/* Only a terminal gets this warning, because a program that passes such an index means it. */
+static void warn_if_like_year(const struct kz_when *when)
+{
+    if (when->index >= YEAR_MIN && when->index <= YEAR_MAX && isatty(STDERR_FILENO))
+        kz_report("%s %s is an entry index, not a year. Write a date as YYYY-MM-DD", when->option,
+                  when->text);
 }
 
 int kz_when_find_last(const struct kz_ledger_access *source, const struct kz_when *when,
                       uint32_t territory, uint64_t *out_index)
 {
     uint64_t last = kz_log_last_index(source->log);
+    warn_if_like_year(when);
     if (when->index > last) {
         kz_report("entry %" PRIu64 " does not exist: the ledger ends at %" PRIu64, when->index,
                   last);
@@ -150,8 +191,10 @@ int kz_when_find_last(const struct kz_ledger_access *source, const struct kz_whe
     uint64_t next = 0;
     int exit_code = find(source, when, when->end, territory, &next);
     if (exit_code != KZ_EXIT_OK) return exit_code;
+    bool is_reported = warn_if_before_start(source->log, when, next);
     if (next == 1) {
-        kz_report("the ledger begins after that time");
+        if (!is_reported)
+            kz_report("%s %s: the ledger has no entry up to that time", when->option, when->text);
         return KZ_EXIT_USAGE;
     }
     if (next > last) warn_if_past_end(source, when);
@@ -162,6 +205,7 @@ int kz_when_find_last(const struct kz_ledger_access *source, const struct kz_whe
 int kz_when_find_first(const struct kz_ledger_access *source, const struct kz_when *when,
                        uint32_t territory, uint64_t *out_index)
 {
+    warn_if_like_year(when);
     if (when->is_time) return find(source, when, when->begin, territory, out_index);
     *out_index = when->index != 0 ? when->index : 1;
     return KZ_EXIT_OK;

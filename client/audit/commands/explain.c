@@ -289,7 +289,8 @@ static int explain(const struct kz_ledger_access *source, const struct explain_r
     }
     if (request->passed_by != 0)
         return kz_overtaking_explain(source->log, territory, request->application,
-                                     request->passed_by, to, explanation->catalogue);
+                                     request->passed_by, explanation->from, to,
+                                     explanation->catalogue);
     if (kz_audit_open_change_index(request->data, source->log, to, &changes, &error) != KZ_OK)
         return kz_report_error(&error);
     explanation->authors = (struct kz_author_scan){.log = source->log, .changes = &changes};
@@ -322,6 +323,21 @@ static int run(const struct explain_request *request, const struct kz_catalogue 
     kz_daily_summary_finish(&explanation.days);
     kz_ledger_access_close(&directory);
     return exit_code;
+}
+
+/* These combinations are warnings and not errors, because released versions accept them. */
+static void warn_about_passed_by(const struct explain_request *request)
+{
+    if (strcmp(request->format, "json") == 0)
+        kz_report(
+            "-o json is ignored, because --passed-by prints only text. For JSON, omit --passed-by");
+    if (request->by != NULL)
+        kz_report("--by day is ignored, because --passed-by lists single entries. For a summary by "
+                  "day, omit --passed-by");
+    if (request->passed_by == request->application)
+        kz_report("application %" PRIu64
+                  " cannot pass itself. Give --passed-by the number of the other application",
+                  request->application);
 }
 
 int kz_audit_explain(const struct kz_audit_command *self, int count, char **arguments)
@@ -357,6 +373,7 @@ int kz_audit_explain(const struct kz_audit_command *self, int count, char **argu
     }
     struct kz_catalogue *catalogue = kz_audit_open_language(&request.language);
     if (catalogue == NULL) return KZ_EXIT_USAGE;
+    if (request.passed_by != 0) warn_about_passed_by(&request);
     exit_code = run(&request, catalogue);
     kz_catalogue_close(catalogue);
     return exit_code;

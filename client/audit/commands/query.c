@@ -144,6 +144,8 @@ static int run_query(const struct cli *given, const struct subcommand *query,
         kz_report("--at must be " KZ_WHEN_FORMS ", not \"%s\"", text);
         return KZ_EXIT_USAGE;
     }
+    when.option = "--at";
+    when.text = text;
     int exit_code = kz_when_find_last(source, &when, territory_of(given, source), &ledger.at);
     if (exit_code != KZ_EXIT_OK) return exit_code;
     if (kz_history_state_open(source->path, source->log, ledger.at, &state, &error) != KZ_OK)

@@ -20,6 +20,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 struct report_request {
@@ -98,6 +99,14 @@ static int write_file(const char *path, bool is_csv, const struct kz_report_data
     return KZ_EXIT_FAILED;
 }
 
+static bool is_same_regular_file(const char *path, const char *other_path)
+{
+    struct stat one;
+    struct stat other;
+    return stat(path, &one) == 0 && stat(other_path, &other) == 0 && S_ISREG(one.st_mode) &&
+           one.st_dev == other.st_dev && one.st_ino == other.st_ino;
+}
+
 static bool is_given(const struct kz_when *when)
 {
     return when->is_time || when->index != 0;
@@ -143,9 +152,15 @@ static int write_files(const struct report_request *request, const struct kz_cat
         .restore_count = verdict->restore_count,
         .root = root};
     int exit_code = write_file(request->out, false, &data, catalogue, request);
-    if (exit_code == KZ_EXIT_OK && request->csv != NULL)
-        exit_code = write_file(request->csv, true, &data, catalogue, request);
-    return exit_code;
+    if (exit_code != KZ_EXIT_OK || request->csv == NULL) return exit_code;
+    /* Two names of one file can be recognized only after the file has been created. */
+    if (is_same_regular_file(request->out, request->csv)) {
+        kz_report("only the page was written, because --csv %s is the same file as --out. Give "
+                  "--csv another name",
+                  request->csv);
+        return KZ_EXIT_USAGE;
+    }
+    return write_file(request->csv, true, &data, catalogue, request);
 }
 
 static int collect_and_write(struct kz_log *log, const struct report_request *request,

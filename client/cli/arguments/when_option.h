@@ -21,6 +21,9 @@ struct kz_when {
     int64_t end;   /* The first millisecond after the period. */
     bool has_offset;
     int32_t utc_offset_minutes;
+    /* The option's name and value, for messages. kz_when_parse() leaves them to its caller. */
+    const char *option;
+    const char *text;
 };
 
 /* Parses "17", "2024-05-14", "14.05.2024", "2024-05-14T07:00" or "2024-05-14T07:00:30". A time of

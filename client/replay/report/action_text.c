@@ -179,7 +179,11 @@ void kz_action_text_author(const struct kz_catalogue *catalogue, const struct kz
                            char *out, size_t size)
 {
     char author[PHRASE_SIZE];
-    translate_author(catalogue, action->author, author);
+    /* The journal's CSV cell keeps the released name, which is ambiguous in Russian and Kazakh. */
+    if (action->author == KZ_AUTHOR_CLOCK)
+        translate(catalogue, "author", "clock_in_line", author);
+    else
+        translate_author(catalogue, action->author, author);
     if (action->actor == 0)
         (void)snprintf(out, size, "%s", author);
     else

@@ -214,7 +214,7 @@ class Passing(audit.Case):
         self.import_text(0, TOWN.read_text())
         said = self.passed(0, 20, 52).out
         self.assertRegex(said, r"(?m)^ +72  2025-09-03 02:41  clerk 12: Change of category, № 52, .*, no paper shown$")
-        self.assertIn("Number of application 52: 41 → 1\nNumber of application 20: 9 → 10\n", said)
+        self.assertIn("Position of application 52: 41 → 1\nPosition of application 20: 9 → 10\n", said)
         self.assertIn("never stood before", self.passed(0, 12, 20).out)
         self.assertIn("never stood before", self.passed(0, 20, 52, "--to", 71).out)
         self.assertIn(" 52  ", self.passed(0, 52, 20, "--to", 71, "--lang", "kk").out)  # it came behind 20

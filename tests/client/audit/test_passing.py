@@ -113,7 +113,8 @@ class Passing(Pair):
     def test_a_new_date_is_named_although_it_took_effect_later(self):
         self.add(PORTAL, "postpone", self.second, until="2026-10-27")
         redated = self.add(CHIEF, "redate", self.second, applied_at=MONDAY - DAY, evidence=PAPER)
-        self.assert_named([redated, self.clock("morning", DAY)], "date of application: 2026-10-26 → 2026-10-25")
+        self.assert_named([redated, self.clock("morning", DAY)], "date of application: 2026-10-26 → 2026-10-25",
+                          f"the pause of application {self.second} ended")
 
     def test_a_date_that_is_set_again_is_shown_once(self):
         self.add(CHIEF, "redate", self.second, applied_at=MONDAY, evidence=PAPER)
@@ -143,6 +144,57 @@ class Passing(Pair):
             self.time += days * DAY
             self.assert_named([self.add(PORTAL, "rest", self.first), self.call(self.second),
                                *[replaced] * (days == 30)])
+
+    def test_a_return_to_a_position_ahead_is_named(self):
+        self.first, self.second = self.second, self.first
+        self.add(PORTAL, "withdraw", self.second)
+        self.assert_named([self.add(CLERK, "reinstate", self.second)], f"Position of application {self.second}: – → 1")
+
+    def test_a_return_does_not_hide_the_entry_that_changed_the_order(self):
+        raised = self.add(CLERK, "reclassify", self.second, category="out_of_turn", evidence=PAPER)
+        self.add(PORTAL, "rest", self.second)
+        self.assert_named([raised, self.add(PORTAL, "ready", self.second)], f"application {self.second}: 2 → 1")
+
+    def test_a_place_that_was_revoked_before_a_rest_is_named(self):
+        self.call(self.first)
+        self.assert_named([self.add(CLERK, "revoke", self.first), self.add(CLERK, "rest", self.first),
+                           self.call(self.second)])
+
+    def test_a_morning_says_that_the_referral_ran_out(self):
+        self.policy(stop_list_days=30)
+        self.call(self.first)
+        self.assert_named([self.clock("morning", 14 * DAY), self.call(self.second)],
+                          f"the referral of application {self.first} ran out")
+
+    def test_a_child_that_was_swapped_after_the_call_is_named(self):
+        self.assert_named([self.add(CLERK, "rest", self.first), self.call(self.second),
+                           self.add(CHIEF, "identify", self.second, child="ef" * 16, evidence=PAPER)],
+                          "was changed after")
+
+    def test_entries_before_the_range_appear_only_as_reasons(self):
+        self.add(CLERK, "rest", self.first)
+        called = self.call(self.second)
+        words = "explain", self.first, "--passed-by", self.second
+        self.assertEqual(self.output(*words, "--from", called), self.output(*words))
+        self.assertRegex(self.output(*words, "--from", called + 1), "^No entry in this range")
+
+    def test_options_without_an_effect_cause_a_warning(self):
+        self.output("explain", self.first)
+        for *options, warning in [(self.second, "-o", "json", "-o json is ignored"),
+                                  (self.second, "--by", "day", "--by day is ignored"),
+                                  (self.first, "cannot pass itself")]:
+            self.assertIn(warning,
+                          self.expect(0, "explain", "--data", self.data, self.first, "--passed-by", *options).error)
+
+    def test_translations_are_unambiguous_and_the_journal_keeps_its_values(self):
+        self.add(CLERK, "rest", self.first)
+        self.call(self.second)
+        for language, cell, pattern in [("ru", '"часы"', "система: .*\nПозиция заявления"),
+                                        ("kk", '"сағат"', f"жүйе: .*\n№ {self.second} өтініштің кезектегі реті")]:
+            text = self.output("explain", self.first, "--passed-by", self.second, "--lang", language)
+            self.assertRegex(text, pattern)
+            self.assertNotRegex(text, r"(?<!№ )\b\d+ өтініш")
+            self.assertIn(cell, self.output("journal", "--lang", language))
 
 
 class Authors(Pair):

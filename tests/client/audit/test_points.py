@@ -3,7 +3,9 @@
 
 import datetime
 import json
+import os
 import pathlib
+import subprocess
 import sys
 import unittest
 
@@ -85,8 +87,27 @@ class Points(audit.Case):
                      "2024-02-28 10:00", "2024-02-28T10:00:60", "2024-02-28T10:00:5", "2024-02-28T10:00+5",
                      "2024-02-28T10:00+24:00", "2024-02-28T10:00z"):
             self.expect(2, "digest", "--data", self.data, "--at", text)
-        outcome = self.expect(2, "digest", "--data", self.data, "--at", "2024-02-27")
-        self.assertIn("the ledger begins after that time", outcome.error)
+
+    def test_a_time_before_the_ledger_is_named_with_its_option_and_the_start(self):
+        for *command, option in ("digest", "--at"), ("export", "--to"), ("actor", "list", "--at"):
+            self.assertIn(f"{option} 2024-02-27: the ledger begins after that time, on 2024-02-28 at 12:00 UTC",
+                          self.expect(2, *command, "--data", self.data, option, "2024-02-27").error)
+
+    def test_the_start_is_the_first_entry_that_has_a_time(self):
+        entries = [{"index": i, "time": time * (i > 1), **entry} for i, (time, entry) in enumerate(ENTRIES, 1)]
+        data = self.place / "untimed"
+        self.import_text(0, audit.lines_of(*entries), data)
+        self.assertIn("on 2024-02-28 at 12:00", self.expect(0, "export", "--data", data, "--to", "2020-01-01").error)
+
+    def test_only_a_terminal_is_warned_that_a_year_is_an_index(self):
+        words = "export", "--data", self.data, "--to", "2025"
+        self.assertNotIn("not a year", self.expect(2, *words).error)
+        screen, terminal = os.openpty()
+        self.addCleanup(os.close, screen)
+        self.addCleanup(os.close, terminal)
+        subprocess.run([audit.PROGRAM, *words], stderr=terminal, check=False)
+        with open(screen, closefd=False) as lines:
+            self.assertIn("--to 2025 is an entry index, not a year", lines.readline())
 
     def test_a_time_after_the_ledger_gets_its_last_state_and_a_note(self):
         outcome = self.expect(0, "digest", "--data", self.data, "--at", "2031-01-01")

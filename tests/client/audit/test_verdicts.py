@@ -71,7 +71,11 @@ class Forgeries(Commands):
         self.assertIn("consistent but unverified", self.status(0))
         self.assertEqual(self.status(0, *self.trusted),
                          f"The copy is verified: the nodes of the cluster file signed entries 1 to {self.second}. "
-                         f"The nodes had not yet signed anything after entry {self.second}.")
+                         f"This copy contains no signatures of the nodes for entries after {self.second}.")
+
+    def test_a_truncated_copy_does_not_claim_that_the_nodes_signed_nothing(self) -> None:
+        self.import_text(0, audit.lines_of(*self.lines[:self.first]))
+        self.assertIn("This copy contains no signatures of the nodes.", self.status(0))
 
     def test_findings_mark_an_entry_that_was_appended_after_the_last_checkpoint(self) -> None:
         self.add(self.privilege | {"application": 9, "time": self.lines[-1]["time"]})

@@ -4,6 +4,8 @@
 
 #include "statemachine/base/infallible_allocation.h"
 
+#include <string.h>
+
 enum kz_pair_holding kz_pair_history_holding(const struct kz_application_view *view)
 {
     if (view->state == KZ_REFERRED || view->state == KZ_ENROLLED) return KZ_HOLDS_PLACE;
@@ -30,6 +32,28 @@ static bool follow_order(struct kz_pair_history *history, uint64_t index)
     return true;
 }
 
+static bool is_passing_ahead(const struct kz_application_view views[static 2])
+{
+    return views[KZ_PAIR_PASSING].position != 0 &&
+           views[KZ_PAIR_PASSING].position < views[KZ_PAIR_PASSED].position &&
+           kz_pair_history_is_one_queue(&views[0], &views[1]);
+}
+
+static void follow_return(struct kz_pair_history *history, const struct kz_pair_event *event)
+{
+    const struct kz_application_view *before = &event->before[KZ_PAIR_PASSING];
+    bool was_away = before->position == 0 ||
+                    !kz_pair_history_is_one_queue(before, &event->after[KZ_PAIR_PASSING]);
+    if (was_away && is_passing_ahead(event->after)) history->returned_at = event->action.index;
+}
+
+static bool swaps_child(const struct kz_pair_event *event)
+{
+    const struct kz_application_view *before = &event->before[KZ_PAIR_PASSING];
+    return before->number != 0 &&
+           memcmp(before->child, event->after[KZ_PAIR_PASSING].child, sizeof before->child) != 0;
+}
+
 static void follow_competition(struct kz_pair_history *history, const struct kz_pair_event *event)
 {
     const struct kz_application_view *passed = &event->after[KZ_PAIR_PASSED];
@@ -54,6 +78,8 @@ static enum kz_pair_lead follow_lead(struct kz_pair_history *history,
     enum kz_pair_holding passed = kz_pair_history_holding(&event->after[KZ_PAIR_PASSED]);
     if (history->has_left_by_attend) passed = KZ_HOLDS_NOTHING;
     if (passing == KZ_HOLDS_NOTHING) history->is_lead_recorded = false;
+    if (swaps_child(event) && (history->is_lead_recorded || is_passing_ahead(event->after)))
+        return KZ_LEAD_SWAPPED;
     if (!history->has_competed || history->is_lead_recorded || passing <= passed ||
         history->applications[0] == history->applications[1])
         return KZ_LEAD_UNCHANGED;
@@ -91,6 +117,7 @@ void kz_pair_history_take(struct kz_pair_history *history, const struct kz_machi
     }
     if (!follow_order(history, action->index) && !can_explain(history, machine, action->type))
         return;
+    follow_return(history, &event);
     follow_competition(history, &event);
     event.lead = follow_lead(history, &event);
     history->events =

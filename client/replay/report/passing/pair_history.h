@@ -16,7 +16,8 @@ enum kz_pair_lead {
     KZ_LEAD_UNCHANGED,
     KZ_LEAD_CALLED,
     KZ_LEAD_PLACED,
-    KZ_LEAD_KEPT, /* The passed application lost its call or place. */
+    KZ_LEAD_KEPT,    /* The passed application lost its call or place. */
+    KZ_LEAD_SWAPPED, /* The passing application has another child, which inherits its lead. */
 };
 
 struct kz_pair_event {
@@ -39,6 +40,9 @@ struct kz_pair_history {
     uint32_t capacity;
     /* For each application, the index of the last entry that put it ahead while both waited. */
     uint64_t came_ahead_at[2];
+    /* The index of the last entry that returned the passing application to the queue ahead of the
+     * passed one, or 0. */
+    uint64_t returned_at;
     /* True once the passing application has waited in a queue that the passed one had entered, at a
      * time when the passed one was not yet enrolled from it. */
     bool has_competed;

@@ -227,10 +227,11 @@ static void explain_absence(struct inquiry *inquiry)
     const struct kz_application_view *loser = &inquiry->views[inquiry->loser];
     const struct kz_pair_event *cause = last_change(inquiry, inquiry->loser, STATE);
     add_if_caused(inquiry, loser->state == KZ_CALLED ? "undecided" : "absent", cause);
-    if (loser->until == 0) return;
     const struct kz_pair_event *latest =
         last_entry(inquiry, inquiry->count, KZ_POSTPONE, loser->number);
-    if (latest != cause) add_cause(inquiry, latest);
+    if (loser->until != 0 && latest != cause) add_cause(inquiry, latest);
+    const struct kz_pair_event *loss = last_change(inquiry, inquiry->loser, CALL_LOST);
+    if (loss != cause) add_if_caused(inquiry, "lost", loss);
 }
 
 /* Returns true if the waiting loser was no candidate for the grant of EVENT, because of its wishes.
@@ -278,10 +279,15 @@ struct kz_passing_reasons kz_passing_reasons_of_lead(const struct kz_pair_histor
                               .views = event->before,
                               .kindergarten = served->kindergarten};
     KZ_ASSERT(event->lead != KZ_LEAD_UNCHANGED);
-    if (event->lead == KZ_LEAD_KEPT || event->action.type == KZ_ATTEND) return inquiry.reasons;
+    if (event->lead == KZ_LEAD_KEPT || event->lead == KZ_LEAD_SWAPPED ||
+        event->action.type == KZ_ATTEND)
+        return inquiry.reasons;
     if (!kz_pair_history_is_one_queue(&inquiry.views[0], &inquiry.views[1])) {
         add_reason(&inquiry, "other_queue");
         add_changes_of_both(&inquiry, QUEUE);
+        const struct kz_pair_event *loss = last_change(&inquiry, inquiry.loser, CALL_LOST);
+        if (loss != last_change(&inquiry, inquiry.loser, QUEUE))
+            add_if_caused(&inquiry, "lost", loss);
         return inquiry.reasons;
     }
 

@@ -80,6 +80,20 @@ class Headline(test_checkpoints.Ledger):
         self.assertEqual(self.report(0, "--from", call + 1), ("good", INTACT, QUESTIONED + "0"))
         self.assertEqual(self.report(0, "--days", 2), ("good", INTACT, QUESTIONED + "0"))
 
+    def test_a_call_that_the_family_gave_up_is_not_counted_and_the_page_says_so(self):
+        call = self.give_places(11)
+        self.write(99, "withdraw", actor=1, application=self.lines[call - 1]["application"])
+        self.checkpoint()
+        self.assertEqual(self.report(0), ("good", INTACT, QUESTIONED + "0"))
+        self.assertIn("unless it ended without an enrolment", (self.place / "report.html").read_text())
+
+    def test_the_table_does_not_replace_the_page(self):
+        page = self.place / "report.html"
+        words = "report", "--data", self.build(self.lines), "--lang", "kk"
+        self.assertIn("same file", self.expect(2, *words, "--out", page, "--csv", f"{self.place}/./report.html").error)
+        self.assertIn("жақында жасаған жазбалары", page.read_text())
+        self.expect(0, *words, "--out", "/dev/null", "--csv", "/dev/null")
+
     def test_an_excerpt_with_few_calls_does_not_reveal_whether_a_place_is_questioned(self):
         call = self.give_places(9)
         for arguments in ("--territory", 1), ("--to", call), ("--to", call - 1), ("--from", call + 1):
