@@ -235,10 +235,10 @@ class Questions(audit.Case):
     """The commands that the manual gives for an auditor's questions answer them."""
 
     ANSWERS = {  # a part of the question: a part of the answer
-        "look at first": "clerk 12: Change of category, № 52",
-        "without a document": "clerk 12: Change of category, № 53",
+        "Who was favoured": "clerk 12: Change of category, № 52",
+        "which entries need": "clerk 12: Change of category, № 53",
         "without permission": "portal 30                          27            0            7",
-        "take them back": "kindergarten 22: Places taken back, Әйгөлек «Өрнек», places: 4",
+        "need an explanation": "kindergarten 22: Places taken back, Әйгөлек «Өрнек», places: 4",
         "pass child 20": "        72  2025-09-03 02:41  clerk 12",
         "position of child 20": "Other children's category changed: 3",
         "clerk 12 do": '72,2025-09-03 02:41,"clerk",12,"Change of category",52',
@@ -256,7 +256,7 @@ class Questions(audit.Case):
         out = self.expect(0, *(places.get(word, word) for word in words)).out
         return page.read_text() if "report" in words else out
 
-    def test_ten_questions_are_answered_by_the_documents(self):
+    def test_the_questions_are_answered_by_the_documents(self):
         self.import_text(0, TOWN.read_text())
         text = (pathlib.Path(__file__).parents[3] / "docs" / "using" / "audit.md").read_text()
         rows = re.findall(r"(?m)^\| (.*\?) \| (.*) \|$", text)

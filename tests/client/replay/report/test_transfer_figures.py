@@ -129,10 +129,10 @@ class Figures(audit.Case):
                          sum(found[what] for what in (ENROLLED, MOVED, REFERRED, HELD, FREE, WITHDRAWN)))
 
     def compare_findings(self, count: Count, entries: list[Entry]) -> None:
-        rows = list(csv.reader(self.expect(0, "journal", "--data", self.data).out.splitlines()[1:]))
+        rows = list(csv.DictReader(self.expect(0, "journal", "--data", self.data).out.splitlines()))
         self.assertEqual(len(rows), len(entries))
         for entry, row in zip(entries, rows):
-            marked = set(row[-1].split("; ")) & {WAITS, ELSEWHERE, TWICE}
+            marked = set(row["What to look at"].split("; ")) & {WAITS, ELSEWHERE, TWICE}
             expected = count.arisen.get(entry["index"], set())
             # An `identify` that keeps the pseudonym repeats the findings that already applied.
             self.assertEqual(marked & expected if entry["type"] == "identify" else marked, expected, entry)
