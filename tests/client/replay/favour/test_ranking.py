@@ -110,7 +110,8 @@ class Formats(Scenario):
             header, *rows = csv.reader(io.StringIO(self.output("-o", "csv", "--lang", language)), delimiter=separator)
             self.assertEqual({len(row) for row in rows}, {len(header)})
             self.assertEqual([(row[0], int(row[10]), row[12]) for row in rows], [
-                ("1", self.favourite, ""), ("1", self.favourite, ""), ("1", self.first, "3"), ("2", self.favourite, "")])
+                ("1", self.favourite, ""), ("1", self.favourite, ""), ("1", self.first, "3"),
+                ("2", self.favourite, "")])
             self.assertTrue(rows[1][11].startswith("'=1+1"))
 
     def test_json_has_the_entries_to_review_and_the_level_of_verification(self):
