@@ -27,7 +27,8 @@ enum kz_audit_exit {
 enum kz_audit_trust {
     KZ_AUDIT_WARNS,    /* It first says that it does not verify the copy. This is the default. */
     KZ_AUDIT_VERIFIES, /* It runs the checks of verification.h, and reports their outcome. */
-    KZ_AUDIT_NO_CONCLUSION, /* It only passes entries on, or opens no copy. */
+    /* It opens no copy, or only prints data for programs, which may read both streams as one. */
+    KZ_AUDIT_NO_CONCLUSION,
 };
 
 /* A subcommand. Each has a file in commands/. `run` receives the arguments that follow the

@@ -18,14 +18,15 @@ static const struct kz_audit_command commands[] = {
      kz_audit_verify, KZ_AUDIT_VERIFIES},
     {"proof", "--data DIR (--application N [--at WHEN] | --index N) [--witnessed FILE]",
      "Create a proof of a position or an entry, which anybody with the cluster file can verify.",
-     kz_audit_proof, KZ_AUDIT_WARNS},
+     kz_audit_proof, KZ_AUDIT_NO_CONCLUSION},
     {"check", "FILE --cluster-file FILE [--lang kk|ru|en]", "Verify a proof. No ledger is needed.",
      kz_audit_check, KZ_AUDIT_NO_CONCLUSION},
     {"positions", "--data DIR [--at WHEN] [--territory N] [--birth-year YEAR] [--kind KIND]",
-     "List all applications and their positions as CSV.", kz_audit_positions, KZ_AUDIT_WARNS},
+     "List all applications and their positions as CSV.", kz_audit_positions,
+     KZ_AUDIT_NO_CONCLUSION},
     {"attendance", "--data DIR [--at WHEN] [--territory N]",
      "List the children that attend a kindergarten, with their wishes and transfers, as CSV.",
-     kz_audit_attendance, KZ_AUDIT_WARNS},
+     kz_audit_attendance, KZ_AUDIT_NO_CONCLUSION},
     {"explain",
      "--data DIR --application N [--by day] [--passed-by N] [--from WHEN] [--to WHEN] "
      "[--lang kk|ru|en] [-o table|json]",
@@ -50,14 +51,14 @@ static const struct kz_audit_command commands[] = {
      "--data DIR [--territory N] [--area district|region|country] [--at WHEN] [--by ROWS] "
      "[--contacts FILE] [--lang kk|ru|en] [-o csv|json]",
      "Print the figures of the department's overview: who waits, wishes, places and referrals.",
-     kz_audit_overview, KZ_AUDIT_WARNS},
+     kz_audit_overview, KZ_AUDIT_NO_CONCLUSION},
     {"table", "--data DIR [--at WHEN] [--territory N] [--lang kk|ru|en]",
      "List all applications with their dates and kindergartens, as CSV for a spreadsheet.",
      kz_audit_table, KZ_AUDIT_WARNS},
     {"digest", "--data DIR [--at WHEN]", "Print the digest of the state machine's state.",
-     kz_audit_digest, KZ_AUDIT_WARNS},
+     kz_audit_digest, KZ_AUDIT_NO_CONCLUSION},
     {"root", "--data DIR [--at WHEN]", "Print the Merkle root of the entries.", kz_audit_root,
-     KZ_AUDIT_WARNS},
+     KZ_AUDIT_NO_CONCLUSION},
     {"compare", "DIR DIR", "Find the first entry at which two ledgers differ.", kz_audit_compare,
      KZ_AUDIT_WARNS},
     {"export", "--data DIR [--from WHEN] [--to WHEN] [--out FILE]",
@@ -73,7 +74,7 @@ static const struct kz_audit_command commands[] = {
      kz_audit_follow, KZ_AUDIT_NO_CONCLUSION},
     {"found", "--data DIR --cluster-id HEX --cluster 1=ADDR:PORT[#KEY],2=…",
      "Bootstrap a cluster from an imported or restored ledger.", kz_audit_bootstrap,
-     KZ_AUDIT_WARNS},
+     KZ_AUDIT_NO_CONCLUSION},
 };
 static const size_t command_count = sizeof commands / sizeof commands[0];
 
@@ -139,6 +140,7 @@ static int run(int count, char **arguments)
             return commands[i].run(&commands[i], count - 2, arguments + 2);
         }
     }
+    kz_audit_set_trust(KZ_AUDIT_NO_CONCLUSION);
     if (kz_audit_is_query(count - 1, arguments + 1))
         return kz_audit_query(count - 1, arguments + 1);
     return fail_unknown_command(name);

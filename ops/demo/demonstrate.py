@@ -96,8 +96,8 @@ class Demonstration:
         told = self.run("kezek-audit", "import", "--from", str(lines), "--data", str(draft))
         for node in self.nodes:
             shutil.copytree(draft, node.directory)
-            self.audit_copy("found", "--data", str(node.directory), "--cluster-id", node.cluster_id,
-                            "--cluster", node.roster)
+            self.run("kezek-audit", "found", "--data", str(node.directory), "--cluster-id", node.cluster_id,
+                     "--cluster", node.roster)
         self.step(f"the village of Көктал, nine months of its queue: {told.strip()}")
 
     def set_clock(self, day: int, hour: int) -> None:
@@ -238,11 +238,11 @@ class Demonstration:
             export = self.directory / f"export-node{node.number}.jsonl"
             self.run("kezek-audit", "export", "--data", str(node.directory), "--to", index, output=export)
             exports.append(f"node {node.number}={export}")
-            digests.append(f"node {node.number}=" + self.audit_copy(
-                "digest", "--data", str(node.directory), "--at", index).strip())
+            digests.append(f"node {node.number}=" + self.run(
+                "kezek-audit", "digest", "--data", str(node.directory), "--at", index).strip())
         replay = self.directory / "replay"
         self.run("kezek-audit", "import", "--from", exports[0].split("=")[1], "--data", str(replay))
-        digests.append("offline replay=" + self.audit_copy("digest", "--data", str(replay)).strip())
+        digests.append("offline replay=" + self.run("kezek-audit", "digest", "--data", str(replay)).strip())
         arguments = [sys.executable, str(HERE / "summary.py"), "--story", "--territory", str(CITY)]
         for export in exports:
             arguments += ["--export", export]

@@ -152,7 +152,7 @@ class Witnesses(Witnessed, Commands):
 
 
 class Warnings(Ledger):
-    def test_every_command_that_does_not_verify_says_so_first_and_once(self) -> None:
+    def test_conclusions_begin_with_a_warning_and_data_for_programs_does_not(self) -> None:
         data = self.build(self.lines)
         commands = re.findall(r"(?m)^  ([a-z]+(?: [a-z]+)?)  ", self.expect(0, "--help").out)
         arguments = {"proof": ("--index", 4), "explain": ("--application", 4), "overview": ("--territory", 1),
@@ -162,7 +162,8 @@ class Warnings(Ledger):
             with self.subTest(command=command):
                 copy = (data, data) if command == "compare" else ("--data", data)
                 outcome = self.run_audit(*command.split(), *copy, *arguments.get(command, ()))
-                self.assertIn("does not verify the copy", outcome.warning, outcome.error)
+                self.assertEqual("does not verify the copy" in outcome.warning,
+                                 command in ("explain", "journal", "table", "compare"), outcome.error)
                 self.assertNotIn("does not verify", outcome.out + outcome.error)
         self.assertIn("не проверяет подлинность", self.expect(0, "table", "--data", data, "--lang", "ru").warning)
         self.assertEqual(self.expect(0, "verify", "--data", data).warning, "")
