@@ -108,7 +108,7 @@ class Passing(Pair):
         self.policy(first_priority=255, general=1)
         self.assert_named([self.second, changed, self.call(other, self.second)],
                           "administrator 11: Change of the queue's settings, ratio: 1:3 → 255:1, "
-                          "days for the documents: 5 → 6\n")
+                          "days that a referral lasts: 5 → 6\n")
 
     def test_a_new_date_is_named_although_it_took_effect_later(self):
         self.add(PORTAL, "postpone", self.second, until="2026-10-27")
