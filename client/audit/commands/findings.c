@@ -61,8 +61,7 @@ static int verify_and_print(const struct kz_verification *verification, const ch
 
     kz_verdict_format_status(&verdict, catalogue, status);
     (void)fprintf(stderr, "%s\n", status);
-    if (verdict.error.status != KZ_OK) (void)kz_report_error(&verdict.error);
-    if (verdict.witness_error.status != KZ_OK) (void)kz_report_error(&verdict.witness_error);
+    int exit_code = kz_report_verdict(&verdict);
     if (machine != NULL) {
         (void)kz_replay_check_territory(machine, listing->options.territory);
         kz_listing_conclude(listing, machine, catalogue);
@@ -74,7 +73,7 @@ static int verify_and_print(const struct kz_verification *verification, const ch
     if (machine != NULL || strcmp(format, "json") == 0)
         print_listing(listing, format, verdict.level, status);
     kz_machine_destroy(machine);
-    return verdict.level == KZ_VERDICT_FAILED ? KZ_EXIT_NOT_VERIFIED : KZ_EXIT_OK;
+    return exit_code;
 }
 
 static int find(const struct kz_ledger_access *source, const struct kz_catalogue *catalogue,
