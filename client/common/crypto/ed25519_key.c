@@ -3,12 +3,9 @@
 #include "client/common/crypto/ed25519_key.h"
 
 #include "client/common/crypto/private_key_file.h"
-#include "log/merkle/sha256.h"
 
-#include <assert.h>
 #include <openssl/err.h>
 #include <stdlib.h>
-#include <string.h>
 
 /* Creates a key that takes ownership of PAIR. Returns NULL if PAIR is NULL or memory runs out. */
 static struct kz_key *create(EVP_PKEY *pair)
@@ -94,25 +91,4 @@ bool kz_key_sign(const struct kz_key *key, const void *text, size_t size,
     EVP_MD_CTX_free(context);
     if (!is_signed) ERR_clear_error();
     return is_signed;
-}
-
-void kz_key_spki(const uint8_t public_key[static KZ_KEY_SIZE],
-                 uint8_t out_spki[static KZ_KEY_SPKI_SIZE])
-{
-    static const uint8_t ED25519[] = {0x30, 0x2a, 0x30, 0x05, 0x06, 0x03,
-                                      0x2b, 0x65, 0x70, 0x03, 0x21, 0x00};
-    static_assert(sizeof ED25519 + KZ_KEY_SIZE == KZ_KEY_SPKI_SIZE,
-                  "the key must follow the prefix");
-
-    memcpy(out_spki, ED25519, sizeof ED25519);
-    memcpy(out_spki + sizeof ED25519, public_key, KZ_KEY_SIZE);
-}
-
-void kz_key_hash(const uint8_t public_key[static KZ_KEY_SIZE],
-                 uint8_t out_hash[static KZ_KEY_HASH_SIZE])
-{
-    uint8_t spki[KZ_KEY_SPKI_SIZE];
-
-    kz_key_spki(public_key, spki);
-    kz_sha256(spki, sizeof spki, out_hash);
 }

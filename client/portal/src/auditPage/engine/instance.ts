@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+/** One instance of the WebAssembly module, with the imports of client/audit/page/platform/host.h. */
+import { fromText } from "../../bytes";
+import type { LoadedFile } from "./loadedFile";
+import { EngineError, type Outcome } from "./messages";
+import { SIGNATURE_SIZE, type Signed } from "./signatureBatch";
+import { Wasi } from "./wasi";
+
+/** What one command can reach. */
+export type Host = {
+  files: Map<string, LoadedFile>;
+  progress(done: number, total: number): void;
+  /** SIGNED is valid only during the call. */
+  verify(signed: Signed): boolean;
+};
+
+type Exports = {
+  memory: WebAssembly.Memory;
+  _initialize(): void;
+  malloc(size: number): number;
+  fflush(stream: number): number;
+  kz_page_run(count: number, args: number): number;
+};
+
+export class Instance {
+  private readonly wasi = new Wasi();
+  private readonly exports: Exports;
+  private host!: Host;
+
+  constructor(module: WebAssembly.Module) {
+    const { wasi } = this;
+    const host = {
+      progress: (done: number, total: number) => this.host.progress(done, total),
+      verify: (key: number, keySize: number, text: number, textSize: number, signature: number) =>
+        this.host.verify({
+          key: wasi.bytes(key, keySize),
+          text: wasi.bytes(text, textSize),
+          signature: wasi.bytes(signature, SIGNATURE_SIZE),
+        }),
+      out_of_memory: () => {
+        throw new EngineError("out_of_memory", `The memory cannot grow beyond ${wasi.memory.buffer.byteLength} bytes.`);
+      },
+    };
+    this.exports = new WebAssembly.Instance(module, { host, wasi_snapshot_preview1: wasi.imports }).exports as Exports;
+    wasi.memory = this.exports.memory;
+    this.exports._initialize();
+  }
+
+  /** The copy is never freed, because a command may keep its arguments for later commands. */
+  private copyIn(bytes: Uint8Array): number {
+    const address = this.exports.malloc(bytes.length);
+    this.wasi.bytes(address, bytes.length).set(bytes);
+    return address;
+  }
+
+  /** Runs a command. If this rejects, the instance must not be used again. */
+  async run(args: string[], host: Host): Promise<Outcome> {
+    const { wasi, exports } = this;
+    this.host = host;
+    wasi.files = host.files;
+    try {
+      const addresses = Uint32Array.of(...args.map((text) => this.copyIn(fromText(`${text}\0`))), 0);
+      const exitCode = exports.kz_page_run(args.length, this.copyIn(new Uint8Array(addresses.buffer)));
+      exports.fflush(0);
+      return { exitCode, stdout: wasi.stdout.take(), stderr: await wasi.stderr.take().text() };
+    } catch (error) {
+      if (!(error instanceof WebAssembly.RuntimeError)) throw error;
+      throw new EngineError("crashed", `${await wasi.stderr.take().text()}${error}`);
+    }
+  }
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The messages between the engine and its worker, and the types that they share with the page. */
+import type { Bytes } from "../../bytes";
+
+/** The files that a command can open, by the names that it opens them with. */
+export type Files = { ledger?: Blob; cluster?: Blob; note?: Blob; proof?: Blob };
+export type Outcome = { exitCode: number; stdout: Blob; stderr: string };
+/** The units are bytes, entries and signatures. */
+export type Progress = { phase: "reading" | "replaying" | "signatures"; done: number; total: number };
+export type Reason = "too_large" | "out_of_memory" | "old_browser" | "unreadable" | "crashed" | "closed";
+
+/** A command has no outcome. The message is a detail in English. */
+export class EngineError extends Error {
+  constructor(
+    readonly reason: Reason,
+    message: string = reason,
+  ) {
+    super(message);
+  }
+}
+
+export type Request = {
+  args: string[];
+  /** The engine's files. The worker reads them once. */
+  files: Files;
+  /** Files for this command only, which take precedence. */
+  extraFiles: Files;
+  /** The signatures that are known to be invalid, by identify(). */
+  invalid: Set<string>;
+};
+
+/** The last reply to a request is an outcome or a failure. */
+export type Reply =
+  | { type: "progress"; progress: Progress }
+  | { type: "assumed"; batch: Bytes; count: number }
+  | { type: "outcome"; outcome: Outcome }
+  | { type: "failure"; reason: Reason; message: string };

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The part of WASI preview 1 that the module uses: one directory of read-only files, two output streams and a clock. */
+import type { Bytes } from "../../bytes";
+import type { LoadedFile } from "./loadedFile";
+
+const [STDOUT, STDERR, DIRECTORY] = [1, 2, 3];
+const [SUCCESS, EBADF, EINVAL, ENOENT, EROFS] = [0, 8, 28, 44, 69];
+const [TYPE_DIRECTORY, TYPE_FILE] = [3, 4];
+const OUTPUT_CHUNK_SIZE = 1 << 20;
+
+/** Collects a stream in chunks, because the C library writes about a kilobyte at a time. */
+class Output {
+  private parts: Bytes[] = [];
+  private size = OUTPUT_CHUNK_SIZE; // The number of bytes used in the last part.
+
+  write(bytes: Uint8Array): number {
+    for (let done = 0; done < bytes.length; ) {
+      if (this.size === OUTPUT_CHUNK_SIZE) {
+        this.parts.push(new Uint8Array(OUTPUT_CHUNK_SIZE));
+        this.size = 0;
+      }
+      const part = bytes.subarray(done, done + OUTPUT_CHUNK_SIZE - this.size);
+      this.parts[this.parts.length - 1].set(part, this.size);
+      this.size += part.length;
+      done += part.length;
+    }
+    return bytes.length;
+  }
+
+  /** Returns and forgets what was written. */
+  take(): Blob {
+    const blob = new Blob(this.parts.map((part, i) => (i + 1 < this.parts.length ? part : part.subarray(0, this.size))));
+    this.parts = [];
+    this.size = OUTPUT_CHUNK_SIZE;
+    return blob;
+  }
+}
+
+export class Wasi {
+  memory!: WebAssembly.Memory;
+  files = new Map<string, LoadedFile>();
+  readonly stdout = new Output();
+  readonly stderr = new Output();
+  private readonly opened = new Map<number, { file: LoadedFile; offset: number }>();
+  private nextDescriptor = DIRECTORY + 1;
+
+  /** Returns a view that is valid until the memory grows. Addresses above 2 GiB arrive as negative numbers. */
+  bytes(address: number, size: number): Bytes {
+    return new Uint8Array(this.memory.buffer, address >>> 0, size >>> 0);
+  }
+
+  view(address: number): DataView {
+    return new DataView(this.memory.buffer, address >>> 0);
+  }
+
+  private find(path: number, size: number) {
+    return this.files.get(new TextDecoder().decode(this.bytes(path, size)));
+  }
+
+  /** Calls MOVE for each of COUNT buffers, with the sum of its earlier results. Stores and returns the total. */
+  private transfer(vectors: number, count: number, out: number, move: (buffer: Bytes, done: number) => number) {
+    const view = this.view(vectors);
+    let done = 0;
+    for (let i = 0; i < count; i++) {
+      done += move(this.bytes(view.getUint32(8 * i, true), view.getUint32(8 * i + 4, true)), done);
+    }
+    this.view(out).setUint32(0, done, true);
+    return done;
+  }
+
+  private describe(file: LoadedFile, out: number) {
+    this.bytes(out, 64).fill(0)[16] = TYPE_FILE;
+    this.view(out).setBigUint64(32, BigInt(file.size), true);
+    return SUCCESS;
+  }
+
+  readonly imports = {
+    clock_time_get: (_clock: number, _precision: bigint, out: number) => {
+      this.view(out).setBigUint64(0, BigInt(Date.now()) * 1_000_000n, true);
+      return SUCCESS;
+    },
+    environ_get: () => SUCCESS,
+    environ_sizes_get: (outCount: number, outSize: number) => {
+      for (const out of [outCount, outSize]) this.bytes(out, 4).fill(0);
+      return SUCCESS;
+    },
+    fd_close: (descriptor: number) => (this.opened.delete(descriptor) ? SUCCESS : EBADF),
+    fd_fdstat_get: (descriptor: number, out: number) => {
+      // No flags are set, and all rights are.
+      this.bytes(out, 24).fill(0).fill(0xff, 8)[0] = descriptor === DIRECTORY ? TYPE_DIRECTORY : TYPE_FILE;
+      return SUCCESS;
+    },
+    fd_fdstat_set_flags: () => SUCCESS,
+    fd_filestat_get: (descriptor: number, out: number) => {
+      const open = this.opened.get(descriptor);
+      return open ? this.describe(open.file, out) : EBADF;
+    },
+    fd_pread: (descriptor: number, vectors: number, count: number, offset: bigint, out: number) => {
+      const open = this.opened.get(descriptor);
+      if (!open) return EBADF;
+      this.transfer(vectors, count, out, (buffer, done) => open.file.read(Number(offset) + done, buffer));
+      return SUCCESS;
+    },
+    fd_prestat_dir_name: (_descriptor: number, out: number) => {
+      this.bytes(out, 1)[0] = "/".charCodeAt(0);
+      return SUCCESS;
+    },
+    fd_prestat_get: (descriptor: number, out: number) => {
+      if (descriptor !== DIRECTORY) return EBADF;
+      this.bytes(out, 8).fill(0)[4] = "/".length;
+      return SUCCESS;
+    },
+    fd_read: (descriptor: number, vectors: number, count: number, out: number) => {
+      const open = this.opened.get(descriptor);
+      if (!open) return EBADF;
+      open.offset += this.transfer(vectors, count, out, (buffer, done) => open.file.read(open.offset + done, buffer));
+      return SUCCESS;
+    },
+    fd_seek: (descriptor: number, distance: bigint, whence: number, out: number) => {
+      const open = this.opened.get(descriptor);
+      if (!open) return EBADF;
+      const offset = [0, open.offset, open.file.size][whence] + Number(distance);
+      if (offset < 0) return EINVAL;
+      open.offset = offset;
+      this.view(out).setBigUint64(0, BigInt(offset), true);
+      return SUCCESS;
+    },
+    fd_write: (descriptor: number, vectors: number, count: number, out: number) => {
+      if (descriptor !== STDOUT && descriptor !== STDERR) return EBADF;
+      this.transfer(vectors, count, out, (buffer) => (descriptor === STDOUT ? this.stdout : this.stderr).write(buffer));
+      return SUCCESS;
+    },
+    path_filestat_get: (_directory: number, _lookup: number, path: number, size: number, out: number) => {
+      const file = this.find(path, size);
+      return file ? this.describe(file, out) : ENOENT;
+    },
+    path_open: (...[, , path, size, creationFlags, , , , out]: number[]) => {
+      const file = this.find(path, size);
+      if (creationFlags !== 0) return EROFS;
+      if (!file) return ENOENT;
+      this.opened.set(this.nextDescriptor, { file, offset: 0 });
+      this.view(out).setUint32(0, this.nextDescriptor++, true);
+      return SUCCESS;
+    },
+    proc_exit: (code: number) => {
+      throw new Error(`The C library exited with code ${code}.`);
+    },
+  };
+}
