@@ -18,6 +18,7 @@
 
 uint64_t kz_log_last_index(const struct kz_log *log)
 {
+    if (log->file != NULL) return kz_ledger_file_describe(log->file)->entry_count;
     return kz_batch_end(log->wal_cache.entries) - 1;
 }
 
@@ -28,6 +29,7 @@ uint64_t kz_log_last_term(const struct kz_log *log)
 
 uint64_t kz_log_applied_index(const struct kz_log *log)
 {
+    if (log->file != NULL) return kz_ledger_file_describe(log->file)->result_count;
     return log->head.applied_index + log->wal_cache.result_count;
 }
 
@@ -39,6 +41,7 @@ const struct kz_term_run *kz_log_term_runs(const struct kz_log *log, uint32_t *o
 
 const uint64_t *kz_log_memberships(const struct kz_log *log, uint32_t *out_count)
 {
+    if (log->file != NULL) return kz_ledger_file_memberships(log->file, out_count);
     *out_count = log->term_index.membership_count;
     return log->term_index.memberships;
 }
@@ -272,6 +275,21 @@ enum kz_status kz_log_open(const char *directory, enum kz_log_mode mode, uint64_
     return KZ_OK;
 }
 
+enum kz_status kz_log_open_file(const char *path, struct kz_log **out_log, struct kz_error *error)
+{
+    struct kz_ledger_file *file = NULL;
+    enum kz_status status = kz_ledger_file_open(path, &file, error);
+    if (status != KZ_OK) return status;
+    *out_log = kz_alloc_zeroed(sizeof **out_log);
+    (*out_log)->file = file;
+    return KZ_OK;
+}
+
+const struct kz_ledger_file *kz_log_file(const struct kz_log *log)
+{
+    return log->file;
+}
+
 enum kz_status kz_log_enable_wal(struct kz_log *log, const char *directory, struct kz_error *error)
 {
     /* Opening the WAL erases it, so its records must be in LMDB first. */
@@ -301,6 +319,11 @@ enum kz_status kz_log_disable_wal(struct kz_log *log, struct kz_error *error)
 void kz_log_close(struct kz_log *log)
 {
     if (log == NULL) return;
+    if (log->file != NULL) {
+        kz_ledger_file_close(log->file);
+        free(log);
+        return;
+    }
     (void)kz_log_disable_wal(log, NULL);
     kz_wal_close(&log->wal);
     kz_wal_cache_finish(&log->wal_cache);

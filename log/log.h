@@ -25,6 +25,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+struct kz_ledger_file;
 struct kz_log;
 
 enum kz_log_mode {
@@ -41,6 +42,14 @@ enum kz_log_mode {
 enum kz_status kz_log_open(const char *directory, enum kz_log_mode mode, uint64_t map_size,
                            struct kz_log **out_log, struct kz_error *error);
 void kz_log_close(struct kz_log *log);
+
+/* Opens the ledger file at PATH (log/ledger_file/format.h). Such a log provides only its last and
+ * applied indexes, the indexes of its memberships, and its entries, results and leaves.
+ * Errors: those of kz_ledger_file_open(). */
+enum kz_status kz_log_open_file(const char *path, struct kz_log **out_log, struct kz_error *error);
+
+/* Returns the ledger file that LOG reads, or NULL if LOG is in a directory. */
+const struct kz_ledger_file *kz_log_file(const struct kz_log *log);
 
 uint64_t kz_log_last_index(const struct kz_log *log); /* Returns 0 if the ledger is empty. */
 uint64_t kz_log_last_term(const struct kz_log *log);

@@ -10,9 +10,11 @@
 #include "log/ledger/tables.h"
 #include "log/ledger/wal.h"
 #include "log/ledger/wal_cache.h"
+#include "log/ledger_file/reader.h"
 #include "log/log.h"
 
 struct kz_log {
+    struct kz_ledger_file *file; /* If this is not NULL, no other member is used. */
     struct kz_store *store;
     struct kz_summary_row head; /* The ledger's summary row, as of the last LMDB commit. */
     /* The Raft terms of all entries and the indexes of the `membership` entries. It covers the

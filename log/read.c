@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The read path of the ledger. Entries and results come from the WAL cache or from LMDB. */
+/* The read path of the ledger. Entries and results come from the WAL cache, from LMDB, or from a
+ * ledger file. */
 #include "log/log_internal.h"
 #include "statemachine/base/assert.h"
-
-/* The number of bytes that are read at once for hashing, small enough to stay in the CPU cache. */
-#define HASHED_SIZE ((size_t)256 << 10)
 
 enum kz_status kz_log_read(struct kz_log *log, uint64_t first, uint32_t count_max, size_t size_max,
                            struct kz_batch **out_batch, struct kz_error *error)
 {
     KZ_ASSERT(first > 0 && count_max > 0);
+    if (log->file != NULL)
+        return kz_ledger_file_read(log->file, first, count_max, size_max, out_batch, error);
+
     /* Try the WAL cache before LMDB. A concurrent commit may be moving the entry, but it removes
      * the entry from the cache only after LMDB has it. An entry that is no longer in the cache is
      * therefore found in LMDB. */
@@ -58,6 +59,8 @@ enum kz_status kz_log_read_results(struct kz_log *log, uint64_t first, uint32_t 
                                    struct kz_error *error)
 {
     KZ_ASSERT(first > 0);
+    if (log->file != NULL) return kz_ledger_file_read_results(log->file, first, count, out, error);
+
     count -= kz_wal_cache_read_results(&log->wal_cache, first, count, out);
     if (count == 0) return KZ_OK;
 
@@ -69,20 +72,4 @@ enum kz_status kz_log_read_results(struct kz_log *log, uint64_t first, uint32_t 
     if (status == KZ_OK) status = kz_blocks_read(&transaction, &head, first, count, out);
     kz_transaction_abort(&transaction);
     return status;
-}
-
-enum kz_status kz_log_read_leaves(struct kz_log *log, uint64_t first, uint32_t count,
-                                  uint8_t (*out)[KZ_HASH_SIZE], struct kz_error *error)
-{
-    while (count > 0) {
-        struct kz_batch *batch = NULL;
-        enum kz_status status = kz_log_read(log, first, count, HASHED_SIZE, &batch, error);
-        if (status != KZ_OK) return status;
-        kz_batch_hash(batch, out);
-        out += batch->count;
-        first += batch->count;
-        count -= batch->count;
-        kz_batch_release(batch);
-    }
-    return KZ_OK;
 }

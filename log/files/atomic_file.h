@@ -3,8 +3,8 @@
  * directory, which is synced and then given its final name; the directory is synced last. A reader
  * sees either the previous file or the complete new one, also after a power cut.
  *
- * Every file that is replaced as a whole is written this way. The one exception is image_files.c,
- * whose images are streamed to disk instead of being assembled in memory. */
+ * Every file that is replaced as a whole is written this way. The exceptions are state images and
+ * ledger files, which are streamed to disk instead of being assembled in memory. */
 #ifndef KZ_FILES_ATOMIC_FILE_H
 #define KZ_FILES_ATOMIC_FILE_H
 
