@@ -56,6 +56,7 @@ int kz_audit_table(const struct kz_audit_command *self, int count, char **argume
 int kz_audit_proof(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_check(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_export(const struct kz_audit_command *self, int count, char **arguments);
+int kz_audit_pack(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_import(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_follow(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_bootstrap(const struct kz_audit_command *self, int count, char **arguments);
@@ -92,6 +93,13 @@ struct kz_catalogue *kz_audit_open_language(const char **language);
 struct kz_catalogue *kz_audit_open_statement(const char *language,
                                              struct kz_statement_style *out_style);
 
+/* ---- copy_access.c ---- */
+
+/* Opens the directory or, for reading, the ledger file at PATH. It prints nothing.
+ * Errors: those of kz_ledger_access_open() and kz_log_open_file(). */
+enum kz_status kz_audit_access(const char *path, enum kz_log_mode mode,
+                               struct kz_ledger_access *out_source, struct kz_error *error);
+
 /* ---- open_ledger.c ---- */
 
 /* These two functions control the warning of kz_audit_open() for the rest of the process. LANGUAGE
@@ -99,7 +107,7 @@ struct kz_catalogue *kz_audit_open_statement(const char *language,
 void kz_audit_set_trust(enum kz_audit_trust trust);
 void kz_audit_set_warning_language(const char *language);
 
-/* Opens the ledger in the directory PATH. Unless the subcommand is exempt, the first call warns on
+/* Opens the copy of the ledger at PATH. Unless the subcommand is exempt, the first call warns on
  * standard error that the copy is unverified. Returns an exit code, and prints any error. */
 int kz_audit_open(const char *path, enum kz_log_mode mode, struct kz_ledger_access *out_source);
 

@@ -44,15 +44,16 @@ static void take_code(struct kz_author_scan *scan, uint64_t index, const struct 
     kz_application_map_set(&scan->latest_codes, (uint32_t)application, scan->code_count);
 }
 
-/* The last entries of a ledger may have no stored result yet. The rules then decide alone. */
 static enum kz_status take_role(struct kz_author_scan *scan, uint64_t index,
                                 const struct kz_entry *entry, struct kz_error *error)
 {
     struct kz_outcome outcome;
-    uint8_t result = KZ_RESULT_NONE;
-    enum kz_status status = kz_log_read_results(scan->log, index, 1, &result, error);
-    if (status != KZ_OK && status != KZ_NOT_FOUND) return status;
-    if (result != KZ_RESULT_OK && result != KZ_RESULT_NONE) return KZ_OK;
+    bool is_refused = false;
+    enum kz_status status =
+        kz_type_is_cluster(entry->type)
+            ? KZ_OK
+            : kz_result_finder_find(&scan->results, scan->log, index, &is_refused, error);
+    if (status != KZ_OK || is_refused) return status;
 
     status = kz_machine_apply(scan->actors, kz_machine_applied(scan->actors) + 1, entry, &outcome);
     if (status == KZ_OK) return KZ_OK;
@@ -121,6 +122,7 @@ enum kz_status kz_author_scan_find(struct kz_author_scan *scan, uint64_t index,
 void kz_author_scan_finish(struct kz_author_scan *scan)
 {
     kz_machine_destroy(scan->actors);
+    kz_result_finder_finish(&scan->results);
     free(scan->codes);
     kz_application_map_finish(&scan->latest_codes);
     *scan = (struct kz_author_scan){0};

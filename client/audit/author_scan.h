@@ -4,6 +4,7 @@
 #ifndef KZ_AUDIT_AUTHOR_SCAN_H
 #define KZ_AUDIT_AUTHOR_SCAN_H
 
+#include "client/audit/result_finder.h"
 #include "client/replay/explain/application_map.h"
 #include "client/replay/history/change_index.h"
 #include "client/replay/report/entry_summary.h"
@@ -12,6 +13,7 @@
 struct kz_author_scan {
     struct kz_log *log;
     const struct kz_change_index *changes;
+    struct kz_result_finder results;
     uint64_t scanned;          /* The index of the last entry that was read. */
     struct kz_machine *actors; /* It has applied only the entries that decide who has a role. */
     struct kz_action *codes;   /* The accepted `secret` entries. */

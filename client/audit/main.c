@@ -29,7 +29,7 @@ static const struct kz_audit_command commands[] = {
      kz_audit_attendance, KZ_AUDIT_NO_CONCLUSION},
     {"explain",
      "--data DIR --application N [--by day] [--passed-by N] [--from WHEN] [--to WHEN] "
-     "[--lang kk|ru|en] [-o table|json]",
+     "[--lang kk|ru|en] [-o table|json|json-all]",
      "Explain an application's position changes. --passed-by N shows which entry put N ahead, and "
      "who wrote it.",
      kz_audit_explain, KZ_AUDIT_WARNS},
@@ -63,6 +63,9 @@ static const struct kz_audit_command commands[] = {
      KZ_AUDIT_WARNS},
     {"export", "--data DIR [--from WHEN] [--to WHEN] [--out FILE]",
      "Export the ledger as JSON Lines.", kz_audit_export, KZ_AUDIT_NO_CONCLUSION},
+    {"pack", "--data DIR --out FILE [--witnessed FILE]",
+     "Write a copy of the ledger as one ledger file, which kezek-audit.html can open.",
+     kz_audit_pack, KZ_AUDIT_NO_CONCLUSION},
     {"import", "--from FILE.jsonl --data DIR",
      "Build a ledger from a JSON Lines file, and check it against its own checkpoints and "
      "signatures.",
@@ -87,7 +90,8 @@ static void print_usage(FILE *out)
     }
     (void)fputs("\npoint-in-time queries, as in `kezek` but with --data DIR [--at WHEN]:\n", out);
     kz_audit_print_queries(out);
-    (void)fputs("\n`kezek-audit COMMAND --help` shows a command's options.\n"
+    (void)fputs("\n`kezek-audit COMMAND --help` shows a command's options. Where a command only\n"
+                "reads a ledger, DIR may also be a ledger file from the portal or from `fetch`.\n"
                 "\nexit codes: 0 success, 1 failed, 2 wrong usage, 4 not found,\n"
                 "            7 verification failed\n",
                 out);

@@ -3,7 +3,6 @@
  * so none can forget the warning that the copy is unverified. */
 #include "client/audit/audit.h"
 #include "client/common/i18n/catalogue.h"
-#include "client/replay/history/change_index.h"
 
 #define WARNING_SIZE 400
 
@@ -33,15 +32,10 @@ static enum kz_status warn(struct kz_error *error)
     return KZ_OK;
 }
 
-/* A running mirror (such as `kezek-audit follow`) holds the lock on its ledger. Such a ledger is
- * read without the lock, which is safe because a mirror only appends entries. */
 int kz_audit_open(const char *path, enum kz_log_mode mode, struct kz_ledger_access *out_source)
 {
     struct kz_error error = {.text = ""};
-    enum kz_status status = kz_ledger_access_open(path, mode, out_source, &error);
-    if (status == KZ_LOCKED && mode == KZ_LOG_READ_ONLY && kz_change_index_is_open(path))
-        status = kz_ledger_access_open_live(path, out_source, &error);
-    if (status != KZ_OK) return kz_report_error(&error);
+    if (kz_audit_access(path, mode, out_source, &error) != KZ_OK) return kz_report_error(&error);
     if (!is_warning_due || warn(&error) == KZ_OK) return KZ_EXIT_OK;
     kz_ledger_access_close(out_source);
     return kz_report_error(&error);

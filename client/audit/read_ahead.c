@@ -27,6 +27,7 @@ struct kz_read_ahead {
     _Atomic(struct kz_arena *) arena; /* The arena to pre-fault, or NULL. */
     struct kz_arena_touched touched;
     pthread_t thread;
+    bool has_thread; /* Without a thread, as in a browser, the consumer reads each chunk. */
 
     pthread_mutex_t mutex; /* Protects the members below. */
     pthread_cond_t changed;
@@ -195,10 +196,11 @@ enum kz_status kz_read_ahead_start(struct kz_log *log, uint64_t from, uint64_t t
         reader->leaves = calloc(CHUNK_COUNT_MAX, sizeof *reader->leaves);
         complete = reader->leaves != NULL;
     }
-    if (!complete || pthread_create(&reader->thread, NULL, read_all, reader) != 0) {
+    if (!complete) {
         destroy(reader);
         return kz_error_set(error, KZ_NO_MEMORY, "not enough memory to read the ledger");
     }
+    reader->has_thread = pthread_create(&reader->thread, NULL, read_all, reader) == 0;
     *out_reader = reader;
     return KZ_OK;
 }
@@ -212,6 +214,8 @@ enum kz_status kz_read_ahead_next(struct kz_read_ahead *reader,
                                   struct kz_read_ahead_chunk *out_chunk, struct kz_error *error)
 {
     enum kz_status status = KZ_OK;
+    if (!reader->has_thread) return read_next(reader, out_chunk, error);
+
     (void)pthread_mutex_lock(&reader->mutex);
     while (reader->put == reader->taken && !reader->ended) {
         (void)pthread_cond_wait(&reader->changed, &reader->mutex);
@@ -233,7 +237,7 @@ void kz_read_ahead_stop(struct kz_read_ahead *reader)
     reader->stopped = true;
     (void)pthread_cond_broadcast(&reader->changed);
     (void)pthread_mutex_unlock(&reader->mutex);
-    (void)pthread_join(reader->thread, NULL);
+    if (reader->has_thread) (void)pthread_join(reader->thread, NULL);
     while (reader->taken != reader->put) {
         kz_read_ahead_chunk_finish(&reader->queue[reader->taken++ % QUEUE_SIZE]);
     }

@@ -119,19 +119,26 @@ static enum kz_status apply_all(const struct kz_replay *replay, struct kz_read_a
     return status == KZ_NOT_FOUND ? KZ_OK : status;
 }
 
-enum kz_status kz_replay_run(const struct kz_replay *replay, struct kz_machine **out_machine,
-                             struct kz_error *error)
+enum kz_status kz_replay_continue(const struct kz_replay *replay, struct kz_machine *machine,
+                                  struct kz_error *error)
 {
     struct kz_read_ahead *reader = NULL;
     enum kz_status status = kz_read_ahead_start(
-        replay->log, 1, replay->to, replay->hash ? KZ_READ_AHEAD_HASHED : KZ_READ_AHEAD_RESULTS,
-        &reader, error);
+        replay->log, kz_machine_applied(machine) + 1, replay->to,
+        replay->hash ? KZ_READ_AHEAD_HASHED : KZ_READ_AHEAD_RESULTS, &reader, error);
     if (status != KZ_OK) return status;
 
-    struct kz_machine *machine = kz_replay_machine();
     kz_read_ahead_touch(reader, arena);
     status = apply_all(replay, reader, machine, error);
     kz_read_ahead_stop(reader);
+    return status;
+}
+
+enum kz_status kz_replay_run(const struct kz_replay *replay, struct kz_machine **out_machine,
+                             struct kz_error *error)
+{
+    struct kz_machine *machine = kz_replay_machine();
+    enum kz_status status = kz_replay_continue(replay, machine, error);
     if (status != KZ_OK) {
         kz_machine_destroy(machine);
         return status;

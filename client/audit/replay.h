@@ -51,6 +51,10 @@ struct kz_replay {
 enum kz_status kz_replay_run(const struct kz_replay *replay, struct kz_machine **out_machine,
                              struct kz_error *error);
 
+/* Does the same for the entries that MACHINE has not applied. `hash` needs a new machine. */
+enum kz_status kz_replay_continue(const struct kz_replay *replay, struct kz_machine *machine,
+                                  struct kz_error *error);
+
 typedef enum kz_status (*kz_replay_visit)(void *context, const struct kz_replay_step *step,
                                           struct kz_error *error);
 

@@ -5,6 +5,7 @@
 
 #include "client/audit/audit.h"
 #include "client/audit/read_ahead.h"
+#include "client/audit/result_finder.h"
 #include "client/replay/history/state_at_entry.h"
 #include "client/replay/history/time_search.h"
 #include "statemachine/record/date.h"
@@ -24,28 +25,27 @@ struct clock {
     uint32_t territory; /* The territory's ID, or 0 to use the ledger's first territory. */
     int32_t utc_offset_minutes;
     bool is_fixed;
+    struct kz_result_finder results;
 };
 
-/* Returns true if the rules refused the entry INDEX. An entry whose result is not stored yet, or is
- * unreadable, counts as accepted, so that a ledger with corrupted results can still be exported. */
-static bool was_refused(struct kz_log *log, uint64_t index)
-{
-    uint8_t result = KZ_RESULT_NONE;
-    struct kz_error error;
-    return kz_log_read_results(log, index, 1, &result, &error) == KZ_OK && result != KZ_RESULT_OK;
-}
-
+/* Applies the `territory` entry I of CHUNK, unless the rules refused it. An entry whose result is
+ * unreadable counts as accepted, so that a ledger with corrupted results can still be exported. */
 static void set_clock(struct clock *clock, struct kz_log *log,
                       const struct kz_read_ahead_chunk *chunk, uint32_t i)
 {
     struct kz_entry entry;
-    uint32_t size = 0;
-    const uint8_t *record = kz_batch_record(chunk->batch, i, &size);
-    bool is_refused = was_refused(log, chunk->batch->first_index + i);
-    if (clock->is_fixed || is_refused || kz_record_decode(record, size, &entry) != KZ_OK) return;
-    if (clock->territory == 0) clock->territory = entry.territory.territory;
-    if (clock->territory == entry.territory.territory)
-        clock->utc_offset_minutes = entry.territory.utc_offset_minutes;
+    struct kz_error error;
+    bool is_refused = false;
+    if (clock->is_fixed || kz_read_ahead_decode(chunk->batch, i, &entry, NULL) != KZ_OK) return;
+    if (clock->territory != 0 && (clock->territory != entry.territory.territory ||
+                                  clock->utc_offset_minutes == entry.territory.utc_offset_minutes))
+        return;
+
+    (void)kz_result_finder_find(&clock->results, log, chunk->batch->first_index + i, &is_refused,
+                                &error);
+    if (is_refused) return;
+    clock->territory = entry.territory.territory;
+    clock->utc_offset_minutes = entry.territory.utc_offset_minutes;
 }
 
 /* Returns the index of the first entry of CHUNK at or after the local time LIMIT, or 0 if there is
@@ -96,7 +96,7 @@ static uint64_t skip_to_image(const struct kz_ledger_access *source, int64_t lim
 static int find(const struct kz_ledger_access *source, const struct kz_when *when, int64_t limit,
                 uint32_t territory, uint64_t *out_index)
 {
-    struct clock clock = {territory, when->utc_offset_minutes, when->has_offset};
+    struct clock clock = {territory, when->utc_offset_minutes, when->has_offset, {NULL}};
     struct kz_error error = {.text = ""};
     struct kz_read_ahead *reader = NULL;
     uint64_t last = kz_log_last_index(source->log);
@@ -116,6 +116,7 @@ static int find(const struct kz_ledger_access *source, const struct kz_when *whe
         kz_read_ahead_chunk_finish(&chunk);
     }
     kz_read_ahead_stop(reader);
+    kz_result_finder_finish(&clock.results);
     if (status != KZ_OK && status != KZ_NOT_FOUND) return kz_report_error(&error);
     *out_index = found == 0 ? last + 1 : found;
     return KZ_EXIT_OK;

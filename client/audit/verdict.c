@@ -8,6 +8,14 @@
 
 #define NUMBER_SIZE 24
 
+const char *kz_verdict_level_name(enum kz_verdict_level level)
+{
+    static const char *const names[] = {[KZ_VERDICT_FAILED] = "failed",
+                                        [KZ_VERDICT_CONSISTENT] = "consistent",
+                                        [KZ_VERDICT_VERIFIED] = "verified"};
+    return names[level];
+}
+
 bool kz_verdict_allows(const struct kz_verdict *verdict, uint64_t to)
 {
     return verdict->level != KZ_VERDICT_FAILED || (to > 0 && to <= verdict->intact_up_to);

@@ -3,6 +3,7 @@
 #ifndef KZ_AUDIT_VERDICT_H
 #define KZ_AUDIT_VERDICT_H
 
+#include "client/audit/witnessed_note.h"
 #include "client/common/i18n/catalogue.h"
 #include "client/replay/proof/checkpoint_verifier.h"
 #include "client/replay/proof/witness_verdict.h"
@@ -61,10 +62,14 @@ struct kz_verdict {
     unsigned restore_count;
     struct kz_verdict_restore restores[KZ_VOTER_PERIODS_MAX]; /* The oldest comes first. */
 
-    bool has_witnesses; /* True if the next two members have been evaluated. */
+    bool has_witnesses;            /* True if the next three members have been evaluated. */
+    struct kz_witnessed_note note; /* The note that was given, or else that of the ledger file. */
     struct kz_witness_verdict witnesses;
     struct kz_tree_comparison witnessed_tree;
 };
+
+/* Returns the name of LEVEL in JSON. */
+const char *kz_verdict_level_name(enum kz_verdict_level level);
 
 /* Returns true if a command may draw conclusions from the entries 1 to TO: either the ledger did
  * not fail, or those entries are intact. */

@@ -211,6 +211,7 @@ static enum kz_status check_ledger(struct verification_run *run, struct kz_error
     status = kz_checkpoint_checks_evaluate(run->checks, request->log, request->inputs->cluster_file,
                                            error);
     if (status != KZ_OK) return classify(run, KZ_FLAW_NODE_KEYS, status);
+    if (kz_log_file(request->log) != NULL) return KZ_OK;
     return classify(run, KZ_FLAW_IDENTITY, check_identity(request->data, error));
 }
 
@@ -219,11 +220,15 @@ static enum kz_status check_ledger(struct verification_run *run, struct kz_error
 static enum kz_status check_witnesses(struct verification_run *run, struct kz_error *error)
 {
     const struct kz_witness_policy *policy = &run->request->inputs->trusted.witnesses;
-    const struct kz_witnessed_note *note = &run->request->inputs->note;
     struct kz_verdict *verdict = &run->verdict;
+    struct kz_witnessed_note *note = &verdict->note;
     if (!kz_witness_policy_is_pinned(policy)) return KZ_OK;
+    *note = run->request->inputs->note;
     enum kz_status status =
-        kz_witnessed_note_compare(note, run->request->log, &verdict->witnessed_tree, error);
+        kz_witnessed_note_read_packed(note, run->request->data, run->request->log, error);
+    if (status == KZ_OK)
+        status =
+            kz_witnessed_note_compare(note, run->request->log, &verdict->witnessed_tree, error);
     if (status != KZ_OK) return status;
 
     kz_witness_verdict_evaluate(policy, &note->checkpoint, verdict->witnessed_tree, time(NULL),
@@ -350,17 +355,21 @@ enum kz_status kz_verification_read_inputs(struct kz_verification_inputs *inputs
 {
     struct kz_signers signers;
     enum kz_status status = KZ_OK;
+    inputs->last_read = KZ_INPUT_CLUSTER_FILE;
     if (inputs->cluster_file != NULL)
         status = kz_saved_proof_read_cluster(inputs->cluster_file, &inputs->trusted, error);
     else if (inputs->proof_file != NULL)
         status =
             kz_error_set(error, KZ_USAGE,
                          "--checkpoint needs --cluster-file, which has the keys to verify it with");
-    if (status == KZ_OK)
-        status = kz_witnessed_note_read_pinned(&inputs->note, &inputs->trusted.witnesses,
-                                               inputs->cluster_file, error);
+    if (status != KZ_OK) return status;
+
+    inputs->last_read = KZ_INPUT_NOTE;
+    status = kz_witnessed_note_read_pinned(&inputs->note, &inputs->trusted.witnesses,
+                                           inputs->cluster_file, error);
     if (status != KZ_OK || inputs->proof_file == NULL) return status;
 
+    inputs->last_read = KZ_INPUT_PROOF;
     status = kz_saved_proof_read(inputs->proof_file, &inputs->proof, error);
     if (status != KZ_OK) return status;
     return kz_saved_proof_check(inputs->proof_file, &inputs->proof, &inputs->trusted, &signers,

@@ -23,6 +23,8 @@
 #include "client/audit/witnessed_note.h"
 #include "client/replay/proof/proof_text.h"
 
+enum kz_verification_input { KZ_INPUT_CLUSTER_FILE, KZ_INPUT_NOTE, KZ_INPUT_PROOF };
+
 /* The files that a ledger is verified against. A command's options set the three paths, each of
  * which may be NULL. A struct of all zeros is valid, and trusts the ledger's own keys. */
 struct kz_verification_inputs {
@@ -31,10 +33,11 @@ struct kz_verification_inputs {
     const char *proof_file;        /* --checkpoint */
     struct kz_trusted_cluster trusted;
     struct kz_proof_text proof;
+    enum kz_verification_input last_read; /* After an error, this is the file that caused it. */
 };
 
 struct kz_verification {
-    const char *data; /* The directory that contains the ledger. */
+    const char *data; /* The path of the copy. */
     struct kz_log *log;
     const struct kz_verification_inputs *inputs;
     /* The last entry that the caller needs, or 0 for all. The whole ledger is verified in any case,
@@ -57,7 +60,8 @@ enum kz_status kz_verification_read_inputs(struct kz_verification_inputs *inputs
  * Unless OUT_MACHINE is NULL, it receives the state after entry `to`, which the caller destroys, or
  * NULL if kz_verdict_allows() does not allow that entry.
  *
- * Errors, which leave no verdict: KZ_NEWER, KZ_IO, KZ_NO_MEMORY, and those of `on_step`. */
+ * Errors, which leave no verdict: KZ_NEWER, KZ_IO, KZ_NO_MEMORY, KZ_CORRUPT (the note in a
+ * ledger file is malformed), and those of `on_step`. */
 enum kz_status kz_verification_run(const struct kz_verification *verification,
                                    struct kz_verdict *out_verdict, struct kz_machine **out_machine,
                                    struct kz_error *error);

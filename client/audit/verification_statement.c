@@ -2,11 +2,24 @@
 /* The formatting of the statement that `kezek-audit verify` prints. */
 #include "client/audit/verification_statement.h"
 
+#include "client/audit/audit.h"
 #include "client/audit/witness_statement.h"
 #include "statemachine/base/hex.h"
 
 #include <stdio.h>
 #include <string.h>
+
+enum kz_status kz_statement_collect(void *context, const struct kz_replay_step *step,
+                                    struct kz_error *error)
+{
+    struct kz_statement_facts *facts = context;
+    struct kz_territory_fields territory;
+    struct kz_policy_fields policy;
+    if (step->entry->type == KZ_TERRITORY &&
+        kz_machine_territory_at(step->machine, 1, &territory, &policy))
+        facts->utc_offset_minutes = territory.utc_offset_minutes;
+    return kz_authors_count(&facts->authors, step, error);
+}
 
 static bool is_ledger_bad(const struct kz_statement *statement)
 {
@@ -43,11 +56,13 @@ static void print_counts(const struct kz_statement *statement)
                                                 .last = kz_log_applied_index(statement->log)};
     const struct kz_statement_values of_staff = {.count = verdict->staff_unsigned_count,
                                                  .last = verdict->staff_unsigned_last};
+    /* A download never has results, so their absence says nothing about it. */
+    bool is_download = entries.last == 0 && kz_log_file(statement->log) != NULL;
+    bool lacks_results = entries.last < entries.count && !is_download;
 
-    kz_statement_print_line(style, NULL,
-                            entries.last < entries.count ? "verified_without_results" : "verified",
+    kz_statement_print_line(style, NULL, lacks_results ? "verified_without_results" : "verified",
                             &entries);
-    kz_authors_print(statement->authors, statement->by_actor, style);
+    kz_authors_print(&statement->facts->authors, statement->by_actor, style);
     if (of_staff.count > 0) kz_statement_print_line(style, NULL, "staff_unsigned", &of_staff);
 }
 
@@ -132,7 +147,7 @@ static void print_unsigned(const struct kz_statement *statement)
     kz_statement_print_line(&statement->style, "not_signed", message, &values);
 }
 
-enum kz_status kz_statement_print(const struct kz_statement *statement, struct kz_error *error)
+static enum kz_status print_lines(const struct kz_statement *statement, struct kz_error *error)
 {
     const struct kz_statement_style *style = &statement->style;
     const struct kz_verdict *verdict = statement->verdict;
@@ -156,4 +171,14 @@ enum kz_status kz_statement_print(const struct kz_statement *statement, struct k
         kz_statement_print_text(style, "details", verdict->witness_error.text);
     if (is_ledger_bad(statement)) kz_statement_print_line(style, "next", "keep_copy", NULL);
     return status;
+}
+
+int kz_statement_print(const struct kz_statement *statement)
+{
+    struct kz_error error = {.text = ""};
+    struct kz_statement local = *statement;
+    if (local.style.is_localized) local.style.utc_offset_minutes = local.facts->utc_offset_minutes;
+    if (print_lines(&local, &error) != KZ_OK && local.verdict->level != KZ_VERDICT_FAILED)
+        return kz_report_error(&error);
+    return kz_report_verdict(local.verdict);
 }

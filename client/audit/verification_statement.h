@@ -9,6 +9,16 @@
 #include "client/audit/verdict.h"
 #include "log/log.h"
 
+/* What the statement needs from the replay, even from one that ends at a bad entry. */
+struct kz_statement_facts {
+    struct kz_authors authors;
+    int32_t utc_offset_minutes; /* The latest offset of the ledger's first territory. */
+};
+
+/* A replay callback whose CONTEXT is a struct kz_statement_facts. Errors: KZ_NO_MEMORY. */
+enum kz_status kz_statement_collect(void *context, const struct kz_replay_step *step,
+                                    struct kz_error *error);
+
 struct kz_statement {
     struct kz_statement_style style;
     struct kz_log *log;
@@ -16,11 +26,12 @@ struct kz_statement {
     /* The path of the cluster file with the trusted node keys, or NULL if the keys were taken from
      * the ledger itself. */
     const char *cluster_file;
-    const struct kz_authors *authors;
+    const struct kz_statement_facts *facts;
     bool by_actor; /* True to count the entries of each actor instead of each role. */
 };
 
-/* Prints the statement on standard output. Errors: those of kz_log_read(). */
-enum kz_status kz_statement_print(const struct kz_statement *statement, struct kz_error *error);
+/* Prints the statement on standard output, and the reason for a failure on standard error.
+ * Returns the exit code of `verify`. */
+int kz_statement_print(const struct kz_statement *statement);
 
 #endif

@@ -2,7 +2,7 @@
 /* Reading of witnessed notes, and their comparison with a ledger. */
 #include "client/audit/witnessed_note.h"
 
-#include "client/audit/saved_text.h"
+#include "log/ledger_file/reader.h"
 #include "log/tlog_tiles.h"
 
 #include <string.h>
@@ -10,14 +10,18 @@
 enum kz_status kz_witnessed_note_read(struct kz_witnessed_note *note, struct kz_error *error)
 {
     struct kz_saved_text text;
-    struct kz_error reason = {.text = ""};
     if (note->path == NULL) return KZ_OK;
     enum kz_status status = kz_saved_text_read(note->path, &text, error);
-    if (status != KZ_OK) return status;
+    return status == KZ_OK ? kz_witnessed_note_take(note, &text, error) : status;
+}
 
-    if (text.is_cut)
+enum kz_status kz_witnessed_note_take(struct kz_witnessed_note *note,
+                                      const struct kz_saved_text *text, struct kz_error *error)
+{
+    struct kz_error reason = {.text = ""};
+    if (text->is_cut || text->size > KZ_LEDGER_FILE_NOTE_SIZE_MAX)
         (void)kz_error_set(&reason, KZ_TOO_LARGE, "it is too large");
-    else if (kz_witnessed_note_parse(text.bytes, text.size, &note->checkpoint, &reason) == KZ_OK)
+    else if (kz_witnessed_note_parse(text->bytes, text->size, &note->checkpoint, &reason) == KZ_OK)
         return KZ_OK;
     return kz_error_set(
         error, KZ_CORRUPT,
@@ -37,6 +41,23 @@ enum kz_status kz_witnessed_note_read_pinned(struct kz_witnessed_note *note,
                         "\"keys\": [\"VERIFIER KEY\", …]}",
                         cluster_file == NULL ? "--cluster-file with a file" : "a cluster file",
                         cluster_file == NULL ? "the file" : cluster_file);
+}
+
+enum kz_status kz_witnessed_note_read_packed(struct kz_witnessed_note *note, const char *path,
+                                             const struct kz_log *log, struct kz_error *error)
+{
+    struct kz_error reason = {.text = ""};
+    if (note->path != NULL || kz_log_file(log) == NULL) return KZ_OK;
+    const struct kz_ledger_file_header *header = kz_ledger_file_describe(kz_log_file(log));
+    if (header->note_size == 0) return KZ_OK;
+
+    note->path = path;
+    if (kz_witnessed_note_parse(header->note, header->note_size, &note->checkpoint, &reason) ==
+        KZ_OK)
+        return KZ_OK;
+    return kz_error_set(error, KZ_CORRUPT,
+                        "the witnessed note in %s is malformed: %s. Download the ledger again",
+                        path, reason.text);
 }
 
 /* Reads the time of entry INDEX. A time that is not positive is read as 1, so that it counts as

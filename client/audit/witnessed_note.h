@@ -4,6 +4,7 @@
 #ifndef KZ_AUDIT_WITNESSED_NOTE_H
 #define KZ_AUDIT_WITNESSED_NOTE_H
 
+#include "client/audit/saved_text.h"
 #include "client/replay/proof/witness_verdict.h"
 #include "log/log.h"
 
@@ -21,6 +22,15 @@ enum kz_status kz_witnessed_note_read(struct kz_witnessed_note *note, struct kz_
 enum kz_status kz_witnessed_note_read_pinned(struct kz_witnessed_note *note,
                                              const struct kz_witness_policy *policy,
                                              const char *cluster_file, struct kz_error *error);
+
+/* Parses TEXT, which was read from NOTE's path. Errors: KZ_CORRUPT. */
+enum kz_status kz_witnessed_note_take(struct kz_witnessed_note *note,
+                                      const struct kz_saved_text *text, struct kz_error *error);
+
+/* If NOTE has no path, and LOG is a ledger file with a note, reads that note. PATH names the file.
+ * Errors: KZ_CORRUPT. */
+enum kz_status kz_witnessed_note_read_packed(struct kz_witnessed_note *note, const char *path,
+                                             const struct kz_log *log, struct kz_error *error);
 
 /* Compares NOTE's tree with LOG. An absent note is consistent with every ledger. It takes about 0.3
  * µs per entry. Errors: KZ_CORRUPT, KZ_IO, KZ_NO_MEMORY. */

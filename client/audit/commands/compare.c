@@ -155,7 +155,7 @@ int kz_audit_compare(const struct kz_audit_command *self, int count, char **argu
     if (is_about_options && !kz_audit_read_options(self, NULL, 0, count, arguments, &exit_code))
         return exit_code;
     if (count != 2) {
-        kz_report("compare takes two directories: kezek-audit compare DIR DIR");
+        kz_report("compare takes two directories or ledger files: kezek-audit compare DIR DIR");
         return KZ_EXIT_USAGE;
     }
     struct side a = {.path = arguments[0]};

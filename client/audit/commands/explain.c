@@ -7,6 +7,7 @@
 #include "client/audit/overtaking_explanation.h"
 #include "client/audit/time_to_index.h"
 #include "client/common/i18n/catalogue.h"
+#include "client/common/json/json_writer.h"
 #include "client/replay/explain/daily_position_changes.h"
 #include "client/replay/history/application_history.h"
 #include "client/replay/report/action_text.h"
@@ -15,7 +16,6 @@
 #include "statemachine/record/date.h"
 
 #include <inttypes.h>
-#include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -43,6 +43,7 @@ struct explanation {
     const struct kz_catalogue *catalogue;
     uint64_t from; /* The index of the first entry to explain. */
     bool is_json;
+    bool has_all_causes;
     uint64_t lines; /* The number of lines printed. */
     bool by_day;
     struct kz_daily_summary days;
@@ -114,30 +115,28 @@ static void print_explained(const struct kz_catalogue *catalogue, const char *na
     (void)puts(text);
 }
 
-static json_t *author_json(const struct kz_authorship *authorship)
+static void print_author_json(const struct kz_authorship *authorship)
 {
-    json_t *author = json_pack("{sI ss}", "actor", (json_int_t)authorship->entry.actor, "role",
-                               kz_enum_name(&kz_role_names, authorship->entry.author));
+    (void)printf(",\"author\":{\"actor\":%" PRIu32 ",\"role\":\"%s\"", authorship->entry.actor,
+                 kz_enum_name(&kz_role_names, authorship->entry.author));
     if (authorship->new_code.index != 0)
-        (void)json_object_set_new(author, "new_code_index",
-                                  json_integer((json_int_t)authorship->new_code.index));
-    return author;
+        (void)printf(",\"new_code_index\":%" PRIu64, authorship->new_code.index);
+    (void)putchar('}');
 }
 
-/* Programs parse this output, so it has only the causes that released versions printed. */
+/* Programs parse `-o json`, so it has only the causes that released versions printed. */
 static void print_json(const struct kz_step *step, const struct kz_move *move, const char *text,
-                       const struct kz_authorship *authorship)
+                       const struct kz_authorship *authorship, bool has_all_causes)
 {
-    if (kz_cause_is_note(move->cause)) return;
-    json_t *object =
-        json_pack("{sI sI ss si si ss}", "index", (json_int_t)step->index, "time",
-                  (json_int_t)step->time, "cause", kz_cause_name(kz_cause_released(move->cause)),
-                  "before", (int)move->before, "after", (int)move->after, "text", text);
-    if (authorship->entry.author < KZ_ROLE_END)
-        (void)json_object_set_new(object, "author", author_json(authorship));
-    (void)json_dumpf(object, stdout, JSON_COMPACT);
-    (void)fputc('\n', stdout);
-    json_decref(object);
+    if (!has_all_causes && kz_cause_is_note(move->cause)) return;
+    (void)printf("{\"index\":%" PRIu32 ",\"time\":%" PRId64 ",\"cause\":\"%s\",\"before\":%" PRIu32
+                 ",\"after\":%" PRIu32 ",\"text\":",
+                 step->index, step->time,
+                 kz_cause_name(has_all_causes ? move->cause : kz_cause_released(move->cause)),
+                 move->before, move->after);
+    kz_json_print_text(text, strlen(text), stdout);
+    if (authorship->entry.author < KZ_ROLE_END) print_author_json(authorship);
+    (void)puts("}");
 }
 
 /* Formats a position in the queue, or "-" if the application is not waiting. */
@@ -172,7 +171,7 @@ static void print_move(struct explanation *explanation, const struct kz_step *st
     char author[TEXT_SIZE];
     describe_move(explanation->catalogue, move, kz_move_exceeds_count(move), text);
     if (explanation->is_json) {
-        print_json(step, move, text, authorship);
+        print_json(step, move, text, authorship, explanation->has_all_causes);
         return;
     }
     if (explanation->lines++ == 0) print_explained(explanation->catalogue, "entries");
@@ -314,7 +313,8 @@ static int run(const struct explain_request *request, const struct kz_catalogue 
     if (exit_code != KZ_EXIT_OK) return exit_code;
 
     struct explanation explanation = {.catalogue = catalogue,
-                                      .is_json = strcmp(request->format, "json") == 0,
+                                      .is_json = strcmp(request->format, "table") != 0,
+                                      .has_all_causes = strcmp(request->format, "json-all") == 0,
                                       .by_day = request->by != NULL};
     exit_code = explain(&directory, request, &explanation);
     for (size_t i = 0; i < explanation.days.count; i++)
@@ -328,7 +328,7 @@ static int run(const struct explain_request *request, const struct kz_catalogue 
 /* These combinations are warnings and not errors, because released versions accept them. */
 static void warn_about_passed_by(const struct explain_request *request)
 {
-    if (strcmp(request->format, "json") == 0)
+    if (strcmp(request->format, "table") != 0)
         kz_report(
             "-o json is ignored, because --passed-by prints only text. For JSON, omit --passed-by");
     if (request->by != NULL)
@@ -359,15 +359,16 @@ int kz_audit_explain(const struct kz_audit_command *self, int count, char **argu
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code)) {
         return exit_code;
     }
-    if (strcmp(request.format, "json") != 0 && strcmp(request.format, "table") != 0) {
-        kz_report("-o must be table or json, not \"%s\"", request.format);
+    if (strcmp(request.format, "json") != 0 && strcmp(request.format, "json-all") != 0 &&
+        strcmp(request.format, "table") != 0) {
+        kz_report("-o must be table, json or json-all, not \"%s\"", request.format);
         return KZ_EXIT_USAGE;
     }
     if (request.by != NULL && strcmp(request.by, "day") != 0) {
         kz_report("--by must be day, not \"%s\"", request.by);
         return KZ_EXIT_USAGE;
     }
-    if (request.by != NULL && strcmp(request.format, "json") == 0) {
+    if (request.by != NULL && strcmp(request.format, "table") != 0) {
         kz_report("--by day cannot be used with -o json, which lists every entry");
         return KZ_EXIT_USAGE;
     }

@@ -34,20 +34,6 @@ static enum kz_status take_step(void *context, const struct kz_replay_step *step
     return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the findings");
 }
 
-static void print_listing(const struct kz_listing *listing, const char *format,
-                          enum kz_verdict_level level, const char *status)
-{
-    static const char *const levels[] = {[KZ_VERDICT_FAILED] = "failed",
-                                         [KZ_VERDICT_CONSISTENT] = "consistent",
-                                         [KZ_VERDICT_VERIFIED] = "verified"};
-    if (strcmp(format, "json") == 0)
-        kz_listing_write_json(listing, levels[level], status, stdout);
-    else if (strcmp(format, "csv") == 0)
-        kz_listing_write_csv(listing, stdout);
-    else
-        kz_listing_write_text(listing, stdout);
-}
-
 static int verify_and_print(const struct kz_verification *verification, const char *format,
                             const struct kz_catalogue *catalogue)
 {
@@ -70,8 +56,7 @@ static int verify_and_print(const struct kz_verification *verification, const ch
                   verdict.intact_up_to);
     }
     if (verdict.level == KZ_VERDICT_VERIFIED) listing->signed_up_to = verdict.signed_up_to;
-    if (machine != NULL || strcmp(format, "json") == 0)
-        print_listing(listing, format, verdict.level, status);
+    kz_listing_write(listing, format, kz_verdict_level_name(verdict.level), status, stdout);
     kz_machine_destroy(machine);
     return exit_code;
 }

@@ -119,7 +119,7 @@ static struct kz_witness_verdict evaluate_without_age(const struct kz_verificati
     struct kz_witness_verdict witnesses;
     struct kz_witness_policy policy = inputs->trusted.witnesses;
     policy.max_age_hours = 0;
-    kz_witness_verdict_evaluate(&policy, &inputs->note.checkpoint, verdict->witnessed_tree, 0,
+    kz_witness_verdict_evaluate(&policy, &verdict->note.checkpoint, verdict->witnessed_tree, 0,
                                 &witnesses);
     return witnesses;
 }

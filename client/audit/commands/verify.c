@@ -15,55 +15,33 @@ struct verify_request {
     struct kz_statement_style style;
 };
 
-/* What the statement needs from the replay, even from one that ends at a bad entry. */
-struct verify_collector {
-    struct kz_authors authors;
-    int32_t utc_offset_minutes; /* The latest offset of the ledger's first territory. */
-};
-
-static enum kz_status collect(void *context, const struct kz_replay_step *step,
-                              struct kz_error *error)
-{
-    struct verify_collector *collector = context;
-    struct kz_territory_fields territory;
-    struct kz_policy_fields policy;
-    if (step->entry->type == KZ_TERRITORY &&
-        kz_machine_territory_at(step->machine, 1, &territory, &policy))
-        collector->utc_offset_minutes = territory.utc_offset_minutes;
-    return kz_authors_count(&collector->authors, step, error);
-}
-
 static int verify(struct kz_log *log, const struct verify_request *request,
-                  struct verify_collector *collector)
+                  struct kz_statement_facts *facts)
 {
     struct kz_error error = {.text = ""};
     struct kz_verdict verdict;
     const struct kz_verification verification = {.data = request->data,
                                                  .log = log,
                                                  .inputs = &request->inputs,
-                                                 .on_step = collect,
-                                                 .context = collector};
+                                                 .on_step = kz_statement_collect,
+                                                 .context = facts};
     if (kz_verification_run(&verification, &verdict, NULL, &error) != KZ_OK) {
         kz_statement_print_failure(&request->style, "unreadable_copy", &error);
         return kz_report_error(&error);
     }
-    struct kz_statement statement = {.style = request->style,
-                                     .log = log,
-                                     .verdict = &verdict,
-                                     .cluster_file = request->inputs.cluster_file,
-                                     .authors = &collector->authors,
-                                     .by_actor = request->by_actor};
-    if (statement.style.is_localized)
-        statement.style.utc_offset_minutes = collector->utc_offset_minutes;
-    if (kz_statement_print(&statement, &error) != KZ_OK && verdict.level != KZ_VERDICT_FAILED)
-        return kz_report_error(&error);
-    return kz_report_verdict(&verdict);
+    const struct kz_statement statement = {.style = request->style,
+                                           .log = log,
+                                           .verdict = &verdict,
+                                           .cluster_file = request->inputs.cluster_file,
+                                           .facts = facts,
+                                           .by_actor = request->by_actor};
+    return kz_statement_print(&statement);
 }
 
 static int open_and_verify(struct verify_request *request)
 {
     struct kz_ledger_access source;
-    struct verify_collector collector = {.utc_offset_minutes = 0};
+    struct kz_statement_facts facts = {.utc_offset_minutes = 0};
     struct kz_error error = {.text = ""};
     if (kz_verification_read_inputs(&request->inputs, &error) != KZ_OK) {
         kz_statement_print_failure(&request->style, "bad_input", &error);
@@ -75,8 +53,8 @@ static int open_and_verify(struct verify_request *request)
             kz_statement_print_line(&request->style, NULL, "unreadable_copy", NULL);
         return exit_code;
     }
-    exit_code = verify(source.log, request, &collector);
-    kz_authors_finish(&collector.authors);
+    exit_code = verify(source.log, request, &facts);
+    kz_authors_finish(&facts.authors);
     kz_ledger_access_close(&source);
     return exit_code;
 }

@@ -73,14 +73,18 @@ static char *put_escape(char *out, char byte)
     return out;
 }
 
+static bool is_plain(char byte)
+{
+    return (unsigned char)byte >= ' ' && byte != '"' && byte != '\\';
+}
+
 char *kz_put_text(char *out, struct kz_text text)
 {
     KZ_ASSERT(text.size <= KZ_LONG_TEXT_SIZE_MAX);
     *out++ = '"';
     for (size_t i = 0; i < text.size; i++) {
         char byte = text.bytes[i];
-        bool plain = (unsigned char)byte >= ' ' && byte != '"' && byte != '\\';
-        if (plain) {
+        if (is_plain(byte)) {
             *out++ = byte;
         } else {
             out = put_escape(out, byte);
@@ -88,4 +92,19 @@ char *kz_put_text(char *out, struct kz_text text)
     }
     *out++ = '"';
     return out;
+}
+
+void kz_json_print_text(const char *text, size_t size, FILE *out)
+{
+    char escape[sizeof "\\u0000"];
+    size_t printed = 0;
+    (void)fputc('"', out);
+    for (size_t i = 0; i < size; i++) {
+        if (is_plain(text[i])) continue;
+        (void)fwrite(text + printed, 1, i - printed, out);
+        (void)fwrite(escape, 1, (size_t)(put_escape(escape, text[i]) - escape), out);
+        printed = i + 1;
+    }
+    if (printed < size) (void)fwrite(text + printed, 1, size - printed, out);
+    (void)fputc('"', out);
 }

@@ -9,6 +9,7 @@
 
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 
 char *kz_put_unsigned(char *out, uint64_t value);
 char *kz_put_signed(char *out, int64_t value);
@@ -24,5 +25,8 @@ char *kz_put_text(char *out, struct kz_text text);
 /* Writes a comma, the quoted NAME and a colon. To start an object, the caller overwrites the first
  * comma with the opening brace. */
 char *kz_put_key(char *out, const char *name);
+
+/* Prints the SIZE bytes of TEXT, which may have any length, to OUT as a JSON string. */
+void kz_json_print_text(const char *text, size_t size, FILE *out);
 
 #endif

@@ -316,6 +316,11 @@ enum kz_status kz_change_index_open(const char *data, struct kz_log *log,
     struct index_header header = {.name = NAME};
     struct kz_change_index changes = {.file = -1};
     char path[KZ_PATH_SIZE];
+    if (kz_log_file(log) != NULL) {
+        enum kz_status status = reset(&changes, &header, error);
+        if (status == KZ_OK) *out_changes = changes;
+        return status;
+    }
     enum kz_status status = kz_ledger_binding_read(data, &header.ledger, error);
     if (status == KZ_OK) status = kz_path_join(data, "trail", path, error);
     if (status != KZ_OK) return status;

@@ -37,15 +37,18 @@ bool kz_listing_take(struct kz_listing *listing, const struct kz_machine *machin
 void kz_listing_conclude(struct kz_listing *listing, const struct kz_machine *machine,
                          const struct kz_catalogue *catalogue);
 
-/* These functions write the list. The caller detects write errors with ferror(). The JSON object
- * begins with the LEVEL and the STATUS text of the ledger's verification, and has nothing else if
- * the listing was not concluded. */
+/* Writes the list in FORMAT, which is "table", "csv" or "json". The caller detects write errors
+ * with ferror(). The JSON object begins with the LEVEL and the STATUS text of the ledger's
+ * verification. If the listing was not concluded, nothing else is written. */
+void kz_listing_write(const struct kz_listing *listing, const char *format, const char *level,
+                      const char *status, FILE *out);
+
+/* ---- The three formats, and what they share ---- */
+
 void kz_listing_write_text(const struct kz_listing *listing, FILE *out);
 void kz_listing_write_csv(const struct kz_listing *listing, FILE *out);
 void kz_listing_write_json(const struct kz_listing *listing, const char *level, const char *status,
                            FILE *out);
-
-/* ---- What the three formats share ---- */
 
 /* Returns the summary of the entry that FAVOUR names at POSITION. The first is its author's own. */
 const struct kz_action *kz_listing_action(const struct kz_listing *listing,

@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The page's implementation of the reading functions of log/log.h. A browser has no LMDB, so its
+ * log is always a ledger file, which has no state images. */
+#include "client/audit/audit.h"
+#include "client/replay/history/state_images.h"
+#include "log/ledger_file/reader.h"
+
+const struct kz_ledger_file *kz_log_file(const struct kz_log *log)
+{
+    return (const struct kz_ledger_file *)log;
+}
+
+enum kz_status kz_audit_access(const char *path, enum kz_log_mode mode,
+                               struct kz_ledger_access *out_source, struct kz_error *error)
+{
+    struct kz_ledger_file *file = NULL;
+    (void)mode;
+    enum kz_status status = kz_ledger_file_open(path, &file, error);
+    if (status == KZ_OK)
+        *out_source = (struct kz_ledger_access){.path = path, .log = (struct kz_log *)file};
+    return status;
+}
+
+void kz_ledger_access_close(struct kz_ledger_access *source)
+{
+    kz_ledger_file_close((struct kz_ledger_file *)source->log);
+}
+
+uint64_t kz_log_last_index(const struct kz_log *log)
+{
+    return kz_ledger_file_describe(kz_log_file(log))->entry_count;
+}
+
+uint64_t kz_log_applied_index(const struct kz_log *log)
+{
+    return kz_ledger_file_describe(kz_log_file(log))->result_count;
+}
+
+const uint64_t *kz_log_memberships(const struct kz_log *log, uint32_t *out_count)
+{
+    return kz_ledger_file_memberships(kz_log_file(log), out_count);
+}
+
+enum kz_status kz_log_read(struct kz_log *log, uint64_t first, uint32_t count_max, size_t size_max,
+                           struct kz_batch **out_batch, struct kz_error *error)
+{
+    return kz_ledger_file_read(kz_log_file(log), first, count_max, size_max, out_batch, error);
+}
+
+enum kz_status kz_log_read_results(struct kz_log *log, uint64_t first, uint32_t count, uint8_t *out,
+                                   struct kz_error *error)
+{
+    return kz_ledger_file_read_results(kz_log_file(log), first, count, out, error);
+}
+
+bool kz_history_image_open(const char *directory, struct kz_log *log, uint64_t at,
+                           struct kz_arena *arena, struct kz_history_image *out_image,
+                           struct kz_error *warning)
+{
+    (void)directory, (void)log, (void)at, (void)arena, (void)out_image, (void)warning;
+    return false;
+}

@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The table of the page's commands. */
+#include "client/audit/page/page.h"
+
+#include <stdio.h>
+#include <string.h>
+
+static const struct {
+    const char *name;
+    int (*run)(const struct kz_audit_command *self, int count, char **arguments);
+} commands[] = {
+    {"review", kz_page_review},     {"statement", kz_page_statement},
+    {"findings", kz_page_findings}, {"queue", kz_page_queue},
+    {"explain", kz_audit_explain},  {"journal", kz_audit_entry_listing},
+    {"table", kz_audit_table},      {"check", kz_audit_check},
+};
+
+int kz_page_run(int count, char **arguments)
+{
+    kz_audit_set_trust(KZ_AUDIT_VERIFIES); /* The page shows the verdict before anything else. */
+    for (size_t i = 0; i < sizeof commands / sizeof commands[0] && count > 0; i++) {
+        if (strcmp(arguments[0], commands[i].name) != 0) continue;
+        const struct kz_audit_command command = {.name = commands[i].name, .usage = "", .help = ""};
+        int exit_code = commands[i].run(&command, count - 1, arguments + 1);
+        return fflush(stdout) == 0 && ferror(stdout) == 0 ? exit_code : KZ_EXIT_FAILED;
+    }
+    kz_report("the page has no such command");
+    return KZ_EXIT_USAGE;
+}
