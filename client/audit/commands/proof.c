@@ -40,8 +40,8 @@ struct found {
 
 /* Searches BATCH backwards for a checkpoint, and returns true if it finds a suitable one. A
  * checkpoint signs the entries 1 to N, and is suitable if N is at most AT. If WITH_POSITIONS is
- * true, it must also include the queue positions. Whenever a checkpoint is skipped only because its
- * N is too high, that N is stored in OUT_LATER for use in an error message. */
+ * true, it must also include the queue positions. OUT_LATER keeps the lowest N that was too high,
+ * for use in an error message. */
 static bool find_in(const struct kz_batch *batch, uint64_t at, bool with_positions,
                     struct found *out_found, uint64_t *out_later)
 {
@@ -53,7 +53,8 @@ static bool find_in(const struct kz_batch *batch, uint64_t at, bool with_positio
             continue;
         if (with_positions && entry.checkpoint.queues == 0) continue;
         if (entry.checkpoint.at > at) {
-            *out_later = entry.checkpoint.at;
+            if (*out_later == 0 || entry.checkpoint.at < *out_later)
+                *out_later = entry.checkpoint.at;
             continue;
         }
         out_found->entry = batch->first_index + i;
@@ -103,16 +104,18 @@ static enum kz_status find_checkpoint(struct kz_log *log, uint64_t at, bool with
 
     while (end > 1) {
         uint64_t first = end > SEARCH_COUNT ? end - SEARCH_COUNT : 1;
+        bool is_found = false;
+        /* A read may return fewer entries than were asked for, so later batches take precedence. */
         for (uint64_t next = first; next < end;) {
             struct kz_batch *batch = NULL;
             enum kz_status status =
                 kz_log_read(log, next, (uint32_t)(end - next), SIZE_MAX, &batch, error);
             if (status != KZ_OK) return status;
             next = kz_batch_end(batch);
-            bool is_found = find_in(batch, at, with_positions, out_found, &later);
+            is_found |= find_in(batch, at, with_positions, out_found, &later);
             kz_batch_release(batch);
-            if (is_found) return find_cluster(log, out_found, error);
         }
+        if (is_found) return find_cluster(log, out_found, error);
         end = first;
     }
     if (later != 0)
