@@ -66,15 +66,18 @@ static enum kz_status add_leaves(struct kz_read_ahead *reader, struct kz_read_ah
                                  struct kz_error *error)
 {
     const struct kz_batch *batch = chunk->batch;
+    uint32_t added = 0;
     kz_batch_hash(batch, reader->leaves);
     for (uint32_t i = 0; i < batch->count; i++) {
-        kz_tree_add(&reader->tree, reader->leaves[i]);
         if (!needs_root(reader, batch, i)) continue;
+        kz_tree_add_all(&reader->tree, reader->leaves + added, i + 1 - added);
+        added = i + 1;
         if (chunk->roots == NULL) chunk->roots = malloc(batch->count * sizeof *chunk->roots);
         if (chunk->roots == NULL)
             return kz_error_set(error, KZ_NO_MEMORY, "not enough memory to read the ledger");
         kz_tree_root(&reader->tree, chunk->roots[i]);
     }
+    kz_tree_add_all(&reader->tree, reader->leaves + added, batch->count - added);
     return KZ_OK;
 }
 

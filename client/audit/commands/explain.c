@@ -135,6 +135,7 @@ static void print_json(const struct kz_step *step, const struct kz_move *move, c
                  kz_cause_name(has_all_causes ? move->cause : kz_cause_released(move->cause)),
                  move->before, move->after);
     kz_json_print_text(text, strlen(text), stdout);
+    if (has_all_causes) (void)printf(",\"territory\":%" PRIu32, step->territory);
     if (authorship->entry.author < KZ_ROLE_END) print_author_json(authorship);
     (void)puts("}");
 }

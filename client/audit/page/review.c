@@ -9,11 +9,20 @@
 
 #include <inttypes.h>
 
+/* A UTC offset that a territory had until a `territory` entry changed it. */
+struct earlier_offset {
+    uint32_t territory;
+    int32_t minutes;
+    int64_t until;
+};
+
 static struct {
     struct kz_verification_inputs inputs;
     struct kz_ledger_access source;
     struct kz_statement_facts facts;
     struct kz_listing listing;
+    KZ_ARRAY(struct earlier_offset) offsets;
+    struct earlier_offset replaced; /* What the current entry would change, or all zeros. */
     int64_t first_time;
     int64_t last_time;
     bool has_verdict;
@@ -23,6 +32,20 @@ static struct {
 
 /* ---- The summary ---- */
 
+static void print_offsets(uint32_t territory)
+{
+    const char *separator = "";
+    (void)fputs(",\"earlier_offsets\":[", stdout);
+    for (uint32_t i = 0; i < review.offsets.count; i++) {
+        const struct earlier_offset *offset = &review.offsets.items[i];
+        if (offset->territory != territory) continue;
+        (void)printf("%s{\"until\":%" PRId64 ",\"utc_offset_minutes\":%" PRId32 "}", separator,
+                     offset->until, offset->minutes);
+        separator = ",";
+    }
+    (void)putchar(']');
+}
+
 static void print_territories(const struct kz_machine *machine)
 {
     struct kz_territory_fields territory;
@@ -31,6 +54,7 @@ static void print_territories(const struct kz_machine *machine)
         (void)printf("%s{\"territory\":%" PRIu32 ",\"utc_offset_minutes\":%d,\"name\":",
                      i == 1 ? "" : ",", territory.territory, (int)territory.utc_offset_minutes);
         kz_json_print_text(territory.name.bytes, territory.name.size, stdout);
+        print_offsets(territory.territory);
         (void)putchar('}');
     }
 }
@@ -114,7 +138,15 @@ static int print_problem(const char *problem, const struct kz_error *error)
 static void prepare_step(void *context, const struct kz_machine *machine,
                          const struct kz_entry *entry)
 {
+    struct kz_territory_fields before;
+    struct kz_policy_fields policy;
     (void)context;
+    review.replaced = (struct earlier_offset){0};
+    if (entry->type == KZ_TERRITORY &&
+        kz_machine_territory(machine, entry->territory.territory, &before, &policy) &&
+        before.utc_offset_minutes != entry->territory.utc_offset_minutes)
+        review.replaced =
+            (struct earlier_offset){before.territory, before.utc_offset_minutes, entry->time};
     kz_favours_prepare(review.listing.favours, machine, entry);
 }
 
@@ -122,6 +154,8 @@ static enum kz_status take_step(void *context, const struct kz_replay_step *step
                                 struct kz_error *error)
 {
     (void)context;
+    if (review.replaced.territory != 0 && step->result == KZ_RESULT_OK)
+        KZ_ARRAY_PUSH(review.offsets, review.replaced);
     if (review.first_time == 0) review.first_time = step->entry->time;
     review.last_time = step->entry->time;
     if (!kz_listing_take(&review.listing, step->machine, step->entry, step->result, step->writer))
