@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Runs the commands of kezek-audit on one set of files, and parses what they print. */
+import { Engine, type Outcome, type Progress } from "./engine/engine";
+import type { ChosenFiles } from "./files/selection";
+import { escapeControls } from "./format";
+import type { Language } from "./language";
+import type { Findings, Move, Problem, QueueKey, QueueState, Review } from "./outputs";
+
+export const DAYS_DEFAULT = 30;
+export const DAYS_MAX = 3660;
+const EXIT_USAGE = 2;
+const EXIT_NOT_FOUND = 4;
+const EXIT_NOT_VERIFIED = 7;
+
+export type OnProgress = (progress: Progress) => void;
+export type Table = "findings" | "table" | "journal";
+
+/** A command gave no result. The message is its English error output. */
+export class CommandError extends Error {
+  constructor(
+    readonly reason: Problem,
+    message: string,
+  ) {
+    super(message);
+  }
+}
+
+export interface LedgerResult {
+  review: Review;
+  /** The sentences that summarize the verification. */
+  status: string;
+  statement: string;
+  /** Absent if the verification failed. */
+  findings?: Findings;
+}
+
+export interface Result {
+  proof?: { isValid: boolean; text: string };
+  /** Absent without a ledger, or if the proof is invalid. */
+  ledger?: LedgerResult;
+}
+
+function outputOf({ exitCode, stdout, stderr }: Outcome, allowedExitCode = 0): Blob {
+  if (exitCode !== 0 && exitCode !== allowedExitCode) throw new CommandError("crashed", stderr);
+  return stdout;
+}
+
+export class Commands {
+  private readonly engine: Engine;
+  private review?: Promise<Review>;
+  private onReviewProgress?: OnProgress;
+
+  constructor(
+    private readonly files: ChosenFiles,
+    private readonly days: number,
+  ) {
+    this.engine = new Engine(files);
+  }
+
+  close(): void {
+    this.engine.close();
+  }
+
+  /** Verifies the files. A further call only translates the result, and takes over the reports of progress. */
+  async verify(language: Language, onProgress: OnProgress): Promise<Result> {
+    this.onReviewProgress = onProgress;
+    const proof = this.files.proof && (await this.checkProof(language));
+    if (!this.files.ledger || proof?.isValid === false) return { proof };
+
+    const review = await (this.review ??= this.runReview());
+    const isFailed = review.level === "failed";
+    const read = async (...args: string[]) => outputOf(await this.run([...args, "--lang", language]), isFailed ? EXIT_NOT_VERIFIED : 0).text();
+    const { cluster } = this.files;
+    const statement = await read("statement", ...(cluster ? ["--cluster-name", `"${escapeControls(cluster.name)}"`] : []));
+    const { verification, ...findings } = JSON.parse(await read("findings", "-o", "json"));
+    return { proof, ledger: { review, status: verification.text, statement, findings: isFailed ? undefined : findings } };
+  }
+
+  /** Returns the queue at one or two points, each an entry's index or a date. */
+  async queue(key: QueueKey, [at, then]: (number | string)[], onProgress: OnProgress): Promise<QueueState[]> {
+    const args = ["queue", "--data", "ledger", "--territory", key.territory, "--birth-year", key.birth_year, "--kind", key.kind, "--at", at];
+    if (then !== undefined) args.push("--then", then);
+    return JSON.parse(await outputOf(await this.run(args, onProgress)).text());
+  }
+
+  /** Returns the application's moves, newest first, or null if there is no such application. */
+  async history(application: number, language: Language, onProgress: OnProgress): Promise<Move[] | null> {
+    const outcome = await this.run(["explain", "--data", "ledger", "--application", application, "--lang", language, "-o", "json-all"], onProgress);
+    if (outcome.exitCode === EXIT_NOT_FOUND) return null;
+    const lines = (await outputOf(outcome).text()).split("\n").filter(Boolean);
+    return lines.map((line) => JSON.parse(line)).reverse();
+  }
+
+  /** Returns a CSV file of TERRITORY, or of all territories if that is 0. The findings always cover all. */
+  async table(table: Table, territory: number, language: Language, onProgress: OnProgress): Promise<Blob> {
+    const options = table === "findings" ? ["-o", "csv"] : ["--data", "ledger", ...(territory ? ["--territory", territory] : [])];
+    return new Blob([outputOf(await this.run([table, ...options, "--lang", language], onProgress))], { type: "text/csv" });
+  }
+
+  private run(args: (string | number)[], onProgress?: OnProgress): Promise<Outcome> {
+    return this.engine.run(args.map(String), { onProgress });
+  }
+
+  private async checkProof(language: Language): Promise<Result["proof"]> {
+    const { exitCode, stdout, stderr } = await this.run(["check", "proof", "--cluster-file", "cluster", "--lang", language]);
+    if (exitCode === 0 || exitCode === EXIT_NOT_VERIFIED) return { isValid: exitCode === 0, text: await stdout.text() };
+    throw new CommandError(exitCode === EXIT_USAGE ? "bad_cluster_file" : "bad_proof", stderr);
+  }
+
+  private async runReview(): Promise<Review> {
+    const args = ["review", "--data", "ledger", "--days", this.days];
+    if (this.files.cluster) args.push("--cluster-file", "cluster");
+    if (this.files.note) args.push("--witnessed", "note");
+    if (this.files.proof) args.push("--checkpoint", "proof");
+    const { exitCode, stdout, stderr } = await this.run(args, (progress) => this.onReviewProgress?.(progress));
+    if (stdout.size === 0) throw new CommandError("crashed", stderr);
+    const review: Review | { problem: Problem } = JSON.parse(await stdout.text());
+    if ("problem" in review) throw new CommandError(review.problem, stderr);
+    if (exitCode !== 0 && review.level !== "failed") throw new CommandError("crashed", stderr);
+    return review;
+  }
+}

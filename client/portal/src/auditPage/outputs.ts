@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The JSON that the commands of client/audit/page print. Times are milliseconds since 1970 UTC. */
+import type { Words } from "./language";
+
+export type Problem = Exclude<keyof Words["audit_problem"], "title" | "details">;
+
+export interface Territory {
+  territory: number;
+  name: string;
+  utc_offset_minutes: number;
+  /** Oldest first. */
+  earlier_offsets: { until: number; utc_offset_minutes: number }[];
+}
+
+export interface QueueKey {
+  territory: number;
+  birth_year: number;
+  kind: keyof Words["kind"];
+}
+
+export interface Review {
+  level: "verified" | "consistent" | "failed";
+  last: number;
+  signed_up_to: number;
+  signed_time: number;
+  first_time: number;
+  last_time: number;
+  has_witnesses: boolean;
+  territories: Territory[];
+  queues: QueueKey[];
+  kindergartens: { kindergarten: number; name: string }[];
+}
+
+export interface Author {
+  actor: number;
+  role: keyof Words["role"];
+  new_code_index?: number;
+}
+
+export interface Entry {
+  index: number;
+  time: number;
+  author: Author;
+  territory: number;
+  application: number;
+  text: string;
+}
+
+export interface Child extends Omit<QueueKey, "territory"> {
+  application: number;
+  /** 0 for a call. */
+  kindergarten: number;
+  index: number;
+  time: number;
+}
+
+export interface PassedChild extends Child {
+  outcome: "placed" | "waiting" | "left";
+  days: number;
+}
+
+export interface Favour {
+  rank: number;
+  signs: (keyof Words["sign"])[];
+  territory: number;
+  author: Author;
+  entries: Entry[];
+  gained: Child[];
+  passed: PassedChild[];
+}
+
+export interface Findings {
+  days: number;
+  places: number;
+  favours: Favour[];
+  entries: (Entry & { kind: keyof Words["notice"] })[];
+}
+
+export interface QueueRow {
+  /** 0 unless the child is waiting. */
+  position: number;
+  application: number;
+  category: keyof Words["category"];
+  state: keyof Words["listed"];
+  applied_at: number;
+  wishes: number[];
+}
+
+export interface QueueState {
+  index: number;
+  time: number;
+  rows: QueueRow[];
+}
+
+export interface Move {
+  index: number;
+  time: number;
+  territory: number;
+  before: number;
+  after: number;
+  text: string;
+  author?: Author;
+}

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The entries to review, grouped by their kind. */
+import { useState } from "preact/hooks";
+
+import { count } from "../../words/say";
+import { authorName, entryName, escapeControls, formatTime, localTime, territoryName } from "../format";
+import { words } from "../language";
+import type { Entry, Favour } from "../outputs";
+import { HistoryLink, TerritorySelect, UnsignedWarning, useLedger } from "../parts/ledger";
+import { Paged } from "../parts/paged";
+
+const ENTRIES_PER_PAGE = 20;
+
+export function Entries() {
+  const { findings } = useLedger();
+  const [territory, setTerritory] = useState(0);
+  const entries = findings.entries.filter((entry) => territory === 0 || entry.territory === territory);
+  const kinds = [...new Set(entries.map(({ kind }) => kind))];
+  return (
+    <>
+      <h2>{words.audit_section.entries}</h2>
+      <div class="columns controls">
+        <TerritorySelect id="entries-territory" hasAll value={territory} onChange={setTerritory} />
+      </div>
+      <p>{entries.length > 0 ? words.notice.note : words.notice.nothing}</p>
+      {kinds.map((kind) => {
+        const group = entries.filter((entry) => entry.kind === kind);
+        return (
+          <details key={kind}>
+            <summary>{`${words.notice[kind]}: ${count(group.length)}`}</summary>
+            <EntryList key={territory} entries={group} size={ENTRIES_PER_PAGE} />
+          </details>
+        );
+      })}
+    </>
+  );
+}
+
+/** Lists the entries of FAVOUR, or without one, entries of any author and territory. */
+export function EntryList({ entries, size, favour }: { entries: Entry[]; size: number; favour?: Favour }) {
+  const { review } = useLedger();
+  function origin({ time, index, author, territory }: Entry): string {
+    const parts = [formatTime(localTime(review, territory, time)), entryName(index)];
+    if (author.actor > 0) parts.push(authorName(author));
+    if (!favour && territory > 0) parts.push(territoryName(review, territory));
+    return parts.join(", ");
+  }
+  const line = (entry: Entry) => (
+    <li>
+      <p class="quiet">{origin(entry)}</p>
+      <p>{escapeControls(entry.text)}</p>
+      {favour && entry.author.actor !== favour.author.actor && <small class="line back">{words.favour.entry_with_code}</small>}
+      <UnsignedWarning index={entry.index} />
+      {entry.application > 0 && (
+        <small class="screen">
+          <HistoryLink application={entry.application} isLong />
+        </small>
+      )}
+    </li>
+  );
+  return (
+    <Paged items={entries} size={size}>
+      {(page) => <ul class="rows open">{page.map(line)}</ul>}
+    </Paged>
+  );
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The table of a queue's applications. */
+import type { ComponentChildren } from "preact";
+
+import { begin, t } from "../../words/say";
+import { formatDate, formatTime, kindergartenName, localTime } from "../format";
+import { words } from "../language";
+import type { QueueRow, QueueState } from "../outputs";
+import { HistoryLink, UnsignedWarning, useLedger } from "../parts/ledger";
+
+export function AsOf({ territory, state: { index, time } }: { territory: number; state: QueueState }) {
+  const { review } = useLedger();
+  return (
+    <p class="quiet">
+      {t(words.audit_queue.as_of, { index: String(index), time: formatTime(localTime(review, territory, time)) })}
+      <UnsignedWarning index={index} />
+    </p>
+  );
+}
+
+export const QueueTable = ({ children }: { children: ComponentChildren }) => (
+  <table>
+    <thead>
+      <tr>
+        <th>{words.audit_queue.position}</th>
+        <th>{words.table.application}</th>
+      </tr>
+    </thead>
+    <tbody>{children}</tbody>
+  </table>
+);
+
+interface RowProps {
+  territory: number;
+  application: number;
+  /** Absent if the application is not in the queue. */
+  row?: QueueRow;
+  /** The same application at another time. The values that differ from it are marked. */
+  other?: QueueRow;
+  /** Highlights the row, and says why. */
+  label?: string;
+}
+
+export function Row({ territory, application, row, other, label }: RowProps) {
+  return (
+    <tr class={label && "highlighted"}>
+      <td>{row?.position || "—"}</td>
+      <td>
+        <HistoryLink application={application} /> {label && <b>{label}</b>}
+        {row ? <Values territory={territory} row={row} other={other ?? row} /> : <p>{words.audit_findings.absent}</p>}
+      </td>
+    </tr>
+  );
+}
+
+function Values({ territory, row, other }: { territory: number; row: QueueRow; other: QueueRow }) {
+  const { review } = useLedger();
+  const text = words.audit_queue;
+  const value = (name: keyof QueueRow, shown: string) => (String(row[name]) === String(other[name]) ? shown : <mark>{shown}</mark>);
+  const date = formatDate(localTime(review, territory, row.applied_at));
+  const names = row.wishes.map((number) => kindergartenName(review, number)).join("; ");
+  return (
+    <>
+      <p>
+        {value("state", begin(words.listed[row.state]))}, {value("category", words.category[row.category])}, {value("applied_at", t(text.applied, { date }))}
+      </p>
+      {row.wishes.length + other.wishes.length > 0 && <p>{value("wishes", names ? t(text.wishes, { names }) : text.no_wishes)}</p>}
+    </>
+  );
+}
