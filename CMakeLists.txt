@@ -21,7 +21,7 @@ list(APPEND CMAKE_MODULE_PATH ${PROJECT_SOURCE_DIR}/ops/cmake)
 
 option(KZ_WERROR "Treat compiler warnings as errors when building on Debian 12 (all presets enable this)" OFF)
 option(KZ_TESTS "Build the tests, the benchmark and the demonstration" ON)
-option(KZ_REQUIRE_PORTAL "Fail if the portal cannot be built (the package enables this)" OFF)
+option(KZ_REQUIRE_PORTAL "Fail if the portal or the audit page cannot be built (the package enables this)" OFF)
 option(KZ_FUZZ "Build the libFuzzer targets (clang only)" OFF)
 option(KZ_COVERAGE "Instrument for line coverage (clang only)" OFF)
 set(KZ_SANITIZE "" CACHE STRING "Comma-separated list of sanitizers, such as address,undefined or thread")

@@ -12,3 +12,4 @@ kz_program(kezek-audit
           kz_listing kz_overview Threads::Threads)
 install(TARGETS kezek-audit RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 kz_manual(kezek-audit 1)
+add_subdirectory(page)

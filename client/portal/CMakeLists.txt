@@ -14,6 +14,7 @@ add_custom_command(OUTPUT ${installed}
     DEPENDS package-lock.json
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
     COMMENT "Installing the portal's npm dependencies" VERBATIM)
+add_custom_target(kz_npm_packages DEPENDS ${installed})
 
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS src/* static/* ../common/i18n/*.json)
 set(pages ${PROJECT_BINARY_DIR}/portal)
@@ -24,4 +25,5 @@ add_custom_command(OUTPUT ${pages}/built
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
     COMMENT "Building the portal" VERBATIM)
 add_custom_target(kezek-portal ALL DEPENDS ${pages}/built)
+add_dependencies(kezek-portal kz_npm_packages)
 install(DIRECTORY ${pages}/ DESTINATION ${CMAKE_INSTALL_DATADIR}/kezek/portal PATTERN built EXCLUDE)

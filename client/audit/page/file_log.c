@@ -2,8 +2,11 @@
 /* The page's implementation of the reading functions of log/log.h. A browser has no LMDB, so its
  * log is always a ledger file, which has no state images. */
 #include "client/audit/audit.h"
+#include "client/replay/history/ledger_binding.h"
 #include "client/replay/history/state_images.h"
+#include "log/files/identity_and_vote_file.h"
 #include "log/ledger_file/reader.h"
+#include "statemachine/base/assert.h"
 
 const struct kz_ledger_file *kz_log_file(const struct kz_log *log)
 {
@@ -59,4 +62,20 @@ bool kz_history_image_open(const char *directory, struct kz_log *log, uint64_t a
 {
     (void)directory, (void)log, (void)at, (void)arena, (void)out_image, (void)warning;
     return false;
+}
+
+/* ---- Functions that are called only for a data directory ---- */
+
+enum kz_status kz_ledger_binding_read(const char *data, struct kz_ledger_binding *out,
+                                      struct kz_error *error)
+{
+    (void)data, (void)out, (void)error;
+    kz_panic(__FILE__, __LINE__, "the page has no data directory");
+}
+
+enum kz_status kz_identity_read(const char *directory, struct kz_identity *out_identity,
+                                struct kz_vote *out_vote, struct kz_error *error)
+{
+    (void)directory, (void)out_identity, (void)out_vote, (void)error;
+    kz_panic(__FILE__, __LINE__, "the page has no data directory");
 }

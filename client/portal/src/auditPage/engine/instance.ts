@@ -18,7 +18,6 @@ type Exports = {
   memory: WebAssembly.Memory;
   _initialize(): void;
   malloc(size: number): number;
-  fflush(stream: number): number;
   kz_page_run(count: number, args: number): number;
 };
 
@@ -61,7 +60,6 @@ export class Instance {
     try {
       const addresses = Uint32Array.of(...args.map((text) => this.copyIn(fromText(`${text}\0`))), 0);
       const exitCode = exports.kz_page_run(args.length, this.copyIn(new Uint8Array(addresses.buffer)));
-      exports.fflush(0);
       return { exitCode, stdout: wasi.stdout.take(), stderr: await wasi.stderr.take().text() };
     } catch (error) {
       if (!(error instanceof WebAssembly.RuntimeError)) throw error;

@@ -7,7 +7,7 @@ import { EngineError } from "./messages";
 export const ENTRY_COUNT_MAX = 4_000_000;
 export const LEDGER_SIZE_MAX = 1 << 30;
 
-/** The layout of client/audit/copy/ledger_file.h. */
+/** The layout of log/ledger_file/format.h. */
 const MAGIC_AND_VERSION = fromText("KEZEKLGR\x01\0\0\0");
 const [NOTE_SIZE_OFFSET, COUNT_OFFSET, NOTE_OFFSET, NOTE_SIZE_MAX, CHECKSUM_SIZE] = [12, 16, 32, 16384, 32];
 

@@ -6,6 +6,7 @@ import type { LoadedFile } from "./loadedFile";
 const [STDOUT, STDERR, DIRECTORY] = [1, 2, 3];
 const [SUCCESS, EBADF, EINVAL, ENOENT, EROFS] = [0, 8, 28, 44, 69];
 const [TYPE_DIRECTORY, TYPE_FILE] = [3, 4];
+const SEEK_CUR = 1;
 const OUTPUT_CHUNK_SIZE = 1 << 20;
 
 /** Collects a stream in chunks, because the C library writes about a kilobyte at a time. */
@@ -49,12 +50,8 @@ export class Wasi {
     return new Uint8Array(this.memory.buffer, address >>> 0, size >>> 0);
   }
 
-  view(address: number): DataView {
+  private view(address: number): DataView {
     return new DataView(this.memory.buffer, address >>> 0);
-  }
-
-  private find(path: number, size: number) {
-    return this.files.get(new TextDecoder().decode(this.bytes(path, size)));
   }
 
   /** Calls MOVE for each of COUNT buffers, with the sum of its earlier results. Stores and returns the total. */
@@ -68,20 +65,9 @@ export class Wasi {
     return done;
   }
 
-  private describe(file: LoadedFile, out: number) {
-    this.bytes(out, 64).fill(0)[16] = TYPE_FILE;
-    this.view(out).setBigUint64(32, BigInt(file.size), true);
-    return SUCCESS;
-  }
-
   readonly imports = {
     clock_time_get: (_clock: number, _precision: bigint, out: number) => {
       this.view(out).setBigUint64(0, BigInt(Date.now()) * 1_000_000n, true);
-      return SUCCESS;
-    },
-    environ_get: () => SUCCESS,
-    environ_sizes_get: (outCount: number, outSize: number) => {
-      for (const out of [outCount, outSize]) this.bytes(out, 4).fill(0);
       return SUCCESS;
     },
     fd_close: (descriptor: number) => (this.opened.delete(descriptor) ? SUCCESS : EBADF),
@@ -93,8 +79,12 @@ export class Wasi {
     fd_fdstat_set_flags: () => SUCCESS,
     fd_filestat_get: (descriptor: number, out: number) => {
       const open = this.opened.get(descriptor);
-      return open ? this.describe(open.file, out) : EBADF;
+      if (!open) return EBADF;
+      this.bytes(out, 64).fill(0)[16] = TYPE_FILE;
+      this.view(out).setBigUint64(32, BigInt(open.file.size), true);
+      return SUCCESS;
     },
+    fd_filestat_set_size: () => EROFS,
     fd_pread: (descriptor: number, vectors: number, count: number, offset: bigint, out: number) => {
       const open = this.opened.get(descriptor);
       if (!open) return EBADF;
@@ -110,6 +100,7 @@ export class Wasi {
       this.bytes(out, 8).fill(0)[4] = "/".length;
       return SUCCESS;
     },
+    fd_pwrite: () => EROFS,
     fd_read: (descriptor: number, vectors: number, count: number, out: number) => {
       const open = this.opened.get(descriptor);
       if (!open) return EBADF;
@@ -125,17 +116,14 @@ export class Wasi {
       this.view(out).setBigUint64(0, BigInt(offset), true);
       return SUCCESS;
     },
+    fd_tell: (descriptor: number, out: number): number => this.imports.fd_seek(descriptor, 0n, SEEK_CUR, out),
     fd_write: (descriptor: number, vectors: number, count: number, out: number) => {
       if (descriptor !== STDOUT && descriptor !== STDERR) return EBADF;
       this.transfer(vectors, count, out, (buffer) => (descriptor === STDOUT ? this.stdout : this.stderr).write(buffer));
       return SUCCESS;
     },
-    path_filestat_get: (_directory: number, _lookup: number, path: number, size: number, out: number) => {
-      const file = this.find(path, size);
-      return file ? this.describe(file, out) : ENOENT;
-    },
     path_open: (...[, , path, size, creationFlags, , , , out]: number[]) => {
-      const file = this.find(path, size);
+      const file = this.files.get(new TextDecoder().decode(this.bytes(path, size)));
       if (creationFlags !== 0) return EROFS;
       if (!file) return ENOENT;
       this.opened.set(this.nextDescriptor, { file, offset: 0 });
@@ -144,6 +132,10 @@ export class Wasi {
     },
     proc_exit: (code: number) => {
       throw new Error(`The C library exited with code ${code}.`);
+    },
+    random_get: (out: number, size: number) => {
+      crypto.getRandomValues(this.bytes(out, size));
+      return SUCCESS;
     },
   };
 }

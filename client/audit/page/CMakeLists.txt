@@ -1,0 +1,81 @@
+# SPDX-License-Identifier: Apache-2.0
+# Builds kezek-audit.html. Its WebAssembly module takes no compiler or option from the preset, and contains no
+# absolute path, so that every build of a commit with the same toolchain gives the same bytes.
+find_program(KZ_WASM_CLANG clang)
+find_program(KZ_WASM_LINKER wasm-ld)
+find_program(NODE node)
+find_file(KZ_WASI_LIBC libc.a PATHS /usr/lib/wasm32-wasi NO_DEFAULT_PATH)
+set(clang ${KZ_WASM_CLANG} --target=wasm32-wasi)
+execute_process(COMMAND ${clang} -print-libgcc-file-name OUTPUT_VARIABLE runtime OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
+if(NOT (TARGET kz_npm_packages AND NODE AND KZ_WASM_LINKER AND KZ_WASI_LIBC AND EXISTS "${runtime}"))
+    set(advice "Install its toolchain: apt install clang lld wasi-libc libclang-rt-dev-wasm32 npm")
+    if(KZ_REQUIRE_PORTAL)
+        message(FATAL_ERROR "This build must include the audit page. ${advice}")
+    endif()
+    message(STATUS "The audit page will not be built. ${advice}")
+    return()
+endif()
+
+# ---- The module ----
+
+# These headers are portable. They are copied, because the rest of their directory belongs to glibc.
+foreach(header ${jansson_INCLUDEDIR}/jansson.h ${jansson_INCLUDEDIR}/jansson_config.h ${libxxhash_INCLUDEDIR}/xxhash.h)
+    cmake_path(GET header FILENAME name)
+    configure_file(${header} include/${name} COPYONLY)
+endforeach()
+
+get_target_property(warnings kz_options INTERFACE_COMPILE_OPTIONS)
+list(FILTER warnings INCLUDE REGEX "^-W")
+set(platform ${CMAKE_CURRENT_SOURCE_DIR}/platform)
+set(optimization -O2 -flto -msimd128 -msign-ext -mnontrapping-fptoint)
+set(options -std=c17 -fno-strict-aliasing ${optimization} ${warnings} -Wno-gnu-statement-expression
+    -DNDEBUG -D_GNU_SOURCE -D_WASI_EMULATED_MMAN -D_WASI_EMULATED_GETPID -include ${platform}/linux_calls.h
+    -ffile-prefix-map=${PROJECT_SOURCE_DIR}/= -I${PROJECT_SOURCE_DIR} -I${PROJECT_SOURCE_DIR}/client/include
+    -I${platform}/include -I${PROJECT_BINARY_DIR}/client/common/i18n/include
+    -nostdlibinc -isystem ${CMAKE_CURRENT_BINARY_DIR}/include -idirafter /usr/include/wasm32-wasi)
+# ops/lint reads this file.
+string(JOIN "\n" lines --target=wasm32-wasi ${options})
+file(CONFIGURE OUTPUT options.txt CONTENT "${lines}\n")
+
+include(sources.cmake)
+set(objects "")
+foreach(source ${sources})
+    string(REPLACE / - name ${source}.obj)
+    set(object ${CMAKE_CURRENT_BINARY_DIR}/${name})
+    add_custom_command(OUTPUT ${object}
+        COMMAND ${clang} ${options} -MD -MF ${object}.d -c ${PROJECT_SOURCE_DIR}/${source} -o ${object}
+        DEPENDS ${PROJECT_SOURCE_DIR}/${source} ${KZ_WASM_CLANG}
+        DEPFILE ${object}.d
+        COMMENT "Compiling ${source} to WebAssembly" VERBATIM)
+    list(APPEND objects ${name})
+endforeach()
+
+# The stack has the 8 MiB of a Linux process. It comes first in memory, so that an overflow traps. There is no -O here,
+# because clang would then also run wasm-opt on those machines that have it.
+set(module ${PROJECT_BINARY_DIR}/kezek-audit.wasm)
+add_custom_command(OUTPUT ${module}
+    COMMAND ${clang} -mexec-model=reactor ${objects} -o ${module}
+        -Wl,--export=kz_page_run,--export=malloc,--strip-all,--fatal-warnings
+        -Wl,--stack-first,-z,stack-size=8388608,--max-memory=4294967296
+    DEPENDS ${objects} ${KZ_WASI_LIBC} ${runtime}
+    COMMENT "Linking kezek-audit.wasm" VERBATIM)
+add_custom_target(kz_audit_module DEPENDS ${module})
+
+# ---- The page ----
+
+# kz_audit_page(NAME FILE [ENTRY])
+# Declares a target that writes the page to FILE in the build tree. The script ENTRY replaces the user interface.
+function(kz_audit_page name file)
+    set(portal ${PROJECT_SOURCE_DIR}/client/portal)
+    set(inputs ${portal}/buildAuditPage.js ${PROJECT_BINARY_DIR}/kezek-audit.wasm)
+    file(GLOB_RECURSE scripts CONFIGURE_DEPENDS ${portal}/src/* ${PROJECT_SOURCE_DIR}/client/common/i18n/*.json)
+    add_custom_command(OUTPUT ${PROJECT_BINARY_DIR}/${file}
+        COMMAND ${NODE} ${inputs} ${PROJECT_BINARY_DIR}/${file} ${ARGN}
+        DEPENDS ${inputs} ${scripts} ${ARGN} ${portal}/package-lock.json ${PROJECT_BINARY_DIR}/version.c
+        COMMENT "Building ${file}" VERBATIM)
+    add_custom_target(${name} ALL DEPENDS ${PROJECT_BINARY_DIR}/${file})
+    add_dependencies(${name} kz_audit_module kz_npm_packages kz_version_source)
+endfunction()
+
+kz_audit_page(kezek-audit-page kezek-audit.html)
+install(FILES ${PROJECT_BINARY_DIR}/kezek-audit.html DESTINATION ${CMAKE_INSTALL_DATADIR}/kezek)

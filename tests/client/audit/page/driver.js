@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+/* Replaces the audit page's user interface with functions that driver.py calls. */
+import { Engine, EngineError } from "../../../../client/portal/src/auditPage/engine/engine";
+import { isValid } from "../../../../client/portal/src/auditPage/engine/signatures";
+import { fromHex } from "../../../../client/portal/src/bytes";
+
+const inputs = ["ledger", "cluster", "note", "proof"].map((id) => Object.assign(document.createElement("input"), { id, type: "file" }));
+document.body.append(...inputs);
+
+window.driver = {
+  /** Starts a new engine with the files in the inputs. */
+  open() {
+    this.engine?.close();
+    this.engine = new Engine(Object.fromEntries(inputs.map(({ id, files }) => [id, files[0]])));
+    for (const input of inputs) input.value = "";
+  },
+
+  async run(args) {
+    try {
+      const { exitCode, stdout, stderr } = await this.engine.run(args);
+      return { code: exitCode, out: new TextDecoder("utf-8", { ignoreBOM: true }).decode(await stdout.arrayBuffer()), error: stderr };
+    } catch (error) {
+      if (!(error instanceof EngineError)) throw error;
+      return { reason: error.reason, error: error.message };
+    }
+  },
+
+  isValid: (key, text, signature) => isValid({ key: fromHex(key), text: fromHex(text), signature: fromHex(signature) }),
+};
