@@ -8,6 +8,7 @@ kz_fuzz(fuzz_proof_text fuzz_proof_text.c DECODER client/replay/proof/proof_text
 kz_fuzz(fuzz_witnessed fuzz_witnessed.c DECODER client/replay/proof/witnessed_checkpoint.c client/common/crypto/verifier_key.c LINKS kz_proof)
 kz_fuzz(fuzz_batch fuzz_batch.c DECODER log/batch.c LINKS kz_log)
 kz_fuzz(fuzz_journal fuzz_journal.c DECODER log/ledger/wal.c LINKS kz_log)
+kz_fuzz(fuzz_ledger_file fuzz_ledger_file.c DECODER log/ledger_file/reader.c log/ledger_file/format.c LINKS kz_log)
 kz_fuzz(fuzz_tile fuzz_tile.c DECODER log/merkle/tile_path.c LINKS kz_merkle)
 kz_fuzz(fuzz_node_files fuzz_node_files.c DECODER log/files/metadata_file_format.c LINKS kz_log)
 kz_fuzz(fuzz_image fuzz_image.c DECODER statemachine/image/image.c LINKS kz_image)
