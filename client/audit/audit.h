@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Declarations that the subcommands of `kezek-audit` share. All except `follow` work offline. */
+/* Declarations that the subcommands of `kezek-audit` share. Only `fetch` and `follow` use the
+ * network. */
 #ifndef KZ_AUDIT_AUDIT_H
 #define KZ_AUDIT_AUDIT_H
 
@@ -58,6 +59,7 @@ int kz_audit_check(const struct kz_audit_command *self, int count, char **argume
 int kz_audit_export(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_pack(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_import(const struct kz_audit_command *self, int count, char **arguments);
+int kz_audit_fetch(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_follow(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_bootstrap(const struct kz_audit_command *self, int count, char **arguments);
 

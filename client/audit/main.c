@@ -70,6 +70,10 @@ static const struct kz_audit_command commands[] = {
      "Build a ledger from a JSON Lines file, and check it against its own checkpoints and "
      "signatures.",
      kz_audit_import, KZ_AUDIT_VERIFIES},
+    {"fetch", "--from https://HOST --out FILE [--key FILE] [--ca-file FILE] [--timeout SECONDS]",
+     "Download the ledger from a portal as one file, retrying each failed request for --timeout "
+     "(120).",
+     kz_audit_fetch, KZ_AUDIT_NO_CONCLUSION},
     {"follow",
      "--data DIR [--cluster-file FILE] [--endpoints ADDR:PORT,…] [--key FILE] "
      "[--to INDEX] [--image-every N] [--status-file FILE]",

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Creates and destroys a client. Creating one sets up its endpoints, its key and its trust store.
  * The trust store uses the cluster file and the directory `known` next to the key file. */
+#include "client/lib/client_lifecycle.h"
+
 #include "client/lib/client.h"
 
 #include <stdio.h>
@@ -40,13 +42,9 @@ static enum kz_status make_default_folder(char out_folder[static KZ_TRUSTED_PATH
     return kz_trust_store_make_directory(out_folder, error);
 }
 
-/* Opens the client's key from the file KEY_PATH. If KEY_PATH is NULL, the path is $KEZEK_KEY, or
- * else that of the user's default key. If KEY_PATH is "", a temporary key is created in memory.
- * OUT_TRUST_PATH receives the path of the trust store's directory, which is next to the key file,
- * or "" for a temporary key. */
-static enum kz_status open_key(const char *key_path, struct kz_key **out_key,
-                               char out_trust_path[static KZ_TRUSTED_PATH_SIZE],
-                               struct kz_error *error)
+enum kz_status kz_client_open_key(const char *key_path, struct kz_key **out_key,
+                                  char out_trust_path[static KZ_TRUSTED_PATH_SIZE],
+                                  struct kz_error *error)
 {
     char folder[KZ_TRUSTED_PATH_SIZE] = "";
     char path[KZ_TRUSTED_PATH_SIZE + 8];
@@ -80,7 +78,7 @@ static enum kezek_code open_identity(struct kezek_client *client, const char *ke
     char trust_path[KZ_TRUSTED_PATH_SIZE];
     struct kz_error cause;
 
-    enum kz_status status = open_key(key_file, &client->key, trust_path, &cause);
+    enum kz_status status = kz_client_open_key(key_file, &client->key, trust_path, &cause);
     if (status == KZ_OK)
         status = kz_trust_store_init(&client->trust_store, cluster_file, trust_path, &cause);
     if (status != KZ_OK)

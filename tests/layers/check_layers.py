@@ -109,10 +109,10 @@ LIBRARIES = {
     "jansson.h": ["client/audit/page/platform/json_value.h",
                   "client/common/json", "client/lib/trust", "client/common/i18n", "client/cli",
                   "client/audit/commands/overview.c", "client/replay/report/overview", "client/gateway", "client/notifier",
-                  "ops/bench"],
+                  "client/audit/fetch", "ops/bench"],
     "ini.h": ["client/common/process/config_file.c"],
     "llhttp.h": ["node/shell/admin", "client/gateway/http/request"],
-    "curl/": ["client/notifier/channels", "client/gateway/http/curl_transfers"],
+    "curl/": ["client/notifier/channels", "client/gateway/http/curl_transfers", "client/audit/fetch/portal_client.c"],
     "xxhash.h": ["statemachine/base/xxh3_hash.c"],
 }
 

@@ -7,63 +7,19 @@ import gzip
 import http.client
 import json
 import os
-import pathlib
-import re
-import shutil
 import socket
 import ssl
-import subprocess
 import sys
 import unittest
 
+import nginx
 import portal
 import test_events
 
-NGINX = shutil.which("nginx", path="/usr/sbin:/usr/bin")
-ROOT = pathlib.Path(__file__).resolve().parents[3]
-CONFIGURATION = ROOT / "ops/nginx/kezek.conf"
-GUIDE = ROOT / "docs/operating/gateway.md"
 PAGES = int(os.environ.get("KEZEK_OPEN_PAGES", "400"))
 
 
 class Nginx(unittest.TestCase):
-    def configure(self, directory: pathlib.Path) -> pathlib.Path:
-        """Debian's own configuration, and what the operator's guide types to change it. Returns: the main file."""
-        debian = directory / "etc"
-        shutil.copytree("/etc/nginx", debian, ignore=shutil.ignore_patterns("sites-enabled", "modules-enabled"))
-        for folder in "sites-enabled", "modules-enabled":
-            (debian / folder).mkdir()
-        for line in re.findall(r"^(?:sudo (?:cp|sed)|echo) .*/etc/nginx/.*$", GUIDE.read_text(), re.MULTILINE):
-            line = line.removesuffix(" &&").replace("sudo ", "").replace("/usr/share/doc/kezek/nginx", str(directory))
-            line = line.replace("$domain", "kezek.example")
-            subprocess.run(line.replace("/etc/nginx", str(debian)), shell=True, check=True, stdout=subprocess.DEVNULL)
-        main = debian / "nginx.conf"
-        temporary = "".join(f"{name}_temp_path {directory};\n" for name in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
-        text = main.read_text().replace("/etc/nginx", str(debian)).replace("/var/log/nginx", str(directory))
-        text = text.replace("/run/nginx.pid", f"{directory}/pid").replace("user www-data;", "").replace("http {", "http {\n" + temporary)
-        main.write_text(text.replace("worker_processes auto;", "worker_processes 1;"))  # however many cores there are
-        return main
-
-    def start(self, town: portal.Town) -> None:
-        directory = town.directory / "nginx"
-        directory.mkdir()
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj",
-                        "/CN=kezek.example", "-keyout", directory / "key.pem", "-out", directory / "certificate.pem"],
-                       check=True, capture_output=True)
-        self.plain, self.port = portal.cluster.free_ports(2)
-        text = CONFIGURATION.read_text()
-        for old, new in (("127.0.0.1:8080", f"127.0.0.1:{town.port}"), ("/etc/ssl/kezek", str(directory)),
-                         ("listen 80;", f"listen 127.0.0.1:{self.plain};"), ("    listen [::]:80;\n", ""),
-                         ("listen 443 ", f"listen 127.0.0.1:{self.port} "), ("    listen [::]:443 ssl http2 backlog=4096;\n", "")):
-            self.assertIn(old, text)
-            text = text.replace(old, new)
-        (directory / "kezek.conf").write_text(text)
-        command = [NGINX, "-c", self.configure(directory), "-g", "daemon off;"]
-        checked = subprocess.run([*command, "-t"], capture_output=True, text=True)
-        self.assertEqual(checked.returncode, 0, checked.stderr)
-        town.processes["nginx"] = subprocess.Popen(command, stderr=subprocess.DEVNULL)
-        town.wait_for(lambda: not portal.cluster.is_free(self.port))
-
     def ask(self, method: str, path: str, body: str | None = None, **headers: str) -> tuple[http.client.HTTPResponse, bytes]:
         context = ssl._create_unverified_context()
         connection = http.client.HTTPSConnection("127.0.0.1", self.port, context=context, timeout=60)
@@ -88,7 +44,7 @@ class Nginx(unittest.TestCase):
 
     def test_the_sample_configuration_serves_the_portal(self):
         with portal.Town("2026-11-24T10:00:00+05:00", 1, 20) as town:
-            self.start(town)
+            self.plain, self.port = nginx.start(town)
             body = json.dumps(test_events.QUEUE | {"iin": portal.iin(1), "secret_hash": portal.Code().hash})
             answer, text = self.ask("POST", "/api/v1/applications", body, Idempotency_Key="0123456789abcdef" * 2)
             self.assertEqual(answer.status, 201, text)
@@ -109,7 +65,7 @@ class Nginx(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if NGINX is None:
+    if nginx.NGINX is None:
         print("nginx is not installed")
         sys.exit(77)
     unittest.main()
