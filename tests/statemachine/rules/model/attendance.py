@@ -67,6 +67,7 @@ def identify(state: State, entry: Entry) -> str:
         if any(other.state in LIVE or other.attends for other in state.others_of_child(application, entry["child"])):
             return "duplicate"
     application.child = entry["child"]
+    state.ever_of_child.setdefault(application.child, set()).add(application.number)
     return "ok"
 
 

@@ -11,7 +11,7 @@ from .order import next_to_call
 from .places import count_unused, end_over, give_back, wait_or_rest
 from .postponement import end_postponements
 from .state import Application, Bulletin, Grant, Queue, State, Territory
-from .wishes import callable_for, choice, open_places, twins, who_choose
+from .wishes import choice, first_callable, open_places, twins, who_choose
 
 
 def publish(state: State, entry: Entry) -> str:
@@ -142,7 +142,7 @@ def grant(state: State, entry: Entry) -> str:
     elif not due or due[0].index != entry["bulletin"]:
         return "not_due"
     else:
-        candidates = callable_for(state, due[0])
+        candidates = first_callable(state, due[0])
     territory = state.territories[application.territory]
     called, cycle = next_to_call(candidates, state.cycle.get(queue, 0), territory.first_priority, territory.general)
     if called is not application:
@@ -172,6 +172,7 @@ def take_or_call(state: State, entry: Entry, due: list[Bulletin]) -> None:
         application.state = "called"
         application.owed = False
         application.grant = Grant(entry["index"], due[0])
+        due[0].called.append(application.number)
 
 
 def owe_twins(others: list[Application]) -> None:

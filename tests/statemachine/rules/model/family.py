@@ -37,6 +37,8 @@ def application(state: State, entry: Entry) -> str:
         child=entry["child"],
         applied_at=entry.get("applied_at", entry["time"]),
     )
+    state.ever_of_child.setdefault(entry["child"], set()).add(entry["index"])
+    state.sorted_queues.clear()
     return "ok"
 
 
@@ -66,6 +68,7 @@ def correct(state: State, entry: Entry) -> str:
     # AMBIGUOUS (R15a): it is no longer owed, even when birth year and kind are what they were.
     applicant.birth_year = entry["birth_year"]
     applicant.kind = entry["kind"]
+    state.sorted_queues.clear()
     applicant.owed = False
     return "ok"
 
@@ -237,4 +240,5 @@ def redate(state: State, entry: Entry) -> str:
     if applicant.state not in ("waiting", "resting", "paused"):
         return "wrong_state"
     applicant.applied_at = entry["applied_at"]
+    state.sorted_queues.clear()
     return "ok"

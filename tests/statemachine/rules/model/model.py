@@ -119,11 +119,11 @@ class Model:
         cycle = self.state.cycle.get(queue, 0)
         return self.state.waiting(queue), cycle, territory.first_priority, territory.general
 
-    def positions(self) -> list[str]:
-        """R8: the lines of `kezek-audit positions`, the header first, without line ends; by the literal walk."""
+    def positions(self, method: Callable[..., dict[int, int]] = positions_by_walk) -> list[str]:
+        """R8: the lines of `kezek-audit positions`, the header first, without line ends. METHOD is from `order`."""
         lines = [HEADER]
         for queue in self.queues():
-            positions = positions_by_walk(*self.calling_of(queue))
+            positions = method(*self.calling_of(queue))
             for number in sorted(self.state.applications):
                 application = self.state.applications[number]
                 if application.queue() == queue:

@@ -3,12 +3,7 @@
 
 from __future__ import annotations
 
-from .state import Application
-
-
-def by_date(applications: list[Application]) -> list[Application]:
-    """R5: by (applied_at, application number)."""
-    return sorted(applications, key=lambda a: (a.applied_at, a.number))
+from .state import Application, by_date
 
 
 def next_to_call(waiting: list[Application], cycle: int, first: int, general: int) -> tuple[Application, int]:

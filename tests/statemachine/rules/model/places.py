@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from .state import Application, Bulletin, Place, Queue, State
-from .wishes import callable_for
+from .wishes import has_callable
 
 
 def queue_of(state: State, place: Place) -> Queue:
@@ -113,8 +113,8 @@ def settle(state: State) -> None:
     """R25a, and R25 by wishes: after each entry that changed something."""
     in_priority = [bulletin for bulletin in state.bulletins if bulletin.stage == "priority"]
     for bulletin in in_priority:
-        if bulletin.calls_due > 0 and not callable_for(state, bulletin):
+        if bulletin.calls_due > 0 and not has_callable(state, bulletin):
             bulletin.calls_due = 0
     for bulletin in in_priority:
-        if bulletin.calls_due == 0 and not state.grants(bulletin):
+        if bulletin.calls_due == 0 and not state.has_grants(bulletin):
             end_over(state, bulletin)

@@ -23,6 +23,7 @@ def postpone(state: State, entry: Entry) -> str:
     application.grant = None
     application.owed = False
     application.until = until
+    state.ever_postponed.add(application.number)
     return "ok"
 
 
@@ -37,6 +38,7 @@ def end_postponements(state: State, territory: int, date: Date) -> None:
 
 def forget_end_dates(state: State) -> None:
     """Removes the end date of every application that no longer rests."""
-    for application in state.applications.values():
+    for number in state.ever_postponed:
+        application = state.applications[number]
         if application.state != "resting":
             application.until = None

@@ -68,6 +68,8 @@ class Bulletin:
     stage: str = "published"
     calls_due: int = 0
     last_day: Date | None = None
+    called: list[int] = field(default_factory=list)
+    """The applications that were ever called to it."""
 
     def free(self) -> int:
         """How many of its places are not taken."""
@@ -142,6 +144,11 @@ class Application:
         return (self.territory, self.birth_year, self.kind)
 
 
+def by_date(applications: list[Application]) -> list[Application]:
+    """R5: by (applied_at, application number)."""
+    return sorted(applications, key=lambda a: (a.applied_at, a.number))
+
+
 @dataclass
 class State:
     """Everything that the rules can see."""
@@ -166,6 +173,24 @@ class State:
     cycle: dict[Queue, int] = field(default_factory=dict)
     """R7: the cycle position of each queue; 0 where nothing is written."""
 
+    # These indexes only narrow a search, so that a city's ledger can be replayed. Each rule still tests its conditions.
+    ever_of_child: dict[str, set[int]] = field(default_factory=dict)
+    """The applications that ever had each pseudonym."""
+    ever_postponed: set[int] = field(default_factory=set)
+    sorted_queues: dict[Queue, list[Application]] = field(default_factory=dict)
+    """The cache of `in_date_order`. An entry that sets an application's queue or date must clear it."""
+
+    def in_date_order(self, queue: Queue) -> list[Application]:
+        """Returns the applications of one queue, whatever their state, in the order of R5."""
+        if queue not in self.sorted_queues:
+            self.sorted_queues[queue] = by_date([a for a in self.applications.values() if a.queue() == queue])
+        return self.sorted_queues[queue]
+
+    def of_child(self, territory: int, kind: str, child: str) -> list[Application]:
+        """Returns the child's applications of one territory and kind."""
+        candidates = (self.applications[number] for number in sorted(self.ever_of_child.get(child, ())))
+        return [a for a in candidates if (a.territory, a.kind, a.child) == (territory, kind, child)]
+
     def administrators(self) -> set[int]:
         """The numbers of the administrators of all territories."""
         return {n for n, actor in self.actors.items() if actor.role == "administrator" and actor.territory == 0}
@@ -182,6 +207,11 @@ class State:
         """Who holds a grant to that bulletin, in the order in which they were granted."""
         holders = [a for a in self.applications.values() if a.grant is not None and a.grant.bulletin is bulletin]
         return sorted(holders, key=lambda a: a.grant.index)
+
+    def has_grants(self, bulletin: Bulletin) -> bool:
+        """Returns true if anybody holds a grant to the bulletin."""
+        grants = (self.applications[number].grant for number in bulletin.called)
+        return any(grant is not None and grant.bulletin is bulletin for grant in grants)
 
     def bulletins_of(self, queue: Queue, stage: str) -> list[Bulletin]:
         """The bulletins of one queue at one stage, oldest first."""
@@ -200,24 +230,15 @@ class State:
 
     def others_of_child(self, application: Application, child: str) -> list[Application]:
         """Returns the other applications of `child` that have the territory and kind of `application`."""
-        key = (application.territory, application.kind, child)
-        return [a for a in self.applications.values() if a is not application and (a.territory, a.kind, a.child) == key]
+        return [a for a in self.of_child(application.territory, application.kind, child) if a is not application]
 
     def has_other_place(self, territory: int, kind: str, child: str, except_number: int) -> bool:
         """Returns true if R46 applies, and another application of the child attends an open kindergarten."""
         if not self.territories[territory].transfers:
             return False
-        for other in self.applications.values():
-            if other.number != except_number and (other.territory, other.kind, other.child) == (territory, kind, child):
-                if other.attends and self.kindergartens[other.attends].open:
-                    return True
-        return False
+        others = (a for a in self.of_child(territory, kind, child) if a.number != except_number)
+        return any(other.attends and self.kindergartens[other.attends].open for other in others)
 
     def has_other_live(self, territory: int, kind: str, child: str, except_number: int) -> bool:
         """R14: whether the child has a live application of that kind and territory, whatever the birth year."""
-        for other in self.applications.values():
-            if other.number == except_number or other.state not in LIVE:
-                continue
-            if (other.territory, other.kind, other.child) == (territory, kind, child):
-                return True
-        return False
+        return any(a.number != except_number and a.state in LIVE for a in self.of_child(territory, kind, child))

@@ -49,6 +49,8 @@ def snapshot(state: State) -> State:
     for application in before.applications.values():
         application.transfer = copy.deepcopy(application.transfer)
     before.local_days = dict(state.local_days)
+    before.ever_of_child = {child: set(numbers) for child, numbers in state.ever_of_child.items()}
+    before.sorted_queues = {}
     return before
 
 

@@ -77,12 +77,36 @@ def who_choose(state: State, queue: Queue) -> list[Application]:
     if not state.territories[queue[0]].by_wishes:
         return []
     free = open_places(state, queue)
-    return [application for application in state.waiting(queue) if choice(state, application, free) is not None]
+    numbers = {number for number, count in free.items() if count > 0}
+    if not numbers:
+        return []
+    wishing = (a for a in state.in_date_order(queue) if a.state == "waiting" and not numbers.isdisjoint(a.wishes))
+    return [application for application in wishing if choice(state, application, free) is not None]
+
+
+def is_callable(state: State, application: Application, bulletin: Bulletin) -> bool:
+    """Returns true if R7 considers the waiting application for a bulletin of its queue (R25)."""
+    if not state.territories[application.territory].by_wishes or not application.wishes:
+        return True
+    return choice(state, application, bulletin.places) is not None
 
 
 def callable_for(state: State, bulletin: Bulletin) -> list[Application]:
     """R25: at whom R7 looks for a bulletin."""
-    waiting = state.waiting(bulletin.queue)
-    if not state.territories[bulletin.queue[0]].by_wishes:
-        return waiting
-    return [a for a in waiting if not a.wishes or choice(state, a, bulletin.places) is not None]
+    return [a for a in state.waiting(bulletin.queue) if is_callable(state, a, bulletin)]
+
+
+def has_callable(state: State, bulletin: Bulletin) -> bool:
+    """Returns true if `callable_for` is not empty. The search begins at the queue's end, where most still wait."""
+    queue = state.in_date_order(bulletin.queue)
+    return any(a.state == "waiting" and is_callable(state, a, bulletin) for a in reversed(queue))
+
+
+def first_callable(state: State, bulletin: Bulletin) -> list[Application]:
+    """Returns those of `callable_for` that R7 could call next: the owed ones, and the first of each category."""
+    found, categories = [], set()
+    for a in state.in_date_order(bulletin.queue):
+        if (a.owed or a.category not in categories) and a.state == "waiting" and is_callable(state, a, bulletin):
+            found.append(a)
+            categories.add(a.category)
+    return found
