@@ -27,7 +27,7 @@
 #define WITNESSES_PATH "/api/v1/witnesses"
 #define NOTE_PATH      "/witnessed/checkpoint"
 
-struct download {
+struct ledger_download {
     struct kz_portal_client *client;
     const char *origin;
     uint8_t cluster[KZ_ID_SIZE];
@@ -40,7 +40,7 @@ struct download {
     struct kz_progress_line progress;
 };
 
-static enum kz_status fail_unexpected(const struct download *download, const char *path,
+static enum kz_status fail_unexpected(const struct ledger_download *download, const char *path,
                                       long http_status, struct kz_error *error)
 {
     return kz_error_set(error, KZ_MALFORMED,
@@ -49,7 +49,7 @@ static enum kz_status fail_unexpected(const struct download *download, const cha
                         download->origin, path, http_status);
 }
 
-static enum kz_status fail_replaced(const struct download *download, struct kz_error *error)
+static enum kz_status fail_replaced(const struct ledger_download *download, struct kz_error *error)
 {
     return kz_error_set(error, KZ_IO,
                         "the ledger at %s was replaced during the download, for example by a "
@@ -58,7 +58,7 @@ static enum kz_status fail_replaced(const struct download *download, struct kz_e
 }
 
 /* Pauses because the gateway lacks the entry INDEX, or fails if the RETRIES have run out. */
-static enum kz_status wait_for_entry(const struct download *download, uint64_t index,
+static enum kz_status wait_for_entry(const struct ledger_download *download, uint64_t index,
                                      struct kz_portal_retries *retries, struct kz_error *error)
 {
     enum kz_status status = kz_error_set(
@@ -68,7 +68,7 @@ static enum kz_status wait_for_entry(const struct download *download, uint64_t i
 
 /* ---- The cluster, the note and the size ---- */
 
-static enum kz_status read_head(const struct download *download,
+static enum kz_status read_head(const struct ledger_download *download,
                                 uint8_t out_cluster[static KZ_ID_SIZE], uint64_t *out_index,
                                 struct kz_error *error)
 {
@@ -87,7 +87,7 @@ static enum kz_status read_head(const struct download *download,
 }
 
 /* Waits until the gateway has applied the entry INDEX_MIN of the download's cluster. */
-static enum kz_status await_head(const struct download *download, uint64_t index_min,
+static enum kz_status await_head(const struct ledger_download *download, uint64_t index_min,
                                  uint64_t *out_index, struct kz_error *error)
 {
     struct kz_portal_retries retries = {0};
@@ -105,7 +105,7 @@ static enum kz_status await_head(const struct download *download, uint64_t index
 }
 
 /* Leaves the note empty only if the portal has no witnesses, or is too old to support them. */
-static enum kz_status read_note(struct download *download, struct kz_error *error)
+static enum kz_status read_note(struct ledger_download *download, struct kz_error *error)
 {
     struct kz_portal_response response;
     struct kz_witnessed_checkpoint checkpoint;
@@ -150,7 +150,7 @@ static void write_bundle_path(uint64_t number, uint32_t count, char out[static P
     if (count < KZ_TILE_WIDTH) (void)snprintf(end, sizeof ".p/255", ".p/%" PRIu32, count);
 }
 
-static enum kz_status read_bundle(struct download *download, uint64_t number,
+static enum kz_status read_bundle(struct ledger_download *download, uint64_t number,
                                   struct kz_portal_response *response, struct kz_error *error)
 {
     struct kz_bundle_record records[KZ_TILE_WIDTH];
@@ -179,7 +179,7 @@ static enum kz_status read_bundle(struct download *download, uint64_t number,
     return fail_unexpected(download, path, response->status, error);
 }
 
-static enum kz_status pin_last_bundle(struct download *download, struct kz_error *error)
+static enum kz_status pin_last_bundle(struct ledger_download *download, struct kz_error *error)
 {
     struct kz_portal_response response;
 
@@ -192,7 +192,7 @@ static enum kz_status pin_last_bundle(struct download *download, struct kz_error
 static enum kz_status fill_block(void *context, struct kz_ledger_file_block *block,
                                  struct kz_error *error)
 {
-    struct download *download = context;
+    struct ledger_download *download = context;
     struct kz_portal_response response;
     uint8_t hash[KZ_SHA256_SIZE];
     uint64_t applied = 0;
@@ -213,7 +213,7 @@ static enum kz_status fill_block(void *context, struct kz_ledger_file_block *blo
 enum kz_status kz_download_ledger(struct kz_portal_client *client, const char *path,
                                   struct kz_download_outcome *outcome, struct kz_error *error)
 {
-    struct download download = {.client = client, .origin = kz_portal_client_origin(client)};
+    struct ledger_download download = {.client = client, .origin = kz_portal_client_origin(client)};
     struct kz_ledger_file_header *header = &download.header;
 
     enum kz_status status = read_head(&download, download.cluster, &header->entry_count, error);
