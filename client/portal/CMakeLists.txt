@@ -20,6 +20,9 @@ file(GLOB_RECURSE sources CONFIGURE_DEPENDS src/* static/* ../common/i18n/*.json
 set(pages ${PROJECT_BINARY_DIR}/portal)
 add_custom_command(OUTPUT ${pages}/built
     COMMAND ${CMAKE_COMMAND} -E env BROTLI_QUALITY=$<IF:$<CONFIG:Debug>,5,11> ${NPM} run --silent build -- ${pages}
+    # Auditors download the audit page, which is beside this directory in a build and in an installation. The gateway
+    # serves it unchanged, and as data, because the link's name does not end in .html.
+    COMMAND ${CMAKE_COMMAND} -E create_symlink ../kezek-audit.html ${pages}/audit-page
     COMMAND ${CMAKE_COMMAND} -E touch ${pages}/built
     DEPENDS ${installed} ${sources} build.js spoken.js package.json
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}

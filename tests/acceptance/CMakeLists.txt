@@ -19,6 +19,7 @@ foreach(name
         city
         desk
         kindergartens
+        ledger_download
         overview
         heads
         reach

@@ -22,6 +22,7 @@ import sys
 TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(TESTS / "client/gateway"), str(TESTS / "statemachine/rules")]
 
+import nginx  # noqa: E402
 import portal  # noqa: E402
 from model import districts, stories  # noqa: E402
 
@@ -111,6 +112,16 @@ class Town(portal.Town):
             self.options += ["--witness", witness]
         self.stop("gateway")
         self.start_gateway()
+
+    def open_entries(self) -> None:
+        """Restarts the gateway so that everybody may read and cache the entries."""
+        self.options.insert(0, "--open-entries")
+        self.stop("gateway")
+        self.start_gateway()
+
+    def start_nginx(self) -> list[object]:
+        """Returns the portal's HTTPS address and the file of its certificate."""
+        return [f"https://127.0.0.1:{nginx.start(self)[1]}", nginx.certificate(self)]
 
     def files_with(self, text: str) -> list[pathlib.Path]:
         """The files of all nodes and of the gateway, journals too, that have this text in them."""

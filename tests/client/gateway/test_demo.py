@@ -28,7 +28,7 @@ class Demo(unittest.TestCase):
         clerk = town.post("/api/v1/demo/staff", {"key": body["key"], "role": "clerk", "territory": 1})[1]
         self.assertEqual(clerk["number"], made[1]["number"] + 1)
         self.assertEqual(town.post("/api/v1/demo/staff", body | {"role": "king"})[1]["detail"],
-                         "role: must be administrator, clerk or kindergarten")
+                         "role: must be administrator, clerk, kindergarten or auditor")
         self.assertEqual(town.post("/api/v1/demo/staff", body | {"kindergarten": 99})[1]["type"],
                          "unknown_kindergarten")
 

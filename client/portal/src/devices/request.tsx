@@ -2,6 +2,7 @@
 /** The request of a new device, which an administrator allows after comparing its 16 digits by phone. */
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import { auditor_access } from "words/download";
 import { allow } from "words/staff";
 
 import { ask, type Problem, useAsk } from "../data/ask";
@@ -12,6 +13,7 @@ import { Failed } from "../parts/failed";
 import { actorRequest } from "../record/actorRequest";
 import type { Actor } from "../staff/answers";
 import { Digits } from "../staff/digits";
+import { isGlobalAdministrator } from "../staff/gate";
 import { Refused } from "../staff/refused";
 import type { Session } from "../staff/session";
 import type { Wanted } from "../staff/wanted";
@@ -49,11 +51,13 @@ export function Request({ session, actor, wanted, onAllowed }: RequestProps): JS
     if (isIn(now) || (await writing.send("actors", { type: "actor", number, ...wanted }, {}, actorRequest(number)))) onAllowed();
     else asked.again();
   }
+  if (wanted.territory === 0 && !isGlobalAdministrator(actor)) return <p class="card">{auditor_access.forward}</p>;
   if (asked.value && isIn(asked.value)) return <p>{allow.no_link}</p>;
   return (
     <section class="card">
       <h2>{allow.asks}</h2>
       <Who holder={{ ...wanted, kindergarten_name: garden?.name, territory_name: town?.name, district: town?.contacts.district, region: town?.contacts.region }} />
+      {wanted.role === "auditor" && <p class="note">{auditor_access.reads}</p>}
       <Digits hash={wanted.key_hash} />
       <p class="quiet">{allow.compare}</p>
       <Failed {...asked} />

@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { button } from "words";
 import { looks } from "words/addresses";
+import { auditor_access } from "words/download";
 import { allow } from "words/staff";
 
 import { Button } from "../parts/button";
@@ -19,7 +20,8 @@ import { t } from "../words/say";
 import type { Device } from "./answers";
 import { Where, Who } from "./who";
 
-const PROGRAMS: readonly Role[] = ["portal", "auditor", "operator"];
+/** The warnings before a removal, for the roles that programs have. An auditor is either a person or a program. */
+const PROGRAM_WARNINGS: Partial<Record<Role, string>> = { portal: allow.sure_program, operator: allow.sure_program, auditor: auditor_access.remove };
 
 interface RegisteredProps {
   session: Session;
@@ -36,7 +38,7 @@ export function Registered({ session, actor, device, hasLooks, onChanged }: Regi
   const writing = useWriting(session, actor);
   const { number, territory, key_hash, other_roles } = device;
   const isOwn = key_hash === session.key.hash;
-  const isProgram = PROGRAMS.includes(device.role);
+  const programWarning = PROGRAM_WARNINGS[device.role];
 
   async function remove(): Promise<void> {
     const isRemoved = await writing.send("actors", { type: "actor", number, role: "none", territory, kindergarten: 0, key_hash });
@@ -63,7 +65,7 @@ export function Registered({ session, actor, device, hasLooks, onChanged }: Regi
       </div>
       {isOpen && (
         <div class="opened">
-          {isProgram ? <p>{allow.sure_program}</p> : !other_roles && <p>{allow.sure}</p>}
+          {programWarning ? <p>{programWarning}</p> : !other_roles && <p>{allow.sure}</p>}
           {!!other_roles && <p>{t(allow.keeps, { n: other_roles })}</p>}
           {isGlobalAdministrator(device) && !isOwn && <p class="note">{allow.sure_server}</p>}
           <Refused problem={writing.problem} better={{ invalid: allow.last_administrator }} />
@@ -72,7 +74,7 @@ export function Registered({ session, actor, device, hasLooks, onChanged }: Regi
           </Button>
         </div>
       )}
-      {hasLooks && !isProgram && <Looks session={session} actor={number} />}
+      {hasLooks && !programWarning && <Looks session={session} actor={number} />}
     </>
   );
 }

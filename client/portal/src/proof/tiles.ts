@@ -4,7 +4,7 @@ import { type Bytes } from "../bytes";
 import { hashNode, type ReadNode } from "./merkle";
 
 const HEIGHT = 8;
-const WIDTH = 2 ** HEIGHT;
+export const WIDTH = 2 ** HEIGHT;
 const HASH_SIZE = 32;
 
 /** "x001/x234/067" for 1234067: three digits a folder. */
@@ -13,6 +13,11 @@ function numberPath(number: number): string {
   for (let rest = Math.floor(number / 1000); rest > 0; rest = Math.floor(rest / 1000))
     groups.unshift("x" + String(rest % 1000).padStart(3, "0"));
   return groups.join("/");
+}
+
+/** Returns the path of a tile with WIDTH hashes of a row, or with that many entries. */
+export function tilePath(row: number | "entries", tile: number, width: number): string {
+  return `/tile/${row}/${numberPath(tile)}${width < WIDTH ? `.p/${width}` : ""}`;
 }
 
 async function rootOfWhole(hashes: Bytes[]): Promise<Bytes> {
@@ -35,7 +40,7 @@ export function tileReader(size: number, fetchTile: (path: string) => Promise<By
     const count = 2 ** (level % HEIGHT); /* hashes of the tile below the node */
     const tile = Math.floor((index * count) / WIDTH);
     const width = Math.min(WIDTH, Math.floor(size / WIDTH ** row) - tile * WIDTH);
-    const path = `/tile/${row}/${numberPath(tile)}${width < WIDTH ? `.p/${width}` : ""}`;
+    const path = tilePath(row, tile, width);
 
     if (!tiles.has(path)) tiles.set(path, fetchTile(path));
     const bytes = await tiles.get(path)!;

@@ -2,6 +2,7 @@
 /** How a new device becomes known: its key is made here, an administrator compares 16 digits by phone and allows it. */
 import { language } from "calendar";
 import { useEffect, useMemo, useState } from "preact/hooks";
+import { auditor_access } from "words/download";
 import { role as roles, staff } from "words/staff";
 
 import { useAsk } from "../data/ask";
@@ -54,7 +55,8 @@ function Who({ onReady }: { onReady: (wanted: Wanted) => void }) {
   const [isUnkept, setUnkept] = useState(false);
   const towns = useTowns({ withClosed: true });
   const only = towns.few?.length === 1 ? towns.few[0].territory : undefined;
-  const town = chosen ?? only;
+  const isAuditor = role === "auditor";
+  const town = isAuditor ? 0 : (chosen ?? only);
   const isOne = role === "kindergarten";
   const gardens = useAsk<Schemas["Kindergartens"]>(isOne && town ? `territories/${town}/kindergartens` : null);
   // The previous town's list stays in `gardens` until the next one arrives.
@@ -68,9 +70,9 @@ function Who({ onReady }: { onReady: (wanted: Wanted) => void }) {
   }
   async function submit(event: Event) {
     event.preventDefault();
-    if (!town) return;
+    if (!town && !isAuditor) return;
     const key = await ensureKey().catch(() => setUnkept(true));
-    if (key) onReady({ key_hash: key.hash, role, territory: town, kindergarten: isOne ? (kindergarten ?? 0) : 0 });
+    if (key) onReady({ key_hash: key.hash, role, territory: town ?? 0, kindergarten: isOne ? (kindergarten ?? 0) : 0 });
   }
   return (
     <form class="card" onSubmit={submit}>
@@ -78,11 +80,12 @@ function Who({ onReady }: { onReady: (wanted: Wanted) => void }) {
         id="role"
         label={staff.role}
         value={role}
-        options={(["kindergarten", "clerk", "administrator"] as const).map((value) => ({ value, label: begin(roles[value]) }))}
+        options={(["kindergarten", "clerk", "administrator", "auditor"] as const).map((value) => ({ value, label: begin(roles[value]) }))}
         onChange={setRole}
         rows
       />
-      {!only && <TownChooser towns={towns} id="town" label={staff.town} value={town} onChange={changeTown} />}
+      {isAuditor && <p class="note">{auditor_access.note}</p>}
+      {!only && !isAuditor && <TownChooser towns={towns} id="town" label={staff.town} value={town} onChange={changeTown} />}
       {lacksGardens && <NoKindergartens />}
       {isOne && !lacksGardens && <LongSelect key={town} id="kindergarten" label={staff.kindergarten} value={kindergarten} options={options} onChange={setKindergarten} />}
       {isUnkept && (
@@ -90,7 +93,7 @@ function Who({ onReady }: { onReady: (wanted: Wanted) => void }) {
           {staff.no_storage}
         </p>
       )}
-      <Button filled disabled={!(town || towns.few?.length) || lacksGardens}>
+      <Button filled disabled={!(isAuditor || town || towns.few?.length) || lacksGardens}>
         {staff.introduce}
       </Button>
     </form>

@@ -3,6 +3,7 @@
 import { language } from "calendar";
 import type { JSX } from "preact";
 import { calendar } from "words/calendar";
+import { download_way } from "words/download";
 import { invitations_way } from "words/invitations";
 import { kindergartens } from "words/kindergartens";
 import { overview } from "words/overview";
@@ -30,6 +31,7 @@ const DAILY: Entry[] = [
   { role: "clerk", page: "desk", icon: "search", name: staff.desk, detail: staff.to_desk },
   { role: "clerk", page: "work", icon: "call", name: work.title, detail: work.to_work },
   { role: "clerk", page: "overview", icon: "info", name: overview.title, detail: overview.to_overview },
+  { role: "auditor", page: "ledger", icon: "save", name: download_way.title, detail: download_way.detail },
 ];
 
 /** In the order of a department's first day. */

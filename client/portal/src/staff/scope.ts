@@ -2,8 +2,12 @@
 /** Finds the actor with which a device works in a territory. A device that serves several villages has one for each. */
 import type { Actor, Role } from "./answers";
 
-/** Whether ACTOR may do what ROLE does. An administrator is a clerk too (R30a). */
-export const hasRole = (actor: Actor, role: Role): boolean => actor.role === role || (role === "clerk" && actor.role === "administrator");
+/** Whether ACTOR may do what ROLE does. An administrator is a clerk too (R30a). Only an auditor of all territories can
+ * read the ledger. */
+export function hasRole(actor: Actor, role: Role): boolean {
+  if (role === "auditor" && actor.territory !== 0) return false;
+  return actor.role === role || (role === "clerk" && actor.role === "administrator");
+}
 
 /** Returns the actor among ACTORS that has the most rights in TERRITORY, or nothing if none has ROLE there. */
 export function actorIn(actors: Actor[], role: Role, territory: number): Actor | undefined {

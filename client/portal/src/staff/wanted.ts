@@ -9,7 +9,7 @@ export interface Wanted {
   kindergarten: number;
 }
 
-const ROLES: readonly string[] = ["kindergarten", "clerk", "administrator"];
+const ROLES: readonly string[] = ["kindergarten", "clerk", "administrator", "auditor"];
 
 export const linkOf = ({ key_hash, role, territory, kindergarten }: Wanted) =>
   `#${key_hash}-${role}-${territory}-${kindergarten}`;
@@ -18,5 +18,6 @@ export const linkOf = ({ key_hash, role, territory, kindergarten }: Wanted) =>
 export function readLink(fragment: string): Wanted | undefined {
   const [, key_hash, role, territory, kindergarten] = /^#([0-9a-f]{64})-(\w+)-(\d{1,10})-(\d{1,10})$/.exec(fragment) ?? [];
   if (!ROLES.includes(role)) return undefined;
+  if (role === "auditor" && !fragment.endsWith("-0-0")) return undefined; // The ledger cannot be read in part.
   return { key_hash, role: role as Role, territory: Number(territory), kindergarten: Number(kindergarten) };
 }

@@ -39,7 +39,7 @@ static const char *read_device(const json_t *body, struct kezek_command *command
     if (key == NULL || !kz_base64_read(key, strlen(key), spki, sizeof spki, &size) || size == 0)
         return "key: must be a SubjectPublicKeyInfo, in base64";
     if (role == NULL || kezek_command_set(command, "role", role, NULL) != KEZEK_OK)
-        return "role: must be administrator, clerk or kindergarten";
+        return "role: must be administrator, clerk, kindergarten or auditor";
     if (territory < 0 || territory > UINT32_MAX || kindergarten < 0 || kindergarten > UINT32_MAX)
         return "territory, kindergarten: must be numbers between 0 and 4294967295";
     command->territory = (uint32_t)territory;

@@ -65,7 +65,7 @@ export function Page() {
           <Digits hash={session.key.hash} />
         </section>
       )}
-      {isKnown && !isAdministrator && <MoreAccess key={actors.length} onChecked={again} />}
+      {!isAdministrator && actors.some(({ role }) => role !== "auditor") && <MoreAccess key={actors.length} onChecked={again} />}
     </Frame>
   );
 }
@@ -122,7 +122,7 @@ function Demonstration({ onKnown }: { onKnown: () => void }) {
 
   async function enter(role: Role) {
     const { spki } = await ensureKey();
-    const scope = role === "administrator" ? {} : { territory: town, kindergarten: role === "kindergarten" ? garden : undefined };
+    const scope = role === "administrator" || role === "auditor" ? {} : { territory: town, kindergarten: role === "kindergarten" ? garden : undefined };
     try {
       await ask("demo/staff", { body: { key: toBase64(spki), role, ...scope } });
       onKnown();
@@ -144,6 +144,7 @@ function Demonstration({ onKnown }: { onKnown: () => void }) {
       </Button>
       <Button onClick={() => enter("clerk")}>{staff.as_clerk}</Button>
       <Button onClick={() => enter("administrator")}>{staff.as_administrator}</Button>
+      <Button onClick={() => enter("auditor")}>{staff.as_auditor}</Button>
     </section>
   );
 }
