@@ -40,3 +40,10 @@ set_tests_properties(acceptance_reorganising PROPERTIES COST 100 LABELS release 
 add_test(NAME acceptance_firefox COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_firefox.py)
 set_tests_properties(acceptance_firefox PROPERTIES LABELS release SKIP_RETURN_CODE 77 ENVIRONMENT
     "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>;KEZEK_PAGES=${PROJECT_BINARY_DIR}/portal")
+
+if(TARGET kezek-audit-page)
+    add_test(NAME acceptance_audit_page_firefox COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_audit_page_firefox.py)
+    get_test_property(acceptance ENVIRONMENT environment)
+    set_tests_properties(acceptance_audit_page_firefox PROPERTIES LABELS release SKIP_RETURN_CODE 77 ENVIRONMENT
+        "${environment};KEZEK_AUDIT_PAGE=${PROJECT_BINARY_DIR}/kezek-audit.html")
+endif()

@@ -30,3 +30,8 @@ set_property(TEST portal_push APPEND PROPERTY ENVIRONMENT CHROMIUM_FULL=${CHROMI
 set_tests_properties(portal_staff_country PROPERTIES LABELS release)
 # To keep the default suite short, it checks these actions only through the unit tests of src/desk.
 set_tests_properties(portal_desk_transfers PROPERTIES LABELS release)
+if(TARGET kezek-audit-page)
+    add_test(NAME portal_audit_page COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/audit_page.test.js)
+    set_tests_properties(portal_audit_page PROPERTIES COST 100 ENVIRONMENT
+        "CHROMIUM=${CHROMIUM_ENGINE};KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>;KEZEK_AUDIT_PAGE=${PROJECT_BINARY_DIR}/kezek-audit.html")
+endif()

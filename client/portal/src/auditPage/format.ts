@@ -10,7 +10,7 @@ const MINUTE_MS = 60_000;
 export const escapeControls = (text: string): string =>
   text.replace(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu, (control) => `\\u${control.charCodeAt(0).toString(16).padStart(4, "0")}`);
 
-export const authorName = ({ role, actor }: Author): string => `${words.role[role]}\u00a0${actor}`;
+export const authorName = ({ role, actor }: Author): string => (actor > 0 ? `${words.role[role]}\u00a0${actor}` : words.audit_page.no_author);
 
 export const entryName = (index: number): string => t(words.audit_page.entry, { index: String(index) });
 
@@ -19,7 +19,9 @@ export const queueName = ({ birth_year, kind }: Omit<QueueKey, "territory">): st
 
 const findTerritory = (review: Review, number: number) => review.territories.find(({ territory }) => territory === number);
 
-export const territoryName = (review: Review, number: number): string => `${escapeControls(findTerritory(review, number)?.name ?? "")} (№\u00a0${number})`;
+export const numberedName = (name: string, number: number): string => `${escapeControls(name)} (№\u00a0${number})`;
+
+export const territoryName = (review: Review, number: number): string => numberedName(findTerritory(review, number)?.name ?? "", number);
 
 export const kindergartenName = (review: Review, number: number): string =>
   escapeControls(review.kindergartens.find(({ kindergarten }) => kindergarten === number)?.name ?? `№\u00a0${number}`);

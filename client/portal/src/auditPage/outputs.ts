@@ -83,6 +83,8 @@ export interface QueueRow {
   category: keyof Words["category"];
   state: keyof Words["listed"];
   applied_at: number;
+  /** The kindergarten of a referral, or 0. */
+  kindergarten: number;
   wishes: number[];
 }
 

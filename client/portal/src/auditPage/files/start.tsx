@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The first screen, which collects the files. */
+import { useLayoutEffect } from "preact/hooks";
+
 import { Button } from "../../parts/button";
 import { words } from "../language";
 import { Frame } from "../parts/frame";
@@ -19,6 +21,10 @@ export function Start({ state, onVerify }: { state: FileState; onVerify: () => v
   const { ledger, cluster, proof, note } = state.files;
   const request = requestFor(state.files);
   const isComplete = Boolean(cluster) && !request;
+  // On a small screen, the response to a new file would be out of sight.
+  useLayoutEffect(() => {
+    document.querySelector(".summary, .notice, button.filled")?.scrollIntoView({ block: "nearest" });
+  }, [state.files]);
   const band = (
     <>
       <p>{text.intro}</p>

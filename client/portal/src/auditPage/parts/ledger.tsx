@@ -6,7 +6,7 @@ import { useContext, useMemo } from "preact/hooks";
 import { Select } from "../../parts/select";
 import { t } from "../../words/say";
 import type { Commands } from "../commands";
-import { territoryName } from "../format";
+import { numberedName } from "../format";
 import { language, words } from "../language";
 import type { Findings, Review } from "../outputs";
 
@@ -49,7 +49,7 @@ interface TerritorySelectProps {
 export function TerritorySelect({ hasAll, ...props }: TerritorySelectProps) {
   const { review } = useLedger();
   const options = useMemo(() => {
-    const named = review.territories.map(({ territory }) => ({ value: territory, label: territoryName(review, territory) }));
+    const named = review.territories.map(({ territory, name }) => ({ value: territory, label: numberedName(name, territory) }));
     return named.sort((a, b) => a.label.localeCompare(b.label, language));
   }, [review]);
   if (options.length < 2) return null;

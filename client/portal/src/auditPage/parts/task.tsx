@@ -67,7 +67,7 @@ export const Output = ({ text }: { text: string }) => (
       .trimEnd()
       .split("\n")
       .map((line) => (
-        <p>{escapeControls(line)}</p>
+        <p class={line.includes("  ") ? "aligned" : undefined}>{escapeControls(line)}</p>
       ))}
   </div>
 );

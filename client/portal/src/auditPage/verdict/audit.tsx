@@ -51,8 +51,11 @@ export function Audit({ state, days, onDays, onCancel }: AuditProps) {
         <Sections commands={commands} review={ledger.review} findings={ledger.findings} statement={statement} files={chooser} onDays={onDays} />
       ) : (
         <>
+          <details class="stack screen">
+            <summary>{words.audit_section.files}</summary>
+            {chooser}
+          </details>
           {statement}
-          {chooser}
         </>
       )}
     </Frame>

@@ -26,7 +26,7 @@ export function Statement({ result, files }: VerdictProps) {
       <Button filled icon="print" onClick={() => print()}>
         {words.button.print}
       </Button>
-      <article class="statement stack">
+      <article class="statement stack" tabIndex={0}>
         <h2>{text.title}</h2>
         <h3>{headline(result).title}</h3>
         <Output text={ledger?.statement ?? proof!.text} />

@@ -74,8 +74,9 @@ function Excerpt({ title, favour, state, other }: { title: string; favour: Favou
   const lines = [];
   let shownEnd = 0;
   for (const [i, row] of rows.entries()) {
-    if (![i - 1, i, i + 1].some((near) => labels.has(rows[near]?.application))) continue;
     const { application } = row;
+    const isNeighbour = row.position > 0 && [rows[i - 1], rows[i + 1]].some((near) => near?.position > 0 && labels.has(near.application));
+    if (!isNeighbour && !labels.has(application)) continue;
     if (i > shownEnd) lines.push(<Gap count={i - shownEnd} />);
     lines.push(<Row territory={territory} application={application} row={row} other={others.get(application)} label={labels.get(application)} />);
     absent.delete(application);

@@ -9,7 +9,7 @@ import { DAYS_MAX } from "../commands";
 import { authorName, formatDate, kindergartenName, localTime, territoryName } from "../format";
 import { words } from "../language";
 import type { Child, Favour, PassedChild } from "../outputs";
-import { HistoryLink, TerritorySelect, useLedger } from "../parts/ledger";
+import { HistoryLink, TerritorySelect, UnsignedWarning, useLedger } from "../parts/ledger";
 import { Paged } from "../parts/paged";
 import { Comparison } from "./comparison";
 import { EntryList } from "./entries";
@@ -104,7 +104,7 @@ function ChildList({ territory, items }: { territory: number; items: (Child | Pa
     <li>
       <HistoryLink application={child.application} />, {formatDate(localTime(review, territory, child.time))},{" "}
       <bdi>{child.kindergarten ? kindergartenName(review, child.kindergarten) : words.favour.call}</bdi>
-      {"outcome" in child && <span class="line back">{outcomeText(child)}</span>}
+      {"outcome" in child ? <span class="line back">{outcomeText(child)}</span> : <UnsignedWarning index={child.index} />}
     </li>
   );
   return (

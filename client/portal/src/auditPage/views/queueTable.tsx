@@ -61,8 +61,14 @@ function Values({ territory, row, other }: { territory: number; row: QueueRow; o
   const names = row.wishes.map((number) => kindergartenName(review, number)).join("; ");
   return (
     <>
+      {row.state !== "waiting" && (
+        <p>
+          {value("state", begin(words.listed[row.state]))}
+          {row.kindergarten > 0 && `: ${kindergartenName(review, row.kindergarten)}`}
+        </p>
+      )}
       <p>
-        {value("state", begin(words.listed[row.state]))}, {value("category", words.category[row.category])}, {value("applied_at", t(text.applied, { date }))}
+        {words.table.category}: {value("category", words.category[row.category])}, {value("applied_at", t(text.applied, { date }))}
       </p>
       {row.wishes.length + other.wishes.length > 0 && <p>{value("wishes", names ? t(text.wishes, { names }) : text.no_wishes)}</p>}
     </>

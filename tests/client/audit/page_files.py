@@ -1,0 +1,83 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Writes the files for the browser tests of kezek-audit.html: page_files.py KEZEK-AUDIT DIRECTORY
+
+The ledger has 30 children and two abuses. A clerk gives the last child an undocumented privilege, and an administrator
+rests the first two. The town's clock is later set back by an hour. story.json has the applications' numbers.
+"""
+from __future__ import annotations
+
+import json
+import pathlib
+import sys
+
+import audit
+from desk_town import CHIEF, CLERK, DAY, HOUR, PORTAL, DeskTown
+from test_checkpoints import CLUSTER, Ledger, golden, membership, second
+from witness_notes import Tree, Witness
+
+TOWN = "<img src=x onerror=alert(1)>\u202eTown"
+KINDERGARTEN = "=1+1</script><i>\u2067Sun"
+NO_PAPER = "00" * 16
+ORIGIN = "kezek.example"
+SIGNERS = [second.Signer(node, bytes([node]) * 32) for node in (1, 2, 3)]
+STRANGERS = [second.Signer(node, bytes([node + 10]) * 32) for node in (1, 2, 3)]
+
+
+def tell_story(town: DeskTown) -> list[int]:
+    town.add(CHIEF, "territory", territory=2, name="Ақсу", utc_offset_minutes=300)
+    town.kindergarten(7, KINDERGARTEN)
+    children = [town.apply(7, 8) for _ in range(30)]
+    town.time += DAY
+    town.add(CLERK, "reclassify", children[-1], category="out_of_turn", evidence=NO_PAPER)
+    town.call(children[-1])
+    for child in children[:2]:
+        town.add(CHIEF, "rest", child)
+    town.call(children[2])
+    town.time += 2 * HOUR
+    town.add(CHIEF, "territory", territory=1, name=TOWN, utc_offset_minutes=240)
+    return children
+
+
+def write_files(out: pathlib.Path, town: DeskTown) -> None:
+    children = tell_story(town)
+    ledger = Ledger()
+    ledger.place, ledger.count, ledger.since = town.place, 0, 0
+    ledger.lines = [membership(SIGNERS) | {"index": 1, "time": 0}, *town.lines[1:]]
+    older = ledger.checkpoint(SIGNERS, version=5) + 1
+    ledger.add(ledger.child(1001, actor=PORTAL))
+    signed = ledger.checkpoint(SIGNERS, version=5)
+    forged = [line | {"evidence": "ee" * 16} if line["type"] == "reclassify" else line for line in ledger.lines]
+    ledger.add({"time": town.time, "type": "reclassify", "actor": CLERK, "application": children[9],
+                "category": "out_of_turn", "evidence": NO_PAPER})
+    for name, lines in ("older", ledger.lines[:older]), ("forged", forged), ("town", ledger.lines):
+        data = ledger.build(lines)
+        town.expect(0, "pack", "--data", data, "--out", out / f"{name}.ledger")
+
+    witness = Witness("newspaper.example", 1)
+    cluster = second.cluster_file(CLUSTER, SIGNERS)
+    position = town.expect(0, "proof", "--data", data, "--application", children[5]).out
+    tree = Tree(ORIGIN, [golden.record(line) for line in ledger.lines[:signed]], [(witness, town.time // 1000)])
+    texts = {
+        "town.cluster": cluster,
+        "other.cluster": second.cluster_file(CLUSTER, STRANGERS),
+        "witnessed.cluster": json.dumps(json.loads(cluster) | {"witnesses": {"origin": ORIGIN, "keys": [witness.key]}}),
+        "town.note": tree.note(),
+        "town.jsonl": town.export(data),
+        "position.proof": position,
+        "linked.proof": position + tree.link(signed),
+        "checkpoint.proof": position[position.index(f"kezek/{CLUSTER}"):],
+        "entry.proof": town.expect(0, "proof", "--data", data, "--index", children[5]).out,
+        "story.json": json.dumps(children),
+    }
+    for name, text in texts.items():
+        (out / name).write_text(text, encoding="utf-8")
+
+
+if __name__ == "__main__":
+    audit.PROGRAM = sys.argv[1]
+    case = DeskTown()
+    case.setUp()
+    try:
+        write_files(pathlib.Path(sys.argv[2]), case)
+    finally:
+        case.doCleanups()

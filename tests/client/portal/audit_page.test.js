@@ -1,0 +1,270 @@
+// SPDX-License-Identifier: Apache-2.0
+/* kezek-audit.html as an auditor uses it: opened from a file, with the ledger of tests/client/audit/page_files.py. */
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, afterEach, before, beforeEach, describe, it } from "node:test";
+import { fileURLToPath, pathToFileURL } from "node:url";
+
+import { findBarriers, launchBrowser, openPhone, settle } from "./chromium.js";
+
+const { KEZEK_AUDIT, KEZEK_AUDIT_PAGE } = process.env;
+const ADDRESS = pathToFileURL(KEZEK_AUDIT_PAGE).href;
+const wordsOf = (language) => JSON.parse(readFileSync(new URL(`../../../client/common/i18n/audit_page/${language}.json`, import.meta.url)));
+const { audit_problem: problems, audit_refusal: refusals, audit_verdict: verdicts, audit_section: sections } = wordsOf("en");
+
+let directory, children, browser, page;
+
+const bytesOf = (name) => readFileSync(join(directory, name));
+const file = (name, content = bytesOf(name)) => ({ name, mimeType: "application/octet-stream", buffer: Buffer.from(content) });
+const native = (...args) => execFileSync(KEZEK_AUDIT, [...args, "--data", "town.ledger"], { cwd: directory, stdio: "pipe" });
+const plain = (text) => text.replace(/\s+/g, " ").trim();
+const press = (name) => page.getByRole("button", { name, exact: true }).first().click();
+const choose = (...files) => page.setInputFiles("[type=file]", files.map((one) => (typeof one === "string" ? file(one) : one)));
+const textsOf = async (selector) => (await page.locator(selector).allInnerTexts()).map(plain);
+const start = () => page.click("button.button");
+
+async function assertShows(selector, ...texts) {
+  const shown = plain(await page.innerText(selector));
+  for (const text of texts) assert.ok(shown.includes(plain(text)), `"${text}" is not in: ${shown}`);
+}
+
+/** Adds FILES, verifies all chosen files, and returns the colour of the verdict. */
+async function verify(...files) {
+  await choose(...files);
+  await start();
+  return (await page.getAttribute(".good, .turn, .bad", "class")).replace("page ", "");
+}
+
+function drop(name) {
+  return page.evaluate(([bytes, name]) => {
+    const dataTransfer = new DataTransfer();
+    dataTransfer.items.add(new File([new Uint8Array(bytes)], name));
+    document.querySelector("h1").dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true, cancelable: true }));
+  }, [[...bytesOf(name)], name]);
+}
+
+/** Returns the ledger after EDIT, with a valid checksum of its header. */
+function editedLedger(edit) {
+  const bytes = bytesOf("town.ledger");
+  edit(bytes);
+  createHash("sha256").update(bytes.subarray(0, 32)).digest().copy(bytes, 32);
+  return file("edited.ledger", bytes);
+}
+
+/** Delays the next output that contains TEXT until the test calls release() in the page. */
+function holdOutput(text) {
+  return page.evaluate((text) => {
+    const read = Blob.prototype.text;
+    window.release = undefined;
+    Blob.prototype.text = async function () {
+      const output = await read.call(this);
+      if (!output.includes(text)) return output;
+      Blob.prototype.text = read;
+      return new Promise((resolve) => (window.release = () => resolve(output)));
+    };
+  }, text);
+}
+
+async function waitUntilHeld() {
+  while (!(await page.evaluate(() => Boolean(window.release)))) await settle(page);
+}
+
+async function release() {
+  await page.evaluate(() => window.release());
+  await settle(page);
+}
+
+async function assertAccessible() {
+  assert.deepEqual(await findBarriers(page), []);
+  assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), "the page scrolls sideways");
+  assert.ok((await page.locator(".filled:visible").count()) <= 1, "the screen has several primary buttons");
+}
+
+describe("the audit page", () => {
+  before(async () => {
+    directory = mkdtempSync(join(tmpdir(), "kz-audit-page-"));
+    execFileSync("python3", [fileURLToPath(new URL("../audit/page_files.py", import.meta.url)), KEZEK_AUDIT, directory]);
+    children = JSON.parse(bytesOf("story.json"));
+    browser = await launchBrowser();
+    page = await openPhone(browser, { locale: "en-GB", timezoneId: "America/Lima", serviceWorkers: "allow" });
+  });
+  beforeEach(() => page.goto(ADDRESS));
+  afterEach(async () => {
+    assert.deepEqual(page.faults.splice(0), []);
+    assert.deepEqual(page.requests.map((request) => request.url()).filter((url) => url !== ADDRESS && !url.startsWith("blob:")), []);
+    assert.equal(await page.evaluate(() => localStorage.length + sessionStorage.length), 0);
+  });
+  after(async () => {
+    await browser?.close();
+    rmSync(directory, { recursive: true });
+  });
+
+  it("leads from the verdict to an abuse, its queue and its history", async () => {
+    await assertShows(".body", "4,000,000 entries");
+    await drop("town.cluster");
+    assert.equal(await verify(file("no-extension", bytesOf("town.ledger"))), "good");
+    await assertShows(".band", verdicts.verified, "2 places need an explanation", "2026-10-29 10:00", "no signatures of the nodes for entries after", verdicts.no_witnesses);
+    // The entry was written at 09:00, before the town's clock was set back.
+    await assertShows(".favour", "1. Clerk 12", `Gained № ${children[29]},`, `Passed № ${children[0]},`, "days so far: 1", "2026-10-27 09:00");
+
+    await page.click(".favour summary");
+    await page.waitForSelector("table");
+    const positions = (await textsOf("tbody tr")).map((row) => row.replace(/ Category.*/, ""));
+    const [first, second, last] = [`№ ${children[0]} Passed`, `№ ${children[1]}`, `№ ${children[29]} Gained`];
+    assert.deepEqual(positions.slice(0, 5), [`1 ${first}`, `2 ${second}`, "… 26 more applications", `29 № ${children[28]}`, `30 ${last}`]);
+    assert.deepEqual(positions.slice(5), [`1 ${last}`, `2 ${first}`, `3 ${second}`, "… 27 more applications"]);
+    assert.equal(await page.locator("mark").count(), 2);
+    await page.click(".favour + .favour summary");
+    await assertShows(".favour + .favour details .columns > :last-child", `1 № ${children[2]} Gained`, `— № ${children[1]} Passed Resting`);
+    await assertAccessible();
+
+    await press(`№ ${children[29]}`);
+    await assertShows("dialog ul", "30 → 1 Author: clerk 12", "2026-10-27 09:00");
+    await assertAccessible();
+    await press("Close");
+    await page.selectOption("#favours-territory", "2");
+    await assertShows("#favours", "Nothing was found");
+    await press(sections.entries);
+    await page.click("#entries summary");
+    await assertShows("#entries li:last-child", "it could be forged");
+  });
+
+  it("recomputes the findings for another period", async () => {
+    await verify("town.ledger", "town.cluster");
+    await page.fill("#days", "0");
+    await press("Recompute");
+    await assertShows("#days-error", "from 1 to 3660");
+    await page.fill("#days", "365");
+    await press("Recompute");
+    await assertShows("#favours", "period in days: 365");
+  });
+
+  it("shows a queue on a day, and opens the page that has an application", async () => {
+    await verify("town.ledger", "town.cluster");
+    await press(sections.queue);
+    await page.fill("#day", "2026-10-26");
+    await page.fill("#queue-application", `№ ${children[29]}`);
+    await press("Show");
+    await assertShows(".highlighted", `30 № ${children[29]}`);
+    await assertAccessible();
+    await press("Previous");
+    await assertShows("#queue", "1–25 of 30");
+    await page.fill("#day", "2026-10-27");
+    await press("Show");
+    await assertShows(".highlighted", `1 № ${children[29]}`);
+    await page.fill("#day", "2026-10-30");
+    await press("Show");
+    await assertShows("#day-error", "from 2026-10-26 to 2026-10-29");
+    assert.deepEqual(await textsOf("table"), []);
+  });
+
+  it("saves the tables of kezek-audit, and prints its statement in each language", async () => {
+    await verify("town.ledger", "town.cluster");
+    await press(sections.tables);
+    await press("РУС");
+    for (const [i, command] of [["findings", "-o", "csv", "--cluster-file", "town.cluster"], ["table"], ["journal"]].entries()) {
+      const [download] = await Promise.all([page.waitForEvent("download"), page.locator(".way").nth(i).click()]);
+      assert.deepEqual(readFileSync(await download.path()), native(...command, "--lang", "ru"));
+    }
+    await press(wordsOf("ru").audit_section.statement);
+    for (const [language, name] of Object.entries({ kk: "ҚАЗ", ru: "РУС", en: "ENG" })) {
+      await press(name);
+      const statement = String(native("verify", "--cluster-file", "town.cluster", "--lang", language)).replace("town.cluster", '"$&"');
+      await assertShows(`[lang=${language}] .statement`, statement, "town.ledger", wordsOf(language).audit_statement.signature);
+    }
+    await page.emulateMedia({ media: "print" });
+    const [printed, statement] = await textsOf("body, .statement");
+    await page.emulateMedia({ media: null });
+    assert.equal(printed, statement);
+  });
+
+  it("shows hostile names as text", async () => {
+    await verify(file("<i>\u202eregdel", bytesOf("town.ledger")), file("--<img src=x>\n\u202e", bytesOf("town.cluster")));
+    await assertShows(".good", "<i>\\u202eregdel", "<img src=x onerror=alert(1)>\\u202eTown", "=1+1</script><i>\\u2067Sun");
+    assert.doesNotMatch(await page.textContent("#page"), /[\n\p{Bidi_Control}]/u);
+    assert.equal(await page.locator("img, i").count(), 0);
+  });
+
+  it("warns without a cluster file, and offers only the statement for a failed ledger", async () => {
+    assert.equal(await verify("town.ledger"), "turn");
+    await assertShows(".band", verdicts.consistent);
+    for (const files of [["forged.ledger", "town.cluster"], ["town.ledger", "other.cluster"], ["witnessed.cluster"]]) {
+      assert.equal(await verify(...files), "bad");
+      await assertShows(".statement", verdicts.failed, "NOT VERIFIED");
+      assert.equal(await page.locator(".sections, .card").count(), 0);
+    }
+    await assertAccessible();
+    assert.equal(await verify("town.note"), "good");
+    await assertShows(".band", verdicts.witnesses);
+  });
+
+  it("explains each file that it cannot verify", async () => {
+    await choose("town.cluster");
+    for (const [problem, ...files] of [
+      ["truncated", file("cut.ledger", bytesOf("town.ledger").subarray(0, -40))],
+      ["damaged", editedLedger((bytes) => (bytes[1000] ^= 1))],
+      ["newer", editedLedger((bytes) => bytes.writeUInt32LE(2, 8))],
+      ["too_large", editedLedger((bytes) => bytes.writeUInt32LE(50_000_000, 16))],
+      ["bad_note", "town.ledger", "town.note"],
+      ["bad_cluster_file", file("cut.cluster", bytesOf("town.cluster").subarray(0, 90))],
+      ["bad_cluster_file", "position.proof"],
+    ]) {
+      assert.equal(await verify(...files), "bad", problem);
+      await assertShows(".band", problems.title, problems[problem].split("{")[0]);
+    }
+    await page.evaluate(() => delete window.Worker);
+    assert.equal(await verify("town.cluster"), "bad");
+    await assertShows(".band", problems.old_browser);
+    await choose("town.jsonl", file("photo.ledger", "PK\x03\x04"), file("nothing", ""), "town.ledger", "older.ledger");
+    await assertShows(".summary", `town.jsonl ${refusals.export}`, `photo.ledger ${refusals.unknown}`, `nothing ${refusals.empty}`, `older.ledger ${refusals.duplicate}`);
+    await assertAccessible();
+  });
+
+  it("checks each form of a proof, alone and against the ledger", async () => {
+    const text = String(bytesOf("position.proof"));
+    for (const proof of ["entry.proof", "checkpoint.proof", "linked.proof", file("mailed.txt", `\ufeff${text.replaceAll("\n", " \r\n")}`)]) {
+      assert.equal(await verify(proof, "town.cluster"), "good");
+      await assertShows(".band", proof.name ?? proof, verdicts.proof_valid, verdicts.proof_alone);
+    }
+    assert.equal(await verify("older.ledger"), "bad");
+    await assertShows(".band", "contradicts the saved proof", verdicts.newer_proof);
+    assert.equal(await verify("town.ledger"), "good");
+    await assertShows(".band", verdicts.proof_matches);
+    assert.equal(await verify(file("edited.proof", text.replace(`${children[5]} 3`, `${children[5]} 4`))), "bad");
+    await assertShows(".band", verdicts.proof_invalid, verdicts.ledger_skipped);
+    await page.click("summary");
+    await press("Remove: A family's proof");
+    assert.equal(await verify(), "good");
+  });
+
+  it("removes the verdict when a file changes, and never shows a late answer", async () => {
+    await verify("town.ledger", "town.cluster");
+    await press(sections.history);
+    await holdOutput('"cause"');
+    for (const number of [children[0], 99999]) {
+      await page.fill("#application", String(number));
+      await press("Show");
+      await waitUntilHeld();
+    }
+    await page.waitForSelector("#history [role=alert]");
+    await release();
+    assert.deepEqual(await textsOf("#history li"), []);
+
+    await drop("town.jsonl");
+    assert.deepEqual(await textsOf(".good"), []);
+    for (const interrupt of [() => press("Cancel"), () => drop("forged.ledger").then(start)]) {
+      await holdOutput('"verification"');
+      await start();
+      await waitUntilHeld();
+      assert.ok(await page.isVisible("progress"));
+      await interrupt();
+      await release();
+      assert.deepEqual(await textsOf(".good"), []);
+    }
+    await assertShows(".bad", verdicts.failed);
+  });
+});
