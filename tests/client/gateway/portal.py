@@ -19,6 +19,7 @@ import secrets
 import socket
 import subprocess
 import sys
+from collections.abc import Iterable
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "cluster"))
 
@@ -75,7 +76,7 @@ def iin(number: int) -> str:
 
 class Town:
     def __init__(self, instant: str, nodes: int = 1, kindergartens: int = 3, *options: str,
-                 entries: list[dict] | None = None) -> None:
+                 entries: Iterable[dict] | None = None) -> None:
         """`entries`: a ledger that the nodes begin with, whose territory is 1."""
         self.nodes = cluster.Cluster(nodes)
         self.directory = self.nodes.directory
@@ -90,10 +91,11 @@ class Town:
 
     # ---- Nodes ----
 
-    def found(self, entries: list[dict]) -> None:
+    def found(self, entries: Iterable[dict]) -> None:
         """Gives each node this ledger, as if an older register had been brought in."""
         lines = self.directory / "entries.jsonl"
-        lines.write_text("".join(json.dumps(entry) + "\n" for entry in entries))
+        with lines.open("w") as file:
+            file.writelines(json.dumps(entry) + "\n" for entry in entries)
         for node in self.nodes:
             for words in (["import", "--from", lines], ["found", "--cluster-id", node.cluster_id, "--cluster", node.roster]):
                 subprocess.run([AUDIT, *words, "--data", node.directory], check=True, stdout=subprocess.DEVNULL)
