@@ -57,9 +57,9 @@ export function Request({ session, actor, wanted, onAllowed }: RequestProps): JS
     <section class="card">
       <h2>{allow.asks}</h2>
       <Who holder={{ ...wanted, kindergarten_name: garden?.name, territory_name: town?.name, district: town?.contacts.district, region: town?.contacts.region }} />
-      {wanted.role === "auditor" && <p class="note">{auditor_access.reads}</p>}
       <Digits hash={wanted.key_hash} />
       <p class="quiet">{allow.compare}</p>
+      {wanted.role === "auditor" && <p class="note">{auditor_access.reads}</p>}
       <Failed {...asked} />
       <Refused problem={problem ?? writing.problem} better={{ invalid: allow.last_administrator, conflict: allow.taken }} />
       <Button filled disabled={writing.isBusy || !asked.value} onClick={() => writing.once(add)}>
