@@ -28,9 +28,11 @@ def configure(directory: pathlib.Path) -> pathlib.Path:
         line = line.replace("$domain", "kezek.example")
         subprocess.run(line.replace("/etc/nginx", str(debian)), shell=True, check=True, stdout=subprocess.DEVNULL)
     main = debian / "nginx.conf"
-    temporary = "".join(f"{name}_temp_path {directory};\n" for name in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
+    temporary = "".join(f"{name}_temp_path {directory};\n"
+                        for name in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
     text = main.read_text().replace("/etc/nginx", str(debian)).replace("/var/log/nginx", str(directory))
-    text = text.replace("/run/nginx.pid", f"{directory}/pid").replace("user www-data;", "").replace("http {", "http {\n" + temporary)
+    text = text.replace("/run/nginx.pid", f"{directory}/pid").replace("user www-data;", "")
+    text = text.replace("http {", "http {\n" + temporary)
     main.write_text(text.replace("worker_processes auto;", "worker_processes 1;"))  # however many cores there are
     return main
 
@@ -39,15 +41,15 @@ def start(town: portal.Town, changes: tuple[tuple[str, str], ...] = ()) -> tuple
     """Starts nginx until the town ends, after making CHANGES to the site's text. Returns its HTTP and HTTPS ports."""
     directory = town.directory / "nginx"
     directory.mkdir()
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj",
-                    "/CN=kezek.example", "-keyout", directory / "key.pem", "-out", certificate(town),
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
+                    "-subj", "/CN=kezek.example", "-keyout", directory / "key.pem", "-out", certificate(town),
                     "-addext", "subjectAltName=IP:127.0.0.1"], check=True, capture_output=True)
     plain, port = portal.cluster.free_ports(2)
     text = CONFIGURATION.read_text()
     for old, new in (("127.0.0.1:8080", f"127.0.0.1:{town.port}"), ("/etc/ssl/kezek", str(directory)),
                      ("listen 80;", f"listen 127.0.0.1:{plain};"), ("    listen [::]:80;\n", ""),
-                     ("listen 443 ", f"listen 127.0.0.1:{port} "), ("    listen [::]:443 ssl http2 backlog=4096;\n", ""),
-                     *changes):
+                     ("listen 443 ", f"listen 127.0.0.1:{port} "),
+                     ("    listen [::]:443 ssl http2 backlog=4096;\n", ""), *changes):
         assert old in text, old
         text = text.replace(old, new)
     (directory / "kezek.conf").write_text(text)

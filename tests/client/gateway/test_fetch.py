@@ -75,6 +75,10 @@ def in_turn(*steps):
     return fault
 
 
+def ending_at(index):
+    return lambda request: (200, {"Kezek-Index": index}, request.forward()[2])
+
+
 class FetchCase(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -85,7 +89,8 @@ class FetchCase(unittest.TestCase):
         subprocess.run([portal.KEZEK, "--key", log_key, "key", "show"], check=True, capture_output=True)
         cls.witness = cls.enterClassContext(ScriptedWitness("newspaper.example"))
         options = "--log-key", log_key, "--log-origin", ORIGIN, "--witness", cls.witness.option
-        cls.town = cls.enterClassContext(portal.Town("2026-11-24T10:00:00+05:00", 1, 1, *options, entries=story.entries))
+        town = portal.Town("2026-11-24T10:00:00+05:00", 1, 1, *options, entries=story.entries)
+        cls.town = cls.enterClassContext(town)
         cls.admit("auditor")
         cls.town.wait_for(lambda: "newspaper" in str(cls.town.get(NOTE)[1]))
 
@@ -140,7 +145,8 @@ class Fetch(FetchCase):
         applied = self.town.figure("applied_index")
         self.assert_fetches(url=f"{self.url}/")
         self.assertGreaterEqual(struct.unpack_from("<Q", self.out.read_bytes(), 16)[0], applied)
-        self.assertIn("by 1 of 1 pinned witnesses", self.verify(witnesses={"origin": ORIGIN, "keys": [self.witness.vkey]}))
+        self.assertIn("by 1 of 1 pinned witnesses",
+                      self.verify(witnesses={"origin": ORIGIN, "keys": [self.witness.vkey]}))
 
     def test_a_ledger_that_ends_at_a_boundary_has_the_specified_bytes(self):
         self.proxy.faults["/api/v1/witnesses"] = lambda _: (404, {}, b"")
@@ -152,7 +158,7 @@ class Fetch(FetchCase):
         for count, names in (1, ["000.p/1"]), (256, ["000"]), (257, ["000", "001.p/1"]):
             paths = [f"/tile/entries/{name}" for name in names]
             self.proxy.faults |= dict.fromkeys(paths, remember)
-            self.proxy.faults[STAFF] = lambda request, count=count: (200, {"Kezek-Index": count}, request.forward()[2])
+            self.proxy.faults[STAFF] = ending_at(count)
             self.assertIn("no witnesses", self.fetch()[1])
             expected = struct.pack("<8sIIQQ", b"KEZEKLGR", 1, 0, count, 0)
             expected += hashlib.sha256(expected).digest()
@@ -163,8 +169,7 @@ class Fetch(FetchCase):
 
     def test_a_large_ledger_has_nested_paths(self):
         for count, name in (256001, "x001/000.p/1"), (256 * 1002004, "x001/x002/003"):
-            self.proxy.faults = {STAFF: lambda request, count=count: (200, {"Kezek-Index": count}, request.forward()[2]),
-                                 f"/tile/entries/{name}": in_turn((400, {}, b""))}
+            self.proxy.faults = {STAFF: ending_at(count), f"/tile/entries/{name}": in_turn((400, {}, b""))}
             self.assert_fails(f"entries/{name} responded")
 
     @unittest.skipIf(nginx.NGINX is None, "nginx is not installed")
@@ -182,13 +187,14 @@ class Fetch(FetchCase):
 
     def test_a_wrong_address_is_refused_before_any_request(self):
         self.assert_fails("must begin with https", url=self.url.replace("127.0.0.1", "portal.localhost"), code=2)
-        for url in (self.url[7:], f"{self.url}/ru/staff", f"{self.url}?a", self.url.replace("//", "//name@"), "https://",
-                    self.url.replace("http", "ftp")):
+        for url in (self.url[7:], f"{self.url}/ru/staff", f"{self.url}?a", self.url.replace("//", "//name@"),
+                    "https://", self.url.replace("http", "ftp")):
             self.assert_fails("must be a portal's address", url=url, code=2)
         self.assertEqual(self.proxy.paths, [])
 
     def test_plain_http_does_not_go_to_a_proxy(self):
-        self.assert_fetches(url=f"http://127.0.0.1:{self.town.port}", variables={"http_proxy": self.url, "no_proxy": "none"})
+        self.assert_fetches(url=f"http://127.0.0.1:{self.town.port}",
+                            variables={"http_proxy": self.url, "no_proxy": "none"})
         self.assertEqual(self.proxy.paths, [])
 
     def test_a_key_without_the_role_gets_the_command_that_admits_it(self):
@@ -229,6 +235,7 @@ class Fetch(FetchCase):
         for path, response, pattern in (
                 (STAFF, (200, {}, b"<html>"), "not what a Kezek portal sends"),
                 (STAFF, (302, {"Location": f"{self.url}/elsewhere"}, b""), "redirects to"),
+                (STAFF, (401, {}, b""), "may be too old"),
                 (STAFF, (400, {}, rb'{"detail":"\u001b[2J"}'), "status 400\n"),
                 ("/api/v1/witnesses", (200, {}, b"<html>"), "not what a Kezek portal sends"),
                 (NOTE, (404, {}, b""), "has witnesses, but"),
@@ -237,7 +244,7 @@ class Fetch(FetchCase):
                 (MIDDLE, (200, {}, b"<html>"), "not what a Kezek portal sends"),
                 (MIDDLE, (200, {}, bytes(256 * 4098 + 1)), "is larger than")):
             with self.subTest(path=path, pattern=pattern):
-                self.proxy.faults = {path: in_turn(response)}
+                self.proxy.faults = {path: in_turn(response, response)}
                 self.assert_fails(pattern)
 
     def test_a_ledger_that_is_replaced_under_the_same_cluster_id_is_not_mixed(self):
@@ -285,8 +292,8 @@ class Outages(FetchCase):
             town.stop("gateway")
             node.stop()
             node.cluster_id = secrets.token_hex(16)
-            subprocess.run([portal.KEZEK, "snapshot", "restore", node.directory.rename(town.directory / "backup"), "--data",
-                            node.directory, "--cluster-id", node.cluster_id, "--cluster", node.roster],
+            subprocess.run([portal.KEZEK, "snapshot", "restore", node.directory.rename(town.directory / "backup"),
+                            "--data", node.directory, "--cluster-id", node.cluster_id, "--cluster", node.roster],
                            check=True, capture_output=True)
             for store in list(town.directory.glob("*/kezek/known")):
                 shutil.rmtree(store)
