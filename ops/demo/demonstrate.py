@@ -4,8 +4,8 @@
 
 Started by ops/try. Everything it writes is in one directory. The nodes have a demonstration clock, at the pace of a
 real one. It is set forward from one event of the story to the next, and each event is waited for, so the story is the
-same on a slow machine. Then the portal opens. With --once it ends there, and exits 0 only if everything agreed. Without,
-the portal and the nodes go on until Ctrl-C.
+same on a slow machine. Then the portal opens, and the ledger is downloaded for the audit page. With --once it ends there,
+and exits 0 only if everything agreed. Without, the portal and the nodes go on until Ctrl-C.
 """
 from __future__ import annotations
 
@@ -26,6 +26,8 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 sys.path.insert(0, str(ROOT / "tests" / "cluster"))
 
+import abuse  # noqa: E402
+import audit_folder  # noqa: E402
 import city  # noqa: E402
 import cluster  # noqa: E402  (the same helper that the tests use)
 import movers  # noqa: E402
@@ -59,6 +61,7 @@ class Demonstration:
         self.nodes = cluster.Cluster(3, directory=directory)
         self.children: list[subprocess.Popen] = []
         self.portal = portal.Portal(self.programs, build / "portal", directory, directory / "kezek.cluster")
+        self.audit_folder = audit_folder.AuditFolder(build, directory / "audit")
 
     def step(self, text: str) -> None:
         say(f"[{time.monotonic() - self.begun:5.1f} s] {text}")
@@ -82,7 +85,8 @@ class Demonstration:
         return done.stdout
 
     def kezek(self, *arguments: str, output: pathlib.Path | None = None) -> str:
-        return self.run("kezek", *arguments, "--endpoints", self.nodes.endpoints, output=output)
+        return self.run("kezek", *arguments, "--endpoints", self.nodes.endpoints, "--key", str(self.portal.key),
+                        output=output)
 
     def status(self) -> list[dict]:
         return json.loads(self.kezek("endpoint", "status", "-o", "json"))
@@ -221,6 +225,24 @@ class Demonstration:
         self.finish_families(self.start_families(3))
         self.answer_transfers()
 
+    def plant_abuse(self) -> tuple[int, int]:
+        """Adds a day with registered staff. Returns the favoured application, and the index of the day's last entry."""
+        self.set_clock(15, 17)
+        self.kezek("cluster", "describe", output=self.portal.known)
+        self.portal.give_access()
+        planted = abuse.Abuse(self.portal)
+        self.step("the staff get their own keys, and sign their entries from now on")
+        planted.give_privilege()
+        self.set_clock(15, 18)
+        cluster.wait_for(planted.is_published, what="the evening's publication")
+        self.set_clock(16, 7)
+        cluster.wait_for(planted.is_called, what="the morning's calls")
+        self.set_clock(16, 9)
+        last_index = planted.take_place()
+        cluster.wait_for(lambda: int(self.kezek("checkpoint").splitlines()[1]) >= last_index,
+                         what="the nodes to sign a checkpoint")
+        return planted.favourite, last_index
+
     def settle(self) -> int:
         """Waits until all nodes have applied the same. Returns: that index."""
         def equal() -> int:
@@ -270,7 +292,6 @@ class Demonstration:
     def open_portal(self) -> None:
         """The nodes serve again, and the portal with them. One child's number is explained and proven."""
         self.nodes.start().wait_ready()
-        self.kezek("cluster", "describe", output=self.portal.known)
         self.child = self.choose_child()
         self.portal.start()
         self.offer_places()
@@ -334,7 +355,9 @@ In another terminal:
 
 {self.how_to_kill()}: the portal goes on, and the node is back after {ALONE_S} seconds
 
-Everything is in {os.path.relpath(self.directory)}. Ctrl-C stops the portal and the nodes.""")
+Everything is in {os.path.relpath(self.directory)}. Ctrl-C stops the portal and the nodes.
+
+{self.audit_folder.invitation()}""")
         try:
             while True:
                 time.sleep(0.2)
@@ -362,17 +385,24 @@ Everything is in {os.path.relpath(self.directory)}. Ctrl-C stops the portal and 
                                "--vacancies", str(vacancies)], check=True, stdout=subprocess.PIPE, text=True).stdout
         self.step(f"the city of Nur-Sultan, seed {self.seed}: {made.strip()}")
         self.settle_village()
+        self.run("kezek", "key", "show", "--key", str(self.portal.key))  # Creates the key.
         self.set_clock(9, 7)
         self.load("register", register)
         self.tell_wishes()
         self.load("vacancies", vacancies)
         self.distribute()
+        favourite, last_index = self.plant_abuse()
         agreed = self.check()
         self.step("the story is over" if agreed else "the story is over, and something does not agree")
         if not agreed:
             return 1
         self.open_portal()
-        if not once:
+        self.audit_folder.fill(self.portal)
+        self.audit_folder.check(favourite, last_index)
+        self.step("an auditor has downloaded the ledger from the portal, and verified it")
+        if once:
+            say(f"\n{self.audit_folder.invitation()}")
+        else:
             self.go_on()
         return 0
 

@@ -15,7 +15,6 @@ import subprocess
 import cluster
 
 PORT = 8080
-ADMINISTRATOR, GATEWAY, OPERATOR, NOTIFIER = 1, 2, 3, 4
 
 
 class Portal:
@@ -27,6 +26,9 @@ class Portal:
         self.directory = directory
         self.known = known
         self.key = directory / "administrator.key"
+        self.gateway_key = directory / "portal.key"
+        self.notifier_key = directory / "notifier.key"
+        self.auditor_key = directory / "auditor.key"
         self.wanted = directory / "clock"
         self.port = PORT
         self.processes: list[subprocess.Popen] = []
@@ -35,23 +37,27 @@ class Portal:
     def address(self) -> str:
         return f"http://127.0.0.1:{self.port}"
 
-    def kezek(self, *arguments: object) -> str:
-        """Runs `kezek` as the administrator."""
+    def kezek(self, *arguments: object, key: pathlib.Path | None = None) -> str:
+        """Runs `kezek` with KEY, or as the administrator."""
         done = subprocess.run([str(self.programs / "kezek"), *map(str, arguments), "--cluster-file", str(self.known),
-                               "--key", str(self.key)], capture_output=True, text=True)
+                               "--key", str(key or self.key)], capture_output=True, text=True)
         if done.returncode != 0:
             raise RuntimeError(done.stderr)
         return done.stdout
 
+    def admit(self, key: pathlib.Path, role: str, *scope: object) -> None:
+        """Gives KEY a role, and creates the key if it does not exist. SCOPE are options of `kezek actor add`."""
+        self.kezek("actor", "add", "--role", role, *scope, "--key-hash", self.kezek("key", "show", key=key).strip())
+
+    def give_access(self) -> None:
+        """Registers the first actors. From then on, the cluster refuses the commands of keys without a role."""
+        for role, key in (("administrator", self.key), ("portal", self.gateway_key),
+                          ("operator", self.key),  # `kezek watch` is for operators
+                          ("auditor", self.notifier_key), ("auditor", self.auditor_key)):
+            self.admit(key, role)
+
     def start(self) -> None:
-        """Makes the gateway known to the cluster, and waits until it serves."""
-        gateway_key, notifier_key = self.directory / "portal.key", self.directory / "notifier.key"
-        for actor, role, key in ((ADMINISTRATOR, "administrator", self.key), (GATEWAY, "portal", gateway_key),
-                                 (NOTIFIER, "auditor", notifier_key),
-                                 (OPERATOR, "operator", self.key)):  # `kezek watch` is for operators
-            digest = subprocess.run([str(self.programs / "kezek"), "key", "show", "--key", str(key)], check=True,
-                                    stdout=subprocess.PIPE, text=True).stdout.strip()
-            self.kezek("actor", "set", actor, "--role", role, "--territory", 0, "--key-hash", digest)
+        """Starts the gateway, and waits until it serves."""
         socket = self.directory / "pseudonyms.socket"
         keys = self.directory / "pseudonym.keys"  # The ledger already has applications, so they are not generated unasked.
         subprocess.run([str(self.programs / "kezek-gateway"), "keys", "--generate", "--pseudonym-keys", str(keys)], check=True)
@@ -59,8 +65,8 @@ class Portal:
         cluster.wait_for(socket.exists, what="the process that makes pseudonyms")
         # Only now: a port that was free when the story began may be taken, and a stranger would answer in our place.
         self.port = next(port for port in range(PORT, 65_536) if cluster.is_free(port))
-        notifier = self.start_notifier(notifier_key)
-        self.run("--listen", f"127.0.0.1:{self.port}", "--cluster-file", self.known, "--key", gateway_key,
+        notifier = self.start_notifier(self.notifier_key)
+        self.run("--listen", f"127.0.0.1:{self.port}", "--cluster-file", self.known, "--key", self.gateway_key,
                  "--data", self.directory / "gateway", "--pages", self.pages, "--pseudonyms", socket,
                  "--contacts", pathlib.Path(__file__).with_name("contacts.json"), "--messages", notifier,
                  "--demo", "--demo-key", self.key, "--demo-clock-file", self.wanted)
