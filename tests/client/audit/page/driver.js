@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /* Replaces the audit page's user interface with functions that driver.py calls. */
 import { Engine, EngineError } from "../../../../client/portal/src/auditPage/engine/engine";
-import { isValid } from "../../../../client/portal/src/auditPage/engine/signatures";
+import { SignatureVerifier } from "../../../../client/portal/src/auditPage/engine/signatures";
 import { fromHex } from "../../../../client/portal/src/bytes";
 
 const inputs = ["ledger", "cluster", "note", "proof"].map((id) => Object.assign(document.createElement("input"), { id, type: "file" }));
@@ -25,5 +25,18 @@ window.driver = {
     }
   },
 
-  isValid: (key, text, signature) => isValid({ key: fromHex(key), text: fromHex(text), signature: fromHex(signature) }),
+  /** Each case is a key, a text and a signature, in hexadecimal. */
+  areValid(cases) {
+    const verifier = new SignatureVerifier();
+    const decoded = cases.map((parts) => parts.map(fromHex));
+    return Promise.all(decoded.map(([key, text, signature]) => verifier.isValid({ key, text, signature })));
+  },
+
+  /** Requests ADDRESS from the page and from a worker. The test's server never responds, hence the timeout. */
+  async connect(address) {
+    const request = (url) => fetch(url, { mode: "no-cors", signal: AbortSignal.timeout(5000) }).catch(() => {});
+    const script = `(${request})("${address}").then(() => postMessage(0))`;
+    const worker = new Worker(URL.createObjectURL(new Blob([script], { type: "text/javascript" })));
+    await Promise.all([request(address), new Promise((resolve) => (worker.onmessage = resolve))]);
+  },
 };

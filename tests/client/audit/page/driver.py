@@ -26,6 +26,8 @@ sys.path.append(str(HERE.parents[2] / "acceptance"))
 
 import firefox as marionette  # noqa: E402
 
+HANG_MS = 600_000
+
 
 @dataclasses.dataclass
 class Outcome:
@@ -79,7 +81,7 @@ def chromium(build: pathlib.Path) -> Iterator[Page]:
 def firefox(build: pathlib.Path) -> Iterator[Page]:
     with tempfile.TemporaryDirectory(prefix="kz-page-") as place:
         with marionette.Firefox(pathlib.Path(place) / "profile") as browser:
-            browser.call("WebDriver:SetTimeouts", script=None)
+            browser.call("WebDriver:SetTimeouts", script=HANG_MS)
             browser.open(address(build))
             yield Page(browser.process.pid, lambda script: browser.run(f"return {script}"), browser.type)
 

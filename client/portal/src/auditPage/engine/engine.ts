@@ -11,7 +11,7 @@ import type { Bytes } from "../../bytes";
 import { checkLimits } from "./limits";
 import { EngineError, type Files, type Outcome, type Progress, type Reply, type Request } from "./messages";
 import { identify, readBatch } from "./signatureBatch";
-import { isValid } from "./signatures";
+import { SignatureVerifier } from "./signatures";
 
 export { ENTRY_COUNT_MAX, LEDGER_SIZE_MAX } from "./limits";
 export { EngineError, type Files, type Outcome, type Progress };
@@ -27,6 +27,7 @@ const WRONG_COUNT_MAX = 8192;
 let workerUrl: string | undefined;
 
 export class Engine {
+  private readonly verifier = new SignatureVerifier();
   private worker?: Promise<Worker>;
   private queue: Promise<unknown> = Promise.resolve();
   /** The reason for which the engine has stopped. */
@@ -90,7 +91,7 @@ export class Engine {
       if (this.stopped || wrongCount >= WRONG_COUNT_MAX) return;
       if (hasEnded) onProgress?.({ phase: "signatures", done, total });
       const list = readBatch(batch);
-      const answers = await Promise.all(list.map(isValid));
+      const answers = await Promise.all(list.map((signed) => this.verifier.isValid(signed)));
       const wrong = list.filter((_, i) => !answers[i]);
       for (const signed of wrong) request.invalid.add(identify(signed));
       wrongCount += wrong.length;

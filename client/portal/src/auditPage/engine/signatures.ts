@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Verifies signatures with WebCrypto, for the keys that client/common/crypto/signature.c accepts. */
 import { areEqual, type Bytes, fromHex } from "../../bytes";
-import { isSignedBy } from "../../proof/ed25519";
+import { createLibraryVerifier, mayBeNonCanonical } from "./ed25519";
 import type { Signed } from "./signatureBatch";
 
 const ED25519_PREFIX = fromHex("302a300506032b6570032100");
@@ -10,25 +10,31 @@ const P256 = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
 const KEY_COUNT_MAX = 20_000;
 
 type Verifier = (signature: Bytes, text: Bytes) => Promise<boolean> | boolean;
-const verifiers = new Map<string, Promise<Verifier>>();
 
 async function createVerifier(key: Bytes): Promise<Verifier> {
   if (areEqual(key.subarray(0, -32), ED25519_PREFIX)) {
     const point = key.slice(-32);
     const imported = await crypto.subtle.importKey("raw", point, "Ed25519", false, ["verify"]).catch(() => null);
-    return (signature, text) => imported ? crypto.subtle.verify("Ed25519", imported, signature, text) : isSignedBy(point, signature, text);
+    // Chromium has Ed25519 only from version 137 on, and Firefox from version 129 on.
+    if (!imported || mayBeNonCanonical(point)) return createLibraryVerifier(point);
+    return (signature, text) => crypto.subtle.verify("Ed25519", imported, signature, text);
   }
   if (!areEqual(key.subarray(0, -64), P256_PREFIX)) return () => false;
   const imported = await crypto.subtle.importKey("spki", key, P256, false, ["verify"]).catch(() => null);
   return (signature, text) => imported !== null && crypto.subtle.verify(P256, imported, signature, text);
 }
 
-export async function isValid({ key, text, signature }: Signed): Promise<boolean> {
-  const name: string = Reflect.apply(String.fromCharCode, null, key);
-  let verifier = verifiers.get(name);
-  if (!verifier) {
-    if (verifiers.size === KEY_COUNT_MAX) verifiers.clear();
-    verifiers.set(name, (verifier = createVerifier(key)));
+/** Keeps the keys that it has imported. */
+export class SignatureVerifier {
+  private readonly byKey = new Map<string, Promise<Verifier>>();
+
+  async isValid({ key, text, signature }: Signed): Promise<boolean> {
+    const name: string = Reflect.apply(String.fromCharCode, null, key);
+    let verifier = this.byKey.get(name);
+    if (!verifier) {
+      if (this.byKey.size === KEY_COUNT_MAX) this.byKey.clear();
+      this.byKey.set(name, (verifier = createVerifier(key)));
+    }
+    return (await verifier)(signature, text);
   }
-  return (await verifier)(signature, text);
 }
