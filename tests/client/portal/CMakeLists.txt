@@ -31,7 +31,11 @@ set_tests_properties(portal_staff_country PROPERTIES LABELS release)
 # To keep the default suite short, it checks these actions only through the unit tests of src/desk.
 set_tests_properties(portal_desk_transfers PROPERTIES LABELS release)
 if(TARGET kezek-audit-page)
-    add_test(NAME portal_audit_page COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/audit_page.test.js)
-    set_tests_properties(portal_audit_page PROPERTIES COST 100 ENVIRONMENT
-        "CHROMIUM=${CHROMIUM_ENGINE};KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>;KEZEK_AUDIT_PAGE=${PROJECT_BINARY_DIR}/kezek-audit.html")
+    foreach(name portal_audit_page portal_audit_page_long)
+        add_test(NAME ${name} COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/audit_page.test.js)
+        set_tests_properties(${name} PROPERTIES COST 100 ENVIRONMENT
+            "CHROMIUM=${CHROMIUM_ENGINE};KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>;KEZEK_AUDIT_PAGE=${PROJECT_BINARY_DIR}/kezek-audit.html")
+    endforeach()
+    set_property(TEST portal_audit_page APPEND PROPERTY ENVIRONMENT KZ_SHORT=1)
+    set_tests_properties(portal_audit_page_long PROPERTIES LABELS release)
 endif()

@@ -12,6 +12,8 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { findBarriers, launchBrowser, openPhone, settle } from "./chromium.js";
 
 const { KEZEK_AUDIT, KEZEK_AUDIT_PAGE } = process.env;
+/** The default suite skips these tests. */
+const LONG = { skip: Boolean(process.env.KZ_SHORT) };
 const ADDRESS = pathToFileURL(KEZEK_AUDIT_PAGE).href;
 const wordsOf = (language) => JSON.parse(readFileSync(new URL(`../../../client/common/i18n/audit_page/${language}.json`, import.meta.url)));
 const { audit_problem: problems, audit_refusal: refusals, audit_verdict: verdicts, audit_section: sections } = wordsOf("en");
@@ -133,7 +135,7 @@ describe("the audit page", () => {
     await assertShows("#entries li:last-child", "it could be forged");
   });
 
-  it("recomputes the findings for another period", async () => {
+  it("recomputes the findings for another period", LONG, async () => {
     await verify("town.ledger", "town.cluster");
     await page.fill("#days", "0");
     await press("Recompute");
@@ -143,7 +145,7 @@ describe("the audit page", () => {
     await assertShows("#favours", "period in days: 365");
   });
 
-  it("shows a queue on a day, and opens the page that has an application", async () => {
+  it("shows a queue on a day, and opens the page that has an application", LONG, async () => {
     await verify("town.ledger", "town.cluster");
     await press(sections.queue);
     await page.fill("#day", "2026-10-26");
@@ -162,7 +164,7 @@ describe("the audit page", () => {
     assert.deepEqual(await textsOf("table"), []);
   });
 
-  it("saves the tables of kezek-audit, and prints its statement in each language", async () => {
+  it("saves the tables of kezek-audit, and prints its statement in each language", LONG, async () => {
     await verify("town.ledger", "town.cluster");
     await press(sections.tables);
     await press("РУС");
@@ -224,7 +226,7 @@ describe("the audit page", () => {
     await assertAccessible();
   });
 
-  it("checks each form of a proof, alone and against the ledger", async () => {
+  it("checks each form of a proof, alone and against the ledger", LONG, async () => {
     const text = String(bytesOf("position.proof"));
     for (const proof of ["entry.proof", "checkpoint.proof", "linked.proof", file("mailed.txt", `\ufeff${text.replaceAll("\n", " \r\n")}`)]) {
       assert.equal(await verify(proof, "town.cluster"), "good");

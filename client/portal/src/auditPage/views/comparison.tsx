@@ -47,8 +47,8 @@ export function Comparison({ favour }: { favour: Favour }) {
       <p>{`${words.table.kind}: ${queueName(place)}`}</p>
       {task.value ? (
         <div class="columns">
-          <Excerpt title={text.before} favour={favour} state={task.value[0]} other={task.value[1]} />
-          <Excerpt title={text.after} favour={favour} state={task.value[1]} other={task.value[0]} />
+          <Excerpt title={text.before} favour={favour} place={place} state={task.value[0]} other={task.value[1]} />
+          <Excerpt title={text.after} favour={favour} place={place} state={task.value[1]} other={task.value[0]} />
         </div>
       ) : (
         <TaskStatus task={task} />
@@ -64,13 +64,13 @@ const Gap = ({ count }: { count: number }) => (
   </tr>
 );
 
-/** Shows the involved applications with their neighbours, and then those that are not in the queue. */
-function Excerpt({ title, favour, state, other }: { title: string; favour: Favour; state: QueueState; other: QueueState }) {
+/** Shows the involved applications with their neighbours, and then those that have left the queue or not yet joined it. */
+function Excerpt({ title, favour, place, state, other }: { title: string; favour: Favour; place: Child; state: QueueState; other: QueueState }) {
   const { territory } = favour;
   const { rows } = state;
   const labels = labelsOf(favour);
-  const absent = new Map(labels);
   const others = new Map(other.rows.map((row) => [row.application, row]));
+  const absent = new Map([...labels].filter(([application]) => others.has(application) || application === place.application));
   const lines = [];
   let shownEnd = 0;
   for (const [i, row] of rows.entries()) {
