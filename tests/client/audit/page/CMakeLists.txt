@@ -16,3 +16,31 @@ endforeach()
 add_test(NAME page_reproducible
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_reproducible.py ${PROJECT_BINARY_DIR}/kezek-audit.html)
 set_tests_properties(page_engine_firefox page_reproducible PROPERTIES LABELS release)
+
+# kz_agreement(NAME BROWSER LABEL SCRIPT arguments...) repeats in the page whatever SCRIPT verifies.
+function(kz_agreement name browser label script)
+    add_test(NAME page_agrees_${name} COMMAND python3 ${PROJECT_SOURCE_DIR}/tests/client/audit/page/agreement.py
+        ${PROJECT_BINARY_DIR} ${browser} ${PROJECT_SOURCE_DIR}/${script} ${ARGN})
+    set_tests_properties(page_agrees_${name} PROPERTIES SKIP_RETURN_CODE 77 LABELS "${label}")
+    set_property(TEST page_agrees_${name} PROPERTY ENVIRONMENT KEZEKD=$<TARGET_FILE:kezekd> KEZEK=$<TARGET_FILE:kezek>
+        KEZEK_AUDIT=$<TARGET_FILE:kezek-audit> KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway> GOCACHE=${PROJECT_BINARY_DIR}/go)
+endfunction()
+
+set(audit $<TARGET_FILE:kezek-audit>)
+kz_agreement(verdicts chromium "" tests/client/audit/test_verdicts.py ${audit})
+foreach(name audit checkpoints findings ledger_file signatures statements witnesses)
+    kz_agreement(${name} chromium release tests/client/audit/test_${name}.py ${audit})
+endforeach()
+foreach(name verdicts signatures)
+    kz_agreement(${name}_in_firefox firefox release tests/client/audit/test_${name}.py ${audit})
+endforeach()
+kz_agreement(honest_year chromium release tests/client/audit/test_honest_year.py ${audit} $<TARGET_FILE:kz_leader>)
+kz_agreement(restores chromium release tests/client/audit/test_restores.py)
+kz_agreement(rewritten_ledger chromium release tests/cluster/witnesses.py RewrittenLedger)
+kz_agreement(demonstration chromium release ops/demo/demonstrate.py --once
+    --build ${PROJECT_BINARY_DIR} --directory ${CMAKE_CURRENT_BINARY_DIR}/demonstration)
+foreach(commit 9111fb5 623385f 58186e3)
+    kz_agreement(${commit} chromium release tests/released/stored_data.py)
+    set_property(TEST page_agrees_${commit} APPEND PROPERTY ENVIRONMENT KZ_RELEASED=${commit})
+    set_property(TEST page_agrees_${commit} PROPERTY FIXTURES_REQUIRED released_${commit})
+endforeach()

@@ -1,0 +1,148 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The page agrees with kezek-audit on every copy and proof that another test verifies.
+
+    agreement.py BUILD BROWSER SCRIPT [ARGUMENTS...]
+
+This runs SCRIPT. Whenever that runs `verify`, `findings` or `check` of BUILD, the page gets the same files, and must
+print the same bytes and return the same exit code. A new forgery in SCRIPT is therefore tried in the page too.
+"""
+
+import hashlib
+import itertools
+import json
+import pathlib
+import re
+import runpy
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+
+import driver
+
+RUN = subprocess.run
+FILE_NAMES = {"--cluster-file": "cluster", "--witnessed": "note", "--checkpoint": "proof", "check": "proof"}
+ONLY_IN_A_DIRECTORY = re.compile(r"/(identity|vote)\b|table of memberships")
+
+
+class Comparison(unittest.TestCase):
+    maxDiff = 2000
+
+    def __init__(self, program, page):
+        super().__init__()
+        self.program, self.page = program, page
+        self.seen = set()
+        self.codes = []
+        self.languages = itertools.cycle(("ru", "kk", "en"))
+
+    def observe(self, words, *arguments, **options):
+        """Replaces subprocess.run()."""
+        done = RUN(words, *arguments, **options)
+        if (isinstance(words, (list, tuple)) and len(words) > 2 and words[1] in ("verify", "findings", "check")
+                and pathlib.Path(words[0]).resolve() == self.program and done.returncode != 2 and "--help" not in words):
+            with tempfile.TemporaryDirectory(prefix="kz-agreement-") as place:
+                self.place = pathlib.Path(place)
+                self.compare(list(map(str, words[1:])), pathlib.Path(options.get("cwd") or ".").resolve(), done)
+        return done
+
+    def native(self, *words):
+        done = RUN([self.program, *map(str, words)], cwd=self.place, capture_output=True)
+        return done.returncode, done.stdout.decode(errors="replace")
+
+    def assert_same(self, page_words, native_words=None):
+        """Returns the exit code and the output."""
+        outcome = self.page.run(*page_words)
+        code, out = self.native(*(native_words or page_words))
+        self.assertEqual(outcome.code, code, f"{page_words}: {outcome.error}")
+        if outcome.out != out:
+            self.assertEqual(*next(pair for pair in itertools.zip_longest(outcome.out.split("\n"), out.split("\n"))
+                                   if pair[0] != pair[1]), page_words)
+        return code, out
+
+    def compare(self, words, directory, done):
+        paths = {option: directory / value for option, value in zip(words, words[1:])}
+        names = {option: name for option, name in FILE_NAMES.items() if option in paths}
+        if not all(paths[option].is_file() for option in names):
+            return
+        for option, name in names.items():
+            shutil.copy(paths[option], self.place / name)
+        if "--data" in paths and paths["--data"].is_file():
+            shutil.copy(paths["--data"], self.place / "ledger")
+        elif "--data" in paths and self.native("pack", "--data", paths["--data"], "--out", "ledger")[0] != 0:
+            self.assertNotEqual(done.returncode, 0, "a good copy could not be packed")
+            return
+
+        files = {path.name: path for path in self.place.iterdir()}
+        key = frozenset((name, hashlib.sha256(path.read_bytes()).digest()) for name, path in files.items())
+        if key in self.seen:
+            return
+        self.seen.add(key)
+        self.page.open(**files)
+        language = "--lang", next(self.languages)
+        if words[0] == "check":
+            code, _ = self.assert_same(["check", "proof", "--cluster-file", "cluster", *language])
+        else:
+            code = self.compare_ledger(["--data", "ledger", *itertools.chain(*names.items())], language)
+        if not ONLY_IN_A_DIRECTORY.search(str(done.stderr)):
+            self.assertEqual(code, done.returncode, words)
+        self.codes.append(code)
+
+    def compare_ledger(self, options, language):
+        review = self.page.run("review", *options)
+        self.assertIsNone(review.reason, review.error)
+        summary = json.loads(review.out)
+        good = "verified" if "cluster" in options else "consistent"
+        self.assertIn(summary.get("level"), [good] if review.code == 0 else ["failed", None])
+        if "problem" in summary:
+            return review.code
+        self.assert_same(["statement", *language], ["verify", *options, *language])
+        if "proof" in options:
+            return review.code
+        for format_ in "csv", "json":
+            words = ["findings", "-o", format_, *language]
+            _, findings = self.assert_same(words, words + options)
+        if review.code == 0:
+            self.assertIn(summary["root"], self.native("root", "--data", "ledger")[1])
+            if summary["root"] not in self.seen:
+                self.seen.add(summary["root"])
+                self.compare_views(json.loads(findings)["favours"], language)
+        return review.code
+
+    def compare_views(self, favours, language):
+        for command in "journal", "table":
+            self.assert_same([command, "--data", "ledger", *language])
+        for favour in favours[:2]:
+            child = favour["gained"][0]
+            self.assert_same(["explain", child["application"], "--data", "ledger", "-o", "json-all", *language])
+            queue = ["--data", "ledger", "--territory", favour["territory"], "--birth-year", child["birth_year"],
+                     "--kind", child["kind"]]
+            moments = favour["entries"][0]["index"] - 1, child["index"]
+            views = json.loads(self.page.run("queue", *queue, "--at", moments[0], "--then", moments[1]).out)
+            for index, view in zip(moments, views, strict=True):
+                rows = [line.split(",")[3:] for line in self.native("positions", *queue, "--at", index)[1].splitlines()[1:]]
+                self.assertEqual(
+                    sorted([str(row[name]) for name in ("position", "application", "category", "state")] for row in view["rows"]),
+                    sorted(row for row in rows if row[-1] not in ("enrolled", "withdrawn")))
+
+
+def main():
+    build, browser, *sys.argv = sys.argv[1:]
+    build = pathlib.Path(build).resolve()
+    sys.path[0] = str(pathlib.Path(sys.argv[0]).resolve().parent)
+    with driver.BROWSERS[browser](build) as page:
+        comparison = Comparison(build / "bin/kezek-audit", page)
+        subprocess.run = comparison.observe
+        try:
+            runpy.run_path(sys.argv[0], run_name="__main__")
+        except SystemExit as end:
+            if end.code:
+                raise
+    if not comparison.codes:
+        sys.exit(f"{sys.argv[0]} verified nothing, so the page was not compared")
+    accepted = comparison.codes.count(0)
+    print(f"The page agreed on {accepted} accepted and {len(comparison.codes) - accepted} rejected inputs.")
+
+
+if __name__ == "__main__":
+    main()
