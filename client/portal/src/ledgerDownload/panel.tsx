@@ -15,6 +15,7 @@ import { PortalClient } from "./portalClient";
 
 const STALL_MS = 20_000;
 const RETRY_MS = 120_000;
+const REDRAW_MS = 250;
 
 interface Progress {
   done?: number;
@@ -37,18 +38,19 @@ export function DownloadPanel({ session: { key } }: { session: Session }): JSX.E
 
   async function start(): Promise<void> {
     const { signal } = (running.current = new AbortController());
-    function show(change: Progress): void {
-      if (!signal.aborted) setState((last) => ({ progress: { ...last.progress, ...change } }));
-    }
-    const client = new PortalClient({ key, signal, stallMs: STALL_MS, retryMs: RETRY_MS, onRetry: () => show({ isRetrying: true }) });
-    show({});
+    let latest: Progress = {};
+    const timer = setInterval(() => signal.aborted || setState({ progress: latest }), REDRAW_MS);
+    const client = new PortalClient({ key, signal, stallMs: STALL_MS, retryMs: RETRY_MS, onRetry: () => (latest.isRetrying = true) });
+    setState({ progress: latest });
     try {
-      const downloaded = await downloadLedger(client, (done, total) => show({ done, total, isRetrying: false }));
+      const downloaded = await downloadLedger(client, (done, total) => (latest = { done, total }));
       if (signal.aborted) return;
       save(downloaded.file, nameOf(downloaded));
       setState({ result: downloaded });
     } catch (error) {
       if (!signal.aborted) setState({ failure: error instanceof DownloadFailure ? error.message : download_failure.unexpected });
+    } finally {
+      clearInterval(timer);
     }
   }
   function cancel(): void {
