@@ -15,11 +15,19 @@
 #define CHUNK_LEVEL 7
 #define CHUNK_COUNT (1U << CHUNK_LEVEL)
 
-static void hash_application(uint64_t application, uint8_t out_hash[static KZ_LEAF_HASH_SIZE])
+static void hash_applications(const uint64_t *applications, uint32_t count,
+                              uint8_t (*out_hashes)[KZ_LEAF_HASH_SIZE])
 {
-    uint8_t leaf[8];
-    kz_put_u64(leaf, application);
-    kz_hash_leaf(leaf, sizeof leaf, out_hash);
+    for (uint32_t first = 0; first < count; first += KZ_HASH_GROUP) {
+        uint8_t leaves[KZ_HASH_GROUP][8];
+        struct kz_hash_input inputs[KZ_HASH_GROUP];
+        uint32_t i = 0;
+        for (; i < KZ_HASH_GROUP && first + i < count; i++) {
+            kz_put_u64(leaves[i], applications[first + i]);
+            inputs[i] = (struct kz_hash_input){leaves[i], sizeof leaves[i]};
+        }
+        kz_hash_group(KZ_HASH_LEAF, inputs, i, out_hashes + first);
+    }
 }
 
 /* Computes the Merkle root of COUNT application IDs, which are a whole queue or a part of one. */
@@ -27,10 +35,11 @@ static void hash_list(const uint64_t *applications, uint64_t count,
                       uint8_t out_root[static KZ_LEAF_HASH_SIZE])
 {
     struct kz_tree tree = {0};
-    for (uint64_t i = 0; i < count; i++) {
-        uint8_t hash[KZ_LEAF_HASH_SIZE];
-        hash_application(applications[i], hash);
-        kz_tree_add(&tree, hash);
+    for (uint64_t first = 0; first < count; first += CHUNK_COUNT) {
+        uint8_t hashes[CHUNK_COUNT][KZ_LEAF_HASH_SIZE];
+        uint32_t taken = count - first < CHUNK_COUNT ? (uint32_t)(count - first) : CHUNK_COUNT;
+        hash_applications(applications + first, taken, hashes);
+        kz_tree_add_all(&tree, hashes, taken);
     }
     kz_tree_root(&tree, out_root);
 }
@@ -196,7 +205,7 @@ bool kz_position_proof_is_valid(const struct kz_position_proof *proof, uint64_t 
     uint8_t hash[KZ_LEAF_HASH_SIZE];
 
     if (!kz_position_proof_queue(proof, &queue) || proof->position == 0) return false;
-    hash_application(proof->application, hash);
+    hash_applications(&proof->application, 1, &hash);
     if (!kz_proof_includes(&proof->in_list, proof->position - 1, queue.count, hash,
                            proof->leaf + 16))
         return false;
