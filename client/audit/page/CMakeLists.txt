@@ -33,6 +33,8 @@ set(options -std=c17 -fno-strict-aliasing ${optimization} ${warnings} -Wno-gnu-s
     -ffile-prefix-map=${PROJECT_SOURCE_DIR}/= -I${PROJECT_SOURCE_DIR} -I${PROJECT_SOURCE_DIR}/client/include
     -I${platform}/include -I${PROJECT_BINARY_DIR}/client/common/i18n/include
     -nostdlibinc -isystem ${CMAKE_CURRENT_BINARY_DIR}/include -idirafter /usr/include/wasm32-wasi)
+# With this macro, the xxHash of Debian 13 expects Emscripten's emulation of ARM's vector instructions.
+list(APPEND options -U__wasm_simd128__)
 # ops/lint reads this file.
 string(JOIN "\n" lines --target=wasm32-wasi ${options})
 file(CONFIGURE OUTPUT options.txt CONTENT "${lines}\n")
