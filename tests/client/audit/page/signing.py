@@ -10,8 +10,9 @@ from cryptography.hazmat.primitives.asymmetric import ec, ed25519
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
 
-from test_signatures import CLUSTER, golden, r_and_s  # noqa: E402
+from test_signatures import golden, r_and_s  # noqa: E402
 
+CLUSTER = "c1" * 16
 ALGORITHMS = ("Ed25519", "P-256")
 
 

@@ -62,8 +62,14 @@ class Engine(audit.Case):
         self.open(300)
         self.assert_reviews_like_verify(0)
 
-    def test_a_wrong_signature_in_the_last_batch_fails_the_review(self):
+    def test_a_wrong_signature_that_is_found_after_the_replay_fails_the_review(self):
         self.open(300, forged=[303])
+        self.replace("Worker.prototype.postMessage", """function (request) {
+            window.replayed = new Promise((resolve) =>
+                this.addEventListener("message", ({ data }) => data.type === "outcome" && resolve()));
+            original.call(this, request); }""")
+        self.replace("SubtleCrypto.prototype.verify",
+                     "async function (...all) { await window.replayed; return original.apply(this, all); }")
         self.assert_reviews_like_verify(7)
 
     def test_the_first_of_many_wrong_signatures_is_named(self):
