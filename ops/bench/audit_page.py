@@ -4,7 +4,7 @@
 
     ops/try --once && ops/bench/audit_page.py
 
-Each round runs the native command and then each browser, newly started. A browser's CPU time is that of all its
+Each round runs the native commands and then each browser, newly started. A browser's CPU time is that of all its
 processes, from the command to its outcome, so it includes reading the file and compiling the module. Its memory is how
 much the peaks of those processes grew. The figures are medians.
 """
@@ -119,7 +119,7 @@ def measure(build: pathlib.Path, ledger: pathlib.Path, round_count: int) -> None
     root = run(audit, "root", "--data", ledger).strip()  # This also fills the page cache.
     with ledger.open("rb") as file:
         entry_count = int.from_bytes(file.read(24)[16:], "little")
-    rounds = [(cost_of(audit, "verify", "--data", ledger),
+    rounds = [(cost_of(audit, "verify", "--data", ledger), cost_of(audit, "findings", "--data", ledger),
                *(cost_of_review(build, browser, ledger, root) for browser in driver.BROWSERS))
               for _ in range(round_count)]
     costs = list(map(median, zip(*rounds, strict=True)))
@@ -141,7 +141,8 @@ def main() -> None:
         if name not in LEDGERS and not os.path.isfile(name):
             parser.error(f'"{name}" is neither a file nor one of {", ".join(LEDGERS)}')
     store = Store(arguments.build, arguments.directory)
-    print("| ledger | entries | `verify`: CPU time; peak memory | Chromium | Firefox |\n" + "| --- " * 5 + "|")
+    print("| ledger | entries | `verify`: CPU time; peak memory | `findings` | Chromium | Firefox |")
+    print("| --- " * 6 + "|")
     for name in arguments.ledgers:
         measure(arguments.build, prepare(store, name), arguments.rounds)
 
