@@ -40,7 +40,8 @@ class Comparison(unittest.TestCase):
         """Replaces subprocess.run()."""
         done = RUN(words, *arguments, **options)
         if (isinstance(words, (list, tuple)) and len(words) > 2 and words[1] in ("verify", "findings", "check")
-                and pathlib.Path(words[0]).resolve() == self.program and done.returncode != 2 and "--help" not in words):
+                and pathlib.Path(words[0]).resolve() == self.program
+                and done.returncode != 2 and "--help" not in words):
             with tempfile.TemporaryDirectory(prefix="kz-agreement-") as place:
                 self.place = pathlib.Path(place)
                 self.compare(list(map(str, words[1:])), pathlib.Path(options.get("cwd") or ".").resolve(), done)
@@ -120,10 +121,9 @@ class Comparison(unittest.TestCase):
             moments = favour["entries"][0]["index"] - 1, child["index"]
             views = json.loads(self.page.run("queue", *queue, "--at", moments[0], "--then", moments[1]).out)
             for index, view in zip(moments, views, strict=True):
-                rows = [line.split(",")[3:] for line in self.native("positions", *queue, "--at", index)[1].splitlines()[1:]]
-                self.assertEqual(
-                    sorted([str(row[name]) for name in ("position", "application", "category", "state")] for row in view["rows"]),
-                    sorted(row for row in rows if row[-1] not in ("enrolled", "withdrawn")))
+                lines = self.native("positions", *queue, "--at", index)[1].splitlines()[1:]
+                live = [line.split(",", 3)[3] for line in lines if not line.endswith(("enrolled", "withdrawn"))]
+                self.assertCountEqual(map("{position},{application},{category},{state}".format_map, view["rows"]), live)
 
 
 def main():
