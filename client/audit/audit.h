@@ -102,6 +102,14 @@ struct kz_catalogue *kz_audit_open_statement(const char *language,
 enum kz_status kz_audit_access(const char *path, enum kz_log_mode mode,
                                struct kz_ledger_access *out_source, struct kz_error *error);
 
+/* ---- output_file.c ---- */
+
+/* Returns true if both paths lead to one regular file. */
+bool kz_audit_is_same_file(const char *path, const char *other_path);
+
+/* Prints an error and returns false if OUTPUT is the file INPUT. Either may be NULL. */
+bool kz_audit_check_output(const char *output, const char *input);
+
 /* ---- open_ledger.c ---- */
 
 /* These two functions control the warning of kz_audit_open() for the rest of the process. LANGUAGE

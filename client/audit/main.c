@@ -64,14 +64,14 @@ static const struct kz_audit_command commands[] = {
     {"export", "--data DIR [--from WHEN] [--to WHEN] [--out FILE]",
      "Export the ledger as JSON Lines.", kz_audit_export, KZ_AUDIT_NO_CONCLUSION},
     {"pack", "--data DIR --out FILE [--witnessed FILE]",
-     "Write a copy of the ledger as one ledger file, which kezek-audit.html can open.",
+     "Write a copy of the ledger as one new ledger file, which kezek-audit.html can open.",
      kz_audit_pack, KZ_AUDIT_NO_CONCLUSION},
     {"import", "--from FILE.jsonl --data DIR",
      "Build a ledger from a JSON Lines file, and check it against its own checkpoints and "
      "signatures.",
      kz_audit_import, KZ_AUDIT_VERIFIES},
     {"fetch", "--from https://HOST --out FILE [--key FILE] [--ca-file FILE] [--timeout SECONDS]",
-     "Download the ledger from a portal as one file, retrying each failed request for --timeout "
+     "Download the ledger from a portal to a new file, retrying each failed request for --timeout "
      "(120).",
      kz_audit_fetch, KZ_AUDIT_NO_CONCLUSION},
     {"follow",

@@ -66,6 +66,8 @@ void kz_verdict_format_status(const struct kz_verdict *verdict,
             append(catalogue, "no_checkpoint", 0, out_text);
         else if (verdict->signed_up_to < verdict->last)
             append(catalogue, "unsigned_end", verdict->signed_up_to, out_text);
+        if (verdict->level == KZ_VERDICT_VERIFIED && !verdict->has_witnesses)
+            append(catalogue, "no_witnesses", 0, out_text);
         if (verdict->staff_unsigned_count > 0)
             append(catalogue, "staff_unsigned", verdict->staff_unsigned_count, out_text);
     }

@@ -42,6 +42,8 @@ static enum kz_status write_header(struct ledger_file_draft *draft, struct kz_er
     const struct kz_ledger_file_header *header = draft->header;
     struct kz_writer writer = kz_writer_init(draft->buffer, KZ_LEDGER_FILE_BUFFER_SIZE);
     if (ftruncate(draft->descriptor, 0) != 0) return kz_file_fail("write", draft->path, error);
+    /* A reused draft may have another mode. Some file systems have no modes. */
+    (void)fchmod(draft->descriptor, 0600);
 
     kz_write_bytes(&writer, KZ_LEDGER_FILE_MAGIC, KZ_LEDGER_FILE_MAGIC_SIZE);
     kz_write_u32(&writer, KZ_LEDGER_FILE_VERSION);
@@ -88,12 +90,21 @@ static bool lock_draft(const struct ledger_file_draft *draft)
            opened.st_ino == named.st_ino;
 }
 
+enum kz_status kz_ledger_file_check_new(const char *path, struct kz_error *error)
+{
+    struct stat existing;
+    if (lstat(path, &existing) != 0) return KZ_OK;
+    return kz_error_set(error, KZ_USAGE,
+                        "%s already exists, and was not replaced. Keep earlier copies as evidence, "
+                        "and choose a new name, such as one with today's date",
+                        path);
+}
+
 static enum kz_status open_draft(struct ledger_file_draft *draft, const char *path,
                                  struct kz_error *error)
 {
-    struct stat existing;
-    if (lstat(path, &existing) == 0 && !S_ISREG(existing.st_mode))
-        return kz_error_set(error, KZ_USAGE, "%s is not a regular file: choose another name", path);
+    enum kz_status status = kz_ledger_file_check_new(path, error);
+    if (status != KZ_OK) return status;
     if (snprintf(draft->path, sizeof draft->path, "%s.part", path) >= (int)sizeof draft->path)
         return kz_error_set(error, KZ_IO, "the path %.64s… is too long: use a shorter one", path);
 
@@ -103,6 +114,16 @@ static enum kz_status open_draft(struct ledger_file_draft *draft, const char *pa
     (void)close(draft->descriptor);
     return kz_error_set(error, KZ_LOCKED, "another process is writing %s: wait until it ends",
                         path);
+}
+
+/* PATH may have appeared during a long download. The draft's lock excludes other writers here. */
+static enum kz_status publish_draft(const struct ledger_file_draft *draft, const char *path,
+                                    struct kz_error *error)
+{
+    if (fsync(draft->descriptor) != 0) return kz_file_fail("write", path, error);
+    enum kz_status status = kz_ledger_file_check_new(path, error);
+    if (status != KZ_OK) return status;
+    return rename(draft->path, path) == 0 ? KZ_OK : kz_file_fail("write", path, error);
 }
 
 enum kz_status kz_ledger_file_write(const char *path, const struct kz_ledger_file_header *header,
@@ -120,8 +141,7 @@ enum kz_status kz_ledger_file_write(const char *path, const struct kz_ledger_fil
     for (uint64_t i = 0; status == KZ_OK && i * KZ_TILE_WIDTH < header->entry_count; i++)
         status = write_block(&draft, i, source, context, error);
     free(draft.buffer);
-    if (status == KZ_OK && (fsync(draft.descriptor) != 0 || rename(draft.path, path) != 0))
-        status = kz_file_fail("write", path, error);
+    if (status == KZ_OK) status = publish_draft(&draft, path, error);
     if (status != KZ_OK) (void)unlink(draft.path);
     (void)close(draft.descriptor);
     return status == KZ_OK ? kz_directory_sync_entry(dirname(draft.path), path, error) : status;

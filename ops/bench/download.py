@@ -104,6 +104,7 @@ def run_phases(town: portal.Town) -> None:
         if fetch.returncode != 0:
             sys.exit("the download failed")
         print(json.dumps({"name": f"download {name}", **figures, "bytes": out.stat().st_size}), flush=True)
+        out.unlink()
 
 
 def main() -> None:

@@ -77,6 +77,7 @@ async function compareWithFetch(page, chief, certificate) {
   for (let attempt = 0; attempt < 20; attempt++) {
     await goTo(page, "/ru/staff/ledger");
     saved = readFileSync(await saveWith(page, download.start));
+    rmSync(out, { force: true });
     await fetchFile();
     if (headerOf(saved).equals(headerOf(readFileSync(out)))) break;
   }

@@ -231,6 +231,7 @@ int kz_audit_export(const struct kz_audit_command *self, int count, char **argum
         {"--out", kz_option_text, .out = &out},
     };
     if (!kz_audit_read_options(self, options, 4, count, arguments, &exit_code)) return exit_code;
+    if (!kz_audit_check_output(out, data)) return KZ_EXIT_USAGE;
 
     struct kz_ledger_access directory;
     exit_code = kz_audit_open(data, KZ_LOG_READ_ONLY, &directory);

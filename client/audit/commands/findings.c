@@ -49,7 +49,9 @@ static int verify_and_print(const struct kz_verification *verification, const ch
     (void)fprintf(stderr, "%s\n", status);
     int exit_code = kz_report_verdict(&verdict);
     if (machine != NULL) {
-        (void)kz_replay_check_territory(machine, listing->options.territory);
+        listing->has_empty_scope =
+            !kz_replay_check_territory(machine, listing->options.territory) ||
+            listing->options.from > verification->to;
         kz_listing_conclude(listing, machine, catalogue);
     } else if (verdict.intact_up_to > 0) {
         kz_report("to list the findings of the intact entries, add --to %" PRIu64,

@@ -20,7 +20,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 struct report_request {
@@ -99,14 +98,6 @@ static int write_file(const char *path, bool is_csv, const struct kz_report_data
     return KZ_EXIT_FAILED;
 }
 
-static bool is_same_regular_file(const char *path, const char *other_path)
-{
-    struct stat one;
-    struct stat other;
-    return stat(path, &one) == 0 && stat(other_path, &other) == 0 && S_ISREG(one.st_mode) &&
-           one.st_dev == other.st_dev && one.st_ino == other.st_ino;
-}
-
 static bool is_given(const struct kz_when *when)
 {
     return when->is_time || when->index != 0;
@@ -154,7 +145,7 @@ static int write_files(const struct report_request *request, const struct kz_cat
     int exit_code = write_file(request->out, false, &data, catalogue, request);
     if (exit_code != KZ_EXIT_OK || request->csv == NULL) return exit_code;
     /* Two names of one file can be recognized only after the file has been created. */
-    if (is_same_regular_file(request->out, request->csv)) {
+    if (kz_audit_is_same_file(request->out, request->csv)) {
         kz_report("only the page was written, because --csv %s is the same file as --out. Give "
                   "--csv another name",
                   request->csv);
@@ -265,6 +256,13 @@ static int verify_and_report(const struct kz_ledger_access *source,
     return verdict.level == KZ_VERDICT_FAILED ? kz_report_verdict(&verdict) : exit_code;
 }
 
+static bool check_output(const struct report_request *request, const char *path)
+{
+    return kz_audit_check_output(path, request->data) &&
+           kz_audit_check_output(path, request->inputs.cluster_file) &&
+           kz_audit_check_output(path, request->inputs.note.path);
+}
+
 int kz_audit_report(const struct kz_audit_command *self, int count, char **arguments)
 {
     int exit_code = KZ_EXIT_OK;
@@ -285,6 +283,8 @@ int kz_audit_report(const struct kz_audit_command *self, int count, char **argum
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))
         return exit_code;
+    if (!check_output(&request, request.out) || !check_output(&request, request.csv))
+        return KZ_EXIT_USAGE;
 
     struct kz_catalogue *catalogue = kz_audit_open_language(&request.language);
     if (catalogue == NULL) return KZ_EXIT_USAGE;

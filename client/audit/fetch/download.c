@@ -216,7 +216,9 @@ enum kz_status kz_download_ledger(struct kz_portal_client *client, const char *p
     struct ledger_download download = {.client = client, .origin = kz_portal_client_origin(client)};
     struct kz_ledger_file_header *header = &download.header;
 
-    enum kz_status status = read_head(&download, download.cluster, &header->entry_count, error);
+    enum kz_status status = kz_ledger_file_check_new(path, error);
+    if (status == KZ_OK)
+        status = read_head(&download, download.cluster, &header->entry_count, error);
     if (status == KZ_OK) status = read_note(&download, error);
     if (status == KZ_OK)
         status = await_head(&download, download.witnessed_count, &header->entry_count, error);

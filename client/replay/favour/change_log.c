@@ -139,6 +139,7 @@ static bool reverse(const struct kz_change_log *log, struct kz_fact_subject *sub
             change->is_indirect || (act->type == KZ_ATTEND && change->fact == KZ_FACT_WISHES);
         if (origin.may_reverse && !is_side_effect && act->reversed_at == 0) {
             act->reversed_at = log->now;
+            act->reversal_index = (uint32_t)log->index;
             act->is_reversed_by_author = is_own;
         }
         cancels &= change->has_passed || (is_own && kz_change_log_is_recent(log, act));

@@ -20,6 +20,7 @@ struct kz_act {
     int64_t reversed_at; /* The time at which a fact first got its earlier value back, or 0. */
     const struct kz_act *code; /* For a portal's entry, the `secret` that gave the author access. */
     uint32_t index;
+    uint32_t reversal_index; /* The entry at `reversed_at`. */
     uint32_t author;
     uint32_t application;
     uint8_t role;
@@ -104,7 +105,8 @@ struct kz_territory_changes {
 
 struct kz_change_log {
     int64_t period_ms;
-    int64_t now; /* The time of the current entry. */
+    int64_t now;    /* The time of the current entry. */
+    uint64_t index; /* Its index. */
     struct kz_wish_table wishes;
     struct kz_table acts;
     struct kz_table changes;

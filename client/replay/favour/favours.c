@@ -15,7 +15,6 @@ struct kz_favours {
     struct kz_removals removals;
     struct kz_favour_list list;
     /* What kz_favours_prepare() found out about the current entry. */
-    uint64_t index;
     struct kz_act *act;
     uint32_t compared_at;
 };
@@ -45,7 +44,7 @@ void kz_favours_destroy(struct kz_favours *favours)
 void kz_favours_prepare(struct kz_favours *favours, const struct kz_machine *machine,
                         const struct kz_entry *entry)
 {
-    favours->index = kz_machine_applied(machine) + 1;
+    favours->log.index = kz_machine_applied(machine) + 1;
     favours->log.now = entry->time;
     if (kz_type_is_cluster(entry->type)) return;
     favours->act = kz_attribution_prepare(&favours->log, machine, entry);
@@ -55,7 +54,7 @@ void kz_favours_prepare(struct kz_favours *favours, const struct kz_machine *mac
 bool kz_favours_take(struct kz_favours *favours, const struct kz_machine *machine,
                      const struct kz_entry *entry, enum kz_result result)
 {
-    KZ_ASSERT(favours->index == kz_machine_applied(machine));
+    KZ_ASSERT(favours->log.index == kz_machine_applied(machine));
     if (result != KZ_RESULT_OK || kz_type_is_cluster(entry->type)) return false;
     kz_attribution_record(&favours->log, machine, entry, favours->act);
     if (entry->type != KZ_APPLICATION) {

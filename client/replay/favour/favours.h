@@ -56,6 +56,9 @@ struct kz_favour {
     uint32_t signs; /* One bit for each enum kz_favour_sign. */
     uint32_t score;
     uint32_t leap; /* The positions by which the entry with these signs moved a child ahead. */
+    /* With KZ_SIGN_UNDONE, the entry that undid that entry. Otherwise both are 0. */
+    uint32_t reversal_index;
+    int64_t reversal_time;
     KZ_ARRAY(uint32_t) entries; /* The indexes of the author's entries, in ascending order. */
     KZ_ARRAY(struct kz_favour_child) gained;
     KZ_ARRAY(struct kz_favour_child) passed;

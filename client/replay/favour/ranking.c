@@ -187,17 +187,21 @@ void kz_ranking_assess(const struct kz_ranking *ranking, const struct kz_differe
         if (effect->leap > impact.leap_max) impact.leap_max = effect->leap;
     }
     for (uint32_t i = 0; i < difference->acts.count; i++) {
+        const struct kz_act *act = difference->acts.items[i];
         uint32_t signs = 0;
         uint32_t score = 0;
         for (enum kz_favour_sign sign = 0; sign < KZ_SIGN_END; sign++) {
-            if (!has_sign(ranking, &impact, difference->acts.items[i], sign)) continue;
+            if (!has_sign(ranking, &impact, act, sign)) continue;
             signs |= 1U << sign;
             score += weights[sign];
         }
         if (score <= favour->score) continue;
         favour->signs = signs;
         favour->score = score;
-        favour->leap = leap_of(&impact, difference->acts.items[i]);
+        favour->leap = leap_of(&impact, act);
+        bool is_undone = (signs >> KZ_SIGN_UNDONE & 1) != 0;
+        favour->reversal_index = is_undone ? act->reversal_index : 0;
+        favour->reversal_time = is_undone ? act->reversed_at : 0;
     }
     kz_application_map_finish(&impact.ordinals);
 }

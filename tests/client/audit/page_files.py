@@ -18,6 +18,7 @@ from witness_notes import Tree, Witness
 TOWN = "<img src=x onerror=alert(1)>\u202eTown"
 KINDERGARTEN = "=1+1</script><i>\u2067Sun"
 NO_PAPER = "00" * 16
+SATURDAY = 1793422800000  # 2026-10-31, 09:00 at UTC+04:00
 ORIGIN = "kezek.example"
 SIGNERS = [second.Signer(node, bytes([node]) * 32) for node in (1, 2, 3)]
 STRANGERS = [second.Signer(node, bytes([node + 10]) * 32) for node in (1, 2, 3)]
@@ -38,6 +39,13 @@ def tell_story(town: DeskTown) -> list[int]:
     return children
 
 
+def undo_on_saturday(town: DeskTown, children: list[int]) -> None:
+    """Continues the story with a privilege on a day off, and then the end of a rest."""
+    town.time = SATURDAY
+    town.add(CLERK, "reclassify", children[9], category="out_of_turn", evidence=NO_PAPER)
+    town.add(PORTAL, "ready", children[1])
+
+
 def write_files(out: pathlib.Path, town: DeskTown) -> None:
     children = tell_story(town)
     ledger = Ledger()
@@ -49,7 +57,9 @@ def write_files(out: pathlib.Path, town: DeskTown) -> None:
     forged = [line | {"evidence": "ee" * 16} if line["type"] == "reclassify" else line for line in ledger.lines]
     ledger.add({"time": town.time, "type": "reclassify", "actor": CLERK, "application": children[9],
                 "category": "out_of_turn", "evidence": NO_PAPER})
-    for name, lines in ("older", ledger.lines[:older]), ("forged", forged), ("town", ledger.lines):
+    undo_on_saturday(town, children)
+    for name, lines in (("undone", town.lines), ("older", ledger.lines[:older]), ("forged", forged),
+                        ("town", ledger.lines)):
         data = ledger.build(lines)
         town.expect(0, "pack", "--data", data, "--out", out / f"{name}.ledger")
 

@@ -68,6 +68,13 @@ class Findings(audit.Case):
         self.assertEqual(self.found(ledger), {})
         self.assertEqual(self.expect(0, "findings", "--data", self.data).out, "Nothing was found.\n")
 
+    def test_an_unknown_territory_or_an_empty_period_has_no_conclusion(self):
+        self.import_text(0, TOWN.read_text())
+        for warning, *options in ("no territory 99", "--territory", 99), ("period is empty", "--from", 80, "--to", 70):
+            outcome = self.expect(0, "findings", "--data", self.data, *options)
+            self.assertIn(warning, outcome.error)
+            self.assertEqual(outcome.out, "")
+
     def test_dates_and_privileges(self):
         ledger = Ledger()
         first = ledger.child(1)

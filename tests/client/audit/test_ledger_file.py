@@ -55,21 +55,34 @@ class Files(Witnessed, WithFile):
         self.grow(300)
         note, file = self.save(self.tree(PAPER, COURT)), self.place / "packed"
         (self.place / "packed.part").write_bytes(bytes(100000))
-        for source in (self.data, "--witnessed", note), (file,):
-            self.expect(0, "pack", "--out", file, "--data", *source)
-            self.assertEqual(file.read_bytes(), encode(self.records, bytes(len(self.records)), note.read_bytes()))
+        for out, *source in (file, self.data, "--witnessed", note), (self.place / "repacked", file):
+            self.expect(0, "pack", "--out", out, "--data", *source)
+            self.assertEqual(out.read_bytes(), encode(self.records, bytes(len(self.records)), note.read_bytes()))
         self.assertEqual(file.stat().st_mode & 0o777, 0o600)
 
-    def test_a_failed_pack_keeps_the_earlier_file(self):
-        file = self.write(b"earlier")
+    def test_no_command_replaces_evidence(self):
+        self.unpin()
+        self.grow(1)
+        file, link = self.write(encode(self.records)), self.place / "link"
+        link.symlink_to(file)
+        before = file.read_bytes(), self.cluster_file.read_bytes()
+        for out in file, link, self.cluster_file, self.place:
+            self.assertIn("already exists", self.expect(2, "pack", "--data", self.data, "--out", out).error)
+        for words in (("export", "--out", link), ("report", "--out", file),
+                      ("report", "--out", self.place / "page", "--csv", file),
+                      ("report", "--cluster-file", self.cluster_file, "--out", self.cluster_file)):
+            self.assertIn("would replace the input", self.expect(2, *words, "--data", file).error)
+        self.assertEqual((file.read_bytes(), self.cluster_file.read_bytes()), before)
+
+    def test_a_failed_pack_leaves_no_file(self):
+        file = self.place / "town.ledger"
         with open(f"{file}.part", "w") as other:
             fcntl.flock(other, fcntl.LOCK_EX)
             self.assertIn("another process", self.expect(1, "pack", "--data", self.data, "--out", file).error)
-        self.assertIn("not a regular file", self.expect(2, "pack", "--data", self.data, "--out", self.place).error)
         stored, name = self.data / "ledger/data.mdb", audit.TERRITORY["name"].encode()
         stored.write_bytes(stored.read_bytes().replace(name, name[::-1]))
         self.expect(7, "pack", "--data", self.data, "--out", file)
-        self.assertEqual([path.read_bytes() for path in self.place.glob("town.*")], [b"earlier"])
+        self.assertEqual(list(self.place.glob("town.*")), [])
 
     def test_damage_and_truncation_are_named(self):
         self.grow(300)

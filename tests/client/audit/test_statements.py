@@ -27,6 +27,13 @@ class Statements(Witnessed):
         self.assertIn("\nнаблюдатель       court.example: подписано 2026-10-24 19:00 UTC+05:00\n", text)
         self.assertEqual({len(row) for row in text.split("\n\n")[0].splitlines()[2:]}, {63})
 
+    def test_only_a_translated_statement_without_witnesses_warns_of_a_rewrite(self) -> None:
+        verify, warning = ("verify", "--data", self.data), "владелец серверов переписал журнал"
+        self.assertNotIn(warning, self.translated(0, *verify, "--witnessed", self.save(self.tree(PAPER, COURT))))
+        self.unpin()
+        self.assertIn(warning, self.translated(0, *verify))
+        self.assertNotIn("pins no witnesses", self.expect(0, *verify, "--cluster-file", self.cluster_file).out)
+
     def test_the_offset_is_the_latest_of_the_first_territory(self) -> None:
         for territory, offset in (1, -210), (2, 360):
             self.add(audit.TERRITORY | {"time": self.lines[-1]["time"], "territory": territory,

@@ -218,7 +218,7 @@ class Towns(audit.Case):
                 words = command, "--data", self.data, "--territory"
                 unknown = self.expect(4 if command == "attendance" else 0, *words, 9)
                 self.assertIn(message, unknown.error)
-                self.assertEqual(len(unknown.out.splitlines()), 0 if command == "attendance" else 1)
+                self.assertEqual(len(unknown.out.splitlines()), 0 if command in ("attendance", "findings") else 1)
                 self.assertNotIn("there is no territory", self.expect(0, *words, 2).error)
 
     def test_the_listings_describe_a_transfer_in_their_old_columns(self) -> None:

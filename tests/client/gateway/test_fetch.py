@@ -102,7 +102,6 @@ class FetchCase(unittest.TestCase):
 
     def setUp(self):
         self.out = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "town.ledger"
-        self.out.write_bytes(EARLIER)
         self.proxy = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Proxy))
         self.proxy.gateway_port, self.proxy.faults, self.proxy.paths = self.town.port, {}, []
         self.url = f"http://127.0.0.1:{self.proxy.server_port}"
@@ -128,7 +127,7 @@ class FetchCase(unittest.TestCase):
         actual, output = self.fetch(*options, **named)
         self.assertRegex(output, pattern)
         self.assertEqual(actual, code, output)
-        self.assertEqual({path: path.read_bytes() for path in self.out.parent.iterdir()}, {self.out: EARLIER})
+        self.assertEqual(list(self.out.parent.iterdir()), [])
         return output
 
     def verify(self, **members):
@@ -166,6 +165,19 @@ class Fetch(FetchCase):
                 block = struct.pack("<I", len(responses[path][2])) + responses[path][2]
                 expected += block + hashlib.sha256(expected[-32:] + block).digest()
             self.assertEqual(self.out.read_bytes(), expected)
+            self.out.unlink()
+
+    def test_a_file_that_appears_meanwhile_or_exists_is_not_replaced(self):
+        def create(request):
+            self.out.write_bytes(EARLIER)
+            return request.forward()
+        self.proxy.faults[MIDDLE] = create
+        for sends_requests in True, False:
+            self.proxy.paths.clear()
+            code, output = self.fetch()
+            self.assertIn("already exists", output)
+            self.assertEqual((code, bool(self.proxy.paths)), (2, sends_requests))
+            self.assertEqual([path.read_bytes() for path in self.out.parent.iterdir()], [EARLIER])
 
     def test_a_large_ledger_has_nested_paths(self):
         for count, name in (256001, "x001/000.p/1"), (256 * 1002004, "x001/x002/003"):
@@ -179,7 +191,7 @@ class Fetch(FetchCase):
         url, trust = f"https://127.0.0.1:{port}", ["--ca-file", nginx.certificate(self.town)]
         self.assert_fails("is not trusted.*--ca-file", url=url)
         self.assert_fails("is not trusted", *trust, url=f"https://localhost:{port}")
-        self.assert_fails("--ca-file must name", "--ca-file", self.out, url=url, code=2)
+        self.assert_fails("--ca-file must name", "--ca-file", __file__, url=url, code=2)
         self.assert_fetches(*trust, url=url)
         remaining = [subprocess.run(["curl", "-fs", "--noproxy", "*", "--cacert", trust[1], f"{url}/checkpoint"],
                                     capture_output=True, check=False).returncode for _ in range(2)]
@@ -231,7 +243,7 @@ class Fetch(FetchCase):
         self.proxy.faults["/api/v1/witnesses"] = refuse_other_times
         self.assertIn("no witnesses", self.assert_fetches())
 
-    def test_a_lasting_failure_is_named_and_keeps_the_earlier_file(self):
+    def test_a_lasting_failure_is_named_and_leaves_no_file(self):
         for path, response, pattern in (
                 (STAFF, (200, {}, b"<html>"), "not what a Kezek portal sends"),
                 (STAFF, (302, {"Location": f"{self.url}/elsewhere"}, b""), "redirects to"),
@@ -255,7 +267,7 @@ class Fetch(FetchCase):
             lambda: self.proxy.faults.update({path: alter for path in self.proxy.paths if ".p/" in path}))
         self.assert_fails("was replaced during the download")
 
-    def test_a_file_that_cannot_be_written_keeps_the_earlier_one(self):
+    def test_a_failed_write_leaves_no_file(self):
         self.assert_fails("town.ledger.*File too large", restore_signals=False,
                           preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (30000, 30000)))
         self.assert_fails("missing/town.ledger", out=self.out.parent / "missing/town.ledger")

@@ -109,9 +109,10 @@ describe("the audit page", () => {
     await assertShows(".body", "4,000,000 entries");
     await drop("town.cluster");
     assert.equal(await verify(file("no-extension", bytesOf("town.ledger"))), "good");
-    await assertShows(".band", verdicts.verified, "2 places need an explanation", "2026-10-29 10:00", "no signatures of the nodes for entries after", verdicts.no_witnesses);
+    await assertShows(".band", "The signed entries are intact", "2 places need an explanation", "2026-10-29 10:00", "anybody could have edited them", "pins no witnesses");
+    await assertShows("#favours", "Items in the list: 2.", "did not get this place: =1+1");
     // The entry was written at 09:00, before the town's clock was set back.
-    await assertShows(".favour", "1. Clerk 12", `Gained № ${children[29]},`, `Passed № ${children[0]},`, "days so far: 1", "2026-10-27 09:00");
+    await assertShows(".favour", "1. Clerk (actor 12)", `Gained № ${children[29]},`, `Passed № ${children[0]},`, "days so far: 1", "2026-10-27 09:00");
 
     await page.click(".favour summary");
     await page.waitForSelector("table");
@@ -125,7 +126,7 @@ describe("the audit page", () => {
     await assertAccessible();
 
     await press(`№ ${children[29]}`);
-    await assertShows("dialog ul", "30 → 1 Author: clerk 12", "2026-10-27 09:00");
+    await assertShows("dialog ul", "30 → 1 Author: clerk (actor 12)", "2026-10-27 09:00");
     await assertAccessible();
     await press("Close");
     await page.selectOption("#favours-territory", "2");
@@ -164,6 +165,33 @@ describe("the audit page", () => {
     assert.deepEqual(await textsOf("table"), []);
   });
 
+  it("refuses a number that is not whole, and offers the history of an application that is not in the queue", LONG, async () => {
+    await verify("town.ledger", "town.cluster");
+    for (const [section, field] of [[sections.history, "#application"], [sections.queue, "#queue-application"]]) {
+      await press(section);
+      for (const typed of ["1.7", "-1", "1 7"]) {
+        await page.fill(field, typed);
+        await press("Show");
+        await assertShows(`${field}-error`, "in digits");
+      }
+    }
+    await page.fill("#queue-application", "1 000");
+    await press("Show");
+    await assertShows("#queue [role=alert]", "another year of birth");
+    await page.click("#queue [role=alert] button");
+    await assertShows("dialog", "History of application 1000");
+  });
+
+  it("names the entry that undid a change, and mentions wishes and days off", LONG, async () => {
+    await verify("undone.ledger");
+    assert.match(plain(await page.innerText(".favour")), new RegExp(`undone: 2026-10-31 09:00, entry ${bytesOf("undone.ledger").readUInt32LE(16)} `));
+    await page.click(".favour summary");
+    await page.waitForSelector("table");
+    await assertShows(".favour details", "a family is skipped");
+    await press(sections.entries);
+    await assertShows("#entries", "on a day off");
+  });
+
   it("saves the tables of kezek-audit, and prints its statement in each language", LONG, async () => {
     await verify("town.ledger", "town.cluster");
     await press(sections.tables);
@@ -178,6 +206,9 @@ describe("the audit page", () => {
       const statement = String(native("verify", "--cluster-file", "town.cluster", "--lang", language)).replace("town.cluster", '"$&"');
       await assertShows(`[lang=${language}] .statement`, statement, "town.ledger", wordsOf(language).audit_statement.signature);
     }
+    const hash = createHash("sha256").update(bytesOf("town.cluster")).digest("hex");
+    await assertShows(".statement", hash, "1. Clerk (actor 12)", `Gained: № ${children[29]}. Passed: № ${children[0]}.`);
+    assert.ok(await page.$eval(".statement", (box) => box.scrollWidth <= box.clientWidth), "the statement scrolls sideways");
     await page.emulateMedia({ media: "print" });
     const [printed, statement] = await textsOf("body, .statement");
     await page.emulateMedia({ media: null });
@@ -223,6 +254,8 @@ describe("the audit page", () => {
     await assertShows(".band", problems.old_browser);
     await choose("town.jsonl", file("photo.ledger", "PK\x03\x04"), file("nothing", ""), "town.ledger", "older.ledger");
     await assertShows(".summary", `town.jsonl ${refusals.export}`, `photo.ledger ${refusals.unknown}`, `nothing ${refusals.empty}`, `older.ledger ${refusals.duplicate}`);
+    await choose(file("wide.cluster", Buffer.from(`\ufeff${bytesOf("town.cluster")}`, "utf16le")));
+    await assertShows(".summary:has-text('wide.cluster')", "UTF-8");
     await assertAccessible();
   });
 
@@ -231,6 +264,7 @@ describe("the audit page", () => {
     for (const proof of ["entry.proof", "checkpoint.proof", "linked.proof", file("mailed.txt", `\ufeff${text.replaceAll("\n", " \r\n")}`)]) {
       assert.equal(await verify(proof, "town.cluster"), "good");
       await assertShows(".band", proof.name ?? proof, verdicts.proof_valid, verdicts.proof_alone);
+      await assertShows(".statement h2", "a family's proof");
     }
     assert.equal(await verify("older.ledger"), "bad");
     await assertShows(".band", "contradicts the saved proof", verdicts.newer_proof);

@@ -35,6 +35,8 @@ export interface LedgerResult {
 }
 
 export interface Result {
+  /** The SHA-256 of the cluster file, in hexadecimal. */
+  clusterHash?: string;
   proof?: { isValid: boolean; text: string };
   /** Absent without a ledger, or if the proof is invalid. */
   ledger?: LedgerResult;
@@ -45,9 +47,15 @@ function outputOf({ exitCode, stdout, stderr }: Outcome, allowedExitCode = 0): B
   return stdout;
 }
 
+async function hashOf(file: File): Promise<string> {
+  const bytes = await file.arrayBuffer().catch((error) => Promise.reject(new CommandError("unreadable", String(error))));
+  return Array.from(new Uint8Array(await crypto.subtle.digest("SHA-256", bytes)), (byte) => byte.toString(16).padStart(2, "0")).join("");
+}
+
 export class Commands {
   private readonly engine: Engine;
   private review?: Promise<Review>;
+  private clusterHash?: Promise<string>;
   private onReviewProgress?: OnProgress;
 
   constructor(
@@ -65,15 +73,9 @@ export class Commands {
   async verify(language: Language, onProgress: OnProgress): Promise<Result> {
     this.onReviewProgress = onProgress;
     const proof = this.files.proof && (await this.checkProof(language));
-    if (!this.files.ledger || proof?.isValid === false) return { proof };
-
-    const review = await (this.review ??= this.runReview());
-    const isFailed = review.level === "failed";
-    const read = async (...args: string[]) => outputOf(await this.run([...args, "--lang", language]), isFailed ? EXIT_NOT_VERIFIED : 0).text();
-    const { cluster } = this.files;
-    const statement = await read("statement", ...(cluster ? ["--cluster-name", `"${escapeControls(cluster.name)}"`] : []));
-    const { verification, ...findings } = JSON.parse(await read("findings", "-o", "json"));
-    return { proof, ledger: { review, status: verification.text, statement, findings: isFailed ? undefined : findings } };
+    const ledger = this.files.ledger && proof?.isValid !== false ? await this.checkLedger(language) : undefined;
+    const clusterHash = this.files.cluster && (await (this.clusterHash ??= hashOf(this.files.cluster)));
+    return { clusterHash, proof, ledger };
   }
 
   /** Returns the queue at one or two points, each an entry's index or a date. */
@@ -105,6 +107,16 @@ export class Commands {
     const { exitCode, stdout, stderr } = await this.run(["check", "proof", "--cluster-file", "cluster", "--lang", language]);
     if (exitCode === 0 || exitCode === EXIT_NOT_VERIFIED) return { isValid: exitCode === 0, text: await stdout.text() };
     throw new CommandError(exitCode === EXIT_USAGE ? "bad_cluster_file" : "bad_proof", stderr);
+  }
+
+  private async checkLedger(language: Language): Promise<LedgerResult> {
+    const review = await (this.review ??= this.runReview());
+    const isFailed = review.level === "failed";
+    const read = async (...args: string[]) => outputOf(await this.run([...args, "--lang", language]), isFailed ? EXIT_NOT_VERIFIED : 0).text();
+    const { cluster } = this.files;
+    const statement = await read("statement", ...(cluster ? ["--cluster-name", `"${escapeControls(cluster.name)}"`] : []));
+    const { verification, ...findings } = JSON.parse(await read("findings", "-o", "json"));
+    return { review, status: verification.text, statement, findings: isFailed ? undefined : findings };
   }
 
   private async runReview(): Promise<Review> {

@@ -64,6 +64,7 @@ export interface Favour {
   signs: (keyof Words["sign"])[];
   territory: number;
   author: Author;
+  undone_by?: { index: number; time: number };
   entries: Entry[];
   gained: Child[];
   passed: PassedChild[];

@@ -2,6 +2,7 @@
 /* Collects the findings of both sorts in one replay. */
 #include "client/replay/report/listing/listing.h"
 
+#include "client/replay/report/action_text.h"
 #include "client/replay/report/attendance_findings.h"
 
 #include <inttypes.h>
@@ -98,6 +99,22 @@ const char *kz_listing_outcome_name(enum kz_favour_outcome outcome)
     static const char *const names[] = {
         [KZ_PASSED_WAITING] = "waiting", [KZ_PASSED_PLACED] = "placed", [KZ_PASSED_LEFT] = "left"};
     return names[outcome];
+}
+
+void kz_listing_format_author(const struct kz_listing *listing, const struct kz_action *action,
+                              char out[static KZ_LISTING_TEXT_SIZE])
+{
+    char role[KZ_LISTING_TEXT_SIZE];
+    char actor[16];
+    const struct kz_placeholder fillings[] = {{"role", role}, {"actor", actor}};
+    const struct kz_action unnumbered = {.author = action->author};
+    kz_action_text_author(listing->catalogue, &unnumbered, role, sizeof role);
+    (void)snprintf(actor, sizeof actor, "%" PRIu32, action->actor);
+    if (action->actor == 0)
+        (void)snprintf(out, KZ_LISTING_TEXT_SIZE, "%s", role);
+    else
+        kz_catalogue_format(listing->catalogue, "favour", "author", fillings, 2, out,
+                            KZ_LISTING_TEXT_SIZE);
 }
 
 void kz_listing_format_signs(const struct kz_listing *listing, const struct kz_favour *favour,

@@ -19,6 +19,8 @@ struct kz_listing {
     KZ_ARRAY(struct kz_action) actions; /* The entries that a favour may name, by index. */
     /* The last entry that the nodes of a cluster file signed, or 0. Later entries are marked. */
     uint64_t signed_up_to;
+    /* True for an empty period or an unknown territory, where an empty list means nothing. */
+    bool has_empty_scope;
     /* kz_listing_conclude() sets the other members. */
     const struct kz_favour_list *list;
     const struct kz_machine *machine;
@@ -61,6 +63,10 @@ static inline bool kz_listing_is_unsigned(const struct kz_listing *listing, uint
 
 const char *kz_listing_sign_name(enum kz_favour_sign sign);
 const char *kz_listing_outcome_name(enum kz_favour_outcome outcome);
+
+/* Names the author of ACTION, so that the actor's number cannot be taken for a kindergarten's. */
+void kz_listing_format_author(const struct kz_listing *listing, const struct kz_action *action,
+                              char out[static KZ_LISTING_TEXT_SIZE]);
 
 /* These functions describe the signs of FAVOUR, and what became of a passed CHILD. */
 void kz_listing_format_signs(const struct kz_listing *listing, const struct kz_favour *favour,

@@ -41,7 +41,7 @@ static void begin_row(struct finding_rows *rows, const char *part)
     (void)kz_machine_territory(rows->listing->machine, number, &territory, &policy);
     write_optional(csv, number);
     kz_action_text_name(csv, territory.name);
-    kz_action_text_author(csv->catalogue, rows->first, text, sizeof text);
+    kz_listing_format_author(rows->listing, rows->first, text);
     kz_csv_text(csv, text, strlen(text));
     kz_csv_message(csv, "favour", part);
 }
@@ -97,6 +97,16 @@ static void write_child(struct finding_rows *rows, const struct kz_favour_child 
     end_row(rows, child->index);
 }
 
+static void write_reversal(struct finding_rows *rows)
+{
+    begin_row(rows, "undone_by");
+    kz_csv_number(&rows->csv, rows->favour->reversal_index);
+    kz_csv_time(&rows->csv, rows->favour->reversal_time, rows->first->utc_offset_minutes);
+    for (int i = 0; i < 4; i++) /* From "application" to "description". */
+        kz_csv_empty_cell(&rows->csv);
+    end_row(rows, rows->favour->reversal_index);
+}
+
 static void write_favour(struct finding_rows *rows, const struct kz_favour *favour)
 {
     rows->rank++;
@@ -108,6 +118,7 @@ static void write_favour(struct finding_rows *rows, const struct kz_favour *favo
         write_child(rows, &favour->gained.items[i], false);
     for (uint32_t i = 0; i < favour->passed.count; i++)
         write_child(rows, &favour->passed.items[i], true);
+    if (favour->reversal_index != 0) write_reversal(rows);
 }
 
 void kz_listing_write_csv(const struct kz_listing *listing, FILE *out)

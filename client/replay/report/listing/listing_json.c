@@ -70,6 +70,9 @@ static void write_favour(const struct kz_listing *listing, uint32_t rank,
     }
     (void)fprintf(out, "],\"territory\":%" PRIu32, favour->territory);
     write_author(favour->author, favour->role, out);
+    if (favour->reversal_index != 0)
+        (void)fprintf(out, ",\"undone_by\":{\"index\":%" PRIu32 ",\"time\":%" PRId64 "}",
+                      favour->reversal_index, favour->reversal_time);
     (void)fputs(",\"entries\":[", out);
     for (uint32_t i = 0; i < favour->entries.count; i++) {
         if (i > 0) (void)fputc(',', out);

@@ -42,7 +42,7 @@ static void write_entry(const struct kz_listing *listing, const struct kz_action
     if (kz_listing_is_unsigned(listing, action->index)) write_note(listing, "unsigned", out);
 }
 
-static void write_child(const struct kz_listing *listing, const char *part,
+static void write_child(const struct kz_listing *listing, bool is_passed,
                         const struct kz_favour_child *child, int32_t utc_offset_minutes, FILE *out)
 {
     char date[KZ_DATE_TEXT_SIZE];
@@ -50,12 +50,33 @@ static void write_child(const struct kz_listing *listing, const char *part,
     struct kz_kindergarten_fields kindergarten;
     kz_date_format(kz_date_at(child->time, utc_offset_minutes, &minutes), date);
     (void)fprintf(out, INDENT "%s        ", date);
-    write_message(listing, "favour", part, 0, out);
+    write_message(listing, "favour", is_passed ? "passed" : "gained", 0, out);
     (void)fprintf(out, ": № %" PRIu32 ", ", child->application);
-    if (kz_machine_kindergarten(listing->machine, child->kindergarten, &kindergarten))
-        write_name(kindergarten.name, out);
-    else
-        write_message(listing, "favour", "call", 0, out);
+    if (!kz_machine_kindergarten(listing->machine, child->kindergarten, &kindergarten)) {
+        write_message(listing, "favour", is_passed ? "missed_call" : "call", 0, out);
+        return;
+    }
+    if (is_passed) {
+        write_message(listing, "favour", "missed_place", 0, out);
+        (void)fputs(": ", out);
+    }
+    write_name(kindergarten.name, out);
+}
+
+static void write_reversal(const struct kz_listing *listing, const struct kz_favour *favour,
+                           FILE *out)
+{
+    char date[KZ_DATE_TEXT_SIZE];
+    char hour[KZ_HOUR_TEXT_SIZE];
+    int32_t minutes = 0;
+    int32_t utc_offset_minutes = kz_listing_action(listing, favour, 0)->utc_offset_minutes;
+    kz_date_format(kz_date_at(favour->reversal_time, utc_offset_minutes, &minutes), date);
+    kz_hour_format(minutes, hour);
+    (void)fprintf(out, "%10" PRIu32 "  %s %s  ", favour->reversal_index, date, hour);
+    write_message(listing, "favour", "undone_by", 0, out);
+    (void)fputc('\n', out);
+    if (kz_listing_is_unsigned(listing, favour->reversal_index))
+        write_note(listing, "unsigned", out);
 }
 
 static void write_favour(const struct kz_listing *listing, uint32_t rank,
@@ -65,8 +86,7 @@ static void write_favour(const struct kz_listing *listing, uint32_t rank,
     struct kz_territory_fields territory = {.name.bytes = ""};
     struct kz_policy_fields policy;
     (void)kz_machine_territory(listing->machine, favour->territory, &territory, &policy);
-    kz_action_text_author(listing->catalogue, kz_listing_action(listing, favour, 0), text,
-                          sizeof text);
+    kz_listing_format_author(listing, kz_listing_action(listing, favour, 0), text);
     (void)fprintf(out, "\n%" PRIu32 ". ", rank);
     write_name(territory.name, out);
     (void)fprintf(out, ", %s.", text);
@@ -76,15 +96,16 @@ static void write_favour(const struct kz_listing *listing, uint32_t rank,
     for (uint32_t i = 0; i < favour->entries.count; i++)
         write_entry(listing, kz_listing_action(listing, favour, i), out);
     for (uint32_t i = 0; i < favour->gained.count; i++) {
-        write_child(listing, "gained", &favour->gained.items[i], territory.utc_offset_minutes, out);
+        write_child(listing, false, &favour->gained.items[i], territory.utc_offset_minutes, out);
         (void)fputc('\n', out);
     }
     if (favour->passed.count == 0) write_note(listing, "nobody_passed", out);
     for (uint32_t i = 0; i < favour->passed.count; i++) {
-        write_child(listing, "passed", &favour->passed.items[i], territory.utc_offset_minutes, out);
+        write_child(listing, true, &favour->passed.items[i], territory.utc_offset_minutes, out);
         kz_listing_format_outcome(listing, &favour->passed.items[i], text);
         (void)fprintf(out, "; %s\n", text);
     }
+    if (favour->reversal_index != 0) write_reversal(listing, favour, out);
 }
 
 static void write_favours(const struct kz_listing *listing, FILE *out)
@@ -93,6 +114,8 @@ static void write_favours(const struct kz_listing *listing, FILE *out)
     write_message(listing, "favour", "title", 0, out);
     (void)fprintf(out, ": %" PRIu32 "\n", list->place_count);
     write_message(listing, "favour", "note", listing->options.days, out);
+    (void)fputc(' ', out);
+    write_message(listing, "favour", "count", list->favours.count, out);
     (void)fputc('\n', out);
     for (uint32_t i = 0; i < list->favours.count; i++)
         write_favour(listing, i + 1, &list->favours.items[i], out);
@@ -113,6 +136,7 @@ void kz_listing_write_text(const struct kz_listing *listing, FILE *out)
             write_entry(listing, &listing->findings.found[kind].items[i], out);
         (void)fputc('\n', out);
     }
+    if (is_empty && listing->has_empty_scope) return;
     write_message(listing, "notice", is_empty ? "nothing" : "note", 0, out);
     (void)fputc('\n', out);
 }

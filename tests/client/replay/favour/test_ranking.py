@@ -7,6 +7,7 @@ Usage: test_ranking.py KEZEK-AUDIT
 import csv
 import io
 import sys
+import time
 import unittest
 
 import audit
@@ -42,6 +43,23 @@ class Signs(Scenario):
         self.assertEqual(self.signs(), [["several_ahead"]])
         self.town.write(PORTAL, "ready", self.second)
         self.assertEqual(self.signs(), [["undone", "several_ahead"]])
+
+    def test_each_format_names_the_entry_that_undid_a_change(self):
+        self.privilege(self.favourite)
+        self.town.write(OTHER_CLERK, "rest", self.first)
+        self.admit(self.favourite)
+        self.admit(self.second)
+        index = self.town.write(PORTAL, "ready", self.first)
+        time_ms = self.town.entries[index - 1]["time"]
+        self.assertEqual([favour.get("undone_by") for favour in self.findings(self.town.entries)["favours"]],
+                         [{"index": index, "time": time_ms}, None])
+        data = self.place / "undone"
+        self.import_any(self.town.entries, data)
+        local = time.strftime("%Y-%m-%d %H:%M", time.gmtime(time_ms // 1000 + 5 * 3600))
+        self.assertIn(f" {index}  {local}  The change was undone\n", self.expect(0, "findings", "--data", data).out)
+        rows = csv.reader(io.StringIO(self.expect(0, "findings", "--data", data, "-o", "csv").out))
+        self.assertIn([f"clerk (actor {OTHER_CLERK})", "The change was undone", str(index), local, *5 * [""]],
+                      [row[6:] for row in rows])
 
     def test_twenty_positions_are_far_and_nineteen_are_not(self):
         *_, twentieth, _, twenty_second = [self.town.join(11) for _ in range(18)]
@@ -103,7 +121,8 @@ class Formats(Scenario):
         text = self.output()
         self.assertTrue(text.startswith("Places that need an explanation: 1\n"), text)
         self.assertIn(f"Gained: № {self.favourite}, =1+1\\u000a\\u001b[2J\n", text)
-        self.assertRegex(text, rf"Passed: № {self.first}, .*\(extra days: 3\)\n")
+        self.assertRegex(text, rf"Passed: № {self.first}, did not get this place: .*\(extra days: 3\)\n")
+        self.assertIn("Items in the list: 1.", text)
 
     def test_csv_has_a_row_for_each_entry_and_child_but_none_for_a_lost_race(self):
         for language, separator in ("en", ","), ("ru", ";"), ("kk", ";"):

@@ -4,6 +4,7 @@ import type { Files } from "../engine/engine";
 import type { Words } from "../language";
 
 const HEAD_SIZE = 16_384;
+const UTF16_MARKS = [0xfffe, 0xfeff];
 
 export type Kind = keyof Files;
 export type ChosenFiles = Partial<Record<Kind, File>>;
@@ -29,8 +30,10 @@ const PATTERNS: [RegExp, Kind | Refusal][] = [
 
 async function recognise(file: File): Promise<Kind | Refusal> {
   try {
+    const bytes = new Uint8Array(await file.slice(0, HEAD_SIZE).arrayBuffer());
+    if (UTF16_MARKS.includes(bytes[0] * 256 + bytes[1])) return "utf16";
     // TextDecoder removes a byte order mark.
-    const head = new TextDecoder().decode(await file.slice(0, HEAD_SIZE).arrayBuffer());
+    const head = new TextDecoder().decode(bytes);
     return PATTERNS.find(([pattern]) => pattern.test(head))?.[1] ?? "unknown";
   } catch {
     return "unreadable";

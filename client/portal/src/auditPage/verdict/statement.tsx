@@ -2,13 +2,17 @@
 /** The statement that the auditor prints and signs. */
 import { Button } from "../../parts/button";
 import { type Fact, Facts } from "../../parts/facts";
-import { t } from "../../words/say";
+import { begin, t } from "../../words/say";
 import { KINDS } from "../files/selection";
-import { escapeControls, formatDate, isoTime } from "../format";
+import { authorName, entryName, escapeControls, formatDate, isoTime, localTime, territoryName } from "../format";
 import { words } from "../language";
+import type { Child, Favour, Review } from "../outputs";
 import { version } from "../parts/frame";
 import { Output } from "../parts/task";
 import { headline, limitsOf, placesText, type VerdictProps } from "./verdict";
+
+const FAVOURS_MAX = 3;
+const NAMES_MAX = 2;
 
 export function Statement({ result, files }: VerdictProps) {
   const text = words.audit_statement;
@@ -17,6 +21,7 @@ export function Statement({ result, files }: VerdictProps) {
   const now = new Date();
   const facts: Fact[] = [
     ...KINDS.map((kind): Fact => [words.audit_files[kind], escapeControls(files[kind]?.name ?? "")]),
+    [text.cluster_hash, result.clusterHash],
     [words.audit_findings.days, findings?.days],
     [words.audit_page.version, version],
     [text.date, formatDate(isoTime(now.getTime(), -now.getTimezoneOffset()))],
@@ -27,7 +32,7 @@ export function Statement({ result, files }: VerdictProps) {
         {words.button.print}
       </Button>
       <article class="statement stack" tabIndex={0}>
-        <h2>{text.title}</h2>
+        <h2>{ledger ? text.title : text.proof_title}</h2>
         <h3>{headline(result).title}</h3>
         <Output text={ledger?.statement ?? proof!.text} />
         <p>{limitsOf({ result, files }).join(" ")}</p>
@@ -40,6 +45,7 @@ export function Statement({ result, files }: VerdictProps) {
         {findings && (
           <>
             <h3>{placesText(findings)}</h3>
+            {findings.favours.length > 0 && <FirstFavours review={ledger.review} favours={findings.favours} />}
             <p>
               {t(words.audit_verdict.other_entries, { n: findings.entries.length })} {findings.places > 0 && text.questions} {words.audit_findings.limits}
             </p>
@@ -51,6 +57,28 @@ export function Statement({ result, files }: VerdictProps) {
           <small>{text.signature}</small>
         </p>
       </article>
+    </div>
+  );
+}
+
+const abridge = (names: string[]): string => names.slice(0, NAMES_MAX).join(", ") + (names.length > NAMES_MAX ? ` (+${names.length - NAMES_MAX})` : "");
+
+const numbersOf = (children: Child[]): string => abridge(children.map(({ application }) => `№\u00a0${application}`));
+
+function FirstFavours({ review, favours }: { review: Review; favours: Favour[] }) {
+  const text = words.favour;
+  const line = ({ rank, author, territory, entries, gained, passed }: Favour) => (
+    <li>
+      {rank}. {begin(authorName(author))}, <bdi>{territoryName(review, territory)}</bdi>, {formatDate(localTime(review, territory, entries[0].time))},{" "}
+      {abridge(entries.map(({ index }) => entryName(index)))}. {text.gained}: {numbersOf(gained)}. {passed.length > 0 && `${text.passed}: ${numbersOf(passed)}.`}
+    </li>
+  );
+  return (
+    <div>
+      <p>
+        {t(text.count, { n: favours.length })} {favours.length > FAVOURS_MAX && words.audit_statement.first}
+      </p>
+      <ol>{favours.slice(0, FAVOURS_MAX).map(line)}</ol>
     </div>
   );
 }

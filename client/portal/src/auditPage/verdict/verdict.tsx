@@ -29,8 +29,7 @@ export function limitsOf({ result: { ledger, proof }, files }: VerdictProps): st
   if (!ledger) return files.ledger ? [text.ledger_skipped] : proof?.isValid ? [text.proof_alone] : [];
   const { review } = ledger;
   if (review.level !== "verified") return [];
-  const signed = t(text.signed_until, { time: formatTime(localTime(review, 0, review.signed_time)) });
-  return review.has_witnesses ? [signed] : [signed, text.no_witnesses];
+  return [t(text.signed_until, { time: formatTime(localTime(review, 0, review.signed_time)) })];
 }
 
 function adviceOn({ ledger, proof }: Result): string[] {

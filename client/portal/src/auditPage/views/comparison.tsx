@@ -45,6 +45,7 @@ export function Comparison({ favour }: { favour: Favour }) {
     <>
       {places.length > 1 && <Select id={`place-${favour.rank}`} label={text.place} value={chosen} options={options} onChange={choose} />}
       <p>{`${words.table.kind}: ${queueName(place)}`}</p>
+      {task.value?.[1].rows.some(({ wishes }) => wishes.length > 0) && <p class="quiet">{text.by_wishes}</p>}
       {task.value ? (
         <div class="columns">
           <Excerpt title={text.before} favour={favour} place={place} state={task.value[0]} other={task.value[1]} />

@@ -16,6 +16,8 @@ export function Entries() {
   const [territory, setTerritory] = useState(0);
   const entries = findings.entries.filter((entry) => territory === 0 || entry.territory === territory);
   const kinds = [...new Set(entries.map(({ kind }) => kind))];
+  // The shared title omits days off, but programs read it in the output of kezek-audit.
+  const titles = { ...words.notice, off_hours: words.audit_findings.off_hours };
   return (
     <>
       <h2>{words.audit_section.entries}</h2>
@@ -27,7 +29,7 @@ export function Entries() {
         const group = entries.filter((entry) => entry.kind === kind);
         return (
           <details key={kind}>
-            <summary>{`${words.notice[kind]}: ${count(group.length)}`}</summary>
+            <summary>{`${titles[kind]}: ${count(group.length)}`}</summary>
             <EntryList key={territory} entries={group} size={ENTRIES_PER_PAGE} />
           </details>
         );

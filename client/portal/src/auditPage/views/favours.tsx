@@ -6,7 +6,7 @@ import { Button } from "../../parts/button";
 import { Field } from "../../parts/field";
 import { begin, t } from "../../words/say";
 import { DAYS_MAX } from "../commands";
-import { authorName, formatDate, kindergartenName, localTime, territoryName } from "../format";
+import { authorName, entryName, formatDate, formatTime, kindergartenName, localTime, territoryName } from "../format";
 import { words } from "../language";
 import type { Child, Favour, PassedChild } from "../outputs";
 import { HistoryLink, TerritorySelect, UnsignedWarning, useLedger } from "../parts/ledger";
@@ -29,7 +29,7 @@ export function Favours({ onDays }: { onDays: (days: number) => void }) {
         <TerritorySelect id="favours-territory" hasAll value={territory} onChange={setTerritory} />
         <Period days={findings.days} onDays={onDays} />
       </div>
-      <p>{favours.length > 0 ? words.audit_findings.ask : words.notice.nothing}</p>
+      <p>{favours.length > 0 ? `${t(words.favour.count, { n: favours.length })} ${words.audit_findings.ask}` : words.notice.nothing}</p>
       <Paged key={territory} items={favours} size={FAVOURS_PER_PAGE}>
         {(page) => page.map((favour) => <FavourCard key={favour.rank} favour={favour} />)}
       </Paged>
@@ -87,6 +87,12 @@ function FavourCard({ favour }: { favour: Favour }) {
         <h4>{words.audit_findings.entries}</h4>
         <EntryList entries={favour.entries} size={LINES_PER_PAGE} favour={favour} />
       </div>
+      {favour.undone_by && (
+        <p>
+          {`${words.favour.undone_by}: ${formatTime(localTime(review, favour.territory, favour.undone_by.time))}, ${entryName(favour.undone_by.index)}`}
+          <UnsignedWarning index={favour.undone_by.index} />
+        </p>
+      )}
       <details class="stack" onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
         <summary>{words.audit_findings.compare}</summary>
         {isOpen && <Comparison favour={favour} />}
@@ -103,7 +109,8 @@ function ChildList({ territory, items }: { territory: number; items: (Child | Pa
   const line = (child: Child | PassedChild) => (
     <li>
       <HistoryLink application={child.application} />, {formatDate(localTime(review, territory, child.time))},{" "}
-      <bdi>{child.kindergarten ? kindergartenName(review, child.kindergarten) : words.favour.call}</bdi>
+      {"outcome" in child && child.kindergarten > 0 && `${words.favour.missed_place}: `}
+      <bdi>{child.kindergarten ? kindergartenName(review, child.kindergarten) : words.favour["outcome" in child ? "missed_call" : "call"]}</bdi>
       {"outcome" in child ? <span class="line back">{outcomeText(child)}</span> : <UnsignedWarning index={child.index} />}
     </li>
   );

@@ -2,10 +2,10 @@
 /** An application's history. A link opens it in a dialog, so that the list behind it keeps its place. */
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 
-import { readNumber } from "../../data/number";
 import { Button } from "../../parts/button";
 import { Field } from "../../parts/field";
 import { t } from "../../words/say";
+import { readApplication } from "../applicationNumber";
 import { authorName, entryName, escapeControls, formatTime, localTime } from "../format";
 import { language, words } from "../language";
 import type { Move } from "../outputs";
@@ -23,7 +23,7 @@ export function HistorySearch() {
   const application = request?.application;
   function submit(event: Event) {
     event.preventDefault();
-    setRequest({ application: readNumber(typed) });
+    setRequest({ application: readApplication(typed) });
   }
   return (
     <>

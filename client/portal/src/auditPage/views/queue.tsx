@@ -2,15 +2,15 @@
 /** Any queue at the end of any day. */
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 
-import { readNumber } from "../../data/number";
 import { Button } from "../../parts/button";
 import { Field } from "../../parts/field";
 import { Select } from "../../parts/select";
 import { t } from "../../words/say";
+import { readApplication } from "../applicationNumber";
 import { formatDate, localTime, queueName, territoryName } from "../format";
 import { words } from "../language";
 import type { QueueKey, QueueRow } from "../outputs";
-import { TerritorySelect, useLedger } from "../parts/ledger";
+import { HistoryLink, TerritorySelect, useLedger } from "../parts/ledger";
 import { Paged } from "../parts/paged";
 import { TaskStatus, useTask } from "../parts/task";
 import { AsOf, QueueTable, Row } from "./queueTable";
@@ -46,7 +46,7 @@ function QueueForm({ onRequest }: { onRequest: (request?: Request) => void }) {
   const [invalid, setInvalid] = useState({ day: false, number: false });
   function submit(event: Event) {
     event.preventDefault();
-    const application = readNumber(typed);
+    const application = readApplication(typed);
     const found = { day: day.length !== last.length || day < first || day > last, number: typed.trim() !== "" && !application };
     setInvalid(found);
     onRequest(found.day || found.number ? undefined : { queue: queues[ordinal], day, application });
@@ -93,7 +93,7 @@ function QueueOnDay({ queue, day, application }: Request) {
       <AsOf territory={territory} state={state} />
       {application && found < 0 && (
         <p class="notice" role="alert" tabIndex={-1}>
-          {t(text.not_found, { application: String(application) })}
+          {t(text.not_found, { application: String(application) })} <HistoryLink application={application} isLong />
         </p>
       )}
       <Paged key={application} items={state.rows} size={ROWS_PER_PAGE} start={Math.max(found, 0)}>
