@@ -3,7 +3,7 @@ kz_program(kezek-audit
     author_counts.c author_scan.c change_index_builder.c checkpoint_checks.c errors.c line_reader.c main.c open_ledger.c options.c
     overtaking_explanation.c read_ahead.c replay.c saved_proof_comparison.c saved_text.c signature_verification.c
     statement_lines.c time_to_index.c verdict.c verification.c verification_statement.c witness_statement.c witnessed_note.c
-    copy_access.c output_file.c result_finder.c commands/pack.c
+    copy_access.c output_file.c result_finder.c state_at_time.c commands/pack.c
     commands/application_table.c commands/attendance.c commands/bootstrap_cluster.c commands/check_proof.c
     commands/compare.c commands/digest.c commands/entry_listing.c commands/explain.c commands/export.c
     commands/findings.c commands/follow.c commands/import.c commands/merkle_root.c commands/positions.c commands/proof.c

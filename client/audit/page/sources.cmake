@@ -30,5 +30,5 @@ add_sources(client/replay/report action_text attendance_findings child_index cou
 add_sources(client/audit author_counts author_scan change_index_builder checkpoint_checks errors open_ledger options
     overtaking_explanation read_ahead replay result_finder saved_proof_comparison saved_text signature_verification
     statement_lines time_to_index verdict verification verification_statement witness_statement witnessed_note
-    page/* page/platform/*)
+    state_at_time page/* page/platform/*)
 add_sources(client/audit/commands application_table check_proof entry_listing explain)

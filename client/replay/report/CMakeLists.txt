@@ -16,7 +16,8 @@ kz_library(kz_report
 target_include_directories(kz_report PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/include)
 
 kz_library(kz_listing
-    listing/listing.c listing/listing_csv.c listing/listing_json.c listing/listing_text.c
+    listing/listing.c listing/listing_csv.c listing/listing_json.c listing/listing_output.c
+    listing/listing_text.c
     LINKS kz_report kz_favour kz_json)
 
 kz_library(kz_overview

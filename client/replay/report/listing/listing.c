@@ -51,17 +51,6 @@ void kz_listing_conclude(struct kz_listing *listing, const struct kz_machine *ma
     }
 }
 
-void kz_listing_write(const struct kz_listing *listing, const char *format, const char *level,
-                      const char *status, FILE *out)
-{
-    if (strcmp(format, "json") == 0)
-        kz_listing_write_json(listing, level, status, out);
-    else if (listing->list != NULL && strcmp(format, "csv") == 0)
-        kz_listing_write_csv(listing, out);
-    else if (listing->list != NULL)
-        kz_listing_write_text(listing, out);
-}
-
 static int by_index(const void *key, const void *action)
 {
     return kz_array_order(*(const uint32_t *)key,
