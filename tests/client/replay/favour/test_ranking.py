@@ -61,6 +61,13 @@ class Signs(Scenario):
         self.assertIn([f"clerk (actor {OTHER_CLERK})", "The change was undone", str(index), local, *5 * [""]],
                       [row[6:] for row in rows])
 
+    def test_passed_child_is_not_described_as_called(self):
+        self.town.wish(PORTAL, self.first)
+        self.privilege(self.favourite)
+        self.admit(self.favourite)
+        self.import_any(self.town.entries, self.data)
+        self.assertIn(f"Passed: № {self.first}, was not called", self.expect(0, "findings", "--data", self.data).out)
+
     def test_twenty_positions_are_far_and_nineteen_are_not(self):
         *_, twentieth, _, twenty_second = [self.town.join(11) for _ in range(18)]
         for child in (twentieth, twenty_second):
