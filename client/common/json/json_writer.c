@@ -102,7 +102,8 @@ void kz_json_print_text(const char *text, size_t size, FILE *out)
     for (size_t i = 0; i < size; i++) {
         if (is_plain(text[i])) continue;
         (void)fwrite(text + printed, 1, i - printed, out);
-        (void)fwrite(escape, 1, (size_t)(put_escape(escape, text[i]) - escape), out);
+        const char *end = put_escape(escape, text[i]);
+        (void)fwrite(escape, 1, (size_t)(end - escape), out);
         printed = i + 1;
     }
     if (printed < size) (void)fwrite(text + printed, 1, size - printed, out);
