@@ -4,6 +4,7 @@
 #include "log/merkle/sha256.h"
 
 #include "log/merkle/hash.h"
+#include "log/merkle/sha256_compression.h"
 #include "statemachine/base/assert.h"
 
 #include <string.h>
@@ -20,40 +21,6 @@ struct hashed_message {
     uint8_t prefix_size;
     uint8_t prefix;
 };
-
-static const uint32_t first_state[8] = {0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a,
-                                        0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19};
-static const uint32_t constants[64] = {
-    0x428a2f98, 0x71374491, 0xb5c0fbcf, 0xe9b5dba5, 0x3956c25b, 0x59f111f1, 0x923f82a4, 0xab1c5ed5,
-    0xd807aa98, 0x12835b01, 0x243185be, 0x550c7dc3, 0x72be5d74, 0x80deb1fe, 0x9bdc06a7, 0xc19bf174,
-    0xe49b69c1, 0xefbe4786, 0x0fc19dc6, 0x240ca1cc, 0x2de92c6f, 0x4a7484aa, 0x5cb0a9dc, 0x76f988da,
-    0x983e5152, 0xa831c66d, 0xb00327c8, 0xbf597fc7, 0xc6e00bf3, 0xd5a79147, 0x06ca6351, 0x14292967,
-    0x27b70a85, 0x2e1b2138, 0x4d2c6dfc, 0x53380d13, 0x650a7354, 0x766a0abb, 0x81c2c92e, 0x92722c85,
-    0xa2bfe8a1, 0xa81a664b, 0xc24b8b70, 0xc76c51a3, 0xd192e819, 0xd6990624, 0xf40e3585, 0x106aa070,
-    0x19a4c116, 0x1e376c08, 0x2748774c, 0x34b0bcb5, 0x391c0cb3, 0x4ed8aa4a, 0x5b9cca4f, 0x682e6ff3,
-    0x748f82ee, 0x78a5636f, 0x84c87814, 0x8cc70208, 0x90befffa, 0xa4506ceb, 0xbef9a3f7, 0xc67178f2};
-
-#define ROTATE(x, bits) ((x) >> (bits) | (x) << (32 - (bits)))
-
-/* The compression function (section 6.2.2) for a type WORD with one or more lanes. It overwrites
- * the block W with the message schedule. */
-#define COMPRESS(word, state, w)                                                              \
-    word a = (state)[0], b = (state)[1], c = (state)[2], d = (state)[3];                      \
-    word e = (state)[4], f = (state)[5], g = (state)[6], h = (state)[7];                      \
-    _Pragma("GCC unroll 64") for (unsigned t = 0; t < 64; t++)                                \
-    {                                                                                         \
-        if (t >= 16) {                                                                        \
-            word x = (w)[(t - 15) % 16], y = (w)[(t - 2) % 16];                               \
-            (w)[t % 16] += (w)[(t - 7) % 16] + (ROTATE(x, 7) ^ ROTATE(x, 18) ^ x >> 3) +      \
-                           (ROTATE(y, 17) ^ ROTATE(y, 19) ^ y >> 10);                         \
-        }                                                                                     \
-        word t1 = h + (ROTATE(e, 6) ^ ROTATE(e, 11) ^ ROTATE(e, 25)) + (g ^ (e & (f ^ g))) +  \
-                  constants[t] + (w)[t % 16];                                                 \
-        word t2 = (ROTATE(a, 2) ^ ROTATE(a, 13) ^ ROTATE(a, 22)) + (b ^ ((a ^ b) & (b ^ c))); \
-        h = g, g = f, f = e, e = d + t1, d = c, c = b, b = a, a = t1 + t2;                    \
-    }                                                                                         \
-    (state)[0] += a, (state)[1] += b, (state)[2] += c, (state)[3] += d;                       \
-    (state)[4] += e, (state)[5] += f, (state)[6] += g, (state)[7] += h
 
 /* Reads four big-endian words. WebAssembly can swap bytes only with a shuffle. */
 static lanes load_swapped(const void *words)
@@ -73,7 +40,7 @@ __attribute__((noinline)) static void compress_one(uint32_t state[static 8], con
         lanes words = load_swapped(block + 4 * i);
         memcpy(w + i, &words, sizeof words);
     }
-    COMPRESS(uint32_t, state, w);
+    KZ_SHA256_COMPRESS(uint32_t, state, w);
 }
 
 __attribute__((noinline)) static void compress_lanes(lanes state[static 8],
@@ -86,7 +53,7 @@ __attribute__((noinline)) static void compress_lanes(lanes state[static 8],
             memcpy(&words[lane], blocks[lane] + 4 * i, 4);
         w[i] = load_swapped(words);
     }
-    COMPRESS(lanes, state, w);
+    KZ_SHA256_COMPRESS(lanes, state, w);
 }
 
 static size_t count_blocks(const struct hashed_message *message)
@@ -131,7 +98,7 @@ static void hash_one(struct hashed_message message, uint8_t out_hash[static KZ_S
     uint32_t state[8];
     uint8_t buffer[BLOCK_SIZE];
 
-    memcpy(state, first_state, sizeof state);
+    memcpy(state, kz_sha256_first_state, sizeof state);
     for (size_t number = 0; number < count_blocks(&message); number++)
         compress_one(state, get_block(&message, number, buffer));
     store_hash(state, out_hash);
@@ -142,7 +109,7 @@ static void hash_lanes(const struct hashed_message messages[static LANES],
 {
     lanes state[8];
     for (unsigned i = 0; i < 8; i++)
-        state[i] = (lanes){0} + first_state[i];
+        state[i] = (lanes){0} + kz_sha256_first_state[i];
 
     for (size_t number = 0, finished = 0; finished < LANES; number++) {
         uint8_t buffers[LANES][BLOCK_SIZE];
