@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Statistics about the authors of entries, kept in a sorted array. */
+/* Statistics about the authors of entries. The authors are sorted only for printing. */
 #include "client/audit/author_counts.h"
 
 #include "statemachine/record/key_fingerprint.h"
@@ -36,58 +36,39 @@ static struct kz_author author_of(const struct kz_replay_step *step, bool has_ac
                               .role = role};
 }
 
-static bool is_before(const struct kz_author *a, const struct kz_author *b)
+/* Returns the counts of AUTHOR, which it adds if necessary, or NULL if memory runs out. */
+static struct kz_author *find_or_add(struct kz_authors *authors, struct kz_author author)
 {
-    return a->role != b->role ? a->role < b->role : a->actor < b->actor;
-}
+    /* A count map has no key 0, so actor 0 shares a chain. */
+    uint32_t *newest =
+        kz_count_map_at(&authors->chains, author.actor == 0 ? UINT32_MAX : author.actor);
+    if (newest == NULL) return NULL;
 
-/* Returns the slot of AUTHOR in the list, or the slot at which it must be inserted. */
-static size_t find(const struct kz_authors *authors, const struct kz_author *author)
-{
-    size_t first = 0;
-    size_t end = authors->count;
-    while (first < end) {
-        size_t middle = first + (end - first) / 2;
-        if (is_before(&authors->list[middle], author))
-            first = middle + 1;
-        else
-            end = middle;
+    for (uint32_t ordinal = *newest; ordinal != 0;) {
+        struct kz_author *known = &authors->list.items[ordinal - 1];
+        if (known->actor == author.actor && known->role == author.role) return known;
+        ordinal = known->older;
     }
-    return first;
-}
-
-static bool insert(struct kz_authors *authors, size_t slot, struct kz_author author)
-{
-    if (authors->count == authors->capacity) {
-        size_t capacity = authors->capacity == 0 ? 64 : 2 * authors->capacity;
-        struct kz_author *list = realloc(authors->list, capacity * sizeof *list);
-        if (list == NULL) return false;
-        authors->list = list;
-        authors->capacity = capacity;
-    }
-    struct kz_author *at = authors->list + slot;
-    memmove(at + 1, at, (authors->count - slot) * sizeof *at);
-    *at = author;
-    authors->count++;
-    return true;
+    author.older = *newest;
+    KZ_ARRAY_PUSH(authors->list, author);
+    *newest = authors->list.count;
+    return &authors->list.items[*newest - 1];
 }
 
 enum kz_status kz_authors_count(struct kz_authors *authors, const struct kz_replay_step *step,
                                 struct kz_error *error)
 {
-    struct kz_author author = author_of(step, authors->has_actors);
-    size_t slot = find(authors, &author);
-    bool is_known = slot < authors->count && !is_before(&author, &authors->list[slot]);
-    if (!is_known && !insert(authors, slot, author))
+    struct kz_author *author = find_or_add(authors, author_of(step, authors->has_actors));
+    if (author == NULL)
         return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the list of actors");
 
     authors->has_actors |= step->entry->type == KZ_ACTOR && step->result == KZ_RESULT_OK;
     bool is_signed = step->entry->signature.key_size > 0;
     bool is_fingerprint =
         kz_fingerprint_follow(&authors->has_fingerprint, step->entry, step->result);
-    authors->list[slot].entries++;
-    authors->list[slot].signatures += is_signed;
-    authors->list[slot].refused += step->result != KZ_RESULT_OK && !is_fingerprint;
+    author->entries++;
+    author->signatures += is_signed;
+    author->refused += step->result != KZ_RESULT_OK && !is_fingerprint;
     return KZ_OK;
 }
 
@@ -124,23 +105,38 @@ static void print_columns(const struct kz_statement_style *style)
     (void)printf("\n");
 }
 
+static int by_role_and_actor(const void *left, const void *right)
+{
+    const struct kz_author *a = left;
+    const struct kz_author *b = right;
+    if (a->role != b->role) return kz_array_order(a->role, b->role);
+    return kz_array_order(a->actor, b->actor);
+}
+
 void kz_authors_print(const struct kz_authors *authors, bool by_actor,
                       const struct kz_statement_style *style)
 {
+    KZ_ARRAY(struct kz_author) sorted = {0};
+    for (uint32_t i = 0; i < authors->list.count; i++)
+        KZ_ARRAY_PUSH(sorted, authors->list.items[i]);
+    KZ_ARRAY_SORT(sorted, by_role_and_actor);
+
     print_columns(style);
-    for (size_t i = 0; i < authors->count;) {
-        struct kz_author row = authors->list[i++];
-        while (!by_actor && i < authors->count && authors->list[i].role == row.role) {
-            row.entries += authors->list[i].entries;
-            row.refused += authors->list[i].refused;
-            row.signatures += authors->list[i++].signatures;
+    for (size_t i = 0; i < sorted.count;) {
+        struct kz_author row = sorted.items[i++];
+        while (!by_actor && i < sorted.count && sorted.items[i].role == row.role) {
+            row.entries += sorted.items[i].entries;
+            row.refused += sorted.items[i].refused;
+            row.signatures += sorted.items[i++].signatures;
         }
         print_row(style, &row, by_actor);
     }
+    free(sorted.items);
 }
 
 void kz_authors_finish(struct kz_authors *authors)
 {
-    free(authors->list);
+    free(authors->list.items);
+    kz_count_map_finish(&authors->chains);
     *authors = (struct kz_authors){0};
 }

@@ -6,13 +6,16 @@
 
 #include "client/audit/replay.h"
 #include "client/audit/statement_lines.h"
+#include "client/replay/favour/array.h"
+#include "client/replay/report/count_map.h"
 #include "client/replay/report/entry_summary.h"
 
 /* The entry counts for one actor (a registered user or program) in one role. An actor whose role
  * changed has one of these structs for each role. */
 struct kz_author {
     uint32_t actor;
-    uint8_t role; /* A value of enum kz_role or enum kz_author_kind. */
+    uint8_t role;   /* A value of enum kz_role or enum kz_author_kind. */
+    uint32_t older; /* The ordinal of the next item of the chain, or 0. */
     uint64_t entries;
     uint64_t signatures;
     uint64_t refused; /* The number of refused entries, except recorded fingerprints. */
@@ -20,9 +23,8 @@ struct kz_author {
 
 /* The counts for all authors. A zeroed struct is empty and ready for use. */
 struct kz_authors {
-    struct kz_author *list; /* The authors, sorted by role and then by actor. */
-    size_t count;
-    size_t capacity;
+    KZ_ARRAY(struct kz_author) list; /* In order of first appearance. */
+    struct kz_count_map chains;      /* From an actor to the ordinal of its newest item, from 1. */
     /* True once the ledger has registered its first actor, with an accepted `actor` entry. */
     bool has_actors;
     bool has_fingerprint; /* True once the ledger records the pseudonym keys' fingerprint. */

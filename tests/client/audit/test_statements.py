@@ -7,6 +7,7 @@ import sys
 import unittest
 
 import audit
+from desk_town import CLERK, PORTAL, DeskTown
 from test_checkpoints import OTHER, second
 from test_witnesses import COURT, PAPER, Witnessed
 
@@ -71,6 +72,16 @@ class Statements(Witnessed):
     def test_an_unknown_language_is_refused(self) -> None:
         for command in ("verify", "--data", self.data), ("check", "proof", "--cluster-file", self.cluster_file):
             self.assertIn("--lang must be kk, ru or en", self.expect(2, *command, "--lang", "de").error)
+
+
+class Authors(DeskTown):
+    def test_an_actor_is_counted_in_each_of_its_roles_and_listed_in_order(self) -> None:
+        self.apply(actor=PORTAL)
+        for role in "clerk", "portal", "clerk":
+            self.role(CLERK, role)
+            self.apply(actor=CLERK)
+        rows = re.findall(r"(?m)^((?:clerk|portal) \d+) +(\d+)", self.output("verify", "--by", "actor"))
+        self.assertEqual(rows, [("clerk 12", "2"), ("portal 12", "1"), ("portal 14", "1")])
 
 
 if __name__ == "__main__":
