@@ -300,6 +300,10 @@ bool kz_machine_next_bulletin(const struct kz_machine *machine, uint32_t territo
 bool kz_machine_next_places(const struct kz_machine *machine, uint32_t territory, uint64_t *cursor,
                             struct kz_places_view *out_view);
 
+/* Does the same as kz_machine_next_places() for one QUEUE. It reads no record of another queue. */
+bool kz_machine_next_places_for(const struct kz_machine *machine, struct kz_queue_id queue,
+                                uint64_t *cursor, struct kz_places_view *out_view);
+
 /* Does the same as kz_machine_next_places() for one KINDERGARTEN, in O(log n) time. */
 bool kz_machine_next_places_at(const struct kz_machine *machine, uint32_t kindergarten,
                                uint64_t *cursor, struct kz_places_view *out_view);

@@ -360,6 +360,21 @@ bool kz_machine_next_places(const struct kz_machine *machine, uint32_t territory
     return false;
 }
 
+bool kz_machine_next_places_for(const struct kz_machine *machine, struct kz_queue_id queue,
+                                uint64_t *cursor, struct kz_places_view *out_view)
+{
+    const struct kz_ranked *places = &territory_or_empty(machine, queue.territory)->places;
+
+    while (*cursor >> 32 < places->count) {
+        struct kz_rank_key key = kz_ranked_at(machine->ranks, places, (uint32_t)(*cursor >> 32));
+        if (key.number != kz_year_and_kind(queue))
+            *cursor += UINT64_C(1) << 32;
+        else if (next_part(machine, kz_place_at(machine, key.slot), cursor, out_view))
+            return true;
+    }
+    return false;
+}
+
 bool kz_machine_next_places_at(const struct kz_machine *machine, uint32_t kindergarten,
                                uint64_t *cursor, struct kz_places_view *out_view)
 {

@@ -70,7 +70,7 @@ static void compare_round(const struct examination *examination, struct kz_round
                                          .application = (uint32_t)examination->child.number};
     kz_distribution_init(&distribution, offers->log, examination->machine, &offer);
     for (uint64_t cursor = 0;
-         kz_machine_next_places(examination->machine, offer.queue.territory, &cursor, &places);)
+         kz_machine_next_places_for(examination->machine, offer.queue, &cursor, &places);)
         if (is_offered(&places, offer.queue, round->bulletin))
             kz_distribution_add_places(&distribution, places.kindergarten, places.free_places);
     kz_distribution_load_shortlist(&distribution, &round->shortlist);

@@ -66,6 +66,25 @@ static bool kindergartens_have_their_places(const struct kz_machine *machine, ui
     return true;
 }
 
+static bool queues_have_their_places(const struct kz_machine *machine, uint32_t territory)
+{
+    struct kz_queue_view queue;
+    struct kz_places_view places;
+
+    for (uint32_t i = 1; kz_machine_queue_at(machine, i, &queue); i++) {
+        uint64_t expected = 0;
+        uint64_t found = 0;
+        if (queue.id.territory != territory) continue;
+        for (uint64_t at = 0; kz_machine_next_places(machine, territory, &at, &places);)
+            if (places.birth_year == queue.id.birth_year && places.kind == queue.id.kind)
+                expected = mix_places(expected, &places);
+        for (uint64_t at = 0; kz_machine_next_places_for(machine, queue.id, &at, &places);)
+            found = mix_places(found, &places);
+        if (found != expected) return false;
+    }
+    return true;
+}
+
 static uint64_t hash_due(const struct kz_machine *machine, uint32_t territory,
                          const struct kz_entry *due, uint32_t count)
 {
@@ -115,6 +134,8 @@ const char *kz_check_territories(struct kz_territory_hashes *hashes,
             return "a change of places is not reported";
         if (places != hashes->places[i] && !kindergartens_have_their_places(machine, number))
             return "a kindergarten's places differ from its part of the territory's";
+        if (places != hashes->places[i] && !queues_have_their_places(machine, number))
+            return "a queue's places differ from its part of the territory's";
         if (!has_its_due_entries(machine, number, entry->time) ||
             !has_its_due_entries(machine, number, entry->time + DAY_MS))
             return "a territory's due entries differ from its part of all";
