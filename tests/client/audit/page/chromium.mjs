@@ -6,7 +6,8 @@ import { createInterface } from "node:readline";
 
 const { chromium } = createRequire(new URL("../../../../client/portal/package.json", import.meta.url))("playwright-core");
 
-const browser = await chromium.launch({ executablePath: process.argv[2], args: ["--disable-gpu", "--disable-software-rasterizer"] });
+const [executablePath, ...flags] = process.argv.slice(2);
+const browser = await chromium.launch({ executablePath, args: ["--disable-gpu", "--disable-software-rasterizer", ...flags] });
 const page = await browser.newPage();
 page.setDefaultTimeout(0);
 for await (const line of createInterface({ input: process.stdin })) {

@@ -61,10 +61,10 @@ def address(build: pathlib.Path) -> str:
 
 
 @contextlib.contextmanager
-def chromium(build: pathlib.Path) -> Iterator[Page]:
+def chromium(build: pathlib.Path, *flags: str) -> Iterator[Page]:
     program = os.environ.get("CHROMIUM") or shutil.which("chromium-headless-shell") or "/usr/bin/chromium"
-    with subprocess.Popen(["node", HERE / "chromium.mjs", program], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                          encoding="utf-8") as process:
+    with subprocess.Popen(["node", HERE / "chromium.mjs", program, *flags], stdin=subprocess.PIPE,
+                          stdout=subprocess.PIPE, encoding="utf-8") as process:
         def call(*words: str) -> Any:
             print(json.dumps(words), file=process.stdin, flush=True)
             line = process.stdout.readline()

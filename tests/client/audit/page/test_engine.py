@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests the audit page's engine in a browser: test_engine.py BUILD chromium|firefox."""
+"""Tests the audit page's engine in a browser: test_engine.py BUILD chromium|firefox CLASS."""
 import hashlib
 import json
 import pathlib
@@ -132,6 +132,23 @@ class Engine(audit.Case):
         with socket.create_server(("127.0.0.1", 0)) as server:
             self.page.evaluate(f"window.driver.connect('http://127.0.0.1:{server.getsockname()[1]}/')")
             self.assertEqual(select.select([server], [], [], 0)[0], [])
+
+
+class LimitedMemory(audit.Case):
+    """Only Chromium has an option that limits the memory of WebAssembly."""
+
+    def test_a_lack_of_memory_is_not_a_verdict(self):
+        ledger = self.place / "town.ledger"
+        applications = [audit.application(index, index) for index in range(3, 400_000)]
+        self.import_text(0, audit.lines_of(audit.MEMBERSHIP, audit.TERRITORY, *applications))
+        self.expect(0, "pack", "--data", self.data, "--out", ledger)
+        for mebibytes, expected in (4, "out_of_memory"), (48, "out_of_memory"), (512, 0):
+            limit = f"--js-flags=--wasm-max-mem-pages={mebibytes * 16}"
+            with self.subTest(mebibytes=mebibytes), driver.chromium(BUILD, limit) as page:
+                page.open(ledger=ledger)
+                outcome = page.run(*REVIEW)
+                self.assertEqual(outcome.reason or outcome.code, expected, outcome.error)
+                self.assertEqual(page.run("statement", "--lang", "en").code, outcome.code)
 
 
 if __name__ == "__main__":
