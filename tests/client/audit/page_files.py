@@ -11,7 +11,7 @@ import pathlib
 import sys
 
 import audit
-from desk_town import CHIEF, CLERK, DAY, HOUR, PORTAL, DeskTown
+from desk_town import CHIEF, CLERK, DAY, HOUR, PAPER, PORTAL, DeskTown
 from test_checkpoints import CLUSTER, Ledger, golden, membership, second
 from witness_notes import Tree, Witness
 
@@ -44,6 +44,23 @@ def undo_on_saturday(town: DeskTown, children: list[int]) -> None:
     town.time = SATURDAY
     town.add(CLERK, "reclassify", children[9], category="out_of_turn", evidence=NO_PAPER)
     town.add(PORTAL, "ready", children[1])
+
+
+def write_transfer(out: pathlib.Path, town: DeskTown) -> None:
+    """A clerk repeats the first mover's wishes, and so the second one moves. A third child stays, and one waits."""
+    town.policy(transfers=True)
+    children = []
+    for _ in range(3):
+        children.append(town.apply())
+        town.add(CHIEF, "attend", children[-1], kindergarten=8, evidence=PAPER)
+    _, passed, favourite = children
+    town.apply(8)
+    for actor, child in (PORTAL, passed), (PORTAL, favourite), (CLERK, passed):
+        town.wish(actor, child, 7)
+    town.call()
+    town.add(0, "transfer", favourite, partner=0, second_partner=0)
+    town.output("pack", "--out", out / "transfer.ledger")
+    (out / "transfer.json").write_text(json.dumps([passed, favourite]))
 
 
 def write_files(out: pathlib.Path, town: DeskTown) -> None:
@@ -85,9 +102,10 @@ def write_files(out: pathlib.Path, town: DeskTown) -> None:
 
 if __name__ == "__main__":
     audit.PROGRAM = sys.argv[1]
-    case = DeskTown()
-    case.setUp()
-    try:
-        write_files(pathlib.Path(sys.argv[2]), case)
-    finally:
-        case.doCleanups()
+    for write in write_files, write_transfer:
+        case = DeskTown()
+        case.setUp()
+        try:
+            write(pathlib.Path(sys.argv[2]), case)
+        finally:
+            case.doCleanups()

@@ -136,6 +136,16 @@ describe("the audit page", () => {
     await assertShows("#entries li:last-child", "it could be forged");
   });
 
+  it("shows the order of the movers before and after a favour in a transfer", async () => {
+    const [passed, favourite] = JSON.parse(bytesOf("transfer.json"));
+    await verify("transfer.ledger");
+    await page.click(".favour:has-text('Clerk (actor 12)') summary");
+    await page.waitForSelector("table");
+    const rows = (await textsOf("tbody tr")).map((row) => row.replace(/ Category.*/, ""));
+    const [loser, winner, rest] = [`№ ${passed} Passed Enrolled: Moon`, `№ ${favourite} Gained Enrolled: Moon`, "… 1 more application"];
+    assert.deepEqual(rows, [`1 ${loser}`, `2 ${winner}`, rest, `1 ${winner}`, `2 ${loser}`, rest]);
+  });
+
   it("recomputes the findings for another period", LONG, async () => {
     await verify("town.ledger", "town.cluster");
     await page.fill("#days", "0");

@@ -78,13 +78,13 @@ export interface Findings {
 }
 
 export interface QueueRow {
-  /** 0 unless the child is waiting. */
+  /** 0 unless the child is waiting for a place or for a transfer. */
   position: number;
   application: number;
   category: keyof Words["category"];
   state: keyof Words["listed"];
   applied_at: number;
-  /** The kindergarten of a referral, or 0. */
+  /** The kindergarten that the child attends or is referred to, or 0. */
   kindergarten: number;
   wishes: number[];
 }
@@ -93,6 +93,8 @@ export interface QueueState {
   index: number;
   time: number;
   rows: QueueRow[];
+  /** The children that attend a kindergarten. Those that ask for a transfer come first, in their own order (R47). */
+  attending: QueueRow[];
 }
 
 export interface Move {

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A favour's queue before the author's first entry, beside the same queue just before the place was given. */
+import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 
 import { Select } from "../../parts/select";
 import { t } from "../../words/say";
 import { formatDate, localTime, queueName } from "../format";
 import { words } from "../language";
-import type { Child, Favour, QueueState } from "../outputs";
+import type { Child, Favour, QueueRow, QueueState } from "../outputs";
 import { useLedger } from "../parts/ledger";
 import { Paged } from "../parts/paged";
 import { TaskStatus, useTask } from "../parts/task";
@@ -31,6 +32,10 @@ function labelsOf({ entries, gained, passed }: Favour): Map<number, string> {
   return labels;
 }
 
+const involves = (rows: QueueRow[], labels: Map<number, string>): boolean => rows.some(({ application }) => labels.has(application));
+
+const byApplication = ({ rows, attending }: QueueState): Map<number, QueueRow> => new Map([...rows, ...attending].map((row) => [row.application, row]));
+
 export function Comparison({ favour }: { favour: Favour }) {
   const { commands, review } = useLedger();
   const { territory } = favour;
@@ -40,12 +45,15 @@ export function Comparison({ favour }: { favour: Favour }) {
   const place = places[chosen];
   const first = favour.entries.reduce((least, { index }) => Math.min(least, index), place.index);
   const task = useTask((onProgress) => commands.queue({ ...place, territory }, [first - 1, place.index - 1], onProgress), [chosen]);
+  const labels = labelsOf(favour);
+  const waiting = task.value?.[1].rows ?? [];
+  const isByWishes = involves(waiting, labels) && waiting.some(({ wishes }) => wishes.length > 0);
   const options = places.map(({ application, time }, value) => ({ value, label: `№ ${application}, ${formatDate(localTime(review, territory, time))}` }));
   return (
     <>
       {places.length > 1 && <Select id={`place-${favour.rank}`} label={text.place} value={chosen} options={options} onChange={choose} />}
       <p>{`${words.table.kind}: ${queueName(place)}`}</p>
-      {task.value?.[1].rows.some(({ wishes }) => wishes.length > 0) && <p class="quiet">{text.by_wishes}</p>}
+      {isByWishes && <p class="quiet">{text.by_wishes}</p>}
       {task.value ? (
         <div class="columns">
           <Excerpt title={text.before} favour={favour} place={place} state={task.value[0]} other={task.value[1]} />
@@ -65,13 +73,9 @@ const Gap = ({ count }: { count: number }) => (
   </tr>
 );
 
-/** Shows the involved applications with their neighbours, and then those that have left the queue or not yet joined it. */
-function Excerpt({ title, favour, place, state, other }: { title: string; favour: Favour; place: Child; state: QueueState; other: QueueState }) {
-  const { territory } = favour;
-  const { rows } = state;
+/** Returns the lines of the involved applications among ROWS and of their neighbours, or none if nobody is involved. */
+function excerptOf(rows: QueueRow[], favour: Favour, others: Map<number, QueueRow>): JSX.Element[] {
   const labels = labelsOf(favour);
-  const others = new Map(other.rows.map((row) => [row.application, row]));
-  const absent = new Map([...labels].filter(([application]) => others.has(application) || application === place.application));
   const lines = [];
   let shownEnd = 0;
   for (const [i, row] of rows.entries()) {
@@ -79,19 +83,39 @@ function Excerpt({ title, favour, place, state, other }: { title: string; favour
     const isNeighbour = row.position > 0 && [rows[i - 1], rows[i + 1]].some((near) => near?.position > 0 && labels.has(near.application));
     if (!isNeighbour && !labels.has(application)) continue;
     if (i > shownEnd) lines.push(<Gap count={i - shownEnd} />);
-    lines.push(<Row territory={territory} application={application} row={row} other={others.get(application)} label={labels.get(application)} />);
-    absent.delete(application);
+    lines.push(<Row territory={favour.territory} application={application} row={row} other={others.get(application)} label={labels.get(application)} />);
     shownEnd = i + 1;
   }
-  if (rows.length > shownEnd) lines.push(<Gap count={rows.length - shownEnd} />);
-  for (const [application, label] of absent) lines.push(<Row territory={territory} application={application} label={label} />);
+  if (lines.length > 0 && rows.length > shownEnd) lines.push(<Gap count={rows.length - shownEnd} />);
+  return lines;
+}
+
+const Lines = ({ lines }: { lines: JSX.Element[] }) => (
+  <Paged items={lines} size={ROWS_PER_PAGE}>
+    {(page) => <QueueTable>{page}</QueueTable>}
+  </Paged>
+);
+
+/** Shows the involved applications: those in the queue, those that have left it or not yet joined it, and those that attend. */
+function Excerpt({ title, favour, place, state, other }: { title: string; favour: Favour; place: Child; state: QueueState; other: QueueState }) {
+  const { territory } = favour;
+  const [present, others] = [state, other].map(byApplication);
+  const [queued, attending] = [state.rows, state.attending].map((rows) => excerptOf(rows, favour, others));
+  for (const [application, label] of labelsOf(favour)) {
+    const belongsHere = others.has(application) || application === place.application;
+    if (belongsHere && !present.has(application)) queued.push(<Row territory={territory} application={application} label={label} />);
+  }
   return (
     <div>
       <h4>{title}</h4>
       <AsOf territory={territory} state={state} />
-      <Paged items={lines} size={ROWS_PER_PAGE}>
-        {(page) => <QueueTable>{page}</QueueTable>}
-      </Paged>
+      {queued.length > 0 && <Lines lines={queued} />}
+      {attending.length > 0 && (
+        <>
+          <p>{words.audit_findings.attending}</p>
+          <Lines lines={attending} />
+        </>
+      )}
     </div>
   );
 }
