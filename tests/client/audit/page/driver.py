@@ -86,4 +86,5 @@ def firefox(build: pathlib.Path) -> Iterator[Page]:
             yield Page(browser.process.pid, lambda script: browser.run(f"return {script}"), browser.type)
 
 
-BROWSERS = {"chromium": chromium, "firefox": firefox}
+BROWSERS: dict[str, Callable[[pathlib.Path], contextlib.AbstractContextManager[Page]]] = {
+    "chromium": chromium, "firefox": firefox}
