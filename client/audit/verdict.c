@@ -50,6 +50,12 @@ static void append(const struct kz_catalogue *catalogue, const char *name, uint6
                         KZ_VERDICT_TEXT_SIZE - size);
 }
 
+/* Returns true if CHECKPOINT has a signature that the cluster file does not confirm. */
+static bool has_other_keys(const struct kz_verified_checkpoint *checkpoint)
+{
+    return checkpoint->is_learned || checkpoint->signers.signers < checkpoint->checkpoint.count;
+}
+
 void kz_verdict_format_status(const struct kz_verdict *verdict,
                               const struct kz_catalogue *catalogue,
                               char out_text[static KZ_VERDICT_TEXT_SIZE])
@@ -62,6 +68,7 @@ void kz_verdict_format_status(const struct kz_verdict *verdict,
     } else {
         append(catalogue, verdict->level == KZ_VERDICT_VERIFIED ? "verified" : "consistent",
                verdict->signed_up_to, out_text);
+        if (has_other_keys(&verdict->last_trusted)) append(catalogue, "other_keys", 0, out_text);
         if (verdict->signed_up_to == 0)
             append(catalogue, "no_checkpoint", 0, out_text);
         else if (verdict->signed_up_to < verdict->last)

@@ -8,7 +8,7 @@
 #include "client/replay/proof/checkpoint_verifier.h"
 #include "client/replay/proof/witness_verdict.h"
 
-#define KZ_VERDICT_TEXT_SIZE 1200
+#define KZ_VERDICT_TEXT_SIZE 2048
 
 enum kz_verdict_level {
     KZ_VERDICT_FAILED,

@@ -35,6 +35,14 @@ class Statements(Witnessed):
         self.assertIn(warning, self.translated(0, *verify))
         self.assertNotIn("pins no witnesses", self.expect(0, *verify, "--cluster-file", self.cluster_file).out)
 
+    def test_a_cluster_file_that_lacks_the_key_of_a_signer_is_reported(self) -> None:
+        self.unpin()
+        self.checkpoint(self.signers[:3])
+        verify, warning = ("verify", "--data", self.build(self.lines)), "ключами, которых нет в файле серверов"
+        self.assertNotIn(warning, self.translated(0, *verify))
+        self.cluster_file.write_text(self.cluster_file.read_text().replace(self.signers[0].key.hex(), "ab" * 32))
+        self.assertIn(warning, self.translated(0, *verify))
+
     def test_the_offset_is_the_latest_of_the_first_territory(self) -> None:
         for territory, offset in (1, -210), (2, 360):
             self.add(audit.TERRITORY | {"time": self.lines[-1]["time"], "territory": territory,
