@@ -146,6 +146,21 @@ describe("the audit page", () => {
     assert.deepEqual(rows, [`1 ${loser}`, `2 ${winner}`, rest, `1 ${winner}`, `2 ${loser}`, rest]);
   });
 
+  it("finds an application that has left the queue for a kindergarten", LONG, async () => {
+    const [passed] = JSON.parse(bytesOf("transfer.json"));
+    await verify("transfer.ledger");
+    await press(sections.queue);
+    await page.fill("#queue-application", String(passed));
+    await press("Show");
+    await assertShows(".highlighted", `— № ${passed} Found Enrolled: Moon`);
+    assert.deepEqual(await textsOf("#queue [role=alert]"), []);
+  });
+
+  it("names a chosen file that the verdict does not cover", LONG, async () => {
+    assert.equal(await verify("town.ledger", "forged.ledger", "town.cluster"), "good");
+    await assertShows(".band", "These files were not checked: forged.ledger.");
+  });
+
   it("recomputes the findings for another period", LONG, async () => {
     await verify("town.ledger", "town.cluster");
     await page.fill("#days", "0");
@@ -187,7 +202,7 @@ describe("the audit page", () => {
     }
     await page.fill("#queue-application", "1 000");
     await press("Show");
-    await assertShows("#queue [role=alert]", "another year of birth");
+    await assertShows("#queue [role=alert]", "another territory or year of birth");
     await page.click("#queue [role=alert] button");
     await assertShows("dialog", "History of application 1000");
   });
@@ -217,7 +232,7 @@ describe("the audit page", () => {
       await assertShows(`[lang=${language}] .statement`, statement, "town.ledger", wordsOf(language).audit_statement.signature);
     }
     const hash = createHash("sha256").update(bytesOf("town.cluster")).digest("hex");
-    await assertShows(".statement", hash, "1. Clerk (actor 12)", `Gained: № ${children[29]}. Passed: № ${children[0]}.`);
+    await assertShows(".statement", hash, "1. Clerk (actor 12)", `Gained: № ${children[29]}. Passed: № ${children[0]}. It has no document.`);
     assert.ok(await page.$eval(".statement", (box) => box.scrollWidth <= box.clientWidth), "the statement scrolls sideways");
     await page.emulateMedia({ media: "print" });
     const [printed, statement] = await textsOf("body, .statement");

@@ -46,7 +46,7 @@ export function Audit({ state, days, onDays, onCancel }: AuditProps) {
   const { ledger } = result;
   const statement = task.value ? <Statement result={result} files={state.files} /> : <TaskStatus task={task} />;
   return (
-    <Frame {...headline(result)} band={<Verdict result={result} files={state.files} />}>
+    <Frame {...headline(result)} band={<Verdict result={result} files={state.files} refused={state.refused} />}>
       {ledger?.findings ? (
         <Sections commands={commands} review={ledger.review} findings={ledger.findings} statement={statement} files={chooser} onDays={onDays} />
       ) : (

@@ -67,10 +67,11 @@ const numbersOf = (children: Child[]): string => abridge(children.map(({ applica
 
 function FirstFavours({ review, favours }: { review: Review; favours: Favour[] }) {
   const text = words.favour;
-  const line = ({ rank, author, territory, entries, gained, passed }: Favour) => (
+  const line = ({ rank, author, territory, entries, gained, passed, signs }: Favour) => (
     <li>
       {rank}. {begin(authorName(author))}, <bdi>{territoryName(review, territory)}</bdi>, {formatDate(localTime(review, territory, entries[0].time))},{" "}
-      {abridge(entries.map(({ index }) => entryName(index)))}. {text.gained}: {numbersOf(gained)}. {passed.length > 0 && `${text.passed}: ${numbersOf(passed)}.`}
+      {abridge(entries.map(({ index }) => entryName(index)))}. {text.gained}: {numbersOf(gained)}. {passed.length > 0 && `${text.passed}: ${numbersOf(passed)}.`}{" "}
+      {signs.map((sign) => words.sign[sign]).join(" ")}
     </li>
   );
   return (

@@ -2,7 +2,7 @@
 /** The verdict: whether the files are genuine, what was not checked, and separately how much needs an explanation. */
 import { t } from "../../words/say";
 import type { Result } from "../commands";
-import type { ChosenFiles } from "../files/selection";
+import type { ChosenFiles, Selection } from "../files/selection";
 import { escapeControls, formatTime, localTime } from "../format";
 import { words } from "../language";
 import type { Findings } from "../outputs";
@@ -45,12 +45,13 @@ function adviceOn({ ledger, proof }: Result): string[] {
   }
 }
 
-export function Verdict({ result, files }: VerdictProps) {
+export function Verdict({ result, files, refused }: VerdictProps & Selection) {
   const { ledger, proof } = result;
   const findings = ledger?.findings;
   return (
     <>
       <p class="quiet">{escapeControls((ledger ? files.ledger : files.proof)!.name)}</p>
+      {refused.length > 0 && <p class="card">{t(words.audit_verdict.not_checked, { names: refused.map(({ name }) => escapeControls(name)).join(", ") })}</p>}
       <Output text={ledger?.status ?? proof!.text} />
       <p class="quiet">{[...limitsOf({ result, files }), ...adviceOn(result)].join(" ")}</p>
       {findings && proof && (

@@ -84,6 +84,7 @@ function QueueOnDay({ queue, day, application }: Request) {
 
   const [state] = task.value;
   const found = state.rows.findIndex((row) => row.application === application);
+  const attending = state.attending.find((row) => row.application === application);
   const line = (row: QueueRow) => <Row territory={territory} application={row.application} row={row} label={row.application === application ? text.found : undefined} />;
   return (
     <div class="stack" ref={box}>
@@ -91,7 +92,8 @@ function QueueOnDay({ queue, day, application }: Request) {
         {formatDate(day)}. <bdi>{territoryName(review, territory)}</bdi>. {queueName(queue)}
       </h3>
       <AsOf territory={territory} state={state} />
-      {application && found < 0 && (
+      {attending && <QueueTable>{line({ ...attending, position: 0 })}</QueueTable>}
+      {application && found < 0 && !attending && (
         <p class="notice" role="alert" tabIndex={-1}>
           {t(text.not_found, { application: String(application) })} <HistoryLink application={application} isLong />
         </p>
