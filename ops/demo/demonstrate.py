@@ -49,7 +49,8 @@ def say(text: str) -> None:
 
 
 class Demonstration:
-    def __init__(self, build: pathlib.Path, directory: pathlib.Path, seed: int) -> None:
+    def __init__(self, build: pathlib.Path, directory: pathlib.Path, seed: int,
+                 listen: tuple[str, int] | None = None) -> None:
         self.programs = build / "bin"
         self.directory = directory
         self.seed = seed
@@ -60,7 +61,7 @@ class Demonstration:
         cluster.PROGRAM = str(self.programs / "kezekd")
         self.nodes = cluster.Cluster(3, directory=directory)
         self.children: list[subprocess.Popen] = []
-        self.portal = portal.Portal(self.programs, build / "portal", directory, directory / "kezek.cluster")
+        self.portal = portal.Portal(self.programs, build / "portal", directory, directory / "kezek.cluster", listen)
         self.audit_folder = audit_folder.AuditFolder(build, directory / "audit")
 
     def step(self, text: str) -> None:
@@ -380,6 +381,8 @@ Everything is in {os.path.relpath(self.directory)}. Ctrl-C stops the portal and 
                 node.kill()
 
     def tell(self, once: bool) -> int:
+        if self.portal.listen:
+            portal.require_free(*self.portal.listen)
         register, vacancies = self.directory / "register.jsonl", self.directory / "vacancies.jsonl"
         made = subprocess.run([sys.executable, str(HERE / "city.py"), "--seed", str(self.seed), "--register", str(register),
                                "--vacancies", str(vacancies)], check=True, stdout=subprocess.PIPE, text=True).stdout
@@ -413,6 +416,9 @@ def main() -> int:
     parser.add_argument("--directory", type=pathlib.Path, required=True)
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--once", action="store_true")
+    parser.add_argument("--listen", type=portal.parse_address, metavar="ADDRESS:PORT",
+                        help="address of the portal (default: 127.0.0.1 and the first free port from 8080). Use "
+                        "0.0.0.0 only inside a container, because every visitor can act as an administrator")
     arguments = parser.parse_args()
 
     for number in (signal.SIGINT, signal.SIGTERM):
@@ -431,7 +437,8 @@ def main() -> int:
             shutil.rmtree(old)
         else:
             old.unlink()
-    demonstration = Demonstration(arguments.build.resolve(), arguments.directory.resolve(), arguments.seed)
+    demonstration = Demonstration(arguments.build.resolve(), arguments.directory.resolve(), arguments.seed,
+                                  arguments.listen)
     try:
         return demonstration.tell(arguments.once)
     except KeyboardInterrupt:

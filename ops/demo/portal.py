@@ -5,22 +5,48 @@ Visitors may move the town's clock. The gateway writes the wanted time to a file
 """
 from __future__ import annotations
 
+import argparse
 import datetime
 import http.client
+import ipaddress
 import json
 import os
 import pathlib
+import socket
 import subprocess
 
 import cluster
+import relay
 
 PORT = 8080
+LOOPBACK, EVERY_INTERFACE = "127.0.0.1", "0.0.0.0"
+
+
+def parse_address(text: str) -> tuple[str, int]:
+    """Parses the value of --listen. The pages offer the demonstration's features only in a loopback URL."""
+    host, _, port = text.rpartition(":")
+    try:
+        is_valid = (host == EVERY_INTERFACE or ipaddress.IPv4Address(host).is_loopback) and 0 < int(port) < 65_536
+    except ValueError:
+        is_valid = False
+    if not is_valid:
+        raise argparse.ArgumentTypeError(
+            f'must be an IPv4 loopback address or 0.0.0.0 with a port, such as {LOOPBACK}:{PORT}, not "{text}"')
+    return host, int(port)
+
+
+def require_free(host: str, port: int) -> None:
+    try:
+        socket.create_server((host, port)).close()
+    except OSError as error:
+        raise RuntimeError(f"the portal cannot listen on {host}:{port} ({os.strerror(error.errno or 0)}). "
+                           "Choose another port with --listen.") from error
 
 
 class Portal:
     def __init__(self, programs: pathlib.Path, pages: pathlib.Path, directory: pathlib.Path,
-                 known: pathlib.Path) -> None:
-        """`known` is the cluster file."""
+                 known: pathlib.Path, listen: tuple[str, int] | None = None) -> None:
+        """`known` is the cluster file. Without `listen`, the portal takes the first free loopback port from PORT."""
         self.programs = programs
         self.pages = pages
         self.directory = directory
@@ -30,12 +56,15 @@ class Portal:
         self.notifier_key = directory / "notifier.key"
         self.auditor_key = directory / "auditor.key"
         self.wanted = directory / "clock"
-        self.port = PORT
+        self.listen = listen
+        host, self.port = listen or (LOOPBACK, PORT)
+        self.host = LOOPBACK if host == EVERY_INTERFACE else host
+        self.relay: relay.Relay | None = None
         self.processes: list[subprocess.Popen] = []
 
     @property
     def address(self) -> str:
-        return f"http://127.0.0.1:{self.port}"
+        return f"http://{self.host}:{self.port}"
 
     def kezek(self, *arguments: object, key: pathlib.Path | None = None) -> str:
         """Runs `kezek` with KEY, or as the administrator."""
@@ -58,29 +87,43 @@ class Portal:
 
     def start(self) -> None:
         """Starts the gateway, and waits until it serves."""
-        socket = self.directory / "pseudonyms.socket"
+        pseudonyms = self.directory / "pseudonyms.socket"
         keys = self.directory / "pseudonym.keys"  # The ledger already has applications, so they are not generated unasked.
         subprocess.run([str(self.programs / "kezek-gateway"), "keys", "--generate", "--pseudonym-keys", str(keys)], check=True)
-        self.run("keys", "--pseudonyms", socket, "--pseudonym-keys", keys)
-        cluster.wait_for(socket.exists, what="the process that makes pseudonyms")
-        # Only now: a port that was free when the story began may be taken, and a stranger would answer in our place.
-        self.port = next(port for port in range(PORT, 65_536) if cluster.is_free(port))
+        self.run("keys", "--pseudonyms", pseudonyms, "--pseudonym-keys", keys)
+        cluster.wait_for(pseudonyms.exists, what="the pseudonym server")
+        gateway_port = self.choose_port()
         notifier = self.start_notifier(self.notifier_key)
-        self.run("--listen", f"127.0.0.1:{self.port}", "--cluster-file", self.known, "--key", self.gateway_key,
-                 "--data", self.directory / "gateway", "--pages", self.pages, "--pseudonyms", socket,
+        self.run("--listen", f"{self.host}:{gateway_port}", "--cluster-file", self.known, "--key", self.gateway_key,
+                 "--data", self.directory / "gateway", "--pages", self.pages, "--pseudonyms", pseudonyms,
                  "--contacts", pathlib.Path(__file__).with_name("contacts.json"), "--messages", notifier,
                  "--demo", "--demo-key", self.key, "--demo-clock-file", self.wanted)
         cluster.wait_for(self.is_ready, what="the gateway")
 
+    def choose_port(self) -> int:
+        """Returns the gateway's port, and starts the relay to it if the portal is to listen on every interface.
+
+        This happens late, because another program may have taken a port during the simulation.
+        """
+        if self.listen is None:
+            self.port = next(port for port in range(PORT, 65_536) if cluster.is_free(port))
+            return self.port
+        require_free(*self.listen)
+        if self.listen[0] != EVERY_INTERFACE:
+            return self.port
+        gateway_port = next(port for port in cluster.free_ports(2) if port != self.port)
+        self.relay = relay.Relay(self.listen, gateway_port)
+        return gateway_port
+
     def start_notifier(self, key: pathlib.Path) -> pathlib.Path:
         """Starts a notifier that sends nothing, but appends its text messages to a file. Returns its socket."""
-        socket, program = self.directory / "messages.socket", self.directory / "text-messages"
+        messages, program = self.directory / "messages.socket", self.directory / "text-messages"
         program.write_text('#!/bin/sh\ncat >>"$0.jsonl"\n')
         program.chmod(0o700)
-        self.run("messages", "--messages", socket, "--cluster-file", self.known, "--key", key, "--program", program,
+        self.run("messages", "--messages", messages, "--cluster-file", self.known, "--key", key, "--program", program,
                  "--data", self.directory / "notifier", "--addresses", self.directory / "addresses",
                  "--portal", self.address)
-        return socket
+        return messages
 
     def run(self, *arguments: object) -> None:
         with (self.directory / "gateway.log").open("ab") as journal:
@@ -88,7 +131,7 @@ class Portal:
                 [str(self.programs / "kezek-gateway"), *map(str, arguments)], stderr=journal, stdin=subprocess.DEVNULL))
 
     def ask(self, path: str, **headers: str) -> tuple[int, bytes]:
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=cluster.PATIENCE_S)
+        connection = http.client.HTTPConnection(self.host, self.port, timeout=cluster.PATIENCE_S)
         try:
             connection.request("GET", path, headers=headers)
             response = connection.getresponse()
@@ -127,6 +170,8 @@ class Portal:
         return datetime.datetime.fromisoformat(text)
 
     def stop(self) -> None:
+        if self.relay:
+            self.relay.stop()
         for process in self.processes:
             if process.poll() is None:
                 process.terminate()
