@@ -20,7 +20,7 @@ kz_library(kz_gateway_base
     pseudonyms/client.c pseudonyms/iin.c pseudonyms/key_file.c pseudonyms/recorded_fingerprint.c pseudonyms/server.c
     views/applications/application.c views/applications/calendar_reminder.c views/applications/ending.c
     views/applications/forecast.c views/applications/position_changes.c
-    views/base/date_text.c views/base/local_time.c views/base/queue_map.c
+    views/base/date_text.c views/base/local_time.c views/base/page.c views/base/queue_map.c
     views/kindergartens/children.c views/kindergartens/kindergarten_management.c views/kindergartens/places.c
     views/kindergartens/referrals.c
     views/queues/demand.c views/queues/demand_counts.c views/queues/preview.c views/queues/queue.c
@@ -38,7 +38,7 @@ kz_library(kz_gateway_base
 kz_library(kz_gateway
     api/router.c api/routes.c
     api/call/access.c api/call/authentication.c api/call/body.c api/call/budget.c api/call/call.c api/call/problem.c
-    api/call/reply.c api/call/signed_commands.c
+    api/call/paging.c api/call/reply.c api/call/signed_commands.c
     api/handlers/family/decline_and_stop.c api/handlers/family/family_commands.c api/handlers/family/new_application.c
     api/handlers/family/place_claims.c api/handlers/family/resting_application.c api/handlers/family/subscriptions.c
     api/handlers/public/demo.c api/handlers/public/entry_events.c api/handlers/public/events.c

@@ -279,14 +279,10 @@ static void reply_methods(struct kz_call *call, const char *methods)
 
 /* ---- The callbacks of the server ---- */
 
-/* Returns the first supported language in the query parameter `lang` if that is present, or else in
- * the header Accept-Language. Returns KZ_LANGUAGE_END if there is none. */
-static enum kz_language find_language(const struct kz_http_request *request)
+/* Returns the first supported language in TEXT, or KZ_LANGUAGE_END if there is none or TEXT is
+ * NULL. */
+static enum kz_language find_language(const char *text)
 {
-    const char *text = kz_http_request_header(request, "Accept-Language");
-    char chosen[3];
-
-    if (kz_http_request_field(request, "lang", chosen, sizeof chosen)) text = chosen;
     while (text != NULL && *text != '\0') {
         text += strspn(text, " ,");
         size_t size = strcspn(text, " ,;-");
@@ -297,9 +293,15 @@ static enum kz_language find_language(const struct kz_http_request *request)
     return KZ_LANGUAGE_END;
 }
 
+/* The query parameter `lang` takes precedence over the header Accept-Language. */
 static void set_language(struct kz_call *call)
 {
-    call->language = find_language(call->request);
+    char chosen[KZ_HTTP_HEAD_SIZE_MAX];
+    bool is_chosen = kz_http_request_field(call->request, "lang", chosen, sizeof chosen);
+
+    call->language = find_language(is_chosen ? chosen : NULL);
+    if (call->language == KZ_LANGUAGE_END)
+        call->language = find_language(kz_http_request_header(call->request, "Accept-Language"));
     call->has_explicit_language = call->language != KZ_LANGUAGE_END;
     if (!call->has_explicit_language) call->language = KZ_KAZAKH;
 }

@@ -369,6 +369,37 @@ bool kz_http_query_number(const char *query, const char *name, int64_t min, int6
     return true;
 }
 
+static bool contains(const uint32_t *numbers, size_t count, uint64_t number)
+{
+    for (size_t i = 0; i < count; i++)
+        if (numbers[i] == number) return true;
+    return false;
+}
+
+bool kz_http_query_numbers(const char *query, const char *name, uint32_t min, uint32_t *out_numbers,
+                           size_t capacity, size_t *out_count)
+{
+    char text[KZ_HTTP_HEAD_SIZE_MAX];
+    size_t name_size = strlen(name);
+    size_t given_count = 0;
+    size_t count = 0;
+
+    for (const char *field = query; *field != '\0'; field += strcspn(field, "&")) {
+        field += *field == '&';
+        if (strncmp(field, name, name_size) != 0 || field[name_size] != '=') continue;
+        if (!kz_http_query_text(field, name, text, sizeof text)) return false;
+        for (char *next = text; *next != '\0';) {
+            if (next != text && *next++ != ',') return false;
+            if (*next < '0' || *next > '9' || given_count++ == capacity) return false;
+            uint64_t number = strtoull(next, &next, 10);
+            if (number < min || number > UINT32_MAX) return false;
+            if (!contains(out_numbers, count, number)) out_numbers[count++] = (uint32_t)number;
+        }
+    }
+    *out_count = count;
+    return true;
+}
+
 bool kz_http_request_accepts_csv(const struct kz_http_request *request)
 {
     const char *accepted = kz_http_request_header(request, "Accept");

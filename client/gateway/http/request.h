@@ -64,7 +64,7 @@ bool kz_http_request_accepts_csv(const struct kz_http_request *request);
 
 /* Copies the value of the query parameter NAME to OUT as a NUL-terminated string, without
  * percent-decoding it. Returns false if the parameter is absent or needs more than CAPACITY
- * bytes. */
+ * bytes. Of a repeated parameter, the first value counts. */
 bool kz_http_request_field(const struct kz_http_request *request, const char *name, char *out,
                            size_t capacity);
 /* Does the same for the text QUERY. */
@@ -79,5 +79,12 @@ bool kz_http_query_text(const char *query, const char *name, char *out, size_t c
  * Returns false unless it is absent, or has only decimal digits and is between MIN and MAX. */
 bool kz_http_query_number(const char *query, const char *name, int64_t min, int64_t max,
                           int64_t *value);
+
+/* Reads a list of numbers from MIN to UINT32_MAX into OUT_NUMBERS. The parameter NAME may be
+ * repeated, and each value may have several numbers that are separated by commas. Empty values and
+ * duplicates are skipped. Returns false if a value is malformed, or if more than CAPACITY numbers
+ * are given. */
+bool kz_http_query_numbers(const char *query, const char *name, uint32_t min, uint32_t *out_numbers,
+                           size_t capacity, size_t *out_count);
 
 #endif

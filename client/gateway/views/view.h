@@ -8,6 +8,7 @@
 #ifndef KZ_VIEWS_VIEW_H
 #define KZ_VIEWS_VIEW_H
 
+#include "client/gateway/views/base/page.h"
 #include "client/replay/explain/passed_over.h"
 #include "statemachine/rules/machine.h"
 
@@ -63,10 +64,9 @@ json_t *kz_view_kindergartens(const struct kz_view *view, uint32_t territory);
 json_t *kz_view_queues(const struct kz_view *view, struct kz_wishless_counts *wishless,
                        uint32_t territory);
 
-#define KZ_ORDER_PAGE 50
-
-/* Returns up to KZ_ORDER_PAGE waiting applications of QUEUE, starting at position FIRST. */
-json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue, uint32_t first);
+/* Returns PAGE of the waiting applications of QUEUE. Its limit is at most KZ_PAGE_LIMIT_MAX. */
+json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue,
+                      const struct kz_page *page);
 
 /* A hypothetical change whose effect on a queue is to be previewed. Either a new application joins
  * `queue`, or an existing one moves within `queue` or into it. */

@@ -2,7 +2,7 @@
 /* The actions that write, import, erase and show contacts, and that list an actor's looks. */
 #include "client/notifier/requests/contacts.h"
 
-#include "client/gateway/http/request.h"
+#include "client/gateway/views/base/page.h"
 #include "client/notifier/contacts/contact_store.h"
 #include "client/notifier/contacts/staff_log.h"
 #include "client/notifier/content/due_notification.h"
@@ -185,18 +185,22 @@ json_t *kz_request_list_looks(const struct kz_notifier_request *request)
     struct kz_looks list;
     struct kz_error error;
     const char *query = kz_request_text(request->json, "query");
-    int64_t before = INT64_MAX;
+    const struct kz_paging paging = {KZ_CURSOR_BEFORE, KZ_LOOKS_LISTED_MAX, KZ_LOOKS_LISTED_MAX};
+    char problem[KZ_PAGE_PROBLEM_SIZE];
+    struct kz_page page;
 
     if (request->number > UINT32_MAX ||
         !kz_machine_actor(request->view.machine, (uint32_t)request->number, &actor))
         return kz_request_problem("not_found", "no actor has this number");
-    if (!kz_http_query_number(query, "before", 0, INT64_MAX, &before))
-        return kz_request_problem("invalid", "before: must be the id of a look");
-    if (kz_looks_of_actor(request->handler->database, actor.number, before, &list, &error) != KZ_OK)
+    if (!kz_page_read(query, paging, &page, problem)) return kz_request_problem("invalid", problem);
+    if (kz_looks_of_actor(request->handler->database, actor.number, (int64_t)page.cursor, &list,
+                          &error) != KZ_OK)
         return kz_request_failure(&error);
 
+    size_t count = list.count < page.limit ? list.count : page.limit;
+    bool has_more = list.has_more || count < list.count;
     json_t *looks = json_array();
-    for (const struct kz_look *look = list.looks; look < list.looks + list.count; look++) {
+    for (const struct kz_look *look = list.looks; look < list.looks + count; look++) {
         /* The time is in UTC if a restored ledger lacks the territory. */
         struct kz_local local = {.date = 0};
         (void)kz_local_read(&request->view, look->territory, &local);
@@ -204,5 +208,6 @@ json_t *kz_request_list_looks(const struct kz_notifier_request *request)
                                                      kz_json_instant(&local, look->at),
                                                      "application", (json_int_t)look->application));
     }
-    return json_pack("{so sb}", "looks", looks, "more", list.has_more);
+    return json_pack("{so sb so}", "looks", looks, "more", has_more, "next",
+                     kz_page_next(has_more ? (uint64_t)list.looks[count - 1].id : 0));
 }

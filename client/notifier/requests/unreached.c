@@ -4,7 +4,6 @@
  * a deadline, because many families never add one. */
 #include "client/notifier/requests/unreached.h"
 
-#include "client/gateway/http/request.h"
 #include "client/gateway/ipc/server.h"
 #include "client/gateway/views/staff/work_list.h"
 #include "client/notifier/content/due_notification.h"
@@ -44,18 +43,16 @@ static json_t *describe(void *context, const struct kz_application_view *applica
 json_t *kz_request_list_unreached(const struct kz_notifier_request *request)
 {
     struct kz_notifier_request of_application = *request;
-    struct kz_work_page page = {.territory = (uint32_t)request->number,
-                                .rows_max = ROWS_MAX,
-                                .describe = describe,
-                                .context = &of_application};
+    struct kz_work_page page = {
+        .territory = (uint32_t)request->number, .describe = describe, .context = &of_application};
     struct kz_local local;
     const char *query = kz_request_text(request->json, "query");
-    int64_t after = 0;
+    const struct kz_paging paging = {KZ_CURSOR_AFTER, ROWS_MAX, ROWS_MAX};
+    char problem[KZ_PAGE_PROBLEM_SIZE];
 
     if (page.territory != request->number || !kz_local_read(&request->view, page.territory, &local))
         return kz_request_problem("unknown_territory", "no territory has this number");
-    if (!kz_http_query_number(query, "after", 0, UINT32_MAX, &after))
-        return kz_request_problem("invalid", "after: must be the `next` of the previous page");
-    page.after = (uint64_t)after;
+    if (!kz_page_read(query, paging, &page.bounds, problem))
+        return kz_request_problem("invalid", problem);
     return kz_work_page_read(request->view.machine, &page);
 }

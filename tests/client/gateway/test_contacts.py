@@ -56,9 +56,10 @@ class TownCase(unittest.TestCase):
                        device.key_hash, *(["--kindergarten", kindergarten] if kindergarten else []))
         return device
 
-    def join(self, territory: int = 1) -> Family:
+    def join(self, territory: int = 1, birth_year: int = 2022) -> Family:
         code = portal.Code()
-        body = QUEUE | {"territory": territory, "iin": portal.iin(next(NUMBERS)), "secret_hash": code.hash}
+        body = QUEUE | {"territory": territory, "birth_year": birth_year, "iin": portal.iin(next(NUMBERS)),
+                        "secret_hash": code.hash}
         status, answer = self.town.post("/api/v1/applications", body)
         self.assertEqual(status, 201, answer)
         return Family(answer["application"], code)

@@ -146,6 +146,65 @@ class Events(unittest.TestCase):
             for stream in late, *streams:
                 stream.close()
 
+    def test_one_stream_follows_many_families_and_territories_and_resumes(self):
+        story = Smooth()
+        for _ in range(199):
+            story.apply_for()
+        numbers = [entry["index"] for entry in story.entries if entry["type"] == "application"]
+        for territory in 2, 3:
+            story.write("territory", territory=territory, name="Ауыл", utc_offset_minutes=300)
+        with portal.Town("2026-11-16T10:00:00+05:00", entries=story.entries) as town:
+            def join(territory: int, child: int) -> int:
+                body = QUEUE | {"territory": territory, "iin": portal.iin(child), "secret_hash": portal.Code().hash}
+                return town.post("/api/v1/applications", body)[1]["application"]
+
+            def read(stream: Stream, count: int) -> list[tuple[str, int, dict]]:
+                """Returns the next events, except those of the daily entries."""
+                events = []
+                while len(events) < count:
+                    event = stream.next()
+                    if event[0] != "entry" or event[2]["type"] in ("application", "withdraw"):
+                        events.append(event)
+                return events
+
+            def of(name: str, events: list[tuple[str, int, dict]], member: str) -> list:
+                return [data[member] for event, _, data in events if event == name]
+
+            numbers.append(join(2, 1))
+            listed = "%2C".join(map(str, numbers[2:]))
+            query = (f"?application={numbers[0]}&territory=1&application={numbers[1]},{listed}&territory=2"
+                     f"&from={numbers[-1] + 1}")
+            stream = Stream(town, query)
+            events = read(stream, 202)
+            self.assertEqual((of("list", events, "territory"), of("position", events, "application")), ([1, 2], numbers))
+            for _, _, data in events[2], events[-1]:
+                public = town.get(f"/api/v1/applications/{data['application']}")[1]
+                self.assertEqual((data.keys(), "family" in data), (public.keys(), False))
+
+            # Only the changed applications are sent again, and only the entries of the two territories.
+            join(3, 2)
+            town.write("withdraw", numbers[-1])
+            town.write("withdraw", numbers[-2])
+            events = read(stream, 4)
+            self.assertEqual(of("entry", events, "application"), [numbers[-1], numbers[-2]])
+            self.assertCountEqual(of("position", events, "application"), numbers[-2:])
+            stream.close()
+
+            missed = [join(territory, 3) for territory in (2, 3, 1)]
+            town.write("withdraw", numbers[0])
+            stream = Stream(town, query, events[-1][1])
+            events = read(stream, 205)
+            self.assertEqual(of("entry", events, "application"), [missed[0], missed[2], numbers[0]])
+            self.assertEqual((of("position", events, "application"), of("position", events, "state")[0]),
+                             (numbers, "withdrawn"))
+            stream.close()
+
+            for wrong, detail in ((f"{query}&application=7", "application: must be at most 200 numbers"),
+                                  ("?application=5&application=x", "application: "),
+                                  ("?territory=" + ",".join(map(str, range(1, 22))), "territory: must be at most 20 ")):
+                status, problem = town.get(f"/api/v1/events{wrong}")
+                self.assertEqual((status, problem["detail"][:len(detail)]), (400, detail))
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -3,6 +3,7 @@
 #include "client/gateway/views/queues/wishless_counts.h"
 #include "client/gateway/views/view.h"
 #include "client/replay/report/csv.h"
+#include "statemachine/base/assert.h"
 #include "statemachine/record/date.h"
 
 #include <inttypes.h>
@@ -55,9 +56,11 @@ json_t *kz_view_queues(const struct kz_view *view, struct kz_wishless_counts *wi
                      "territory", (json_int_t)territory, "queues", list);
 }
 
-json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue, uint32_t first)
+json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue,
+                      const struct kz_page *page)
 {
-    uint64_t numbers[KZ_ORDER_PAGE];
+    uint64_t numbers[KZ_PAGE_LIMIT_MAX];
+    uint32_t first = (uint32_t)page->cursor;
     struct kz_calling calling = {.cycle = 0};
     struct kz_local local;
     char ratio[24];
@@ -67,9 +70,9 @@ json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue, uint
      * stay zero, which is correct. */
     (void)kz_machine_calling(view->machine, queue, &calling);
     uint32_t total = count_waiting(&calling);
-    uint32_t count =
-        total == 0 ? 0
-                   : kz_machine_queue_order(view->machine, queue, first, numbers, KZ_ORDER_PAGE);
+    uint32_t count = kz_page_count(page, total);
+    KZ_ASSERT(count <= KZ_PAGE_LIMIT_MAX);
+    if (count > 0) count = kz_machine_queue_order(view->machine, queue, first, numbers, count);
     json_t *rows = json_array();
     for (uint32_t i = 0; i < count; i++) {
         struct kz_application_view application;
@@ -83,13 +86,12 @@ json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue, uint
     }
     (void)snprintf(ratio, sizeof ratio, "%" PRIi32 ":%" PRIi32, local.policy.first_priority,
                    local.policy.general);
-    bool has_more = first + count <= total && count > 0;
     return json_pack(
         "{sI sI si ss so sI ss sI so so}", "index", (json_int_t)kz_machine_applied(view->machine),
         "territory", (json_int_t)queue.territory, "birth_year", (int)queue.birth_year, "kind",
         kz_enum_name(&kz_kind_names, queue.kind), "as_of", kz_json_instant(&local, view->now),
         "count", (json_int_t)total, "ratio", ratio, "first", (json_int_t)first, "next",
-        has_more ? json_integer((json_int_t)first + count) : json_null(), "rows", rows);
+        kz_page_next(kz_page_following(page, total)), "rows", rows);
 }
 
 /* The state of an export of one queue as CSV. `csv` is the writer that localizes the file for

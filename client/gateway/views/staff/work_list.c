@@ -10,7 +10,6 @@
 #define STEPS         64
 #define STEP_FOUND    256
 #define STEP_EXAMINED 4096
-#define ROWS_MAX      1000
 #define YEARS         (KZ_BIRTH_YEAR_MAX - KZ_BIRTH_YEAR_MIN + 1)
 /* The search for the next working day ends after this many days off. */
 #define DAYS_OFF_MAX 366
@@ -24,7 +23,7 @@ static uint64_t collect(const struct kz_machine *machine, const struct kz_work_p
     struct kz_application_search search = {.territory = page->territory,
                                            .born_from = KZ_BIRTH_YEAR_MIN,
                                            .born_to = KZ_BIRTH_YEAR_MAX,
-                                           .after = page->after,
+                                           .after = page->bounds.cursor,
                                            .examined_max = STEP_EXAMINED};
 
     for (unsigned step = 0; step < STEPS; step++) {
@@ -38,7 +37,7 @@ static uint64_t collect(const struct kz_machine *machine, const struct kz_work_p
             KZ_ASSERT(exists);
             json_t *row = page->describe(page->context, &application);
             if (row != NULL) (void)json_array_append_new(rows, row);
-            if (json_array_size(rows) == page->rows_max) return numbers[i];
+            if (json_array_size(rows) == page->bounds.limit) return numbers[i];
         }
         search.after = next;
         if (next == 0) break;
@@ -48,12 +47,11 @@ static uint64_t collect(const struct kz_machine *machine, const struct kz_work_p
 
 json_t *kz_work_page_read(const struct kz_machine *machine, const struct kz_work_page *page)
 {
-    KZ_ASSERT(page->rows_max > 0);
+    KZ_ASSERT(page->bounds.limit > 0);
     json_t *rows = json_array();
     uint64_t next = collect(machine, page, rows);
 
-    return json_pack("{so so}", "applications", rows, "next",
-                     next == 0 ? json_null() : json_integer((json_int_t)next));
+    return json_pack("{so so}", "applications", rows, "next", kz_page_next(next));
 }
 
 json_t *kz_work_row(const struct kz_application_view *application, const char *reason)
@@ -116,7 +114,8 @@ static json_t *describe(void *context, const struct kz_application_view *applica
     return reason == NULL ? NULL : kz_work_row(application, reason);
 }
 
-json_t *kz_view_work_list(const struct kz_view *view, uint32_t territory, uint64_t after)
+json_t *kz_view_work_list(const struct kz_view *view, uint32_t territory,
+                          const struct kz_page *bounds)
 {
     struct kz_local local;
 
@@ -126,7 +125,7 @@ json_t *kz_view_work_list(const struct kz_view *view, uint32_t territory, uint64
            !kz_machine_is_working_day(view->machine, territory, selection.due_by))
         selection.due_by++;
 
-    const struct kz_work_page page = {territory, after, ROWS_MAX, describe, &selection};
+    const struct kz_work_page page = {territory, *bounds, describe, &selection};
     json_t *list = kz_work_page_read(view->machine, &page);
     json_t *years = json_array();
     for (int i = 0; i < YEARS; i++) {

@@ -9,8 +9,7 @@
 /* A request for one page. */
 struct kz_work_page {
     uint32_t territory;
-    uint64_t after; /* The `next` of the previous page, or 0. */
-    size_t rows_max;
+    struct kz_page bounds;
     /* Returns a new row for a live or attending APPLICATION, or NULL if it is not to be listed. */
     json_t *(*describe)(void *context, const struct kz_application_view *application);
     void *context;
@@ -23,6 +22,7 @@ json_t *kz_work_page_read(const struct kz_machine *machine, const struct kz_work
 json_t *kz_work_row(const struct kz_application_view *application, const char *reason);
 
 /* Returns one page of the schema `WorkList`, or NULL for an unknown territory. */
-json_t *kz_view_work_list(const struct kz_view *view, uint32_t territory, uint64_t after);
+json_t *kz_view_work_list(const struct kz_view *view, uint32_t territory,
+                          const struct kz_page *bounds);
 
 #endif

@@ -15,6 +15,7 @@
 
 #define TIMES     3
 #define HEAD_SIZE 64
+#define TAIL_SIZE 32
 
 struct listed_territory {
     uint64_t stamp;
@@ -95,26 +96,37 @@ static void update(struct listed_territory *item, const struct kz_view *view, ui
     }
 }
 
-char *kz_territory_list_write(struct kz_territory_list *list, const struct kz_view *view)
+char *kz_territory_list_write(struct kz_territory_list *list, const struct kz_view *view,
+                              const struct kz_page *page)
 {
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;
-    size_t size = HEAD_SIZE + sizeof "]}";
+    size_t size = HEAD_SIZE + TAIL_SIZE;
+    uint32_t skipped = (uint32_t)page->cursor - 1;
     uint32_t count = 0;
+    bool has_more = false;
 
-    for (; kz_machine_territory_at(view->machine, count + 1, &territory, &policy); count++) {
-        if (count == list->capacity) grow(list);
-        update(&list->items[count], view, territory.territory);
-        size += list->items[count].size + 1;
+    while (kz_machine_territory_at(view->machine, skipped + count + 1, &territory, &policy)) {
+        has_more = count == page->limit;
+        if (has_more) break;
+        while (skipped + count >= list->capacity)
+            grow(list);
+        struct listed_territory *item = &list->items[skipped + count++];
+        update(item, view, territory.territory);
+        size += item->size + 1;
     }
     char *text = kz_allocator_system.allocate(NULL, size);
     char *end = text + snprintf(text, HEAD_SIZE, "{\"index\":%" PRIu64 ",\"territories\":[",
                                 kz_machine_applied(view->machine));
-    for (uint32_t i = 0; i < count; i++) {
-        if (i > 0) *end++ = ',';
+    for (uint32_t i = skipped; i < skipped + count; i++) {
+        if (i > skipped) *end++ = ',';
         memcpy(end, list->items[i].text, list->items[i].size);
         end += list->items[i].size;
     }
-    memcpy(end, "]}", sizeof "]}");
+    if (has_more) {
+        (void)snprintf(end, TAIL_SIZE, "],\"next\":%" PRIu64 "}", page->cursor + count);
+    } else {
+        (void)snprintf(end, TAIL_SIZE, "]%s}", page->is_requested ? ",\"next\":null" : "");
+    }
     return text;
 }

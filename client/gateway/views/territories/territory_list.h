@@ -15,8 +15,9 @@ struct kz_territory_list;
 struct kz_territory_list *kz_territory_list_create(void);
 void kz_territory_list_destroy(struct kz_territory_list *list); /* LIST may be NULL. */
 
-/* Returns the list as allocated JSON text, whose items equal those of kz_view_territory(). VIEW
- * must have the same language in every call. */
-char *kz_territory_list_write(struct kz_territory_list *list, const struct kz_view *view);
+/* Returns PAGE of the list as allocated JSON text, whose items equal those of kz_view_territory().
+ * VIEW must have the same language in every call. */
+char *kz_territory_list_write(struct kz_territory_list *list, const struct kz_view *view,
+                              const struct kz_page *page);
 
 #endif

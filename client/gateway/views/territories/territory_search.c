@@ -70,22 +70,21 @@ static json_t *describe_match(const struct kz_view *view, struct kz_territory_ma
 }
 
 json_t *kz_view_territory_search(const struct kz_view *view, struct kz_territory_index *index,
-                                 const struct kz_territory_query *query, uint32_t first,
-                                 uint32_t limit)
+                                 const struct kz_territory_query *query, const struct kz_page *page)
 {
     const struct kz_territory_matches matches =
         kz_territory_index_search(index, view->machine, view->directory, query);
     json_t *list = json_array();
-    uint32_t next = first;
+    uint32_t skipped = (uint32_t)page->cursor - 1;
 
-    KZ_ASSERT(first >= 1 && limit >= 1 && limit <= KZ_TERRITORY_PAGE_MAX);
-    for (; next <= matches.count && next - first < limit; next++)
+    for (uint32_t i = 0; i < kz_page_count(page, matches.count); i++)
         (void)json_array_append_new(
-            list, describe_match(view, kz_territory_index_match(index, next - 1, view->language)));
+            list,
+            describe_match(view, kz_territory_index_match(index, skipped + i, view->language)));
     return json_pack("{sI sI sI sI so so}", "index", (json_int_t)kz_machine_applied(view->machine),
                      "total", (json_int_t)matches.total, "open", (json_int_t)matches.open, "count",
                      (json_int_t)matches.count, "next",
-                     next <= matches.count ? json_integer(next) : json_null(), "territories", list);
+                     kz_page_next(kz_page_following(page, matches.count)), "territories", list);
 }
 
 uint32_t kz_view_default_territory(const struct kz_view *view)

@@ -14,10 +14,10 @@
 /* Returns the number, name, district and region of TERRITORY, or NULL if it does not exist. */
 json_t *kz_view_territory_names(const struct kz_view *view, uint32_t territory);
 
-/* Returns up to LIMIT matches of QUERY, starting at position FIRST, counted from 1. */
+/* Returns PAGE of the matches of QUERY. */
 json_t *kz_view_territory_search(const struct kz_view *view, struct kz_territory_index *index,
-                                 const struct kz_territory_query *query, uint32_t first,
-                                 uint32_t limit);
+                                 const struct kz_territory_query *query,
+                                 const struct kz_page *page);
 
 /* Returns the number of the territory with which a small installation's pages start, or 0 if the
  * installation is large or empty. */

@@ -8,6 +8,8 @@
 #include "client/gateway/api/state/territory_watch.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/infallible_allocation.h"
+#include "statemachine/base/xxh3_hash.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -23,8 +25,27 @@
 #define KEEP_ALIVE_MS    15000 /* The idle time before a keep-alive event. */
 /* The number of ledger entries in a batch. Each listener gets one batch in each turn. */
 #define BATCH_MAX 128
+/* The most applications whose state one turn reads. */
+#define POSITIONS_MAX 16
+/* The most that one stream can follow. */
+#define TERRITORIES_MAX  20
+#define APPLICATIONS_MAX 200
 
 static const char alive[] = "event: alive\ndata:\n\n";
+
+struct followed_territory {
+    uint32_t number;
+    struct kz_territory_watch *watch; /* It is NULL until the territory exists. */
+    uint64_t list_hash;               /* The hash of the list of free places that was sent last. */
+};
+
+struct followed_application {
+    uint32_t number;
+    /* The watch of the application's territory. It is NULL until the application exists. */
+    struct kz_territory_watch *watch;
+    uint64_t version;    /* The version of `watch` at which `state_hash` was current. */
+    uint64_t state_hash; /* The hash of the state that was sent last. */
+};
 
 struct listener {
     struct kz_events *events;
@@ -33,17 +54,14 @@ struct listener {
      * subscribe to entries. The portal's pages, for example, subscribe only to free places and
      * queue positions. */
     uint64_t next_index;
-    /* The territory to watch. If it is 0, the listener gets the entries of all territories, and no
-     * lists of free places. */
-    uint32_t territory;
-    uint64_t list_hash;               /* The hash of the list of free places that was sent last. */
-    uint64_t application;             /* The application to watch, or 0 for none. */
-    struct kz_application_view known; /* The application's state as it was sent last. */
-    /* The watches of `territory` and of the application's territory. Each is NULL until that
-     * territory or application exists. */
-    struct kz_territory_watch *watch;
-    struct kz_territory_watch *application_watch;
-    uint64_t known_version; /* The version of `application_watch` at which `known` was current. */
+    /* Without a territory, the listener gets the entries of all, and no lists of free places. */
+    struct followed_territory *territories;
+    size_t territory_count;
+    struct followed_application *applications;
+    size_t application_count;
+    /* How many of each the present check of states has covered. A check can take several turns. */
+    size_t checked_territory_count;
+    size_t checked_application_count;
     uint64_t sent_ms;
     uint64_t states_due_ms; /* Its states are checked in the first round from this time on. */
     enum kz_language language;
@@ -78,8 +96,12 @@ static void on_gone(void *data)
         events->listeners = listener->next;
     }
     if (--events->count == 0) (void)uv_timer_stop(&events->timer);
-    kz_watch_leave(listener->watch);
-    kz_watch_leave(listener->application_watch);
+    for (size_t i = 0; i < listener->territory_count; i++)
+        kz_watch_leave(listener->territories[i].watch);
+    for (size_t i = 0; i < listener->application_count; i++)
+        kz_watch_leave(listener->applications[i].watch);
+    free(listener->territories);
+    free(listener->applications);
     free(listener);
 }
 
@@ -89,11 +111,17 @@ static void join_watches(struct listener *listener, const struct kz_machine *mac
     struct kz_territory_watches *watches = &listener->events->watches;
     struct kz_application_view application;
 
-    if (listener->watch == NULL && listener->territory != 0)
-        listener->watch = kz_watch_join(watches, machine, listener->territory);
-    if (listener->application_watch == NULL && listener->application != 0 &&
-        kz_machine_application(machine, listener->application, &application))
-        listener->application_watch = kz_watch_join(watches, machine, application.queue.territory);
+    for (size_t i = 0; i < listener->territory_count; i++) {
+        struct followed_territory *followed = &listener->territories[i];
+        if (followed->watch == NULL)
+            followed->watch = kz_watch_join(watches, machine, followed->number);
+    }
+    for (size_t i = 0; i < listener->application_count; i++) {
+        struct followed_application *followed = &listener->applications[i];
+        if (followed->watch == NULL &&
+            kz_machine_application(machine, followed->number, &application))
+            followed->watch = kz_watch_join(watches, machine, application.queue.territory);
+    }
 }
 
 /* Sends the server-sent event NAME with DATA. Returns false if the listener has disconnected.
@@ -119,19 +147,41 @@ static bool send_event(struct listener *listener, const char *name, const char *
 
 /* ---- Entries ---- */
 
+/* Moves the listener's `next_index` to the next entry of one of its territories, or to END. Returns
+ * false, and moves nothing, unless the watches of all its territories know that entry. */
+static bool skip_other_territories(struct listener *listener, uint64_t end)
+{
+    uint64_t nearest = end;
+
+    if (listener->territory_count == 0) return false;
+    for (size_t i = 0; i < listener->territory_count; i++) {
+        const struct kz_territory_watch *watch = listener->territories[i].watch;
+        if (watch == NULL || listener->next_index < watch->entries_from) return false;
+        uint64_t next = kz_watch_next_entry(watch, listener->next_index, end);
+        if (next < nearest) nearest = next;
+    }
+    listener->next_index = nearest;
+    return true;
+}
+
+static bool wants_entries_of(const struct listener *listener, uint32_t territory)
+{
+    for (size_t i = 0; i < listener->territory_count; i++)
+        if (listener->territories[i].number == territory) return true;
+    return listener->territory_count == 0;
+}
+
 /* Reads the next entries that the listener may want into OUT, moves its `next_index` past them, and
- * returns their count. It skips the entries that its watch knows to be of other territories. */
+ * returns their count. It skips the entries that its watches know to be of other territories. */
 static uint32_t read_entries(struct listener *listener,
                              struct kz_entry_summary out[static BATCH_MAX])
 {
     const struct kz_gateway *gateway = listener->events->gateway;
-    const struct kz_territory_watch *watch = listener->watch;
     uint64_t end = kz_mirror_applied(gateway->mirror) + 1;
     uint32_t count = 0;
 
     while (count < BATCH_MAX && listener->next_index < end) {
-        bool can_skip = watch != NULL && listener->next_index >= watch->entries_from;
-        if (can_skip) listener->next_index = kz_watch_next_entry(watch, listener->next_index, end);
+        bool can_skip = skip_other_territories(listener, end);
         if (listener->next_index == end) break;
         uint32_t read = kz_recent_read(gateway->recent, gateway->mirror, listener->next_index,
                                        out + count, can_skip ? 1 : BATCH_MAX - count);
@@ -152,9 +202,8 @@ static bool send_batch(struct listener *listener)
     uint32_t count = read_entries(listener, summary);
 
     for (uint32_t i = 0; i < count; i++) {
-        bool is_wanted =
-            listener->territory == 0 || summary[i].queue.territory == listener->territory;
-        if (is_wanted) size += kz_entry_event_write(mirror, summary[i], text + size);
+        if (wants_entries_of(listener, summary[i].queue.territory))
+            size += kz_entry_event_write(mirror, summary[i], text + size);
     }
     if (size == 0) return true;
     listener->sent_ms = uv_now(listener->events->gateway->loop);
@@ -188,10 +237,10 @@ static char *write_bulletins(const struct kz_territory_watch *watch, const struc
 }
 
 /* Entries arrive between the turns of a round, but its listeners still share one text. */
-static bool send_list(struct listener *listener)
+static bool send_list(struct listener *listener, struct followed_territory *followed)
 {
     struct kz_events *events = listener->events;
-    struct kz_territory_watch *watch = listener->watch;
+    struct kz_territory_watch *watch = followed->watch;
 
     if (watch == NULL) return true;
     if (watch->event_round_ms != events->states_ms) {
@@ -202,40 +251,69 @@ static bool send_list(struct listener *listener)
     if (watch->event == NULL) {
         const struct kz_view view = kz_call_view(&(struct kz_call){.gateway = events->gateway});
         events->update_count += kz_watch_update_lists(watch, &view);
-        if (watch->lists_hash != listener->list_hash) watch->event = write_bulletins(watch, &view);
+        if (watch->lists_hash != followed->list_hash) watch->event = write_bulletins(watch, &view);
     }
-    if (watch->event == NULL || watch->lists_hash == listener->list_hash) return true;
-    listener->list_hash = watch->lists_hash;
+    if (watch->event == NULL || watch->lists_hash == followed->list_hash) return true;
+    followed->list_hash = watch->lists_hash;
     return send_event(listener, "list", watch->event);
 }
 
-static bool is_same(const struct kz_application_view *a, const struct kz_application_view *b)
+/* Returns the hash of the facts whose change causes the event `position`. */
+static uint64_t hash_state(const struct kz_application_view *application)
 {
-    return a->position == b->position && a->state == b->state && a->owed == b->owed &&
-           a->category == b->category && a->last_day == b->last_day &&
-           a->queue.birth_year == b->queue.birth_year && a->queue.kind == b->queue.kind;
+    /* All members of a transfer get their last day together, so an event would link them. */
+    int32_t last_day = application->state == KZ_ENROLLED ? 0 : application->last_day;
+    const int64_t facts[] = {
+        application->position,  application->state, application->owed,
+        application->category,  last_day,           application->queue.birth_year,
+        application->queue.kind};
+
+    return kz_hash64(facts, sizeof facts, 0);
 }
 
-static bool send_position(struct listener *listener)
+static bool may_have_changed(const struct followed_application *followed)
+{
+    return followed->watch != NULL && followed->watch->version != followed->version;
+}
+
+static bool send_position(struct listener *listener, struct followed_application *followed)
 {
     const struct kz_call call = {.gateway = listener->events->gateway,
                                  .language = listener->language};
     const struct kz_machine *machine = kz_mirror_machine(call.gateway->mirror);
-    const struct kz_territory_watch *watch = listener->application_watch;
     struct kz_application_view now;
 
-    if (watch == NULL || watch->version == listener->known_version) return true;
-    listener->known_version = watch->version;
+    followed->version = followed->watch->version;
     listener->events->update_count++;
-    bool exists = kz_machine_application(machine, listener->application, &now);
+    bool exists = kz_machine_application(machine, followed->number, &now);
     KZ_ASSERT(exists);
-    /* All members of a transfer get their last day together, so an event would link them. */
-    if (now.state == KZ_ENROLLED) now.last_day = 0;
-    if (is_same(&now, &listener->known)) return true;
-    listener->known = now;
+    uint64_t state_hash = hash_state(&now);
+    if (state_hash == followed->state_hash) return true;
+    followed->state_hash = state_hash;
     char text[KZ_APPLICATION_TEXT_SIZE];
-    return kz_application_write(&call, listener->application, false, text) == 0 ||
+    return kz_application_write(&call, followed->number, false, text) == 0 ||
            send_event(listener, "position", text);
+}
+
+/* Continues the check of states with one territory and, after the last one, with up to
+ * POSITIONS_MAX applications. Returns false if the listener has disconnected. */
+static bool check_states(struct listener *listener)
+{
+    unsigned read_count = 0;
+
+    if (listener->checked_territory_count < listener->territory_count &&
+        !send_list(listener, &listener->territories[listener->checked_territory_count++]))
+        return false;
+    if (listener->checked_territory_count < listener->territory_count) return true;
+    while (listener->checked_application_count < listener->application_count &&
+           read_count < POSITIONS_MAX) {
+        struct followed_application *followed =
+            &listener->applications[listener->checked_application_count++];
+        if (!may_have_changed(followed)) continue;
+        read_count++;
+        if (!send_position(listener, followed)) return false;
+    }
+    return true;
 }
 
 /* ---- The timer ---- */
@@ -266,10 +344,21 @@ static void send_states(struct listener *listener)
     const struct kz_events *events = listener->events;
     bool is_delayed = kz_exchange_turn_of(listener->exchange).waited_ms >= KZ_HTTP_DELAYED_MS;
     uint64_t now_ms = uv_now(events->gateway->loop);
+    bool has_begun = listener->checked_territory_count + listener->checked_application_count > 0;
 
+    /* A check that has begun waits for a slow client, because too many queued bytes would close the
+     * connection. */
+    if (has_begun && !kz_exchange_is_drained(listener->exchange)) return;
+    if (!has_begun) join_watches(listener, kz_mirror_machine(events->gateway->mirror));
+    if (!check_states(listener)) return;
+    if (listener->checked_territory_count < listener->territory_count ||
+        listener->checked_application_count < listener->application_count) {
+        kz_exchange_request_turn(listener->exchange);
+        return;
+    }
+    listener->checked_territory_count = 0;
+    listener->checked_application_count = 0;
     listener->states_due_ms = events->states_ms + (is_delayed ? DELAYED_STATE_MS : STATE_MS);
-    join_watches(listener, kz_mirror_machine(events->gateway->mirror));
-    if (!send_list(listener) || !send_position(listener)) return;
     if (now_ms - listener->sent_ms < KEEP_ALIVE_MS) return;
     listener->sent_ms = now_ms;
     (void)kz_exchange_send(listener->exchange, alive, sizeof alive - 1);
@@ -321,57 +410,91 @@ uint64_t kz_events_update_count(const struct kz_events *events)
 
 /* ---- The handler ---- */
 
-/* Reads the query parameter NAME, which is 0 if it is absent or empty. On failure, sends an error
- * response. */
-static bool read_number(struct kz_call *call, const char *name, int64_t max, uint64_t *out)
+/* Reads the index of the first entry to send, which is 0 if the client wants no entries. On
+ * failure, sends an error response and returns false. */
+static bool read_from(struct kz_call *call, uint64_t *out_from)
 {
-    char text[100];
-    int64_t number = 0;
-    bool is_empty = kz_http_request_field(call->request, name, text, 1);
+    const char *last = kz_http_request_header(call->request, "Last-Event-ID");
+    char empty[1];
+    int64_t from = 0;
 
-    if (is_empty || kz_http_query_number(call->request->query, name, 0, max, &number)) {
-        *out = (uint64_t)number;
+    if (!kz_http_request_field(call->request, "from", empty, sizeof empty) &&
+        !kz_http_query_number(call->request->query, "from", 0, INT64_MAX, &from)) {
+        kz_reply_error(call, "invalid", "from: must be the index of a ledger entry");
+        return false;
+    }
+    if (last == NULL || from == 0) {
+        *out_from = (uint64_t)from;
         return true;
     }
-    (void)snprintf(text, sizeof text, "%s: must be a number between 0 and %" PRId64, name, max);
-    kz_reply_error(call, "invalid", text);
-    return false;
+    uint64_t last_index = strtoull(last, NULL, 10);
+    if (last_index > kz_mirror_applied(call->gateway->mirror)) {
+        kz_reply_error(call, "not_found",
+                       "Last-Event-ID: the ledger ends before this entry, because it was "
+                       "restored from a backup; discard your data and start again");
+        return false;
+    }
+    *out_from = last_index + 1;
+    return true;
+}
+
+/* Reads the list in the query parameter NAME, in which 0 stands for nothing. On failure, sends an
+ * error response and returns false. */
+static bool read_numbers(struct kz_call *call, const char *name, uint32_t *out_numbers,
+                         size_t capacity, size_t *out_count)
+{
+    char detail[160];
+    size_t count = 0;
+
+    if (!kz_http_query_numbers(call->request->query, name, 0, out_numbers, capacity, &count)) {
+        (void)snprintf(detail, sizeof detail,
+                       "%s: must be at most %zu numbers up to %" PRIu32
+                       ", separated by commas; open another stream for more",
+                       name, capacity, UINT32_MAX);
+        kz_reply_error(call, "invalid", detail);
+        return false;
+    }
+    *out_count = 0;
+    for (size_t i = 0; i < count; i++)
+        if (out_numbers[i] != 0) out_numbers[(*out_count)++] = out_numbers[i];
+    return true;
 }
 
 void kz_get_events(struct kz_call *call)
 {
     struct kz_gateway *gateway = call->gateway;
     struct kz_events *events = gateway->events;
-    const char *last = kz_http_request_header(call->request, "Last-Event-ID");
+    uint32_t territories[TERRITORIES_MAX];
+    uint32_t applications[APPLICATIONS_MAX];
+    size_t territory_count = 0;
+    size_t application_count = 0;
     uint64_t from = 0;
-    uint64_t territory = 0;
-    uint64_t application = 0;
 
-    if (!read_number(call, "from", INT64_MAX, &from) ||
-        !read_number(call, "territory", UINT32_MAX, &territory) ||
-        !read_number(call, "application", UINT32_MAX, &application))
+    if (!read_numbers(call, "territory", territories, TERRITORIES_MAX, &territory_count) ||
+        !read_numbers(call, "application", applications, APPLICATIONS_MAX, &application_count) ||
+        !read_from(call, &from))
         return;
-    if (last != NULL && from > 0) {
-        from = strtoull(last, NULL, 10) + 1;
-        if (from == 0 || from > kz_mirror_applied(gateway->mirror) + 1) {
-            kz_reply_error(call, "not_found",
-                           "Last-Event-ID: the ledger ends before this entry, because it was "
-                           "restored from a backup; discard your data and start again");
-            return;
-        }
-    }
     struct listener *listener = kz_allocator_system.allocate(NULL, sizeof *listener);
     *listener = (struct listener){
         .events = events,
         .exchange = call->exchange,
         .next_index = from,
-        .territory = (uint32_t)territory,
-        .application = application,
+        .territory_count = territory_count,
+        .application_count = application_count,
         .states_due_ms = events->states_ms + 1,
         .sent_ms = uv_now(gateway->loop),
         .language = call->language,
         .next = events->listeners,
     };
+    if (territory_count > 0)
+        listener->territories = kz_alloc_zeroed(territory_count * sizeof *listener->territories);
+    for (size_t i = 0; i < territory_count; i++)
+        listener->territories[i].number = territories[i];
+    if (application_count > 0)
+        listener->applications =
+            kz_alloc_zeroed(application_count * sizeof *listener->applications);
+    for (size_t i = 0; i < application_count; i++)
+        listener->applications[i].number = applications[i];
     if (listener->next != NULL) listener->next->previous = listener;
     events->listeners = listener;
     join_watches(listener, kz_mirror_machine(gateway->mirror));

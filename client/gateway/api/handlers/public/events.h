@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Live updates as server-sent events. A stream can carry every ledger entry, without gaps. It can
- * also carry a territory's list of free kindergarten places and the state of one application, each
- * at most once per second. */
+ * also carry the lists of free kindergarten places of several territories and the states of several
+ * applications, each at most once per second. */
 #ifndef KZ_HANDLERS_EVENTS_H
 #define KZ_HANDLERS_EVENTS_H
 

@@ -79,7 +79,7 @@ static void reply_channel_readiness(struct kz_call *call, const char *channel)
 void kz_get_readyz(struct kz_call *call)
 {
     const struct kz_notifier_probe *notifier = call->gateway->notifier_probe;
-    char part[256];
+    char part[KZ_HTTP_HEAD_SIZE_MAX];
 
     if (!kz_http_request_field(call->request, "of", part, sizeof part)) {
         reply_readiness(call, find_problem(call->gateway), "ready");

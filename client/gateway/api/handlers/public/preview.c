@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Handlers that help a family or a clerk to decide before anything is written: the position that an
  * application would get with a given date, category and queue, and the demand in a queue. */
+#include "client/gateway/api/call/paging.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/views/queues/demand.h"
 #include "statemachine/record/date.h"
@@ -93,6 +94,6 @@ void kz_get_demand(struct kz_call *call)
         kz_reply_error(call, "invalid", "kind: must be ordinary or correctional");
     } else {
         queue.birth_year = (uint16_t)birth_year;
-        kz_reply(call, 200, kz_view_demand(&view, call->gateway->demand, queue));
+        kz_paging_reply(call, kz_view_demand(&view, call->gateway->demand, queue), "kindergartens");
     }
 }

@@ -4,6 +4,7 @@
 #include "client/common/process/version.h"
 #include "client/gateway/api/call/authentication.h"
 #include "client/gateway/api/call/body.h"
+#include "client/gateway/api/call/paging.h"
 #include "client/gateway/api/handlers/family/place_claims.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/operations/application_details.h"
@@ -21,6 +22,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define ORDER_ROWS   50 /* The default size of a page of a queue. */
 #define DEFAULT_DAYS 90 /* The length of a history, unless the request names its start. */
 
 /* ---- The gateway ---- */
@@ -131,13 +133,15 @@ void kz_get_request(struct kz_call *call)
 void kz_get_kindergartens(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
-    kz_reply(call, 200, kz_view_kindergartens(&view, (uint32_t)call->numbers[0]));
+    kz_paging_reply(call, kz_view_kindergartens(&view, (uint32_t)call->numbers[0]),
+                    "kindergartens");
 }
 
 void kz_get_queues(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
-    kz_reply(call, 200, kz_view_queues(&view, call->gateway->wishless, (uint32_t)call->numbers[0]));
+    kz_paging_reply(
+        call, kz_view_queues(&view, call->gateway->wishless, (uint32_t)call->numbers[0]), "queues");
 }
 
 /* Responds with all of QUEUE as a CSV file. If CATALOGUE (the translations for one language) is
@@ -164,8 +168,9 @@ void kz_get_order(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
     struct kz_queue_id queue = {.territory = (uint32_t)call->numbers[0]};
-    char text[16] = "";
-    int64_t first = 1;
+    const struct kz_paging paging = {KZ_CURSOR_FIRST, ORDER_ROWS, KZ_PAGE_LIMIT_MAX};
+    char text[KZ_HTTP_HEAD_SIZE_MAX];
+    struct kz_page page;
 
     bool is_queue =
         call->numbers[1] <= KZ_BIRTH_YEAR_MAX &&
@@ -176,22 +181,22 @@ void kz_get_order(struct kz_call *call)
         return;
     }
     queue.birth_year = (uint16_t)call->numbers[1];
-    if (!kz_http_query_number(call->request->query, "first", 1, UINT32_MAX - KZ_ORDER_PAGE,
-                              &first)) {
-        kz_reply_error(call, "invalid", "first: must be a position, counted from 1");
-        return;
-    }
+    if (!kz_paging_read(call, paging, &page)) return;
     bool is_csv = kz_http_request_accepts_csv(call->request);
     const struct kz_catalogue *catalogue = NULL;
     if (kz_http_request_field(call->request, "as", text, sizeof text)) {
         is_csv = strcmp(text, "csv") == 0;
+        if (!is_csv && text[0] != '\0' && strcmp(text, "json") != 0) {
+            kz_reply_error(call, "invalid", "as: must be json or csv");
+            return;
+        }
         if (call->has_explicit_language && call->language != KZ_ENGLISH)
             catalogue = call->gateway->catalogues[call->language];
     }
     if (is_csv) {
         reply_csv(call, queue, catalogue);
     } else {
-        kz_reply(call, 200, kz_view_order(&view, queue, (uint32_t)first));
+        kz_reply(call, 200, kz_view_order(&view, queue, &page));
     }
 }
 
@@ -205,7 +210,7 @@ void kz_get_bulletins(struct kz_call *call)
         kz_reply_error(call, "invalid", "territory: must be a territory number");
         return;
     }
-    kz_reply(call, 200, kz_view_bulletins(&view, (uint32_t)territory));
+    kz_paging_reply(call, kz_view_bulletins(&view, (uint32_t)territory), "lists");
 }
 
 /* ---- Applications ---- */
@@ -232,17 +237,20 @@ void kz_get_changes(struct kz_call *call)
     char causes[KZ_HTTP_HEAD_SIZE_MAX] = "1";
     int32_t date = 0;
     int32_t days = DEFAULT_DAYS;
+    struct kz_page page;
 
     if (!kz_machine_application(view.machine, call->numbers[0], &application) ||
         !kz_local_read(&view, application.queue.territory, &local)) {
         kz_reply_error(call, "unknown_application", NULL);
         return;
     }
+    if (!kz_paging_read(call, KZ_PAGING_OPTIONAL, &page)) return;
     bool has_from = kz_http_request_field(call->request, "from", from, sizeof from);
     bool has_causes = kz_http_request_field(call->request, "causes", causes, sizeof causes);
-    if (strcmp(call->request->query, "") != 0 && !has_from && !has_causes) {
-        kz_reply_error(call, "invalid",
-                       "the only supported query parameters are `from` and `causes`");
+    if (strcmp(call->request->query, "") != 0 && !has_from && !has_causes && !page.is_requested) {
+        kz_reply_error(
+            call, "invalid",
+            "the only supported query parameters are `from`, `causes`, `limit` and `cursor`");
         return;
     }
     if (strcmp(causes, "1") != 0 && strcmp(causes, "2") != 0) {
@@ -258,7 +266,8 @@ void kz_get_changes(struct kz_call *call)
         }
         days = date > local.date ? 1 : local.date - date + 1;
     }
-    kz_reply(call, 200, kz_application_changes(call, call->numbers[0], days, causes[0] == '2'));
+    json_t *changes = kz_application_changes(call, call->numbers[0], days, causes[0] == '2');
+    kz_reply(call, 200, kz_page_cut(&page, changes, "days"));
 }
 
 void kz_get_forecast(struct kz_call *call)

@@ -128,7 +128,7 @@ static json_t *describe_restart(struct kz_gateway *gateway, const char *origin,
 static bool read_territory(struct kz_call *call, struct kz_local *local)
 {
     const struct kz_view view = kz_call_view(call);
-    char text[KZ_OPTION_SIZE];
+    char text[KZ_HTTP_HEAD_SIZE_MAX];
     uint64_t territory = 0;
 
     if (!kz_http_request_field(call->request, "territory", text, sizeof text)) return true;

@@ -2,6 +2,7 @@
 /* The handler of GET /api/v1/actors, which lists actors for an administrator. With one of its
  * parameters it returns a page of the matching actors, with their names. A page reads every actor
  * once, but builds JSON only for its own rows. */
+#include "client/gateway/api/call/paging.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/operations/actor_last_activity.h"
 #include "client/gateway/views/staff/actor_search.h"
@@ -13,8 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PAGE_ROWS_DEFAULT 50
-#define PAGE_ROWS_MAX     1000
+static const struct kz_paging paging = {KZ_CURSOR_FIRST, 50, KZ_PAGE_LIMIT_MAX};
 
 struct actor_query {
     bool is_paged;
@@ -23,8 +23,7 @@ struct actor_query {
     uint8_t role;
     bool has_key;
     uint8_t key_hash[KZ_HASH_SIZE];
-    int64_t first; /* The position of the page's first row, counted from 1. */
-    int64_t limit;
+    struct kz_page page;
 };
 
 /* The territories that a key administers, in ascending order. The territory 0 means all. */
@@ -47,13 +46,13 @@ struct actor_matches {
 
 /* ---- The request ---- */
 
-/* Returns NULL on success, or an error message. */
-static const char *read_query(const struct kz_http_request *request, struct actor_query *out)
+/* Reads all parameters except the page. Returns NULL on success, or an error message. */
+static const char *read_filters(const struct kz_http_request *request, struct actor_query *out)
 {
-    static const char *const names[] = {"text", "role", "key_hash", "first", "limit"};
+    static const char *const names[] = {"text", "role", "key_hash"};
     char value[KZ_HTTP_HEAD_SIZE_MAX];
 
-    *out = (struct actor_query){.first = 1, .limit = PAGE_ROWS_DEFAULT};
+    *out = (struct actor_query){.is_paged = false};
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
         if (kz_http_request_field(request, names[i], value, sizeof value)) out->is_paged = true;
     if (!kz_http_query_text(request->query, "text", out->text, sizeof out->text))
@@ -65,11 +64,21 @@ static const char *read_query(const struct kz_http_request *request, struct acto
     out->has_key = kz_http_request_field(request, "key_hash", value, sizeof value);
     if (out->has_key && !kz_hex_read(value, out->key_hash, KZ_HASH_SIZE))
         return "key_hash: must be 64 hexadecimal digits";
-    if (!kz_http_query_number(request->query, "first", 1, UINT32_MAX, &out->first))
-        return "first: must be 1 or the value of `next` in the previous page";
-    if (!kz_http_query_number(request->query, "limit", 1, PAGE_ROWS_MAX, &out->limit))
-        return "limit: must be between 1 and 1000";
     return NULL;
+}
+
+/* On failure, sends an error response and returns false. */
+static bool read_query(struct kz_call *call, struct actor_query *out)
+{
+    const char *failure = read_filters(call->request, out);
+
+    if (failure != NULL) {
+        kz_reply_error(call, "invalid", failure);
+        return false;
+    }
+    if (!kz_paging_read(call, paging, &out->page)) return false;
+    out->is_paged = out->is_paged || out->page.is_requested;
+    return true;
 }
 
 static int compare_numbers(const void *left_number, const void *right_number)
@@ -212,13 +221,13 @@ static json_t *list_page(const struct kz_call *call, const struct kz_view *view,
                          const struct administered *own, const struct actor_query *query)
 {
     struct actor_matches matches = find_matches(call, view, own, query);
-    int64_t count = (int64_t)matches.count;
-    int64_t next = query->first + query->limit;
+    const struct kz_page *page = &query->page;
     json_t *rows = json_array();
 
-    for (size_t i = (size_t)query->first - 1; i < matches.count && i < (size_t)next - 1; i++) {
+    for (uint32_t i = 0; i < kz_page_count(page, matches.count); i++) {
         struct kz_actor_fields actor;
-        bool exists = kz_machine_actor_at(view->machine, matches.items[i].ordinal, &actor);
+        bool exists =
+            kz_machine_actor_at(view->machine, matches.items[page->cursor - 1 + i].ordinal, &actor);
         KZ_ASSERT(exists);
         json_t *row = describe(call, view, &actor);
         kz_view_add_kindergarten_name(view, &actor, row);
@@ -228,8 +237,8 @@ static json_t *list_page(const struct kz_call *call, const struct kz_view *view,
     free(matches.items);
     kz_view_mark_ambiguous_territories(view, call->gateway->territory_index, rows);
     return json_pack("{sI sI so so}", "total", (json_int_t)matches.total, "count",
-                     (json_int_t)count, "next", next <= count ? json_integer(next) : json_null(),
-                     "actors", rows);
+                     (json_int_t)matches.count, "next",
+                     kz_page_next(kz_page_following(page, matches.count)), "actors", rows);
 }
 
 /* ---- The endpoint ---- */
@@ -237,14 +246,14 @@ static json_t *list_page(const struct kz_call *call, const struct kz_view *view,
 static void reply_actors(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
-    struct administered own = find_administered(call);
     struct actor_query query;
 
+    if (!read_query(call, &query)) return;
+    struct administered own = find_administered(call);
     if (own.count == 0) { /* The administrator was removed during the scan. */
         kz_reply_error(call, "not_allowed", NULL);
         return;
     }
-    (void)read_query(call->request, &query);
     json_t *response = json_pack("{sI sI}", "index", (json_int_t)kz_machine_applied(view.machine),
                                  "next_number", (json_int_t)kz_view_next_actor_number(&view));
     (void)json_object_update_new(response, query.is_paged
@@ -257,11 +266,6 @@ static void reply_actors(struct kz_call *call)
 void kz_get_actors(struct kz_call *call)
 {
     struct actor_query query;
-    const char *failure = read_query(call->request, &query);
 
-    if (failure != NULL) {
-        kz_reply_error(call, "invalid", failure);
-    } else {
-        kz_actor_activity_scan(call, reply_actors);
-    }
+    if (read_query(call, &query)) kz_actor_activity_scan(call, reply_actors);
 }

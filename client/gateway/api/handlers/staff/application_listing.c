@@ -3,6 +3,7 @@
  * its administrators. A page has a bounded cost, however large the cluster is. It can therefore be
  * empty although more pages follow. */
 #include "client/gateway/api/call/authentication.h"
+#include "client/gateway/api/call/paging.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/views/applications/ending.h"
 #include "statemachine/base/assert.h"
@@ -10,7 +11,6 @@
 
 #include <string.h>
 
-#define PAGE_ROWS_MAX     1000
 #define PAGE_EXAMINED_MAX 250000 /* The applications of the territory that one page examines. */
 
 /* Fills SEARCH from the query. Returns NULL on success, or an error message. */
@@ -20,20 +20,16 @@ static const char *read_search(const struct kz_call *call, struct kz_application
     char ended[KZ_HTTP_HEAD_SIZE_MAX] = "false";
     int64_t from = KZ_BIRTH_YEAR_MIN;
     int64_t to = KZ_BIRTH_YEAR_MAX;
-    int64_t after = 0;
 
     if (!kz_http_query_number(query, "born_from", KZ_BIRTH_YEAR_MIN, KZ_BIRTH_YEAR_MAX, &from))
         return "born_from: must be a year between 2000 and 2199";
     if (!kz_http_query_number(query, "born_to", from, KZ_BIRTH_YEAR_MAX, &to))
         return "born_to: must be a year between 2000 and 2199, and not before born_from";
-    if (!kz_http_query_number(query, "after", 0, UINT32_MAX, &after))
-        return "after: must be the value of `next` in the previous page";
     (void)kz_http_request_field(call->request, "ended", ended, sizeof ended);
     if (strcmp(ended, "true") != 0 && strcmp(ended, "false") != 0)
         return "ended: must be true or false";
     search->born_from = (uint16_t)from;
     search->born_to = (uint16_t)to;
-    search->after = (uint64_t)after;
     search->wants_ended = ended[0] == 't';
     return NULL;
 }
@@ -111,31 +107,34 @@ static json_t *describe_queues(const struct kz_machine *machine,
     return list;
 }
 
-static json_t *read_page(const struct kz_call *call, const struct kz_application_search *search)
+static json_t *read_page(const struct kz_call *call, const struct kz_application_search *search,
+                         uint32_t limit)
 {
     const struct kz_view view = kz_call_view(call);
-    uint64_t numbers[PAGE_ROWS_MAX];
+    uint64_t numbers[KZ_PAGE_LIMIT_MAX];
     uint64_t next = 0;
-    uint32_t count =
-        kz_machine_search_applications(view.machine, search, numbers, PAGE_ROWS_MAX, &next);
+    uint32_t count = kz_machine_search_applications(view.machine, search, numbers, limit, &next);
     json_t *rows = json_array();
 
     for (uint32_t i = 0; i < count; i++)
         (void)json_array_append_new(rows, describe(call, &view, numbers[i], search->wants_ended));
     return json_pack("{sI so so so}", "index", (json_int_t)kz_machine_applied(view.machine),
                      "queues", describe_queues(view.machine, search), "applications", rows, "next",
-                     number_or_null(next));
+                     kz_page_next(next));
 }
 
 void kz_get_applications(struct kz_call *call)
 {
     struct kz_application_search search = {.territory = (uint32_t)call->numbers[0],
                                            .examined_max = PAGE_EXAMINED_MAX};
+    const struct kz_paging paging = {KZ_CURSOR_AFTER, KZ_PAGE_LIMIT_MAX, KZ_PAGE_LIMIT_MAX};
+    struct kz_page page;
 
     const char *failure = read_search(call, &search);
     if (failure != NULL) {
         kz_reply_error(call, "invalid", failure);
-    } else {
-        kz_reply(call, 200, read_page(call, &search));
+    } else if (kz_paging_read(call, paging, &page)) {
+        search.after = page.cursor;
+        kz_reply(call, 200, read_page(call, &search, page.limit));
     }
 }

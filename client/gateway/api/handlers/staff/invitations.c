@@ -5,6 +5,7 @@
  * Each change names kindergartens together with the `version` of the invitation that the
  * administrator saw. It skips those that have changed since, and responds with the others. */
 #include "client/gateway/views/staff/invitations.h"
+#include "client/gateway/api/call/paging.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/operations/invitation_access.h"
 #include "client/gateway/views/staff/actors.h"
@@ -221,7 +222,8 @@ void kz_get_invitations(struct kz_call *call)
     struct invitation_request request;
 
     if (!begin(call, &request)) return;
-    kz_reply(call, 200, kz_view_invitations(&request.view, &request.local, request.invitations));
+    kz_paging_reply(call, kz_view_invitations(&request.view, &request.local, request.invitations),
+                    "kindergartens");
 }
 
 void kz_post_invitations(struct kz_call *call)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Handlers with which a department lists, creates, renames and closes kindergartens (R13). */
+#include "client/gateway/api/call/paging.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/operations/submit.h"
 #include "client/gateway/views/kindergartens/kindergarten_management.h"
@@ -10,7 +11,8 @@
 void kz_get_stored_kindergartens(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
-    kz_reply(call, 200, kz_view_stored_kindergartens(&view, (uint32_t)call->numbers[0]));
+    kz_paging_reply(call, kz_view_stored_kindergartens(&view, (uint32_t)call->numbers[0]),
+                    "kindergartens");
 }
 
 void kz_get_closure(struct kz_call *call)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The handler of POST /api/v1/territories/T/known. It describes applications so that an import can
  * compare them with a register, including which of their facts somebody else has changed. */
+#include "client/gateway/api/call/paging.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/state/recent_entries.h"
 #include "statemachine/base/allocator.h"
@@ -11,7 +12,6 @@
 #include <string.h>
 
 #define CHILDREN_MAX 1000
-#define PAGE_MAX     1000
 
 /* The facts of an application that a register can correct. */
 enum fact { FACT_DATE, FACT_CATEGORY, FACT_QUEUE, FACT_PLACE, FACT_END };
@@ -56,12 +56,13 @@ static int compare_children(const void *a, const void *b)
     return memcmp(a, b, KZ_ID_SIZE);
 }
 
-/* Selects all applications of the children in LIST. Returns false if the list is invalid. */
+/* Selects PAGE of the applications of the children in LIST. Returns false if the list is invalid.
+ */
 static bool select_children(const struct kz_call *call, const json_t *list,
-                            struct selection *selection)
+                            const struct kz_page *page, struct selection *selection)
 {
     uint8_t children[CHILDREN_MAX][KZ_ID_SIZE];
-    struct kz_application_view view = {.number = 0};
+    struct kz_application_view view = {.number = page->cursor};
     size_t count = json_array_size(list);
 
     if (count == 0 || count > CHILDREN_MAX) return false;
@@ -70,18 +71,19 @@ static bool select_children(const struct kz_call *call, const json_t *list,
         if (text == NULL || !kz_hex_read(text, children[i], KZ_ID_SIZE)) return false;
     }
     qsort(children, count, KZ_ID_SIZE, compare_children);
-    while (read_next(call, view.number, &view))
+    while (selection->count < page->limit && read_next(call, view.number, &view))
         if (bsearch(view.child, children, count, KZ_ID_SIZE, compare_children) != NULL)
             add(selection, &view);
     return true;
 }
 
-/* Selects a page of the applications after the number AFTER that are live or attend. */
-static void select_page(const struct kz_call *call, uint64_t after, struct selection *selection)
+/* Selects PAGE of the applications that are live or attend. */
+static void select_page(const struct kz_call *call, const struct kz_page *page,
+                        struct selection *selection)
 {
-    struct kz_application_view view = {.number = after};
+    struct kz_application_view view = {.number = page->cursor};
 
-    while (selection->count < PAGE_MAX && read_next(call, view.number, &view))
+    while (selection->count < page->limit && read_next(call, view.number, &view))
         if (view.attends != 0 || (view.state != KZ_ENROLLED && view.state != KZ_WITHDRAWN))
             add(selection, &view);
 }
@@ -189,7 +191,7 @@ static json_t *describe(const struct kz_call *call, const struct known *known)
         "in_transfer", view->transfer == 0 ? NULL : json_true());
 }
 
-/* NEXT is the value of `after` for the next page, or 0 if there is none. */
+/* NEXT is the cursor of the next page, or 0 if there is none. */
 static void reply(struct kz_call *call, const struct selection *selection, uint64_t next)
 {
     json_t *found = json_array();
@@ -213,21 +215,26 @@ void kz_post_known(struct kz_call *call)
     const json_t *after = json_object_get(call->body, "after");
     const json_t *children = json_object_get(call->body, "child");
     struct selection selection = {0};
-    uint64_t next = 0;
+    bool is_listing = children == NULL && after != NULL;
+    const struct kz_paging paging = {
+        KZ_CURSOR_AFTER, is_listing ? KZ_PAGE_LIMIT_MAX : KZ_PAGE_WHOLE, KZ_PAGE_LIMIT_MAX};
+    struct kz_page page;
 
-    if (children == NULL && after != NULL) {
+    if (!kz_paging_read(call, paging, &page)) return;
+    if (is_listing) {
         if (!json_is_integer(after) || json_integer_value(after) < 0) {
             kz_reply_error(call, "invalid", "after: must be 0 or the number of an application");
             return;
         }
-        select_page(call, (uint64_t)json_integer_value(after), &selection);
-        if (selection.count == PAGE_MAX) next = selection.items[PAGE_MAX - 1].view.number;
-    } else if (!select_children(call, children, &selection)) {
+        if (!page.has_cursor) page.cursor = (uint64_t)json_integer_value(after);
+        select_page(call, &page, &selection);
+    } else if (!select_children(call, children, &page, &selection)) {
         kz_reply_error(call, "invalid",
                        "child: must be an array of 1 to 1000 pseudonyms of 32 hexadecimal digits");
         return;
     }
     find_changes(call, &selection);
-    reply(call, &selection, next);
+    bool is_full = selection.count == page.limit;
+    reply(call, &selection, is_full ? selection.items[page.limit - 1].view.number : 0);
     free(selection.items);
 }

@@ -3,6 +3,7 @@
  * works through. */
 #include "client/gateway/api/handlers/staff/overview.h"
 
+#include "client/gateway/api/call/paging.h"
 #include "client/gateway/details/directory.h"
 #include "client/replay/report/overview/area_overview.h"
 #include "statemachine/base/infallible_allocation.h"
@@ -19,7 +20,7 @@ struct overview_job {
     struct kz_call *call;
     enum kz_area_level level;
     uint32_t territory;
-    uint32_t first; /* The rank of the first part to list. */
+    struct kz_page page; /* The parts to list, for an area. */
 };
 
 struct overview_backlog {
@@ -172,7 +173,8 @@ static void advance_area(struct kz_overviews *overviews)
         backlog->is_complete = kz_area_overview_advance(
             overviews->of_area, kz_mirror_changes(job->call->gateway->mirror), SLICE_ROWS);
     } else {
-        json_t *json = kz_area_overview_to_json(overviews->of_area, job->first, PAGE_PARTS);
+        json_t *json = kz_area_overview_to_json(overviews->of_area, (uint32_t)job->page.cursor,
+                                                job->page.limit);
         kz_area_overview_destroy(overviews->of_area);
         overviews->of_area = NULL;
         kz_reply(take_first(backlog), 200, json);
@@ -196,15 +198,15 @@ static void enqueue(struct kz_call *call, enum kz_area_level level, uint64_t ter
     struct kz_overviews *overviews = call->gateway->overviews;
     bool is_area = level != KZ_AREA_TERRITORY;
     struct overview_backlog *backlog = is_area ? &overviews->areas : &overviews->territories;
-    int64_t first = 1;
+    const struct kz_paging paging = {KZ_CURSOR_FIRST, PAGE_PARTS, KZ_PAGE_LIMIT_MAX};
+    struct kz_page page = {.cursor = 0};
 
-    if (is_area && !kz_http_query_number(call->request->query, "first", 1, UINT32_MAX, &first)) {
-        kz_reply_error(call, "invalid", "first: must be the rank of a part, counted from 1");
-    } else if (backlog->count == REQUESTS_MAX) {
+    if (is_area && !kz_paging_read(call, paging, &page)) return;
+    if (backlog->count == REQUESTS_MAX) {
         kz_reply_error(call, "busy", "too many overviews are being computed; retry later");
     } else {
         backlog->jobs[backlog->count++] =
-            (struct overview_job){call, level, (uint32_t)territory, (uint32_t)first};
+            (struct overview_job){call, level, (uint32_t)territory, page};
         (void)uv_idle_start(&overviews->idle, on_idle);
     }
 }
