@@ -14,6 +14,7 @@
 
 struct kz_statement_style;
 struct kz_verdict;
+struct kz_when;
 
 /* Exit codes. They have the same meanings as those of `kezek`. */
 enum kz_audit_exit {
@@ -79,6 +80,18 @@ int kz_report_verdict(const struct kz_verdict *verdict);
 /* Parses an option whose value is an entry index, a date or a time into a struct kz_when. The help
  * text calls such a value WHEN. */
 kz_option_parse_fn kz_option_when;
+
+/* These functions return the options that several subcommands share. OUT receives the value, and
+ * keeps its own if the option is not given. */
+struct kz_option kz_audit_option_data(const char **out);
+struct kz_option kz_audit_option_cluster_file(const char **out);
+struct kz_option kz_audit_option_witnessed(const char **out);
+struct kz_option kz_audit_option_lang(const char **out);
+struct kz_option kz_audit_option_at(struct kz_when *out);
+struct kz_option kz_audit_option_from(struct kz_when *out);
+struct kz_option kz_audit_option_to(struct kz_when *out);
+struct kz_option kz_audit_option_territory(uint64_t *out);
+struct kz_option kz_audit_option_days(uint64_t *out);
 
 /* Parses the ARGUMENTS of the subcommand SELF. Returns true if the subcommand should run. Otherwise
  * it has printed the help or an error, and has set OUT_EXIT to the exit code. */

@@ -30,14 +30,12 @@ static const struct kz_audit_command commands[] = {
     {"explain",
      "--data DIR --application N [--by day] [--passed-by N] [--from WHEN] [--to WHEN] "
      "[--lang kk|ru|en] [-o table|json|json-all]",
-     "Explain an application's position changes. --passed-by N shows which entry put N ahead, and "
-     "who wrote it.",
+     "Explain each change of an application's position, or why another application passed it.",
      kz_audit_explain, KZ_AUDIT_WARNS},
     {"findings",
      "--data DIR [--cluster-file FILE] [--witnessed FILE] [--from WHEN] [--to WHEN] "
      "[--territory N] [--days N] [--lang kk|ru|en] [-o table|csv|json]",
-     "List who got a place because of entries of staff in the --days (30) before, and other "
-     "entries to review.",
+     "List the children who got a place because of entries of staff, and other entries to review.",
      kz_audit_findings, KZ_AUDIT_VERIFIES},
     {"journal", "--data DIR [--from WHEN] [--to WHEN] [--territory N] [--lang kk|ru|en]",
      "List all entries with their time, author and effect, as CSV for a spreadsheet.",
@@ -50,7 +48,8 @@ static const struct kz_audit_command commands[] = {
     {"overview",
      "--data DIR [--territory N] [--area district|region|country] [--at WHEN] [--by ROWS] "
      "[--contacts FILE] [--lang kk|ru|en] [-o csv|json]",
-     "Print the figures of the department's overview: who waits, wishes, places and referrals.",
+     "Print the figures of the department's overview: waiting children, wishes, places and "
+     "referrals.",
      kz_audit_overview, KZ_AUDIT_NO_CONCLUSION},
     {"table", "--data DIR [--at WHEN] [--territory N] [--lang kk|ru|en]",
      "List all applications with their dates and kindergartens, as CSV for a spreadsheet.",
@@ -71,15 +70,13 @@ static const struct kz_audit_command commands[] = {
      "signatures.",
      kz_audit_import, KZ_AUDIT_VERIFIES},
     {"fetch", "--from https://HOST --out FILE [--key FILE] [--ca-file FILE] [--timeout SECONDS]",
-     "Download the ledger from a portal to a new file, retrying each failed request for --timeout "
-     "(120).",
-     kz_audit_fetch, KZ_AUDIT_NO_CONCLUSION},
+     "Download the ledger from a portal to a new file.", kz_audit_fetch, KZ_AUDIT_NO_CONCLUSION},
     {"follow",
      "--data DIR [--cluster-file FILE] [--endpoints ADDR:PORT,…] [--key FILE] "
      "[--to INDEX] [--image-every N] [--status-file FILE]",
      "Keep a mirror: an up-to-date copy of a running cluster's ledger, checked against the rules.",
      kz_audit_follow, KZ_AUDIT_NO_CONCLUSION},
-    {"found", "--data DIR --cluster-id HEX --cluster 1=ADDR:PORT[#KEY],2=…",
+    {"bootstrap", "--data DIR --cluster-id HEX --cluster 1=ADDR:PORT[#KEY],2=…",
      "Bootstrap a cluster from an imported or restored ledger.", kz_audit_bootstrap,
      KZ_AUDIT_NO_CONCLUSION},
 };
@@ -94,8 +91,7 @@ static void print_usage(FILE *out)
     }
     (void)fputs("\npoint-in-time queries, as in `kezek` but with --data DIR [--at WHEN]:\n", out);
     kz_audit_print_queries(out);
-    (void)fputs("\n`kezek-audit COMMAND --help` shows a command's options. Where a command only\n"
-                "reads a ledger, DIR may also be a ledger file from the portal or from `fetch`.\n"
+    (void)fputs("\n`kezek-audit COMMAND --help` shows a command's options.\n"
                 "\nexit codes: 0 success, 1 failed, 2 wrong usage, 4 not found,\n"
                 "            7 verification failed\n",
                 out);
@@ -132,7 +128,8 @@ static int run(int count, char **arguments)
         print_usage(stderr);
         return KZ_EXIT_USAGE;
     }
-    const char *name = arguments[1];
+    /* Scripts for earlier releases call `bootstrap` by its first name. */
+    const char *name = strcmp(arguments[1], "found") == 0 ? "bootstrap" : arguments[1];
     if (strcmp(name, "help") == 0 && count > 2) return help(count, arguments);
     if (strcmp(name, "--help") == 0 || strcmp(name, "help") == 0) {
         print_usage(stdout);

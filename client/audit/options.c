@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads the options of a subcommand of kezek-audit, and prints its help. */
+/* Defines the options that several subcommands of kezek-audit share, reads the options of a
+ * subcommand, and prints its help. */
 #include "client/audit/audit.h"
 #include "client/audit/statement_lines.h"
 #include "client/audit/time_to_index.h"
 #include "client/common/i18n/catalogue.h"
-#include "client/replay/report/overview/overview_csv.h"
+#include "client/replay/favour/favours.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -20,17 +22,9 @@ static const char import_help[] =
     "docs/reference/ledger-format.md. To add an existing register to a running cluster, see\n"
     "`kezek help load`, which needs fewer fields.\n";
 
-static const char overview_help[] =
-    "\n--area gives the district or the region of the territory N, or the country, which needs no\n"
-    "--territory.\n"
-    "\nROWS is " KZ_OVERVIEW_TABLES ".\nFor an area, it is " KZ_OVERVIEW_AREA_TABLES ". "
-    "The default is queue.\n"
-    "\n--contacts names the gateway's contacts file, which is needed if it has districts, regions "
-    "or groups.\n";
-
-static const char witnessed_help[] =
-    "\n--witnessed names a note with the cosignatures of witnesses, which the portal serves at\n"
-    "/witnessed/checkpoint. Save it before you take the copy of the ledger.\n";
+static const char bootstrap_help[] = "\nRun it on each node's copy. After an interruption, run it "
+                                     "again. `kezek-audit found` is another\n"
+                                     "name for this command.\n";
 
 static const char when_help[] =
     "\nWHEN is the index of an entry or a time: 2024-05-14, 2024-05-14T07:00, or, with a UTC "
@@ -51,13 +45,95 @@ enum kz_status kz_option_when(const struct kz_option *option, const char *text,
     return KZ_OK;
 }
 
-static void print_help(const struct kz_audit_command *command)
+struct kz_option kz_audit_option_data(const char **out)
+{
+    return (struct kz_option){
+        "--data",
+        kz_option_text,
+        .out = out,
+        .flags = KZ_OPTION_REQUIRED,
+        .value_name = "DIR",
+        .help =
+            "Copy of the ledger: a directory, or a ledger file from the portal or from `fetch`"};
+}
+
+struct kz_option kz_audit_option_cluster_file(const char **out)
+{
+    return (struct kz_option){
+        "--cluster-file", kz_option_text, .out = out, .value_name = "FILE",
+        .help = "File with the nodes' public keys, from `kezek cluster describe`. Without it, the "
+                "ledger is only checked for consistency"};
+}
+
+struct kz_option kz_audit_option_witnessed(const char **out)
+{
+    return (struct kz_option){
+        "--witnessed", kz_option_text, .out = out, .value_name = "FILE",
+        .help = "Note with the cosignatures of witnesses, which the portal serves at "
+                "/witnessed/checkpoint. Save it before you take the copy of the ledger"};
+}
+
+struct kz_option kz_audit_option_lang(const char **out)
+{
+    return (struct kz_option){
+        "--lang", kz_option_text, .out = out, .value_name = "kk|ru|en",
+        .help = "Language of the output: Kazakh, Russian or English (default: English)"};
+}
+
+struct kz_option kz_audit_option_at(struct kz_when *out)
+{
+    return (struct kz_option){
+        "--at", kz_option_when, .out = out, .value_name = "WHEN",
+        .help = "Use the ledger as of this entry index, date or time (default: the last entry)"};
+}
+
+struct kz_option kz_audit_option_from(struct kz_when *out)
+{
+    return (struct kz_option){
+        "--from", kz_option_when, .out = out, .value_name = "WHEN",
+        .help = "Entry index, date or time at which the period begins (default: the first entry)"};
+}
+
+struct kz_option kz_audit_option_to(struct kz_when *out)
+{
+    return (struct kz_option){
+        "--to", kz_option_when, .out = out, .value_name = "WHEN",
+        .help = "Entry index, date or time at which the period ends (default: the last entry)"};
+}
+
+struct kz_option kz_audit_option_territory(uint64_t *out)
+{
+    return (struct kz_option){"--territory",
+                              kz_option_number,
+                              .out = out,
+                              .min = 1,
+                              .max = UINT32_MAX,
+                              .value_name = "N",
+                              .help = "Include only the territory with this number (default: all)"};
+}
+
+struct kz_option kz_audit_option_days(uint64_t *out)
+{
+    static_assert(KZ_FAVOUR_DAYS_DEFAULT == 30, "the description names the default");
+    return (struct kz_option){"--days",
+                              kz_option_number,
+                              .out = out,
+                              .min = 1,
+                              .max = KZ_FAVOUR_DAYS_MAX,
+                              .value_name = "N",
+                              .help = "Number of days before each place in which entries of staff "
+                                      "are examined (default: 30)"};
+}
+
+static void print_help(const struct kz_audit_command *command,
+                       const struct kz_option_parser *parser)
 {
     (void)printf("usage: kezek-audit %s %s\n\n%s\n", command->name, command->usage, command->help);
-    if (strstr(command->usage, "WHEN") != NULL) (void)fputs(when_help, stdout);
-    if (strstr(command->usage, "--witnessed") != NULL) (void)fputs(witnessed_help, stdout);
-    if (strcmp(command->name, "overview") == 0) (void)fputs(overview_help, stdout);
     if (strcmp(command->name, "import") == 0) (void)fputs(import_help, stdout);
+    if (strcmp(command->name, "bootstrap") == 0) (void)fputs(bootstrap_help, stdout);
+    (void)fputs("\noptions:\n", stdout);
+    kz_option_parser_print_help(parser, stdout);
+    if (strstr(command->usage, "WHEN") != NULL) (void)fputs(when_help, stdout);
 }
 
 bool kz_audit_read_options(const struct kz_audit_command *self, const struct kz_option *options,
@@ -67,14 +143,14 @@ bool kz_audit_read_options(const struct kz_audit_command *self, const struct kz_
     struct kz_error error;
     char help_command[64];
 
+    (void)snprintf(help_command, sizeof help_command, "kezek-audit %s --help", self->name);
+    kz_option_parser_init(&parser, help_command, options, option_count, 0);
     for (int i = 0; i < count; i++) {
         if (strcmp(arguments[i], "--help") != 0) continue;
-        print_help(self);
+        print_help(self, &parser);
         *out_exit = KZ_EXIT_OK;
         return false;
     }
-    (void)snprintf(help_command, sizeof help_command, "kezek-audit %s --help", self->name);
-    kz_option_parser_init(&parser, help_command, options, option_count, 0);
     if (kz_option_parser_read_arguments(&parser, count, arguments, &error) == KZ_OK &&
         kz_option_parser_check_required(&parser, &error) == KZ_OK)
         return true;

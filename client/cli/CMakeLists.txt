@@ -5,7 +5,7 @@ kz_library(kz_cli
     actors/activity.c actors/actors.c actors/add.c actors/list.c actors/revoke.c actors/set.c
     actors/single_administrator_warning.c
     arguments/completion.c arguments/global_options.c arguments/help.c arguments/parameter_help.c arguments/parser.c
-    arguments/suggest.c arguments/values.c arguments/when_option.c
+    arguments/parameter_texts.c arguments/suggest.c arguments/values.c arguments/when_option.c
     commands/bulk_load.c commands/bulk_load_report.c commands/checkpoint.c
     commands/clock_show_and_accept.c commands/duplicate_refusal_explanation.c
     commands/key_and_cluster_describe.c commands/kindergarten_listing.c commands/member.c commands/member_common.c

@@ -121,7 +121,7 @@ extern const int kz_common_option_count;
 struct parameter_description {
     char option[NAME_SIZE]; /* The option's name without the leading dashes: "birth-year". */
     char value[VALUE_SIZE]; /* The placeholder for the value: "YEAR", "ordinary|correctional". */
-    const char *help;       /* The help text, which may be empty. */
+    const char *help;       /* The description. Every parameter has one. */
 };
 
 /* Describes one of the subcommand's parameters. NUMBER is its index, counted from 0, and the
@@ -178,6 +178,9 @@ bool kz_cli_bind(struct cli *cli, const struct subcommand *subcommand, int used)
 
 void kz_cli_print_help(FILE *out);
 void kz_cli_print_subcommand_help(const struct subcommand *subcommand);
+
+/* Prints the help of the global option NAME, such as "o", on standard output. */
+void kz_cli_print_global_option(const char *name);
 
 /* Reports that the command is unknown, and suggests a similar one. Returns EXIT_USAGE. */
 int kz_cli_unknown_command(const char *const *arguments, int count);

@@ -140,7 +140,8 @@ static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command
                  "parent_iin"},
         {"--population-timeout-ms", kz_option_number, &options->population_timeout_ms, .min = 100,
          .max = 20000, .commands = SERVE, .default_value = "3000", .value_name = "MS",
-         .help = "Time after which an application is accepted without that program's answer"},
+         .help =
+             "Milliseconds after which an application is accepted without that program's answer"},
         {"--population-refusals-an-hour", kz_option_number, &options->population_refusals_an_hour,
          .min = 1, .max = RATE_LIMIT_MAX, .commands = SERVE, .default_value = "60",
          .value_name = "N",
@@ -347,7 +348,8 @@ void kz_gateway_options_print_help(FILE *out)
         "       kezek-gateway keys --pseudonyms PATH --pseudonym-keys FILE\n"
         "       kezek-gateway keys --generate|--fingerprint --pseudonym-keys FILE\n"
         "       kezek-gateway messages --cluster-file FILE --key FILE --data DIR --messages PATH\n"
-        "                              --addresses DIR --portal URL\n\n"
+        "                              --addresses DIR --portal URL\n"
+        "       kezek-gateway trial DIR\n\n"
         "Without a subcommand, the gateway serves the portal and the HTTP API. `keys` converts "
         "children's\n"
         "identity numbers to pseudonyms. `messages` sends notifications to families. Each runs as "
@@ -364,6 +366,12 @@ void kz_gateway_options_print_help(FILE *out)
         (void)fprintf(out, "\n%s:\n", headings[command]);
         kz_option_parser_print_help(&parser, out);
     }
+    (void)fputs("\nargument of trial:\n", out);
+    kz_option_print_help(
+        "DIR", "",
+        "Directory with a ledger, on which the policy that is read as JSON from standard input is "
+        "simulated. The gateway runs this for the settings page.",
+        KZ_HELP_WIDTH, out);
     (void)fputs("\nexit codes: 0 after SIGTERM, 1 after a failure, 2 for invalid options\n", out);
 }
 

@@ -131,11 +131,13 @@ def measure(build: pathlib.Path, ledger: pathlib.Path, round_count: int) -> None
 def main() -> None:
     parser = argparse.ArgumentParser(description=(__doc__ or "").splitlines()[0])
     parser.add_argument("ledgers", nargs="*", default=LEDGERS, metavar="LEDGER",
-                        help=f"a ledger file, or one of {', '.join(LEDGERS)} (default: all of these)")
-    parser.add_argument("--build", type=nodes.programs, default=str(nodes.RELEASE), metavar="DIR")
+                        help=f"Ledger file to review, or the name of a generated one: {', '.join(LEDGERS)} (default: "
+                             "all of these).")
+    nodes.add_build_option(parser)
     parser.add_argument("--directory", type=pathlib.Path, default=nodes.ROOT / "build/audit-page", metavar="DIR",
-                        help="directory that keeps the generated ledgers (default: build/audit-page)")
-    parser.add_argument("--rounds", type=int, default=3, choices=range(1, 100), metavar="N")
+                        help="Directory that keeps the generated ledgers (default: build/audit-page).")
+    parser.add_argument("--rounds", type=int, default=3, choices=range(1, 100), metavar="N",
+                        help="Number of times that each measurement is repeated (default: %(default)s).")
     arguments = parser.parse_args()
     for name in arguments.ledgers:
         if name not in LEDGERS and not os.path.isfile(name):

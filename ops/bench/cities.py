@@ -1,11 +1,13 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Kezek and etcd in countries of three and five cities, on one machine: what a client in each city sees.
+"""Measures what a client in each city sees of Kezek and of etcd, in simulated countries of three and five cities.
 
-ops/bench/cities.py [--build build/release] [--tools build/tools] [--rounds 3] [near | killed | cut]…
+measures:
+  near    the latency of a write, and of a read from the nearest node
+  killed  the time for which no write is acknowledged after the leader is killed
+  cut     what happens while one city is cut off from the others
 
-near: a write, and a read from the near node; killed: no write is answered after the leader's end; cut: a city without the
-others for a while. Needs root, and Debian's vde-switch and vde-wirefilter.
+Everything runs on this machine. It needs root, and Debian's vde-switch and vde-wirefilter.
 """
 from __future__ import annotations
 
@@ -271,11 +273,14 @@ MEASURES = {"near": near, "killed": killed, "cut": cut}
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--build", type=nodes.programs, default="build/release")
-    parser.add_argument("--tools", type=pathlib.Path, default=nodes.ROOT / "build" / "tools")
-    parser.add_argument("--rounds", type=int, default=3, help="times that a leader is killed at each distance")
+    nodes.add_build_option(parser)
+    parser.add_argument("--tools", type=pathlib.Path, default=nodes.ROOT / "build" / "tools", metavar="DIR",
+                        help="Directory into which the packages of the compared systems are unpacked (default: "
+                             "build/tools).")
+    parser.add_argument("--rounds", type=int, default=3, metavar="N",
+                        help="Number of times that the leader is killed at each distance (default: %(default)s).")
     parser.add_argument("measures", nargs="*", choices=[*MEASURES, []], metavar="MEASURE",
-                        help="near, killed, cut; all unless given")
+                        help="Measurement to run, from the list above (default: all).")
     options = parser.parse_args()
     etcd.fetch_tools(options.tools)  # The namespace has no route to the package server.
     network.enter()

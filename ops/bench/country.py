@@ -82,13 +82,13 @@ def measure(store: Store, name: str, scales: list[float]) -> bool:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--build", type=pathlib.Path, default=nodes.RELEASE, metavar="DIR",
-                        help="directory with bin/ and portal/ (default: build/release, which is built first)")
+                        help="Build directory with bin/ and portal/ (default: build/release, which is built first).")
     parser.add_argument("--only", type=parse_rows, default=list(MEASUREMENTS), metavar="ROW,…",
-                        help="rows to measure, from the list above (default: all)")
+                        help="Rows to measure, from the list above (default: all).")
     parser.add_argument("--scales", type=parse_scales, default=[0.1, 1], metavar="SCALE,…",
-                        help="sizes relative to Kazakhstan (default: 0.1,1)")
+                        help="Sizes of the country to measure, relative to Kazakhstan (default: 0.1,1).")
     parser.add_argument("--ledgers", type=pathlib.Path, default=nodes.ROOT / "build/country", metavar="DIR",
-                        help="directory that keeps generated ledgers between runs (default: build/country)")
+                        help="Directory that keeps generated ledgers between runs (default: build/country).")
     options = parser.parse_args()
     build = nodes.programs(str(options.build))
     if not (build / "bin/kezekd").exists():

@@ -71,7 +71,7 @@ class Site:
         for node in self.nodes:
             node.cluster_id = cluster_id
             shutil.copytree(self.ledger, node.directory)
-            run(self.program("kezek-audit"), "found", "--data", node.directory, "--cluster-id", cluster_id,
+            run(self.program("kezek-audit"), "bootstrap", "--data", node.directory, "--cluster-id", cluster_id,
                 "--cluster", node.roster)
         os.sync()  # Otherwise the nodes' syncs would wait for the copies to be written.
         return self

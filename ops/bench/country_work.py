@@ -141,8 +141,11 @@ class WorkingCountry(Country):
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=(__doc__ or "").splitlines()[0])
-    parser.add_argument("--scale", type=float, default=1, help="factor for all counts (default: 1)")
-    parser.add_argument("--leader", type=pathlib.Path, required=True, metavar="FILE", help="path of kz_leader")
+    parser.add_argument("--scale", type=float, default=1, metavar="FACTOR",
+                        help="Size of the country relative to Kazakhstan. All counts are multiplied by it (default: "
+                             "%(default)s).")
+    parser.add_argument("--leader", type=pathlib.Path, required=True, metavar="FILE",
+                        help="Path of the program kz_leader, which adds the clock's entries.")
     arguments = parser.parse_args()
     if not arguments.leader.is_file():
         parser.error(f"{arguments.leader} does not exist; build the target kz_leader")

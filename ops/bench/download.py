@@ -109,8 +109,9 @@ def run_phases(town: portal.Town) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--build", type=nodes.programs, default="build/release")
-    parser.add_argument("--entries", type=int, default=2_000_000)
+    nodes.add_build_option(parser)
+    parser.add_argument("--entries", type=int, default=2_000_000, metavar="N",
+                        help="Number of entries in the ledger that is downloaded (default: %(default)s).")
     options = parser.parse_args()
     if options.entries < APPLICATIONS_READ * APPLICATION_EVERY:
         parser.error(f"--entries must be at least {APPLICATIONS_READ * APPLICATION_EVERY}")

@@ -1,11 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Kills the leader (-9) under load, again and again, and prints how long no write was acknowledged each time.
-
-ops/bench/failover.py [--build build/release] [--kills 5] [--election-timeout MS] [--heartbeat MS] [--hang]
-
-With --hang, the leader's writes to its disk hang instead.
-"""
+"""Repeatedly kills the leader under load, and prints for how long no write was acknowledged each time."""
 from __future__ import annotations
 
 import argparse
@@ -56,11 +51,16 @@ def measure(build: pathlib.Path, directory: pathlib.Path, kills: int, *flags: st
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--build", type=nodes.programs, default="build/release")
-    parser.add_argument("--kills", type=int, default=5)
-    parser.add_argument("--election-timeout", default="300")
-    parser.add_argument("--heartbeat", default="50")
-    parser.add_argument("--hang", action="store_true")
+    nodes.add_build_option(parser)
+    parser.add_argument("--kills", type=int, default=5, metavar="N",
+                        help="Number of times that the leader is killed with SIGKILL (default: %(default)s).")
+    parser.add_argument("--election-timeout", default="300", metavar="MS",
+                        help="Milliseconds without a leader after which the nodes begin an election (default: "
+                             "%(default)s).")
+    parser.add_argument("--heartbeat", default="50", metavar="MS",
+                        help="Milliseconds between the leader's heartbeats (default: %(default)s).")
+    parser.add_argument("--hang", action="store_true",
+                        help="Make the leader's disk writes hang, instead of killing it.")
     options = parser.parse_args()
     directory = pathlib.Path(tempfile.mkdtemp(prefix="kezek-failover-"))
     try:

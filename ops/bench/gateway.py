@@ -1,17 +1,15 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""What the portal and the proofs cost: a JSON object for each measure, one a line. Needs Debian's `wrk`.
+"""Measures the cost of the portal and of proofs, and prints one line of JSON for each measurement. It needs `wrk`.
 
-ops/bench/gateway.py [--build build/release] [--only NAME,…] [--seconds 5] [--children 100000] [--families 20000]
-                     [--ledger 1000000]
-
-  listeners   the gateway's memory for each of 5,000 who listen to events
-  reads       positions of a town's children over HTTP, from one gateway
-  rush        07:00, the hour in which places are open to all: families claim, while others look at their numbers
-  proofs      a position's proof in a large ledger: its size, to make one, to check one
+measurements:
+  listeners   the gateway's memory for each of 5,000 event streams
+  reads       queries for the positions of a town's children over HTTP, from one gateway
+  rush        the morning at which places become open to all: families claim, while others read their positions
+  proofs      the size of a position's proof in a large ledger, and the time to create and to verify one
   audit       `kezek-audit follow` and `verify` of that ledger
 
-`cpu_seconds` is what the measured program used itself, so it holds on a busy machine too.
+`cpu_seconds` is the CPU time of the measured program alone, so it is also valid on a busy machine.
 """
 from __future__ import annotations
 
@@ -250,12 +248,17 @@ def measure_ledger(options: argparse.Namespace) -> None:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--build", type=nodes.programs, default="build/release")
-    parser.add_argument("--seconds", type=int, default=5)
-    parser.add_argument("--children", type=int, default=100_000)
-    parser.add_argument("--families", type=int, default=20_000)
-    parser.add_argument("--ledger", type=int, default=1_000_000)
-    parser.add_argument("--only", default="listeners,reads,rush,proofs,audit")
+    nodes.add_build_option(parser)
+    parser.add_argument("--seconds", type=int, default=5, metavar="N",
+                        help="Duration of each load in `reads` and `proofs`, in seconds (default: %(default)s).")
+    parser.add_argument("--children", type=int, default=100_000, metavar="N",
+                        help="Number of waiting children in the town (default: %(default)s).")
+    parser.add_argument("--families", type=int, default=20_000, metavar="N",
+                        help="Number of families that claim a place in `rush` (default: %(default)s).")
+    parser.add_argument("--ledger", type=int, default=1_000_000, metavar="N",
+                        help="Number of applications in the ledger for `proofs` and `audit` (default: %(default)s).")
+    parser.add_argument("--only", default="listeners,reads,rush,proofs,audit", metavar="NAME,…",
+                        help="Measurements to run, from the list above (default: all).")
     options = parser.parse_args()
     programs = options.build / "bin"
     portal.KEZEK, portal.AUDIT, portal.GATEWAY = (str(programs / name) for name in ("kezek", "kezek-audit", "kezek-gateway"))

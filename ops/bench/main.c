@@ -76,7 +76,8 @@ static int run(int argc, char **argv)
         struct bench_options options;
         if (strcmp(argv[1], benchmarks[i].name) != 0) continue;
         if (argc == 3 && strcmp(argv[2], "--help") == 0) {
-            (void)printf("%s: %s\n", benchmarks[i].name, benchmarks[i].help);
+            (void)printf("usage: kezek-bench %s [OPTIONS]\n\n%s.\n\noptions:\n", benchmarks[i].name,
+                         benchmarks[i].help);
             bench_options_print(benchmarks[i].command, stdout);
             return 0;
         }

@@ -2,6 +2,7 @@
 """Three nodes of a build for a benchmark, and kezek-bench run against them."""
 from __future__ import annotations
 
+import argparse
 import json
 import pathlib
 import subprocess
@@ -25,6 +26,11 @@ def programs(build: str) -> pathlib.Path:
             if done.returncode != 0:
                 sys.exit(f"{done.stdout}\n{' '.join(command)} failed; ops/setup test installs what a build needs")
     return path
+
+
+def add_build_option(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument("--build", type=programs, default=str(RELEASE), metavar="DIR",
+                        help="Build directory whose programs are measured (default: build/release, which is built first).")
 
 
 class Bench:

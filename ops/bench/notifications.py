@@ -82,8 +82,9 @@ def measure(town: NotifyingTown, postfix: debian.DebianMailServer, count: int) -
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--build", type=nodes.programs, default="build/release")
-    parser.add_argument("--notifications", type=int, default=24_297, help="families that are called (default: 24297)")
+    nodes.add_build_option(parser)
+    parser.add_argument("--notifications", type=int, default=24_297, metavar="N",
+                        help="Number of families that are called and notified (default: %(default)s).")
     options = parser.parse_args()
     count = options.notifications
     if count < 1:

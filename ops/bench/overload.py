@@ -118,14 +118,21 @@ def measure(city: City, loads: list[overload_loads.Load], seconds: int) -> bool:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--build", type=nodes.programs, default="build/release")
-    parser.add_argument("--children", type=int, default=100_000, help="waiting children, including the families'")
-    parser.add_argument("--families", type=int, default=2_000)
-    parser.add_argument("--seconds", type=int, default=30, help="the time in which the families arrive")
-    parser.add_argument("--memory-mb", type=int, default=512, help="the gateway's cap")
-    parser.add_argument("--scale", type=float, default=1, help="a factor for the loads' connections; 0 means no loads")
+    nodes.add_build_option(parser)
+    parser.add_argument("--children", type=int, default=100_000, metavar="N",
+                        help="Number of waiting children, including those of the arriving families (default: "
+                             "%(default)s).")
+    parser.add_argument("--families", type=int, default=2_000, metavar="N",
+                        help="Number of families that arrive to claim a place (default: %(default)s).")
+    parser.add_argument("--seconds", type=int, default=30, metavar="N",
+                        help="Time over which the families arrive, in seconds (default: %(default)s).")
+    parser.add_argument("--memory-mb", type=int, default=512, metavar="N",
+                        help="Cap on the gateway's memory, in MB (default: %(default)s).")
+    parser.add_argument("--scale", type=float, default=1, metavar="FACTOR",
+                        help="Factor from 0 to 1 for each load's connections. 0 means no loads (default: "
+                             "%(default)s).")
     parser.add_argument("--without", nargs="+", default=[], choices=overload_loads.SHAPES, metavar="LOAD",
-                        help="loads to leave out: %(choices)s")
+                        help="Loads to leave out, from this list: %(choices)s (default: none).")
     options = parser.parse_args()
     if not 1 <= options.families <= options.children:
         parser.error(f"--families must be between 1 and --children ({options.children}), not {options.families}")

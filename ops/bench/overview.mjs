@@ -2,17 +2,27 @@
 // SPDX-License-Identifier: Apache-2.0
 /* Measures how long Chromium takes to draw the department's overview of a city, against a real node and gateway.
  *
- *   ops/bench/overview.mjs [BUILD [CHILDREN [KINDERGARTENS]]]     by default build/release, 100000 and 420
- *
  * Each row is one visit, and the first has an empty cache. "drawn" runs from the navigation to the frame that has the last
  * question, "request" is the overview's request, and "browser CPU" is the CPU time of the page's main thread. */
 import { resolve } from "node:path";
 
-import { launchBrowser, openPhone } from "../../tests/client/portal/chromium.js";
-import { openTown } from "../../tests/acceptance/town.js";
-
 const VISITS = 7;
 const PROGRAMS = { KEZEK: "kezek", KEZEKD: "kezekd", KEZEK_GATEWAY: "kezek-gateway", KEZEK_AUDIT: "kezek-audit" };
+const HELP = `usage: ops/bench/overview.mjs [BUILD [CHILDREN [KINDERGARTENS]]]
+
+Measures how long Chromium takes to draw the department's overview of a city, against a real node and gateway.
+
+  BUILD          Build directory whose programs are measured (default: build/release).
+  CHILDREN       Number of children in the city (default: 100000).
+  KINDERGARTENS  Number of kindergartens in the city (default: 420).`;
+
+if (process.argv.includes("--help")) {
+  console.log(HELP);
+  process.exit(0);
+}
+// These modules need the portal's packages, and --help must work without them.
+const { launchBrowser, openPhone } = await import("../../tests/client/portal/chromium.js");
+const { openTown } = await import("../../tests/acceptance/town.js");
 const [build = "build/release", children = 100_000, kindergartens = 420] = process.argv.slice(2);
 
 /** Runs in the page. Sets `drawn` to a promise of the time at which the whole overview has been painted. */

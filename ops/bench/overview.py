@@ -126,9 +126,11 @@ def restart_from_image(town: portal.Town, entry_count: int) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--build", type=nodes.programs, default="build/release")
-    parser.add_argument("--children", type=int, default=100_000)
-    parser.add_argument("--villages", type=int, default=2_000)
+    nodes.add_build_option(parser)
+    parser.add_argument("--children", type=int, default=100_000, metavar="N",
+                        help="Number of children in the city (default: %(default)s).")
+    parser.add_argument("--villages", type=int, default=2_000, metavar="N",
+                        help="Number of other territories in the cluster (default: %(default)s).")
     options = parser.parse_args()
     portal.KEZEK, portal.AUDIT, portal.GATEWAY, cluster.PROGRAM = (
         str(options.build / "bin" / name) for name in ("kezek", "kezek-audit", "kezek-gateway", "kezekd"))

@@ -1,9 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Fills one node with applications, restarts it, and times exec to /readyz: from an image of the state, and without.
-
-ops/bench/restart.py [--build build/release] [--entries 10000000] [--rounds 3]
-"""
+"""Fills one node with applications, and measures the time from its restart to /readyz, with and without a state image."""
 from __future__ import annotations
 
 import argparse
@@ -70,9 +67,11 @@ def measure(build: pathlib.Path, directory: pathlib.Path, entries: int, rounds: 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--build", type=nodes.programs, default="build/release")
-    parser.add_argument("--entries", type=int, default=10_000_000)
-    parser.add_argument("--rounds", type=int, default=3)
+    nodes.add_build_option(parser)
+    parser.add_argument("--entries", type=int, default=10_000_000, metavar="N",
+                        help="Number of applications with which the node is filled (default: %(default)s).")
+    parser.add_argument("--rounds", type=int, default=3, metavar="N",
+                        help="Number of times that each measurement is repeated (default: %(default)s).")
     options = parser.parse_args()
     directory = pathlib.Path(tempfile.mkdtemp(prefix="kezek-restart-"))
     try:

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""What TLS costs: handshakes beside a measured client, the memory of idle connections, and both loads beside an older build.
+"""Measures the cost of TLS: handshakes during a client's writes, idle connections, and the change from an older build.
 
-ops/bench/tls_cost.py [--build build/release] [--against OLDER/build/release] [--rounds 5] [--rate 200]
-
-With --against, each round runs both builds in turn, so that both have the same machine. The figures are medians of the rounds:
-`throughput_ratio` of 8 × 1,024 outstanding commands, `p50_ms_more` of one client, `slower_with_handshakes` (the median latency
-of a client's writes while others make so many connections a second, by that without them), and `idle_connection_kib`.
+figures, each the median of the rounds:
+  slower_with_handshakes  the median latency of a client's writes while others connect, divided by that without them
+  idle_connection_kib     the memory of one idle connection
+  throughput_ratio        with --against, the ratio of the throughputs with 8 × 1,024 outstanding commands
+  p50_ms_more             with --against, the additional median latency of one client
 """
 from __future__ import annotations
 
@@ -93,10 +93,13 @@ def measure(options: argparse.Namespace, directory: pathlib.Path) -> dict:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--build", type=nodes.programs, default="build/release")
-    parser.add_argument("--against", type=pathlib.Path)
-    parser.add_argument("--rounds", type=int, default=5)
-    parser.add_argument("--rate", type=int, default=200)
+    nodes.add_build_option(parser)
+    parser.add_argument("--against", type=pathlib.Path, metavar="DIR",
+                        help="Older build directory to compare with. Each round then runs both builds in turn.")
+    parser.add_argument("--rounds", type=int, default=5, metavar="N",
+                        help="Number of times that each measurement is repeated (default: %(default)s).")
+    parser.add_argument("--rate", type=int, default=200, metavar="N",
+                        help="Number of TLS handshakes per second that other clients make (default: %(default)s).")
     options = parser.parse_args()
     directory = pathlib.Path(tempfile.mkdtemp(prefix="kezek-tls-"))
     try:

@@ -3,6 +3,7 @@
 #   usage: …                       and lines below it that are indented
 #   heading:                       above a list
 #     --name VALUE   what it does  or with the text on the next line, far behind
+#     NAME           what it is    for a positional argument
 #   exit codes: …
 #   anything else: a paragraph
 function plain(text) {
@@ -49,7 +50,7 @@ in_usage {
     head("\"EXIT STATUS\"")
     sub(/^[^:]*: /, "")
 }
-/^  -/ {
+/^  [-A-Z{']/ {
     if (!is_headed) head("OPTIONS")
     is_headed = 1
     sub(/^ +/, "")

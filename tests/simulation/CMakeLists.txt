@@ -6,7 +6,7 @@ kz_library(kz_test_sim
 
 kz_program(kezek-sim
     attack.c beyond.c checks.c families.c faults.c harm.c kezek_sim.c liveness.c movers.c shrink.c steward.c verdict.c
-    LINKS kz_test_sim)
+    LINKS kz_test_sim kz_process)
 
 # kz_simulation(NAME arguments of tests/simulation/run)
 function(kz_simulation name)

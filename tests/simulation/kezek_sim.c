@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* kezek-sim: runs seeds until one breaks something, and makes that one small. */
+#include "client/common/process/option_parser.h"
 #include "tests/simulation/shrink.h"
 
 #include <errno.h>
-#include <getopt.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
@@ -24,21 +23,6 @@ struct options {
     bool hashes; /* a line for each seed */
     bool help;
 };
-
-static const char usage[] =
-    "kezek-sim: whole nodes on a virtual clock, network and disk\n"
-    "\n"
-    "  kezek-sim --seeds N [--from S]      run seeds S (1) and on; 1 at the first that breaks\n"
-    "  kezek-sim --seed S [--trace FILE]   run one; tell what happens in FILE (- for here)\n"
-    "  kezek-sim --replay FILE             run a list of faults\n"
-    "\n"
-    "  --mode ordinary|hostile|beyond|members|far|transfers|lasting\n"
-    "                                      connections reorder; an entry rots everywhere; the\n"
-    "                                      members change; the nodes are far from each other;\n"
-    "                                      enrolled children move; a few faults last\n"
-    "  --out FILE                          where a shrunk list of faults goes (sim-SEED.faults)\n"
-    "  --no-shrink                         do not make a broken list of faults small\n"
-    "  --hashes                            a line for each seed: what it came to, and its trace\n";
 
 /* ---- Telling ---- */
 
@@ -154,59 +138,66 @@ static int replay(const struct options *options)
 
 /* ---- Options ---- */
 
-static bool read_number(const char *text, uint64_t *out)
+static enum kz_status read_seed(const struct kz_option *option, const char *text,
+                                struct kz_error *error)
 {
-    char *end;
-    *out = strtoull(text, &end, 10);
-    return *text >= '0' && *text <= '9' && *end == '\0';
+    struct options *options = option->out;
+    struct kz_option number = *option;
+    number.out = &options->from;
+    options->one = true;
+    return kz_option_number(&number, text, error);
 }
 
-static bool take_option(struct options *options, int option)
+static enum kz_status read_mode(const struct kz_option *option, const char *text,
+                                struct kz_error *error)
 {
-    switch (option) {
-    case 'n': return read_number(optarg, &options->seeds) && options->seeds > 0;
-    case 'f': return read_number(optarg, &options->from);
-    case 's': options->one = true; return read_number(optarg, &options->from);
-    case 't': options->trace = optarg; return true;
-    case 'r': options->replay = optarg; return true;
-    case 'o': options->out = optarg; return true;
-    case 'h': options->hashes = true; return true;
-    case 'k': options->keep = true; return true;
-    case 'u': options->help = true; return true;
-    case 'm': options->mode = kz_mode_named(optarg); return options->mode != KZ_MODE_END;
-    default: return false;
-    }
+    enum kz_attack_mode *mode = option->out;
+    *mode = kz_mode_named(text);
+    if (*mode != KZ_MODE_END) return KZ_OK;
+    return kz_option_reject(option, text, "one of the modes that --help lists", error);
 }
 
-static bool parse(int argc, char **argv, struct options *out)
+static void init_parser(struct kz_option_parser *parser, struct options *out)
 {
-    static const struct option known[] = {{"seeds", required_argument, NULL, 'n'},
-                                          {"from", required_argument, NULL, 'f'},
-                                          {"seed", required_argument, NULL, 's'},
-                                          {"trace", required_argument, NULL, 't'},
-                                          {"replay", required_argument, NULL, 'r'},
-                                          {"out", required_argument, NULL, 'o'},
-                                          {"mode", required_argument, NULL, 'm'},
-                                          {"hashes", no_argument, NULL, 'h'},
-                                          {"no-shrink", no_argument, NULL, 'k'},
-                                          {"help", no_argument, NULL, 'u'},
-                                          {NULL, 0, NULL, 0}};
-    *out = (struct options){.from = 1};
-    int option;
-    int which;
-    while ((option = getopt_long(argc, argv, "", known, &which)) != -1) {
-        if (take_option(out, option)) continue;
-        if (option != '?') { /* getopt has said what is none */
-            (void)fprintf(stderr, "kezek-sim: --%s: \"%s\" is not allowed\n", known[which].name,
-                          optarg);
-        }
-        return false;
-    }
-    if (optind < argc) {
-        (void)fprintf(stderr, "kezek-sim: \"%s\" is one word too many\n", argv[optind]);
-        return false;
-    }
-    return out->help || out->one || out->replay != NULL || out->seeds > 0;
+    const struct kz_option table[] = {
+        {"--seeds", kz_option_number, &out->seeds, .min = 1, .max = UINT64_MAX, .value_name = "N",
+         .help = "Number of consecutive seeds to run. The run stops at the first that fails"},
+        {"--from", kz_option_number, &out->from, .max = UINT64_MAX, .default_value = "1",
+         .value_name = "S", .help = "Seed with which --seeds begins"},
+        {"--seed", read_seed, out, .max = UINT64_MAX, .value_name = "S",
+         .help = "Run only this seed"},
+        {"--replay", kz_option_text, &out->replay, .value_name = "FILE",
+         .help = "Run the list of faults in this file, such as one that a failed seed wrote"},
+        {"--trace", kz_option_text, &out->trace, .value_name = "FILE",
+         .help = "With --seed or --replay, write each event to this file, or to standard output if "
+                 "it is -"},
+        {"--mode", read_mode, &out->mode, .default_value = "ordinary", .value_name = "MODE",
+         .help = "Kind of simulation: `ordinary`, `hostile` (connections also reorder their data), "
+                 "`beyond` (an entry is corrupted on every node), `members` (the membership "
+                 "changes), `far` (the nodes are in distant cities), `transfers` (enrolled "
+                 "children move) or `lasting` (a few faults persist)"},
+        {"--out", kz_option_text, &out->out, .value_name = "FILE",
+         .help = "File to which a failed seed's minimized list of faults is written (default: "
+                 "sim-SEED.faults)"},
+        {"--no-shrink", kz_option_switch, &out->keep,
+         .help = "Do not minimize a failed seed's list of faults"},
+        {"--hashes", kz_option_switch, &out->hashes,
+         .help = "Print a line for each seed, with its outcome and the hash of its trace"},
+        {"--help", kz_option_switch, &out->help, .help = "Print this help and exit"},
+    };
+    *out = (struct options){0};
+    kz_option_parser_init(parser, "kezek-sim --help", table, sizeof table / sizeof table[0], 0);
+}
+
+static void print_help(const struct kz_option_parser *parser, FILE *out)
+{
+    (void)fputs("kezek-sim: simulate a cluster on a virtual clock, network and disk\n\n"
+                "usage: kezek-sim --seeds N [--from S] [OPTIONS]\n"
+                "       kezek-sim --seed S [--trace FILE] [OPTIONS]\n"
+                "       kezek-sim --replay FILE [--trace FILE]\n\noptions:\n",
+                out);
+    kz_option_parser_print_help(parser, out);
+    (void)fputs("\nexit codes: 0 success, 1 a seed failed, 2 wrong usage\n", out);
 }
 
 /* A trace that can not be written is told before anything runs: it breaks no promise. */
@@ -225,11 +216,22 @@ static bool can_write(const char *path)
 int main(int argc, char **argv)
 {
     struct options options;
-    if (!parse(argc, argv, &options)) {
-        (void)fputs(usage, stderr);
+    struct kz_option_parser parser;
+    struct kz_error error;
+
+    init_parser(&parser, &options);
+    if (kz_option_parser_read_arguments(&parser, argc - 1, argv + 1, &error) != KZ_OK) {
+        (void)fprintf(stderr, "kezek-sim: %s\n", error.text);
         return 2;
     }
-    if (options.help) return fputs(usage, stdout) < 0 ? 1 : 0;
+    if (options.help) {
+        print_help(&parser, stdout);
+        return fflush(stdout) == 0 ? 0 : 1;
+    }
+    if (!options.one && options.replay == NULL && options.seeds == 0) {
+        print_help(&parser, stderr);
+        return 2;
+    }
     if (!can_write(options.trace)) return 2;
     if (options.replay != NULL) return replay(&options);
     if (!options.one) return run_seeds(&options);

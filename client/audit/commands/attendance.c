@@ -39,9 +39,9 @@ int kz_audit_attendance(const struct kz_audit_command *self, int count, char **a
     struct kz_when at = {0};
     uint64_t territory = 0;
     const struct kz_option options[] = {
-        {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},
-        {"--at", kz_option_when, .out = &at},
-        {"--territory", kz_option_number, .out = &territory, .min = 1, .max = UINT32_MAX},
+        kz_audit_option_data(&data),
+        kz_audit_option_at(&at),
+        kz_audit_option_territory(&territory),
     };
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The command `kezek-audit found`, which bootstraps a cluster from an imported or restored ledger.
- * Running the same command on each node's copy produces identical ledgers (see
+/* The command `kezek-audit bootstrap`, which bootstraps a cluster from an imported or restored
+ * ledger. Running the same command on each node's copy produces identical ledgers (see
  * log/backup/cluster_bootstrap.h). */
 #include "client/audit/audit.h"
 #include "client/common/process/addresses.h"
@@ -16,9 +16,16 @@ int kz_audit_bootstrap(const struct kz_audit_command *self, int count, char **ar
     const char *cluster = NULL;
     const char *members = NULL;
     const struct kz_option options[] = {
-        {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},
-        {"--cluster-id", kz_option_text, .out = &cluster, .flags = KZ_OPTION_REQUIRED},
-        {"--cluster", kz_option_text, .out = &members, .flags = KZ_OPTION_REQUIRED},
+        {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED, .value_name = "DIR",
+         .help =
+             "Directory with the imported or restored ledger. It becomes a node's data directory"},
+        {"--cluster-id", kz_option_text, .out = &cluster, .flags = KZ_OPTION_REQUIRED,
+         .value_name = "HEX",
+         .help = "ID of the new cluster, as 32 hex digits. Use the same one for each node's copy"},
+        {"--cluster", kz_option_text, .out = &members, .flags = KZ_OPTION_REQUIRED,
+         .value_name = "1=ADDR:PORT[#KEY],…",
+         .help = "IDs and peer addresses of all nodes, and optionally their public keys. Use the "
+                 "same list for each node's copy"},
     };
     struct kz_cluster_bootstrap bootstrap = {.index = 0};
     if (!kz_audit_read_options(self, options, 3, count, arguments, &exit_code)) return exit_code;

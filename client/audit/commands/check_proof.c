@@ -167,9 +167,13 @@ int kz_audit_check(const struct kz_audit_command *self, int count, char **argume
     struct kz_statement_style style;
     struct kz_error error = {.text = ""};
     const struct kz_option options[] = {
-        {"FILE", kz_option_text, .out = &path, .flags = KZ_OPTION_REQUIRED | KZ_OPTION_POSITIONAL},
-        {"--cluster-file", kz_option_text, .out = &cluster_file, .flags = KZ_OPTION_REQUIRED},
-        {"--lang", kz_option_text, .out = &language},
+        {"FILE", kz_option_text, .out = &path, .flags = KZ_OPTION_REQUIRED | KZ_OPTION_POSITIONAL,
+         .help = "Proof to verify, as saved from the portal or printed by `proof`"},
+        {"--cluster-file", kz_option_text, .out = &cluster_file, .flags = KZ_OPTION_REQUIRED,
+         .value_name = "FILE",
+         .help = "File with the public keys of the nodes that must have signed the proof, from "
+                 "`kezek cluster describe`"},
+        kz_audit_option_lang(&language),
     };
     if (!kz_audit_read_options(self, options, 3, count, arguments, &exit_code)) return exit_code;
 

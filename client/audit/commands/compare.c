@@ -151,9 +151,11 @@ static void close_side(struct side *side)
 int kz_audit_compare(const struct kz_audit_command *self, int count, char **arguments)
 {
     int exit_code = KZ_EXIT_OK;
-    bool is_about_options = count > 0 && arguments[0][0] == '-';
-    if (is_about_options && !kz_audit_read_options(self, NULL, 0, count, arguments, &exit_code))
-        return exit_code;
+    const char *path = NULL; /* Unused: with no other option, the arguments are the paths. */
+    const struct kz_option option = {
+        "DIR", kz_option_text, .out = &path, .flags = KZ_OPTION_POSITIONAL | KZ_OPTION_REPEATABLE,
+        .help = "Each of the two ledgers to compare: a directory, or a ledger file"};
+    if (!kz_audit_read_options(self, &option, 1, count, arguments, &exit_code)) return exit_code;
     if (count != 2) {
         kz_report("compare takes two directories or ledger files: kezek-audit compare DIR DIR");
         return KZ_EXIT_USAGE;

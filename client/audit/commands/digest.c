@@ -13,8 +13,8 @@ int kz_audit_digest(const struct kz_audit_command *self, int count, char **argum
     const char *data = NULL;
     struct kz_when when = {0};
     const struct kz_option options[] = {
-        {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},
-        {"--at", kz_option_when, .out = &when},
+        kz_audit_option_data(&data),
+        kz_audit_option_at(&when),
     };
     if (!kz_audit_read_options(self, options, 2, count, arguments, &exit_code)) return exit_code;
 

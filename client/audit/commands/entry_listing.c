@@ -83,11 +83,9 @@ int kz_audit_entry_listing(const struct kz_audit_command *self, int count, char 
     int exit_code = KZ_EXIT_OK;
     struct listing_request request = {.language = "en"};
     const struct kz_option options[] = {
-        {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
-        {"--from", kz_option_when, .out = &request.from},
-        {"--to", kz_option_when, .out = &request.to},
-        {"--territory", kz_option_number, .out = &request.territory, .min = 1, .max = UINT32_MAX},
-        {"--lang", kz_option_text, .out = &request.language},
+        kz_audit_option_data(&request.data),     kz_audit_option_from(&request.from),
+        kz_audit_option_to(&request.to),         kz_audit_option_territory(&request.territory),
+        kz_audit_option_lang(&request.language),
     };
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))

@@ -346,15 +346,23 @@ int kz_audit_explain(const struct kz_audit_command *self, int count, char **argu
     int exit_code = KZ_EXIT_OK;
     struct explain_request request = {.language = "en", .format = "table"};
     const struct kz_option options[] = {
-        {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
+        kz_audit_option_data(&request.data),
         {"--application", kz_option_number, .out = &request.application, .min = 1,
-         .max = UINT64_MAX, .flags = KZ_OPTION_REQUIRED | KZ_OPTION_POSITIONAL},
-        {"--passed-by", kz_option_number, .out = &request.passed_by, .min = 1, .max = UINT64_MAX},
-        {"--from", kz_option_when, .out = &request.from},
-        {"--to", kz_option_when, .out = &request.to},
-        {"--lang", kz_option_text, .out = &request.language},
-        {"-o", kz_option_text, .out = &request.format},
-        {"--by", kz_option_text, .out = &request.by},
+         .max = UINT64_MAX, .flags = KZ_OPTION_REQUIRED | KZ_OPTION_POSITIONAL, .value_name = "N",
+         .help = "Number of the application to explain. The option's name may be omitted"},
+        {"--passed-by", kz_option_number, .out = &request.passed_by, .min = 1, .max = UINT64_MAX,
+         .value_name = "N",
+         .help =
+             "Number of another application. Show which entries put it ahead, and who wrote them"},
+        kz_audit_option_from(&request.from),
+        kz_audit_option_to(&request.to),
+        kz_audit_option_lang(&request.language),
+        {"-o", kz_option_text, .out = &request.format, .value_name = "table|json|json-all",
+         .help = "Format of the output. `json` has a fixed set of causes, and `json-all` has all "
+                 "causes and the territory (default: table)"},
+        {"--by", kz_option_text, .out = &request.by, .value_name = "day",
+         .help = "Summarize the changes of each day, instead of listing each entry. It requires -o "
+                 "table"},
     };
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code)) {

@@ -225,10 +225,11 @@ int kz_audit_export(const struct kz_audit_command *self, int count, char **argum
     struct kz_when first = {0};
     struct kz_when last = {0};
     const struct kz_option options[] = {
-        {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},
-        {"--from", kz_option_when, .out = &first},
-        {"--to", kz_option_when, .out = &last},
-        {"--out", kz_option_text, .out = &out},
+        kz_audit_option_data(&data),
+        kz_audit_option_from(&first),
+        kz_audit_option_to(&last),
+        {"--out", kz_option_text, .out = &out, .value_name = "FILE",
+         .help = "File to which the entries are written (default: standard output)"},
     };
     if (!kz_audit_read_options(self, options, 4, count, arguments, &exit_code)) return exit_code;
     if (!kz_audit_check_output(out, data)) return KZ_EXIT_USAGE;

@@ -8,8 +8,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#define TIMEOUT_DEFAULT_S 120
-#define TIMEOUT_MAX_S     86400
+#define TIMEOUT_MAX_S 86400
 
 static volatile sig_atomic_t is_interrupted;
 
@@ -82,14 +81,23 @@ int kz_audit_fetch(const struct kz_audit_command *self, int count, char **argume
     int exit_code = KZ_EXIT_OK;
     const char *out = NULL;
     const char *key_file = NULL;
-    struct kz_portal_options portal = {.timeout_s = TIMEOUT_DEFAULT_S,
-                                       .is_cancelled = &is_interrupted};
+    struct kz_portal_options portal = {.is_cancelled = &is_interrupted};
     const struct kz_option options[] = {
-        {"--from", kz_option_text, .out = &portal.url, .flags = KZ_OPTION_REQUIRED},
-        {"--out", kz_option_text, .out = &out, .flags = KZ_OPTION_REQUIRED},
-        {"--key", kz_option_text, .out = &key_file},
-        {"--ca-file", kz_option_text, .out = &portal.ca_file},
-        {"--timeout", kz_option_number, .out = &portal.timeout_s, .min = 1, .max = TIMEOUT_MAX_S},
+        {"--from", kz_option_text, .out = &portal.url, .flags = KZ_OPTION_REQUIRED,
+         .value_name = "https://HOST",
+         .help = "Address of the portal. Name only one that you trust, because another server "
+                 "could pass your signed requests on"},
+        {"--out", kz_option_text, .out = &out, .flags = KZ_OPTION_REQUIRED, .value_name = "FILE",
+         .help = "New file in which the ledger is saved"},
+        {"--key", kz_option_text, .out = &key_file, .value_name = "FILE",
+         .help = "File with your private key, which an administrator must admit. It is created if "
+                 "it does not exist (default: $KEZEK_KEY, or ~/.config/kezek/key)"},
+        {"--ca-file", kz_option_text, .out = &portal.ca_file, .value_name = "FILE",
+         .help =
+             "PEM file with the certificate authorities to trust (default: those of the system)"},
+        {"--timeout", kz_option_number, .out = &portal.timeout_s, .min = 1, .max = TIMEOUT_MAX_S,
+         .default_value = "120", .value_name = "SECONDS",
+         .help = "Time for which each failed request is retried"},
     };
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))

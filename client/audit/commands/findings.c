@@ -98,15 +98,16 @@ int kz_audit_findings(const struct kz_audit_command *self, int count, char **arg
     struct findings_request request = {
         .language = "en", .format = "table", .days = KZ_FAVOUR_DAYS_DEFAULT};
     const struct kz_option options[] = {
-        {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
-        {"--cluster-file", kz_option_text, .out = &request.inputs.cluster_file},
-        {"--witnessed", kz_option_text, .out = &request.inputs.note.path},
-        {"--from", kz_option_when, .out = &request.from},
-        {"--to", kz_option_when, .out = &request.to},
-        {"--territory", kz_option_number, .out = &request.territory, .min = 1, .max = UINT32_MAX},
-        {"--days", kz_option_number, .out = &request.days, .min = 1, .max = KZ_FAVOUR_DAYS_MAX},
-        {"--lang", kz_option_text, .out = &request.language},
-        {"-o", kz_option_text, .out = &request.format},
+        kz_audit_option_data(&request.data),
+        kz_audit_option_cluster_file(&request.inputs.cluster_file),
+        kz_audit_option_witnessed(&request.inputs.note.path),
+        kz_audit_option_from(&request.from),
+        kz_audit_option_to(&request.to),
+        kz_audit_option_territory(&request.territory),
+        kz_audit_option_days(&request.days),
+        kz_audit_option_lang(&request.language),
+        {"-o", kz_option_text, .out = &request.format, .value_name = "table|csv|json",
+         .help = "Format in which the findings are printed (default: table)"},
     };
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))

@@ -218,14 +218,26 @@ int kz_audit_follow(const struct kz_audit_command *self, int count, char **argum
     const char *status_file = NULL;
     struct kz_mirror_options request = {.data = NULL};
     const struct kz_option options[] = {
-        {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
-        {"--cluster-file", kz_option_text, .out = &request.cluster_file},
-        {"--endpoints", kz_option_text, .out = &request.endpoints},
-        {"--key", kz_option_text, .out = &request.key_file},
+        {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED,
+         .value_name = "DIR",
+         .help = "Directory that stores the mirror. It is created if it does not exist"},
+        {"--cluster-file", kz_option_text, .out = &request.cluster_file, .value_name = "FILE",
+         .help = "File with the nodes' addresses and keys. The mirror adds new nodes to it "
+                 "(default: $KEZEK_CLUSTER_FILE)"},
+        {"--endpoints", kz_option_text, .out = &request.endpoints, .value_name = "ADDR:PORT,…",
+         .help = "Client addresses of the nodes, without their keys (default: $KEZEK_ENDPOINTS)"},
+        {"--key", kz_option_text, .out = &request.key_file, .value_name = "FILE",
+         .help = "File with your private key, which needs the role auditor. It is created if it "
+                 "does not exist (default: $KEZEK_KEY, or ~/.config/kezek/key)"},
         {"--image-every", kz_option_number, .out = &request.image_every, .min = 1,
-         .max = UINT32_MAX},
-        {"--status-file", kz_option_text, .out = &status_file},
-        {"--to", kz_option_number, .out = &to, .min = 1, .max = UINT32_MAX},
+         .max = UINT32_MAX, .value_name = "N",
+         .help = "Number of entries between two state images, which speed up queries and the next "
+                 "start (default: 500000)"},
+        {"--status-file", kz_option_text, .out = &status_file, .value_name = "FILE",
+         .help = "File that is replaced every second with `ready` or the current problem"},
+        {"--to", kz_option_number, .out = &to, .min = 1, .max = UINT32_MAX, .value_name = "INDEX",
+         .help = "Exit once the mirror has stored the entry with this index (default: continue "
+                 "until interrupted)"},
     };
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))

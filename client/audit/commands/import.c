@@ -258,8 +258,11 @@ int kz_audit_import(const struct kz_audit_command *self, int count, char **argum
     const char *from = NULL;
     const char *data = NULL;
     const struct kz_option options[] = {
-        {"--from", kz_option_text, .out = &from, .flags = KZ_OPTION_REQUIRED},
-        {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},
+        {"--from", kz_option_text, .out = &from, .flags = KZ_OPTION_REQUIRED,
+         .value_name = "FILE.jsonl",
+         .help = "File with one entry per line, in the format that is described above"},
+        {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED, .value_name = "DIR",
+         .help = "Directory in which the new ledger is created"},
     };
     if (!kz_audit_read_options(self, options, 2, count, arguments, &exit_code)) return exit_code;
 

@@ -198,14 +198,24 @@ int kz_audit_overview(const struct kz_audit_command *self, int count, char **arg
     const char *rows = NULL;
     const char *area = NULL;
     const struct kz_option options[] = {
-        {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
-        {"--territory", kz_option_number, .out = &request.territory, .min = 1, .max = UINT32_MAX},
-        {"--area", kz_option_text, .out = &area},
-        {"--at", kz_option_when, .out = &request.at},
-        {"--by", kz_option_text, .out = &rows},
-        {"--contacts", kz_option_text, .out = &request.contacts_path},
-        {"--lang", kz_option_text, .out = &request.language},
-        {"-o", kz_option_text, .out = &format},
+        kz_audit_option_data(&request.data),
+        {"--territory", kz_option_number, .out = &request.territory, .min = 1, .max = UINT32_MAX,
+         .value_name = "N",
+         .help = "Number of the territory. It is required, except with --area country"},
+        {"--area", kz_option_text, .out = &area, .value_name = "district|region|country",
+         .help = "Cover the territory's whole district or region, or the country (default: only "
+                 "the territory)"},
+        kz_audit_option_at(&request.at),
+        {"--by", kz_option_text, .out = &rows, .value_name = "ROWS",
+         .help = "What each row of the CSV describes: " KZ_OVERVIEW_TABLES
+                 ". For an area, it is " KZ_OVERVIEW_AREA_TABLES " (default: queue)"},
+        {"--contacts", kz_option_text, .out = &request.contacts_path, .value_name = "FILE",
+         .help =
+             "The gateway's contacts file. It is needed if it has districts, regions or groups"},
+        kz_audit_option_lang(&request.language),
+        {"-o", kz_option_text, .out = &format, .value_name = "csv|json",
+         .help = "Format of the output. `json` has all figures, and cannot be used with --by "
+                 "(default: csv)"},
     };
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))

@@ -48,9 +48,10 @@ int kz_audit_pack(const struct kz_audit_command *self, int count, char **argumen
     const char *out = NULL;
     struct kz_witnessed_note note = {.path = NULL};
     const struct kz_option options[] = {
-        {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},
-        {"--out", kz_option_text, .out = &out, .flags = KZ_OPTION_REQUIRED},
-        {"--witnessed", kz_option_text, .out = &note.path},
+        kz_audit_option_data(&data),
+        {"--out", kz_option_text, .out = &out, .flags = KZ_OPTION_REQUIRED, .value_name = "FILE",
+         .help = "New ledger file to which the copy is written"},
+        kz_audit_option_witnessed(&note.path),
     };
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))

@@ -110,11 +110,14 @@ int kz_audit_positions(const struct kz_audit_command *self, int count, char **ar
     struct kz_when at = {0};
     struct filter filter = {0};
     const struct kz_option options[] = {
-        {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},
-        {"--at", kz_option_when, .out = &at},
-        {"--territory", kz_option_number, .out = &filter.territory, .min = 1, .max = UINT32_MAX},
-        {"--birth-year", kz_option_number, .out = &filter.birth_year, .min = 2000, .max = 2199},
-        {"--kind", kz_option_text, .out = &filter.kind},
+        kz_audit_option_data(&data),
+        kz_audit_option_at(&at),
+        kz_audit_option_territory(&filter.territory),
+        {"--birth-year", kz_option_number, .out = &filter.birth_year, .min = 2000, .max = 2199,
+         .value_name = "YEAR",
+         .help = "Include only the children who were born in this year (default: all)"},
+        {"--kind", kz_option_text, .out = &filter.kind, .value_name = "ordinary|correctional",
+         .help = "Include only the queues of this kind (default: both)"},
     };
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code)) {

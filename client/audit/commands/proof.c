@@ -266,12 +266,17 @@ int kz_audit_proof(const struct kz_audit_command *self, int count, char **argume
     int exit_code = KZ_EXIT_OK;
     struct proof_request request = {.data = NULL};
     const struct kz_option options[] = {
-        {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
+        kz_audit_option_data(&request.data),
         {"--application", kz_option_number, .out = &request.application, .min = 1, .max = INT64_MAX,
-         .flags = KZ_OPTION_POSITIONAL},
-        {"--index", kz_option_number, .out = &request.index, .min = 1, .max = INT64_MAX},
-        {"--at", kz_option_when, .out = &request.at},
-        {"--witnessed", kz_option_text, .out = &request.note.path},
+         .flags = KZ_OPTION_POSITIONAL, .value_name = "N",
+         .help = "Number of the application whose position is proved. The option's name may be "
+                 "omitted"},
+        {"--index", kz_option_number, .out = &request.index, .min = 1, .max = INT64_MAX,
+         .value_name = "N", .help = "Index of the entry to prove, instead of a position"},
+        {"--at", kz_option_when, .out = &request.at, .value_name = "WHEN",
+         .help = "Prove the position at the last suitable checkpoint up to this entry index, date "
+                 "or time (default: the last entry)"},
+        kz_audit_option_witnessed(&request.note.path),
     };
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))

@@ -178,6 +178,7 @@ int kz_audit_query(int count, char **arguments)
     query.options = options;
     if (cli.help) {
         kz_cli_print_subcommand_help(&query);
+        kz_cli_print_global_option("o");
         return KZ_EXIT_OK;
     }
     if (!kz_cli_bind(&cli, &query, used)) return KZ_EXIT_USAGE;

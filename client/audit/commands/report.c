@@ -268,17 +268,18 @@ int kz_audit_report(const struct kz_audit_command *self, int count, char **argum
     int exit_code = KZ_EXIT_OK;
     struct report_request request = {.language = "en", .window_days = KZ_FAVOUR_DAYS_DEFAULT};
     const struct kz_option options[] = {
-        {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
-        {"--out", kz_option_text, .out = &request.out, .flags = KZ_OPTION_REQUIRED},
-        {"--cluster-file", kz_option_text, .out = &request.inputs.cluster_file},
-        {"--witnessed", kz_option_text, .out = &request.inputs.note.path},
-        {"--csv", kz_option_text, .out = &request.csv},
-        {"--lang", kz_option_text, .out = &request.language},
-        {"--from", kz_option_when, .out = &request.from},
-        {"--to", kz_option_when, .out = &request.to},
-        {"--territory", kz_option_number, .out = &request.territory, .min = 1, .max = UINT32_MAX},
-        {"--days", kz_option_number, .out = &request.window_days, .min = 1,
-         .max = KZ_FAVOUR_DAYS_MAX},
+        kz_audit_option_data(&request.data),
+        {"--out", kz_option_text, .out = &request.out, .flags = KZ_OPTION_REQUIRED,
+         .value_name = "FILE", .help = "File to which the HTML page is written"},
+        kz_audit_option_cluster_file(&request.inputs.cluster_file),
+        kz_audit_option_witnessed(&request.inputs.note.path),
+        {"--csv", kz_option_text, .out = &request.csv, .value_name = "FILE",
+         .help = "Also write the report's numbers to this file, as CSV"},
+        kz_audit_option_lang(&request.language),
+        kz_audit_option_from(&request.from),
+        kz_audit_option_to(&request.to),
+        kz_audit_option_territory(&request.territory),
+        kz_audit_option_days(&request.window_days),
     };
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))

@@ -66,12 +66,15 @@ int kz_audit_verify(const struct kz_audit_command *self, int count, char **argum
     struct verify_request request = {.data = NULL};
     const char *language = NULL;
     const struct kz_option options[] = {
-        {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
-        {"--cluster-file", kz_option_text, .out = &request.inputs.cluster_file},
-        {"--checkpoint", kz_option_text, .out = &request.inputs.proof_file},
-        {"--witnessed", kz_option_text, .out = &request.inputs.note.path},
-        {"--by", kz_option_text, .out = &by},
-        {"--lang", kz_option_text, .out = &language}};
+        kz_audit_option_data(&request.data),
+        kz_audit_option_cluster_file(&request.inputs.cluster_file),
+        {"--checkpoint", kz_option_text, .out = &request.inputs.proof_file, .value_name = "FILE",
+         .help = "Proof or checkpoint that somebody saved earlier. Verification fails if the "
+                 "ledger contradicts it"},
+        kz_audit_option_witnessed(&request.inputs.note.path),
+        {"--by", kz_option_text, .out = &by, .value_name = "role|actor",
+         .help = "Count the entries for each role, or for each actor (default: role)"},
+        kz_audit_option_lang(&language)};
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))
         return exit_code;

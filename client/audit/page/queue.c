@@ -137,12 +137,15 @@ int kz_page_queue(const struct kz_audit_command *self, int count, char **argumen
     struct kz_when at = {0};
     struct kz_when then = {0};
     const struct kz_option options[] = {
-        {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},
-        {"--territory", kz_option_number, .out = &territory, .min = 1, .max = UINT32_MAX},
-        {"--birth-year", kz_option_number, .out = &birth_year, .min = 1, .max = UINT16_MAX},
-        {"--kind", kz_option_text, .out = &kind},
-        {"--at", kz_option_when, .out = &at},
-        {"--then", kz_option_when, .out = &then},
+        kz_audit_option_data(&data),
+        kz_audit_option_territory(&territory),
+        {"--birth-year", kz_option_number, .out = &birth_year, .min = 1, .max = UINT16_MAX,
+         .value_name = "YEAR", .help = "Year of birth of the queue's children"},
+        {"--kind", kz_option_text, .out = &kind, .value_name = "KIND",
+         .help = "Kind of the queue (default: ordinary)"},
+        kz_audit_option_at(&at),
+        {"--then", kz_option_when, .out = &then, .value_name = "WHEN",
+         .help = "Second point in time, with which the queue is compared"},
     };
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))

@@ -197,11 +197,12 @@ int kz_page_review(const struct kz_audit_command *self, int count, char **argume
     const char *data = NULL;
     uint64_t days = KZ_FAVOUR_DAYS_DEFAULT;
     const struct kz_option options[] = {
-        {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},
-        {"--cluster-file", kz_option_text, .out = &review.inputs.cluster_file},
-        {"--witnessed", kz_option_text, .out = &review.inputs.note.path},
-        {"--checkpoint", kz_option_text, .out = &review.inputs.proof_file},
-        {"--days", kz_option_number, .out = &days, .min = 1, .max = KZ_FAVOUR_DAYS_MAX},
+        kz_audit_option_data(&data),
+        kz_audit_option_cluster_file(&review.inputs.cluster_file),
+        kz_audit_option_witnessed(&review.inputs.note.path),
+        {"--checkpoint", kz_option_text, .out = &review.inputs.proof_file, .value_name = "FILE",
+         .help = "Proof or checkpoint that somebody saved earlier"},
+        kz_audit_option_days(&days),
     };
     size_t option_count = sizeof options / sizeof options[0];
     KZ_ASSERT(review.source.log == NULL);
@@ -215,8 +216,10 @@ int kz_page_statement(const struct kz_audit_command *self, int count, char **arg
     int exit_code = KZ_EXIT_OK;
     const char *language = NULL;
     const char *name = review.inputs.cluster_file;
-    const struct kz_option options[] = {{"--lang", kz_option_text, .out = &language},
-                                        {"--cluster-name", kz_option_text, .out = &name}};
+    const struct kz_option options[] = {
+        kz_audit_option_lang(&language),
+        {"--cluster-name", kz_option_text, .out = &name, .value_name = "NAME",
+         .help = "Name under which the statement cites the cluster file"}};
     KZ_ASSERT(review.has_verdict);
     if (!kz_audit_read_options(self, options, 2, count, arguments, &exit_code)) return exit_code;
 
@@ -238,8 +241,10 @@ int kz_page_findings(const struct kz_audit_command *self, int count, char **argu
     char status[KZ_VERDICT_TEXT_SIZE];
     const char *language = "en";
     const char *format = "table";
-    const struct kz_option options[] = {{"--lang", kz_option_text, .out = &language},
-                                        {"-o", kz_option_text, .out = &format}};
+    const struct kz_option options[] = {
+        kz_audit_option_lang(&language),
+        {"-o", kz_option_text, .out = &format, .value_name = "FORMAT",
+         .help = "Format in which the findings are printed (default: table)"}};
     KZ_ASSERT(review.has_verdict);
     if (!kz_audit_read_options(self, options, 2, count, arguments, &exit_code)) return exit_code;
 

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The global options, which every subcommand accepts. A description has at most 48 characters, so
- * that `kezek --help` fits in 80 columns. */
+/* The global options, which every subcommand accepts. */
 #include "client/cli/cli.h"
 
 #include "statemachine/base/hex.h"
@@ -96,17 +95,38 @@ static bool set_version(struct cli *cli, const char *text)
 }
 
 const struct common_option kz_common_options[] = {
-    {"endpoints", "HOST:PORT,…", "Node addresses (default: $KEZEK_ENDPOINTS).", read_endpoints},
-    {"cluster-file", "FILE", "$KEZEK_CLUSTER_FILE or " DEFAULT_CLUSTER_FILE ".", read_cluster_file},
-    {"key", "FILE", "Private key (or $KEZEK_KEY); created if missing.", read_key},
-    {"o", "table|simple|json|jsonl", "Output format (default: table; simple if piped).",
+    {"endpoints", "HOST:PORT,…",
+     "Client addresses of the nodes, whose keys are then remembered from the first connection "
+     "(default: $KEZEK_ENDPOINTS).",
+     read_endpoints},
+    {"cluster-file", "FILE",
+     "File with the nodes' addresses and keys (default: $KEZEK_CLUSTER_FILE, "
+     "or " DEFAULT_CLUSTER_FILE " if no nodes are named).",
+     read_cluster_file},
+    {"key", "FILE",
+     "File with your private key. It is created if it does not exist (default: $KEZEK_KEY, or "
+     "~/.config/kezek/key).",
+     read_key},
+    {"o", "table|simple|json|jsonl",
+     "Format of the output. `simple` has tab-separated columns (default: table on a terminal, "
+     "otherwise simple).",
      read_format},
-    {"timeout", "SECONDS (or 500ms)", "Timeout (default: 10; load 120, endpoint 3).", read_timeout},
-    {"actor", "NUMBER", "Actor to act as (default: first with your key).", read_actor},
-    {"request", "HEX", "Request id of 32 hex digits (default: random).", read_request},
-    {"local", NULL, "Query any node; the result may be out of date.", set_local},
-    {"help", NULL, "Show a command's description and options.", set_help},
-    {"version", NULL, "Show the version.", set_version},
+    {"timeout", "SECONDS",
+     "Time to wait for a response, in seconds, or in milliseconds as in 500ms (default: 10, but "
+     "120 for `load`, 3 for `endpoint`, and 60 for a node that catches up).",
+     read_timeout},
+    {"actor", "NUMBER",
+     "Number of the actor to act as, if your key has several roles (default: the first actor with "
+     "your key).",
+     read_actor},
+    {"request", "HEX",
+     "Request id of a write, as 32 hex digits. Reuse it to retry the write safely (default: "
+     "random).",
+     read_request},
+    {"local", NULL, "Query any node instead of the leader. The result may be out of date.",
+     set_local},
+    {"help", NULL, "Print a command's description and options, and exit.", set_help},
+    {"version", NULL, "Print the version and exit.", set_version},
 };
 
 const int kz_common_option_count = (int)(sizeof kz_common_options / sizeof kz_common_options[0]);

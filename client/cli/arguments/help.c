@@ -3,6 +3,7 @@
  * depend on the layout of the help pages. */
 #include "client/cli/cli.h"
 
+#include "client/common/process/option_parser.h"
 #include "statemachine/base/assert.h"
 
 #include <errno.h>
@@ -11,23 +12,26 @@
 
 #define GIVEN_SIZE_MAX 80
 
-#define HELP_COLUMN 32
+#define HELP_WIDTH 80
 
 /* ---- Help ---- */
 
-/* Prints "  --name VALUE", followed by the help text. If the name and value are too long, the help
- * text starts on the next line. */
+/* Prints the option NAME, which has no dashes, with its description. */
 static void print_option(FILE *out, const char *name, const char *value, const char *help)
 {
-    int used = fprintf(out, "  %s%s%s%s", name[1] == '\0' ? "-" : "--", name,
-                       value[0] == '\0' ? "" : " ", value);
-    if (strstr(value, "…") != NULL) used -= 2; /* "…" has three bytes but fills one column. */
-    if (help[0] != '\0' && used + 2 > HELP_COLUMN) {
-        (void)fputc('\n', out);
-        used = 0;
+    char option[NAME_SIZE + 2];
+
+    (void)snprintf(option, sizeof option, "%s%s", name[1] == '\0' ? "-" : "--", name);
+    kz_option_print_help(option, value, help, HELP_WIDTH, out);
+}
+
+void kz_cli_print_global_option(const char *name)
+{
+    for (int i = 0; i < kz_common_option_count; i++) {
+        const struct common_option *option = &kz_common_options[i];
+        if (strcmp(option->name, name) == 0)
+            print_option(stdout, name, option->value == NULL ? "" : option->value, option->help);
     }
-    if (help[0] != '\0') (void)fprintf(out, "%*s%s", HELP_COLUMN - used, "", help);
-    (void)fputc('\n', out);
 }
 
 /* Returns the heading to print before COMMAND in the help's list of commands, or NULL if COMMAND is

@@ -8,9 +8,9 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define QUOTED_MAX  100 /* The most bytes of a user's text that a message quotes. */
-#define HELP_COLUMN 32
-#define HELP_WIDTH  100
+#define QUOTED_MAX     100 /* The most bytes of a user's text that a message quotes. */
+#define HELP_COLUMN    32
+#define HELP_TEXT_SIZE 512
 
 /* ---- Values ---- */
 
@@ -104,6 +104,7 @@ void kz_option_parser_init(struct kz_option_parser *parser, const char *help_com
         const struct kz_option *option = &table[i];
         if (option->commands != 0 && (option->commands & command) == 0) continue;
         KZ_ASSERT(parser->count < KZ_OPTIONS_MAX);
+        KZ_ASSERT(option->help != NULL);
         parser->options[parser->count++] = *option;
         if (option->default_value == NULL) continue;
 
@@ -259,14 +260,14 @@ static int count_columns(const char *text, size_t size)
 }
 
 /* Prints TEXT from HELP_COLUMN on, and breaks lines between words. */
-static void print_wrapped(const char *text, FILE *out)
+static void print_wrapped(const char *text, int width, FILE *out)
 {
     int column = HELP_COLUMN;
 
     while (*text != '\0') {
         size_t size = strcspn(text, " ");
         int columns = count_columns(text, size);
-        if (column > HELP_COLUMN && column + 1 + columns > HELP_WIDTH) {
+        if (column > HELP_COLUMN && column + 1 + columns > width) {
             (void)fprintf(out, "\n%*s", HELP_COLUMN, "");
             column = HELP_COLUMN;
         } else if (column > HELP_COLUMN) {
@@ -280,27 +281,35 @@ static void print_wrapped(const char *text, FILE *out)
     (void)fputc('\n', out);
 }
 
+void kz_option_print_help(const char *name, const char *value_name, const char *description,
+                          int width, FILE *out)
+{
+    char label[HELP_TEXT_SIZE];
+
+    (void)snprintf(label, sizeof label, "  %s%s%s", name, value_name[0] == '\0' ? "" : " ",
+                   value_name);
+    int padding = HELP_COLUMN - count_columns(label, strlen(label));
+    if (padding < 2) {
+        (void)fprintf(out, "%s\n%*s", label, HELP_COLUMN, "");
+    } else {
+        (void)fprintf(out, "%s%*s", label, padding, "");
+    }
+    print_wrapped(description, width, out);
+}
+
 void kz_option_parser_print_help(const struct kz_option_parser *parser, FILE *out)
 {
     for (size_t i = 0; i < parser->count; i++) {
         const struct kz_option *option = &parser->options[i];
-        char text[512];
+        char text[HELP_TEXT_SIZE];
 
-        (void)snprintf(text, sizeof text, "  %s%s%s", option->name,
-                       option->value_name == NULL ? "" : " ",
-                       option->value_name == NULL ? "" : option->value_name);
-        int padding = HELP_COLUMN - count_columns(text, strlen(text));
-        if (padding < 2) {
-            (void)fprintf(out, "%s\n%*s", text, HELP_COLUMN, "");
-        } else {
-            (void)fprintf(out, "%s%*s", text, padding, "");
-        }
         if (option->default_value == NULL) {
             (void)snprintf(text, sizeof text, "%s.", option->help);
         } else {
             (void)snprintf(text, sizeof text, "%s (default: %s).", option->help,
                            option->default_value);
         }
-        print_wrapped(text, out);
+        kz_option_print_help(option->name, option->value_name == NULL ? "" : option->value_name,
+                             text, KZ_HELP_WIDTH, out);
     }
 }

@@ -14,7 +14,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define KZ_OPTIONS_MAX 32 /* The most options that one command can have. */
+#define KZ_OPTIONS_MAX 32  /* The most options that one command can have. */
+#define KZ_HELP_WIDTH  100 /* The columns that the help of an option table may fill. */
 
 struct kz_option;
 
@@ -44,7 +45,7 @@ struct kz_option {
     /* The default, as text that `parse` accepts, or NULL if there is none. */
     const char *default_value;
     const char *value_name; /* The value's name in the help, as in "DIR". */
-    const char *help;       /* The help text, without its final period. */
+    const char *help;       /* The description, without its final period. It is required. */
 };
 
 struct kz_option_parser {
@@ -94,6 +95,11 @@ void kz_option_parser_set_line(struct kz_option_parser *parser, const char *key,
 
 /* Prints each option with its help and default, in the layout that ops/cmake/manual.awk reads. */
 void kz_option_parser_print_help(const struct kz_option_parser *parser, FILE *out);
+
+/* Prints one option in that layout, with its DESCRIPTION wrapped to WIDTH columns. VALUE_NAME is ""
+ * if the option takes no value. */
+void kz_option_print_help(const char *name, const char *value_name, const char *description,
+                          int width, FILE *out);
 
 /* ---- Parse functions ---- */
 

@@ -59,8 +59,9 @@ static int run(int argc, char **argv)
     static struct kz_gateway_options options;
     struct kz_error error = {.text = ""};
     enum kz_gateway_command command = read_command(argc, argv);
-    if (argc == 3 && strcmp(argv[1], "trial") == 0) return kz_whatif_process_run(argv[2]);
-    int skipped = command == KZ_COMMAND_SERVE ? 1 : 2;
+    bool is_trial = argc == 3 && strcmp(argv[1], "trial") == 0;
+    if (is_trial && strcmp(argv[2], "--help") != 0) return kz_whatif_process_run(argv[2]);
+    int skipped = command == KZ_COMMAND_SERVE && !is_trial ? 1 : 2;
 
     if (kz_gateway_options_read(argc - skipped, argv + skipped, command, &options, &error) != KZ_OK)
         return refuse(&error);

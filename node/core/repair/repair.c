@@ -419,14 +419,15 @@ static void halt_hopeless(struct kz_core *core, struct kz_current_repair *repair
         kz_core_halt(core, KZ_CORRUPT,
                      "the results from entry %llu on are damaged here, and no other node has them: "
                      "to recompute them, create a new cluster from the entries with kezek-audit "
-                     "export, import and found",
+                     "export, import and bootstrap",
                      index);
     } else {
-        kz_core_halt(core, KZ_CORRUPT,
-                     "entry %llu is damaged (%s) on every node that has it, and the cluster cannot "
-                     "continue without it: keep all directories as they are, and restore from a "
-                     "copy of the ledger or an export with kezek-audit export, import and found",
-                     index, damage_name(repair));
+        kz_core_halt(
+            core, KZ_CORRUPT,
+            "entry %llu is damaged (%s) on every node that has it, and the cluster cannot "
+            "continue without it: keep all directories as they are, and restore from a "
+            "copy of the ledger or an export with kezek-audit export, import and bootstrap",
+            index, damage_name(repair));
     }
 }
 

@@ -49,14 +49,14 @@ static enum kz_status make_identity(const struct kz_node_options *options,
 
 /* Sets the node id in IDENTITY to the value of --id. This is needed at the first start on a ledger
  * that a tool has prepared for a new cluster, because such a ledger belongs to no node yet.
- * `kezek-audit found` and a restore from a backup both produce such ledgers. */
+ * `kezek-audit bootstrap` and a restore from a backup both produce such ledgers. */
 static enum kz_status assign_id(const struct kz_node_options *options, struct kz_identity *identity,
                                 struct kz_error *error)
 {
     if (!kz_has_request(identity->cluster)) {
         return kz_error_set(error, KZ_MISMATCH,
                             "%s holds an imported ledger that belongs to no cluster: bootstrap a "
-                            "cluster with kezek-audit found --data %s --cluster-id … "
+                            "cluster with kezek-audit bootstrap --data %s --cluster-id … "
                             "--cluster …, using the same options on each copy",
                             options->data, options->data);
     }

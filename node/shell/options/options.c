@@ -129,7 +129,7 @@ static void init_parser(struct kz_option_parser *parser, struct kz_node_options 
          .value_name = "N", .help = "Maximum number of client connections from one IP address"},
         {"--refusals-per-minute", kz_option_number, &options->refusals_per_minute, .min = 1,
          .max = UINT32_MAX, .default_value = TEXT_OF(KZ_REFUSALS_PER_MINUTE), .value_name = "N",
-         .help = "Rate limit for one actor's entries that the rules refuse"},
+         .help = "Rate limit for one actor's entries that the rules refuse, per minute"},
         {"--confine-reads", kz_option_switch, &options->confine_reads,
          .help = "Let a key of one territory read only that territory, and not the ledger's "
                  "entries. Set it on every node"},
@@ -143,7 +143,8 @@ static void init_parser(struct kz_option_parser *parser, struct kz_node_options 
          .help = "Save a state image when the node stops, unless N is 0"},
         {"--state-memory", kz_option_number, &options->state_memory, .min = 1, .max = 100,
          .default_value = "50", .value_name = "PERCENT",
-         .help = "Maximum share of the machine's memory that the state machine may use"},
+         .help =
+             "Maximum share of the machine's memory that the state machine may use, in percent"},
         {"--demo-clock", parse_demo_clock, &options->clock, .value_name = "INSTANT,RATE,ANCHOR",
          .help = "For demonstrations: use a clock that shows INSTANT at the real time ANCHOR, and "
                  "runs RATE times as fast"},

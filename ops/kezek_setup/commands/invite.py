@@ -28,7 +28,8 @@ only one portal, a new node also becomes the second one."""
 
 def add_options(parser: argparse.ArgumentParser) -> None:
     add = parser.add_argument
-    add("kind", choices=("node", "gateway", "backup", "administrator", "restore"), help=argparse.SUPPRESS)
+    add("kind", choices=("node", "gateway", "backup", "administrator", "restore"),
+        help="Kind of machine or person that is invited, as described above.")
     add("--replaces", metavar="ID", type=int, help="For a node: the ID of the lost node that it replaces.")
     add("--no-portal", action="store_true", help="For a node: set up no second portal on it, or on later nodes.")
     add("--email", metavar="ADDRESS", help="For a backup: your own address, for alerts.")

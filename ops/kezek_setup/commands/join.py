@@ -20,7 +20,8 @@ After an interruption, run the same command again."""
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
-    parser.add_argument("invitation", nargs="+", help=argparse.SUPPRESS)
+    parser.add_argument("invitation", nargs="+", metavar="INVITATION",
+                        help="Text that `invite` printed on the town's first machine.")
     parser.add_argument("--address", metavar="HOST",
                         help="For a node: address at which other machines reach this one (default: detected).")
     parser.add_argument("--no-portal", action="store_true", help="For a node: do not serve the portal from here.")

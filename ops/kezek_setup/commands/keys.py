@@ -18,7 +18,9 @@ roles. Run it on the town's first machine, which knows the keys of the other mac
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
-    parser.add_argument("--key", metavar="FILE", type=Path, help="Key with which to read the cluster, as for `check`.")
+    parser.add_argument("--key", metavar="FILE", type=Path,
+                        help="Key with which to read the cluster (default: one of this machine's, or "
+                             "~/.config/kezek/key).")
 
 
 def portal_digits(key_hash: str) -> str:

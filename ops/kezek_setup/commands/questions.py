@@ -99,7 +99,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
                                                "kezek@ and the domain).")
     add("--email", metavar="ADDRESS", help="Your own address, for alerts and for the certificate authority.")
     add("--certificate", metavar="FILE", help="Use this certificate chain (PEM) instead of one from Let's Encrypt.")
-    add("--certificate-key", metavar="FILE", help="Private key of --certificate.")
+    add("--certificate-key", metavar="FILE", help="File with the private key of --certificate (PEM).")
     add("--acme-server", metavar="URL", help="Get the certificate from this ACME directory instead of Let's Encrypt.")
     add("--proxy", metavar="ADDRESS", help="Use no certificate, because the proxy at this address provides HTTPS and "
                                            "forwards to port 8081.")

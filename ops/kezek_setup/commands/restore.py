@@ -29,7 +29,9 @@ an interruption, run the same command again."""
 
 def add_options(parser: argparse.ArgumentParser) -> None:
     add = parser.add_argument
-    add("source", nargs="*", help=argparse.SUPPRESS)
+    add("source", nargs="*", metavar="INVITATION | DIRECTORY",
+        help="Text that `invite restore` printed, or a copy of the backup or a snapshot (default: this machine's "
+             "own backup).")
     first_machine.add_options(parser)
     add("--date", metavar="YYYY-MM-DD", help="Restore the secrets of this day instead of the newest ones.")
     add("--ledger", metavar="DIR", type=Path, help="Restore this copy of the ledger instead of the backup's.")

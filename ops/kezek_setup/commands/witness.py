@@ -34,8 +34,10 @@ URL = rf"https?://(?:{questions.HOST_NAME}|\[[0-9a-f:]+\])(?::([0-9]{{1,5}}))?(?
 
 def add_options(parser: argparse.ArgumentParser) -> None:
     add = parser.add_argument
-    add("action", nargs="?", choices=("add", "remove", "restart"), help=argparse.SUPPRESS)
-    add("words", nargs="*", help=argparse.SUPPRESS)
+    add("action", nargs="?", choices=("add", "remove", "restart"),
+        help="Change to make to the witnesses (default: only show them).")
+    add("words", nargs="*", metavar="'VKEY URL' | NAME",
+        help="For `add`: the witness's verifier key and URL. For `remove`: its name.")
     add("--log-key", metavar="FILE", help="For the first `add`: your copy of the town's earlier log key.")
     add("--log-origin", metavar="NAME", help="For the first `add`: the origin (default: the town's domain).")
     add("--yes", action="store_true", help="For `restart`: do not ask for confirmation.")

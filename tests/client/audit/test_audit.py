@@ -260,7 +260,7 @@ class Reading(audit.Case):
             fcntl.flock(lock, fcntl.LOCK_EX)
             for command in ("verify", "positions", "digest", "export"):
                 self.assertIn("in use", self.expect(1, command, "--data", self.data).error)
-            self.expect(1, "found", "--data", self.data, "--cluster-id", CLUSTER, "--cluster", "1=h:1")
+            self.expect(1, "bootstrap", "--data", self.data, "--cluster-id", CLUSTER, "--cluster", "1=h:1")
             self.import_text(1, lines_of(MEMBERSHIP))
 
     def run_read_only(self, *arguments):
@@ -282,7 +282,7 @@ class Reading(audit.Case):
         with (self.data / "lock").open("r+") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             self.assertIn("in use", self.run_read_only("verify", "--data", self.data).error)
-        found = self.run_read_only("found", "--data", self.data, "--cluster-id", CLUSTER, "--cluster", "1=h:1")
+        found = self.run_read_only("bootstrap", "--data", self.data, "--cluster-id", CLUSTER, "--cluster", "1=h:1")
         self.assertIn("Read-only file system", found.error)
         found = self.run_read_only("import", "--from", self.place / "lines.jsonl", "--data", self.place / "other")
         self.assertIn("cannot create", found.error)
@@ -331,9 +331,9 @@ class Usage(audit.Case):
     def test_mistakes_are_told(self):
         cases = [(), ("unknown",), ("verify",), ("verify", "--data"), ("verify", "--date", "x"), ("verify", "x"),
                  ("digest", "--data", "a", "--data", "b"), ("positions", "--data", "a", "--kind", "special"),
-                 ("positions", "--data", "a", "--birth-year", "1999"), ("found", "--data", "a"),
-                 ("found", "--data", "a", "--cluster-id", "00", "--cluster", "1=h:1"),
-                 ("found", "--data", "a", "--cluster-id", "00" * 16, "--cluster", "1=h:1")]
+                 ("positions", "--data", "a", "--birth-year", "1999"), ("bootstrap", "--data", "a"),
+                 ("bootstrap", "--data", "a", "--cluster-id", "00", "--cluster", "1=h:1"),
+                 ("bootstrap", "--data", "a", "--cluster-id", "00" * 16, "--cluster", "1=h:1")]
         for arguments in cases:
             with self.subTest(arguments):
                 outcome = self.expect(2, *arguments)
@@ -346,7 +346,7 @@ class Usage(audit.Case):
                ",".join(f"{i}=h:{i}" for i in range(1, 18))]
         for members in bad:
             with self.subTest(members):
-                self.expect(2, "found", "--data", self.data, "--cluster-id", CLUSTER, "--cluster", members)
+                self.expect(2, "bootstrap", "--data", self.data, "--cluster-id", CLUSTER, "--cluster", members)
 
     def test_a_directory_alone_is_told_its_option(self):
         self.assertIn('unexpected argument "n1"', self.expect(2, "verify", "n1").error)
@@ -354,14 +354,27 @@ class Usage(audit.Case):
 
     def test_help_is_given(self):
         self.assertIn("verify", self.expect(0, "--help").out)
-        for command in ("verify", "positions", "digest", "export", "import", "found"):
+        for command in ("verify", "positions", "digest", "export", "import", "bootstrap"):
             self.assertIn("--data", self.expect(0, command, "--help").out)
         self.assertRegex(self.expect(0, "--version").out, r"^kezek-audit \d")
 
 
 class Found(audit.Case):
     def found(self, code, data, cluster=CLUSTER, members="2=10.0.0.2:5000,1=[::1]:5000"):
-        return self.expect(code, "found", "--data", data, "--cluster-id", cluster, "--cluster", members)
+        return self.expect(code, "bootstrap", "--data", data, "--cluster-id", cluster, "--cluster", members)
+
+    def test_the_name_found_has_the_same_effect_and_output(self):
+        outcomes = []
+        for command in ("bootstrap", "found"):
+            data = self.place / command
+            self.import_text(0, lines_of(MEMBERSHIP, TERRITORY), data)
+            outcome = self.expect(0, command, "--data", data, "--cluster-id", CLUSTER, "--cluster", "1=h:1")
+            self.assertRegex(outcome.out, r"^founded at entry 3, term \d+, with 1 member\n$")
+            outcomes.append((outcome.out, outcome.error, self.export(data), self.expect(0, command, "--help").out))
+        self.assertEqual(outcomes[0], outcomes[1])
+        overview = self.expect(0, "--help").out
+        self.assertIn("\n  bootstrap ", overview)
+        self.assertNotIn("\n  found ", overview)
 
     def test_each_copy_becomes_the_same_cluster(self):
         text = lines_of(MEMBERSHIP | {"term": 6}, TERRITORY, application(3, 3))

@@ -158,7 +158,7 @@ class Warnings(Ledger):
         data = self.build(self.lines)
         commands = re.findall(r"(?m)^  ([a-z]+(?: [a-z]+)?)  ", self.expect(0, "--help").out)
         arguments = {"proof": ("--index", 4), "explain": ("--application", 4), "overview": ("--territory", 1),
-                     "found": ("--cluster-id", OTHER, "--cluster", "1=127.0.0.1:1")}
+                     "bootstrap": ("--cluster-id", OTHER, "--cluster", "1=127.0.0.1:1")}
         self.assertIn("territory list", commands)
         for command in sorted(set(commands) - {"verify", "report", "findings", "import", "export", "check", "follow"}):
             with self.subTest(command=command):

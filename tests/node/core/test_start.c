@@ -351,7 +351,7 @@ static void an_emptied_voter_that_nobody_met_is_refused(void **state)
     for (uint64_t id = 1; id <= 3; id++)
         kz_sim_crash(&sim, id);
     kz_sim_wipe(&sim, lost);
-    for (uint64_t id = 1; id <= 3; id++) { /* as after kezek-audit found */
+    for (uint64_t id = 1; id <= 3; id++) { /* as after kezek-audit bootstrap */
         if (id == lost) continue;
         sim.nodes[id].disk.identity.peer_count = 0;
     }

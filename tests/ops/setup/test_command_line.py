@@ -37,7 +37,7 @@ class Values(unittest.TestCase):
 
     def test_wrong_usage_exits_with_2_and_says_what_is_wrong(self):
         for words, message in (([], "a command is missing"), (["tonw"], '"tonw" is not a command'),
-                               (["invite", "nod"], "choose from"), (["join"], "invitation"),
+                               (["invite", "nod"], "choose from"), (["join"], "INVITATION"),
                                (["town", "--dom", "a.kz"], "--dom")):
             result = subprocess.run([sandbox.OPS / "kezek-setup", *words], capture_output=True, text=True)
             self.assertEqual(result.returncode, 2)

@@ -29,12 +29,13 @@ static void begin(unsigned command)
          .value_name = "N",
          .help = "A help text that is long enough to need a second line, because it does not fit"},
         {"--file", kz_option_text, &fixture.file,
-         .flags = KZ_OPTION_REQUIRED | KZ_OPTION_POSITIONAL, .commands = SECOND},
+         .flags = KZ_OPTION_REQUIRED | KZ_OPTION_POSITIONAL, .commands = SECOND,
+         .help = "File to read"},
         {"--sites", kz_option_text_copy, fixture.sites, .max = sizeof fixture.sites,
          .flags = KZ_OPTION_REPEATABLE, .value_name = "A-VERY-LONG-VALUE-NAME,…", .help = "Sites"},
         {"--quiet", kz_option_switch, &fixture.quiet, .help = "Print less"},
         {"--help", kz_option_switch, &fixture.help, .flags = KZ_OPTION_COMMAND_LINE_ONLY,
-         .commands = SECOND},
+         .commands = SECOND, .help = "Print this help"},
     };
     memset(&fixture, 0, sizeof fixture);
     kz_option_parser_init(&fixture.parser, "tool --help", table, sizeof table / sizeof table[0],
