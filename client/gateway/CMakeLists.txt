@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
-include(KezekLlhttp)
 
 # Embed the OpenAPI description of the HTTP API in a generated header, as a byte array.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS openapi.json)

@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
-include(KezekLlhttp)
 
 # This library contains all of kezekd except main() and the core.
 kz_library(kz_shell

@@ -6,22 +6,30 @@
 
 find_package(PkgConfig REQUIRED)
 
-# kz_find_package(NAME REQUIRED|QUIET)
+# kz_find_package(NAME)
 # Defines PkgConfig::NAME in Kezek's directories, unless the parent has defined it. The results are cached under Kezek's
 # prefix, because an entry such as jansson_FOUND would affect the parent's own search.
-function(kz_find_package name mode)
+function(kz_find_package name)
     if(NOT TARGET PkgConfig::${name})
-        pkg_check_modules(kz_${name} ${mode} IMPORTED_TARGET ${name})
+        pkg_check_modules(kz_${name} QUIET IMPORTED_TARGET ${name})
         if(kz_${name}_FOUND)
             add_library(PkgConfig::${name} ALIAS PkgConfig::kz_${name})
         endif()
     endif()
 endfunction()
 
+set(kz_missing "")
 foreach(name libcrypto libssl jansson libxxhash)
-    kz_find_package(${name} REQUIRED)
+    kz_find_package(${name})
+    if(NOT TARGET PkgConfig::${name})
+        string(APPEND kz_missing " ${name}")
+    endif()
 endforeach()
-kz_find_package(libuv QUIET)
+if(kz_missing)
+    message(FATAL_ERROR "libkezek needs these libraries, which pkg-config does not find:${kz_missing}. Install their "
+        "development packages. On Debian or Ubuntu: apt install libssl-dev libjansson-dev libxxhash-dev")
+endif()
+kz_find_package(libuv)
 if(NOT TARGET PkgConfig::libuv)
     message(STATUS "Kezek: libuv was not found. Install it (libuv1-dev on Debian) if you need the target kezek::uv.")
 endif()

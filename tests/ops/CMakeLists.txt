@@ -9,5 +9,6 @@ if(TARGET kezekd)
 endif()
 add_test(NAME docs_installed COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_installed_docs.py)
 
+add_test(NAME dependencies COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_dependencies.py)
 add_test(NAME second_opinion COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_second_opinion.py)
 add_test(NAME version COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_version.py)
