@@ -95,16 +95,16 @@ endfunction()
 
 # kz_shorten(tests...)
 # Sets KZ_SHORT=1 in the environment of these tests, which makes them use fewer seeds or a smaller load. In a build with
-# a sanitizer, which the long suite (`ops/test attacks`) uses, they run at full size.
+# a sanitizer, which the long suite (`ops/test long`) uses, they run at full size.
 function(kz_shorten)
     if(NOT KZ_SANITIZE)
         set_property(TEST ${ARGN} APPEND PROPERTY ENVIRONMENT KZ_SHORT=1)
     endif()
 endfunction()
 
-# kz_attacks_only(tests...)
+# kz_long_only(tests...)
 # Excludes these tests from a plain `ops/test`. The long suite runs them in the release build and with sanitizers.
-function(kz_attacks_only)
+function(kz_long_only)
     if(NOT KZ_SANITIZE)
         set_property(TEST ${ARGN} APPEND PROPERTY LABELS release)
     endif()

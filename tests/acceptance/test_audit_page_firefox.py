@@ -59,7 +59,7 @@ class AuditPage(unittest.TestCase):
 
 if __name__ == "__main__":
     if shutil.which(firefox.PROGRAM) is None:
-        print(f"{firefox.PROGRAM} is not installed; run: ops/setup attacks")
+        print(f"{firefox.PROGRAM} is not installed; run: ops/setup long")
         sys.exit(77)
     if ENTERED not in os.environ:
         enter_namespace()

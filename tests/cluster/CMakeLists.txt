@@ -28,7 +28,7 @@ set_tests_properties(cluster_disk_full cluster_membership cluster_stuck_reader P
 kz_cluster_test(cluster_btrfs file_systems.py Btrfs)
 kz_cluster_test(cluster_ext4 file_systems.py Ext4)
 kz_cluster_test(cluster_xfs file_systems.py Xfs)
-kz_attacks_only(cluster_disk_full cluster_hostile_portal cluster_map_full cluster_stuck_reader)
+kz_long_only(cluster_disk_full cluster_hostile_portal cluster_map_full cluster_stuck_reader)
 kz_cluster_test(cluster_agreement test_agreement.py)
 kz_cluster_test(cluster_guide test_guide.py)
 kz_cluster_test(cluster_names test_names.py)
@@ -56,7 +56,7 @@ kz_witness_test(witnesses_position_proof witnesses.py PositionProof)
 kz_witness_test(witnesses_rewritten_ledger witnesses.py RewrittenLedger)
 kz_witness_test(witnesses_two_gateways witnesses.py TwoGateways)
 # The stock witness comes from Debian's testing suite, on which the ordinary tests must not depend.
-kz_attacks_only(witnesses_hanging witnesses_continuity witnesses_lossy_restore witnesses_position_proof
+kz_long_only(witnesses_hanging witnesses_continuity witnesses_lossy_restore witnesses_position_proof
     witnesses_rewritten_ledger witnesses_two_gateways)
 kz_witness_test(witnesses_guide guide_witness.py)
 set_tests_properties(witnesses_guide PROPERTIES LABELS release)

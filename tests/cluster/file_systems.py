@@ -206,5 +206,5 @@ class Btrfs(NodeOnDisk):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
+    result = unittest.main(exit=False, verbosity=2).result
     sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)

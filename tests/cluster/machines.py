@@ -207,7 +207,7 @@ class Machines:
 
     def __init__(self, count: int, release: str = THIS_RELEASE):
         if ENTERED not in os.environ:
-            raise Skip("needs root, systemd-nspawn and debootstrap (ops/setup attacks)")
+            raise Skip("needs root, systemd-nspawn and debootstrap (ops/setup long)")
         assert debian_root.path(release).exists(), f"call machines.enter({release!r}) first"
         self.count = count
         self.release = release

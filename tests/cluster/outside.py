@@ -43,7 +43,7 @@ class Outside:
 
     def __init__(self, town: machines.Machines):
         if shutil.which("pebble") is None:
-            raise Skip("needs pebble (ops/setup attacks)")
+            raise Skip("needs pebble (ops/setup long)")
         self.town = town
         self.directory = town.directory / "outside"
         self.directory.mkdir()

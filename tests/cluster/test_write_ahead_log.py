@@ -189,5 +189,5 @@ class PowerCut(Case):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
+    result = unittest.main(exit=False, verbosity=2).result
     sys.exit(1 if not result.wasSuccessful() else attack.NOT_RUN if result.skipped else 0)

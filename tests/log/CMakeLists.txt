@@ -8,7 +8,8 @@ endforeach()
 foreach(name failures journal lost_files small_file)
     kz_test(test_log_${name} test_${name}.c fixture.c failing.c LINKS kz_log)
 endforeach()
-# An odd step still meets each bit of a byte, and every third byte each number of four bytes. The attacks damage every byte.
+# An odd step still meets each bit of a byte, and every third byte each number of four bytes.
+# The long suite damages every byte.
 if(KZ_SANITIZE)
     target_compile_definitions(test_log_damage PRIVATE FLIP_STEP=3)
 else()

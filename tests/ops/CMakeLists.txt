@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-foreach(part bench demo prometheus ci setup torture)
+foreach(part bench container demo prometheus ci setup torture)
     add_subdirectory(${part})
 endforeach()
 

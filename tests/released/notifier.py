@@ -51,4 +51,4 @@ class MixedVersions(SigningCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)

@@ -14,7 +14,7 @@ function(kz_simulation name)
     set_tests_properties(${name} PROPERTIES ENVIRONMENT "UBSAN_OPTIONS=print_stacktrace=1;ASAN_OPTIONS=detect_leaks=0")
 endfunction()
 
-# kz_simulation_mode(MODE SEEDS). The attacks run SEEDS new seeds. Other runs take fixed ones, so that their result
+# kz_simulation_mode(MODE SEEDS). The long suite runs SEEDS new seeds. Other runs take fixed ones, so that their result
 # depends on the code alone: a quarter as many under a sanitizer, and an eighth otherwise.
 function(kz_simulation_mode mode seeds)
     if(KZ_SANITIZE)
@@ -30,7 +30,7 @@ endfunction()
 
 kz_simulation(sim_usage usage)
 kz_simulation(sim_stories stories)
-kz_attacks_only(sim_stories) # CI runs it under the address sanitizer.
+kz_long_only(sim_stories) # CI runs it under the address sanitizer.
 kz_simulation_mode(ordinary 160)
 kz_simulation_mode(members 32)
 kz_simulation_mode(hostile 40)

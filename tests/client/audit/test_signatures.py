@@ -154,7 +154,7 @@ class Signatures(audit.Case):
         self.add("calendar", self.administrator, actor=1, date="2026-12-17", working=False)
         self.assertIn("entry 10 is bad: it is not signed with the key that its actor had", self.verify(7).error)
 
-    @unittest.skipIf("KZ_SHORT" in os.environ, "the attacks run it: it verifies 8,000 signatures")
+    @unittest.skipIf("KZ_SHORT" in os.environ, "the long suite runs it: it verifies 8,000 signatures")
     def test_the_first_of_thousands_is_named(self):
         good = self.lines[4]
         for number in range(4200):
@@ -167,4 +167,4 @@ class Signatures(audit.Case):
 
 if __name__ == "__main__":
     audit.PROGRAM = pathlib.Path(sys.argv[1])
-    unittest.main(argv=sys.argv[:1])
+    unittest.main(argv=sys.argv[:1], verbosity=2)

@@ -118,4 +118,4 @@ class SilentEndpoint(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)

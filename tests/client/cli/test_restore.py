@@ -255,4 +255,4 @@ class Restore(Case):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)

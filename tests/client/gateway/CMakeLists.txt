@@ -31,7 +31,7 @@ foreach(name actor_listing budgets caching check_config contacts demo details di
 endforeach()
 kz_gateway_test(fetch test_fetch.py Fetch)
 kz_gateway_test(fetch_outages test_fetch.py Outages)
-kz_attacks_only(gateway_fetch_outages)
+kz_long_only(gateway_fetch_outages)
 kz_gateway_test(frozen_disk test_frozen_disk.py)
 kz_gateway_test(readiness test_readiness.py Verdicts)
 kz_gateway_test(readiness_disks test_readiness.py Disks)
@@ -47,10 +47,10 @@ add_test(NAME gateway_notifications_year_long COMMAND python3 ${CMAKE_CURRENT_SO
 set_tests_properties(gateway_notifications_year_long PROPERTIES LABELS release TIMEOUT 1200 COST 300 ENVIRONMENT
     "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")
 kz_shorten(gateway_invitations gateway_rights gateway_rights_posts gateway_transfer_notifications)
-kz_attacks_only(gateway_history_model gateway_notifications_year)
+kz_long_only(gateway_history_model gateway_notifications_year)
 set_tests_properties(gateway_disconnections gateway_put_back gateway_rights gateway_rights_posts PROPERTIES COST 20)
 add_test(NAME gateway_witness_client COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_witness_client.py WitnessClient)
 add_test(NAME gateway_witness_ahead COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_witness_client.py LargerTree)
 set_tests_properties(gateway_witness_client gateway_witness_ahead PROPERTIES ENVIRONMENT
     "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")
-kz_attacks_only(gateway_witness_ahead)
+kz_long_only(gateway_witness_ahead)

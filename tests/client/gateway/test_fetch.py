@@ -318,4 +318,4 @@ class Outages(FetchCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)

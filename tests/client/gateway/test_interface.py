@@ -40,7 +40,8 @@ class Interface(unittest.TestCase):
         for name in "package.json", "package-lock.json":
             shutil.copy(HERE / name, folder)
         if not (folder / "node_modules/@redocly/cli/package.json").exists():
-            subprocess.run(["npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund", "--silent"], cwd=folder, check=True)
+            subprocess.run(["npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"], cwd=folder,
+                           check=True)
         done = subprocess.run(["node_modules/.bin/redocly", "lint", HERE.parents[2] / "client/gateway/openapi.json"], cwd=folder,
                               env=os.environ | {"REDOCLY_TELEMETRY": "off", "REDOCLY_SUPPRESS_UPDATE_NOTICE": "true"},
                               capture_output=True, text=True)
@@ -120,4 +121,4 @@ class Interface(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1])
+    unittest.main(argv=sys.argv[:1], verbosity=2)

@@ -20,7 +20,7 @@ from office import refusal
 
 LIST = "/api/v1/territories/1/invitations"
 NUMBERS = itertools.count(1)
-attacks_only = unittest.skipIf("KZ_SHORT" in os.environ, "the attacks run it")
+long_only = unittest.skipIf("KZ_SHORT" in os.environ, "the long suite runs it")
 Json = dict[str, typing.Any]
 
 
@@ -115,7 +115,7 @@ class Invitations(unittest.TestCase):
         self.assertRegex(used["tried_again_at"], "^2026-")
         self.assertEqual([self.change(action, before) for action in ("/reserve", "/cancel")], [[], []])
 
-    @attacks_only
+    @long_only
     def test_a_device_with_two_links_stays_marked_when_one_is_rejected(self) -> None:
         other = self.set_kindergarten(next(NUMBERS))
         for number in self.number, other:
@@ -176,7 +176,7 @@ class Invitations(unittest.TestCase):
         self.town.kezek("actor", "set", 3, "--role", "none", "--territory", 1, "--key-hash", colleague.device.key_hash)
         self.assertEqual((self.link("open", unused), self.own(), self.row()["invitation"]), ("not_found", [], None))
 
-    @attacks_only
+    @long_only
     def test_a_closed_kindergarten_gets_no_device(self) -> None:
         secret = self.invite()
         self.set_kindergarten(self.number, False)
@@ -196,7 +196,7 @@ class Invitations(unittest.TestCase):
         self.assertEqual(member.read("/api/v1/territories/2/invitations", body)[0], 400)
         self.assertEqual(self.town.get(LIST)[0], 401)
 
-    @attacks_only
+    @long_only
     def test_an_invalid_item_is_named_and_nothing_is_created(self) -> None:
         good = self.seen() | {"secret_hash": "34" * 32}
         other = good | {"kindergarten": self.set_kindergarten(next(NUMBERS))}
@@ -208,7 +208,7 @@ class Invitations(unittest.TestCase):
         self.assertEqual(len(self.change("", good, other)), 1)  # They have the same secret.
         self.assertEqual(self.link("open", "xyz"), "invalid")
 
-    @attacks_only
+    @long_only
     def test_unknown_links_are_limited_by_address(self) -> None:
         def open_unknown() -> int:
             headers = {"X-Real-IP": "192.0.2.7"}
@@ -245,7 +245,7 @@ class Invitations(unittest.TestCase):
         self.assertEqual(log.count("invitations is damaged"), 1)
         self.assertFalse(secret in log or bytes.fromhex(secret) in saved)
 
-    @attacks_only
+    @long_only
     def test_links_expire_by_the_clock_of_the_cluster(self) -> None:
         other = self.set_kindergarten(next(NUMBERS))
         unused = self.invite(other)
@@ -258,4 +258,4 @@ class Invitations(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)

@@ -231,5 +231,5 @@ class Disks(Case):
 if __name__ == "__main__":
     if sys.argv[1:] == ["Firewall"]:
         network.enter()
-    result = unittest.main(exit=False).result
+    result = unittest.main(exit=False, verbosity=2).result
     sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)

@@ -129,7 +129,7 @@ class TransferNotifications(unittest.TestCase):
         self.assertNotIn("last_day", dict(self.inbox(third)))
         town.wait_for(lambda: not self.stored())
 
-    @unittest.skipIf("KZ_SHORT" in os.environ, "the attacks run it")
+    @unittest.skipIf("KZ_SHORT" in os.environ, "the long suite runs it")
     def test_after_downtime_each_family_learns_why_it_no_longer_waits(self) -> None:
         town = self.town
         self.halt(True)
@@ -155,4 +155,4 @@ class TransferNotifications(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)

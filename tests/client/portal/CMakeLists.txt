@@ -19,7 +19,7 @@ foreach(name attendance country desk desk_transfers families head live moving pa
     set_tests_properties(portal_${name} PROPERTIES COST 100
         ENVIRONMENT "CHROMIUM=${CHROMIUM_ENGINE};KEZEK_PAGES=${PROJECT_BINARY_DIR}/portal")
 endforeach()
-# The attacks run the part of each matrix that the tests above leave out (matrix.js).
+# The long suite runs the part of each matrix that the tests above leave out (matrix.js).
 foreach(name attendance desk desk_transfers head moving pages public settings staff steps telling witnesses)
     add_test(NAME portal_${name}_matrix
         COMMAND ${NODE} --test "--test-name-pattern=[(]matrix[)]$" ${CMAKE_CURRENT_SOURCE_DIR}/${name}.test.js)

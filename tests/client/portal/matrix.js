@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/* Divides a matrix of checks between `ops/test`, which runs at most one column of each row, and `ops/test attacks`,
- * which runs the other columns. The attacks select tests by name, so a test that calls languagesOf() has a name that
+/* Divides a matrix of checks between `ops/test`, which runs at most one column of each row, and `ops/test long`,
+ * which runs the other columns. That suite selects tests by name, so a test that calls languagesOf() has a name that
  * ends with "(matrix)". */
 
 const IS_REST = process.env.KEZEK_MATRIX === "rest";

@@ -15,7 +15,7 @@ add_test(NAME shell_start COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/t
 set_tests_properties(shell_ports shell_floods shell_strangers shell_admin shell_start PROPERTIES
     ENVIRONMENT "KEZEKD=$<TARGET_FILE:kezekd_fake>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cluster;PYTHONDONTWRITEBYTECODE=1")
 set_tests_properties(shell_ports shell_strangers shell_admin PROPERTIES COST 20)
-kz_attacks_only(shell_floods shell_ports)
+kz_long_only(shell_floods shell_ports)
 
 # The same on the real program: a node that nobody else answers.
 if(TARGET kezekd)

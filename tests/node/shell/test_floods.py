@@ -203,4 +203,4 @@ class Turns(OneNode):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)

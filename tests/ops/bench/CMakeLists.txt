@@ -6,4 +6,4 @@ add_test(NAME bench_usage
 add_test(NAME bench_loads COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_loads.py ${PROJECT_BINARY_DIR})
 set_tests_properties(bench_loads PROPERTIES LABELS processes)
 set_tests_properties(bench_loads PROPERTIES COST 60) # `rush` waits, idle, for the next minute of the clock
-kz_attacks_only(bench_loads)
+kz_long_only(bench_loads)

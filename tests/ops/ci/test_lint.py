@@ -61,6 +61,11 @@ class Lint(unittest.TestCase):
             with self.subTest(path):
                 self.assertIn(finding, self.lint(1, [path]))
 
+    def test_a_source_archive_is_checked_too(self):
+        (self.root / ".git").rename(self.root / "moved")
+        self.addCleanup((self.root / "moved").rename, self.root / ".git")
+        self.assertIn("F401", self.lint(1, ["tests/module.py"]))
+
     def test_exempt_files_are_not_checked_even_when_a_checked_file_uses_them(self):
         self.lint(0, ["tests", "ops", "client"], exempt=PLANTED)
 

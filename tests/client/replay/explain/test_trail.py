@@ -98,4 +98,4 @@ class Trail(audit.Case):
 
 if __name__ == "__main__":
     audit.PROGRAM = pathlib.Path(sys.argv[1])
-    unittest.main(argv=sys.argv[:1])
+    unittest.main(argv=sys.argv[:1], verbosity=2)

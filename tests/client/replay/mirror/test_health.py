@@ -124,5 +124,5 @@ class Lasting(Case):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
+    result = unittest.main(exit=False, verbosity=2).result
     sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)

@@ -1,0 +1,55 @@
+# SPDX-License-Identifier: Apache-2.0
+# Kezek's two images, which ops/container builds. BASE must be Debian 12 or 13.
+ARG BASE=docker.io/library/debian:13
+
+# ---- tools: the environment of ops/try and ops/test. It has no sources, because the checkout is mounted. ----
+
+FROM ${BASE} AS compilers
+COPY ops/setup ops/debian-release ops/debian-mirror /opt/setup/
+# policy-rc.d keeps packages from starting their servers.
+RUN printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod +x /usr/sbin/policy-rc.d && \
+    /opt/setup/setup run && apt-get -qq install --no-install-recommends -y tini >/dev/null && apt-get clean
+
+FROM compilers AS tools
+ARG PACKAGES=run
+RUN /opt/setup/setup "$PACKAGES" && apt-get clean
+# The caller needs an account, for programs that look up their user's name.
+ARG USER_ID=1000 GROUP_ID=1000
+RUN groupadd --non-unique --gid "$GROUP_ID" developer && \
+    useradd --non-unique --no-log-init --create-home --uid "$USER_ID" --gid "$GROUP_ID" developer && \
+    git config --system safe.directory /kezek
+ENV HOME=/home/developer LANG=C.UTF-8
+WORKDIR /kezek
+# tini reaps orphans, and sends each signal to the whole process group, as a terminal does.
+ENTRYPOINT ["tini", "-g", "--"]
+
+# ---- programs: the node, the gateway with the portal, and the command-line tools ----
+
+FROM compilers AS build
+COPY . /kezek
+WORKDIR /kezek
+ARG KZ_PACKAGE_VERSION=""
+# The secrets are the optional output of ops/network-settings. No layer records them.
+RUN --mount=type=secret,id=settings --mount=type=secret,id=authorities.pem \
+    if [ -f /run/secrets/settings ]; then while read -r line; do export "$line"; done </run/secrets/settings; fi && \
+    cmake --preset release -DKZ_TESTS=OFF -DKZ_REQUIRE_PORTAL=ON && cmake --build --preset release && \
+    DESTDIR=/staging cmake --install build/release --strip >/dev/null
+# kezek-town needs Python, which the image does not have. The packages are those of the libraries that the others link.
+RUN rm /staging/usr/local/bin/kezek-town && \
+    objdump -p /staging/usr/local/*bin/* | awk '$1 == "NEEDED" {print "*/" $2}' | sort -u | xargs dpkg-query --search | \
+    awk -F: '$2 == arch {print $1}' arch="$(dpkg --print-architecture)" | sort -u >/staging/packages
+
+FROM ${BASE} AS programs
+COPY --from=build /staging/packages /tmp/packages
+RUN apt-get -qq update && \
+    DEBIAN_FRONTEND=noninteractive xargs apt-get -qq install --no-install-recommends -y ca-certificates \
+        </tmp/packages >/dev/null && \
+    apt-get clean && rm -r /tmp/packages /var/lib/apt/lists/* && \
+    useradd --uid 7001 --user-group --home-dir /var/lib/kezek kezek && install -d -o kezek -g kezek -m 700 /var/lib/kezek
+COPY --from=build /staging/usr/local/bin /usr/local/bin
+COPY --from=build /staging/usr/local/sbin /usr/local/sbin
+COPY --from=build /staging/usr/local/share/kezek /usr/local/share/kezek
+USER kezek
+WORKDIR /var/lib/kezek
+VOLUME /var/lib/kezek
+CMD ["kezekd", "--help"]
