@@ -24,7 +24,8 @@ kz_library(kz_gateway_base
     views/kindergartens/referrals.c
     views/queues/demand.c views/queues/demand_counts.c views/queues/preview.c views/queues/queue.c
     views/queues/wishless_counts.c
-    views/staff/actor_search.c views/staff/actors.c views/staff/invitations.c views/staff/work_list.c
+    views/staff/actor_search.c views/staff/actors.c views/staff/invitations.c views/staff/irregular_applications.c
+    views/staff/work_list.c
     views/territories/admission.c views/territories/territory_and_kindergarten.c views/territories/territory_list.c
     views/territories/territory_search.c
     whatif/family_model.c whatif/launcher.c whatif/place_statistics.c whatif/process.c whatif/recorded_timelines.c
@@ -49,11 +50,12 @@ kz_library(kz_gateway
     api/handlers/staff/invitation_links.c api/handlers/staff/invitations.c api/handlers/staff/kindergartens.c
     api/handlers/staff/known_children.c api/handlers/staff/overview.c api/handlers/staff/pseudonyms.c
     api/handlers/staff/staff.c api/handlers/staff/whatif.c api/handlers/staff/work_list.c
-    api/operations/actor_last_activity.c api/operations/application_details.c api/operations/child_lookup.c
+    api/operations/application_details.c api/operations/child_lookup.c api/operations/ledger_scan.c
     api/operations/forbidden_commands.c api/operations/invitation_access.c api/operations/place_availability_times.c
     api/operations/preconditions.c api/operations/refusal_reasons.c api/operations/submit.c
     api/services/notifier_probe.c api/services/population_register.c api/services/pseudonym_readiness.c
     api/services/voter_probe.c api/services/write_probe.c
+    api/state/actor_last_activity.c
     api/state/cluster_identity.c api/state/delayed_claims.c api/state/entry_times.c api/state/family_code_index.c
     api/state/past_position_cache.c api/state/read_your_writes.c api/state/recent_entries.c api/state/response_cache.c
     api/state/territory_watch.c

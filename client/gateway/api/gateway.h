@@ -29,6 +29,8 @@ struct kz_demand_cache;
 struct kz_overviews;
 struct kz_files;
 struct kz_invitation_store;
+struct kz_irregular;
+struct kz_ledger_scan;
 struct kz_notifier_probe;
 struct kz_population;
 struct kz_pseudonyms;
@@ -64,7 +66,9 @@ struct kz_gateway {
     struct kz_cache *cache;
     struct kz_rate_limit *limits;
     struct kz_claims *claims;
+    struct kz_ledger_scan *ledger_scan; /* It fills the next two members. */
     struct kz_actor_activity *devices;
+    struct kz_irregular *irregular;
     struct kz_invitation_store *invitations;
     struct kz_code_index *codes;
     struct kz_past_positions *past_positions;

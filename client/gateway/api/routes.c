@@ -220,6 +220,8 @@ static const struct kz_route routes[] = {
     /* The department. The overview of an area also needs the role in each of its territories. */
     ROUTE(GET, "/api/v1/territories/#/work", kz_get_work_list,
           CLERK, TERRITORY, NONE, NO_BODY, READ, NEVER),
+    ROUTE(GET, "/api/v1/territories/#/work/irregular", kz_get_irregular,
+          CLERK, TERRITORY, NONE, NO_BODY, READ, NEVER),
     ROUTE(GET, "/api/v1/territories/#/details", kz_get_territory_details,
           CLERK, TERRITORY, NONE, NO_BODY, READ, NEVER),
     ROUTE(GET, "/api/v1/territories/#/kindergartens/details", kz_get_stored_kindergartens,

@@ -6,12 +6,13 @@
 #include "client/gateway/api/handlers/family/place_claims.h"
 #include "client/gateway/api/handlers/public/events.h"
 #include "client/gateway/api/handlers/staff/overview.h"
-#include "client/gateway/api/operations/actor_last_activity.h"
+#include "client/gateway/api/operations/ledger_scan.h"
 #include "client/gateway/api/router.h"
 #include "client/gateway/api/services/notifier_probe.h"
 #include "client/gateway/api/services/population_register.h"
 #include "client/gateway/api/services/pseudonym_readiness.h"
 #include "client/gateway/api/services/write_probe.h"
+#include "client/gateway/api/state/actor_last_activity.h"
 #include "client/gateway/api/state/family_code_index.h"
 #include "client/gateway/api/state/past_position_cache.h"
 #include "client/gateway/api/state/recent_entries.h"
@@ -27,6 +28,7 @@
 #include "client/gateway/static_files.h"
 #include "client/gateway/views/queues/demand.h"
 #include "client/gateway/views/queues/wishless_counts.h"
+#include "client/gateway/views/staff/irregular_applications.h"
 #include "client/gateway/views/territories/territory_list.h"
 #include "client/gateway/whatif/launcher.h"
 #include "client/gateway/witness/submitter.h"
@@ -353,6 +355,8 @@ int kz_serve(const struct kz_gateway_options *options)
                                                gateway->mirror, kezek_uv_client(gateway->kezek));
     gateway->claims = kz_claims_create(gateway);
     gateway->devices = kz_actor_activity_create();
+    gateway->irregular = kz_irregular_create();
+    gateway->ledger_scan = kz_ledger_scan_create(gateway);
     gateway->invitations = kz_invitation_store_create(options->data);
     gateway->wishless = kz_wishless_counts_create(kz_mirror_changes(gateway->mirror));
     gateway->demand = kz_demand_cache_create(kz_mirror_changes(gateway->mirror));
@@ -369,6 +373,8 @@ int kz_serve(const struct kz_gateway_options *options)
     kz_population_destroy(gateway->population);
     kz_rate_limit_destroy(gateway->limits);
     kz_claims_destroy(gateway->claims);
+    kz_ledger_scan_destroy(gateway->ledger_scan);
+    kz_irregular_destroy(gateway->irregular);
     kz_actor_activity_destroy(gateway->devices);
     kz_invitation_store_destroy(gateway->invitations);
     kz_events_destroy(gateway->events);

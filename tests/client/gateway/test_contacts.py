@@ -64,6 +64,13 @@ class TownCase(unittest.TestCase):
         self.assertEqual(status, 201, answer)
         return Family(answer["application"], code)
 
+    def enter(self, territory: int, birth_year: int, who: str = "gateway") -> Family:
+        """Writes an application to the nodes, by default with the role `portal`."""
+        code = portal.Code()
+        options = ["--territory", territory, "--birth-year", birth_year, "--kind", "ordinary", "--category", "general",
+                   "--child", f"{next(NUMBERS):032x}", "--secret-hash", code.hash]
+        return Family(self.town.write("apply", *options, who=who)["index"], code)
+
     def refer(self, family: Family) -> None:
         path = f"/api/v1/applications/{family.number}/claim"
         self.town.wait_for(lambda: self.town.post(path, {"kindergartens": [1]}, family.code)[0] == 200)

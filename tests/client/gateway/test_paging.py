@@ -22,6 +22,7 @@ LISTS = {
     "bulletins": ("lists", "territory=1"),
     "applications/{n}/changes": ("days", "from=all"),
     "territories/{t}/work": ("applications", ""),
+    "territories/{t}/work/irregular": ("applications", ""),
     "territories/{t}/contacts/unreached": ("applications", ""),
     "territories/{t}/applications": ("applications", ""),
     "territories/{t}/known": ("applications", ""),
@@ -66,6 +67,8 @@ class Paging(TownCase):
         for number in waiting:
             town.write("wish", number, 5)
         town.write("kindergarten", "set", 5, "--open", "false")
+        for _ in range(3):
+            self.enter(1, 2001)
         cls.application = waiting[-1]
         for day, category in (25, "first_priority"), (26, "out_of_turn"):
             town.set_clock(f"2026-11-{day}T18:00:05+05:00")

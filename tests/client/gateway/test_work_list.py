@@ -8,6 +8,7 @@ import unittest
 from test_contacts import TownCase
 
 WORK = "/api/v1/territories/1/work"
+IRREGULAR = "/api/v1/territories/1/work/irregular"
 UNREACHED = "/api/v1/territories/1/contacts/unreached"
 
 
@@ -89,9 +90,65 @@ class WorkList(TownCase):
         self.assertEqual(self.reasons(UNREACHED, reached, failing, silent, waiting),
                          [None, "failed", "no_address", None])
 
+    def test_applications_that_a_portal_entered_regardless_stay_until_staff_decide(self):
+        town = self.town
+        town.write("territory", "set", 4, "--name", "Қоянды", "--utc-offset-minutes", 300)
+        self.clerk = self.appoint("clerk", 4)
+
+        def describe(details: dict) -> None:
+            (town.directory / "details.json").write_text(json.dumps(details))
+            town.write("details", "set", 4, town.directory / "details.json")
+
+        def expect(reasons: dict[int, str]) -> None:
+            def listed() -> dict[int, str]:
+                pages = self.pages("/api/v1/territories/4/work/irregular")
+                return {row["application"]: row["reason"] for page in pages for row in page["applications"]}
+            town.wait_for(lambda: listed() == reasons)
+
+        def enter(birth_year: int, who: str = "gateway") -> int:
+            return self.enter(4, birth_year, who).number
+
+        def appoint_partner(role: str) -> None:
+            key = town.kezek("key", "show", who="partner").strip()
+            town.write("actor", "set", 9, "--role", role, "--territory", 4, "--key-hash", key)
+
+        # Neither an application from before a restriction nor one of staff is listed.
+        enter(2020), enter(2001, "chief"), self.enter(2, 2001)
+        ancient = enter(2001)
+        describe({"birth_years": {"from": 2021, "to": 2023}})
+        enter(2021), enter(2023)
+        old, young = enter(2020), enter(2024)
+        describe({"closed": {}, "birth_years": {"from": 2021, "to": 2023}})
+        appoint_partner("clerk")
+        enter(2022, "partner"), enter(2022, "chief")
+        appoint_partner("portal")
+        withdrawn, redated, early = enter(2022), enter(2022), enter(2022, "partner")
+        reasons = dict.fromkeys((ancient, old, young), "birth_year_closed")
+        reasons |= dict.fromkeys((withdrawn, redated, early), "territory_closed")
+        expect(reasons)
+
+        # Other details, another role and a restart change nothing about the past.
+        describe({"closed": {}, "birth_years": {"from": 2021, "to": 2023}, "phone": "+7 7172 00-05-01"})
+        appoint_partner("none")
+        town.stop("gateway")
+        town.start_gateway()
+        expect(reasons)
+
+        town.write("correct", ancient, "--birth-year", 2021, "--kind", "ordinary")
+        town.write("correct", old, "--birth-year", 2020, "--kind", "ordinary")
+        town.write("withdraw", withdrawn)
+        town.write("redate", redated, "--applied-at", "2026-11-20T10:00:00+05:00", "--evidence", "ab" * 16)
+        expect({young: "birth_year_closed", early: "territory_closed"})
+
+        town.write("reinstate", withdrawn)
+        describe({"birth_years": {"from": 2021, "to": 2024}})
+        enter(2024)
+        last = enter(2025)
+        expect({young: "before_opening", early: "before_opening", last: "birth_year_closed"})
+
     def test_only_the_territorys_clerks_and_administrators_read_it(self):
         stranger = self.appoint("clerk", 2)
-        for path in WORK, UNREACHED:
+        for path in WORK, IRREGULAR, UNREACHED:
             statuses = [self.staff(device, path)[0] for device in (self.administrator, self.head, stranger)]
             self.assertEqual([*statuses, self.town.get(path)[0]], [200, 403, 403, 401])
             self.assertEqual(self.staff(self.clerk, f"{path}?after=-1")[0], 400)

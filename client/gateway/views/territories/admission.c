@@ -12,18 +12,13 @@
 #define OFFERED_AGE_MAX  7
 #define ACCEPTED_AGE_MAX 10
 
-bool kz_admission_read(const struct kz_view *view, uint32_t territory,
-                       struct kz_admission *out_admission)
+struct kz_admission kz_admission_on(const json_t *details, int32_t date)
 {
-    struct kz_local local;
     int year = 0;
     int month = 0;
     int day = 0;
 
-    if (!kz_local_read(view, territory, &local)) return false;
-    kz_date_to_civil(local.date, &year, &month, &day);
-    const json_t *details =
-        kz_directory_find(view->directory, view->machine, territory, 0, view->language);
+    kz_date_to_civil(date, &year, &month, &day);
     const json_t *closed = json_object_get(details, "closed");
     const json_t *years = json_object_get(details, "birth_years");
     struct kz_admission admission = {
@@ -41,6 +36,22 @@ bool kz_admission_read(const struct kz_view *view, uint32_t territory,
         admission.oldest = admission.from;
         admission.closed_until = admission.from <= at_school ? admission.from - 1 : at_school;
     }
-    *out_admission = admission;
+    return admission;
+}
+
+bool kz_admission_takes_year(const struct kz_admission *admission, int birth_year)
+{
+    return birth_year >= admission->oldest && birth_year <= admission->to;
+}
+
+bool kz_admission_read(const struct kz_view *view, uint32_t territory,
+                       struct kz_admission *out_admission)
+{
+    struct kz_local local;
+
+    if (!kz_local_read(view, territory, &local)) return false;
+    const json_t *details =
+        kz_directory_find(view->directory, view->machine, territory, 0, view->language);
+    *out_admission = kz_admission_on(details, local.date);
     return true;
 }

@@ -18,7 +18,12 @@ struct kz_admission {
     int closed_until;
 };
 
-/* Returns false if TERRITORY does not exist. */
+/* Returns the admission on the local DATE under the localized DETAILS, which may be NULL. */
+struct kz_admission kz_admission_on(const json_t *details, int32_t date);
+
+bool kz_admission_takes_year(const struct kz_admission *admission, int birth_year);
+
+/* Reads today's admission. Returns false if TERRITORY does not exist. */
 bool kz_admission_read(const struct kz_view *view, uint32_t territory,
                        struct kz_admission *out_admission);
 

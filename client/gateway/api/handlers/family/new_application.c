@@ -137,8 +137,7 @@ static bool refuse_if_year_is_closed(struct kz_call *call, const struct kezek_co
     char detail[100];
 
     if (!kz_admission_read(&view, command->territory, &admission)) return false;
-    if (command->birth_year >= admission.oldest && command->birth_year <= admission.to)
-        return false;
+    if (kz_admission_takes_year(&admission, command->birth_year)) return false;
     if (kz_call_is_in_ledger(call)) return false;
 
     /* The sentence does not name years in which no child has been born yet. */

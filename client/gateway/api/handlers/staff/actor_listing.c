@@ -4,7 +4,8 @@
  * once, but builds JSON only for its own rows. */
 #include "client/gateway/api/call/paging.h"
 #include "client/gateway/api/handlers/handlers.h"
-#include "client/gateway/api/operations/actor_last_activity.h"
+#include "client/gateway/api/operations/ledger_scan.h"
+#include "client/gateway/api/state/actor_last_activity.h"
 #include "client/gateway/views/staff/actor_search.h"
 #include "client/gateway/views/staff/actors.h"
 #include "statemachine/base/hex.h"
@@ -267,5 +268,5 @@ void kz_get_actors(struct kz_call *call)
 {
     struct actor_query query;
 
-    if (read_query(call, &query)) kz_actor_activity_scan(call, reply_actors);
+    if (read_query(call, &query)) kz_ledger_scan_run(call, reply_actors);
 }

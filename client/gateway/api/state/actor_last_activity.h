@@ -1,29 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The times at which each actor (a registered key, usually a staff device) was authorized and last
  * wrote a ledger entry. They help an administrator to identify a lost tablet in order to remove it.
- *
- * The state machine does not keep these times, so a worker thread scans the ledger. The first
- * request scans all of it, at about a million entries per second. Later requests scan only the new
- * entries.
- */
+ * operations/ledger_scan.h collects them, and says when they may be read. */
 #ifndef KZ_API_ACTOR_LAST_ACTIVITY_H
 #define KZ_API_ACTOR_LAST_ACTIVITY_H
 
-#include "client/gateway/api/call/reply.h"
+#include <stdint.h>
 
 struct kz_actor_activity;
 
 struct kz_actor_activity *kz_actor_activity_create(void);
 void kz_actor_activity_destroy(struct kz_actor_activity *devices);
 
-/* Scans the ledger entries that were added since the last scan, and then calls RESPOND with CALL.
- * If the ledger cannot be read, it sends the error response `busy` instead. */
-void kz_actor_activity_scan(struct kz_call *call, void (*respond)(struct kz_call *call));
+/* Notes that the actor AUTHOR, which may be 0 for none, wrote an entry at TIME. */
+void kz_actor_activity_note_author(struct kz_actor_activity *devices, uint32_t author,
+                                   int64_t time);
+
+/* Notes that the actor NUMBER was registered or changed at TIME. */
+void kz_actor_activity_note_change(struct kz_actor_activity *devices, uint32_t number,
+                                   int64_t time);
 
 /* Gets two times for the actor (registered key) with the ID NUMBER. OUT_SINCE receives the time of
  * its authorization, and OUT_LAST the time of the last entry that it wrote. A time is 0 if the
- * ledger on disk has no such entry. Call this only from the callback of
- * kz_actor_activity_scan(). */
+ * ledger on disk has no such entry. */
 void kz_actor_activity_get(const struct kz_actor_activity *devices, uint32_t number,
                            int64_t *out_since, int64_t *out_last);
 
