@@ -224,14 +224,6 @@ int kz_cli_fail_answer(const struct kezek_answer *answer);
 /* Returns the consistency level for queries: local with --local, and otherwise linearizable. */
 enum kezek_freshness kz_cli_freshness(const struct cli *cli);
 
-/* These functions return a message that explains why a command was refused. TYPE is the command's
- * entry type, such as "claim". The message is valid until the next call.
- * - kz_cli_explain() takes only RESULT, the short name of the reason, such as "no_place".
- * - kz_cli_explain_outcome() takes the command's whole OUTCOME. It can therefore also say why the
- *   client was not authorized, or which field is out of range. */
-const char *kz_cli_explain(const char *result, const char *type);
-const char *kz_cli_explain_outcome(const struct kezek_outcome *outcome, const char *type);
-
 /* ---- commands/territory_listing.c ---- */
 
 /* Queries the current state of a territory. Returns the libkezek code, and fills ERROR unless that

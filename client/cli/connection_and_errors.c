@@ -12,8 +12,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#define RANGE_TEXT_SIZE (KZ_ALLOWED_SIZE + NAME_SIZE)
-
 int kz_cli_fail(int code, const char *format, ...)
 {
     va_list arguments;
@@ -120,86 +118,4 @@ int kz_cli_fail_answer(const struct kezek_answer *answer)
 enum kezek_freshness kz_cli_freshness(const struct cli *cli)
 {
     return cli->local ? KEZEK_LOCAL : KEZEK_LINEARIZABLE;
-}
-
-/* Returns a message that lists the possible reasons why an entry of this TYPE was refused as
- * `invalid`. It covers only the reasons other than a field that is out of range. */
-static const char *explain_invalid(const char *type)
-{
-    static const struct {
-        const char *type, *text;
-    } texts[] = {
-        {"policy", "the evening must be later in the day than the morning, a closed register "
-                   "cannot be reopened, and transfers require by_wishes"},
-        {"actor", "the first actor must be an administrator of all territories (0), and a "
-                  "kindergarten must be given for the role kindergarten and for no other role"},
-        {"application", "the application date (applied_at) is in the future"},
-        {"wish", "list each kindergarten only once, leave no gap in the list, and omit the "
-                 "kindergarten that the child attends"},
-        {"twin",
-         "twins must be two different children with the same territory, birth year and kind"},
-        {"extend", "the last day can be at most 30 days from today"},
-        {"redate", "the date must be in the past but not before the child's birth year, and the "
-                   "evidence must not be all zeros"},
-        {"attend", "the evidence must not be all zeros"},
-        {"identify", "the evidence must not be all zeros"},
-        {"postpone", "the end date must be after today, and at most 1,100 days from today"},
-    };
-    for (unsigned i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-        if (strcmp(texts[i].type, type) == 0) return texts[i].text;
-    }
-    return kz_result_text(KZ_RESULT_INVALID);
-}
-
-/* Returns a message that says which other application makes an entry of this TYPE a `duplicate`. */
-static const char *explain_duplicate(const char *type)
-{
-    if (strcmp(type, "attend") == 0)
-        return "the child already attends a kindergarten under another application of this kind in "
-               "the territory; run `kezek leave` for that one first";
-    if (strcmp(type, "identify") == 0)
-        return "the child with that pseudonym has another application of this kind in the "
-               "territory, which is live or attends a kindergarten";
-    return kz_result_text(KZ_RESULT_DUPLICATE);
-}
-
-const char *kz_cli_explain(const char *result, const char *type)
-{
-    uint8_t number = KZ_RESULT_END;
-
-    if (strcmp(result, "invalid") == 0) return explain_invalid(type);
-    if (strcmp(result, "duplicate") == 0) return explain_duplicate(type);
-    if (strcmp(result, "no_place") == 0 && strcmp(type, "claim") == 0) {
-        return "the kindergarten has no open place for this child";
-    }
-    (void)kz_enum_name_find(&kz_result_names, result, strlen(result), &number);
-    return kz_result_text(number);
-}
-
-/* Describes the first field of the submitted command that is out of range. Returns false if all
- * fields are in range. */
-static bool explain_range(const struct kezek_outcome *outcome, char out[static RANGE_TEXT_SIZE])
-{
-    struct kz_entry entry;
-    char allowed[KZ_ALLOWED_SIZE];
-
-    if (kz_record_decode(outcome->record, outcome->record_size, &entry) != KZ_OK) return false;
-    const struct kz_schema *schema = kz_schema_of(entry.type);
-    for (unsigned i = 0; i < schema->count; i++) {
-        const struct kz_field *field = &schema->fields[i];
-        if (kz_field_in_range(field, &entry)) continue;
-        kz_field_describe(field, allowed);
-        (void)snprintf(out, RANGE_TEXT_SIZE, "%s: %s", field->name, allowed);
-        return true;
-    }
-    return false;
-}
-
-const char *kz_cli_explain_outcome(const struct kezek_outcome *outcome, const char *type)
-{
-    static char text[RANGE_TEXT_SIZE];
-
-    if (outcome->text[0] != '\0') return outcome->text;
-    if (strcmp(outcome->result, "invalid") == 0 && explain_range(outcome, text)) return text;
-    return kz_cli_explain(outcome->result, type);
 }

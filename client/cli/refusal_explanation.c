@@ -5,6 +5,7 @@
 #include "client/cli/cli.h"
 
 #include "client/cli/attendance_refusals.h"
+#include "client/common/protocol/messages.h"
 #include "statemachine/record/date.h"
 #include "statemachine/record/record.h"
 
@@ -356,10 +357,11 @@ int kz_cli_fail_refused(struct kezek_connection *connection, const struct kezek_
     char why[REFUSAL_TEXT_SIZE];
 
     if (outcome->record != NULL) sent.actor = kz_record_actor(outcome->record);
-    /* If the node rejected the command before applying the queue rules, outcome->text has the
-     * reason. If that text is empty, query the cluster's state for a detailed explanation. */
+    /* A node that denies the right to a command gives its reason, and the state adds nothing. */
+    bool has_reason = strcmp(outcome->result, "not_allowed") == 0 &&
+                      strcmp(outcome->text, kz_result_text(KZ_RESULT_NOT_ALLOWED)) != 0;
     bool is_explained =
-        outcome->text[0] == '\0' && kz_cli_explain_refusal(connection, &sent, outcome->result, why);
+        !has_reason && kz_cli_explain_refusal(connection, &sent, outcome->result, why);
     return kz_cli_fail(kz_cli_exit_code(outcome->code, outcome->result), "%s: %s", outcome->result,
-                       is_explained ? why : kz_cli_explain_outcome(outcome, command->type));
+                       is_explained ? why : outcome->text);
 }

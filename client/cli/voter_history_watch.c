@@ -79,6 +79,7 @@ int kz_cli_watch_voter_history(const struct cli *cli, struct kezek_connection *c
         KEZEK_OK)
         return kz_cli_fail(EXIT_UNAVAILABLE, "%s", error.text);
     int code = receive(cli, connection, last, &watch);
+    kezek_client_cancel(kezek_connection_client(connection), &watch);
     if (code != EXIT_OK || watch.is_original || !is_complete(&watch, last)) return code;
     kz_voter_history_extend(&watch.history, watch.received);
     file->history = watch.history;

@@ -62,7 +62,7 @@ static void convert_item(enum kz_item item, const void *view, void *out)
 enum amount {
     ONE,
     AS_REQUESTED,
-    LISTED, /* The answer contains the count. */
+    LISTED, /* The answer contains the count and the whole list. */
     /* The answer contains its number of items, and where the next page of the list starts. */
     PAGE,
 };
@@ -167,8 +167,10 @@ static void read_item(struct decoder *decoder, enum kz_item item, void *out)
     convert_item(item, &view, out);
     if (item == KZ_ITEM_STATUS) add_health(decoder, &view.status.health, out);
     if (item == KZ_ITEM_QUEUE) read_numbers(decoder, out);
-    if (item == KZ_ITEM_REQUEST && view.request.result != KZ_RESULT_OK)
+    if (item == KZ_ITEM_REQUEST && view.request.result != KZ_RESULT_OK) {
         ((struct kezek_outcome *)out)->code = KEZEK_REFUSED;
+        kz_refusal_explain(view.request.result, NULL, 0, out);
+    }
     if (item == KZ_ITEM_PLACES && view.places.bulletin != 0)
         ((struct kezek_places *)out)->state = "bulletin";
 }
@@ -192,13 +194,37 @@ static uint32_t read_count(struct decoder *decoder, const struct content *conten
     return answer->count;
 }
 
-enum kezek_code kz_answer_storage_decode(uint8_t what, uint32_t asked, uint32_t version,
+/* Returns the start of the page after ASKED in a list of TOTAL items, or 0 if there is none. The
+ * nodes do not send this value for a queue, for bulletins or for places. */
+static uint32_t next_page(struct kz_page asked, uint32_t total)
+{
+    return (uint64_t)asked.first + asked.count <= total ? asked.first + asked.count : 0;
+}
+
+static uint32_t count_waiting(const struct kezek_queue *queue)
+{
+    return queue->owed + queue->out_of_turn + queue->first_priority + queue->general;
+}
+
+/* Reduces ITEMS, which is the whole list of ANSWER, to the page ASKED. */
+static void cut_page(struct kezek_answer *answer, struct kz_page asked, uint8_t *items,
+                     size_t item_size)
+{
+    uint32_t skipped = asked.first - 1 < answer->count ? asked.first - 1 : answer->count;
+    uint32_t left = answer->count - skipped;
+
+    answer->next = next_page(asked, answer->count);
+    answer->count = left < asked.count ? left : asked.count;
+    memmove(items, items + skipped * item_size, answer->count * item_size);
+}
+
+enum kezek_code kz_answer_storage_decode(uint8_t what, struct kz_page asked, uint32_t version,
                                          struct kz_reader *reader,
                                          struct kz_answer_storage *contents,
                                          struct kezek_answer *out_answer)
 {
     const struct content *content = &table[what];
-    struct decoder decoder = {reader, version, asked, contents};
+    struct decoder decoder = {reader, version, asked.count, contents};
 
     kz_answer_storage_finish(contents);
     uint32_t count = read_count(&decoder, content, out_answer);
@@ -209,7 +235,12 @@ enum kezek_code kz_answer_storage_decode(uint8_t what, uint32_t asked, uint32_t 
     *(const void **)(void *)((uint8_t *)out_answer + content->member) = items;
     for (uint32_t i = 0; i < count && !reader->failed; i++)
         read_item(&decoder, content->item, items + (size_t)i * content->item_size);
-    return kz_reader_done(reader) ? KEZEK_OK : KEZEK_PROTOCOL;
+    if (!kz_reader_done(reader)) return KEZEK_PROTOCOL;
+    if (what == KEZEK_ASK_QUEUE)
+        out_answer->next = next_page(asked, count_waiting(out_answer->queue));
+    if (content->amount == LISTED && asked.first > 0 && asked.count > 0)
+        cut_page(out_answer, asked, items, content->item_size);
+    return KEZEK_OK;
 }
 
 void kz_answer_storage_finish(struct kz_answer_storage *contents)

@@ -2,8 +2,14 @@
 /* The event interface of the non-blocking client in <kezek/kezek_client.h>. The adapter, which is
  * the code that performs the network I/O, passes in received bytes, connection events and the time,
  * and takes out the bytes to send. This file splits the input into frames, dispatches them, and
- * reports changes of the connection state. */
+ * reports changes of the connection state.
+ *
+ * Callbacks run only between begin_dispatch() and end_dispatch(), or while the client is destroyed.
+ * Nothing that they can call removes a request from the list or changes the input buffer.
+ */
 #include "client/lib/client.h"
+
+#include "statemachine/base/assert.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -73,46 +79,113 @@ static void report_state(struct kezek_client *client)
     client->options.on_state(client->options.data, &state);
 }
 
+/* ---- Dispatching ---- */
+
+bool kz_client_enter(struct kezek_client *client)
+{
+    return client != NULL && !client->ended &&
+           kz_guard_enter(&client->guard, KZ_NEED_PROCESS) == KZ_MISUSE_NONE;
+}
+
+/* Resets the client after its connection was closed, so that it connects again. */
+static void reset_connection(struct kezek_client *client)
+{
+    kz_link_on_closed(client);
+    kz_pending_on_closed(client);
+    kz_watch_on_closed(client);
+    if (client->untrusted_count >= client->endpoint_count)
+        kz_pending_end(client, KEZEK_UNTRUSTED, client->last_failure);
+}
+
+/* Allows callbacks. The caller must hold the guard. */
+static void begin_dispatch(struct kezek_client *client)
+{
+    KZ_ASSERT(!client->guard.is_dispatching);
+    client->guard.is_dispatching = true;
+}
+
+/* Handles a closed connection, which a callback may have reported too, and forbids callbacks. */
+static void end_dispatch(struct kezek_client *client)
+{
+    while (client->phase == PHASE_RESETTING) {
+        reset_connection(client);
+        report_state(client);
+    }
+    client->guard.is_dispatching = false;
+}
+
+/* Ends this process's requests and watch, because another process now receives their responses. */
+static void abandon(struct kezek_client *client)
+{
+    const char *text = kz_misuse_text(KZ_MISUSE_PROCESS);
+
+    if (kz_guard_enter(&client->guard, KZ_NEED_NO_CALLBACK) != KZ_MISUSE_NONE) return;
+    begin_dispatch(client);
+    kz_pending_end(client, KEZEK_USAGE, text);
+    kz_watch_fail(client, KEZEK_USAGE, text);
+    client->guard.is_dispatching = false;
+    kz_guard_leave(&client->guard);
+}
+
+enum kz_misuse kz_client_enter_io(struct kezek_client *client)
+{
+    enum kz_misuse misuse = kz_guard_enter(&client->guard, KZ_NEED_ALL);
+
+    if (misuse == KZ_MISUSE_PROCESS) abandon(client);
+    return misuse;
+}
+
 /* ---- Events from the code that performs the I/O ---- */
 
 void kezek_client_on_connected(struct kezek_client *client, uint64_t now_ms)
 {
-    if (client == NULL) return;
+    if (!kz_client_enter(client)) return;
     kz_pending_advance(client, now_ms);
     if (client->phase == PHASE_CONNECTING) kz_link_open(client);
+    kz_guard_leave(&client->guard);
 }
 
 void kezek_client_on_connected_to(struct kezek_client *client, uint64_t now_ms, const char *address)
 {
-    if (client == NULL || address == NULL || client->phase != PHASE_CONNECTING) return;
-    (void)snprintf(client->address, sizeof client->address, "%s", address);
-    kezek_client_on_connected(client, now_ms);
+    if (address == NULL || !kz_client_enter(client)) return;
+    if (client->phase == PHASE_CONNECTING) {
+        (void)snprintf(client->address, sizeof client->address, "%s", address);
+        kezek_client_on_connected(client, now_ms);
+    }
+    kz_guard_leave(&client->guard);
+}
+
+/* Records that a connection or an attempt has failed. IS_LAST is false while other attempts go on.
+ * An adapter may report this from a callback, and the enclosing dispatch then does the rest. */
+static void on_failure(struct kezek_client *client, uint64_t now_ms, const char *reason,
+                       bool is_last)
+{
+    kz_pending_advance(client, now_ms);
+    if (client->phase < PHASE_CLOSING) kz_link_record_failure(client, reason);
+    if (is_last) client->phase = PHASE_RESETTING;
+    if (client->guard.is_dispatching) return;
+    begin_dispatch(client);
+    report_state(client);
+    end_dispatch(client);
 }
 
 void kezek_client_on_refused(struct kezek_client *client, uint64_t now_ms, const char *address,
                              const char *reason)
 {
-    if (client == NULL || address == NULL || client->phase != PHASE_CONNECTING) return;
-    (void)snprintf(client->address, sizeof client->address, "%s", address);
-    if (--client->dialing == 0) {
-        kezek_client_on_closed(client, now_ms, reason);
-        return;
+    if (address == NULL || !kz_client_enter(client)) return;
+    if (client->phase == PHASE_CONNECTING) {
+        (void)snprintf(client->address, sizeof client->address, "%s", address);
+        client->dialing--;
+        on_failure(client, now_ms, reason == NULL ? "no connection" : reason, client->dialing == 0);
     }
-    kz_pending_advance(client, now_ms);
-    kz_link_record_failure(client, reason == NULL ? "no connection" : reason);
-    report_state(client);
+    kz_guard_leave(&client->guard);
 }
 
 void kezek_client_on_closed(struct kezek_client *client, uint64_t now_ms, const char *reason)
 {
-    if (client == NULL) return;
-    kz_pending_advance(client, now_ms);
-    kz_link_on_closed(client, reason == NULL ? "the connection was lost" : reason);
-    kz_pending_on_closed(client);
-    if (client->untrusted_count >= client->endpoint_count)
-        kz_pending_end(client, KEZEK_UNTRUSTED, client->last_failure);
-    client->watch.sent = false;
-    report_state(client);
+    if (!kz_client_enter(client)) return;
+    on_failure(client, now_ms, reason == NULL ? "the connection was lost" : reason, true);
+    kz_guard_leave(&client->guard);
 }
 
 static void on_frame(struct kezek_client *client, const struct kz_frame *frame)
@@ -171,13 +244,10 @@ static bool is_text(const uint8_t *bytes, size_t size)
     return true;
 }
 
-void kezek_client_on_bytes(struct kezek_client *client, uint64_t now_ms, const uint8_t *bytes,
-                           size_t size)
+static void receive(struct kezek_client *client, const uint8_t *bytes, size_t size)
 {
     struct kz_error error;
 
-    if (client == NULL || bytes == NULL || client->tls == NULL) return;
-    kz_pending_advance(client, now_ms);
     client->quiet_since_ms = client->now_ms;
     client->is_pinged = false;
     bool is_handshaking = !kz_tls_is_ready(client->tls);
@@ -200,30 +270,47 @@ void kezek_client_on_bytes(struct kezek_client *client, uint64_t now_ms, const u
         on_frame(client, &frame);
         kz_buffer_consume(&client->input, frame_size);
     }
-    report_state(client);
+}
+
+void kezek_client_on_bytes(struct kezek_client *client, uint64_t now_ms, const uint8_t *bytes,
+                           size_t size)
+{
+    if (client == NULL || bytes == NULL || kz_client_enter_io(client) != KZ_MISUSE_NONE) return;
+    if (client->tls != NULL) {
+        begin_dispatch(client);
+        kz_pending_advance(client, now_ms);
+        receive(client, bytes, size);
+        report_state(client);
+        end_dispatch(client);
+    }
+    kz_guard_leave(&client->guard);
 }
 
 size_t kezek_client_output(struct kezek_client *client, const uint8_t **out_bytes)
 {
-    if (client == NULL || out_bytes == NULL) return 0;
+    if (out_bytes == NULL || !kz_client_enter(client)) return 0;
     if (client->phase == PHASE_READY) {
         kz_watch_send(client);
         kz_pending_send(client);
         if (kz_link_leads(client)) kz_commands_send(client);
     }
-    return kz_session_output(client, out_bytes);
+    size_t size = client->phase == PHASE_RESETTING ? 0 : kz_session_output(client, out_bytes);
+    kz_guard_leave(&client->guard);
+    return size;
 }
 
 void kezek_client_on_sent(struct kezek_client *client, size_t size)
 {
-    if (client != NULL) client->ciphertext_sent += size;
+    if (!kz_client_enter(client)) return;
+    client->ciphertext_sent += size;
+    kz_guard_leave(&client->guard);
 }
 
 /* ---- Time ---- */
 
 uint64_t kezek_client_deadline(const struct kezek_client *client)
 {
-    if (client == NULL) return UINT64_MAX;
+    if (client == NULL || kz_guard_is_taken(&client->guard)) return UINT64_MAX;
     uint64_t link = kz_link_deadline(client);
     uint64_t calls = kz_pending_deadline(client);
     return link < calls ? link : calls;
@@ -231,10 +318,13 @@ uint64_t kezek_client_deadline(const struct kezek_client *client)
 
 void kezek_client_on_tick(struct kezek_client *client, uint64_t now_ms)
 {
-    if (client == NULL) return;
+    if (client == NULL || kz_client_enter_io(client) != KZ_MISUSE_NONE) return;
+    begin_dispatch(client);
     kz_pending_advance(client, now_ms);
     kz_link_check(client);
     kz_pending_expire(client);
+    end_dispatch(client);
+    kz_guard_leave(&client->guard);
 }
 
 uint32_t kezek_client_waiting(const struct kezek_client *client)

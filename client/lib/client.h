@@ -23,6 +23,7 @@
 #include "client/common/crypto/tls.h"
 #include "client/common/protocol/messages.h"
 #include "client/lib/buffer.h"
+#include "client/lib/guard.h"
 #include "client/lib/queries.h"
 #include "client/lib/trust/trust_store.h"
 
@@ -39,6 +40,7 @@ enum phase {
     PHASE_READY,      /* WELCOME has been received. */
     PHASE_CLOSING,    /* The connection must be closed, but the adapter has not been asked yet. */
     PHASE_CLOSED,     /* The adapter has been asked to close the connection. */
+    PHASE_RESETTING,  /* The adapter has closed it. The client is reset when dispatching ends. */
 };
 
 /* A command, query or cluster change that is waiting for its response. Each kind of request has its
@@ -100,6 +102,8 @@ struct watch {
 };
 
 struct kezek_client {
+    struct kz_guard guard;
+    bool has_connection; /* True if a struct kezek_connection owns this client. */
     /* A copy of the options, with the caller's strings set to NULL. */
     struct kezek_options options;
     struct kz_key *key;
@@ -203,9 +207,24 @@ struct kezek_client {
     uint64_t earliest_ms;
     uint32_t waiting; /* The number of pending requests. */
     struct watch watch;
+    /* True if the node still sends the entries of a watch that the program has cancelled. */
+    bool has_cancelled_watch;
+    uint64_t watch_tag_min; /* Entries with a lower frame id belong to a cancelled watch. */
     /* The memory of an answer to kezek_client_ask(), which is valid only during its callback. */
     struct kz_answer_storage contents;
 };
+
+/* ---- client.c, client_lifecycle.c ---- */
+
+/* Acquires the guard for a call that callbacks may make. Returns false if CLIENT is NULL or the
+ * call is forbidden. */
+bool kz_client_enter(struct kezek_client *client);
+/* Acquires the guard for a call that may run callbacks. If another process has taken the client
+ * over, it ends this process's requests and watch instead. */
+enum kz_misuse kz_client_enter_io(struct kezek_client *client);
+/* Completes all requests and frees CLIENT. Returns false, without doing so, if that is forbidden
+ * now. */
+bool kz_client_release(struct kezek_client *client);
 
 /* ---- errors_and_versioning.c ---- */
 
@@ -213,6 +232,8 @@ enum kezek_code kz_fail(struct kezek_error *error, enum kezek_code code, const c
     __attribute__((format(printf, 3, 4)));
 /* Fills ERROR with the message for a NULL argument. Returns KEZEK_USAGE. */
 enum kezek_code kz_fail_null(struct kezek_error *error);
+/* Fills ERROR with the reason for MISUSE. Returns KEZEK_USAGE. */
+enum kezek_code kz_fail_misuse(struct kezek_error *error, enum kz_misuse misuse);
 /* Returns the delay in milliseconds before retrying after CODE, or 0 if a retry cannot help. */
 uint32_t kz_retry_ms(enum kezek_code code);
 /* Copies the caller's struct GIVEN, whose first field is its size, to OUT, which has SIZE bytes. If
@@ -258,7 +279,7 @@ void kz_link_record_failure(struct kezek_client *client, const char *reason);
 /* Abandons the connection for REASON. The adapter is then asked to close it. */
 void kz_link_close(struct kezek_client *client, const char *reason);
 /* Resets the connection state after the adapter has closed or lost the connection. */
-void kz_link_on_closed(struct kezek_client *client, const char *reason);
+void kz_link_on_closed(struct kezek_client *client);
 void kz_link_on_welcome(struct kezek_client *client, const struct kz_frame *frame);
 /* Handles the answer to the client's own MEMBERS query, and updates the cluster file. */
 void kz_link_on_members(struct kezek_client *client, const struct kz_frame *frame);
@@ -280,8 +301,9 @@ uint64_t kz_link_deadline(const struct kezek_client *client);
 
 /* ---- pending_requests.c ---- */
 
-/* Returns KEZEK_OK if requests may be started, or KEZEK_CLOSED if the client is being destroyed. */
-enum kezek_code kz_pending_check(const struct kezek_client *client, struct kezek_error *error);
+/* Acquires the guard in order to start a request or a watch. Errors: KEZEK_USAGE if the call is
+ * forbidden, and KEZEK_CLOSED if the client is being destroyed. */
+enum kezek_code kz_pending_enter(struct kezek_client *client, struct kezek_error *error);
 /* Appends PENDING to the list. If it has no timeout of its own, it gets the client's timeout. */
 void kz_pending_add(struct kezek_client *client, struct pending_request *pending);
 /* Advances the client's clock to NOW_MS, and starts the timeouts of the requests that were added
@@ -306,8 +328,8 @@ void kz_pending_send(struct kezek_client *client);
 void kz_pending_on_closed(struct kezek_client *client);
 void kz_pending_expire(struct kezek_client *client);
 uint64_t kz_pending_deadline(const struct kezek_client *client);
-/* Fails all pending requests. CODE is KEZEK_UNTRUSTED if every node presented an untrusted key, or
- * KEZEK_CLOSED if the client is being destroyed. */
+/* Fails all pending requests. CODE is KEZEK_UNTRUSTED if every node presented an untrusted key,
+ * KEZEK_CLOSED if the client is being destroyed, or KEZEK_USAGE if another process has taken it. */
 void kz_pending_end(struct kezek_client *client, enum kezek_code code, const char *text);
 
 /* ---- answer_decode.c ---- */
@@ -334,6 +356,13 @@ enum kezek_code kz_command_entry(struct kezek_command *command, struct kz_entry 
 enum kezek_code kz_code_read(const char *text, uint8_t out_bytes[static KZ_CODE_SIZE],
                              struct kezek_error *error);
 
+/* ---- refusal_explanation.c ---- */
+
+/* Writes the explanation of RESULT, an enum kz_result, to the text of OUTCOME. RECORD is the
+ * refused command, which has SIZE bytes, or NULL if it is unknown. */
+void kz_refusal_explain(uint8_t result, const uint8_t *record, size_t size,
+                        struct kezek_outcome *outcome);
+
 /* ---- submit.c ---- */
 
 void kz_commands_send(struct kezek_client *client);
@@ -349,6 +378,11 @@ enum kezek_code kz_queries_start(struct kezek_client *client, const struct kezek
 void kz_queries_on_answer(struct kezek_client *client, const struct kz_frame *frame);
 void kz_changes_on_changed(struct kezek_client *client, const struct kz_frame *frame);
 void kz_watch_send(struct kezek_client *client);
+void kz_watch_on_closed(struct kezek_client *client);
+/* Stops the watch without a callback, if it was started with DATA. */
+void kz_watch_cancel(struct kezek_client *client, const void *data);
+/* Ends the watch, if there is one. TEXT must stay valid until the next watch starts. */
+void kz_watch_fail(struct kezek_client *client, enum kezek_code code, const char *text);
 /* Ends the watch (the subscription to new entries) with KEZEK_REFUSED, because the node does not
  * authorize this client to receive them. GOODBYE is the message with its reason. */
 void kz_watch_refuse(struct kezek_client *client, const struct kz_frame *goodbye);

@@ -169,8 +169,9 @@ struct kezek_client *kezek_client_create(const struct kezek_options *given,
     }
     if (kz_copy_sized(&options, sizeof options, given, error) != KEZEK_OK) return NULL;
     struct kezek_client *client = calloc(1, sizeof *client);
-    if (client == NULL) {
+    if (client == NULL || !kz_guard_init(&client->guard)) {
         (void)kz_fail(error, KEZEK_NO_MEMORY, "out of memory for a client");
+        free(client);
         return NULL;
     }
     client->end = &client->requests;
@@ -186,10 +187,11 @@ struct kezek_client *kezek_client_create(const struct kezek_options *given,
     return client;
 }
 
-void kezek_client_destroy(struct kezek_client *client)
+bool kz_client_release(struct kezek_client *client)
 {
-    if (client == NULL) return;
+    if (kz_guard_enter(&client->guard, KZ_NEED_NO_CALLBACK) != KZ_MISUSE_NONE) return false;
     client->ended = true;
+    client->guard.is_dispatching = true;
     kz_pending_end(client, KEZEK_CLOSED, "the client was closed");
     kz_buffer_finish(&client->input);
     kz_buffer_finish(&client->output);
@@ -198,5 +200,23 @@ void kezek_client_destroy(struct kezek_client *client)
     kz_tls_context_destroy(client->tls_context);
     kz_key_destroy(client->key);
     kz_answer_storage_finish(&client->contents);
+    kz_guard_finish(&client->guard);
     free(client);
+    return true;
+}
+
+void kezek_client_destroy(struct kezek_client *client)
+{
+    if (client == NULL) return;
+    if (client->has_connection)
+        client->guard.last_misuse = KZ_MISUSE_BORROWED;
+    else
+        (void)kz_client_release(client);
+}
+
+enum kezek_code kezek_client_misuse(struct kezek_client *client, struct kezek_error *error)
+{
+    if (client == NULL) return kz_fail_null(error);
+    enum kz_misuse misuse = atomic_exchange(&client->guard.last_misuse, KZ_MISUSE_NONE);
+    return misuse == KZ_MISUSE_NONE ? KEZEK_OK : kz_fail_misuse(error, misuse);
 }

@@ -5,6 +5,7 @@
 #include "client/common/json/field_text.h"
 #include "client/lib/client.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/hex.h"
 #include "statemachine/base/utf8.h"
 #include "statemachine/record/date.h"
 
@@ -163,6 +164,57 @@ static enum kezek_code find_type(const struct kezek_command *command, uint8_t *o
     return KEZEK_OK;
 }
 
+/* Processes the family code (the family's secret) in COMMAND, according to the entry's TYPE:
+ * - If TYPE sets a new code, stores the code's hash in `secret_hash` and clears the code.
+ * - If TYPE acts for the family, validates the code and keeps it, to be sent as authorization.
+ * - For any other TYPE, returns KEZEK_USAGE. */
+static enum kezek_code use_code(struct kezek_command *command, uint8_t type,
+                                struct kezek_error *error)
+{
+    uint8_t bytes[KZ_CODE_SIZE];
+    const char *digits = command->code;
+
+    switch (type) {
+    case KZ_APPLICATION:
+    case KZ_SECRET:
+        command->code = NULL;
+        return kezek_hash_code(digits, command->secret_hash, error);
+    case KZ_WITHDRAW:
+    case KZ_CLAIM:
+    case KZ_DECLINE:
+    case KZ_READY:
+    case KZ_REST:
+    case KZ_WISH:
+    case KZ_POSTPONE: return kz_code_read(digits, bytes, error);
+    default:
+        return kz_fail(error, KEZEK_USAGE, "an entry of type \"%s\" has no code", command->type);
+    }
+}
+
+/* Sets the family code of COMMAND, whose entry type is TYPE, after validating it. */
+static enum kezek_code set_code(struct kezek_command *command, uint8_t type, const char *digits,
+                                struct kezek_error *error)
+{
+    struct kezek_command trial = {.type = command->type, .code = digits};
+
+    enum kezek_code code = use_code(&trial, type, error);
+    if (code == KEZEK_OK) command->code = digits;
+    return code;
+}
+
+static enum kezek_code set_request(struct kezek_command *command, const char *digits,
+                                   struct kezek_error *error)
+{
+    uint8_t request[KZ_ID_SIZE];
+
+    if (!kz_hex_read(digits, request, sizeof request) || !kz_has_request(request)) {
+        return kz_fail(error, KEZEK_USAGE,
+                       "request: must be 32 hexadecimal digits that are not all zeros");
+    }
+    memcpy(command->request, request, sizeof request);
+    return KEZEK_OK;
+}
+
 enum kezek_code kezek_command_set(struct kezek_command *command, const char *name,
                                   const char *value, struct kezek_error *error)
 {
@@ -172,6 +224,8 @@ enum kezek_code kezek_command_set(struct kezek_command *command, const char *nam
     if (command == NULL || name == NULL || value == NULL) return kz_fail_null(error);
     enum kezek_code code = find_type(command, &type, error);
     if (code != KEZEK_OK) return code;
+    if (strcmp(name, "code") == 0) return set_code(command, type, value, error);
+    if (strcmp(name, "request") == 0) return set_request(command, value, error);
     const struct kz_schema *schema = kz_schema_of(type);
     unsigned i = 0;
     while (i < schema->count && strcmp(schema->fields[i].name, name) != 0)
@@ -284,33 +338,6 @@ static enum kezek_code check_policy(const struct kz_policy_fields *policy,
     return kz_fail(error, KEZEK_USAGE,
                    "the morning, %s, must be earlier in the day than the evening, %s", morning,
                    evening);
-}
-
-/* Processes the family code (the family's secret) in COMMAND, according to the entry's TYPE:
- * - If TYPE sets a new code, stores the code's hash in `secret_hash` and clears the code.
- * - If TYPE acts for the family, validates the code and keeps it, to be sent as authorization.
- * - For any other TYPE, returns KEZEK_USAGE. */
-static enum kezek_code use_code(struct kezek_command *command, uint8_t type,
-                                struct kezek_error *error)
-{
-    uint8_t bytes[KZ_CODE_SIZE];
-    const char *digits = command->code;
-
-    switch (type) {
-    case KZ_APPLICATION:
-    case KZ_SECRET:
-        command->code = NULL;
-        return kezek_hash_code(digits, command->secret_hash, error);
-    case KZ_WITHDRAW:
-    case KZ_CLAIM:
-    case KZ_DECLINE:
-    case KZ_READY:
-    case KZ_REST:
-    case KZ_WISH:
-    case KZ_POSTPONE: return kz_code_read(digits, bytes, error);
-    default:
-        return kz_fail(error, KEZEK_USAGE, "an entry of type \"%s\" has no code", command->type);
-    }
 }
 
 enum kezek_code kz_command_entry(struct kezek_command *command, struct kz_entry *out,

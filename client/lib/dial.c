@@ -100,6 +100,14 @@ static const char *add_to_epoll(const struct kz_dials *dials, struct kz_dial *di
                                                                               : strerror(errno);
 }
 
+void kz_dials_close(const struct kz_dials *dials, int handle)
+{
+    if (handle < 0) return;
+    /* close() alone leaves the descriptor in the epoll instance while a forked child has a copy. */
+    (void)epoll_ctl(dials->events, EPOLL_CTL_DEL, handle, NULL);
+    (void)close(handle);
+}
+
 /* Starts resolving the host name. The attempt's handle becomes readable when the result is
  * ready. */
 static const char *look_up(const struct kz_dials *dials, struct kz_dial *dial)
@@ -139,7 +147,7 @@ static const char *connect_after_lookup(const struct kz_dials *dials, struct kz_
     if (recv(dial->handle, &resolved, sizeof resolved, MSG_DONTWAIT) != sizeof resolved)
         return "cannot resolve the host name";
     if (resolved.failure != 0) return gai_strerror(resolved.failure);
-    (void)close(dial->handle);
+    kz_dials_close(dials, dial->handle);
     return connect_to(dials, dial, &resolved);
 }
 
@@ -158,7 +166,7 @@ static const char *connect_error(const struct kz_dial *dial)
 
 static void drop(struct kz_dials *dials, struct kz_dial *dial)
 {
-    if (dial->handle >= 0) (void)close(dial->handle);
+    kz_dials_close(dials, dial->handle);
     dial->address[0] = '\0';
     dials->count--;
 }
@@ -204,4 +212,11 @@ void kz_dials_end(struct kz_dials *dials)
 {
     for (unsigned i = 0; i < ENDPOINTS_MAX; i++)
         if (dials->dials[i].address[0] != '\0') drop(dials, &dials->dials[i]);
+}
+
+void kz_dials_finish(struct kz_dials *dials)
+{
+    if (dials->events >= 0) (void)close(dials->events);
+    dials->events = -1; /* Closing the attempts now leaves the epoll instance alone. */
+    kz_dials_end(dials);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Non-blocking TCP connection attempts to several addresses at once, for use by blocking.c. */
+/* Non-blocking TCP connection attempts to several addresses at once, for use by connection.c. */
 #ifndef KZ_LIB_DIAL_H
 #define KZ_LIB_DIAL_H
 
@@ -34,5 +34,12 @@ bool kz_dials_take(struct kz_dials *dials, struct kz_dial *out_dial);
 
 /* Cancels all remaining attempts. */
 void kz_dials_end(struct kz_dials *dials);
+
+/* Removes HANDLE from `events` and closes it. Does nothing if HANDLE is -1. */
+void kz_dials_close(const struct kz_dials *dials, int handle);
+
+/* Closes this process's descriptors, including `events`. A process that shares them since a fork()
+ * is not affected. */
+void kz_dials_finish(struct kz_dials *dials);
 
 #endif

@@ -77,9 +77,8 @@ void kezek_client_race(struct kezek_client *client)
     if (client != NULL) client->connects_to_all = true;
 }
 
-enum kezek_want kezek_client_want(struct kezek_client *client, char out_address[KEZEK_ADDRESS_SIZE])
+static enum kezek_want next_action(struct kezek_client *client, char *out_address)
 {
-    if (client == NULL || out_address == NULL) return KEZEK_WANT_NOTHING;
     if (client->phase == PHASE_CLOSING) {
         client->phase = PHASE_CLOSED;
         return KEZEK_WANT_CLOSE;
@@ -98,6 +97,14 @@ enum kezek_want kezek_client_want(struct kezek_client *client, char out_address[
     client->dialing++;
     memcpy(out_address, client->address, KEZEK_ADDRESS_SIZE);
     return KEZEK_WANT_CONNECT;
+}
+
+enum kezek_want kezek_client_want(struct kezek_client *client, char out_address[KEZEK_ADDRESS_SIZE])
+{
+    if (out_address == NULL || !kz_client_enter(client)) return KEZEK_WANT_NOTHING;
+    enum kezek_want want = next_action(client, out_address);
+    kz_guard_leave(&client->guard);
+    return want;
 }
 
 /* Returns the index of the endpoint with the current address, or `endpoint_count` if there is

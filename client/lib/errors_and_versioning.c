@@ -39,6 +39,11 @@ enum kezek_code kz_fail_null(struct kezek_error *error)
     return kz_fail(error, KEZEK_USAGE, "a required argument is NULL");
 }
 
+enum kezek_code kz_fail_misuse(struct kezek_error *error, enum kz_misuse misuse)
+{
+    return kz_fail(error, KEZEK_USAGE, "%s", kz_misuse_text(misuse));
+}
+
 enum kezek_code kz_fail(struct kezek_error *error, enum kezek_code code, const char *format, ...)
 {
     if (error == NULL) return code;

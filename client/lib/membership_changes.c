@@ -64,26 +64,17 @@ static enum kezek_code check(const struct kezek_change *wanted, struct kezek_err
     return KEZEK_OK;
 }
 
-enum kezek_code kezek_client_change(struct kezek_client *client, const struct kezek_change *given,
-                                    kezek_changed_callback callback, void *data,
-                                    struct kezek_error *error)
+static enum kezek_code add(struct kezek_client *client, const struct kezek_change *wanted,
+                           kezek_changed_callback callback, void *data, struct kezek_error *error)
 {
-    struct kezek_change wanted;
-
-    if (client == NULL || given == NULL || callback == NULL) return kz_fail_null(error);
-    enum kezek_code code = kz_pending_check(client, error);
-    if (code == KEZEK_OK) code = kz_copy_sized(&wanted, sizeof wanted, given, error);
-    if (code == KEZEK_OK) code = check(&wanted, error);
-    if (code != KEZEK_OK) return code;
-
     struct change *change = calloc(1, sizeof *change);
     if (change == NULL) return kz_fail(error, KEZEK_NO_MEMORY, "out of memory for a change");
-    struct kz_change message = {.what = (uint8_t)wanted.what, .node = wanted.node};
-    if (has_addresses(wanted.what)) {
-        message.peer = (struct kz_text){wanted.peer, (uint16_t)strlen(wanted.peer)};
-        message.client = (struct kz_text){wanted.client, (uint16_t)strlen(wanted.client)};
+    struct kz_change message = {.what = (uint8_t)wanted->what, .node = wanted->node};
+    if (has_addresses(wanted->what)) {
+        message.peer = (struct kz_text){wanted->peer, (uint16_t)strlen(wanted->peer)};
+        message.client = (struct kz_text){wanted->client, (uint16_t)strlen(wanted->client)};
     }
-    memcpy(message.key, wanted.key, sizeof message.key);
+    memcpy(message.key, wanted->key, sizeof message.key);
     struct kz_writer writer = kz_writer_init(change->frame, sizeof change->frame);
     uint64_t tag = client->next_tag++;
     kz_change_encode(&writer, tag, &message);
@@ -91,13 +82,29 @@ enum kezek_code kezek_client_change(struct kezek_client *client, const struct ke
     change->pending = (struct pending_request){.message = KZ_MESSAGE_CHANGE,
                                                .tag = tag,
                                                .version = message.what >= KZ_CHANGE_UPDATE ? 2 : 1,
-                                               .timeout_ms = wanted.timeout_ms,
+                                               .timeout_ms = wanted->timeout_ms,
                                                .bytes = change->frame,
                                                .size = kz_writer_size(&writer),
                                                .data = data,
                                                .fail = fail};
     kz_pending_add(client, &change->pending);
     return KEZEK_OK;
+}
+
+enum kezek_code kezek_client_change(struct kezek_client *client, const struct kezek_change *given,
+                                    kezek_changed_callback callback, void *data,
+                                    struct kezek_error *error)
+{
+    struct kezek_change wanted;
+
+    if (client == NULL || given == NULL || callback == NULL) return kz_fail_null(error);
+    enum kezek_code code = kz_copy_sized(&wanted, sizeof wanted, given, error);
+    if (code == KEZEK_OK) code = check(&wanted, error);
+    if (code == KEZEK_OK) code = kz_pending_enter(client, error);
+    if (code != KEZEK_OK) return code;
+    code = add(client, &wanted, callback, data, error);
+    kz_guard_leave(&client->guard);
+    return code;
 }
 
 void kz_changes_on_changed(struct kezek_client *client, const struct kz_frame *frame)
@@ -125,7 +132,8 @@ void kz_changes_on_changed(struct kezek_client *client, const struct kz_frame *f
             changed.result = kz_enum_name(&kz_result_names, response.result);
             why = "this actor is not an operator";
         }
-        if (why != NULL) (void)snprintf(changed.text, sizeof changed.text, "%s", why);
+        (void)snprintf(changed.text, sizeof changed.text, "%s",
+                       why != NULL ? why : "the leader refused the change without a reason");
     } else if (response.code != KZ_ANSWER_APPLIED) {
         kz_pending_retry(client, *at, response.code, why, response.retry_ms);
         return;

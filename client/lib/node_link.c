@@ -80,9 +80,8 @@ void kz_link_close(struct kezek_client *client, const char *reason)
     client->phase = PHASE_CLOSING;
 }
 
-void kz_link_on_closed(struct kezek_client *client, const char *reason)
+void kz_link_on_closed(struct kezek_client *client)
 {
-    if (client->phase < PHASE_CLOSING) kz_link_record_failure(client, reason);
     client->phase = PHASE_IDLE;
     client->welcome = (struct kz_welcome){0};
     client->unanswered = 0;

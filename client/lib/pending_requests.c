@@ -9,10 +9,13 @@
 
 #define RETRY_MS 50 /* The retry delay if the node does not suggest one. */
 
-enum kezek_code kz_pending_check(const struct kezek_client *client, struct kezek_error *error)
+enum kezek_code kz_pending_enter(struct kezek_client *client, struct kezek_error *error)
 {
+    /* This comes first, so that a forked child that disconnects does not take the client over. */
     if (client->ended) return kz_fail(error, KEZEK_CLOSED, "the client is being destroyed");
-    return KEZEK_OK;
+
+    enum kz_misuse misuse = kz_guard_enter(&client->guard, KZ_NEED_PROCESS);
+    return misuse == KZ_MISUSE_NONE ? KEZEK_OK : kz_fail_misuse(error, misuse);
 }
 
 void kz_pending_add(struct kezek_client *client, struct pending_request *pending)
@@ -64,6 +67,7 @@ void kz_pending_retry(struct kezek_client *client, struct pending_request *pendi
                       const char *why, uint32_t retry_ms)
 {
     pending->sent = false;
+    if (pending->cancelled) return;
     pending->busy = code == KZ_ANSWER_BUSY;
     pending->uncertain |= code == KZ_ANSWER_UNKNOWN;
     pending->failure_text = why;
@@ -84,6 +88,7 @@ struct pending_request *kz_pending_unsent(struct kezek_client *client)
 static void expire_at_next_tick(struct kezek_client *client, struct pending_request *pending)
 {
     pending->deadline_ms = 0;
+    pending->timeout_ms = 0;             /* Its timeout may not have started yet. */
     pending->not_before_ms = UINT64_MAX; /* Prevents an unsent request from being sent. */
     pending->busy = true;
     client->earliest_ms = 0;
@@ -180,14 +185,15 @@ uint64_t kz_pending_deadline(const struct kezek_client *client)
 
 void kezek_client_cancel(struct kezek_client *client, const void *data)
 {
-    if (client == NULL) return;
+    if (client == NULL || kz_guard_enter(&client->guard, KZ_NEED_NOTHING) != KZ_MISUSE_NONE) return;
     for (struct pending_request *pending = client->requests; pending != NULL;
          pending = pending->next) {
         if (pending->data != data) continue;
         pending->cancelled = true;
-        pending->timeout_ms = 0;
         expire_at_next_tick(client, pending);
     }
+    kz_watch_cancel(client, data);
+    kz_guard_leave(&client->guard);
 }
 
 void kz_pending_end(struct kezek_client *client, enum kezek_code code, const char *text)
@@ -196,7 +202,9 @@ void kz_pending_end(struct kezek_client *client, enum kezek_code code, const cha
      * for the next connection. */
     for (uint32_t left = client->waiting; left > 0; left--) {
         struct pending_request *pending = kz_pending_take(client, &client->requests);
-        bool may_be_done = pending->uncertain && code == KEZEK_UNTRUSTED;
+        /* After a fork(), the other process may send its copy of the request at any time. */
+        bool may_be_done = code == KEZEK_USAGE ? pending->message != KZ_MESSAGE_QUERY
+                                               : pending->uncertain && code == KEZEK_UNTRUSTED;
         pending->fail(pending, may_be_done ? KEZEK_UNKNOWN : code, text);
     }
 }

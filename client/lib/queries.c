@@ -13,7 +13,7 @@ struct question {
     struct kz_answer_storage *storage; /* The memory that the answer will point to. */
     uint8_t what;
     bool lists_current_members;
-    uint32_t count; /* The number of items that the query requested. */
+    struct kz_page page;
     uint8_t frame[];
 };
 
@@ -104,6 +104,36 @@ static uint8_t version_of(uint8_t what)
     return what >= KZ_QUERY_CHILDREN ? 3 : 1;
 }
 
+static enum kezek_code add(struct kezek_client *client, const struct kz_client_query *parsed,
+                           struct kz_answer_storage *storage, kezek_answer_callback callback,
+                           void *data, struct kezek_error *error)
+{
+    size_t capacity = SMALL_FRAME_SIZE;
+    if (parsed->query.what == KZ_QUERY_POSITIONS) capacity += 8 * (size_t)parsed->query.count;
+    struct question *question = malloc(sizeof *question + capacity);
+    if (question == NULL) return kz_fail(error, KEZEK_NO_MEMORY, "out of memory for a query");
+    *question = (struct question){
+        .pending = {.message = KZ_MESSAGE_QUERY,
+                    .tag = client->next_tag++,
+                    .version = version_of(parsed->query.what),
+                    .timeout_ms = parsed->timeout_ms,
+                    .bytes = question->frame,
+                    .data = data,
+                    .fail = fail},
+        .callback = callback,
+        .storage = storage,
+        .what = parsed->query.what,
+        .lists_current_members = !parsed->query.local && (parsed->query.what == KZ_QUERY_MEMBERS ||
+                                                          parsed->query.what == KZ_QUERY_NODES),
+        .page = {parsed->query.first, parsed->query.count},
+    };
+    struct kz_writer writer = kz_writer_init(question->frame, capacity);
+    kz_query_encode(&writer, question->pending.tag, &parsed->query);
+    question->pending.size = kz_writer_size(&writer);
+    kz_pending_add(client, &question->pending);
+    return KEZEK_OK;
+}
+
 enum kezek_code kz_queries_start(struct kezek_client *client, const struct kezek_question *given,
                                  struct kz_answer_storage *storage, kezek_answer_callback callback,
                                  void *data, struct kezek_error *error)
@@ -111,34 +141,12 @@ enum kezek_code kz_queries_start(struct kezek_client *client, const struct kezek
     struct kz_client_query parsed;
 
     if (given == NULL || callback == NULL) return kz_fail_null(error);
-    enum kezek_code code = kz_pending_check(client, error);
-    if (code == KEZEK_OK) code = kz_client_query_read(given, &parsed, error);
+    enum kezek_code code = kz_client_query_read(given, &parsed, error);
+    if (code == KEZEK_OK) code = kz_pending_enter(client, error);
     if (code != KEZEK_OK) return code;
-
-    size_t capacity = SMALL_FRAME_SIZE;
-    if (parsed.query.what == KZ_QUERY_POSITIONS) capacity += 8 * (size_t)parsed.query.count;
-    struct question *question = malloc(sizeof *question + capacity);
-    if (question == NULL) return kz_fail(error, KEZEK_NO_MEMORY, "out of memory for a query");
-    *question = (struct question){
-        .pending = {.message = KZ_MESSAGE_QUERY,
-                    .tag = client->next_tag++,
-                    .version = version_of(parsed.query.what),
-                    .timeout_ms = parsed.timeout_ms,
-                    .bytes = question->frame,
-                    .data = data,
-                    .fail = fail},
-        .callback = callback,
-        .storage = storage,
-        .what = parsed.query.what,
-        .lists_current_members = !parsed.query.local && (parsed.query.what == KZ_QUERY_MEMBERS ||
-                                                         parsed.query.what == KZ_QUERY_NODES),
-        .count = parsed.query.count,
-    };
-    struct kz_writer writer = kz_writer_init(question->frame, capacity);
-    kz_query_encode(&writer, question->pending.tag, &parsed.query);
-    question->pending.size = kz_writer_size(&writer);
-    kz_pending_add(client, &question->pending);
-    return KEZEK_OK;
+    code = add(client, &parsed, storage, callback, data, error);
+    kz_guard_leave(&client->guard);
+    return code;
 }
 
 enum kezek_code kezek_client_ask(struct kezek_client *client, const struct kezek_question *given,
@@ -175,7 +183,7 @@ static void handle_answer(struct kezek_client *client, struct question *question
         return;
     }
     enum kezek_code code =
-        kz_answer_storage_decode(question->what, question->count, client->welcome.version, reader,
+        kz_answer_storage_decode(question->what, question->page, client->welcome.version, reader,
                                  question->storage, &answer);
     if (code == KEZEK_OK) {
         complete(question, &answer);

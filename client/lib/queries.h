@@ -31,15 +31,21 @@ struct kz_answer_storage {
     } list;
 };
 
+/* The members `first` and `count` of a query. */
+struct kz_page {
+    uint32_t first;
+    uint32_t count;
+};
+
 /* Decodes the body of a query response from READER. CONTENTS receives the decoded items, and
  * OUT_ANSWER is pointed to them. CONTENTS must be zeroed or hold the previous response, which is
- * freed. WHAT is the kind of query (enum kezek_question_what), ASKED is the number of items that it
+ * freed. WHAT is the kind of query (enum kezek_question_what), ASKED holds the items that it
  * requested, and VERSION is the connection's protocol version.
  *
  * Returns KEZEK_OK, KEZEK_NO_MEMORY, or KEZEK_PROTOCOL if the body is malformed or has the wrong
  * number of items.
  */
-enum kezek_code kz_answer_storage_decode(uint8_t what, uint32_t asked, uint32_t version,
+enum kezek_code kz_answer_storage_decode(uint8_t what, struct kz_page asked, uint32_t version,
                                          struct kz_reader *reader,
                                          struct kz_answer_storage *contents,
                                          struct kezek_answer *out_answer);

@@ -78,13 +78,25 @@ static struct pending_command *create_command(const uint8_t *record, size_t size
     return command;
 }
 
+/* Adds COMMAND to the pending requests, or frees it if the client accepts no request now. */
+static enum kezek_code start(struct kezek_client *client, struct pending_command *command,
+                             struct kezek_error *error)
+{
+    enum kezek_code code = kz_pending_enter(client, error);
+    if (code != KEZEK_OK) {
+        free(command);
+        return code;
+    }
+    kz_pending_add(client, &command->pending);
+    kz_guard_leave(&client->guard);
+    return KEZEK_OK;
+}
+
 enum kezek_code kezek_client_submit_record(struct kezek_client *client, const uint8_t *record,
                                            size_t size, kezek_outcome_callback callback, void *data,
                                            struct kezek_error *error)
 {
     if (client == NULL || record == NULL || callback == NULL) return kz_fail_null(error);
-    enum kezek_code code = kz_pending_check(client, error);
-    if (code != KEZEK_OK) return code;
     if (size < KZ_RECORD_HEADER_SIZE || size > KZ_RECORD_SIZE_MAX) {
         return kz_fail(error, KEZEK_USAGE, "the record has %zu bytes, but must have %d to %d", size,
                        KZ_RECORD_HEADER_SIZE, KZ_RECORD_SIZE_MAX);
@@ -96,8 +108,7 @@ enum kezek_code kezek_client_submit_record(struct kezek_client *client, const ui
     }
     struct pending_command *command = create_command(record, size, callback, data, error);
     if (command == NULL) return KEZEK_NO_MEMORY;
-    kz_pending_add(client, &command->pending);
-    return KEZEK_OK;
+    return start(client, command, error);
 }
 
 enum kezek_code kezek_client_submit(struct kezek_client *client, struct kezek_command *given,
@@ -109,8 +120,7 @@ enum kezek_code kezek_client_submit(struct kezek_client *client, struct kezek_co
     uint8_t record[KZ_RECORD_SIZE_MAX];
 
     if (client == NULL || given == NULL || callback == NULL) return kz_fail_null(error);
-    enum kezek_code code = kz_pending_check(client, error);
-    if (code == KEZEK_OK) code = kz_copy_sized(&wanted, sizeof wanted, given, error);
+    enum kezek_code code = kz_copy_sized(&wanted, sizeof wanted, given, error);
     if (code == KEZEK_OK) code = kz_command_entry(&wanted, &entry, error);
     if (code == KEZEK_OK && !kz_has_request(entry.request)) {
         code = kezek_draw_request(entry.request, error);
@@ -126,7 +136,8 @@ enum kezek_code kezek_client_submit(struct kezek_client *client, struct kezek_co
     if (command->has_code) (void)kz_code_read(wanted.code, command->code, error);
     command->pending.uncertain = wanted.submitted;
     command->pending.timeout_ms = wanted.timeout_ms;
-    kz_pending_add(client, &command->pending);
+    code = start(client, command, error);
+    if (code != KEZEK_OK) return code;
     memcpy(given->request, entry.request, KZ_ID_SIZE);
     given->submitted = true;
     return KEZEK_OK;
@@ -317,6 +328,8 @@ static bool is_final(const struct kezek_client *client, const struct pending_req
             outcome->index = answer->index;
         }
         outcome->time = answer->time;
+        if (outcome->code == KEZEK_REFUSED)
+            kz_refusal_explain(answer->result, pending->bytes, pending->size, outcome);
         explain_denial(client, pending, answer, outcome);
         return true;
     case KZ_ANSWER_MALFORMED:

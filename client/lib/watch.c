@@ -5,6 +5,10 @@
  * ledgers are never mixed. If the client does not have that hash yet, or if the node supports only
  * protocol version 1, the client requests the preceding entry as well. It then stores or compares
  * the hash of that entry, and does not deliver the entry to the program.
+ *
+ * The protocol has no message that ends a watch, but a later WATCH replaces an earlier one. To
+ * cancel, the client therefore watches an index that no ledger reaches, and ignores the entries
+ * that are still on their way.
  */
 #include "client/lib/client.h"
 
@@ -17,17 +21,25 @@
 #define BATCH_SIZE_MAX 256
 /* The first protocol version in which a WATCH message carries the hash of the preceding entry. */
 #define VERSION_WITH_HASH 2
+#define UNREACHABLE_INDEX INT64_MAX
 
 static enum kezek_code begin(struct kezek_client *client, const struct watch *watch,
                              struct kezek_error *error)
 {
     if (client == NULL || watch->callback == NULL) return kz_fail_null(error);
-    if (client->watch.on) return kz_fail(error, KEZEK_USAGE, "the client already has a watch");
     if (watch->next_index == 0) return kz_fail(error, KEZEK_USAGE, "entries are numbered from 1");
+    enum kezek_code code = kz_pending_enter(client, error);
+    if (code != KEZEK_OK) return code;
 
-    client->watch = *watch;
-    client->watch.on = true;
-    return KEZEK_OK;
+    if (client->watch.on) {
+        code = kz_fail(error, KEZEK_USAGE,
+                       "the client already has a watch; stop it with kezek_client_cancel()");
+    } else {
+        client->watch = *watch;
+        client->watch.on = true;
+    }
+    kz_guard_leave(&client->guard);
+    return code;
 }
 
 enum kezek_code kezek_client_watch(struct kezek_client *client, uint64_t from,
@@ -58,21 +70,48 @@ const struct kezek_watch_end *kezek_client_watch_end(const struct kezek_client *
     return &client->watch.end;
 }
 
+/* Sends a WATCH message, which replaces any earlier one. Returns false if memory runs out. */
+static bool send_watch(struct kezek_client *client, uint64_t first_index, const uint8_t *last)
+{
+    uint8_t frame[SMALL_FRAME_SIZE];
+    struct kz_writer writer = kz_writer_init(frame, sizeof frame);
+
+    kz_watch_encode(&writer, client->next_tag++, first_index, last);
+    if (!kz_buffer_add(&client->output, frame, kz_writer_size(&writer))) return false;
+    client->has_cancelled_watch = false;
+    return true;
+}
+
 void kz_watch_send(struct kezek_client *client)
 {
     struct watch *watch = &client->watch;
-    if (!watch->on || watch->sent) return;
 
-    uint8_t frame[SMALL_FRAME_SIZE];
-    struct kz_writer writer = kz_writer_init(frame, sizeof frame);
-    bool sends_hash = watch->has_last && client->welcome.version >= VERSION_WITH_HASH;
-    watch->tag = client->next_tag++;
-    watch->requested_index = watch->next_index - (watch->next_index > 1 && !sends_hash);
-    kz_watch_encode(&writer, watch->tag, watch->requested_index, sends_hash ? watch->last : NULL);
-    watch->sent = kz_buffer_add(&client->output, frame, kz_writer_size(&writer));
+    if (watch->on && !watch->sent) {
+        bool sends_hash = watch->has_last && client->welcome.version >= VERSION_WITH_HASH;
+        watch->tag = client->next_tag;
+        watch->requested_index = watch->next_index - (watch->next_index > 1 && !sends_hash);
+        watch->sent = send_watch(client, watch->requested_index, sends_hash ? watch->last : NULL);
+    } else if (client->has_cancelled_watch && send_watch(client, UNREACHABLE_INDEX, NULL)) {
+        client->watch_tag_min = client->next_tag;
+    }
+}
+
+void kz_watch_on_closed(struct kezek_client *client)
+{
+    client->watch.sent = false;
+    client->has_cancelled_watch = false;
 }
 
 /* ---- Ending a watch ---- */
+
+void kz_watch_cancel(struct kezek_client *client, const void *data)
+{
+    if (!client->watch.on || client->watch.data != data) return;
+
+    client->has_cancelled_watch |= client->watch.sent;
+    client->watch_tag_min = client->next_tag;
+    client->watch = (struct watch){.on = false};
+}
 
 static void end(struct kezek_client *client, const struct kezek_watch_end *why)
 {
@@ -81,6 +120,11 @@ static void end(struct kezek_client *client, const struct kezek_watch_end *why)
     watch->end = *why;
     watch->callback(watch->data, NULL, 0);
     watch->end.other = NULL;
+}
+
+void kz_watch_fail(struct kezek_client *client, enum kezek_code code, const char *text)
+{
+    if (client->watch.on) end(client, &(struct kezek_watch_end){.code = code, .text = text});
 }
 
 void kz_watch_refuse(struct kezek_client *client, const struct kz_frame *goodbye)
@@ -92,7 +136,7 @@ void kz_watch_refuse(struct kezek_client *client, const struct kz_frame *goodbye
     (void)snprintf(text, sizeof client->watch.text,
                    "the cluster does not let this key watch its entries: %.*s", (int)reason.size,
                    reason.bytes);
-    end(client, &(struct kezek_watch_end){.code = KEZEK_REFUSED, .text = text});
+    kz_watch_fail(client, KEZEK_REFUSED, text);
 }
 
 /* Ends the watch because the node does not have the last entry that the client received. Either the
@@ -170,7 +214,8 @@ static void deliver(struct kezek_client *client, struct kz_entries_reader *reade
     struct watch *watch = &client->watch;
     struct kezek_entry entries[BATCH_SIZE_MAX];
     uint32_t count = 0;
-    while (read_entry(reader, watch->next_index, &entries[count])) {
+    uint64_t tag = watch->tag; /* It changes if a callback cancels the watch. */
+    while (watch->tag == tag && read_entry(reader, watch->next_index, &entries[count])) {
         watch->next_index++;
         if (++count < BATCH_SIZE_MAX && reader->taken < reader->count) continue;
         watch->has_last = true;
@@ -185,6 +230,7 @@ void kz_watch_on_entries(struct kezek_client *client, const struct kz_frame *fra
     static const struct kezek_entry none;
     struct watch *watch = &client->watch;
     struct kz_entries_reader reader;
+    if (frame->tag < client->watch_tag_min) return;
     if (!watch->on || kz_entries_decode(frame, &reader) != KZ_OK) {
         kz_link_close(client, "the node sent malformed or unrequested entries");
         return;

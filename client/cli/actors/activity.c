@@ -92,7 +92,6 @@ static void on_entries(void *data, const struct kezek_entry *entries, uint32_t c
     download->last_ms = kezek_now_ms();
 }
 
-/* DOWNLOAD must outlive the last turn of CONNECTION, because a watch cannot be cancelled. */
 static int read_cluster(const struct cli *cli, struct kezek_connection *connection,
                         struct download *download)
 {
@@ -135,6 +134,7 @@ int kz_activity_find(const struct cli *cli, struct kezek_connection *connection,
         collect_keys(&activity);
         code = cli->read_ledger != NULL ? cli->read_ledger(cli->connect_data, visit, &activity)
                                         : read_cluster(cli, connection, &download);
+        kezek_client_cancel(kezek_connection_client(connection), &download);
     }
     for (uint32_t i = 0; code == EXIT_OK && i < actors->count; i++)
         out_latest[i] = find_key(&activity, actors->items[i].key_hash)->latest;

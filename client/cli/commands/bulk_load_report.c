@@ -32,13 +32,6 @@ static void note_result(const struct loaded_line *line, const struct kezek_outco
     if (kz_cli_outcome_line(outcome, text)) (void)puts(text);
 }
 
-static const char *type_of(const struct kezek_outcome *outcome)
-{
-    struct kz_entry entry;
-    bool is_known = kz_record_decode(outcome->record, outcome->record_size, &entry) == KZ_OK;
-    return is_known ? kz_enum_name(&kz_entry_type_names, entry.type) : "";
-}
-
 void kz_load_report_outcome(const struct loaded_line *line, const struct kezek_outcome *outcome)
 {
     struct load *load = line->load;
@@ -62,7 +55,7 @@ void kz_load_report_outcome(const struct loaded_line *line, const struct kezek_o
         bool is_known = strcmp(outcome->result, "duplicate") == 0 &&
                         kz_load_explain_duplicate(load, outcome, reason);
         (void)fprintf(stderr, "%s:%" PRIu64 ": %s: %s\n", load->path, line->number, outcome->result,
-                      is_known ? reason : kz_cli_explain_outcome(outcome, type_of(outcome)));
+                      is_known ? reason : outcome->text);
     } else {
         (void)fprintf(stderr, "%s:%" PRIu64 ": %s\n", load->path, line->number, outcome->text);
     }

@@ -26,7 +26,7 @@ static int report(const struct cli *cli, const struct kezek_outcome *outcome)
         return kz_cli_fail(kz_cli_exit_code(outcome->code, NULL), "%s; run the command again",
                            outcome->text);
     if (strcmp(outcome->result, "conflict") == 0)
-        return kz_cli_fail(EXIT_CONFLICT, "conflict: %s", kz_cli_explain("conflict", "territory"));
+        return kz_cli_fail(EXIT_CONFLICT, "conflict: %s", outcome->text);
     if (strcmp(outcome->result, "invalid") != 0 || kz_record_actor(outcome->record) == 0)
         return kz_cli_fail(EXIT_NOT_ALLOWED,
                            "not_allowed: only an administrator of all territories can accept other "

@@ -8,6 +8,7 @@
 #include "client/cli/commands/closure_report.h"
 #include "client/cli/commands/revocation.h"
 #include "client/common/json/application_date_checks.h"
+#include "client/common/protocol/messages.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/date.h"
 #include "statemachine/record/record.h"
@@ -73,8 +74,7 @@ static int find_territory_number(struct command_builder *builder, uint64_t *out_
     }
     const struct kezek_answer *answer = kezek_ask(builder->connection, &question);
     if (answer->code == KEZEK_NOT_FOUND) {
-        return kz_cli_fail(EXIT_NOT_FOUND, "unknown_application: %s",
-                           kz_cli_explain("unknown_application", ""));
+        return kz_cli_fail(EXIT_NOT_FOUND, "unknown_application: %s", answer->text);
     }
     if (answer->code != KEZEK_OK) return kz_cli_fail_answer(answer);
     *out_number = answer->application->territory;
@@ -101,7 +101,7 @@ static int find_territory(struct command_builder *builder)
     }
     if (strcmp(builder->self->entry_type, "territory") == 0) return EXIT_NOT_FOUND;
     return kz_cli_fail(EXIT_NOT_FOUND, "unknown_territory: %s",
-                       kz_cli_explain("unknown_territory", "territory"));
+                       kz_result_text(KZ_RESULT_UNKNOWN_TERRITORY));
 }
 
 /* Fetches the kindergarten's current state, unless it has been fetched already. Returns an exit

@@ -75,8 +75,7 @@ static void on_fetched(void *data, const struct kezek_entry *entries, uint32_t c
 bool kz_cli_fetch_line(struct kezek_connection *connection, uint64_t index,
                        char out[static ENTRY_LINE_SIZE])
 {
-    /* A watch cannot be cancelled, so its callback also runs during later requests. */
-    static struct fetched fetched;
+    struct fetched fetched = {.came = false};
     struct kezek_client *client = kezek_connection_client(connection);
     uint64_t end = kezek_now_ms() + TURN_MS;
 
@@ -84,6 +83,7 @@ bool kz_cli_fetch_line(struct kezek_connection *connection, uint64_t index,
     for (uint64_t now = kezek_now_ms(); !fetched.came && !fetched.is_refused && now < end;
          now = kezek_now_ms())
         kezek_connection_turn(connection, (uint32_t)(end - now));
+    kezek_client_cancel(client, &fetched);
     if (fetched.came) memcpy(out, fetched.line, sizeof fetched.line);
     return fetched.came;
 }

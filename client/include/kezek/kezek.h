@@ -9,8 +9,8 @@
  *                                     .cluster_file = "astana.kezek"};
  *     struct kezek_connection *connection = kezek_connect(&options, &error);
  *
- *     struct kezek_command claim = {.size = sizeof claim, .type = "claim",
- *                                   .application = 17, .kindergarten = 3};
+ *     struct kezek_command claim = {.size = sizeof claim, .type = "claim", .application = 17,
+ *                                   .kindergarten = 3, .code = family_code};
  *     const struct kezek_outcome *outcome = kezek_submit(connection, &claim);
  *     if (outcome->code == KEZEK_OK)
  *         printf("referral %llu\n", (unsigned long long)outcome->index);
@@ -52,11 +52,13 @@
  * sign the commands of staff. It reads the key file and the cluster file when a connection is
  * created, and it updates the stored node keys when it learns about other nodes.
  *
- * fork(). After a fork, only one of the two processes may continue to use a connection. The other
- * process must not use it at all, not even to disconnect, and must create its own connection.
+ * fork(). After a fork, only one of the two processes may continue with a connection: the one that
+ * uses it first. The other process may only disconnect it, and must create its own connection.
  *
- * NULL arguments. If a required argument is NULL, the function returns KEZEK_USAGE. A function that
- * returns no code ignores such a call. The `error` argument may always be NULL.
+ * Forbidden uses. A function returns KEZEK_USAGE, with the reason in `text`, if a required argument
+ * is NULL, if another thread is using the connection, if another process has used it since a fork,
+ * or if a callback makes a blocking call. A function that returns no code ignores such a call; see
+ * kezek_client_misuse(). The `error` argument may always be NULL.
  */
 #ifndef KEZEK_H
 #define KEZEK_H
@@ -90,7 +92,8 @@ enum kezek_code {
      * and `text` of the outcome give the reason. */
     KEZEK_REFUSED = 1,
     KEZEK_NOT_FOUND = 2, /* The object that the request refers to does not exist. */
-    KEZEK_USAGE = 3,     /* The caller passed an invalid argument. Nothing was appended. */
+    /* An argument is invalid, or the call is forbidden. Nothing was appended. */
+    KEZEK_USAGE = 3,
     /* The node is overloaded or has reached a limit. Nothing was appended, so try again later. */
     KEZEK_BUSY = 4,
     KEZEK_UNAVAILABLE = 5, /* No leader was available before the timeout. Nothing was appended. */
@@ -177,7 +180,8 @@ struct kezek_connection;
 KEZEK_API struct kezek_connection *kezek_connect(const struct kezek_options *options,
                                                  struct kezek_error *error);
 
-/* Closes and frees CONNECTION. Pending requests complete with KEZEK_CLOSED. */
+/* Closes and frees CONNECTION. Pending requests complete with KEZEK_CLOSED. A callback must not
+ * call this function. */
 KEZEK_API void kezek_disconnect(struct kezek_connection *connection);
 
 /* ---- Commands ---- */
@@ -288,9 +292,9 @@ struct kezek_command {
 /* Sets the field NAME of COMMAND from the string VALUE. The `type` of COMMAND must already be set.
  * Numbers are decimal, dates look like "2026-11-23", times of day look like "18:00", booleans are
  * "true" or "false", enum values are spelled as in the rules, and hashes and ids are hexadecimal.
- * VALUE is copied, except for the field "content", whose VALUE must remain valid until COMMAND is
- * submitted. Returns KEZEK_OK, or KEZEK_USAGE with a message that names the field and its valid
- * range. */
+ * NAME may also be "code" or "request". VALUE is copied, except for "content" and "code", whose
+ * VALUE must remain valid until COMMAND is submitted. Returns KEZEK_OK, or KEZEK_USAGE with a
+ * message that names the field and its valid range. */
 KEZEK_API enum kezek_code kezek_command_set(struct kezek_command *command, const char *name,
                                             const char *value, struct kezek_error *error);
 
@@ -310,7 +314,7 @@ struct kezek_outcome {
     uint64_t as_of;
     int64_t time;        /* The entry's time in milliseconds since 1970 UTC, or 0 if unknown. */
     uint8_t request[16]; /* The command's request id. */
-    char text[512];      /* A message for people. It is empty if `result` needs no explanation. */
+    char text[512];      /* A message for programmers. It is empty only if `code` is KEZEK_OK. */
     /* The encoded entry as it was sent (docs/reference/ledger-format.md), including its actor and
      * its signature, or NULL if the command was never sent. */
     const uint8_t *record;
@@ -357,7 +361,12 @@ enum kezek_freshness {
 };
 
 /* The kinds of query. Each comment names the members of struct kezek_question that the query takes,
- * and the member of struct kezek_answer that it sets. */
+ * and the member of struct kezek_answer that it sets.
+ *
+ * A query that takes `first` and `count` returns one page of a list. Begin with `first` 1. To get
+ * the next page, set `first` to the answer's `next` and repeat the query. The list ends only when
+ * `next` is 0, because an earlier page can be empty. Pages that have the same `applied` describe
+ * the same state. */
 enum kezek_question_what {
     KEZEK_ASK_STATUS = 1,      /* Takes no parameters, and sets `status` in the answer. */
     KEZEK_ASK_APPLICATION = 2, /* Takes `number`, and sets `application` in the answer. */
@@ -367,17 +376,15 @@ enum kezek_question_what {
     /* Takes `territory`, `birth_year`, `kind`, `first` and `count` (at most 4,096), and sets
      * `queue` in the answer. */
     KEZEK_ASK_QUEUE = 4,
-    /* Takes `territory`, and sets `bulletins` (the published lists of free places) in the
-     * answer. */
+    /* Takes `territory`, `first` and `count`, and sets `bulletins` (the published lists of free
+     * places) in the answer. If `first` or `count` is 0, the page is the whole list. */
     KEZEK_ASK_BULLETINS = 5,
     KEZEK_ASK_REQUEST = 6,   /* Takes the request id `request`, and sets `outcome` in the answer. */
     KEZEK_ASK_TERRITORY = 7, /* Takes the ID `territory`, and sets `territory` in the answer. */
-    KEZEK_ASK_PLACES = 8,    /* Takes `territory`, and sets `places` in the answer. */
+    KEZEK_ASK_PLACES = 8,    /* Is like KEZEK_ASK_BULLETINS, but sets `places` in the answer. */
     KEZEK_ASK_MEMBERS = 9,   /* Takes no parameters, and sets `members` in the answer. */
-    /* The following queries return one page of a list. The items are in the order in which they
-     * entered the ledger, and the query's `count` may be at most 1,024. To get the next page, set
-     * `first` to the answer's `next` and repeat the query. The list ends only when `next` is 0,
-     * because an earlier page can be empty. */
+    /* The following queries list the items in the order in which they entered the ledger, and their
+     * `count` may be at most 1,024. */
     KEZEK_ASK_TERRITORIES = 10, /* Takes `first` and `count`, and sets `territories`. */
     /* Takes `territory`, `first` and `count`, and sets `kindergartens` in the answer. Territory 0
      * lists all of them; a node of an earlier release answers that with KEZEK_NOT_FOUND. */

@@ -9,7 +9,8 @@
  *   - Your own adapter for any other event loop.
  *
  * The rules in <kezek/kezek.h> about memory, threads and fork() also apply here. A callback may
- * start new requests. It must not destroy the client or make a blocking call on it.
+ * start and cancel requests and watches. It must not destroy the client, make a blocking call on
+ * it, wait for its I/O, or pass it bytes or the time.
  */
 #ifndef KEZEK_CLIENT_H
 #define KEZEK_CLIENT_H
@@ -65,12 +66,24 @@ KEZEK_API enum kezek_code kezek_client_submit_record(struct kezek_client *client
                                                      kezek_outcome_callback callback, void *data,
                                                      struct kezek_error *error);
 
-/* Cancels all pending requests that were started with DATA. Their callbacks are not called, so DATA
- * may be freed. A command that was already sent may still be appended. */
+/* Cancels all pending requests and the watch that were started with DATA. Their callbacks are not
+ * called again, so DATA may be freed, unless the options' `on_state` uses it too. A command or a
+ * cluster change that was already sent may still take effect. */
 KEZEK_API void kezek_client_cancel(struct kezek_client *client, const void *data);
 
-/* Returns the number of commands, queries and cluster changes that are pending. */
+/* Returns the number of commands, queries and cluster changes that are pending. A cancelled one
+ * counts until the next round of I/O. */
 KEZEK_API uint32_t kezek_client_waiting(const struct kezek_client *client);
+
+/* Reports a forbidden call, also one that was ignored because its function returns no code. Returns
+ * KEZEK_USAGE with the reason for the latest such call, or KEZEK_OK if there was none since this
+ * function was last called. It was added in version 1.3 of the library.
+ *
+ * If another process has used the client since a fork, an attempt to perform I/O also ends the
+ * watch and the pending queries with KEZEK_USAGE. Pending commands and cluster changes complete
+ * with KEZEK_UNKNOWN, because the other process may execute them. */
+KEZEK_API enum kezek_code kezek_client_misuse(struct kezek_client *client,
+                                              struct kezek_error *error);
 
 /* ---- Keys ---- */
 
@@ -116,8 +129,8 @@ typedef void (*kezek_entries_callback)(void *data, const struct kezek_entry *ent
                                        uint32_t count);
 
 /* Starts a watch, which passes every applied entry from index FROM (at least 1) onwards to
- * CALLBACK. Entries arrive in order and without gaps, even across reconnections, until the client
- * is destroyed. A client can have only one watch at a time. */
+ * CALLBACK. Entries arrive in order and without gaps, even across reconnections, until the watch
+ * is cancelled or the client is destroyed. A client can have only one watch at a time. */
 KEZEK_API enum kezek_code kezek_client_watch(struct kezek_client *client, uint64_t from,
                                              kezek_entries_callback callback, void *data,
                                              struct kezek_error *error);
@@ -133,8 +146,9 @@ KEZEK_API enum kezek_code kezek_client_watch_after(struct kezek_client *client,
 
 /* The reason why a watch has ended. */
 struct kezek_watch_end {
-    /* KEZEK_REFUSED if the client is not authorized to watch, or KEZEK_OTHER_LEDGER if the cluster
-     * no longer has an entry that the program received earlier. */
+    /* KEZEK_REFUSED if the client is not authorized to watch, KEZEK_OTHER_LEDGER if the cluster no
+     * longer has an entry that the program received earlier, or KEZEK_USAGE if another process has
+     * used the client since a fork. */
     enum kezek_code code;
     const char *text;
     /* After KEZEK_OTHER_LEDGER, the index of the last entry that the program received. */
@@ -146,8 +160,8 @@ struct kezek_watch_end {
     uint64_t ledger_end; /* If `other` is NULL, the last index of the cluster's ledger. */
 };
 
-/* Returns the reason why the last watch ended, or NULL if a watch is running or none was started.
- * After a watch has ended, the program may start another one. */
+/* Returns the reason why the last watch ended, or NULL if it is running, was cancelled or was
+ * never started. After a watch has ended, the program may start another one. */
 KEZEK_API const struct kezek_watch_end *kezek_client_watch_end(const struct kezek_client *client);
 
 /* ---- Using a connection for I/O ---- */
@@ -176,7 +190,8 @@ KEZEK_API uint32_t kezek_connection_run(struct kezek_connection *connection, uin
 /* Creates a client without a connection. Returns the client, or NULL with ERROR filled in. */
 KEZEK_API struct kezek_client *kezek_client_create(const struct kezek_options *options,
                                                    struct kezek_error *error);
-/* Completes all pending requests with KEZEK_CLOSED, and then frees the client. */
+/* Completes all pending requests with KEZEK_CLOSED, and then frees the client. The client of a
+ * connection or of a libuv handle is destroyed only by its owner. */
 KEZEK_API void kezek_client_destroy(struct kezek_client *client);
 
 /* The actions that a client can request from its adapter. */

@@ -26,6 +26,9 @@ target_link_options(test_client_memory PRIVATE -Wl,--wrap=malloc -Wl,--wrap=call
 kz_test(test_dial test_dial.c LINKS kezek_client PkgConfig::cmocka)
 target_link_options(test_dial PRIVATE -Wl,--wrap=getaddrinfo)
 kz_test(test_blocking test_blocking.c LINKS kz_far_end)
+kz_library(kz_mock_cluster mock_cluster.c LINKS kz_far_end)
+kz_test(test_client_misuse test_misuse.c LINKS kz_mock_cluster)
+kz_test(test_client_mix test_mix.c own_adapter.c LINKS kezek_client_uv kz_mock_cluster)
 kz_test(test_uv test_uv.c LINKS kezek_client_uv kz_far_end)
 
 # A sanitizer's runtime comes before every library, so a portal's program is tried on plain builds.

@@ -138,6 +138,36 @@ static void a_callback_may_cancel_what_is_answered_next(void **state)
     scripted_finish(&script);
 }
 
+/* ---- Refusals ---- */
+
+static const char *refusal_text(struct kezek_command command, uint8_t result)
+{
+    static struct kezek_outcome outcome;
+
+    scripted_init(&script, A);
+    scripted_begin(&script, A);
+    assert_int_equal(
+        kezek_client_submit(script.client, &command, scripted_copy_outcome, &outcome, NULL),
+        KEZEK_OK);
+    scripted_answer(&script, scripted_expect(&script, KZ_MESSAGE_SUBMIT).tag, 1,
+                    (struct kz_answer){.result = result, .index = 9});
+    scripted_finish(&script);
+    assert_int_equal(outcome.code, KEZEK_REFUSED);
+    return outcome.text;
+}
+
+static void every_refusal_has_a_text(void **state)
+{
+    const struct kezek_command ready = {sizeof ready, .type = "ready", .application = 1};
+    const struct kezek_command unborn = {
+        sizeof unborn,      .type = "application", .territory = 1, .birth_year = 2130,
+        .kind = "ordinary", .category = "general", .child = {1}};
+    (void)state;
+    for (uint8_t result = KZ_RESULT_CONFLICT; result < KZ_RESULT_END; result++)
+        assert_true(strlen(refusal_text(ready, result)) > 10);
+    assert_non_null(strstr(refusal_text(unborn, KZ_RESULT_INVALID), "birth year"));
+}
+
 /* ---- The state of the connection ---- */
 
 static struct {
@@ -243,6 +273,7 @@ int main(void)
         cmocka_unit_test(a_call_after_a_long_pause_has_its_whole_time),
         cmocka_unit_test(what_is_cancelled_is_not_sent_and_not_answered),
         cmocka_unit_test(a_callback_may_cancel_what_is_answered_next),
+        cmocka_unit_test(every_refusal_has_a_text),
         cmocka_unit_test(the_program_is_told_when_a_node_is_reached_and_lost),
         cmocka_unit_test(the_program_is_told_why_a_node_that_is_back_refuses),
         cmocka_unit_test(the_program_is_told_who_it_is),

@@ -291,11 +291,14 @@ static void forked_children_draw_different_request_ids(void **state)
     (void)state;
     scripted_init(&script, "a:1");
     scripted_begin(&script, "a:1");
+    submit_one(&script, ids[0]);
     assert_int_equal(pipe(ends), 0);
     for (unsigned i = 0; i < 2; i++) {
         pid_t child = fork();
         assert_true(child >= 0);
         if (child == 0) {
+            scripted_init(&script, "a:1");
+            scripted_begin(&script, "a:1");
             submit_one(&script, ids[0]);
             _exit(write(ends[1], ids[0], KZ_ID_SIZE) == KZ_ID_SIZE ? 0 : 1);
         }
@@ -307,6 +310,28 @@ static void forked_children_draw_different_request_ids(void **state)
     (void)close(ends[0]);
     (void)close(ends[1]);
     scripted_finish(&script);
+}
+
+static void the_code_and_the_request_id_can_be_set_from_text(void **state)
+{
+    struct kezek_command command = {SIZE, .type = "withdraw"};
+    struct kezek_command vacancy = {SIZE, .type = "vacancy"};
+    struct kezek_error error;
+    char code[KEZEK_CODE_SIZE];
+    (void)state;
+    assert_int_equal(kezek_draw_code(code, NULL), KEZEK_OK);
+    assert_int_equal(kezek_command_set(&command, "code", "123", &error), KEZEK_USAGE);
+    assert_null(command.code);
+    assert_int_equal(kezek_command_set(&vacancy, "code", code, &error), KEZEK_USAGE);
+    assert_int_equal(kezek_command_set(&command, "code", code, &error), KEZEK_OK);
+    assert_ptr_equal(command.code, code);
+
+    assert_int_equal(kezek_command_set(&command, "request", "0102zz", &error), KEZEK_USAGE);
+    assert_non_null(strstr(error.text, "32 hexadecimal digits"));
+    assert_false(kz_has_request(command.request));
+    assert_int_equal(
+        kezek_command_set(&command, "request", "0102030405060708090a0b0c0d0e0f10", NULL), KEZEK_OK);
+    assert_int_equal(command.request[15], 16);
 }
 
 /* ---- Null ---- */
@@ -378,6 +403,7 @@ int main(void)
         cmocka_unit_test(an_entry_is_read_into_the_command_that_it_came_from),
         cmocka_unit_test(the_content_of_details_is_read_back_whole),
         cmocka_unit_test(a_struct_of_an_earlier_header_gets_no_field_beyond_its_size),
+        cmocka_unit_test(the_code_and_the_request_id_can_be_set_from_text),
         cmocka_unit_test(forked_children_draw_different_request_ids),
         cmocka_unit_test(null_is_answered_and_does_not_crash),
     };

@@ -186,6 +186,61 @@ static void a_queue_comes_in_the_order_of_calling(void **state)
     assert_int_equal(got.numbers[2], 102);
 }
 
+static void a_queue_names_its_next_page_until_it_ends(void **state)
+{
+    (void)state;
+    say_queue(ask_queue(7), 7); /* These are the positions 3 to 9 of 10. */
+    assert_int_equal(got.answer.next, 10);
+    expect_content(0);
+    say_queue(ask_queue(8), 8);
+    assert_int_equal(got.answer.next, 0);
+    expect_content(0);
+}
+
+static void places_are_paged_like_the_other_lists(void **state)
+{
+    static const struct {
+        uint32_t first, count, expected_count, expected_next;
+    } pages[] = {{1, 2, 2, 3},
+                 {3, 2, 2, 5},
+                 {5, 2, 1, 0},
+                 {4, 2, 2, 0},
+                 {6, 2, 0, 0},
+                 {0, 0, 5, 0},
+                 {UINT32_MAX, UINT32_MAX, 0, 0}};
+    uint64_t tag;
+    (void)state;
+    for (unsigned i = 0; i < COUNT_OF(pages); i++) {
+        (void)begin_with((struct kezek_question){.what = KEZEK_ASK_PLACES,
+                                                 .territory = 4,
+                                                 .first = pages[i].first,
+                                                 .count = pages[i].count},
+                         keep, sizeof(struct kezek_places), &tag);
+        struct kz_writer *writer = begin_reply(KZ_QUERY_PLACES);
+        kz_write_u32(writer, 5);
+        for (uint32_t number = 1; number <= 5; number++)
+            say_item(KZ_ITEM_PLACES, writer, &(struct kz_places_view){.kindergarten = number});
+        say_reply(tag);
+        if (pages[i].first > 0 && pages[i].expected_count > 0)
+            assert_int_equal(got.content.places[0].kindergarten, pages[i].first);
+        assert_int_equal(got.answer.next, pages[i].expected_next);
+        expect_content(pages[i].expected_count);
+    }
+}
+
+static void a_refusal_that_is_looked_up_has_a_text(void **state)
+{
+    uint64_t tag;
+    (void)state;
+    (void)begin_with((struct kezek_question){.what = KEZEK_ASK_REQUEST, .request = {1}}, keep,
+                     sizeof(struct kezek_outcome), &tag);
+    say_item(KZ_ITEM_REQUEST, begin_reply(KZ_QUERY_REQUEST),
+             &(struct kz_request_view){8, KZ_RESULT_CLOSED});
+    say_reply(tag);
+    assert_string_equal(got.content.outcome.text, "the kindergarten is closed");
+    expect_content(0);
+}
+
 static void more_of_a_queue_than_was_asked_for_is_malformed(void **state)
 {
     uint64_t tag = ask_queue(2);
@@ -413,6 +468,9 @@ int main(void)
         cmocka_unit_test(positions_come_in_the_order_of_asking),
         cmocka_unit_test(another_number_of_positions_is_malformed),
         cmocka_unit_test(a_queue_comes_in_the_order_of_calling),
+        cmocka_unit_test(a_queue_names_its_next_page_until_it_ends),
+        cmocka_unit_test(places_are_paged_like_the_other_lists),
+        cmocka_unit_test(a_refusal_that_is_looked_up_has_a_text),
         cmocka_unit_test(more_of_a_queue_than_was_asked_for_is_malformed),
         cmocka_unit_test(bulletins_and_places_are_lists),
         cmocka_unit_test(a_list_may_fill_the_largest_frame),

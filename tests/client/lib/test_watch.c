@@ -383,6 +383,32 @@ static void one_watch_a_client_from_entry_1_or_later(void **state)
     scripted_finish(&script);
 }
 
+static void a_cancelled_watch_is_silent_and_the_node_stops_sending(void **state)
+{
+    (void)state;
+    begin_watch(1);
+    expect_watch(1);
+    kezek_client_cancel(script.client, &seen);
+    say_entries(1, 2);
+    assert_int_equal(seen.calls, 1);
+
+    kezek_client_cancel(script.client, NULL);
+    say_entries(3, 2);
+    expect_watch(INT64_MAX);
+    say_entries(5, 2);
+    assert_int_equal(seen.calls, 1);
+    assert_null(kezek_client_watch_end(script.client));
+    scripted_expect_nothing(&script);
+
+    scripted_lose(&script);
+    scripted_connect(&script, B);
+    scripted_welcome(&script, 2, 2, B);
+    scripted_expect_silence(&script);
+    assert_int_equal(kezek_client_watch(script.client, 1, on_entries, NULL, NULL), KEZEK_OK);
+    expect_watch(1);
+    scripted_finish(&script);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -401,6 +427,7 @@ int main(void)
         cmocka_unit_test(malformed_entries_end_the_connection),
         cmocka_unit_test(a_silent_node_is_asked_whether_it_lives),
         cmocka_unit_test(a_node_without_a_leader_is_left_though_any_node_will_do),
+        cmocka_unit_test(a_cancelled_watch_is_silent_and_the_node_stops_sending),
         cmocka_unit_test(one_watch_a_client_from_entry_1_or_later),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The struct of a connection, which connection.c and blocking.c share. */
+#ifndef KZ_LIB_CONNECTION_H
+#define KZ_LIB_CONNECTION_H
+
+#include "client/lib/client.h"
+#include "client/lib/dial.h"
+
+#define READ_SIZE (256 * 1024)
+#define TURN_MS   1000 /* The longest wait of one round of I/O. */
+
+struct kezek_connection {
+    struct kezek_client *client; /* NULL if the connection has a `local_handler`. */
+    int socket;                  /* The connected socket, or -1 if there is none. */
+    bool is_full;                /* True while waiting for the socket to become writable. */
+    struct kz_dials dials;       /* The connection attempts in progress. */
+    /* The results of the most recent command, query and cluster change are stored in `outcome`,
+     * `answer` and `changed`, respectively. */
+    struct kezek_outcome outcome;
+    uint8_t record[KZ_RECORD_SIZE_MAX]; /* The record that `outcome` points to. */
+    struct kezek_answer answer;
+    struct kz_answer_storage storage; /* The memory that `answer` points to. */
+    struct kezek_changed changed;
+    /* The function that answers queries in this process, or NULL if queries are sent to the
+     * nodes. */
+    kz_local_query_handler local_handler;
+    void *local_handler_data;
+    uint8_t input[READ_SIZE];
+};
+
+#endif
