@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import json
-import os
 import pathlib
 import shutil
 import subprocess
@@ -41,12 +40,7 @@ class AuditFolder:
             self.audit("findings", "--data", self.ledger, "--cluster-file", self.cluster_file, "-o", "json"))
         signed = findings["verification"]["signed_up_to"]
         if signed < last_index:
-            raise RuntimeError(f"{self.ledger} is signed only up to entry {signed}, not up to {last_index}")
+            raise RuntimeError(f"{self.ledger} is signed only up to entry {signed}, not up to {last_index}.")
         gained = [child["application"] for favour in findings["favours"][:1] for child in favour["gained"]]
         if gained != [favourite]:
-            raise RuntimeError(f"the planted abuse is not the first finding in {self.ledger}")
-
-    def invitation(self) -> str:
-        return ("Every entry follows the rules, yet one child got a place as a favour. Who arranged it, and how?\n"
-                f"Open {os.path.relpath(self.page)} in a browser, and drop the two files next to it onto the page:\n"
-                f"{self.ledger.name} and {self.cluster_file.name}. The page needs no network and no running node.")
+            raise RuntimeError(f"The planted abuse is not the first finding in {self.ledger}.")

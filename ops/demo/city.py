@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""The city of the demonstration: Nur-Sultan before its distribution of 10 June 2021.
+"""Generates the demonstration's city: Nur-Sultan before its distribution of 10 June 2021.
 
 Counts of places by birth year and the dates are those of the public notice (inva.kz, 4 June 2021). How many children
 wait, in which categories and at how many kindergartens has no public figure: four for each place, 4 % out of turn,
@@ -9,7 +9,8 @@ the same city.
 
     city.py --seed 1 --register register.jsonl --vacancies vacancies.jsonl
 
-writes two files for `kezek load`: the city with its register, and what its kindergartens report on 9 June.
+writes two files for `kezek load`: the city with its register, and what its kindergartens report on 9 June. It prints
+the numbers of children, kindergartens and places as JSON.
 """
 import argparse
 import datetime
@@ -108,17 +109,17 @@ def write(path: str, commands) -> int:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--register", required=True)
-    parser.add_argument("--vacancies", required=True)
+    parser.add_argument("--seed", type=int, default=1, help="seed from which the city is generated (default: 1)")
+    parser.add_argument("--register", required=True, help="output file for the territory, kindergartens and applications")
+    parser.add_argument("--vacancies", required=True, help="output file for the reports of free places")
     arguments = parser.parse_args()
 
     city = City(arguments.seed)
     frame = list(city.frame())
     register = write(arguments.register, (command for part in (frame, city.applications()) for command in part))
-    vacancies = write(arguments.vacancies, city.vacancies())
-    print(f"{KINDERGARTENS} kindergartens, {register - len(frame)} children, "
-          f"{sum(PLACES_BY_BIRTH_YEAR.values())} places in {vacancies} reports")
+    write(arguments.vacancies, city.vacancies())
+    print(json.dumps({"children": register - len(frame), "kindergartens": KINDERGARTENS,
+                      "places": sum(PLACES_BY_BIRTH_YEAR.values())}))
 
 
 if __name__ == "__main__":

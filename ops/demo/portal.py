@@ -39,8 +39,8 @@ def require_free(host: str, port: int) -> None:
     try:
         socket.create_server((host, port)).close()
     except OSError as error:
-        raise RuntimeError(f"the portal cannot listen on {host}:{port} ({os.strerror(error.errno or 0)}). "
-                           "Choose another port with --listen.") from error
+        raise RuntimeError(f"The portal cannot listen on {host}:{port} ({os.strerror(error.errno or 0)}). "
+                           "Stop the program that uses the port, or choose another with --listen.") from error
 
 
 class Portal:
@@ -71,7 +71,7 @@ class Portal:
         done = subprocess.run([str(self.programs / "kezek"), *map(str, arguments), "--cluster-file", str(self.known),
                                "--key", str(key or self.key)], capture_output=True, text=True)
         if done.returncode != 0:
-            raise RuntimeError(done.stderr)
+            raise RuntimeError(f"kezek {arguments[0]} exited with code {done.returncode}:\n{done.stderr.strip()}")
         return done.stdout
 
     def admit(self, key: pathlib.Path, role: str, *scope: object) -> None:
@@ -91,7 +91,7 @@ class Portal:
         keys = self.directory / "pseudonym.keys"  # The ledger already has applications, so they are not generated unasked.
         subprocess.run([str(self.programs / "kezek-gateway"), "keys", "--generate", "--pseudonym-keys", str(keys)], check=True)
         self.run("keys", "--pseudonyms", pseudonyms, "--pseudonym-keys", keys)
-        cluster.wait_for(pseudonyms.exists, what="the pseudonym server")
+        cluster.wait_for(lambda: pseudonyms.exists() or self.require_running(), what="the pseudonym server")
         gateway_port = self.choose_port()
         notifier = self.start_notifier(self.notifier_key)
         self.run("--listen", f"{self.host}:{gateway_port}", "--cluster-file", self.known, "--key", self.gateway_key,
@@ -139,9 +139,13 @@ class Portal:
         finally:
             connection.close()
 
-    def is_ready(self) -> bool:
+    def require_running(self) -> None:
         if any(process.poll() is not None for process in self.processes):
-            raise RuntimeError(f"the gateway has ended; {self.directory}/gateway.log says why")
+            last_lines = (self.directory / "gateway.log").read_text().splitlines()[-3:]
+            raise RuntimeError("\n".join(["A process of the gateway has exited. Its log ends with:", *last_lines]))
+
+    def is_ready(self) -> bool:
+        self.require_running()
         try:
             return self.ask("/readyz")[0] == 200
         except (OSError, http.client.HTTPException):
@@ -156,10 +160,10 @@ class Portal:
         status, body = self.ask(f"/api/v1/applications/{application}/proof")
         return json.loads(body)["proof"] if status == 200 else ""
 
-    def family(self, application: int, language: str) -> str:
-        """The address that a family's receipt has: with it they see and do everything for their child."""
+    def family(self, application: int) -> str:
+        """Returns the address on a family's receipt. It contains the family code, which the call replaces."""
         receipt = json.loads(self.kezek("secret", application, "-o", "json"))
-        return f"{self.address}/{language}/n/{application}#c={receipt['code']}"
+        return f"{self.address}/en/n/{application}#c={receipt['code']}"
 
     def take_wanted_time(self) -> datetime.datetime | None:
         """The time that a visitor has asked for since the last call."""

@@ -1,13 +1,9 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""What happened, computed from the nodes' exports alone, and whether everything agrees.
+"""Summarizes the nodes' exports, and checks that they agree with each other and with the acknowledged commands.
 
-    summary.py --export NODE=FILE … --digest NAME=HEX … --answers FILE … [--agreement-only | --story] [--territory N]
-
-Exports are `kezek-audit export` of each node, digests are what each node and an offline replay say of the state after the
-last entry, answers are the JSON lines ({"request", "index", "result"}) of all that was acknowledged. With --territory the
-figures are those of one town; agreement is always that of the whole ledger. Links no code of the project. Exits 1 when an
-export or a digest differs, or an acknowledged entry is not at its index everywhere.
+It uses none of the product's code. It exits with code 1 if an export or a digest differs, or if an acknowledged command
+is not at its index on every node.
 """
 import argparse
 import collections
@@ -20,7 +16,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))  # The cluster 
 
 import transfer_tally  # noqa: E402
 
-BY_WISHES, BY_CALL, BY_SPEED = "by wishes", "by a call", "open to all"
+BY_WISHES, BY_CALL, BY_SPEED = "assigned by wishes", "claimed after a call", "claimed when open to all"
 
 
 class History:
@@ -70,7 +66,7 @@ class History:
     def take(self, entry: dict) -> None:
         index, kind, result = entry["index"], entry["type"], entry.get("result")
         if index != self.last + 1:
-            self.faults.append(f"index {index} follows {self.last}")
+            self.faults.append(f"Entry {index} follows entry {self.last}.")
         self.last = index
         if entry["term"] not in self.terms[-1:]:
             self.terms.append(entry["term"])
@@ -78,7 +74,7 @@ class History:
             self.requests[index] = (entry["request"], result)
             if result not in ("repeated", "conflict"):
                 if entry["request"] in self.acted:
-                    self.faults.append(f"request {entry['request']} is acted on twice (entry {index})")
+                    self.faults.append(f"Request {entry['request']} was executed a second time in entry {index}.")
                 self.acted.add(entry["request"])
         if self.is_elsewhere(entry):
             return
@@ -91,7 +87,7 @@ class History:
         elif kind == "application":
             self.by_category[entry["category"]] += 1
             if entry["child"] in self.children:
-                self.twice.append(f"child {entry['child']} waits twice (entry {index})")
+                self.twice.append(f"Child {entry['child']} got a second application in entry {index}.")
             self.children.add(entry["child"])
         elif kind == "vacancy":
             self.places += entry["places"]
@@ -126,55 +122,55 @@ def table(rows: list[tuple[str, str]]) -> str:
     return "\n".join(f"  {name:<{width}}  {value}" for name, value in rows)
 
 
-def figures(history: History) -> str:
+def figures(history: History) -> list[tuple[str, str]]:
     count = history.counts
     grants = [time for time in history.called_on.values()]
     held = history.transfers.outcomes("singles")["open"]  # A completed single has given its old place in return.
     rows = [
-        ("entries", f"{history.last:,}"),
+        ("entries in the whole ledger", f"{history.last:,}"),
         ("kindergartens", f"{count['kindergarten', 'ok']:,}"),
         ("children", f"{count['application', 'ok']:,}  (" + ", ".join(
             f"{word} {number:,}" for word, number in sorted(history.by_category.items())) + ")"),
         ("places reported", f"{history.places:,}"),
-        ("calls", f"{history.calls():,}" + (
+        ("families called", f"{history.calls():,}" + (
             f"  from {history.hour(min(grants))} to {history.hour(max(grants))}" if grants else "")),
         ("calls refused", f"{sum(n for (kind, result), n in count.items() if kind == 'grant' and result != 'ok'):,}"),
-        ("places by turn", f"{history.taken(BY_WISHES, BY_CALL):,}  ({history.taken(BY_WISHES):,} by wishes, "
-                           f"{history.taken(BY_CALL):,} by a call)"),
-        ("places by speed", f"{history.taken(BY_SPEED):,}"),
+        ("places given in queue order", f"{history.taken(BY_WISHES, BY_CALL):,}  ({history.taken(BY_WISHES):,} {BY_WISHES}, "
+                                        f"{history.taken(BY_CALL):,} {BY_CALL})"),
+        ("places open to all and claimed", f"{history.taken(BY_SPEED):,}"),
         ("places left", f"{history.places - history.taken() - held:,}"),
-        ("enrolled", f"{count['enrol', 'ok'] - history.transfers.confirmations:,}"),
+        ("children enrolled", f"{count['enrol', 'ok'] - history.transfers.confirmations:,}"),
     ]
     for (day, way), number in sorted(history.taken_on.items()):
         rows.append((f"places on {day}", f"{number:,} {way}"))
     refused = sorted((result, n) for (kind, result), n in count.items() if kind == "claim" and result != "ok")
-    rows.append(("claims refused", ", ".join(f"{result} {n:,}" for result, n in refused) or "none"))
+    rows.append(("refused claims in the ledger", ", ".join(f"{result} {n:,}" for result, n in refused) or "none"))
     rows += history.transfers.rows()
-    rows.append(("terms", ", ".join(map(str, history.terms))))
-    return table(rows)
+    rows.append(("Raft terms", ", ".join(map(str, history.terms))))
+    return rows
 
 
 def check_conservation(history: History) -> list[str]:
     """Of a story in which nobody takes back and asks again."""
     faults = list(history.twice)
     if history.taken() > history.places:
-        faults.append(f"{history.taken()} children got {history.places} places")
+        faults.append(f"{history.taken()} children got a place, but only {history.places} were reported.")
     if history.calls() > history.places:
-        faults.append(f"{history.calls()} calls for {history.places} places")
+        faults.append(f"{history.calls()} families were called for only {history.places} places.")
     return faults
 
 
 def check_story(history: History) -> list[str]:
-    """Of the demonstration: the places went by wishes and calls, then the rest opened to all, and families raced for it."""
-    events = {"nobody got a place by wishes": history.taken(BY_WISHES), "no family was called": history.called_on,
-              "nobody who was called took a place": history.taken(BY_CALL),
-              "nobody took a place that was open to all": history.taken(BY_SPEED)}
-    events |= {f"no {shape} were completed": history.transfers.outcomes(shape)["completed"]
+    """Returns an error for each kind of event that the demonstration must include, but the ledger lacks."""
+    events = {"No family received a place by its wishes.": history.taken(BY_WISHES), "No family was called.": history.called_on,
+              "No called family claimed a place.": history.taken(BY_CALL),
+              "No family claimed a place that was open to all.": history.taken(BY_SPEED)}
+    events |= {f"No transfers of the kind \"{shape}\" were completed.": history.transfers.outcomes(shape)["completed"]
                for shape in transfer_tally.SHAPES}
     return [sentence for sentence, happened in events.items() if not happened]
 
 
-def check_answers(history: History, paths: list[str]) -> tuple[int, list[str]]:
+def check_answers(history: History, paths: list) -> tuple[int, list[str]]:
     acknowledged, faults = 0, []
     for path in paths:
         with open(path, encoding="utf-8") as file:
@@ -183,7 +179,9 @@ def check_answers(history: History, paths: list[str]) -> tuple[int, list[str]]:
                 acknowledged += 1
                 stored = history.requests.get(answer["index"])
                 if stored != (answer["request"], answer["result"]):
-                    faults.append(f"acknowledged {answer} but entry {answer['index']} is {stored}")
+                    found = f"request {stored[0]} ({stored[1]})" if stored else "no request"
+                    faults.append(f"Request {answer['request']} was acknowledged as entry {answer['index']} "
+                                  f"({answer['result']}), but the ledger has {found} there.")
     return acknowledged, faults
 
 
@@ -197,39 +195,51 @@ def same_bytes(first: str, second: str) -> bool:
                 return True
 
 
+def check_agreement(history: History, exports: list[tuple[str, str]], digests: list[tuple[str, str]],
+                    answers: list) -> tuple[int, list[str]]:
+    """Returns the number of acknowledged commands, and the errors. HISTORY is that of the first export."""
+    faults = list(history.faults)
+    for name, path in exports[1:]:
+        if not same_bytes(exports[0][1], path):
+            faults.append(f"The export of {name} differs from that of {exports[0][0]}.")
+    for name, digest in digests[1:]:
+        if digest != digests[0][1]:
+            faults.append(f"The state digest of {name} differs from that of {digests[0][0]}.")
+    acknowledged, lost = check_answers(history, answers)
+    if lost:
+        faults += [f"Acknowledged commands were lost or changed: {len(lost):,} of {acknowledged:,}.", *lost[:10]]
+    return acknowledged, faults
+
+
+def describe(history: History, digests: list[tuple[str, str]], acknowledged: int, faults: list[str]) -> str:
+    rows = [*figures(history), *((f"state digest, {name}", digest) for name, digest in digests),
+            ("acknowledged commands checked", f"{acknowledged:,}")]
+    verdict = [f"  ERROR: {fault}" for fault in faults] or [
+        "  All checks passed: the exports and digests are identical, and no acknowledged command was lost."]
+    return "\n".join([table(rows), "", *verdict])
+
+
 def pairs(values: list[str]) -> list[tuple[str, str]]:
     return [tuple(value.split("=", 1)) for value in values]
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--export", action="append", required=True)
-    parser.add_argument("--digest", action="append", default=[])
-    parser.add_argument("--answers", nargs="*", default=[])
-    parser.add_argument("--agreement-only", action="store_true", help="judge no places: there were declines or withdrawals")
-    parser.add_argument("--story", action="store_true", help="the demonstration's calls, race and transfers must have happened")
-    parser.add_argument("--territory", type=int, default=0, help="whose figures; 0: of all")
+    parser.add_argument("--export", action="append", required=True, metavar="NODE=FILE",
+                        help="a node's name and the output of `kezek-audit export`; repeat it for each node")
+    parser.add_argument("--digest", action="append", default=[], metavar="NAME=HEX",
+                        help="a node's or a replay's name and its state digest after the last entry; repeat it for each")
+    parser.add_argument("--answers", nargs="*", default=[], metavar="FILE",
+                        help="files of acknowledged commands, as JSON lines with the members request, index and result")
+    parser.add_argument("--agreement-only", action="store_true",
+                        help="do not compare the numbers of places and children, because families declined or withdrew")
     arguments = parser.parse_args()
 
     exports, digests = pairs(arguments.export), pairs(arguments.digest)
-    history = History(exports[0][1], arguments.territory)
-    faults = history.faults + ([] if arguments.agreement_only else check_conservation(history))
-    faults += check_story(history) if arguments.story else []
-    for name, path in exports[1:]:
-        if not same_bytes(exports[0][1], path):
-            faults.append(f"the export of {name} differs from that of {exports[0][0]}")
-    if len({digest for _, digest in digests}) > 1:
-        faults.append("the digests differ")
-    acknowledged, lost = check_answers(history, arguments.answers)
-    faults += lost[:10] + ([f"… and {len(lost) - 10} more"] if len(lost) > 10 else [])
-
-    print(figures(history))
-    print(table([(f"digest, {name}", digest) for name, digest in digests]) if digests else "")
-    print(table([("acknowledged", f"{acknowledged:,}, lost or different: {len(lost):,}"),
-                 ("exports", f"{len(exports)}, {'equal' if not any('export' in fault for fault in faults) else 'DIFFERENT'}")]))
-    for fault in faults:
-        print(f"  WRONG: {fault}")
-    print("  everything agrees" if not faults else f"  wrong: {len(faults)}")
+    history = History(exports[0][1])
+    acknowledged, faults = check_agreement(history, exports, digests, arguments.answers)
+    faults += [] if arguments.agreement_only else check_conservation(history)
+    print(describe(history, digests, acknowledged, faults))
     return 1 if faults else 0
 
 

@@ -1,12 +1,9 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""The wishes of the demonstration's families, for `kezek load`. All of it is assumed.
+"""Generates the wishes of the demonstration's families, for `kezek load`.
 
-Half of the families tell which five kindergartens they want. Nobody wishes the newest ones, at the edge of the city.
-
-    wishes.py --seed 1 --answers answers.jsonl --wishes wishes.jsonl
-
-reads what `kezek load -o jsonl` answered to the register of city.py: the ledger has numbered the applications.
+All of this is assumed: half of the families list five kindergartens, and nobody lists the newest ones, at the edge of
+the city.
 """
 from __future__ import annotations
 
@@ -40,9 +37,10 @@ def wishes(seed: int, answers: str) -> collections.abc.Iterator[dict]:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--answers", required=True)
-    parser.add_argument("--wishes", required=True)
+    parser.add_argument("--seed", type=int, default=1, help="seed that was given to city.py (default: 1)")
+    parser.add_argument("--answers", required=True,
+                        help="output of `kezek load -o jsonl` for the register, which has the applications' numbers")
+    parser.add_argument("--wishes", required=True, help="output file for the wishes")
     arguments = parser.parse_args()
     city.write(arguments.wishes, wishes(arguments.seed, arguments.answers))
 

@@ -58,7 +58,7 @@ def wait_for(condition, timeout: float = PATIENCE_S, what: str = "a condition"):
             return value
         waited = time.monotonic() - begun
         if waited > timeout:
-            raise TimeoutError(f"waited {timeout:g} s in vain for {what}")
+            raise TimeoutError(f"Timed out after waiting {timeout:g} s for {what}")
         time.sleep(min(max(waited / 20, 0.01), 0.05))
 
 

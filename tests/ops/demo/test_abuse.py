@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Plants the demonstration's abuse in its village, without the city, and audits the download: test_abuse.py BUILD"""
 
+import io
 import json
 import pathlib
 import subprocess
@@ -18,11 +19,25 @@ import demonstrate  # noqa: E402
 BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
 
 
+class LostCommand(unittest.TestCase):
+    def test_a_lost_command_is_named_and_the_screen_claims_nothing(self):
+        directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        output = io.StringIO()
+        demonstration = demonstrate.Demonstration(BUILD, directory, 1, demonstrate.screen.Screen(output))
+        self.addCleanup(demonstration.end)
+        demonstration.settle_village()
+        demonstration.set_clock(9, 7)
+        demonstration.answers("lost").write_text(json.dumps({"request": "ab", "index": 10**6, "result": "ok"}))
+        self.assertRaisesRegex(RuntimeError, "Request ab was acknowledged as entry 1000000", demonstration.check)
+        self.assertNotIn("Nothing was lost", output.getvalue())
+        self.assertIn("ERROR: Acknowledged commands were lost", demonstration.report.path.read_text())
+
+
 class PlantedAbuse(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.directory = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
-        demonstration = demonstrate.Demonstration(BUILD, cls.directory, seed=1)
+        demonstration = demonstrate.Demonstration(BUILD, cls.directory, 1, demonstrate.screen.Screen(io.StringIO()))
         cls.folder = demonstration.audit_folder
         port, = demonstrate.cluster.free_ports(1)
         try:
@@ -44,11 +59,9 @@ class PlantedAbuse(unittest.TestCase):
         self.assertEqual([entry.get("category", entry["type"]) for entry in signed],
                          ["out_of_turn", "general", "claim", "enrol"])
 
-    def test_the_folder_has_only_the_files_of_the_invitation(self):
-        names = [path.name for path in self.folder.directory.iterdir()]
-        self.assertEqual(len(names), 3)
-        for name in names:
-            self.assertIn(name, self.folder.invitation())
+    def test_the_folder_has_only_the_page_and_two_files(self):
+        self.assertCountEqual(self.folder.directory.iterdir(),
+                              [self.folder.page, self.folder.ledger, self.folder.cluster_file])
 
     def test_another_first_finding_fails_the_check(self):
         self.assertRaisesRegex(RuntimeError, "not the first", self.folder.check, self.favourite + 1, self.last_index)

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""The summary of the demonstration says so when its story did not happen, though the nodes agree."""
+"""Tests the demonstration's figures, and that each of its checks can fail."""
 import json
 import pathlib
 import subprocess
@@ -8,7 +8,10 @@ import sys
 import tempfile
 import unittest
 
-SUMMARY = pathlib.Path(__file__).resolve().parents[3] / "ops" / "demo" / "summary.py"
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "ops" / "demo"))
+
+import summary as program  # noqa: E402
+
 TOWN, WISHING = 1, 3
 CALLED, OTHER = 5, 6
 BY_WISHES = {"type": "policy", "territory": TOWN, "by_wishes": True}
@@ -36,22 +39,52 @@ RING = (transfer(14, 15, 16), *confirm(14, 15, 16))
 DISTRIBUTION = (BY_WISHES, VACANCY, APPLICATION, WISH, WISHED, GRANT, CALLED_CLAIM, OPEN_CLAIM)
 
 
-def summary(*entries: dict) -> tuple[int, str]:
-    """Returns: the exit code and what was printed about a ledger of these entries."""
+def ledger(*entries: dict) -> str:
+    return "".join(json.dumps({"index": index, "term": 1, "time": 0, "result": "ok", **entry}) + "\n"
+                   for index, entry in enumerate(entries, 1))
+
+
+def summary(*entries: dict) -> tuple[list[str], str]:
+    """Returns the missing events and the report for a ledger of these entries."""
     with tempfile.NamedTemporaryFile("w", suffix=".jsonl") as export:
-        for index, entry in enumerate(entries, 1):
-            export.write(json.dumps({"index": index, "term": 1, "time": 0, "result": "ok", **entry}) + "\n")
+        export.write(ledger(*entries))
         export.flush()
-        ran = subprocess.run([sys.executable, "-I", "-S", str(SUMMARY), "--story", "--export", f"node 1={export.name}"],
-                             stdout=subprocess.PIPE, text=True)
-    return ran.returncode, ran.stdout
+        history = program.History(export.name)
+    faults = program.check_conservation(history) + program.check_story(history)
+    return faults, program.describe(history, [], 0, faults)
+
+
+class Agreement(unittest.TestCase):
+    def compare(self, second_request="a1", second_digest="d1", **answer):
+        directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (directory / "one").write_text(ledger(VACANCY | {"request": "a1"}))
+        (directory / "two").write_text(ledger(VACANCY | {"request": second_request}))
+        (directory / "answers").write_text(json.dumps({"request": "a1", "index": 1, "result": "ok"} | answer))
+        ran = subprocess.run([sys.executable, "-I", "-S", program.__file__, "--answers", "answers",
+                              "--export", "node 1=one", "--export", "node 2=two",
+                              "--digest", "node 1=d1", "--digest", f"node 2={second_digest}"],
+                             cwd=directory, stdout=subprocess.PIPE, text=True)
+        self.assertEqual("All checks passed" in ran.stdout, ran.returncode == 0)
+        return ran.returncode, ran.stdout
+
+    def test_identical_nodes_pass(self):
+        self.assertEqual(self.compare()[0], 0)
+
+    def test_each_difference_fails_and_is_named(self):
+        for difference, error in [({"second_request": "b2"}, "The export of node 2 differs"),
+                                  ({"second_digest": "d2"}, "The state digest of node 2 differs"),
+                                  ({"index": 2}, "as entry 2 (ok), but the ledger has no request there"),
+                                  ({"result": "no_place"}, "(no_place), but the ledger has request a1 (ok) there")]:
+            with self.subTest(error):
+                code, text = self.compare(**difference)
+                self.assertEqual((code, error in text), (1, True), text)
 
 
 class Story(unittest.TestCase):
     def test_wishes_calls_and_a_race_are_the_story(self):
-        code, text = summary(*DISTRIBUTION, *SINGLE, *PAIR, *RING)
-        self.assertEqual((code, "everything agrees" in text), (0, True), text)
-        self.assertRegex(text, r"places by turn +2  \(1 by wishes, 1 by a call\)\n +places by speed +1\n")
+        faults, text = summary(*DISTRIBUTION, *SINGLE, *PAIR, *RING)
+        self.assertEqual(faults, [])
+        self.assertRegex(text, r"in queue order +2  \(1 assigned by wishes, 1 claimed after a call\)\n.* and claimed +1\n")
 
     def test_transfers_are_counted_by_shape_and_outcome(self) -> None:
         town = {"territory": TOWN}
@@ -67,23 +100,22 @@ class Story(unittest.TestCase):
         self.assertRegex(text, r"pairs +2  \(1 completed, 1 declined, 0 lapsed, 0 open\)\n")
         self.assertRegex(text, r"rings +2  \(1 completed, 0 declined, 1 lapsed, 0 open\)\n")
         self.assertRegex(text, r"children who moved +6\n")
-        self.assertRegex(text, r"places left +2\n +enrolled +0\n")
+        self.assertRegex(text, r"places left +2\n +children enrolled +0\n")
 
     def test_without_the_policy_a_wish_gives_no_place(self):
-        code, text = summary(VACANCY, VACANCY, APPLICATION, WISH, WISHED, GRANT, CALLED_CLAIM, OPEN_CLAIM)
-        self.assertEqual((code, "WRONG: nobody got a place by wishes\n" in text), (1, True), text)
+        faults, _ = summary(VACANCY, VACANCY, APPLICATION, WISH, WISHED, GRANT, CALLED_CLAIM, OPEN_CLAIM)
+        self.assertIn("No family received a place by its wishes.", faults)
 
     def test_a_missing_event_is_a_failure_with_a_sentence(self):
         wishes = (BY_WISHES, VACANCY, APPLICATION, WISH, WISHED)
-        for entries, sentence in [((GRANT, CALLED_CLAIM, OPEN_CLAIM), "nobody got a place by wishes"),
-                                  ((*wishes, OPEN_CLAIM), "no family was called"),
-                                  ((*wishes, GRANT, OPEN_CLAIM), "nobody who was called took a place"),
-                                  ((*wishes, GRANT, CALLED_CLAIM), "nobody took a place that was open to all"),
-                                  ((*DISTRIBUTION, *PAIR, *RING), "no singles were completed"),
-                                  ((*DISTRIBUTION, *SINGLE, *PAIR, *RING[:-1]), "no rings were completed")]:
+        for entries, sentence in [((GRANT, CALLED_CLAIM, OPEN_CLAIM), "No family received a place by its wishes."),
+                                  ((*wishes, OPEN_CLAIM), "No family was called."),
+                                  ((*wishes, GRANT, OPEN_CLAIM), "No called family claimed a place."),
+                                  ((*wishes, GRANT, CALLED_CLAIM), "No family claimed a place that was open to all."),
+                                  ((*DISTRIBUTION, *PAIR, *RING), 'No transfers of the kind "singles" were completed.'),
+                                  ((*DISTRIBUTION, *SINGLE, *PAIR, *RING[:-1]), 'No transfers of the kind "rings" were completed.')]:
             with self.subTest(sentence):
-                code, text = summary(*entries)
-                self.assertEqual((code, f"WRONG: {sentence}\n" in text), (1, True), text)
+                self.assertIn(f"ERROR: {sentence}", summary(*entries)[1])
 
 
 if __name__ == "__main__":

@@ -1,0 +1,102 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""Follows docs/quickstart.md: runs the whole demonstration, and the page's commands. Usage: test_quickstart.py BUILD"""
+
+import contextlib
+import os
+import pathlib
+import re
+import signal
+import subprocess
+import sys
+import tempfile
+import unittest
+import urllib.request
+
+import test_screen
+
+ROOT = pathlib.Path(__file__).resolve().parents[3]
+sys.path.insert(0, str(ROOT / "tests/cluster"))
+
+import cluster  # noqa: E402
+
+BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
+
+
+def code_blocks(heading):
+    """Returns the shell blocks of a section, with free ports in place of the page's."""
+    section = (ROOT / "docs/quickstart.md").read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
+    port = r"(?<=:)[78]\d{3}\b"
+    ports = set(re.findall(port, section))
+    free = dict(zip(ports, cluster.free_ports(len(ports))))
+    return re.findall(r"```sh\n(.*?)```", re.sub(port, lambda match: str(free[match[0]]), section), re.DOTALL)
+
+
+class Quickstart(unittest.TestCase):
+    def setUp(self):
+        self.checkout = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (self.checkout / "build").mkdir()
+        (self.checkout / "build/release").symlink_to(BUILD)
+
+    def start(self, *command):
+        process = self.enterContext(subprocess.Popen(
+            command, cwd=self.checkout, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+            start_new_session=True, env=os.environ | {"XDG_CONFIG_HOME": str(self.checkout / "config")}))
+        self.addCleanup(self.kill_group, process)
+        return process
+
+    @staticmethod
+    def kill_group(process):
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(process.pid, signal.SIGKILL)
+
+    def shell(self, *blocks):
+        process = self.start("bash", "-ec", "\n".join(blocks))
+        output, _ = process.communicate(timeout=3 * cluster.PATIENCE_S)
+        self.assertEqual(process.returncode, 0, output)
+        return output
+
+    def test_the_demonstration_fits_one_screen_serves_and_stops_on_ctrl_c(self):
+        port, = cluster.free_ports(1)
+        process = self.start(sys.executable, ROOT / "ops/demo/demonstrate.py", "--build", "build/release",
+                             "--directory", "demo", "--listen", f"127.0.0.1:{port}")
+        text = ""
+        while "Ctrl-C" not in text:
+            line = process.stdout.readline()
+            self.assertTrue(line, text)
+            text += line
+        self.assertLessEqual(text.count("\n"), test_screen.LINE_COUNT_MAX, text)
+        self.assertLessEqual(max(map(len, text.splitlines())), 80, text)
+        self.assertRegex(text, r"(?s)Killed the leader.*Nothing was lost: all 1\d\d,\d{3} ")
+
+        url, page = re.findall(r"^  (\S+)$", text, re.MULTILINE)
+        self.assertTrue((self.checkout / page).is_file())
+        report = (self.checkout / "demo/report.txt").read_text()
+        self.assertIn(url, report)  # A second code for the same family would invalidate the first.
+        browser = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        for address in re.findall(r"http://\S*[^\s.]", report):
+            with browser.open(address, timeout=cluster.PATIENCE_S) as response:
+                self.assertEqual(response.status, 200)
+        commands = re.findall(r"^  (export .*|\S*/bin/kezek.*)$", report, re.MULTILINE)
+        self.assertEqual(len(commands), 4)
+        self.shell(*commands)
+
+        os.killpg(process.pid, signal.SIGINT)
+        self.assertEqual((process.stdout.read(), process.wait()), ("Stopped the portal and the nodes.\n", 0))
+        self.assertRaises(ProcessLookupError, os.killpg, process.pid, 0)
+
+    def test_one_node_takes_a_child_from_application_to_enrolment(self):
+        apply, enrol = code_blocks("Run a queue on one node")
+        self.shell(apply, "until kezek show $n -o json | grep -q '\"called\"'; do sleep 0.1; done", enrol)
+        self.assertFalse((self.checkout / "play").exists())
+
+    def test_three_nodes_serve_the_portal(self):
+        start, give_roles = code_blocks("Run three nodes and a gateway")
+        address = re.search(r"--listen (\S+)", start)[1]
+        self.shell(start, give_roles.replace("&&", ""),  # `bash -e` ignores a failure before &&.
+                   f"until curl --noproxy '*' -fso /dev/null http://{address}/readyz; do sleep 0.1; done",
+                   "kill $(jobs -p); wait")
+
+
+if __name__ == "__main__":
+    unittest.main()
