@@ -88,7 +88,7 @@ class Demonstration:
         self.run("kezek-audit", "import", "--from", str(lines), "--data", str(draft))
         for node in self.nodes:
             shutil.copytree(draft, node.directory)
-            self.run("kezek-audit", "found", "--data", str(node.directory), "--cluster-id", node.cluster_id,
+            self.run("kezek-audit", "bootstrap", "--data", str(node.directory), "--cluster-id", node.cluster_id,
                      "--cluster", node.roster)
         self.report.event("Imported nine months of queue history for a second territory, the village of Көктал.")
 

@@ -58,7 +58,7 @@ when the waiting family can choose a kindergarten. The pages are also available 
 To apply for a place, open {town.address}/en/ and use the invented identity number {INVENTED_IIN}.
 To try any staff role, open {town.address}/en/staff.
 
-Query the cluster from another terminal. If the demonstration runs in a container, use a shell in that container.
+Query the cluster from another terminal. If the demonstration runs in a container, first run `ops/container shell`.
 
   export KEZEK_CLUSTER_FILE={os.path.relpath(town.known)} KEZEK_KEY={os.path.relpath(town.key)}
   {programs}/kezek endpoint status
