@@ -17,6 +17,9 @@ import { type Entry, generate, type Register } from "./generate";
 import { TODAY } from "./people";
 
 const SEED_COUNT = process.env.KZ_SHORT ? 60 : 2000;
+/** Of the first 9,000 seeds, only these do not end with the exact truth, although they lose nothing silently. In 3908, two sections
+ * of one queue have the same № on the same day. The others have tables side by side that the page does not separate. */
+const KNOWN_FAILURES = [2674, 3669, 3908, 4450, 5229, 6856, 8817];
 /** An answer can raise new questions, but only a few times. */
 const ROUND_COUNT_MAX = 8;
 
@@ -116,4 +119,14 @@ test("every child of a register in a random layout is imported correctly, asked 
     }
   });
   assert.ok(failures.length === 0, `${failures.length} of ${seeds.length} registers fail:\n${failures.slice(0, 20).join("\n")}`);
+});
+
+test("the registers that are known to fail still lose nothing before a question is answered", () => {
+  for (const seed of KNOWN_FAILURES) {
+    const register = generate(seed);
+    const sheets = readFile(register.bytes);
+    assert.ok(typeof sheets !== "string");
+    assertAccounted(register, check(survey(sheets, TODAY), {}, TODAY), false);
+    assert.throws(() => importRegister(register), `seed ${seed} now passes; remove it from KNOWN_FAILURES`);
+  }
 });
