@@ -63,6 +63,15 @@ class Town(portal.Town):
         lines = self.kezek("watch", "--from", first, "--to", last, "-o", "json", who="gateway")
         return [entry for entry in map(json.loads, lines.splitlines()) if entry["type"] not in OWN_TYPES]
 
+    def describe(self, territory: int, details: dict) -> None:
+        """Replaces the territory's public details."""
+        file = self.directory / "details.json"
+        file.write_text(json.dumps(details))
+        self.kezek("details", "set", territory, file)
+
+    def write_as_portal(self, *words: object) -> dict:
+        return self.write(*words, who="gateway")
+
     def pass_night(self, evening: str, morning: str) -> None:
         """Moves the clock to both instants, and waits until the places are published and no call is due any more."""
         def lists() -> list[dict]:

@@ -6,7 +6,7 @@ import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 
 import { inspect, press, wordsOf } from "./department.js";
-import { appoint, goTo, onPhone, town } from "./story.js";
+import { appoint, goTo, onPhone, reloadUntil, town, WORDS } from "./story.js";
 
 const { work } = wordsOf("work");
 
@@ -45,5 +45,44 @@ test("each list names its families, leads to the desk, and survives the loss of 
     await page.locator("#unreached [role=alert]").waitFor();
     assert.equal(await page.locator("#deadline a").count(), 1);
     page.faults.length = 0; // The browser has logged the failed request.
+  });
+});
+
+test("a clerk keeps or withdraws the applications that a partner entered regardless", async () => {
+  async function enter(year) {
+    const options = ["--territory", 1, "--birth-year", year, "--kind", "ordinary", "--category", "general"];
+    return (await town.write_as_portal("apply", ...options, "--child", randomBytes(16).toString("hex"))).index;
+  }
+  const ancient = await enter(2001);
+  await town.describe(1, { birth_years: { from: 2021, to: 2023 } });
+  const early = await enter(2024);
+  await town.describe(1, { closed: {}, birth_years: { from: 2021, to: 2024 } });
+  const late = await enter(2022);
+  await town.stop("gateway");
+  await town.start_gateway(); // This also starts the notifier.
+
+  await onPhone(async (page) => {
+    const rowOf = (number) => page.locator(`#irregular a[href$="=${number}"]`);
+    await appoint(page, 41, "--role", "clerk");
+    await goTo(page, "/en/staff/work");
+    await reloadUntil(rowOf(late));
+    await inspect(page, "work-irregular", "/staff/work");
+    assert.match(await rowOf(ancient).innerText(), /Born in 2001\. This birth year is not accepted here\. Check the birth certificate/);
+    assert.match(await rowOf(early).innerText(), /Arrived before such applications were accepted/);
+    assert.match(await rowOf(late).innerText(), /took no applications\. .*“Take out of the queue”/);
+
+    const { desk } = WORDS.en;
+    for (const [number, action] of [
+      [ancient, desk.correct],
+      [late, desk.withdraw],
+    ]) {
+      await rowOf(number).click();
+      await press(page, action);
+      await page.getByText(desk.seen_child).click();
+      await Promise.all([page.waitForResponse((response) => response.request().method() === "POST" && response.ok()), press(page, desk.write)]);
+      await goTo(page, "/en/staff/work");
+    }
+    await reloadUntil(page.locator("#irregular h2", { hasText: /:\s1$/ }));
+    assert.ok(await rowOf(early).isVisible());
   });
 });

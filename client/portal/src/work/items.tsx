@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One section of the work list. Each row leads to its application at the desk. */
 import { language } from "calendar";
-import type { JSX } from "preact";
+import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
 import { listed } from "words";
 import { work as words, work_column as columns, work_reason as reasons } from "words/work";
@@ -24,12 +24,18 @@ interface ItemsProps {
   /** The territory's present time. */
   now: string;
   nameOf: (kindergarten: number) => string;
+  /** What to do about an item, for a list in which that depends on the reason. */
+  actions?: Partial<Record<WorkItem["reason"], string>>;
+  /** It follows the rows, if there are any. */
+  children?: ComponentChildren;
 }
 
-export function Items({ id, title, how, items, now, nameOf }: ItemsProps): JSX.Element {
+export function Items({ id, title, how, items, now, nameOf, actions, children }: ItemsProps): JSX.Element {
   const [limit, setLimit] = useState(FIRST_ROWS);
 
   function detailOf({ birth_year, reason, kindergarten, last_day }: WorkItem): string {
+    const action = actions?.[reason];
+    if (action) return `${t(words.born, { year: String(birth_year) })}. ${reasons[reason]}. ${action}`;
     const until = last_day && t(words.until, { date: dayMonth(last_day, now) });
     return [reason !== "deadline" && reasons[reason], birth_year, kindergarten && nameOf(kindergarten), until].filter(Boolean).join(" · ");
   }
@@ -56,6 +62,7 @@ export function Items({ id, title, how, items, now, nameOf }: ItemsProps): JSX.E
         ))}
       </div>
       {items.length > limit && <Button onClick={() => setLimit(limit + MORE_ROWS)}>{t(words.more, { n: Math.min(MORE_ROWS, items.length - limit) })}</Button>}
+      {items.length > 0 && children}
       {items.length > 0 && (
         <Way icon="save" onClick={saveTable}>
           {words.save}

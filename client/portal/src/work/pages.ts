@@ -10,17 +10,23 @@ export type WorkItem = Schemas["WorkItem"];
 export type WorkPage = Schemas["Unreached"];
 export type LedgerPage = Schemas["WorkList"];
 
+/** It has neither member while the pages are being read. */
+export interface Read<T> {
+  pages?: T[];
+  problem?: Problem;
+}
+
 async function readAll<T extends WorkPage>(path: string, { authorize }: Session): Promise<T[]> {
   const pages: T[] = [];
-  for (let after: number | null = 0; after !== null; after = pages[pages.length - 1].next) {
-    pages.push(await ask<T>(`${path}?after=${after}`, { authorize }));
+  for (let cursor: number | null = 0; cursor !== null; cursor = pages[pages.length - 1].next) {
+    pages.push(await ask<T>(`${path}?cursor=${cursor}`, { authorize }));
   }
   return pages;
 }
 
 /** Reads all pages of PATH, and again whenever ROUND changes. If one page fails, there is no value at all. */
-export function usePages<T extends WorkPage>(path: string, session: Session, round: number): { pages?: T[]; problem?: Problem } {
-  const [read, setRead] = useState<{ pages?: T[]; problem?: Problem }>({});
+export function usePages<T extends WorkPage>(path: string, session: Session, round: number): Read<T> {
+  const [read, setRead] = useState<Read<T>>({});
   useEffect(() => {
     let isCurrent = true;
     setRead({});

@@ -3,7 +3,8 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { network } from "words";
-import { work as words } from "words/work";
+import { desk } from "words/staff";
+import { work as words, work_action as actions } from "words/work";
 
 import { useKindergartens } from "../../data/kindergartens";
 import { isSchoolAge } from "../../data/years";
@@ -14,7 +15,7 @@ import { type Scope, staffPage, TerritoryGate } from "../../staff/territoryGate"
 import { dayMonth } from "../../words/dates";
 import { count, t } from "../../words/say";
 import { Items } from "../../work/items";
-import { itemsOf, type LedgerPage, usePages } from "../../work/pages";
+import { itemsOf, type LedgerPage, type Read, usePages, type WorkPage } from "../../work/pages";
 
 export const title = words.title;
 
@@ -31,6 +32,7 @@ function WorkList(scope: Scope): JSX.Element {
   const [round, setRound] = useState(0);
   const { pages, problem } = usePages<LedgerPage>(`territories/${territory}/work`, scope.session, round);
   const unreached = usePages(`territories/${territory}/contacts/unreached`, scope.session, round);
+  const irregular = usePages(`territories/${territory}/work/irregular`, scope.session, round);
   const { nameOf } = useKindergartens(territory);
   const again = (): void => setRound(round + 1);
   const common = { now, nameOf };
@@ -50,11 +52,42 @@ function WorkList(scope: Scope): JSX.Element {
         </section>
       )}
       <Items id="closed" title={words.closed} how={words.closed_how} items={itemsOf(pages, "closed_referral", "closed_list")} {...common} />
+      <Irregular read={irregular} again={again} {...common} />
       <SchoolAge pages={pages} scope={scope} />
       <Way icon="undo" onClick={again}>
         {words.refresh}
       </Way>
     </>
+  );
+}
+
+interface IrregularProps {
+  read: Read<WorkPage>;
+  again: () => void;
+  now: string;
+  nameOf: (kindergarten: number) => string;
+}
+
+/** The applications that a partner entered although the territory did not accept them. */
+function Irregular({ read: { pages, problem }, again, ...common }: IrregularProps): JSX.Element {
+  if (!pages) {
+    return (
+      <section id="irregular">
+        <h2>{words.irregular}</h2>
+        {problem ? <Failed problem={problem} again={again} /> : <p role="status">{network.loading}</p>}
+      </section>
+    );
+  }
+  const actionOf = {
+    territory_closed: t(actions.territory_closed, { withdraw: desk.withdraw }),
+    birth_year_closed: t(actions.birth_year_closed, { withdraw: desk.withdraw }),
+    before_opening: actions.before_opening,
+  };
+  const items = itemsOf(pages, "territory_closed", "birth_year_closed", "before_opening");
+  return (
+    <Items id="irregular" title={words.irregular} how={words.irregular_how} items={items} actions={actionOf} {...common}>
+      <p>{t(words.irregular_keep, { correct: desk.correct })}</p>
+    </Items>
   );
 }
 
