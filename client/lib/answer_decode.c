@@ -196,7 +196,7 @@ static uint32_t read_count(struct decoder *decoder, const struct content *conten
 
 /* Returns the start of the page after ASKED in a list of TOTAL items, or 0 if there is none. The
  * nodes do not send this value for a queue, for bulletins or for places. */
-static uint32_t next_page(struct kz_page asked, uint32_t total)
+static uint32_t next_page(struct kz_query_page asked, uint32_t total)
 {
     return (uint64_t)asked.first + asked.count <= total ? asked.first + asked.count : 0;
 }
@@ -207,7 +207,7 @@ static uint32_t count_waiting(const struct kezek_queue *queue)
 }
 
 /* Reduces ITEMS, which is the whole list of ANSWER, to the page ASKED. */
-static void cut_page(struct kezek_answer *answer, struct kz_page asked, uint8_t *items,
+static void cut_page(struct kezek_answer *answer, struct kz_query_page asked, uint8_t *items,
                      size_t item_size)
 {
     uint32_t skipped = asked.first - 1 < answer->count ? asked.first - 1 : answer->count;
@@ -218,7 +218,7 @@ static void cut_page(struct kezek_answer *answer, struct kz_page asked, uint8_t 
     memmove(items, items + skipped * item_size, answer->count * item_size);
 }
 
-enum kezek_code kz_answer_storage_decode(uint8_t what, struct kz_page asked, uint32_t version,
+enum kezek_code kz_answer_storage_decode(uint8_t what, struct kz_query_page asked, uint32_t version,
                                          struct kz_reader *reader,
                                          struct kz_answer_storage *contents,
                                          struct kezek_answer *out_answer)

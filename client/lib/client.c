@@ -81,12 +81,6 @@ static void report_state(struct kezek_client *client)
 
 /* ---- Dispatching ---- */
 
-bool kz_client_enter(struct kezek_client *client)
-{
-    return client != NULL && !client->ended &&
-           kz_guard_enter(&client->guard, KZ_NEED_PROCESS) == KZ_MISUSE_NONE;
-}
-
 /* Resets the client after its connection was closed, so that it connects again. */
 static void reset_connection(struct kezek_client *client)
 {

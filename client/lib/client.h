@@ -214,11 +214,16 @@ struct kezek_client {
     struct kz_answer_storage contents;
 };
 
+/* Acquires the guard for a call that callbacks may make. Returns false if CLIENT is NULL or is
+ * being destroyed, or if the call is forbidden. */
+static inline bool kz_client_enter(struct kezek_client *client)
+{
+    return client != NULL && !client->ended &&
+           kz_guard_enter(&client->guard, KZ_NEED_PROCESS) == KZ_MISUSE_NONE;
+}
+
 /* ---- client.c, client_lifecycle.c ---- */
 
-/* Acquires the guard for a call that callbacks may make. Returns false if CLIENT is NULL or the
- * call is forbidden. */
-bool kz_client_enter(struct kezek_client *client);
 /* Acquires the guard for a call that may run callbacks. If another process has taken the client
  * over, it ends this process's requests and watch instead. */
 enum kz_misuse kz_client_enter_io(struct kezek_client *client);

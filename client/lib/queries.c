@@ -13,7 +13,7 @@ struct question {
     struct kz_answer_storage *storage; /* The memory that the answer will point to. */
     uint8_t what;
     bool lists_current_members;
-    struct kz_page page;
+    struct kz_query_page page;
     uint8_t frame[];
 };
 

@@ -32,7 +32,7 @@ struct kz_answer_storage {
 };
 
 /* The members `first` and `count` of a query. */
-struct kz_page {
+struct kz_query_page {
     uint32_t first;
     uint32_t count;
 };
@@ -45,7 +45,7 @@ struct kz_page {
  * Returns KEZEK_OK, KEZEK_NO_MEMORY, or KEZEK_PROTOCOL if the body is malformed or has the wrong
  * number of items.
  */
-enum kezek_code kz_answer_storage_decode(uint8_t what, struct kz_page asked, uint32_t version,
+enum kezek_code kz_answer_storage_decode(uint8_t what, struct kz_query_page asked, uint32_t version,
                                          struct kz_reader *reader,
                                          struct kz_answer_storage *contents,
                                          struct kezek_answer *out_answer);

@@ -18,8 +18,8 @@ static const char *explain_invalid(const char *type)
                    "cannot be reopened, and transfers require by_wishes"},
         {"actor", "the first actor must be an administrator of all territories (0), and a "
                   "kindergarten must be given for the role kindergarten and for no other role"},
-        {"application", "the child's birth year is later than the application date, or that date "
-                        "(applied_at) is in the future"},
+        {"application", "the application date (applied_at) is in the future, or earlier than the "
+                        "child's birth year"},
         {"correct", "the child's birth year is later than the application date"},
         {"wish", "list each kindergarten only once, leave no gap in the list, and omit the "
                  "kindergarten that the child attends"},
@@ -83,5 +83,9 @@ void kz_refusal_explain(uint8_t result, const uint8_t *record, size_t size,
     const char *type = is_known ? kz_enum_name(&kz_entry_type_names, entry.type) : "";
 
     if (is_known && result == KZ_RESULT_INVALID && explain_range(&entry, outcome)) return;
-    (void)snprintf(outcome->text, sizeof outcome->text, "%s", explain_result(result, type));
+    bool is_unborn = is_known && result == KZ_RESULT_INVALID && entry.type == KZ_APPLICATION &&
+                     !entry.application.has_applied_at;
+    (void)snprintf(outcome->text, sizeof outcome->text, "%s",
+                   is_unborn ? "the child's birth year is in the future"
+                             : explain_result(result, type));
 }

@@ -16,6 +16,7 @@ function(kz_released_tests prefix commit label)
 endfunction()
 
 kz_program(kezek-year year.c LINKS kz_statemachine kz_json)
+kz_program(kezek-library-calls library_calls.c LINKS kezek_client PkgConfig::cmocka)
 
 set(every change_index directory health mixed proofs restore stored_data watching)
 if(NOT KZ_SANITIZE) # A program without a sanitizer can not load a library with one.

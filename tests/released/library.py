@@ -1,6 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Programs that were built with the released libkezek run with today's library, as they are."""
+"""Programs that were built with the released libkezek run with today's library, as they are. Today's library
+also works with released nodes.
+"""
 from __future__ import annotations
 
 import os
@@ -26,6 +28,13 @@ class Library(unittest.TestCase):
         number = re.fullmatch(r"application (\d+) is waiting, at position 1\n", said)
         self.assertIsNotNone(number, said)
         self.assertIn(f"\n{number[1]} application ok", self.run_with_todays(nodes, "watch", number[1]))
+
+    def test_todays_library_cancels_pages_and_explains_with_nodes_of_both_versions(self) -> None:
+        for build in THEN, NOW:
+            with self.subTest(build=build), cluster.Cluster(1) as nodes:
+                nodes[1].program = str(build / "bin/kezekd")
+                nodes.start().wait_ready()
+                subprocess.run([NOW / "bin/kezek-library-calls", nodes.endpoints], check=True, timeout=2 * PATIENCE_S)
 
     def run_with_todays(self, nodes: cluster.Cluster, name: str, *words: str) -> str:
         """Builds an example of the released version with its library. Returns: what it prints with today's."""

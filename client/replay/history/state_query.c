@@ -36,7 +36,7 @@ static enum kezek_code reply(struct kz_state_query *session, size_t size)
     struct kz_writer writer = kz_writer_init(session->content, size);
     kz_query_answers_write(session->machine, query, NULL, &writer);
     struct kz_reader reader = kz_reader_init(session->content, kz_writer_size(&writer));
-    return kz_answer_storage_decode(query->what, (struct kz_page){query->first, query->count},
+    return kz_answer_storage_decode(query->what, (struct kz_query_page){query->first, query->count},
                                     query->version, &reader, &session->contents, &session->answer);
 }
 

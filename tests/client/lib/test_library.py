@@ -44,7 +44,7 @@ def run(*command: str, **options) -> str:
 
 def exported(library: pathlib.Path) -> set[str]:
     names = {line.split()[-1] for line in run("nm", "-D", "--defined-only", str(library)).splitlines()}
-    return {name.removesuffix("@@KEZEK_1.0") for name in names - {"KEZEK_1.0"}}
+    return {name.partition("@@KEZEK_")[0] for name in names if not name.startswith("KEZEK_")}
 
 
 def declared(*headers: str) -> set[str]:
