@@ -69,14 +69,13 @@ static int read_digits(const char *text, int count)
  * a pointer to the byte after END. */
 static char *write_digits(char *out, uint32_t value, int count, char end)
 {
-    char digits[10];
     int size = 0;
-    for (; value > 0 || size < count; value /= 10)
-        digits[size++] = (char)('0' + value % 10);
-    while (size > 0)
-        *out++ = digits[--size];
-    *out = end;
-    return out + 1;
+    for (uint32_t rest = value; rest > 0 || size < count; rest /= 10)
+        size++;
+    for (int i = size - 1; i >= 0; i--, value /= 10)
+        out[i] = (char)('0' + value % 10);
+    out[size] = end;
+    return out + size + 1;
 }
 
 /* Writes a minus sign if VALUE is negative, and returns the absolute value. */

@@ -299,15 +299,15 @@ size_t kz_record_signed_text(const uint8_t *record, size_t size,
                              uint8_t out[static KZ_SIGNED_TEXT_SIZE_MAX])
 {
     KZ_ASSERT(size >= KZ_RECORD_HEADER_SIZE && size <= KZ_RECORD_SIZE_MAX);
-    struct kz_writer text = kz_writer_init(out, KZ_SIGNED_TEXT_SIZE_MAX);
+    size_t line_size = sizeof KZ_SIGNED_LINE - 1;
+    uint8_t *copy = out + line_size + KZ_ID_SIZE;
 
-    kz_write_bytes(&text, KZ_SIGNED_LINE, sizeof KZ_SIGNED_LINE - 1);
-    kz_write_bytes(&text, cluster, KZ_ID_SIZE);
-    uint8_t *copy = kz_write_reserve(&text, size);
+    memcpy(out, KZ_SIGNED_LINE, line_size);
+    memcpy(out + line_size, cluster, KZ_ID_SIZE);
     memcpy(copy, record, size);
     mark_as_signed(copy);
     kz_record_set_time(copy, signed_at);
-    return kz_writer_size(&text);
+    return line_size + KZ_ID_SIZE + size;
 }
 
 size_t kz_record_add_signature(uint8_t *record, size_t size, const struct kz_signature *signature)
