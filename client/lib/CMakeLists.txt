@@ -79,7 +79,9 @@ endif()
 
 # ---- The examples, and the package files for pkg-config ----
 
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/client/examples DESTINATION ${CMAKE_INSTALL_DOCDIR} PATTERN town EXCLUDE)
+foreach(example http portal uv)
+    install(DIRECTORY ${PROJECT_SOURCE_DIR}/client/examples/${example} DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)
+endforeach()
 install(FILES ${PROJECT_SOURCE_DIR}/client/gateway/openapi.json DESTINATION ${CMAKE_INSTALL_DOCDIR})
 
 # The .pc files compute the prefix from their own location, so they work under any installation prefix.

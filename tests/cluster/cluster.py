@@ -102,6 +102,16 @@ def free_ports(count: int) -> list[int]:
     return list(ports)
 
 
+def free_port_range(count: int) -> int:
+    """Like free_ports(), but the ports are consecutive. Returns the first."""
+    while True:
+        first = random.SystemRandom().randrange(10_000, 32_768 - count)
+        ports = range(first, first + count)
+        if all(port not in _ports and is_free(port) and _take_port(port) for port in ports):
+            _ports.update(ports)
+            return first
+
+
 # ---- Frames (client/common/protocol/frame.h) ----
 
 def seal(kind: int, tag: int = 0, body: bytes = b"", version: int = 1) -> bytes:

@@ -39,7 +39,7 @@ ALLOWED = {
     "client/common/i18n": ["statemachine/base", "client/common/i18n"],
     "client/common/process": ["statemachine/base", "statemachine/record", *FS, "client/common/process"],
     "client/include": [],
-    "client/examples": [],
+    "client/examples": ["family.h"],  # A copy of portal/ builds outside this tree.
     "client/lib/trust": ["statemachine/base", "statemachine/record", *FS, "client/common/json", "client/common/crypto",
                          "client/lib/trust"],
     "client/lib": ["statemachine/base", "statemachine/record", "log/merkle", "client/common/json", "client/common/crypto",
@@ -109,7 +109,7 @@ LIBRARIES = {
     "jansson.h": ["client/audit/page/platform/json_value.h",
                   "client/common/json", "client/lib/trust", "client/common/i18n", "client/cli",
                   "client/audit/commands/overview.c", "client/replay/report/overview", "client/gateway", "client/notifier",
-                  "client/audit/fetch", "ops/bench"],
+                  "client/audit/fetch", "client/examples/portal", "ops/bench"],
     "ini.h": ["client/common/process/config_file.c"],
     "llhttp.h": ["node/shell/admin", "client/gateway/http/request"],
     "curl/": ["client/notifier/channels", "client/gateway/http/curl_transfers", "client/audit/fetch/portal_client.c"],

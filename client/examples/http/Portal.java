@@ -1,47 +1,53 @@
 // SPDX-License-Identifier: Apache-2.0
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
 import java.math.BigInteger;
+import java.net.HttpURLConnection;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.security.Signature;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A portal of one's own, in Java: what a company does over Kezek's HTTP interface.
- *
- * <pre>
- *     java Portal.java apply TERRITORY BIRTH_YEAR IIN     enters a child, and draws the family's code
- *     java Portal.java show NUMBER                        says where it stands
- *     java Portal.java listen NUMBER                      waits for its turn
- *     java Portal.java claim NUMBER CODE KINDERGARTEN     takes a place
- *     java Portal.java report BIRTH_YEAR PLACES           a kindergarten's staff report free places, signed
- * </pre>
- *
- * KEZEK_PORTAL is the portal's address. KEZEK_KEY is the file of a key, which `kezek --key FILE key show` makes: for
- * `apply` the company's, for `report` that of the member of staff. Java 17 or later. Java has nothing for JSON, so
- * read() finds one member by its name; a real portal takes a library for that.
+ * A small portal that takes a family from its application to its place, through Kezek's HTTP API. It needs Java 17 or
+ * later, and no libraries.
  */
 public class Portal {
+    static final String USAGE = """
+        usage: java Portal.java apply FILE TERRITORY BIRTH_YEAR IIN   Apply. It is safe to repeat this.
+               java Portal.java wish FILE KINDERGARTEN...             Name up to five, best first.
+               java Portal.java claim FILE KINDERGARTEN               Take a place when called.
+               java Portal.java follow FILE                           Print the family's news.
+               java Portal.java report BIRTH_YEAR PLACES              Report free places, as a kindergarten.
+        FILE stores one family. KEZEK_PORTAL is the gateway's URL. KEZEK_KEY names the partner's key, which is
+        optional, or the kindergarten's key for `report`.""";
     static final String PORTAL = System.getenv().getOrDefault("KEZEK_PORTAL", "http://127.0.0.1:8080");
     static final String[] DAMM = {"0317598642", "7092154863", "4206871359", "1750983426", "6123045978",
         "3674209581", "5869720134", "8945362017", "9438617205", "2581436790"};
     static final byte VACANCY = 14, SIGNED = 2; // docs/reference/ledger-format.md
-    static final HttpClient CLIENT = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     static final SecureRandom RANDOM = new SecureRandom();
+    static final HexFormat HEX = HexFormat.of();
+    static KeyPair key;
 
     static RuntimeException stop(String text) {
         System.err.println(text);
@@ -49,23 +55,56 @@ public class Portal {
         return new RuntimeException(text);
     }
 
-    /** The member NAME of JSON: a number, or a text without its quotes. */
-    static String read(String json, String name) {
-        Matcher found = Pattern.compile("\"" + name + "\":(?:\"((?:[^\"\\\\]|\\\\.)*)\"|([^,}\\]]*))").matcher(json);
-        return !found.find() ? "" : found.group(1) != null ? found.group(1) : found.group(2);
+    /** A JSON value. Java has no parser, and this one leaves escapes as they are. A real portal uses a library. */
+    record Json(String text, Map<String, Json> members, List<Json> items) {
+        static final Pattern TOKEN = Pattern.compile("\"((?:[^\"\\\\]++|\\\\.)*+)\"|[\\[\\]{}]|[^\\s\\[\\]{}:,]+");
+        static final Json NULL = new Json("", Map.of(), List.of());
+
+        /** Reads the next value. Returns null at the end of an object or an array. */
+        static Json read(Matcher tokens) throws IOException {
+            if (!tokens.find()) throw new IOException("the response is incomplete");
+            String token = tokens.group();
+            if (token.equals("}") || token.equals("]")) return null;
+            Json json = new Json(tokens.group(1) != null ? tokens.group(1) : token, new HashMap<>(), new ArrayList<>());
+            Json next;
+            while (token.equals("{") && (next = read(tokens)) != null) json.members.put(next.text, read(tokens));
+            while (token.equals("[") && (next = read(tokens)) != null) json.items.add(next);
+            return token.equals("null") ? NULL : json;
+        }
+
+        Json get(String name) {
+            return members.getOrDefault(name, NULL);
+        }
+
+        @Override
+        public String toString() {
+            return text;
+        }
     }
 
-    // ---- Keys ----
+    // ---- Requests ----
+
+    static byte[] random() {
+        byte[] bytes = new byte[16];
+        RANDOM.nextBytes(bytes);
+        return bytes;
+    }
+
+    static byte[] sha256(byte[] bytes) throws Exception {
+        return MessageDigest.getInstance("SHA-256").digest(bytes);
+    }
+
+    static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
 
     static String url64(byte[] bytes) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    /** The key of KEZEK_KEY; null without one. Java makes the public key only beside a new private one, so it "draws" ours. */
-    static KeyPair readKey() throws Exception {
-        String path = System.getenv("KEZEK_KEY");
-        if (path == null) return null;
-        byte[] der = Base64.getMimeDecoder().decode(Files.readString(Path.of(path)).replaceAll("-----.*-----", ""));
+    /** Java derives a public key only while it generates a pair, so the generator gets the stored key as its seed. */
+    static KeyPair readKey(Path path) throws Exception {
+        byte[] der = Base64.getMimeDecoder().decode(Files.readString(path).replaceAll("-----.*-----", ""));
         KeyPairGenerator generator = KeyPairGenerator.getInstance("Ed25519");
         generator.initialize(255, new SecureRandom() {
             @Override
@@ -76,7 +115,7 @@ public class Portal {
         return generator.generateKeyPair();
     }
 
-    static byte[] sign(KeyPair key, byte[]... parts) throws Exception {
+    static byte[] sign(byte[]... parts) throws Exception {
         Signature signature = Signature.getInstance("Ed25519");
         signature.initSign(key.getPrivate());
         for (byte[] part : parts) signature.update(part);
@@ -84,116 +123,226 @@ public class Portal {
     }
 
     /** Returns the token for one request, which is valid for 5 minutes. It covers the exact body of a POST. */
-    static String signedLine(KeyPair key, String method, String path, String body) throws Exception {
+    static String token(String path, String body) throws Exception {
         byte[] der = key.getPublic().getEncoded();
         String x = url64(Arrays.copyOfRange(der, der.length - 32, der.length));
         String header = "{\"alg\":\"EdDSA\",\"jwk\":{\"kty\":\"OKP\",\"crv\":\"Ed25519\",\"x\":\"" + x + "\"}}";
-        String bodyHash = body == null ? ""
-            : ",\"body_sha256\":\"" + url64(MessageDigest.getInstance("SHA-256").digest(body.getBytes("UTF-8"))) + "\"";
-        String payload = String.format("{\"method\":\"%s\",\"path\":\"%s\",\"iat\":%d%s}",
-            method, path, System.currentTimeMillis() / 1000, bodyHash);
-        String text = url64(header.getBytes()) + "." + url64(payload.getBytes());
-        return text + "." + url64(sign(key, text.getBytes()));
+        String hash = body == null ? "" : ",\"body_sha256\":\"" + url64(sha256(utf8(body))) + "\"";
+        String payload = "{\"method\":\"%s\",\"path\":\"%s\",\"iat\":%s%s}"
+            .formatted(body == null ? "GET" : "POST", path, System.currentTimeMillis() / 1000, hash);
+        String text = url64(utf8(header)) + "." + url64(utf8(payload));
+        return text + "." + url64(sign(utf8(text)));
     }
 
-    // ---- The interface ----
-
-    static String drawRequest() {
-        byte[] request = new byte[16];
-        RANDOM.nextBytes(request);
-        return HexFormat.of().formatHex(request);
-    }
-
-    /** Asks the portal. Without an answer it asks again with the same key, and the portal acts on each key once. */
-    static String call(String method, String path, String body, String requestId, String... headers) throws Exception {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(PORTAL + path)).timeout(Duration.ofSeconds(30))
-            .method(method, body == null ? HttpRequest.BodyPublishers.noBody() : HttpRequest.BodyPublishers.ofString(body))
-            .headers("Accept-Language", "en", "Content-Type", "application/json", "Idempotency-Key", requestId);
-        if (headers.length > 0) request.headers(headers);
-        for (int tries = 0; tries < 20; tries++) {
-            long wait = 1;
-            try {
-                HttpResponse<String> answer = CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
-                int status = answer.statusCode();
-                if (status < 300) return answer.body();
-                if (status < 502 || status > 504)
-                    throw stop(read(answer.body(), "title") + " (" + read(answer.body(), "type") + ": " + read(answer.body(), "detail") + ")");
-                wait = answer.headers().firstValueAsLong("Retry-After").orElse(1);
-            } catch (java.io.IOException lost) { /* again */ }
-            Thread.sleep(1000 * wait);
+    /** Sends one request, which is a POST if it has a body. BODY and CODE may be null. */
+    static HttpURLConnection send(String endpoint, String body, String code, String request, boolean asStaff)
+            throws Exception {
+        String path = "/api/v1/" + endpoint;
+        HttpURLConnection connection = (HttpURLConnection) URI.create(PORTAL + path).toURL().openConnection();
+        connection.setConnectTimeout(30_000);
+        connection.setReadTimeout(30_000);
+        connection.setRequestProperty("Accept", "*/*");
+        connection.setRequestProperty("Accept-Language", "en");
+        if (code != null) connection.setRequestProperty("Authorization", "Receipt " + code);
+        if (asStaff) connection.setRequestProperty("Authorization", "Staff " + token(path, body));
+        else if (key != null) connection.setRequestProperty("Kezek-Partner", token(path, body));
+        if (body != null) {
+            connection.setRequestProperty("Content-Type", "application/json");
+            connection.setRequestProperty("Idempotency-Key", request);
+            connection.setDoOutput(true);
+            connection.getOutputStream().write(utf8(body));
         }
-        throw stop("no answer from the portal");
+        return connection;
     }
 
-    static void apply(String territory, String birthYear, String iin) throws Exception {
-        byte[] bytes = new byte[16]; // the family's code …
-        RANDOM.nextBytes(bytes);
-        String digits = String.format("%039d", new BigInteger(1, bytes));
+    /** Sends a request until its outcome is final. All attempts have one request id, so it is executed only once. */
+    static Json call(String endpoint, String body, String code, String request, boolean asStaff) throws Exception {
+        for (;;) {
+            int delayS = 1;
+            try {
+                HttpURLConnection response = send(endpoint, body, code, request, asStaff);
+                int status = response.getResponseCode();
+                delayS = response.getHeaderFieldInt("Retry-After", 1);
+                if (List.of(429, 502, 503, 504).contains(status) && delayS <= 60)
+                    throw new IOException("status " + status);
+                byte[] bytes = (status < 400 ? response.getInputStream() : response.getErrorStream()).readAllBytes();
+                Json json = Json.read(Json.TOKEN.matcher(new String(bytes, StandardCharsets.UTF_8)));
+                if (status < 400) return json;
+                throw stop("%s (%s: %s)".formatted(json.get("title"), json.get("type"), json.get("detail")));
+            } catch (IOException error) {
+                System.err.println("will retry " + PORTAL + ": " + error.getMessage());
+            }
+            Thread.sleep(1000L * delayS + RANDOM.nextInt(1000));
+        }
+    }
+
+    /** Calls an endpoint below the family's application, with its code. */
+    static Json call(Properties family, String suffix, String body) throws Exception {
+        String endpoint = "applications/" + family.getProperty("application") + suffix;
+        return call(endpoint, body, family.getProperty("code"), HEX.formatHex(random()), false);
+    }
+
+    // ---- The family's file. A real portal would use its database. ----
+
+    /** Replaces the file atomically. Only its owner can read it, because it holds the family code. */
+    static void save(Path path, Properties family) throws IOException {
+        Path temporary = Files.createTempFile(path.toAbsolutePath().getParent(), "family", null);
+        try (var file = Files.newOutputStream(temporary, StandardOpenOption.WRITE, StandardOpenOption.SYNC)) {
+            family.store(file, null);
+        }
+        Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    static Properties load(Path path) throws IOException {
+        Properties family = new Properties();
+        try (var file = Files.newInputStream(path)) {
+            family.load(file);
+        }
+        if (!family.containsKey("request")) throw stop(path + ": this file was not written by `apply`");
+        return family;
+    }
+
+    static Properties loadApplicant(Path path) throws IOException {
+        if (Files.exists(path) && load(path).containsKey("application")) return load(path);
+        throw stop(path + ": this family has no application; run `apply` first");
+    }
+
+    // ---- The family's actions ----
+
+    static Properties newFamily() throws Exception {
+        byte[] secret = random();
+        String digits = "%039d".formatted(new BigInteger(1, secret));
         int check = 0;
         for (char digit : digits.toCharArray()) check = DAMM[check].charAt(digit - '0') - '0';
-        String hash = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes)); // … and what the queue keeps of it
-
-        String path = "/api/v1/applications";
-        KeyPair key = readKey();
-        String child = String.format("{\"territory\":%s,\"birth_year\":%s,\"kind\":\"ordinary\",\"iin\":\"%s\",\"secret_hash\":\"%s\"}",
-            territory, birthYear, iin, hash);
-        String[] company = key == null ? new String[0] : new String[] {"Kezek-Partner", signedLine(key, "POST", path, child)};
-        String entered = call("POST", path, child, drawRequest(), company);
-        System.out.printf("application %s, position %s, code %s%d%n", read(entered, "application"), read(entered, "position"), digits, check);
+        Properties family = new Properties();
+        family.putAll(Map.of("request", HEX.formatHex(random()), "code", digits + check,
+            "secret_hash", HEX.formatHex(sha256(secret))));
+        return family;
     }
 
-    static void show(String number) throws Exception {
-        String child = call("GET", "/api/v1/applications/" + number, null, drawRequest());
-        System.out.printf("application %s is %s, position %s%n", number, read(child, "state"), read(child, "position"));
+    /** The gateway refuses an application for a closed territory or birth year. */
+    static void apply(Path path, int territory, int birthYear, String iin) throws Exception {
+        if (!iin.matches("[0-9]{12}")) throw stop("IIN must have 12 digits.");
+        Properties family = Files.exists(path) ? load(path) : newFamily();
+        save(path, family); // A run after a crash then sends the same request.
+        String child = "{\"territory\":%s,\"birth_year\":%s,\"kind\":\"ordinary\",\"iin\":\"%s\",\"secret_hash\":\"%s\"}"
+            .formatted(territory, birthYear, iin, family.get("secret_hash"));
+        String number = call("applications", child, null, family.getProperty("request"), false).get("application").text;
+        family.put("application", number);
+        save(path, family);
+        System.out.printf("Your application has the number %s. Please keep its code: %s%n", number, family.get("code"));
     }
 
-    static void listen(String number) throws Exception {
-        call("GET", "/api/v1/applications/" + number, null, drawRequest()); // ends if there is none
-        HttpRequest request = HttpRequest.newBuilder(URI.create(PORTAL + "/api/v1/events?application=" + number)).build();
-        for (;; Thread.sleep(1000)) { // a connection may end at any time; the next one tells the present state again
-            try (var lines = CLIENT.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
-                var called = lines.filter(line -> line.startsWith("data: {") && read(line, "state").equals("called")).findFirst();
-                if (called.isEmpty()) continue;
-                System.out.printf("application %s is called, until %s%n", number, read(called.get(), "last_day"));
-                System.exit(0);
-            } catch (java.io.IOException | java.io.UncheckedIOException lost) { /* again */ }
+    static void wish(Path path, List<Integer> kindergartens) throws Exception {
+        call(loadApplicant(path), "/wish", "{\"kindergartens\":" + kindergartens + "}");
+        System.out.println("Your list of kindergartens is saved.");
+    }
+
+    static void claim(Path path, int kindergarten) throws Exception {
+        call(loadApplicant(path), "/claim", "{\"kindergartens\":[" + kindergarten + "]}");
+        System.out.println("The place is reserved for your child.");
+    }
+
+    // ---- The family's news ----
+
+    static String describe(Json child) {
+        Json family = child.get("family"), transfer = family.get("transfer");
+        String state = child.get("state").text;
+        String place = "Kindergarten %s has a place for your child. Please bring the documents by %s.";
+        if (state.equals("waiting")) return "Your child is number " + child.get("position") + " in the queue.";
+        if (state.equals("called")) return "Please choose a kindergarten by " + child.get("last_day") + ".";
+        // When places go by wishes, this can follow "waiting" directly.
+        if (state.equals("referred")) return place.formatted(family.get("kindergarten"), family.get("last_day"));
+        if (transfer.get("confirmed").text.equals("false"))
+            return place.formatted(transfer.get("destination"), transfer.get("last_day"));
+        if (transfer != Json.NULL) return "Your documents are accepted. Please wait for the transfer.";
+        if (family.get("attends") != Json.NULL)
+            return "Your child is enrolled in kindergarten " + family.get("attends") + ".";
+        return "Your application is " + state + ".";
+    }
+
+    /** Prints the events that the family has not heard of, including those while this program was not running. */
+    static void tellHistory(Properties family, Json sentences) throws Exception {
+        List<Json> days = call(family, "/changes?from=all&causes=2", null).get("days").items;
+        for (int i = days.size() - 1; i >= 0; i--) {
+            for (Json move : days.get(i).get("moves").items) {
+                String date = days.get(i).get("date").text, cause = move.get("cause").text;
+                String event = date + " " + cause + " " + move.get("last_index");
+                if (!cause.startsWith("own_") || family.put(event, "told") != null) continue;
+                String sentence = Pattern.compile("\\{(\\w+)\\}").matcher(sentences.get(cause).text)
+                    .replaceAll(name -> move.get(name.group(1).equals("n") ? "count" : name.group(1)).text);
+                System.out.println(date + ": " + sentence + ".");
+            }
         }
     }
 
-    static void claim(String number, String code, String kindergarten) throws Exception {
-        String taken = call("POST", "/api/v1/applications/" + number + "/claim", "{\"kindergartens\":[" + kindergarten + "]}",
-            drawRequest(), "Authorization", "Receipt " + code);
-        System.out.printf("kindergarten %s, papers until %s%n", read(taken, "kindergarten"), read(taken, "last_day"));
+    /** Tells the family before it saves its progress, so a crash can repeat news but not lose it. */
+    static void tellNews(Path path, Properties family, Json sentences) throws Exception {
+        tellHistory(family, sentences);
+        Json child = call(family, "", null);
+        String state = child.get("state").text, status = describe(child);
+        if (!status.equals(family.put("status", status))) System.out.println(status);
+        save(path, family);
+        boolean wantsToMove = !child.get("family").get("wishes").items.isEmpty();
+        if (state.equals("withdrawn") || (state.equals("enrolled") && !wantsToMove)) System.exit(0);
     }
 
-    static void report(String birthYear, String places) throws Exception {
-        KeyPair key = readKey();
-        if (key == null) throw stop("KEZEK_KEY is missing");
-        String staff = call("GET", "/api/v1/staff", null, drawRequest(), "Authorization", "Staff " + signedLine(key, "GET", "/api/v1/staff", null));
-        Matcher actor = Pattern.compile("\\{[^{}]*\"role\":\"kindergarten\"[^{}]*\\}").matcher(staff);
-        if (!actor.find()) throw stop("the key is no kindergarten's");
-        String request = drawRequest();
-        byte[] record = ByteBuffer.allocate(43).order(ByteOrder.LITTLE_ENDIAN).put((byte) 2).put(VACANCY).putShort(SIGNED)
-            .putLong(Long.parseLong(read(staff, "clock"))).put(HexFormat.of().parseHex(request))
-            .putInt(Integer.parseInt(read(actor.group(), "number"))).putInt(Integer.parseInt(read(actor.group(), "kindergarten")))
-            .putShort(Short.parseShort(birthYear)).put((byte) 0).putInt(Integer.parseInt(places)).array();
-        byte[] signature = sign(key, "kezek command v1\n".getBytes(), HexFormat.of().parseHex(read(staff, "cluster")), record);
+    /** A transfer causes no event, but `alive` comes every 15 seconds. */
+    static void follow(Path path) throws Exception {
+        Properties family = loadApplicant(path);
+        Json sentences = call("sentences", null, null, null, false).get("cause");
+        for (;;) {
+            tellNews(path, family, sentences);
+            try (var stream = send("events?application=" + family.get("application"), null, null, null, false)
+                    .getInputStream()) {
+                var lines = new BufferedReader(new InputStreamReader(stream, StandardCharsets.UTF_8));
+                for (String line; (line = lines.readLine()) != null;)
+                    if (line.startsWith("event:")) tellNews(path, family, sentences);
+            } catch (IOException lost) {
+                // The connection was lost.
+            }
+            Thread.sleep(10_000); // The stream was closed or refused, so poll until it opens again.
+        }
+    }
+
+    // ---- A staff command ----
+
+    /** Staff sign the ledger's record itself. */
+    static void report(short birthYear, int places) throws Exception {
+        if (key == null) throw stop("This command needs a key. Set KEZEK_KEY to its file.");
+        Json staff = call("staff", null, null, null, true);
+        Json actor = staff.get("actors").items.stream().filter(each -> each.get("role").text.equals("kindergarten"))
+            .findFirst().orElseThrow(() -> stop("KEZEK_KEY is not the key of a kindergarten."));
+        byte[] request = random();
+        byte[] record = ByteBuffer.allocate(43).order(ByteOrder.LITTLE_ENDIAN)
+            .put((byte) 2).put(VACANCY).putShort(SIGNED).putLong(Long.parseLong(staff.get("clock").text)).put(request)
+            .putInt(Integer.parseUnsignedInt(actor.get("number").text))
+            .putInt(Integer.parseUnsignedInt(actor.get("kindergarten").text))
+            .putShort(birthYear).put((byte) 0).putInt(places).array();
+        byte[] signature = sign(utf8("kezek command v1\n"), HEX.parseHex(staff.get("cluster").text), record);
         Base64.Encoder base64 = Base64.getEncoder();
-        String own = call("POST", "/api/v1/vacancies", String.format("{\"record\":\"%s\",\"key\":\"%s\",\"signature\":\"%s\"}",
-            base64.encodeToString(record), base64.encodeToString(key.getPublic().getEncoded()), base64.encodeToString(signature)), request);
-        int free = Pattern.compile("\"free\":(\\d+)").matcher(own).results().mapToInt(each -> Integer.parseInt(each.group(1))).sum();
-        System.out.printf("kindergarten %s: %d free%n", read(own, "kindergarten"), free);
+        String body = "{\"record\":\"%s\",\"key\":\"%s\",\"signature\":\"%s\"}".formatted(base64.encodeToString(record),
+            base64.encodeToString(key.getPublic().getEncoded()), base64.encodeToString(signature));
+        Json own = call("vacancies", body, null, HEX.formatHex(request), true);
+        int free = own.get("places").items.stream().mapToInt(each -> Integer.parseInt(each.get("free").text)).sum();
+        System.out.println("Free places in kindergarten " + own.get("kindergarten") + ": " + free);
     }
 
     public static void main(String[] words) throws Exception {
-        String command = words.length + " " + (words.length > 0 ? words[0] : "");
-        switch (command) {
-            case "4 apply" -> apply(words[1], words[2], words[3]);
-            case "2 show" -> show(words[1]);
-            case "2 listen" -> listen(words[1]);
-            case "4 claim" -> claim(words[1], words[2], words[3]);
-            case "3 report" -> report(words[1], words[2]);
-            default -> throw stop("usage: java Portal.java apply|show|listen|claim|report …; the file says more");
+        String name = words.length > 1 ? words[0] : "", keyFile = System.getenv().getOrDefault("KEZEK_KEY", "");
+        try {
+            if (!keyFile.isEmpty()) key = readKey(Path.of(keyFile));
+            switch (name.equals("wish") ? name : name + "/" + (words.length - 1)) {
+                case "apply/4" ->
+                    apply(Path.of(words[1]), Integer.parseInt(words[2]), Integer.parseInt(words[3]), words[4]);
+                case "wish" -> wish(Path.of(words[1]), Arrays.stream(words).skip(2).map(Integer::valueOf).toList());
+                case "claim/2" -> claim(Path.of(words[1]), Integer.parseInt(words[2]));
+                case "follow/1" -> follow(Path.of(words[1]));
+                case "report/2" -> report(Short.parseShort(words[1]), Integer.parseInt(words[2]));
+                default -> throw stop(USAGE);
+            }
+        } catch (IOException | NumberFormatException error) {
+            throw stop("Portal.java: " + error);
         }
     }
 }

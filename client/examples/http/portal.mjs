@@ -1,123 +1,239 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/* A portal of one's own, in JavaScript: what a company does over Kezek's HTTP interface.
- *
- *     portal.mjs apply TERRITORY BIRTH_YEAR IIN     enters a child, and draws the family's code
- *     portal.mjs show NUMBER                        says where it stands
- *     portal.mjs listen NUMBER                      waits for its turn
- *     portal.mjs claim NUMBER CODE KINDERGARTEN     takes a place
- *     portal.mjs report BIRTH_YEAR PLACES           a kindergarten's staff report free places, signed
- *
- * KEZEK_PORTAL is the portal's address. KEZEK_KEY is the file of a key, which `kezek --key FILE key show` makes: for
- * `apply` the company's, for `report` that of the member of staff. Node 18 or later; no packages. */
+/* A small portal that takes a family from its application to its place, through Kezek's HTTP API. It needs Node 18 or
+ * later, and no packages. */
 import { createHash, createPrivateKey, createPublicKey, randomBytes, sign } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
+const USAGE = `usage: portal.mjs apply FILE TERRITORY BIRTH_YEAR IIN   Apply. It is safe to repeat this.
+       portal.mjs wish FILE KINDERGARTEN...             Name up to five, best first.
+       portal.mjs claim FILE KINDERGARTEN               Take a place when called.
+       portal.mjs follow FILE                           Print the family's news.
+       portal.mjs report BIRTH_YEAR PLACES              Report free places, as a kindergarten.
+FILE stores one family. KEZEK_PORTAL is the gateway's URL. KEZEK_KEY names the partner's key, which is optional, or the
+kindergarten's key for \`report\`.`;
 const PORTAL = process.env.KEZEK_PORTAL ?? "http://127.0.0.1:8080";
 const DAMM = ["0317598642", "7092154863", "4206871359", "1750983426", "6123045978",
   "3674209581", "5869720134", "8945362017", "9438617205", "2581436790"];
 const VACANCY = 14, SIGNED = 2; // docs/reference/ledger-format.md
 
+/**
+ * @typedef {{request: string, code: string, secret_hash: string, told: string[], status: string,
+ *            application?: number}} Family
+ * @typedef {{body?: object, code?: string, request?: string, asStaff?: boolean}} Options
+ */
+
+/** @type {(text: string) => never} */
 function stop(text) {
   console.error(text);
   process.exit(1);
 }
 
-/** The key of KEZEK_KEY; undefined without one. */
-function readKey() {
-  if (!process.env.KEZEK_KEY) return undefined;
-  const own = createPrivateKey(readFileSync(process.env.KEZEK_KEY));
-  const open = createPublicKey(own);
-  return { own, der: open.export({ type: "spki", format: "der" }), x: open.export({ format: "jwk" }).x };
-}
+// ---- Requests ----
 
-/** Returns the token for one request, which is valid for 5 minutes. It covers the exact body of a POST. */
-function signedLine(key, method, path, body) {
-  const header = { alg: "EdDSA", jwk: { kty: "OKP", crv: "Ed25519", x: key.x } };
+const KEY = process.env.KEZEK_KEY ? createPrivateKey(readFileSync(process.env.KEZEK_KEY)) : undefined;
+
+/**
+ * Returns the token for one request, which is valid for 5 minutes. It covers the exact body of a POST.
+ * @type {(method: string, path: string, body?: string) => string}
+ */
+function token(method, path, body) {
+  const header = { alg: "EdDSA", jwk: createPublicKey(KEY).export({ format: "jwk" }) };
   const payload = { method, path, iat: Math.floor(Date.now() / 1000) };
   if (body !== undefined) payload.body_sha256 = createHash("sha256").update(body).digest("base64url");
   const text = [header, payload].map(part => Buffer.from(JSON.stringify(part)).toString("base64url")).join(".");
-  return `${text}.${sign(null, Buffer.from(text), key.own).toString("base64url")}`;
+  return `${text}.${sign(null, Buffer.from(text), KEY).toString("base64url")}`;
 }
 
-/** Asks the portal. Without an answer it asks again with the same key, and the portal acts on each key once. */
-async function call(method, path, body, headers = {}, request = randomBytes(16).toString("hex")) {
-  const options = {
-    method, body: body && JSON.stringify(body),
-    headers: { "Accept-Language": "en", "Content-Type": "application/json", "Idempotency-Key": request, ...headers },
-  };
-  for (let tries = 0; tries < 20; tries++) {
-    const answer = await fetch(PORTAL + path, { ...options, signal: AbortSignal.timeout(30_000) }).catch(() => undefined);
-    if (answer?.ok) return answer.json();
-    if (answer && ![502, 503, 504].includes(answer.status)) {
-      const { title, type, detail = "" } = await answer.json();
-      stop(`${title} (${type}: ${detail})`);
-    }
-    await sleep(1000 * Number(answer?.headers.get("Retry-After") ?? 1));
-  }
-  return stop("no answer from the portal");
+/**
+ * Sends one request, which is a POST if it has a body.
+ * @type {(endpoint: string, options: Options, signal: AbortSignal) => Promise<Response>}
+ */
+function send(endpoint, { body, code, request, asStaff }, signal) {
+  const path = `/api/v1/${endpoint}`, method = body ? "POST" : "GET", text = body && JSON.stringify(body);
+  const headers = { "Accept-Language": "en" };
+  if (body) Object.assign(headers, { "Content-Type": "application/json", "Idempotency-Key": request });
+  if (code) headers.Authorization = `Receipt ${code}`;
+  if (asStaff) headers.Authorization = `Staff ${token(method, path, text)}`;
+  else if (KEY) headers["Kezek-Partner"] = token(method, path, text);
+  return fetch(PORTAL + path, { method, headers, body: text, signal });
 }
 
-/** A family's code, and what the queue keeps of it. */
-function drawCode() {
-  const bytes = randomBytes(16);
-  const digits = BigInt(`0x${bytes.toString("hex")}`).toString().padStart(39, "0");
-  const check = [...digits].reduce((row, digit) => Number(DAMM[row][digit]), 0);
-  return { code: digits + check, secret_hash: createHash("sha256").update(bytes).digest("hex") };
-}
-
-async function apply(territory, birthYear, iin) {
-  const { code, secret_hash } = drawCode();
-  const path = "/api/v1/applications";
-  const key = readKey();
-  const child = { territory: Number(territory), birth_year: Number(birthYear), kind: "ordinary", iin, secret_hash };
-  const company = key && { "Kezek-Partner": signedLine(key, "POST", path, JSON.stringify(child)) };
-  const { application, position } = await call("POST", path, child, company);
-  console.log(`application ${application}, position ${position}, code ${code}`);
-}
-
-async function show(number) {
-  const { state, position } = await call("GET", `/api/v1/applications/${number}`);
-  console.log(`application ${number} is ${state}, position ${position}`);
-}
-
-/** Reads the lines of a stream of events; they end with its connection. */
-async function* readLines(path) {
-  const answer = await fetch(PORTAL + path);
-  let text = "";
-  for await (const piece of answer.body.pipeThrough(new TextDecoderStream())) {
-    const lines = (text + piece).split("\n");
-    text = lines.pop();
-    yield* lines;
-  }
-}
-
-async function listen(number) {
-  await call("GET", `/api/v1/applications/${number}`); // ends if there is none
-  for (;;) { // a connection may end at any time; the next one tells the present state again
+/**
+ * Sends a request until its outcome is final. All attempts have one request id, so it is executed only once.
+ * @type {(endpoint: string, options?: Options) => Promise<any>}
+ */
+async function call(endpoint, options) {
+  options = { request: randomBytes(16).toString("hex"), ...options };
+  for (;;) {
+    let delayS = 1;
     try {
-      for await (const line of readLines(`/api/v1/events?application=${number}`)) {
-        const child = line.startsWith("data: {") ? JSON.parse(line.slice(6)) : {};
-        if (child.state !== "called") continue;
-        console.log(`application ${number} is called, until ${child.last_day}`);
-        process.exit();
+      const response = await send(endpoint, options, AbortSignal.timeout(30_000));
+      if (response.ok) return await response.json();
+      delayS = Number(response.headers.get("Retry-After") ?? 1);
+      if (![429, 502, 503, 504].includes(response.status) || delayS > 60) {
+        const { title, type, detail = "" } = await response.json();
+        stop(`${title} (${type}: ${detail})`);
       }
-    } catch { /* lost */ }
-    await sleep(1000);
+      console.error(`will retry ${PORTAL}: status ${response.status}`);
+    } catch (error) {
+      console.error(`will retry ${PORTAL}: ${error.cause ?? error}`);
+    }
+    await sleep(1000 * (delayS + Math.random()));
   }
 }
 
-async function claim(number, code, kindergarten) {
-  const path = `/api/v1/applications/${number}/claim`;
-  const taken = await call("POST", path, { kindergartens: [Number(kindergarten)] }, { Authorization: `Receipt ${code}` });
-  console.log(`kindergarten ${taken.kindergarten}, papers until ${taken.last_day}`);
+// ---- The family's file. A real portal would use its database. ----
+
+/**
+ * Replaces the file atomically. Only its owner can read it, because it holds the family code.
+ * @type {(path: string, family: Family) => void}
+ */
+function save(path, family) {
+  const temporary = `${path}.${process.pid}`, file = openSync(temporary, "w", 0o600);
+  writeFileSync(file, JSON.stringify(family));
+  fsyncSync(file);
+  closeSync(file);
+  renameSync(temporary, path);
 }
 
+/** @type {(path: string) => Family | undefined} */
+function load(path) {
+  return existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : undefined;
+}
+
+/** @type {(path: string) => Family} */
+function loadApplicant(path) {
+  const family = load(path);
+  return family?.application ? family : stop(`${path}: this family has no application; run \`apply\` first`);
+}
+
+// ---- The family's actions ----
+
+/** @type {() => Family} */
+function newFamily() {
+  const secret = randomBytes(16);
+  const digits = BigInt(`0x${secret.toString("hex")}`).toString().padStart(39, "0");
+  const check = [...digits].reduce((row, digit) => Number(DAMM[row][digit]), 0);
+  const secret_hash = createHash("sha256").update(secret).digest("hex");
+  return { request: randomBytes(16).toString("hex"), code: digits + check, secret_hash, told: [], status: "" };
+}
+
+/**
+ * The gateway refuses an application for a closed territory or birth year.
+ * @type {(path: string, territory: string, birthYear: string, iin: string) => Promise<void>}
+ */
+async function apply(path, territory, birthYear, iin) {
+  const family = load(path) ?? newFamily();
+  save(path, family); // A run after a crash then sends the same request.
+  const { request, secret_hash } = family;
+  const body = { territory: Number(territory), birth_year: Number(birthYear), kind: "ordinary", iin, secret_hash };
+  family.application = (await call("applications", { body, request })).application;
+  save(path, family);
+  console.log(`Your application has the number ${family.application}. Please keep its code: ${family.code}`);
+}
+
+/** @type {(path: string, ...kindergartens: string[]) => Promise<void>} */
+async function wish(path, ...kindergartens) {
+  const { application, code } = loadApplicant(path);
+  await call(`applications/${application}/wish`, { body: { kindergartens: kindergartens.map(Number) }, code });
+  console.log("Your list of kindergartens is saved.");
+}
+
+/** @type {(path: string, kindergarten: string) => Promise<void>} */
+async function claim(path, kindergarten) {
+  const { application, code } = loadApplicant(path);
+  await call(`applications/${application}/claim`, { body: { kindergartens: [Number(kindergarten)] }, code });
+  console.log("The place is reserved for your child.");
+}
+
+// ---- The family's news ----
+
+/**
+ * Yields whenever the application may have changed. A transfer causes no event, but `alive` comes every 15 s.
+ * @type {(application: number) => AsyncGenerator<void>}
+ */
+async function* wakeUps(application) {
+  for (;;) {
+    yield;
+    const stream = new AbortController(), silence = setTimeout(() => stream.abort(), 30_000);
+    try {
+      const response = await send(`events?application=${application}`, {}, stream.signal);
+      const reader = response.body.getReader();
+      while (response.ok && !(await reader.read()).done) {
+        silence.refresh();
+        yield;
+      }
+    } catch {
+      // The connection was lost.
+    } finally {
+      clearTimeout(silence);
+      stream.abort();
+    }
+    await sleep(10_000); // The stream was closed or refused, so poll until it opens again.
+  }
+}
+
+/** @type {(child: any) => string} */
+function describe({ state, position, last_day, family }) {
+  const { transfer } = family;
+  const place = (at, day) => `Kindergarten ${at} has a place for your child. Please bring the documents by ${day}.`;
+  if (state === "waiting") return `Your child is number ${position} in the queue.`;
+  if (state === "called") return `Please choose a kindergarten by ${last_day}.`;
+  // When places go by wishes, this can follow "waiting" directly.
+  if (state === "referred") return place(family.kindergarten, family.last_day);
+  if (transfer && !transfer.confirmed) return place(transfer.destination, transfer.last_day);
+  if (transfer) return "Your documents are accepted. Please wait for the transfer.";
+  if (family.attends) return `Your child is enrolled in kindergarten ${family.attends}.`;
+  return `Your application is ${state}.`;
+}
+
+/**
+ * Prints the events that the family has not heard of, including those while this program was not running.
+ * @type {(family: Family, sentences: Record<string, string>) => Promise<void>}
+ */
+async function tellHistory({ application, code, told }, sentences) {
+  const { days } = await call(`applications/${application}/changes?from=all&causes=2`, { code });
+  for (const { date, moves } of days.reverse()) {
+    for (const move of moves) {
+      const event = `${date} ${move.cause} ${move.last_index}`, values = { ...move, n: move.count };
+      if (!move.cause.startsWith("own_") || told.includes(event)) continue;
+      console.log(`${date}: ${sentences[move.cause].replace(/\{(\w+)\}/g, (_, name) => values[name])}.`);
+      told.push(event);
+    }
+  }
+}
+
+/**
+ * Tells the family before it saves its progress, so a crash can repeat news but not lose it.
+ * @type {(path: string) => Promise<void>}
+ */
+async function follow(path) {
+  const family = loadApplicant(path), sentences = (await call("sentences")).cause;
+  for (const changes = wakeUps(family.application); await changes.next();) {
+    await tellHistory(family, sentences);
+    const child = await call(`applications/${family.application}`, { code: family.code });
+    if (describe(child) !== family.status) console.log(family.status = describe(child));
+    save(path, family);
+    if (child.state === "withdrawn" || (child.state === "enrolled" && !child.family.wishes?.length)) {
+      await changes.return();
+      return;
+    }
+  }
+}
+
+// ---- A staff command ----
+
+/**
+ * Staff sign the ledger's record itself.
+ * @type {(birthYear: string, places: string) => Promise<void>}
+ */
 async function report(birthYear, places) {
-  const key = readKey() ?? stop("KEZEK_KEY is missing");
-  const staff = await call("GET", "/api/v1/staff", undefined, { Authorization: `Staff ${signedLine(key, "GET", "/api/v1/staff")}` });
-  const actor = staff.actors.find(({ role }) => role === "kindergarten") ?? stop("the key is no kindergarten's");
+  if (!KEY) stop("This command needs a key. Set KEZEK_KEY to its file.");
+  const staff = await call("staff", { asStaff: true });
+  const actor = staff.actors.find(({ role }) => role === "kindergarten")
+    ?? stop("KEZEK_KEY is not the key of a kindergarten.");
   const request = randomBytes(16);
   const record = Buffer.alloc(43);
   record.set([2, VACANCY, SIGNED, 0]);
@@ -126,13 +242,19 @@ async function report(birthYear, places) {
   record.writeUInt32LE(actor.number, 28);
   record.writeUInt32LE(actor.kindergarten, 32);
   record.writeUInt16LE(Number(birthYear), 36);
-  record.writeInt32LE(Number(places), 39); // 38: 0, an ordinary queue
+  record.writeInt32LE(Number(places), 39); // Byte 38 is 0 for the ordinary queue.
   const text = Buffer.concat([Buffer.from("kezek command v1\n"), Buffer.from(staff.cluster, "hex"), record]);
-  const body = { record: record.toString("base64"), key: key.der.toString("base64"), signature: sign(null, text, key.own).toString("base64") };
-  const own = await call("POST", "/api/v1/vacancies", body, {}, request.toString("hex"));
-  console.log(`kindergarten ${own.kindergarten}: ${own.places.reduce((sum, { free }) => sum + free, 0)} free`);
+  const body = {
+    record: record.toString("base64"),
+    key: createPublicKey(KEY).export({ type: "spki", format: "der" }).toString("base64"),
+    signature: sign(null, text, KEY).toString("base64"),
+  };
+  const own = await call("vacancies", { body, request: request.toString("hex"), asStaff: true });
+  const free = own.places.reduce((sum, each) => sum + each.free, 0);
+  console.log(`Free places in kindergarten ${own.kindergarten}: ${free}`);
 }
 
 const [name, ...words] = process.argv.slice(2);
-const commands = { apply, show, listen, claim, report };
-await (commands[name] ?? (() => stop(`usage: portal.mjs ${Object.keys(commands).join("|")} …; the file says more`)))(...words);
+const command = [apply, wish, claim, follow, report].find(each => each.name === name);
+if (!command || words.length < command.length || (words.length > command.length && command !== wish)) stop(USAGE);
+await command(...words).catch(error => stop(`portal.mjs: ${error.message}`));

@@ -1,22 +1,24 @@
 #!/usr/bin/env php
 <?php
 // SPDX-License-Identifier: Apache-2.0
-/* A portal of one's own, in PHP: what a company does over Kezek's HTTP interface.
- *
- *     portal.php apply TERRITORY BIRTH_YEAR IIN     enters a child, and draws the family's code
- *     portal.php show NUMBER                        says where it stands
- *     portal.php listen NUMBER                      waits for its turn
- *     portal.php claim NUMBER CODE KINDERGARTEN     takes a place
- *     portal.php report BIRTH_YEAR PLACES           a kindergarten's staff report free places, signed
- *
- * KEZEK_PORTAL is the portal's address. KEZEK_KEY is the file of a key, which `kezek --key FILE key show` makes: for
- * `apply` the company's, for `report` that of the member of staff. PHP 8 with sodium, as Debian has it. */
+/* A small portal that takes a family from its application to its place, through Kezek's HTTP API. It needs PHP 8.1 or
+ * later with sodium, as Debian has it. */
 declare(strict_types=1);
 
+const USAGE = <<<'END'
+usage: portal.php apply FILE TERRITORY BIRTH_YEAR IIN   Apply. It is safe to repeat this.
+       portal.php wish FILE KINDERGARTEN...             Name up to five, best first.
+       portal.php claim FILE KINDERGARTEN               Take a place when called.
+       portal.php follow FILE                           Print the family's news.
+       portal.php report BIRTH_YEAR PLACES              Report free places, as a kindergarten.
+FILE stores one family. KEZEK_PORTAL is the gateway's URL. KEZEK_KEY names the partner's key, which is optional, or the
+kindergarten's key for `report`.
+END;
 const DAMM = ['0317598642', '7092154863', '4206871359', '1750983426', '6123045978',
     '3674209581', '5869720134', '8945362017', '9438617205', '2581436790'];
 const VACANCY = 14, SIGNED = 2; // docs/reference/ledger-format.md
-const SPKI = "\x30\x2a\x30\x05\x06\x03\x2b\x65\x70\x03\x21\x00"; // what stands before an Ed25519 key in DER (RFC 8410)
+const SPKI = "\x30\x2a\x30\x05\x06\x03\x2b\x65\x70\x03\x21\x00"; // The prefix of an Ed25519 key in DER (RFC 8410).
+define('PORTAL', getenv('KEZEK_PORTAL') ?: 'http://127.0.0.1:8080');
 
 function stop(string $text): never
 {
@@ -24,18 +26,14 @@ function stop(string $text): never
     exit(1);
 }
 
-function portal(): string
-{
-    return getenv('KEZEK_PORTAL') ?: 'http://127.0.0.1:8080';
-}
+// ---- Requests ----
 
-/** The key of KEZEK_KEY: the private one, and the 32 bytes of the public one. null without a file. */
-function read_key(): ?array
+/** Returns the private key in KEZEK_KEY, and the 32 bytes of its public key. */
+function read_key(): array
 {
-    $path = getenv('KEZEK_KEY');
-    if (!$path) return null;
-    $der = base64_decode(preg_replace('/-----.*-----|\s/', '', file_get_contents($path)));
-    $pair = sodium_crypto_sign_seed_keypair(substr($der, -32));
+    $path = getenv('KEZEK_KEY') ?: stop('This command needs a key. Set KEZEK_KEY to its file.');
+    $text = @file_get_contents($path) ?: stop("$path: cannot read the key");
+    $pair = sodium_crypto_sign_seed_keypair(substr(base64_decode(preg_replace('/-----.*-----|\s/', '', $text)), -32));
     return [sodium_crypto_sign_secretkey($pair), sodium_crypto_sign_publickey($pair)];
 }
 
@@ -45,40 +43,81 @@ function url64(string $bytes): string
 }
 
 /** Returns the token for one request, which is valid for 5 minutes. It covers the exact body of a POST. */
-function signed_line(array $key, string $method, string $path, ?string $body = null): string
+function token(string $method, string $path, ?string $body): string
 {
-    $header = ['alg' => 'EdDSA', 'jwk' => ['kty' => 'OKP', 'crv' => 'Ed25519', 'x' => url64($key[1])]];
+    [$private, $public] = read_key();
+    $header = ['alg' => 'EdDSA', 'jwk' => ['kty' => 'OKP', 'crv' => 'Ed25519', 'x' => url64($public)]];
     $payload = ['method' => $method, 'path' => $path, 'iat' => time()];
     if ($body !== null) $payload['body_sha256'] = url64(hash('sha256', $body, true));
     $text = url64(json_encode($header)) . '.' . url64(json_encode($payload));
-    return $text . '.' . url64(sodium_crypto_sign_detached($text, $key[0]));
+    return $text . '.' . url64(sodium_crypto_sign_detached($text, $private));
 }
 
-/** Asks the portal. Without an answer it asks again with the same key, and the portal acts on each key once. */
-function call(string $method, string $path, ?array $body = null, array $headers = [], ?string $request = null): array
+/** Sends one request, which is a POST if it has a body. Returns the response's stream, or false without a response. */
+function send(
+    string $path, ?array $body = null, string $code = '', string $request = '', bool $as_staff = false,
+): mixed {
+    [$path, $method, $text] = ["/api/v1/$path", $body ? 'POST' : 'GET', $body ? json_encode($body) : null];
+    $headers = ['Accept-Language: en'];
+    if ($body) array_push($headers, 'Content-Type: application/json', "Idempotency-Key: $request");
+    if ($code) $headers[] = "Authorization: Receipt $code";
+    if ($as_staff) $headers[] = 'Authorization: Staff ' . token($method, $path, $text);
+    elseif (getenv('KEZEK_KEY')) $headers[] = 'Kezek-Partner: ' . token($method, $path, $text);
+    return @fopen(PORTAL . $path, 'r', false, stream_context_create(['http' => [
+        'method' => $method, 'header' => $headers, 'content' => $text ?? '', 'timeout' => 30, 'ignore_errors' => true,
+    ]]));
+}
+
+/** Sends a request until its outcome is final. All attempts have one request id, so it is executed only once. */
+function call(string $path, ?array $body = null, string $code = '', string $request = '', bool $as_staff = false): array
 {
-    $request ??= bin2hex(random_bytes(16));
-    array_push($headers, 'Accept-Language: en', 'Content-Type: application/json', "Idempotency-Key: $request");
-    $context = stream_context_create(['http' => ['method' => $method, 'header' => $headers, 'timeout' => 30,
-        'ignore_errors' => true, 'content' => $body === null ? '' : json_encode($body)]]);
-    for ($tries = 0; $tries < 20; $tries++) {
-        $answer = @file_get_contents(portal() . $path, false, $context);
-        $status = $answer === false ? 503 : (int) explode(' ', $http_response_header[0])[1];
-        $said = json_decode($answer ?: '{}', true);
-        if ($status < 300) return $said;
-        if (!in_array($status, [502, 503, 504])) stop("{$said['title']} ({$said['type']}: " . ($said['detail'] ?? '') . ')');
-        $later = preg_grep('/^Retry-After:/i', $http_response_header ?? []);
-        sleep($later ? (int) substr(reset($later), 12) : 1);
+    $request = $request ?: bin2hex(random_bytes(16));
+    for (;;) {
+        $response = send($path, $body, $code, $request, $as_staff);
+        $head = $response ? implode("\n", stream_get_meta_data($response)['wrapper_data']) : 'no response';
+        $content = $response ? json_decode(stream_get_contents($response), true) : null;
+        $status = (int) explode(' ', $head)[1];
+        $delay_s = preg_match('/^Retry-After: *(\d+)/im', $head, $found) ? (int) $found[1] : 1;
+        if ($content !== null && $status < 300) return $content;
+        if ($content !== null && (!in_array($status, [429, 502, 503, 504]) || $delay_s > 60)) {
+            stop("{$content['title']} ({$content['type']}: " . ($content['detail'] ?? '') . ')');
+        }
+        fwrite(STDERR, 'will retry ' . PORTAL . ': ' . strtok($head, "\n") . "\n");
+        usleep($delay_s * 1_000_000 + random_int(0, 1_000_000));
     }
-    stop('no answer from the portal');
 }
 
-/** A family's code, and what the queue keeps of it. */
-function draw_code(): array
+// ---- The family's file. A real portal would use its database. ----
+
+/** Replaces the file atomically. Only its owner can read it, because it holds the family code. */
+function save(string $path, array $family): void
 {
-    $bytes = random_bytes(16);
-    $digits = array_fill(0, 39, 0); // the bytes as one number: for each byte times 256, and the byte more
-    foreach (unpack('C*', $bytes) as $carry) {
+    umask(0077);
+    [$temporary, $text] = ["$path." . getmypid(), json_encode($family)];
+    $file = @fopen($temporary, 'w');
+    $is_saved = $file && fwrite($file, $text) === strlen($text) && fsync($file) && rename($temporary, $path);
+    if (!$is_saved) stop("$path: cannot write the file");
+}
+
+function load(string $path): ?array
+{
+    if (!file_exists($path)) return null;
+    return json_decode(file_get_contents($path), true) ?? stop("$path: this file was not written by `apply`");
+}
+
+function load_applicant(string $path): array
+{
+    $family = load($path);
+    return isset($family['application']) ? $family : stop("$path: this family has no application; run `apply` first");
+}
+
+// ---- The family's actions ----
+
+function new_family(): array
+{
+    $secret = random_bytes(16);
+    $digits = array_fill(0, 39, 0); // The bytes are converted from base 256 to base 10.
+    foreach (unpack('C*', $secret) as $carry) {
         for ($i = 38; $i >= 0; $i--) {
             $carry += $digits[$i] * 256;
             $digits[$i] = $carry % 10;
@@ -87,63 +126,116 @@ function draw_code(): array
     }
     $check = 0;
     foreach ($digits as $digit) $check = (int) DAMM[$check][$digit];
-    return [implode('', $digits) . $check, hash('sha256', $bytes)];
+    return ['request' => bin2hex(random_bytes(16)), 'code' => implode('', $digits) . $check,
+        'secret_hash' => hash('sha256', $secret), 'told' => [], 'status' => ''];
 }
 
-function apply(string $territory, string $birth_year, string $iin): void
+/** The gateway refuses an application for a closed territory or birth year. */
+function apply(string $path, string $territory, string $birth_year, string $iin): void
 {
-    [$code, $secret_hash] = draw_code();
-    $path = '/api/v1/applications';
-    $key = read_key();
+    $family = load($path) ?? new_family();
+    save($path, $family); // A run after a crash then sends the same request.
     $child = ['territory' => (int) $territory, 'birth_year' => (int) $birth_year, 'kind' => 'ordinary', 'iin' => $iin,
-        'secret_hash' => $secret_hash];
-    $entered = call('POST', $path, $child, $key ? ['Kezek-Partner: ' . signed_line($key, 'POST', $path, json_encode($child))] : []);
-    echo "application {$entered['application']}, position {$entered['position']}, code $code\n";
+        'secret_hash' => $family['secret_hash']];
+    $family['application'] = call('applications', $child, request: $family['request'])['application'];
+    save($path, $family);
+    echo "Your application has the number {$family['application']}. Please keep its code: {$family['code']}\n";
 }
 
-function show(string $number): void
+function wish(string $path, string ...$kindergartens): void
 {
-    $child = call('GET', "/api/v1/applications/$number");
-    echo "application $number is {$child['state']}, position {$child['position']}\n";
+    ['application' => $application, 'code' => $code] = load_applicant($path);
+    call("applications/$application/wish", ['kindergartens' => array_map(intval(...), $kindergartens)], $code);
+    echo "Your list of kindergartens is saved.\n";
 }
 
-function listen(string $number): void
+function claim(string $path, string $kindergarten): void
 {
-    call('GET', "/api/v1/applications/$number"); // ends if there is none
-    $context = stream_context_create(['http' => ['timeout' => 30]]);
-    for (;; sleep(1)) { // a connection may end at any time; the next one tells the present state again
-        $events = @fopen(portal() . "/api/v1/events?application=$number", 'r', false, $context);
+    ['application' => $application, 'code' => $code] = load_applicant($path);
+    call("applications/$application/claim", ['kindergartens' => [(int) $kindergarten]], $code);
+    echo "The place is reserved for your child.\n";
+}
+
+// ---- The family's news ----
+
+/** Yields whenever the application may have changed. A transfer causes no event, but `alive` comes every 15 s. */
+function wake_ups(int $application): Generator
+{
+    for (;;) {
+        yield;
+        $events = send("events?application=$application");
         while ($events && ($line = fgets($events)) !== false) {
-            $child = str_starts_with($line, 'data: {') ? json_decode(substr($line, 6), true) : [];
-            if (($child['state'] ?? '') !== 'called') continue;
-            echo "application $number is called, until {$child['last_day']}\n";
-            return;
+            if (str_starts_with($line, 'event:')) yield;
+        }
+        sleep(10); // The stream was closed or refused, so poll until it opens again.
+    }
+}
+
+function describe(array $child): string
+{
+    [$state, $family, $transfer] = [$child['state'], $child['family'], $child['family']['transfer'] ?? null];
+    $place = 'Kindergarten %d has a place for your child. Please bring the documents by %s.';
+    return match (true) {
+        $state === 'waiting' => "Your child is number {$child['position']} in the queue.",
+        $state === 'called' => "Please choose a kindergarten by {$child['last_day']}.",
+        // When places go by wishes, this can follow "waiting" directly.
+        $state === 'referred' => sprintf($place, $family['kindergarten'], $family['last_day']),
+        $transfer && !$transfer['confirmed'] => sprintf($place, $transfer['destination'], $transfer['last_day']),
+        $transfer !== null => 'Your documents are accepted. Please wait for the transfer.',
+        isset($family['attends']) => "Your child is enrolled in kindergarten {$family['attends']}.",
+        default => "Your application is $state.",
+    };
+}
+
+/** Prints the events that the family has not heard of, including those while this program was not running. */
+function tell_history(array &$family, array $sentences): void
+{
+    $history = call("applications/{$family['application']}/changes?from=all&causes=2", code: $family['code']);
+    foreach (array_reverse($history['days']) as ['date' => $date, 'moves' => $moves]) {
+        foreach ($moves as $move) {
+            $event = "$date {$move['cause']} {$move['last_index']}";
+            if (!str_starts_with($move['cause'], 'own_') || in_array($event, $family['told'])) continue;
+            $values = $move + ['n' => $move['count']];
+            $sentence = preg_replace_callback('/\{(\w+)\}/', fn($name) => $values[$name[1]], $sentences[$move['cause']]);
+            echo "$date: $sentence.\n";
+            $family['told'][] = $event;
         }
     }
 }
 
-function claim(string $number, string $code, string $kindergarten): void
+/** Tells the family before it saves its progress, so a crash can repeat news but not lose it. */
+function follow(string $path): void
 {
-    $wishes = ['kindergartens' => [(int) $kindergarten]];
-    $taken = call('POST', "/api/v1/applications/$number/claim", $wishes, ["Authorization: Receipt $code"]);
-    echo "kindergarten {$taken['kindergarten']}, papers until {$taken['last_day']}\n";
+    [$family, $sentences] = [load_applicant($path), call('sentences')['cause']];
+    foreach (wake_ups($family['application']) as $_) {
+        tell_history($family, $sentences);
+        $child = call("applications/{$family['application']}", code: $family['code']);
+        if (describe($child) !== $family['status']) echo $family['status'] = describe($child), "\n";
+        save($path, $family);
+        $state = $child['state'];
+        if ($state === 'withdrawn' || ($state === 'enrolled' && empty($child['family']['wishes']))) return;
+    }
 }
 
+// ---- A staff command ----
+
+/** Staff sign the ledger's record itself. */
 function report(string $birth_year, string $places): void
 {
-    $key = read_key() ?? stop('KEZEK_KEY is missing');
-    $staff = call('GET', '/api/v1/staff', null, ['Authorization: Staff ' . signed_line($key, 'GET', '/api/v1/staff')]);
+    [$private, $public] = read_key();
+    $staff = call('staff', as_staff: true);
     $actors = array_filter($staff['actors'], fn($actor) => $actor['role'] === 'kindergarten');
-    $actor = reset($actors) ?: stop("the key is no kindergarten's");
+    $actor = reset($actors) ?: stop('KEZEK_KEY is not the key of a kindergarten.');
     $request = random_bytes(16);
     $record = pack('CCvPa16VVvCV', 2, VACANCY, SIGNED, $staff['clock'], $request, $actor['number'],
         $actor['kindergarten'], (int) $birth_year, 0, (int) $places);
-    $signature = sodium_crypto_sign_detached("kezek command v1\n" . hex2bin($staff['cluster']) . $record, $key[0]);
-    $body = array_map(base64_encode(...), ['record' => $record, 'key' => SPKI . $key[1], 'signature' => $signature]);
-    $own = call('POST', '/api/v1/vacancies', $body, [], bin2hex($request));
-    echo "kindergarten {$own['kindergarten']}: ", array_sum(array_column($own['places'], 'free')), " free\n";
+    $signature = sodium_crypto_sign_detached("kezek command v1\n" . hex2bin($staff['cluster']) . $record, $private);
+    $body = array_map(base64_encode(...), ['record' => $record, 'key' => SPKI . $public, 'signature' => $signature]);
+    $own = call('vacancies', $body, request: bin2hex($request), as_staff: true);
+    echo "Free places in kindergarten {$own['kindergarten']}: ", array_sum(array_column($own['places'], 'free')), "\n";
 }
 
-$command = $argv[1] ?? '';
-if (!in_array($command, ['apply', 'show', 'listen', 'claim', 'report'])) stop('usage: portal.php apply|show|listen|claim|report …; the file says more');
-$command(...array_slice($argv, 2));
+[$command, $words] = [$argv[1] ?? '', array_slice($argv, 2)];
+$count = ['apply' => 4, 'wish' => max(1, count($words)), 'claim' => 2, 'follow' => 1, 'report' => 2][$command] ?? -1;
+if (count($words) !== $count) stop(USAGE);
+$command(...$words);

@@ -1,54 +1,62 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""A portal of one's own, in Python: what a company does over Kezek's HTTP interface.
+"""A small portal that takes a family from its application to its place, through Kezek's HTTP API.
 
-    portal.py apply TERRITORY BIRTH_YEAR IIN     enters a child, and draws the family's code
-    portal.py show NUMBER                        says where it stands
-    portal.py listen NUMBER                      waits for its turn
-    portal.py claim NUMBER CODE KINDERGARTEN     takes a place
-    portal.py report BIRTH_YEAR PLACES           a kindergarten's staff report free places, signed
+usage: portal.py apply FILE TERRITORY BIRTH_YEAR IIN   Apply. It is safe to repeat this.
+       portal.py wish FILE KINDERGARTEN...             Name up to five, best first.
+       portal.py claim FILE KINDERGARTEN               Take a place when called.
+       portal.py follow FILE                           Print the family's news.
+       portal.py report BIRTH_YEAR PLACES              Report free places, as a kindergarten.
+       portal.py pseudonym IIN                         Print a child's pseudonym, for libkezek.
 
-KEZEK_PORTAL is the portal's address. KEZEK_KEY is the file of a key, which `kezek --key FILE key show` makes: for
-`apply` the company's, for `report` that of the member of staff. Without a key nothing but Python is needed; signing needs
-python3-cryptography.
+FILE stores one family. KEZEK_PORTAL is the gateway's URL. KEZEK_KEY names the partner's key, which is optional except
+for `pseudonym`, or the kindergarten's key for `report`. Signing with a key needs python3-cryptography.
 """
 from __future__ import annotations
 
 import base64
 import hashlib
+import http.client
+import inspect
 import json
 import os
+import random
+import re
 import secrets
 import struct
 import sys
+import tempfile
 import time
 import urllib.error
 import urllib.request
+from collections.abc import Callable, Iterator
 from typing import Any
 
 PORTAL = os.environ.get("KEZEK_PORTAL", "http://127.0.0.1:8080")
-KEY_FILE = os.environ.get("KEZEK_KEY")
+KEY_FILE = os.environ.get("KEZEK_KEY", "")
 DAMM = ["0317598642", "7092154863", "4206871359", "1750983426", "6123045978",
         "3674209581", "5869720134", "8945362017", "9438617205", "2581436790"]
 VACANCY, SIGNED = 14, 2  # docs/reference/ledger-format.md
 
 
-class Key:
-    """An Ed25519 key of kezek's."""
+# ---- Requests ----
 
-    def __init__(self, path: str) -> None:
+class Key:
+    """The Ed25519 key in KEZEK_KEY."""
+
+    def __init__(self) -> None:
         from cryptography.hazmat.primitives import serialization
-        with open(path, "rb") as file:
+        with open(KEY_FILE or sys.exit("This command needs a key. Set KEZEK_KEY to its file."), "rb") as file:
             self.private: Any = serialization.load_pem_private_key(file.read(), None)
         self.public: bytes = self.private.public_key().public_bytes(
             serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo)
 
-    def line(self, method: str, path: str, body: str | None = None) -> str:
+    def token(self, method: str, path: str, body: bytes | None) -> str:
         """Returns the token for one request, which is valid for 5 minutes. It covers the exact body of a POST."""
         header = {"alg": "EdDSA", "jwk": {"kty": "OKP", "crv": "Ed25519", "x": url64(self.public[-32:])}}
         payload = {"method": method, "path": path, "iat": int(time.time())}
         if body is not None:
-            payload["body_sha256"] = url64(hashlib.sha256(body.encode()).digest())
+            payload["body_sha256"] = url64(hashlib.sha256(body).digest())
         text = ".".join(url64(json.dumps(part).encode()) for part in (header, payload))
         return f"{text}.{url64(self.private.sign(text.encode()))}"
 
@@ -57,83 +65,192 @@ def url64(data: bytes) -> str:
     return base64.urlsafe_b64encode(data).decode().rstrip("=")
 
 
-def call(method: str, path: str, body: object = None, request: str = "", **headers: str) -> Any:
-    """Asks the portal. Without an answer it asks again with the same key, and the portal acts on each key once."""
-    headers |= {"Accept-Language": "en", "Content-Type": "application/json", "Idempotency-Key": request or secrets.token_hex(16)}
+def send(path: str, body: object = None, code: str = "", request: str = "", as_staff: bool = False) -> Any:
+    """Sends one request, which is a POST if it has a body. Returns the open response."""
+    path, method = f"/api/v1/{path}", "GET" if body is None else "POST"
     data = None if body is None else json.dumps(body).encode()
-    for _ in range(20):
+    headers = {"Accept-Language": "en"}
+    if body is not None:
+        headers |= {"Content-Type": "application/json", "Idempotency-Key": request}
+    if code:
+        headers["Authorization"] = f"Receipt {code}"
+    if as_staff:
+        headers["Authorization"] = f"Staff {Key().token(method, path, data)}"
+    elif KEY_FILE:
+        headers["Kezek-Partner"] = Key().token(method, path, data)
+    return urllib.request.urlopen(urllib.request.Request(PORTAL + path, data, headers, method=method), timeout=30)
+
+
+def call(path: str, body: object = None, code: str = "", request: str = "", as_staff: bool = False) -> Any:
+    """Sends a request until its outcome is final. All attempts have one request id, so it is executed only once."""
+    request = request or secrets.token_hex(16)
+    while True:
         try:
-            with urllib.request.urlopen(urllib.request.Request(PORTAL + path, data, headers, method=method), timeout=30) as answer:
-                return json.load(answer)
+            with send(path, body, code, request, as_staff) as response:
+                return json.load(response)
         except urllib.error.HTTPError as error:
-            if error.code not in (502, 503, 504):
+            delay_s, reason = int(error.headers["Retry-After"] or 1), str(error)
+            if error.code not in (429, 502, 503, 504) or delay_s > 60:
                 problem = json.load(error)
                 sys.exit(f"{problem['title']} ({problem['type']}: {problem.get('detail', '')})")
-            time.sleep(int(error.headers["Retry-After"] or 1))
-        except OSError:
-            time.sleep(1)
-    sys.exit("no answer from the portal")
+        except (urllib.error.URLError, http.client.HTTPException, ConnectionError, TimeoutError) as error:
+            delay_s, reason = 1, str(error)
+        print(f"will retry {PORTAL}: {reason}", file=sys.stderr)
+        time.sleep(delay_s + random.random())
 
 
-def draw_code() -> tuple[str, str]:
-    """A family's code, and what the queue keeps of it."""
-    code = secrets.token_bytes(16)
-    digits, check = f"{int.from_bytes(code, 'big'):039d}", 0
+# ---- The family's file. A real portal would use its database. ----
+
+def save(path: str, family: dict[str, Any]) -> None:
+    """Replaces the file atomically. Only its owner can read it, because it holds the family code."""
+    with tempfile.NamedTemporaryFile("w", dir=os.path.dirname(path) or ".", delete=False) as file:
+        json.dump(family, file)
+        file.flush()
+        os.fsync(file.fileno())
+    os.replace(file.name, path)
+
+
+def load(path: str) -> dict[str, Any]:
+    if not os.path.exists(path):
+        return {}
+    with open(path) as file:
+        return dict(json.load(file))
+
+
+def load_applicant(path: str) -> dict[str, Any]:
+    family = load(path)
+    return family if "application" in family else sys.exit(f"{path}: this family has no application; run `apply` first")
+
+
+# ---- The family's actions ----
+
+def new_family() -> dict[str, Any]:
+    secret = secrets.token_bytes(16)
+    digits, check = f"{int.from_bytes(secret, 'big'):039d}", 0
     for digit in digits:
         check = int(DAMM[check][int(digit)])
-    return f"{digits}{check}", hashlib.sha256(code).hexdigest()
+    return {"request": secrets.token_hex(16), "code": f"{digits}{check}",
+            "secret_hash": hashlib.sha256(secret).hexdigest(), "told": [], "status": ""}
 
 
-def apply(territory: str, birth_year: str, iin: str) -> None:
-    code, secret_hash = draw_code()
-    path = "/api/v1/applications"
-    child = {"territory": int(territory), "birth_year": int(birth_year), "kind": "ordinary", "iin": iin, "secret_hash": secret_hash}
-    company = {"Kezek-Partner": Key(KEY_FILE).line("POST", path, json.dumps(child))} if KEY_FILE else {}
-    entered = call("POST", path, child, **company)
-    print(f"application {entered['application']}, position {entered['position']}, code {code}")
+def apply(path: str, territory: str, birth_year: str, iin: str) -> None:
+    """The gateway refuses an application for a closed territory or birth year."""
+    family = load(path) or new_family()
+    save(path, family)  # A run after a crash then sends the same request.
+    child = {"territory": int(territory), "birth_year": int(birth_year), "kind": "ordinary", "iin": iin,
+             "secret_hash": family["secret_hash"]}
+    family["application"] = call("applications", child, request=family["request"])["application"]
+    save(path, family)
+    print(f"Your application has the number {family['application']}. Please keep its code: {family['code']}")
 
 
-def show(number: str) -> None:
-    child = call("GET", f"/api/v1/applications/{number}")
-    print(f"application {number} is {child['state']}, position {child['position']}")
+def wish(path: str, *kindergartens: str) -> None:
+    family = load_applicant(path)
+    call(f"applications/{family['application']}/wish", {"kindergartens": list(map(int, kindergartens))}, family["code"])
+    print("Your list of kindergartens is saved.")
 
 
-def listen(number: str) -> None:
-    call("GET", f"/api/v1/applications/{number}")  # ends if there is none
-    while True:  # a connection may end at any time; the next one tells the present state again
+def claim(path: str, kindergarten: str) -> None:
+    family = load_applicant(path)
+    call(f"applications/{family['application']}/claim", {"kindergartens": [int(kindergarten)]}, family["code"])
+    print("The place is reserved for your child.")
+
+
+# ---- The family's news ----
+
+def wake_ups(application: int) -> Iterator[None]:
+    """Yields whenever the application may have changed. A transfer causes no event, but `alive` comes every 15 s."""
+    while True:
+        yield
         try:
-            with urllib.request.urlopen(f"{PORTAL}/api/v1/events?application={number}", timeout=30) as events:
-                for line in events:
-                    child = json.loads(line[6:]) if line.startswith(b"data: {") else {}
-                    if child.get("state") == "called":
-                        print(f"application {number} is called, until {child['last_day']}")
-                        return
-        except OSError:
-            time.sleep(1)
+            with send(f"events?application={application}") as events:
+                yield from (None for line in events if line.startswith(b"event:"))
+        except (OSError, http.client.HTTPException):
+            pass
+        time.sleep(10)  # The stream was closed or refused, so poll until it opens again.
 
 
-def claim(number: str, code: str, kindergarten: str) -> None:
-    taken = call("POST", f"/api/v1/applications/{number}/claim", {"kindergartens": [int(kindergarten)]},
-                 Authorization=f"Receipt {code}")
-    print(f"kindergarten {taken['kindergarten']}, papers until {taken['last_day']}")
+def describe(child: dict[str, Any]) -> str:
+    family, transfer = child["family"], child["family"].get("transfer")
+    place = "Kindergarten {} has a place for your child. Please bring the documents by {}."
+    if child["state"] == "waiting":
+        return f"Your child is number {child['position']} in the queue."
+    if child["state"] == "called":
+        return f"Please choose a kindergarten by {child['last_day']}."
+    if child["state"] == "referred":  # When places go by wishes, this can follow "waiting" directly.
+        return place.format(family["kindergarten"], family["last_day"])
+    if transfer and not transfer["confirmed"]:
+        return place.format(transfer["destination"], transfer["last_day"])
+    if transfer:
+        return "Your documents are accepted. Please wait for the transfer."
+    if family.get("attends"):
+        return f"Your child is enrolled in kindergarten {family['attends']}."
+    return f"Your application is {child['state']}."
 
+
+def tell_history(family: dict[str, Any], sentences: dict[str, str]) -> None:
+    """Prints the events that the family has not heard of, including those while this program was not running."""
+    history = call(f"applications/{family['application']}/changes?from=all&causes=2", code=family["code"])
+    for day in reversed(history["days"]):
+        for move in day["moves"]:
+            event = f"{day['date']} {move['cause']} {move['last_index']}"
+            if move["cause"].startswith("own_") and event not in family["told"]:
+                values = move | {"n": move["count"]}
+                sentence = re.sub(r"\{(\w+)\}", lambda name: str(values.get(name[1])), sentences[move["cause"]])
+                print(f"{day['date']}: {sentence}.", flush=True)
+                family["told"].append(event)
+
+
+def follow(path: str) -> None:
+    """Tells the family before it saves its progress, so a crash can repeat news but not lose it."""
+    family, sentences = load_applicant(path), call("sentences")["cause"]
+    for _ in wake_ups(family["application"]):
+        tell_history(family, sentences)
+        child = call(f"applications/{family['application']}", code=family["code"])
+        if describe(child) != family["status"]:
+            family["status"] = describe(child)
+            print(family["status"], flush=True)
+        save(path, family)
+        if child["state"] == "withdrawn" or (child["state"] == "enrolled" and not child["family"].get("wishes")):
+            return
+
+
+# ---- Other uses of a key ----
 
 def report(birth_year: str, places: str) -> None:
-    key, path = Key(KEY_FILE or sys.exit("KEZEK_KEY is missing")), "/api/v1/staff"
-    staff = call("GET", path, Authorization=f"Staff {key.line('GET', path)}")
-    actor = next((one for one in staff["actors"] if one["role"] == "kindergarten"), None) or sys.exit("the key is no kindergarten's")
+    """Staff sign the ledger's record itself."""
+    key, staff = Key(), call("staff", as_staff=True)
+    actors = [actor for actor in staff["actors"] if actor["role"] == "kindergarten"]
+    actor = actors[0] if actors else sys.exit("KEZEK_KEY is not the key of a kindergarten.")
     request = secrets.token_bytes(16)
     record = struct.pack("<BBHq16sIIHBi", 2, VACANCY, SIGNED, staff["clock"], request, actor["number"],
                          actor["kindergarten"], int(birth_year), 0, int(places))
     signature = key.private.sign(b"kezek command v1\n" + bytes.fromhex(staff["cluster"]) + record)
-    body = {"record": record, "key": key.public, "signature": signature}
-    own = call("POST", "/api/v1/vacancies", {name: base64.b64encode(value).decode() for name, value in body.items()}, request.hex())
-    print(f"kindergarten {own['kindergarten']}: {sum(each['free'] for each in own['places'])} free")
+    parts = {"record": record, "key": key.public, "signature": signature}
+    body = {name: base64.b64encode(value).decode() for name, value in parts.items()}
+    own = call("vacancies", body, request=request.hex(), as_staff=True)
+    print(f"Free places in kindergarten {own['kindergarten']}: {sum(each['free'] for each in own['places'])}")
 
 
-COMMANDS = {"apply": apply, "show": show, "listen": listen, "claim": claim, "report": report}
+def pseudonym(iin: str) -> None:
+    print(call("pseudonyms", {"iin": [iin]})["child"][0] or sys.exit(f'"{iin}" is not a valid identity number.'))
+
+
+def main() -> None:
+    commands: dict[str, Callable[..., None]] = {
+        "apply": apply, "wish": wish, "claim": claim, "follow": follow, "report": report, "pseudonym": pseudonym}
+    try:
+        command = commands[sys.argv[1]]
+        inspect.signature(command).bind(*sys.argv[2:])
+    except (LookupError, TypeError):
+        sys.exit(__doc__)
+    try:
+        command(*sys.argv[2:])
+    except (OSError, ValueError) as error:
+        sys.exit(f"portal.py: {error}")
+    except KeyboardInterrupt:
+        pass
+
 
 if __name__ == "__main__":
-    if len(sys.argv) < 2 or sys.argv[1] not in COMMANDS:
-        sys.exit(__doc__)
-    COMMANDS[sys.argv[1]](*sys.argv[2:])
+    main()

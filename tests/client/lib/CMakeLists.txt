@@ -45,10 +45,3 @@ find_program(ABIDIFF abidiff)
 if(ABIDIFF AND CMAKE_C_COMPILER_ID STREQUAL GNU AND CMAKE_BUILD_TYPE STREQUAL Debug AND NOT KZ_SANITIZE)
     add_test(NAME library_abi COMMAND ${PROJECT_SOURCE_DIR}/ops/abi ${PROJECT_BINARY_DIR})
 endif()
-
-if(TARGET kezekd)
-    add_test(NAME examples COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_examples.py
-        ${PROJECT_BINARY_DIR}/client/examples)
-    set_tests_properties(examples PROPERTIES
-        ENVIRONMENT "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>")
-endif()

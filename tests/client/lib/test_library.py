@@ -97,24 +97,18 @@ class Library(unittest.TestCase):
             self.assertIn(f"{function}(", page.read_text())
 
     def test_the_examples_build_against_an_installed_library(self):
-        """With pkg-config, and with a copy of their folder and find_package()."""
+        """This uses pkg-config. tests/client/examples/test_guides.py uses CMake."""
         root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         run("cmake", "--install", str(BUILD / "client" / "lib"), "--prefix", str(root / "usr"))
         libraries = next(root.rglob("libkezek.so")).parent
         self.assertTrue((root / "usr/share/doc/kezek/openapi.json").exists())
-        examples = shutil.copytree(root / "usr/share/doc/kezek/examples", root / "examples")
         environment = dict(os.environ, PKG_CONFIG_PATH=str(libraries / "pkgconfig"), LD_LIBRARY_PATH=str(libraries))
-        programs = {}
-        for name in ("apply", "watch", "families"):
-            package = "libkezek_uv" if name == "families" else "libkezek"
-            flags = run("pkg-config", "--cflags", "--libs", package, env=environment).split()
-            programs[name] = str(root / name)
-            run("cc", *WARNINGS, str(examples / f"{name}.c"), "-o", programs[name], *flags)
-        run("cmake", "-G", "Ninja", "-B", str(root / "build"), "-S", str(examples), f"-DCMAKE_PREFIX_PATH={root / 'usr'}")
-        run("cmake", "--build", str(root / "build"))
-        for program in (programs["apply"], str(root / "build" / "kezek-example-apply")):
-            done = subprocess.run([program, "nonsense", "1", "2021"], env=environment, capture_output=True, text=True)
-            self.assertEqual((done.returncode, done.stderr), (2, 'apply: endpoint "nonsense" is not HOST:PORT\n'))
+        for name, packages in ("portal", ["libkezek", "jansson"]), ("uv", ["libkezek_uv"]):
+            flags = run("pkg-config", "--cflags", "--libs", *packages, env=environment).split()
+            sources = map(str, (root / "usr/share/doc/kezek/examples" / name).glob("*.c"))
+            run("cc", *WARNINGS, *sources, "-o", str(root / name), *flags)
+            done = subprocess.run([root / name], env=environment, capture_output=True, text=True)
+            self.assertEqual((done.returncode, done.stderr[:7]), (2, "usage: "))
 
     def test_a_program_in_cpp_links(self):
         if shutil.which("c++") is None:

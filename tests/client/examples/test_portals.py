@@ -1,0 +1,246 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""Runs the example portals against the sandbox, with the role `portal`: test_portals.py NAME...
+
+NAME is c, confined (the C example with a key that may not watch), python, javascript, php or java. Each portal serves a
+family with a birth year of its own, so that their queues are independent.
+"""
+import concurrent.futures
+import datetime
+import json
+import re
+import secrets
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+
+from sandbox import BUILD, PATIENCE_S, ROOT, SKIPPED, Sandbox, cluster, output_of, run
+
+NAMES = sys.argv[1:]
+HTTP = ROOT / "client/examples/http"
+CLASSES = tempfile.TemporaryDirectory()
+PROGRAMS = {
+    "c": [BUILD / "client/examples/kezek-example-portal"],
+    "confined": [BUILD / "client/examples/kezek-example-portal"],
+    "python": [sys.executable, HTTP / "portal.py"],
+    "javascript": ["node", HTTP / "portal.mjs"],
+    "php": ["php", HTTP / "portal.php"],
+    "java": ["java", "-cp", CLASSES.name, "Portal"],
+}
+NEEDS = {"javascript": "node", "php": "php", "java": "javac"}
+IINS = ["229999500015", "229999500602", "229999501201"]
+THIS_YEAR = datetime.date.today().year
+PLACE = r"Kindergarten {} has a place for your child\. Please bring the documents by \d{{4}}-\d\d-\d\d\."
+
+
+class Family:
+    """One family, and the portal that serves it."""
+
+    def __init__(self, test, name, ordinal):
+        self.test, self.town, self.name = test, test.town, name
+        self.is_http = name not in ("c", "confined")
+        self.year = THIS_YEAR - 1 - ordinal
+        self.file = self.town.directory / f"{name}.family"
+        self.key = "confined" if name == "confined" else "company"
+        self.child = IINS[ordinal]
+        if not self.is_http:
+            self.child = output_of(*PROGRAMS["python"], "pseudonym", self.child, **self.options()).strip()
+        self.follower = None
+
+    def options(self, key=None):
+        return {"env": self.town.environment | {"KEZEK_KEY": str(self.town.directory / f"{key or self.key}.key")}}
+
+    def act(self, action, *words):
+        return output_of(*PROGRAMS[self.name], action, self.file, *words, **self.options())
+
+    def is_refused(self, pattern, action, *words):
+        done = run(*PROGRAMS[self.name], action, self.file, *words, **self.options())
+        self.test.assertEqual((done.returncode, done.stdout), (1, ""), self.name)
+        self.test.assertRegex(done.stderr, pattern, self.name)
+
+    def apply(self):
+        receipt = self.act("apply", 1, self.year, self.child)
+        self.number, self.code = re.fullmatch(r"Your .* number (\d+)\. Please .* code: (\d{40})\n", receipt).groups()
+        return receipt
+
+    def report_place(self):
+        if not self.is_http:
+            self.town.kezek("vacancy", 1, self.year, "ordinary", 1)
+            return
+        report = output_of(*PROGRAMS[self.name], "report", self.year, 1, **self.options("kindergarten"))
+        self.test.assertRegex(report, r"\AFree places in kindergarten 1: [1-9]\n")
+
+    def start(self):
+        self.output = self.file.with_suffix(".news")
+        with self.output.open("w") as output:
+            self.follower = subprocess.Popen([*PROGRAMS[self.name], "follow", self.file], stdout=output,
+                                             **self.options())
+        self.test.addCleanup(self.follower.wait)
+        self.test.addCleanup(self.follower.kill)
+
+    def hears(self, status):
+        """Waits until the portal has printed this status and saved its progress. Returns all output of this run."""
+        def has_saved():
+            has_exited = self.follower.poll() is not None
+            found = re.search(status, self.output.read_text())
+            assert found or not has_exited, f"{self.name} exited after {self.output.read_text()!r}"
+            return found and found[0].encode() in self.file.read_bytes()
+
+        cluster.wait_for(has_saved, what=f"{status} from {self.name}")
+        return self.output.read_text()
+
+    def kill(self):
+        self.follower.kill()
+        self.follower.wait()
+
+    def hears_after_restart(self, status):
+        self.start()
+        news = self.hears(status)
+        self.kill()
+        return news
+
+    def expect(self, news, c, http, confined=None):
+        self.test.assertIn(http if self.is_http else confined if confined and self.name == "confined" else c, news)
+
+
+class Portals(unittest.TestCase):
+    def open(self, *options):
+        self.town = self.enterContext(Sandbox(*options))
+        self.families = [Family(self, name, ordinal) for ordinal, name in enumerate(NAMES)]
+
+    def each(self, step):
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            return list(pool.map(step, self.families))
+
+    def write(self, *words, **options):
+        """Writes as the administrator, and waits until the gateway has the entry too."""
+        index = self.town.kezek(*words, **options)[0]["index"]
+        self.town.wait_for_gateway(index)
+        return index
+
+    def set_details(self, details):
+        self.write("details", "set", 1, "-", input=json.dumps(details))
+
+    def test_a_family_chooses_when_it_is_called(self):
+        self.open("--failover")
+
+        def is_refused(year, pattern):
+            self.each(lambda family: family.is_refused(pattern, "apply", 1, year, family.child))
+
+        is_refused(THIS_YEAR - 12, r"no children born before 20\d\d|birth_year_closed")
+        self.set_details({"birth_years": {"from": THIS_YEAR - 5, "to": THIS_YEAR - 1}})
+        is_refused(THIS_YEAR - 6, f"no children born before {THIS_YEAR - 5}|birth_year_closed")
+        is_refused(THIS_YEAR, f"no children born after {THIS_YEAR - 1}|birth_year_closed")
+        self.set_details({"closed": {}})
+        is_refused(THIS_YEAR - 1, "takes no new applications")
+        self.each(lambda family: family.is_refused("has no application", "follow"))
+
+        self.set_details({})
+        receipts = self.each(Family.apply)
+        self.set_details({"closed": {}})
+        self.assertEqual(self.each(Family.apply), receipts)  # This is a retry after a lost response.
+        self.assertEqual({family.file.stat().st_mode & 0o777 for family in self.families}, {0o600})
+
+        self.each(Family.report_place)
+        self.each(Family.start)
+        self.each(lambda family: family.hears(r"Your child is number 1 in the queue\."))
+        self.town.command("kill-leader")
+        self.town.command("next-day")
+
+        def choose_and_lose_the_place(family):
+            family.hears(r"Please choose a kindergarten by \d{4}-\d\d-\d\d\.")
+            family.kill()
+            family.is_refused(r"\w+ \w+ \w+", "claim", 3)
+            family.act("claim", 1)
+            self.assertNotIn("turn came", family.hears_after_restart(PLACE.format(1)))
+
+            self.write("revoke", family.number)
+            news = family.hears_after_restart("number 1 in the queue")
+            family.expect(news, c="the offered place was withdrawn", http="The place does not exist")
+            self.assertNotIn("lapsed", news)
+
+            self.write("withdraw", family.number)
+            self.assertTrue(family.act("follow").endswith("Your application is withdrawn.\n"))
+
+        self.each(choose_and_lose_the_place)
+
+    def test_a_place_by_wishes_and_a_transfer_are_announced(self):
+        self.open("--transfers")
+
+        def apply(family):
+            family.apply()
+            family.act("wish", 2, 1)
+            family.report_place()
+            family.hears_after_restart("number 1 in the queue")
+
+        def enrol_and_ask_for_a_transfer(family):
+            self.assertNotIn("Please choose", family.hears_after_restart(PLACE.format(1)))
+            self.write("enrol", family.number, key="kindergarten")
+            self.assertTrue(family.act("follow").endswith("Your child is enrolled in kindergarten 1.\n"))
+
+            partner = self.write("apply", "--territory", 1, "--birth-year", family.year, "--kind", "ordinary",
+                                 "--category", "general", "--child", secrets.token_hex(16))
+            self.write("attend", partner, 3, "--evidence", "01" * 16)
+            self.write("wish", partner, 1)
+            family.act("wish", 3)
+            cluster.wait_for(lambda: self.town.kezek("show", partner)[0]["destination"], what="the transfer")
+            self.write("extend", partner, "--last-day", datetime.date.today() + datetime.timedelta(days=25))
+            news = family.hears_after_restart(PLACE.format(3))
+            self.write("decline", partner)
+            news += family.hears_after_restart("enrolled in kindergarten 1")
+            self.assertIn("he transfer was cancelled", news)
+            # The family learns no other application, no entry, no time, and not why the transfer ended.
+            self.assertNotRegex(re.sub(r"\d{4}-\d\d-\d\d|indergarten [13]", "", news), r"\d|declined")
+            return partner
+
+        self.each(apply)
+        self.town.command("next-day")
+        partner = self.each(enrol_and_ask_for_a_transfer)[0]
+        if "c" in NAMES:
+            self.check_libuv_example(self.families[0], partner)
+
+    def check_libuv_example(self, family, partner):
+        self.write("wish", partner, 1)
+        cluster.wait_for(lambda: self.town.kezek("show", partner)[0]["destination"], what="the second transfer")
+        command = BUILD / "client/examples/kezek-example-stop-transfer", family.number
+        self.assertEqual(run(*command, input="0" * 40, **family.options()).returncode, 1)
+        self.assertEqual(output_of(*command, input=family.code, **family.options()), "decline: ok\nwish: ok\n")
+        self.assertEqual(family.act("follow").splitlines()[-1], "The offered place was declined.")
+
+    def test_a_place_that_lapsed_while_the_portal_was_down_is_reported(self):
+        self.open("--wishes")
+        self.write("policy", "set", 1, "--referral-days", 1)
+        for days in range(5):
+            date = datetime.date.today() + datetime.timedelta(days)
+            self.write("local-calendar", "set", 1, date, "--working", "true")
+
+        def apply(family):
+            family.apply()
+            family.act("wish", 1)
+            family.report_place()
+            family.hears_after_restart("number 1 in the queue")
+
+        self.each(apply)
+        self.town.command("next-day")
+        for family in self.families:
+            if family.name == "confined":  # Without a watch, it can report only an offer that it has seen.
+                family.hears_after_restart(PLACE.format(1))
+        self.town.command("next-day")
+        self.town.command("next-day")
+        for family, news in zip(self.families, self.each(lambda each: each.hears_after_restart("is resting"))):
+            family.expect(news, c="Your child's turn came.\nThe offer has lapsed, because", confined="has lapsed",
+                          http="The child got a place from its list")
+            self.assertRegex(news, "lapsed|The referral ran out")
+
+
+if __name__ == "__main__":
+    missing = [NEEDS[name] for name in NAMES if name in NEEDS and shutil.which(NEEDS[name]) is None]
+    if missing:
+        print(f"skipped: {', '.join(missing)} is not installed")
+        sys.exit(SKIPPED)
+    with CLASSES:
+        if "java" in NAMES:
+            subprocess.run(["javac", "-d", CLASSES.name, HTTP / "Portal.java"], check=True, timeout=PATIENCE_S)
+        unittest.main(argv=sys.argv[:1], verbosity=2)
