@@ -8,5 +8,5 @@ set_tests_properties(demo_village_help PROPERTIES PASS_REGULAR_EXPRESSION "^usag
 if(TARGET kezekd AND TARGET kezek-audit-page)
     add_test(NAME demo_abuse COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_abuse.py ${PROJECT_BINARY_DIR})
     add_test(NAME demo_quickstart COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_quickstart.py ${PROJECT_BINARY_DIR})
-    kz_long_only(demo_abuse demo_quickstart)
+    set_tests_properties(demo_abuse demo_quickstart PROPERTIES LABELS release)
 endif()
