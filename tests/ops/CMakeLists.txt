@@ -3,9 +3,11 @@ foreach(part bench container demo prometheus ci setup torture)
     add_subdirectory(${part})
 endforeach()
 
-# The generated pages of the manual match the programs, and the installed manual has no dead links.
+# The generated pages of the manual match the programs, every option has a description, and the installed manual has no
+# dead links.
 if(TARGET kezekd)
     add_test(NAME docs_reference COMMAND ${PROJECT_SOURCE_DIR}/ops/reference --check ${PROJECT_BINARY_DIR}/bin)
+    add_test(NAME help_descriptions COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_help.py ${PROJECT_BINARY_DIR}/bin)
 endif()
 add_test(NAME docs_installed COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_installed_docs.py)
 
