@@ -321,6 +321,16 @@ void kezek_client_on_tick(struct kezek_client *client, uint64_t now_ms)
     kz_guard_leave(&client->guard);
 }
 
+/* ---- Requests of all kinds ---- */
+
+void kezek_client_cancel(struct kezek_client *client, const void *data)
+{
+    if (client == NULL || kz_guard_enter(&client->guard, KZ_NEED_NOTHING) != KZ_MISUSE_NONE) return;
+    kz_pending_cancel(client, data);
+    kz_watch_cancel(client, data);
+    kz_guard_leave(&client->guard);
+}
+
 uint32_t kezek_client_waiting(const struct kezek_client *client)
 {
     return client == NULL ? 0 : client->waiting;

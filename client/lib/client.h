@@ -331,6 +331,8 @@ struct pending_request *kz_pending_unsent(struct kezek_client *client);
 /* Sends the pending queries and, if the node is the leader, the pending cluster changes. */
 void kz_pending_send(struct kezek_client *client);
 void kz_pending_on_closed(struct kezek_client *client);
+/* Marks the requests that were started with DATA as cancelled. The next tick removes them. */
+void kz_pending_cancel(struct kezek_client *client, const void *data);
 void kz_pending_expire(struct kezek_client *client);
 uint64_t kz_pending_deadline(const struct kezek_client *client);
 /* Fails all pending requests. CODE is KEZEK_UNTRUSTED if every node presented an untrusted key,

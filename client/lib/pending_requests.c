@@ -183,17 +183,14 @@ uint64_t kz_pending_deadline(const struct kezek_client *client)
     return deadline;
 }
 
-void kezek_client_cancel(struct kezek_client *client, const void *data)
+void kz_pending_cancel(struct kezek_client *client, const void *data)
 {
-    if (client == NULL || kz_guard_enter(&client->guard, KZ_NEED_NOTHING) != KZ_MISUSE_NONE) return;
     for (struct pending_request *pending = client->requests; pending != NULL;
          pending = pending->next) {
         if (pending->data != data) continue;
         pending->cancelled = true;
         expire_at_next_tick(client, pending);
     }
-    kz_watch_cancel(client, data);
-    kz_guard_leave(&client->guard);
 }
 
 void kz_pending_end(struct kezek_client *client, enum kezek_code code, const char *text)

@@ -42,8 +42,9 @@ class Families(unittest.TestCase):
             self.assertEqual(first[0], 201)
             town.post("/api/v1/applications", application(2, code))
             self.assertEqual(town.post("/api/v1/applications", application(1, code), key=key), first)
-            self.assertEqual(self.refused(town.post("/api/v1/applications", application(3, code), key=key)),
-                             (422, "conflict"))
+            conflict = town.post("/api/v1/applications", application(3, code), key=key)
+            self.assertEqual(self.refused(conflict), (422, "conflict"))
+            self.assertIn("Idempotency-Key", conflict[1]["detail"])
             self.assertEqual(self.refused(town.post("/api/v1/applications", application(1, code))), (409, "duplicate"))
             self.assertEqual(self.refused(town.post("/api/v1/applications", application(4, code), key="no")),
                              (400, "invalid"))
