@@ -11,9 +11,9 @@
 
 #include <string.h>
 
-#define USAGE(literal)                       \
-    {                                        \
-        .code = KEZEK_USAGE, .text = literal \
+#define USAGE(literal)                          \
+    {                                           \
+        .code = KEZEK_USAGE, .text = "" literal \
     }
 #define NO_CONNECTION USAGE("the connection is NULL")
 
