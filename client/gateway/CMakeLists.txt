@@ -41,7 +41,8 @@ kz_library(kz_gateway
     api/call/paging.c api/call/reply.c api/call/signed_commands.c
     api/handlers/family/decline_and_stop.c api/handlers/family/family_commands.c api/handlers/family/new_application.c
     api/handlers/family/place_claims.c api/handlers/family/resting_application.c api/handlers/family/subscriptions.c
-    api/handlers/public/demo.c api/handlers/public/entry_events.c api/handlers/public/events.c
+    api/handlers/public/demo.c api/handlers/public/entry_events.c api/handlers/public/event_query.c
+    api/handlers/public/events.c
     api/handlers/public/health_and_metrics.c api/handlers/public/pages.c api/handlers/public/preview.c
     api/handlers/public/proofs.c api/handlers/public/queries.c api/handlers/public/territories.c
     api/handlers/public/witnesses.c

@@ -66,7 +66,7 @@ json_t *kz_view_queues(const struct kz_view *view, struct kz_wishless_counts *wi
 
 /* Returns PAGE of the waiting applications of QUEUE. Its limit is at most KZ_PAGE_LIMIT_MAX. */
 json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue,
-                      const struct kz_page *page);
+                      const struct kz_page_request *page);
 
 /* A hypothetical change whose effect on a queue is to be previewed. Either a new application joins
  * `queue`, or an existing one moves within `queue` or into it. */

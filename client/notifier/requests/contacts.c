@@ -187,7 +187,7 @@ json_t *kz_request_list_looks(const struct kz_notifier_request *request)
     const char *query = kz_request_text(request->json, "query");
     const struct kz_paging paging = {KZ_CURSOR_BEFORE, KZ_LOOKS_LISTED_MAX, KZ_LOOKS_LISTED_MAX};
     char problem[KZ_PAGE_PROBLEM_SIZE];
-    struct kz_page page;
+    struct kz_page_request page;
 
     if (request->number > UINT32_MAX ||
         !kz_machine_actor(request->view.machine, (uint32_t)request->number, &actor))

@@ -4,7 +4,7 @@
 
 #include "client/gateway/api/call/reply.h"
 
-bool kz_paging_read(struct kz_call *call, struct kz_paging paging, struct kz_page *out_page)
+bool kz_paging_read(struct kz_call *call, struct kz_paging paging, struct kz_page_request *out_page)
 {
     char problem[KZ_PAGE_PROBLEM_SIZE];
 
@@ -15,7 +15,7 @@ bool kz_paging_read(struct kz_call *call, struct kz_paging paging, struct kz_pag
 
 void kz_paging_reply(struct kz_call *call, json_t *response, const char *member)
 {
-    struct kz_page page;
+    struct kz_page_request page;
 
     if (kz_paging_read(call, KZ_PAGING_OPTIONAL, &page)) {
         kz_reply(call, 200, kz_page_cut(&page, response, member));

@@ -7,7 +7,8 @@
 #include "client/gateway/views/base/page.h"
 
 /* Reads the page that CALL asks for. On failure, sends an error response and returns false. */
-bool kz_paging_read(struct kz_call *call, struct kz_paging paging, struct kz_page *out_page);
+bool kz_paging_read(struct kz_call *call, struct kz_paging paging,
+                    struct kz_page_request *out_page);
 
 /* Responds like kz_reply() with RESPONSE, whose array MEMBER is a whole list. If CALL asks for a
  * page, the response has only that page. */

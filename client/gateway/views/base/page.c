@@ -19,7 +19,7 @@ static const struct {
     [KZ_CURSOR_BEFORE] = {"before", 0, INT64_MAX, INT64_MAX},
 };
 
-bool kz_page_read(const char *query, struct kz_paging paging, struct kz_page *out_page,
+bool kz_page_read(const char *query, struct kz_paging paging, struct kz_page_request *out_page,
                   char out_problem[static KZ_PAGE_PROBLEM_SIZE])
 {
     /* `cursor` is read last, so that a client can add it to the request for its first page. */
@@ -41,7 +41,7 @@ bool kz_page_read(const char *query, struct kz_paging paging, struct kz_page *ou
                        "limit: must be a number between 1 and %" PRIu32, paging.limit_max);
         return false;
     }
-    *out_page = (struct kz_page){
+    *out_page = (struct kz_page_request){
         .cursor = (uint64_t)(cursor < 0 ? cursor_kinds[paging.cursor_kind].start : cursor),
         .limit = limit < 0 ? paging.limit_default : (uint32_t)limit,
         .has_cursor = cursor >= 0,
@@ -55,20 +55,20 @@ json_t *kz_page_next(uint64_t next)
     return next == 0 ? json_null() : json_integer((json_int_t)next);
 }
 
-uint32_t kz_page_count(const struct kz_page *page, uint64_t count)
+uint32_t kz_page_count(const struct kz_page_request *page, uint64_t count)
 {
     KZ_ASSERT(page->cursor > 0 && page->limit > 0);
     uint64_t left = page->cursor > count ? 0 : count - page->cursor + 1;
     return left < page->limit ? (uint32_t)left : page->limit;
 }
 
-uint64_t kz_page_following(const struct kz_page *page, uint64_t count)
+uint64_t kz_page_following(const struct kz_page_request *page, uint64_t count)
 {
     uint64_t next = page->cursor + page->limit;
     return next <= count ? next : 0;
 }
 
-json_t *kz_page_cut(const struct kz_page *page, json_t *response, const char *member)
+json_t *kz_page_cut(const struct kz_page_request *page, json_t *response, const char *member)
 {
     if (response == NULL || !page->is_requested) return response;
     const json_t *whole = json_object_get(response, member);

@@ -29,7 +29,7 @@ struct kz_paging {
 /* The paging of a list that is returned whole unless the client asks for a page. */
 #define KZ_PAGING_OPTIONAL ((struct kz_paging){KZ_CURSOR_FIRST, KZ_PAGE_WHOLE, KZ_PAGE_LIMIT_MAX})
 
-struct kz_page {
+struct kz_page_request {
     uint64_t cursor;
     uint32_t limit;
     bool has_cursor;   /* True if the query has a cursor. */
@@ -38,7 +38,7 @@ struct kz_page {
 
 /* Reads the page that QUERY asks for. If a parameter is invalid, returns false and describes it in
  * OUT_PROBLEM. */
-bool kz_page_read(const char *query, struct kz_paging paging, struct kz_page *out_page,
+bool kz_page_read(const char *query, struct kz_paging paging, struct kz_page_request *out_page,
                   char out_problem[static KZ_PAGE_PROBLEM_SIZE]);
 
 /* Returns the value of `next` for the cursor NEXT, which is 0 after the last page. */
@@ -47,13 +47,13 @@ json_t *kz_page_next(uint64_t next);
 /* The remaining functions are for KZ_CURSOR_FIRST, and a list of COUNT items. */
 
 /* Returns the number of items on PAGE. */
-uint32_t kz_page_count(const struct kz_page *page, uint64_t count);
+uint32_t kz_page_count(const struct kz_page_request *page, uint64_t count);
 
 /* Returns the cursor of the page after PAGE, or 0 if there is none. */
-uint64_t kz_page_following(const struct kz_page *page, uint64_t count);
+uint64_t kz_page_following(const struct kz_page_request *page, uint64_t count);
 
 /* If PAGE was requested, reduces the array MEMBER of RESPONSE to it, and adds `next`. Returns
  * RESPONSE, which may be NULL. */
-json_t *kz_page_cut(const struct kz_page *page, json_t *response, const char *member);
+json_t *kz_page_cut(const struct kz_page_request *page, json_t *response, const char *member);
 
 #endif

@@ -57,7 +57,7 @@ json_t *kz_view_queues(const struct kz_view *view, struct kz_wishless_counts *wi
 }
 
 json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue,
-                      const struct kz_page *page)
+                      const struct kz_page_request *page)
 {
     uint64_t numbers[KZ_PAGE_LIMIT_MAX];
     uint32_t first = (uint32_t)page->cursor;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Follows the roles and the details through the ledger, and checks each application of a portal against
- * those of its time. */
+/* Follows the roles and the details through the ledger, and checks each application of a portal
+ * against those of its time. */
 #include "client/gateway/views/staff/irregular_applications.h"
 
 #include "client/common/json/details_content.h"
@@ -184,13 +184,14 @@ static json_t *describe(const struct kz_machine *machine, const struct kz_admiss
     bool is_still_refused = (item->was_closed && admission->is_closed) ||
                             !kz_admission_takes_year(admission, application.queue.birth_year);
     if (is_still_refused)
-        return kz_work_row(&application, item->was_closed ? "territory_closed" : "birth_year_closed");
+        return kz_work_row(&application,
+                           item->was_closed ? "territory_closed" : "birth_year_closed");
     /* It has an earlier date than the families that waited for the opening could get. */
     return item->had_details ? kz_work_row(&application, "before_opening") : NULL;
 }
 
 json_t *kz_view_irregular(const struct kz_view *view, const struct kz_irregular *irregular,
-                          uint32_t territory, const struct kz_page *page)
+                          uint32_t territory, const struct kz_page_request *page)
 {
     struct kz_admission admission;
 

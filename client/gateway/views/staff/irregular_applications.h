@@ -24,6 +24,6 @@ void kz_irregular_add_entry(struct kz_irregular *irregular, uint64_t index,
 /* Returns PAGE of the schema `Irregular`, or NULL for an unknown territory. The cost is bounded,
  * and does not depend on the number of regular applications. */
 json_t *kz_view_irregular(const struct kz_view *view, const struct kz_irregular *irregular,
-                          uint32_t territory, const struct kz_page *page);
+                          uint32_t territory, const struct kz_page_request *page);
 
 #endif

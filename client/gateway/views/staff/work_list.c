@@ -115,7 +115,7 @@ static json_t *describe(void *context, const struct kz_application_view *applica
 }
 
 json_t *kz_view_work_list(const struct kz_view *view, uint32_t territory,
-                          const struct kz_page *bounds)
+                          const struct kz_page_request *bounds)
 {
     struct kz_local local;
 

@@ -9,7 +9,7 @@
 /* A request for one page. */
 struct kz_work_page {
     uint32_t territory;
-    struct kz_page bounds;
+    struct kz_page_request bounds;
     /* Returns a new row for a live or attending APPLICATION, or NULL if it is not to be listed. */
     json_t *(*describe)(void *context, const struct kz_application_view *application);
     void *context;
@@ -23,6 +23,6 @@ json_t *kz_work_row(const struct kz_application_view *application, const char *r
 
 /* Returns one page of the schema `WorkList`, or NULL for an unknown territory. */
 json_t *kz_view_work_list(const struct kz_view *view, uint32_t territory,
-                          const struct kz_page *bounds);
+                          const struct kz_page_request *bounds);
 
 #endif

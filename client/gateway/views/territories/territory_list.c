@@ -97,7 +97,7 @@ static void update(struct listed_territory *item, const struct kz_view *view, ui
 }
 
 char *kz_territory_list_write(struct kz_territory_list *list, const struct kz_view *view,
-                              const struct kz_page *page)
+                              const struct kz_page_request *page)
 {
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;

@@ -18,6 +18,6 @@ void kz_territory_list_destroy(struct kz_territory_list *list); /* LIST may be N
 /* Returns PAGE of the list as allocated JSON text, whose items equal those of kz_view_territory().
  * VIEW must have the same language in every call. */
 char *kz_territory_list_write(struct kz_territory_list *list, const struct kz_view *view,
-                              const struct kz_page *page);
+                              const struct kz_page_request *page);
 
 #endif

@@ -70,7 +70,8 @@ static json_t *describe_match(const struct kz_view *view, struct kz_territory_ma
 }
 
 json_t *kz_view_territory_search(const struct kz_view *view, struct kz_territory_index *index,
-                                 const struct kz_territory_query *query, const struct kz_page *page)
+                                 const struct kz_territory_query *query,
+                                 const struct kz_page_request *page)
 {
     const struct kz_territory_matches matches =
         kz_territory_index_search(index, view->machine, view->directory, query);

@@ -17,7 +17,7 @@ json_t *kz_view_territory_names(const struct kz_view *view, uint32_t territory);
 /* Returns PAGE of the matches of QUERY. */
 json_t *kz_view_territory_search(const struct kz_view *view, struct kz_territory_index *index,
                                  const struct kz_territory_query *query,
-                                 const struct kz_page *page);
+                                 const struct kz_page_request *page);
 
 /* Returns the number of the territory with which a small installation's pages start, or 0 if the
  * installation is large or empty. */

@@ -4,6 +4,7 @@
 #include "client/gateway/api/handlers/public/events.h"
 
 #include "client/gateway/api/handlers/public/entry_events.h"
+#include "client/gateway/api/handlers/public/event_query.h"
 #include "client/gateway/api/operations/application_details.h"
 #include "client/gateway/api/state/territory_watch.h"
 #include "statemachine/base/allocator.h"
@@ -27,9 +28,6 @@
 #define BATCH_MAX 128
 /* The most applications whose state one turn reads. */
 #define POSITIONS_MAX 16
-/* The most that one stream can follow. */
-#define TERRITORIES_MAX  20
-#define APPLICATIONS_MAX 200
 
 static const char alive[] = "event: alive\ndata:\n\n";
 
@@ -410,91 +408,41 @@ uint64_t kz_events_update_count(const struct kz_events *events)
 
 /* ---- The handler ---- */
 
-/* Reads the index of the first entry to send, which is 0 if the client wants no entries. On
- * failure, sends an error response and returns false. */
-static bool read_from(struct kz_call *call, uint64_t *out_from)
+static void follow(struct listener *listener, const struct kz_event_query *query)
 {
-    const char *last = kz_http_request_header(call->request, "Last-Event-ID");
-    char empty[1];
-    int64_t from = 0;
+    listener->territory_count = query->territory_count;
+    if (query->territory_count > 0)
+        listener->territories =
+            kz_alloc_zeroed(query->territory_count * sizeof *listener->territories);
+    for (size_t i = 0; i < query->territory_count; i++)
+        listener->territories[i].number = query->territories[i];
 
-    if (!kz_http_request_field(call->request, "from", empty, sizeof empty) &&
-        !kz_http_query_number(call->request->query, "from", 0, INT64_MAX, &from)) {
-        kz_reply_error(call, "invalid", "from: must be the index of a ledger entry");
-        return false;
-    }
-    if (last == NULL || from == 0) {
-        *out_from = (uint64_t)from;
-        return true;
-    }
-    uint64_t last_index = strtoull(last, NULL, 10);
-    if (last_index > kz_mirror_applied(call->gateway->mirror)) {
-        kz_reply_error(call, "not_found",
-                       "Last-Event-ID: the ledger ends before this entry, because it was "
-                       "restored from a backup; discard your data and start again");
-        return false;
-    }
-    *out_from = last_index + 1;
-    return true;
-}
-
-/* Reads the list in the query parameter NAME, in which 0 stands for nothing. On failure, sends an
- * error response and returns false. */
-static bool read_numbers(struct kz_call *call, const char *name, uint32_t *out_numbers,
-                         size_t capacity, size_t *out_count)
-{
-    char detail[160];
-    size_t count = 0;
-
-    if (!kz_http_query_numbers(call->request->query, name, 0, out_numbers, capacity, &count)) {
-        (void)snprintf(detail, sizeof detail,
-                       "%s: must be at most %zu numbers up to %" PRIu32
-                       ", separated by commas; open another stream for more",
-                       name, capacity, UINT32_MAX);
-        kz_reply_error(call, "invalid", detail);
-        return false;
-    }
-    *out_count = 0;
-    for (size_t i = 0; i < count; i++)
-        if (out_numbers[i] != 0) out_numbers[(*out_count)++] = out_numbers[i];
-    return true;
+    listener->application_count = query->application_count;
+    if (query->application_count > 0)
+        listener->applications =
+            kz_alloc_zeroed(query->application_count * sizeof *listener->applications);
+    for (size_t i = 0; i < query->application_count; i++)
+        listener->applications[i].number = query->applications[i];
 }
 
 void kz_get_events(struct kz_call *call)
 {
     struct kz_gateway *gateway = call->gateway;
     struct kz_events *events = gateway->events;
-    uint32_t territories[TERRITORIES_MAX];
-    uint32_t applications[APPLICATIONS_MAX];
-    size_t territory_count = 0;
-    size_t application_count = 0;
-    uint64_t from = 0;
+    struct kz_event_query query;
 
-    if (!read_numbers(call, "territory", territories, TERRITORIES_MAX, &territory_count) ||
-        !read_numbers(call, "application", applications, APPLICATIONS_MAX, &application_count) ||
-        !read_from(call, &from))
-        return;
+    if (!kz_event_query_read(call, &query)) return;
     struct listener *listener = kz_allocator_system.allocate(NULL, sizeof *listener);
     *listener = (struct listener){
         .events = events,
         .exchange = call->exchange,
-        .next_index = from,
-        .territory_count = territory_count,
-        .application_count = application_count,
+        .next_index = query.from,
         .states_due_ms = events->states_ms + 1,
         .sent_ms = uv_now(gateway->loop),
         .language = call->language,
         .next = events->listeners,
     };
-    if (territory_count > 0)
-        listener->territories = kz_alloc_zeroed(territory_count * sizeof *listener->territories);
-    for (size_t i = 0; i < territory_count; i++)
-        listener->territories[i].number = territories[i];
-    if (application_count > 0)
-        listener->applications =
-            kz_alloc_zeroed(application_count * sizeof *listener->applications);
-    for (size_t i = 0; i < application_count; i++)
-        listener->applications[i].number = applications[i];
+    follow(listener, &query);
     if (listener->next != NULL) listener->next->previous = listener;
     events->listeners = listener;
     join_watches(listener, kz_mirror_machine(gateway->mirror));

@@ -170,7 +170,7 @@ void kz_get_order(struct kz_call *call)
     struct kz_queue_id queue = {.territory = (uint32_t)call->numbers[0]};
     const struct kz_paging paging = {KZ_CURSOR_FIRST, ORDER_ROWS, KZ_PAGE_LIMIT_MAX};
     char text[KZ_HTTP_HEAD_SIZE_MAX];
-    struct kz_page page;
+    struct kz_page_request page;
 
     bool is_queue =
         call->numbers[1] <= KZ_BIRTH_YEAR_MAX &&
@@ -237,7 +237,7 @@ void kz_get_changes(struct kz_call *call)
     char causes[KZ_HTTP_HEAD_SIZE_MAX] = "1";
     int32_t date = 0;
     int32_t days = DEFAULT_DAYS;
-    struct kz_page page;
+    struct kz_page_request page;
 
     if (!kz_machine_application(view.machine, call->numbers[0], &application) ||
         !kz_local_read(&view, application.queue.territory, &local)) {

@@ -11,7 +11,7 @@
 void kz_get_territories(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
-    struct kz_page page;
+    struct kz_page_request page;
 
     if (!kz_paging_read(call, KZ_PAGING_OPTIONAL, &page)) return;
     char *text =
@@ -38,7 +38,7 @@ void kz_get_territory_search(struct kz_call *call)
     const char *parameters = call->request->query;
     struct kz_territory_query query = {.among_count = 0};
     const struct kz_paging paging = {KZ_CURSOR_FIRST, KZ_TERRITORY_PAGE, KZ_TERRITORY_PAGE_MAX};
-    struct kz_page page;
+    struct kz_page_request page;
 
     if (!kz_http_query_text(parameters, "text", query.text, sizeof query.text)) {
         kz_reply_error(call, "invalid",

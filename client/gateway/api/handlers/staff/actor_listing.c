@@ -24,7 +24,7 @@ struct actor_query {
     uint8_t role;
     bool has_key;
     uint8_t key_hash[KZ_HASH_SIZE];
-    struct kz_page page;
+    struct kz_page_request page;
 };
 
 /* The territories that a key administers, in ascending order. The territory 0 means all. */
@@ -222,10 +222,12 @@ static json_t *list_page(const struct kz_call *call, const struct kz_view *view,
                          const struct administered *own, const struct actor_query *query)
 {
     struct actor_matches matches = find_matches(call, view, own, query);
-    const struct kz_page *page = &query->page;
+    const struct kz_page_request *page = &query->page;
     json_t *rows = json_array();
 
-    for (uint32_t i = 0; i < kz_page_count(page, matches.count); i++) {
+    uint32_t count = kz_page_count(page, matches.count);
+    KZ_ASSERT(count == 0 || matches.items != NULL);
+    for (uint32_t i = 0; i < count; i++) {
         struct kz_actor_fields actor;
         bool exists =
             kz_machine_actor_at(view->machine, matches.items[page->cursor - 1 + i].ordinal, &actor);

@@ -128,7 +128,7 @@ void kz_get_applications(struct kz_call *call)
     struct kz_application_search search = {.territory = (uint32_t)call->numbers[0],
                                            .examined_max = PAGE_EXAMINED_MAX};
     const struct kz_paging paging = {KZ_CURSOR_AFTER, KZ_PAGE_LIMIT_MAX, KZ_PAGE_LIMIT_MAX};
-    struct kz_page page;
+    struct kz_page_request page;
 
     const char *failure = read_search(call, &search);
     if (failure != NULL) {

@@ -59,7 +59,7 @@ static int compare_children(const void *a, const void *b)
 /* Selects PAGE of the applications of the children in LIST. Returns false if the list is invalid.
  */
 static bool select_children(const struct kz_call *call, const json_t *list,
-                            const struct kz_page *page, struct selection *selection)
+                            const struct kz_page_request *page, struct selection *selection)
 {
     uint8_t children[CHILDREN_MAX][KZ_ID_SIZE];
     struct kz_application_view view = {.number = page->cursor};
@@ -78,7 +78,7 @@ static bool select_children(const struct kz_call *call, const json_t *list,
 }
 
 /* Selects PAGE of the applications that are live or attend. */
-static void select_page(const struct kz_call *call, const struct kz_page *page,
+static void select_page(const struct kz_call *call, const struct kz_page_request *page,
                         struct selection *selection)
 {
     struct kz_application_view view = {.number = page->cursor};
@@ -218,7 +218,7 @@ void kz_post_known(struct kz_call *call)
     bool is_listing = children == NULL && after != NULL;
     const struct kz_paging paging = {
         KZ_CURSOR_AFTER, is_listing ? KZ_PAGE_LIMIT_MAX : KZ_PAGE_WHOLE, KZ_PAGE_LIMIT_MAX};
-    struct kz_page page;
+    struct kz_page_request page;
 
     if (!kz_paging_read(call, paging, &page)) return;
     if (is_listing) {
@@ -234,7 +234,7 @@ void kz_post_known(struct kz_call *call)
         return;
     }
     find_changes(call, &selection);
-    bool is_full = selection.count == page.limit;
-    reply(call, &selection, is_full ? selection.items[page.limit - 1].view.number : 0);
+    bool is_full = selection.count > 0 && selection.count == page.limit;
+    reply(call, &selection, is_full ? selection.items[selection.count - 1].view.number : 0);
     free(selection.items);
 }

@@ -20,7 +20,7 @@ struct overview_job {
     struct kz_call *call;
     enum kz_area_level level;
     uint32_t territory;
-    struct kz_page page; /* The parts to list, for an area. */
+    struct kz_page_request page; /* The parts to list, for an area. */
 };
 
 struct overview_backlog {
@@ -199,7 +199,7 @@ static void enqueue(struct kz_call *call, enum kz_area_level level, uint64_t ter
     bool is_area = level != KZ_AREA_TERRITORY;
     struct overview_backlog *backlog = is_area ? &overviews->areas : &overviews->territories;
     const struct kz_paging paging = {KZ_CURSOR_FIRST, PAGE_PARTS, KZ_PAGE_LIMIT_MAX};
-    struct kz_page page = {.cursor = 0};
+    struct kz_page_request page = {.cursor = 0};
 
     if (is_area && !kz_paging_read(call, paging, &page)) return;
     if (backlog->count == REQUESTS_MAX) {

@@ -12,7 +12,7 @@ static const struct kz_paging paging = {KZ_CURSOR_AFTER, KZ_PAGE_LIMIT_MAX, KZ_P
 void kz_get_work_list(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
-    struct kz_page page;
+    struct kz_page_request page;
 
     if (kz_paging_read(call, paging, &page))
         kz_reply(call, 200, kz_view_work_list(&view, (uint32_t)call->numbers[0], &page));
@@ -21,7 +21,7 @@ void kz_get_work_list(struct kz_call *call)
 static void reply_irregular(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
-    struct kz_page page;
+    struct kz_page_request page;
 
     if (kz_paging_read(call, paging, &page))
         kz_reply(
