@@ -114,7 +114,8 @@ class Paging(TownCase):
                 self.assertEqual(self.read(route, f"limit={most}")[0], 200)
                 self.assertEqual(self.read(route, f"cursor={2**32 - 1}")[0], 200)
                 for query in "limit=0", f"limit={most + 1}":
-                    self.assertEqual(self.read(route, query)[1]["detail"], f"limit: must be a number between 1 and {most}")
+                    self.assertEqual(self.read(route, query)[1]["detail"],
+                                     f"limit: must be a number between 1 and {most}")
                 self.assertRegex(self.read(route, "cursor=-1")[1]["detail"], "^cursor: ")
 
     def test_a_cursor_continues_a_list_that_began_in_the_middle(self):
