@@ -17,25 +17,31 @@
     }
 #define NO_CONNECTION USAGE("the connection is NULL")
 
-/* The callback data of a blocking call. The program does not know its address, so
+/* Returns the callback data for a new blocking call. The program does not know this address, so
  * kezek_client_cancel() cannot leave the call without a response. */
-struct waiter {
-    struct kezek_connection *connection;
-    bool is_done;
-};
-
-static void wait_for(struct waiter *waiter)
+static struct kz_waiter *new_waiter(struct kezek_connection *connection)
 {
-    while (!waiter->is_done)
+    struct kz_waiter *waiter = &connection->waiter;
+
+    /* An earlier call is still pending if its thread was cancelled. */
+    if (waiter->is_waiting) kezek_client_cancel(connection->client, waiter);
+    *waiter = (struct kz_waiter){.connection = connection};
+    return waiter;
+}
+
+static void wait_for(struct kz_waiter *waiter)
+{
+    waiter->is_waiting = true;
+    while (waiter->is_waiting)
         kezek_connection_turn(waiter->connection, TURN_MS);
 }
 
 static void store_outcome(void *data, const struct kezek_outcome *outcome)
 {
-    struct waiter *waiter = data;
+    struct kz_waiter *waiter = data;
     struct kezek_connection *connection = waiter->connection;
 
-    waiter->is_done = true;
+    waiter->is_waiting = false;
     connection->outcome = *outcome;
     if (outcome->record == NULL) return;
     memcpy(connection->record, outcome->record, outcome->record_size);
@@ -48,16 +54,16 @@ const struct kezek_outcome *kezek_submit(struct kezek_connection *connection,
     static const struct kezek_outcome none = NO_CONNECTION;
     static const struct kezek_outcome forbidden[KZ_MISUSE_END] = KZ_MISUSE_TEXTS(USAGE);
     struct kezek_client *client = kezek_connection_client(connection);
-    struct waiter waiter = {.connection = connection};
     struct kezek_error error;
 
     if (client == NULL) return &none;
     enum kz_misuse misuse = kz_guard_enter(&client->guard, KZ_NEED_ALL);
     if (misuse != KZ_MISUSE_NONE) return &forbidden[misuse];
 
+    struct kz_waiter *waiter = new_waiter(connection);
     struct kezek_outcome *outcome = &connection->outcome;
-    if (kezek_client_submit(client, command, store_outcome, &waiter, &error) == KEZEK_OK) {
-        wait_for(&waiter);
+    if (kezek_client_submit(client, command, store_outcome, waiter, &error) == KEZEK_OK) {
+        wait_for(waiter);
         command->submitted = outcome->code == KEZEK_UNKNOWN;
     } else {
         *outcome = (struct kezek_outcome){.code = error.code, .retry_ms = error.retry_ms};
@@ -69,9 +75,9 @@ const struct kezek_outcome *kezek_submit(struct kezek_connection *connection,
 
 static void store_answer(void *data, const struct kezek_answer *answer)
 {
-    struct waiter *waiter = data;
+    struct kz_waiter *waiter = data;
 
-    waiter->is_done = true;
+    waiter->is_waiting = false;
     waiter->connection->answer = *answer;
 }
 
@@ -80,7 +86,6 @@ const struct kezek_answer *kezek_ask(struct kezek_connection *connection,
 {
     static const struct kezek_answer none = NO_CONNECTION;
     static const struct kezek_answer forbidden[KZ_MISUSE_END] = KZ_MISUSE_TEXTS(USAGE);
-    struct waiter waiter = {.connection = connection};
     struct kezek_error error;
 
     if (connection == NULL) return &none;
@@ -90,10 +95,11 @@ const struct kezek_answer *kezek_ask(struct kezek_connection *connection,
     enum kz_misuse misuse = kz_guard_enter(&client->guard, KZ_NEED_ALL);
     if (misuse != KZ_MISUSE_NONE) return &forbidden[misuse];
 
+    struct kz_waiter *waiter = new_waiter(connection);
     struct kezek_answer *answer = &connection->answer;
-    if (kz_queries_start(client, question, &connection->storage, store_answer, &waiter, &error) ==
+    if (kz_queries_start(client, question, &connection->storage, store_answer, waiter, &error) ==
         KEZEK_OK) {
-        wait_for(&waiter);
+        wait_for(waiter);
     } else {
         *answer = (struct kezek_answer){.code = error.code, .retry_ms = error.retry_ms};
         memcpy(answer->text, error.text, sizeof error.text);
@@ -104,9 +110,9 @@ const struct kezek_answer *kezek_ask(struct kezek_connection *connection,
 
 static void store_changed(void *data, const struct kezek_changed *changed)
 {
-    struct waiter *waiter = data;
+    struct kz_waiter *waiter = data;
 
-    waiter->is_done = true;
+    waiter->is_waiting = false;
     waiter->connection->changed = *changed;
 }
 
@@ -116,16 +122,16 @@ const struct kezek_changed *kezek_change_cluster(struct kezek_connection *connec
     static const struct kezek_changed none = NO_CONNECTION;
     static const struct kezek_changed forbidden[KZ_MISUSE_END] = KZ_MISUSE_TEXTS(USAGE);
     struct kezek_client *client = kezek_connection_client(connection);
-    struct waiter waiter = {.connection = connection};
     struct kezek_error error;
 
     if (client == NULL) return &none;
     enum kz_misuse misuse = kz_guard_enter(&client->guard, KZ_NEED_ALL);
     if (misuse != KZ_MISUSE_NONE) return &forbidden[misuse];
 
+    struct kz_waiter *waiter = new_waiter(connection);
     struct kezek_changed *changed = &connection->changed;
-    if (kezek_client_change(client, change, store_changed, &waiter, &error) == KEZEK_OK) {
-        wait_for(&waiter);
+    if (kezek_client_change(client, change, store_changed, waiter, &error) == KEZEK_OK) {
+        wait_for(waiter);
     } else {
         *changed = (struct kezek_changed){.code = error.code, .retry_ms = error.retry_ms};
         memcpy(changed->text, error.text, sizeof error.text);

@@ -5,6 +5,7 @@
 
 #include <errno.h>
 #include <poll.h>
+#include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
@@ -203,16 +204,16 @@ int kezek_connection_pollfd(struct kezek_connection *connection, struct pollfd *
     enum kz_misuse misuse = kz_client_enter_io(client);
     if (misuse == KZ_MISUSE_PROCESS) out_polled->fd = -1; /* The events are the other process's. */
     if (misuse != KZ_MISUSE_NONE) return misuse == KZ_MISUSE_PROCESS ? TURN_MS : 0;
-    int wait_ms = prepare(connection);
+    volatile int wait_ms; /* The cleanup macros use setjmp(). */
+    pthread_cleanup_push(kz_guard_release_all, &client->guard);
+    wait_ms = prepare(connection);
+    pthread_cleanup_pop(false);
     kz_guard_leave(&client->guard);
     return wait_ms;
 }
 
-void kezek_connection_turn(struct kezek_connection *connection, uint32_t timeout_ms)
+static void turn(struct kezek_connection *connection, uint32_t timeout_ms)
 {
-    struct kezek_client *client = kezek_connection_client(connection);
-    if (client == NULL || kz_client_enter_io(client) != KZ_MISUSE_NONE) return;
-
     struct pollfd polled = {.fd = connection->dials.events, .events = POLLIN};
     int wait_ms = prepare(connection);
     if (timeout_ms < (uint32_t)wait_ms) wait_ms = (int)timeout_ms;
@@ -223,7 +224,17 @@ void kezek_connection_turn(struct kezek_connection *connection, uint32_t timeout
             (void)receive(connection);
     }
     (void)tick(connection);
-    kz_guard_leave(&client->guard);
+}
+
+void kezek_connection_turn(struct kezek_connection *connection, uint32_t timeout_ms)
+{
+    if (kezek_connection_client(connection) == NULL ||
+        kz_client_enter_io(connection->client) != KZ_MISUSE_NONE)
+        return;
+    pthread_cleanup_push(kz_guard_release_all, &connection->client->guard);
+    turn(connection, timeout_ms);
+    pthread_cleanup_pop(false);
+    kz_guard_leave(&connection->client->guard);
 }
 
 uint32_t kezek_connection_run(struct kezek_connection *connection, uint32_t waiting_max,

@@ -9,11 +9,18 @@
 #define READ_SIZE (256 * 1024)
 #define TURN_MS   1000 /* The longest wait of one round of I/O. */
 
+/* The state of a blocking call. */
+struct kz_waiter {
+    struct kezek_connection *connection;
+    bool is_waiting;
+};
+
 struct kezek_connection {
     struct kezek_client *client; /* NULL if the connection has a `local_handler`. */
     int socket;                  /* The connected socket, or -1 if there is none. */
     bool is_full;                /* True while waiting for the socket to become writable. */
     struct kz_dials dials;       /* The connection attempts in progress. */
+    struct kz_waiter waiter;
     /* The results of the most recent command, query and cluster change are stored in `outcome`,
      * `answer` and `changed`, respectively. */
     struct kezek_outcome outcome;

@@ -67,6 +67,15 @@ void kz_guard_leave(struct kz_guard *guard)
     if (--guard->depth == 0) atomic_store_explicit(&guard->thread, 0, memory_order_release);
 }
 
+void kz_guard_release_all(void *guard)
+{
+    struct kz_guard *held = guard;
+
+    held->is_dispatching = false;
+    held->depth = 1;
+    kz_guard_leave(held);
+}
+
 bool kz_guard_is_taken(const struct kz_guard *guard)
 {
     return guard->shared->count != guard->own_count;

@@ -63,6 +63,10 @@ void kz_guard_finish(struct kz_guard *guard);
 enum kz_misuse kz_guard_enter(struct kz_guard *guard, enum kz_guard_need need);
 void kz_guard_leave(struct kz_guard *guard);
 
+/* Releases GUARD for all nested calls. It is the cleanup handler for pthread_cancel(), with which a
+ * program may stop the thread that performs a connection's I/O. */
+void kz_guard_release_all(void *guard);
+
 /* Returns true if another process has taken the client over. That lasts for ever. */
 bool kz_guard_is_taken(const struct kz_guard *guard);
 

@@ -53,7 +53,8 @@
  * created, and it updates the stored node keys when it learns about other nodes.
  *
  * fork(). After a fork, only one of the two processes may continue with a connection: the one that
- * uses it first. The other process may only disconnect it, and must create its own connection.
+ * uses it first. The other process must create its own connection. It may disconnect the inherited
+ * one, unless another thread was using it at the time of the fork.
  *
  * Forbidden uses. A function returns KEZEK_USAGE, with the reason in `text`, if a required argument
  * is NULL, if another thread is using the connection, if another process has used it since a fork,
@@ -377,7 +378,8 @@ enum kezek_question_what {
      * `queue` in the answer. */
     KEZEK_ASK_QUEUE = 4,
     /* Takes `territory`, `first` and `count`, and sets `bulletins` (the published lists of free
-     * places) in the answer. If `first` or `count` is 0, the page is the whole list. */
+     * places) in the answer. If `first` or `count` is 0, the page is the whole list. A node lists
+     * at most about 50,000 items of one territory. */
     KEZEK_ASK_BULLETINS = 5,
     KEZEK_ASK_REQUEST = 6,   /* Takes the request id `request`, and sets `outcome` in the answer. */
     KEZEK_ASK_TERRITORY = 7, /* Takes the ID `territory`, and sets `territory` in the answer. */

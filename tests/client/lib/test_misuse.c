@@ -180,6 +180,29 @@ static void threads_may_take_turns_but_not_overlap(void **state)
     assert_true(has_worked);
 }
 
+static void *ask_with_pending_cancellation(void *unused)
+{
+    (void)pthread_cancel(pthread_self());
+    (void)ask(8);
+    return unused;
+}
+
+static void a_cancelled_thread_leaves_the_connection_usable(void **state)
+{
+    pthread_t thread;
+    void *result;
+    (void)state;
+
+#ifdef __SANITIZE_ADDRESS__
+    skip(); /* The sanitizer does not see a cancellation unwind the stack, and reports false errors.
+             */
+#endif
+    assert_int_equal(pthread_create(&thread, NULL, ask_with_pending_cancellation, NULL), 0);
+    assert_int_equal(pthread_join(thread, &result), 0);
+    assert_ptr_equal(result, PTHREAD_CANCELED);
+    assert_true(works());
+}
+
 /* ---- fork() ---- */
 
 struct child {
@@ -316,6 +339,7 @@ int main(void)
         TEST(the_client_of_a_connection_cannot_be_destroyed),
         TEST(cancelling_does_not_strand_a_blocking_call),
         TEST(threads_may_take_turns_but_not_overlap),
+        TEST(a_cancelled_thread_leaves_the_connection_usable),
         TEST(only_the_first_of_two_workers_gets_an_inherited_connection),
         TEST(a_child_that_disconnects_leaves_the_connection_to_its_parent),
         TEST(requests_end_in_the_process_that_lost_the_connection),
