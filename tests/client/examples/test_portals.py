@@ -200,6 +200,7 @@ class Portals(unittest.TestCase):
         partner = self.each(enrol_and_ask_for_a_transfer)[0]
         if "c" in NAMES:
             self.check_libuv_example(self.families[0], partner)
+            self.check_another_ledger(self.families[0])
 
     def check_libuv_example(self, family, partner):
         self.write("wish", partner, 1)
@@ -208,6 +209,13 @@ class Portals(unittest.TestCase):
         self.assertEqual(run(*command, input="0" * 40, **family.options()).returncode, 1)
         self.assertEqual(output_of(*command, input=family.code, **family.options()), "decline: ok\nwish: ok\n")
         self.assertEqual(family.act("follow").splitlines()[-1], "The offered place was declined.")
+
+    def check_another_ledger(self, family):
+        """After a restore, the cluster may have another entry than the one that the portal saved."""
+        saved = bytearray(family.file.read_bytes())
+        saved[-4096 + 4] ^= 1  # This is the time in `entry_record`.
+        family.file.write_bytes(saved)
+        family.is_refused("^portal: watch: ", "follow")
 
     def test_a_place_that_lapsed_while_the_portal_was_down_is_reported(self):
         self.open("--wishes")
