@@ -19,17 +19,17 @@
 
 /* Returns the callback data for a new blocking call. The program does not know this address, so
  * kezek_client_cancel() cannot leave the call without a response. */
-static struct kz_waiter *new_waiter(struct kezek_connection *connection)
+static struct kz_blocking_call *new_waiter(struct kezek_connection *connection)
 {
-    struct kz_waiter *waiter = &connection->waiter;
+    struct kz_blocking_call *waiter = &connection->waiter;
 
     /* An earlier call is still pending if its thread was cancelled. */
     if (waiter->is_waiting) kezek_client_cancel(connection->client, waiter);
-    *waiter = (struct kz_waiter){.connection = connection};
+    *waiter = (struct kz_blocking_call){.connection = connection};
     return waiter;
 }
 
-static void wait_for(struct kz_waiter *waiter)
+static void wait_for(struct kz_blocking_call *waiter)
 {
     waiter->is_waiting = true;
     while (waiter->is_waiting)
@@ -38,7 +38,7 @@ static void wait_for(struct kz_waiter *waiter)
 
 static void store_outcome(void *data, const struct kezek_outcome *outcome)
 {
-    struct kz_waiter *waiter = data;
+    struct kz_blocking_call *waiter = data;
     struct kezek_connection *connection = waiter->connection;
 
     waiter->is_waiting = false;
@@ -60,7 +60,7 @@ const struct kezek_outcome *kezek_submit(struct kezek_connection *connection,
     enum kz_misuse misuse = kz_guard_enter(&client->guard, KZ_NEED_ALL);
     if (misuse != KZ_MISUSE_NONE) return &forbidden[misuse];
 
-    struct kz_waiter *waiter = new_waiter(connection);
+    struct kz_blocking_call *waiter = new_waiter(connection);
     struct kezek_outcome *outcome = &connection->outcome;
     if (kezek_client_submit(client, command, store_outcome, waiter, &error) == KEZEK_OK) {
         wait_for(waiter);
@@ -75,7 +75,7 @@ const struct kezek_outcome *kezek_submit(struct kezek_connection *connection,
 
 static void store_answer(void *data, const struct kezek_answer *answer)
 {
-    struct kz_waiter *waiter = data;
+    struct kz_blocking_call *waiter = data;
 
     waiter->is_waiting = false;
     waiter->connection->answer = *answer;
@@ -95,7 +95,7 @@ const struct kezek_answer *kezek_ask(struct kezek_connection *connection,
     enum kz_misuse misuse = kz_guard_enter(&client->guard, KZ_NEED_ALL);
     if (misuse != KZ_MISUSE_NONE) return &forbidden[misuse];
 
-    struct kz_waiter *waiter = new_waiter(connection);
+    struct kz_blocking_call *waiter = new_waiter(connection);
     struct kezek_answer *answer = &connection->answer;
     if (kz_queries_start(client, question, &connection->storage, store_answer, waiter, &error) ==
         KEZEK_OK) {
@@ -110,7 +110,7 @@ const struct kezek_answer *kezek_ask(struct kezek_connection *connection,
 
 static void store_changed(void *data, const struct kezek_changed *changed)
 {
-    struct kz_waiter *waiter = data;
+    struct kz_blocking_call *waiter = data;
 
     waiter->is_waiting = false;
     waiter->connection->changed = *changed;
@@ -128,7 +128,7 @@ const struct kezek_changed *kezek_change_cluster(struct kezek_connection *connec
     enum kz_misuse misuse = kz_guard_enter(&client->guard, KZ_NEED_ALL);
     if (misuse != KZ_MISUSE_NONE) return &forbidden[misuse];
 
-    struct kz_waiter *waiter = new_waiter(connection);
+    struct kz_blocking_call *waiter = new_waiter(connection);
     struct kezek_changed *changed = &connection->changed;
     if (kezek_client_change(client, change, store_changed, waiter, &error) == KEZEK_OK) {
         wait_for(waiter);

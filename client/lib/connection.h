@@ -10,7 +10,7 @@
 #define TURN_MS   1000 /* The longest wait of one round of I/O. */
 
 /* The state of a blocking call. */
-struct kz_waiter {
+struct kz_blocking_call {
     struct kezek_connection *connection;
     bool is_waiting;
 };
@@ -20,7 +20,7 @@ struct kezek_connection {
     int socket;                  /* The connected socket, or -1 if there is none. */
     bool is_full;                /* True while waiting for the socket to become writable. */
     struct kz_dials dials;       /* The connection attempts in progress. */
-    struct kz_waiter waiter;
+    struct kz_blocking_call waiter;
     /* The results of the most recent command, query and cluster change are stored in `outcome`,
      * `answer` and `changed`, respectively. */
     struct kezek_outcome outcome;
