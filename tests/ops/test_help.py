@@ -19,8 +19,6 @@ PROGRAMS = ("kezekd", "kezek", "kezek-audit", "kezek-gateway", "kezek-bench", "k
 OTHER_COMMANDS = {"kezekd": ["key"], "kezek-gateway": ["keys", "messages", "trial"]}
 # Hooks that CMake, dpkg and systemd call.
 HOOK_DIRECTORIES = ("cmake", "debian", "systemd")
-# These scripts have no --help, and describe their options in their opening comment. Each is checked once it has one.
-MAY_LACK_HELP = ("lint", "newcomer", "setup", "test", "try")
 COMMAND = re.compile(r"^  ([a-z][a-z-]*(?: [a-z]+)?)  ", re.MULTILINE)
 ITEM = re.compile(r"^  ([-A-Z{'].*?)(?:  +(.*))?$((?:\n {5,}\S.*)*)", re.MULTILINE)
 OPTION = re.compile(r"(?<![\w-])--?[a-z][a-z-]*")
@@ -81,10 +79,8 @@ class Help(unittest.TestCase):
         for script in scripts:
             with self.subTest(script.name):
                 # A script that ignores --help would do its real work.
-                if HELP_HANDLER.search(script.read_text()):
-                    self.check(script)
-                else:
-                    self.assertIn(script.name, MAY_LACK_HELP, "the script has no --help")
+                self.assertTrue(HELP_HANDLER.search(script.read_text()), "the script has no --help")
+                self.check(script)
 
     def test_a_missing_or_empty_description_is_found(self):
         usage = "usage: tool FILE [--days N]\n\n"

@@ -31,12 +31,13 @@ def output_of(*words, **options):
 
 
 class Sandbox:
-    def __init__(self, *options, program=TOWN):
-        self.port = cluster.free_port_range(10)
-        self.process = subprocess.Popen([program, "--port", str(self.port), *options], stdout=subprocess.PIPE,
-                                        stderr=subprocess.PIPE, text=True)
+    def __init__(self, *options, program=TOWN, chooses_port=False):
+        port = [] if chooses_port else ["--port", str(cluster.free_port_range(10))]
+        self.process = subprocess.Popen([program, *port, *options], stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                                        text=True)
         self.summary = "".join(itertools.takewhile(lambda line: not line.startswith("Ctrl-C"), self.process.stdout))
         assert self.summary, self.process.communicate()[1]
+        self.port = int(re.search(r"running at http://[\d.]+:(\d+)", self.summary)[1])
         self.environment_file = re.search(r"^  \. (\S+)", self.summary, re.MULTILINE)[1]
         variables = output_of("sh", "-c", '. "$0" && env -0', self.environment_file)
         self.environment = dict(variable.split("=", 1) for variable in variables.split("\0") if variable)

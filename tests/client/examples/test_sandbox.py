@@ -55,6 +55,11 @@ class Town(unittest.TestCase):
         town.kezek("wish", waiting, 3)
         cluster.wait_for(lambda: town.kezek("show", mover)[0]["destination"] == 1, what="the exchange")
 
+    def test_a_second_sandbox_finds_ports_of_its_own(self):
+        first, second = (self.enterContext(Sandbox(chooses_port=True)) for _ in range(2))
+        self.assertNotEqual(first.port, second.port)
+        self.assertEqual(len(call(second, "territories/1/kindergartens")["kindergartens"]), 3)
+
     def test_errors_name_their_cause(self):
         port = cluster.free_port_range(4)
         with socket.create_server(("127.0.0.1", port + 1)):
