@@ -14,7 +14,8 @@ FROM compilers AS tools
 ARG PACKAGES=run
 RUN /opt/setup/setup "$PACKAGES" && apt-get clean
 # The caller needs an account, for programs that look up their user's name.
-ARG USER_ID=1000 GROUP_ID=1000
+ARG USER_ID=1000
+ARG GROUP_ID=1000
 RUN groupadd --non-unique --gid "$GROUP_ID" developer && \
     useradd --non-unique --no-log-init --create-home --uid "$USER_ID" --gid "$GROUP_ID" developer && \
     git config --system safe.directory /kezek
