@@ -5,7 +5,7 @@ ARG BASE=docker.io/library/debian:13
 # ---- tools: the environment of ops/try and ops/test. It has no sources, because the checkout is mounted. ----
 
 FROM ${BASE} AS compilers
-COPY ops/setup ops/debian-release ops/debian-mirror /opt/setup/
+COPY ops/setup ops/packages.txt ops/debian-release ops/debian-mirror /opt/setup/
 # policy-rc.d keeps packages from starting their servers.
 RUN printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod +x /usr/sbin/policy-rc.d && \
     /opt/setup/setup run && apt-get -qq install --no-install-recommends -y tini >/dev/null && apt-get clean
@@ -37,8 +37,8 @@ RUN --mount=type=secret,id=settings --mount=type=secret,id=authorities.pem \
     DESTDIR=/staging cmake --install build/release --strip >/dev/null
 # kezek-town needs Python, which the image does not have. The packages are those of the libraries that the others link.
 RUN rm /staging/usr/local/bin/kezek-town && \
-    objdump -p /staging/usr/local/*bin/* | awk '$1 == "NEEDED" {print "*/" $2}' | sort -u | xargs dpkg-query --search | \
-    awk -F: '$2 == arch {print $1}' arch="$(dpkg --print-architecture)" | sort -u >/staging/packages
+    objdump -p /staging/usr/local/*bin/* | sed -n "s|^ *NEEDED *|*/$(gcc -print-multiarch)/|p" | \
+    xargs dpkg-query --search | cut -d : -f 1 | sort -u >/staging/packages
 
 FROM ${BASE} AS programs
 COPY --from=build /staging/packages /tmp/packages
@@ -50,6 +50,7 @@ RUN apt-get -qq update && \
 COPY --from=build /staging/usr/local/bin /usr/local/bin
 COPY --from=build /staging/usr/local/sbin /usr/local/sbin
 COPY --from=build /staging/usr/local/share/kezek /usr/local/share/kezek
+RUN for program in kezekd kezek-gateway kezek kezek-audit; do $program --version || exit; done
 USER kezek
 WORKDIR /var/lib/kezek
 VOLUME /var/lib/kezek

@@ -110,11 +110,6 @@ function(kz_long_only)
     endif()
 endfunction()
 
-# The former name of kz_long_only().
-function(kz_attacks_only)
-    kz_long_only(${ARGN})
-endfunction()
-
 # kz_long_test(NAME sources... [LINKS libraries...])
 # Declares a cmocka test program with the label `release`, which only the long suite runs. The target exists only in a
 # build with link-time optimization (release).

@@ -9,7 +9,7 @@ import tempfile
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-SCRIPTS = "try test container debian-release debian-mirror network-settings version archived-commit".split()
+SCRIPTS = "try test container debian-release network-settings version archived-commit packages.txt".split()
 TOOLS = "bash basename cat cksum cmp cp cut date dirname env git grep mkdir mktemp printenv rm sed tail tr".split()
 FEDORA = "ID=fedora\nVERSION_ID=42\n"
 
@@ -206,15 +206,15 @@ class Container(Host):
         self.start("container", "shell", "ops/lint", "log")
         self.assertEqual(self.calls("podman", "run")[0][-2:], ["ops/lint", "log"])
 
-    def test_the_image_is_built_again_only_when_its_inputs_change(self):
+    def test_the_image_is_built_again_only_when_its_packages_change(self):
         def is_built(**variables):
             self.start("try", **variables)
             return bool(self.calls("podman", "build"))
 
         self.assertTrue(is_built())
-        (self.checkout / "CMakeLists.txt").write_text("")
+        self.write_program(self.checkout / "ops/setup", "# another comment")
         self.assertFalse(is_built())
-        self.write_program(self.checkout / "ops/setup", "# another package")
+        (self.checkout / "ops/packages.txt").write_text("run another\n")
         self.assertTrue(is_built())
         self.assertTrue(is_built(KZ_BASE_IMAGE="localhost/mine"))
         self.assertIn("BASE=localhost/mine", self.values("--build-arg", "podman", "build"))

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Runs ops/try with the real Podman, as on Fedora, from a copy of the sources without .git.
+"""Runs ops/try and the programs' image with the real Podman, as on Fedora, from a copy of the sources without .git.
 
 It needs root, because debootstrap makes the base image. The images and the build in build/podman are kept for the next
 run. Exits with 77 if this machine cannot run containers.
@@ -67,6 +67,16 @@ def check_portal(port):
     assert listening == {f"127.0.0.1:{port}"}, listening
 
 
+def check_programs_image():
+    image = output(CHECKOUT / "ops/container", "image").strip()
+    node = ("kezekd --id 1 --data data --client 127.0.0.1:7001 --peer 127.0.0.1:7002 --admin 127.0.0.1:7003"
+            f" --cluster 1=127.0.0.1:7002 --cluster-id {os.urandom(16).hex()}")
+    write = "kezek territory set 1 --name Town --utc-offset-minutes 300 --endpoints 127.0.0.1:7001 --timeout 120"
+    # The container has its own network, so these ports are free. The limits are within those of any machine.
+    print(output("podman", "run", "--rm", "--network=none", "--runtime=runc", "--ulimit=nofile=1024:1024",
+                 "--ulimit=nproc=1024:1024", image, "sh", "-c", f"{node} & {write}"), end="")
+
+
 def main():
     os.environ["PATH"] += ":/usr/sbin:/sbin"
     if os.geteuid() != 0 or not shutil.which("podman") or not shutil.which("debootstrap"):
@@ -91,6 +101,7 @@ def main():
             print(process.communicate()[0], end="")
     assert process.returncode == 0, process.returncode
     assert not output("ss", "-Hltn", f"sport = :{port}"), "the container still runs"
+    check_programs_image()
 
 
 if __name__ == "__main__":
