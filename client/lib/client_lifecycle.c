@@ -130,7 +130,8 @@ static enum kezek_code parse_endpoints(struct kezek_client *client, const char *
     }
     if (client->endpoint_count == 0) {
         return kz_fail(error, KEZEK_USAGE,
-                       "no endpoint: specify HOST:PORT, or several separated by commas");
+                       "no endpoint: specify HOST:PORT or a cluster file in the options, or set "
+                       "KEZEK_ENDPOINTS or KEZEK_CLUSTER_FILE");
     }
     return KEZEK_OK;
 }

@@ -55,7 +55,9 @@ static const char *explain_result(uint8_t result, const char *type)
     if (result == KZ_RESULT_INVALID) return explain_invalid(type);
     if (result == KZ_RESULT_DUPLICATE) return explain_duplicate(type);
     if (result == KZ_RESULT_NO_PLACE && strcmp(type, "claim") == 0)
-        return "the kindergarten has no open place for this child";
+        return "the kindergarten has no open place for this child, and a published place is "
+               "reserved "
+               "for the families that are called";
     return kz_result_text(result);
 }
 

@@ -17,7 +17,8 @@ static int current_year(struct kezek_connection *connection, uint32_t territory)
         connection, (struct kezek_question){.what = KEZEK_ASK_TERRITORY, .territory = territory});
 
     if (answer->code != KEZEK_OK) fail("application", answer->text);
-    time_t local = time(NULL) + (time_t)answer->territory->utc_offset_minutes * 60;
+    /* The cluster's clock counts, and the sandbox can move it. */
+    time_t local = answer->time / 1000 + (time_t)answer->territory->utc_offset_minutes * 60;
     return gmtime(&local)->tm_year + 1900;
 }
 

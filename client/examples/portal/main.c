@@ -49,8 +49,11 @@ static void apply(struct kezek_connection *connection, const char *path, char **
         fail("application", error.text);
 
     /* An earlier run may have succeeded just before the territory closed. */
-    if (!is_in_ledger(connection, family.request))
+    if (!is_in_ledger(connection, family.request)) {
+        if (family.application != 0)
+            fail(path, "this cluster does not have the file's application; use a new file");
         check_admission(connection, command.territory, command.birth_year);
+    }
 
     /* Save the request id and the code first, so that a run after a crash sends the same command.
      */

@@ -5,6 +5,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 _Noreturn void fail(const char *what, const char *reason)
 {
@@ -27,6 +28,8 @@ uint64_t submit(struct kezek_connection *connection, struct kezek_command *comma
         wait_before_retry(outcome->text, outcome->retry_ms);
         outcome = kezek_submit(connection, command);
     }
+    if (outcome->code == KEZEK_REFUSED && strcmp(outcome->result, "conflict") == 0)
+        fail(command->type, "the file holds another application; use a new file for each child");
     if (outcome->code != KEZEK_OK) fail(command->type, outcome->text);
     return outcome->index;
 }

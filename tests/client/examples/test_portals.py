@@ -141,6 +141,9 @@ class Portals(unittest.TestCase):
         receipts = self.each(Family.apply)
         self.set_details({"closed": {}})
         self.assertEqual(self.each(Family.apply), receipts)  # This is a retry after a lost response.
+        for family in self.families:
+            if not family.is_http:
+                family.is_refused("use a new file for each child", "apply", 1, family.year, "ab" * 16)
         self.assertEqual({family.file.stat().st_mode & 0o777 for family in self.families}, {0o600})
 
         self.each(Family.report_place)

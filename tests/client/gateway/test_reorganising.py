@@ -57,6 +57,8 @@ class Reorganising(unittest.TestCase):
         problem = self.apply(CITY, 2011, 1)[1]
         self.assertEqual(problem["type"], "birth_year_closed")
         self.assertIn("from 2019 to 2026", problem["title"])
+        self.assertIn("takes 2016 to 2026", problem["detail"])
+        self.assertIn("birth year is in the future", self.apply(CITY, 2030, 1)[1]["detail"])
 
     def test_a_closed_territory_refuses_everybody_but_retries_and_can_reopen(self) -> None:
         key = secrets.token_hex(16)

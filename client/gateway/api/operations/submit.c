@@ -51,7 +51,8 @@ void kz_write_reply_outcome(struct kz_call *call, const struct kezek_outcome *ou
     struct kz_problem problem = {.code = "busy", .retry_ms = outcome->retry_ms};
 
     /* The HTTP API explains the rules' other results in its own terms. */
-    bool is_explained = outcome->result == NULL || strcmp(outcome->result, "not_allowed") == 0;
+    bool is_explained = outcome->result == NULL || strcmp(outcome->result, "not_allowed") == 0 ||
+                        strcmp(outcome->result, "invalid") == 0;
     if (is_explained && outcome->text[0] != '\0') problem.detail = outcome->text;
     if (outcome->code == KEZEK_UNAVAILABLE) problem.title_key = "no_changes";
     if (outcome->result != NULL && strcmp(outcome->result, "ok") != 0) {

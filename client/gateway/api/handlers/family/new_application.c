@@ -150,7 +150,7 @@ static bool refuse_if_year_is_closed(struct kz_call *call, const struct kezek_co
     kz_catalogue_format(call->gateway->catalogues[call->language], "refusal", "birth_year_closed",
                         fillings, 2, title, sizeof title);
     (void)snprintf(detail, sizeof detail, "birth_year: this territory takes %d to %d, not %u",
-                   admission.from, to, (unsigned)command->birth_year);
+                   admission.oldest, to, (unsigned)command->birth_year);
     kz_reply_problem(
         call, &(struct kz_problem){.code = "birth_year_closed", .title = title, .detail = detail});
     return true;
