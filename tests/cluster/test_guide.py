@@ -46,7 +46,7 @@ class Guide(unittest.TestCase):
             self.assertEqual(re.findall(r"actor set \d+", page.read_text()), [], page.name)
 
     def test_each_block_says_where_it_is_typed(self):
-        """guide.py types only those that do."""
+        """guide.py types only those that do. with_podman.py types the `console` block about the container image."""
         for page in ("install", "gateway", "membership", "upgrade", "keys", "pseudonym-keys"):
             places = re.findall(r"^ *```sh\b ?(.*)", (guide_operator.MANUAL / f"{page}.md").read_text(), re.MULTILINE)
             self.assertLessEqual(set(places), {"leader", "near", "operator", *guide_operator.PLACES}, page)

@@ -303,7 +303,7 @@ class Keys(unittest.TestCase):
         self.assertEqual(run("key", "--data", "/nowhere/at/all")[0], 1)
 
 
-@unittest.skipUnless(pathlib.Path(FAILING_CALLS).is_file(), "a sanitizer's build has an allocator of its own")
+@unittest.skipUnless(pathlib.Path(FAILING_CALLS).is_file(), "needs the real kezekd, in a build without sanitizers")
 class Memory(unittest.TestCase):
     def test_it_ends_when_openssl_has_none(self):
         """OpenSSL would go on without the algorithm that it was loading, and the node would refuse every connection."""

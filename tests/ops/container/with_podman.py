@@ -67,14 +67,17 @@ def check_portal(port):
     assert listening == {f"127.0.0.1:{port}"}, listening
 
 
-def check_programs_image():
-    image = output(CHECKOUT / "ops/container", "image").strip()
-    node = ("kezekd --id 1 --data data --client 127.0.0.1:7001 --peer 127.0.0.1:7002 --admin 127.0.0.1:7003"
-            f" --cluster 1=127.0.0.1:7002 --cluster-id {os.urandom(16).hex()}")
-    write = "kezek territory set 1 --name Town --utc-offset-minutes 300 --endpoints 127.0.0.1:7001 --timeout 120"
-    # The container has its own network, so these ports are free. The limits are within those of any machine.
-    print(output("podman", "run", "--rm", "--network=none", "--runtime=runc", "--ulimit=nofile=1024:1024",
-                 "--ulimit=nproc=1024:1024", image, "sh", "-c", f"{node} & {write}"), end="")
+def type_the_manuals_commands():
+    """Starts a node in the programs' image and writes to it. The runtime and the limits suit any machine."""
+    (block,) = re.findall(r"^```console\n(.*?)^```$", (ROOT / "docs/operating/install.md").read_text(), re.M | re.S)
+    name = f"kezek-test-{os.getpid()}"
+    options = "--runtime=runc --ulimit=nofile=1024:1024 --ulimit=nproc=1024:1024"
+    script = block.replace("$ ", "").replace("node1", name).replace("podman run", f"podman run {options}")
+    try:
+        print(output("sh", "-ec", script), end="")
+    finally:
+        succeeds("podman", "rm", "--force", name)
+        succeeds("podman", "volume", "rm", name)
 
 
 def main():
@@ -101,7 +104,8 @@ def main():
             print(process.communicate()[0], end="")
     assert process.returncode == 0, process.returncode
     assert not output("ss", "-Hltn", f"sport = :{port}"), "the container still runs"
-    check_programs_image()
+    output(CHECKOUT / "ops/container", "image")
+    type_the_manuals_commands()
 
 
 if __name__ == "__main__":
