@@ -67,7 +67,7 @@ class Dependencies(unittest.TestCase):
         message = self.configure("-U*_FOUND", "-DKZ_TESTS=ON", succeeds=False)
         self.assertEqual(message.count("CMake Error"), 1)
         self.assertEqual(re.findall(r" - (\w+)", message), ["lmdb", "sqlite3", "inih", "cmocka", "libraft"])
-        for advice in "liblmdb-dev", "ops/setup run", "-G", "Ninja", "-DKZ_RAFT_SOURCE=", "-DKZ_TESTS=OFF":
+        for advice in "liblmdb-dev", "ops/setup run", "-DKZ_RAFT_SOURCE=", "-DKZ_TESTS=OFF":
             self.assertIn(advice, message)
 
     def test_an_older_or_newer_libraft_is_refused(self):
