@@ -171,8 +171,11 @@ def fail_the_backup(admin: Administrator, visitors: Visitors) -> None:
         sudo umount --lazy /var/lib/kezek-backup; sudo mv -T /var/copy /var/lib/kezek-backup""")
     recover(inbox, backup, full)
 
+    # The mirror is paused meanwhile, because it would exit if it noticed that its files are gone.
+    backup.run("sudo systemctl kill --signal=STOP kezek-backup")
     backup.run("sudo mv /var/lib/kezek-backup/ledger/ledger /root; ! sudo systemctl start kezek-verify")
     backup.run("sudo mv -T /root/ledger /var/lib/kezek-backup/ledger/ledger")
+    backup.run("sudo systemctl kill --signal=CONT kezek-backup")
     demand("verification failed" in inbox.expect(STALLED), "the alert names another cause")
     backup.run("sudo systemctl start kezek-verify")
     recover(inbox, backup)
