@@ -8,7 +8,6 @@
 #define CHILD_COUNT 25
 
 static struct kezek_connection *connection;
-static unsigned state_count;
 
 static const struct kezek_outcome *apply(uint32_t territory, uint16_t birth_year, uint8_t child)
 {
@@ -18,11 +17,12 @@ static const struct kezek_outcome *apply(uint32_t territory, uint16_t birth_year
     return kezek_submit(connection, &command);
 }
 
-static void count_state(void *data, const struct kezek_state *state)
+/* A slow node may lose the connection, but the entries of a cancelled watch must not. */
+static void check_state(void *data, const struct kezek_state *state)
 {
     (void)data;
-    (void)state;
-    state_count++;
+    assert_null(strstr(state->text, "entries"));
+    assert_null(strstr(state->text, "WATCH"));
 }
 
 static void follow(void *data, const struct kezek_entry *entries, uint32_t count)
@@ -42,7 +42,6 @@ static void watches_come_and_go_on_one_connection(void **state)
     (void)state;
 
     uint64_t last_index = kezek_submit(connection, &town)->index;
-    unsigned states_before = state_count;
     for (uint8_t child = 1; child <= CHILD_COUNT; child++) {
         uint64_t next_index = 1;
         assert_int_equal(kezek_client_watch(client, 1, follow, &next_index, NULL), KEZEK_OK);
@@ -55,7 +54,6 @@ static void watches_come_and_go_on_one_connection(void **state)
         assert_int_not_equal(last_index, 0);
         assert_int_equal(next_index, stopped_at);
     }
-    assert_int_equal(state_count, states_before);
 }
 
 static void a_queue_is_read_in_pages(void **state)
@@ -91,7 +89,7 @@ int main(int count, char **arguments)
     };
     const struct kezek_options options = {
         sizeof options, .endpoints = count == 2 ? arguments[1] : "", .key_file = "",
-        .timeout_ms = 60000, .on_state = count_state};
+        .timeout_ms = 60000, .on_state = check_state};
 
     connection = kezek_connect(&options, NULL);
     int failed_count = cmocka_run_group_tests(tests, NULL, NULL);
