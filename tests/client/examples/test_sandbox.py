@@ -9,7 +9,7 @@ import socket
 import unittest
 import urllib.request
 
-from sandbox import PATIENCE_S, TOWN, Sandbox, cluster, run
+from sandbox import PATIENCE_S, TOWN, Sandbox, cluster, output_of, run
 
 
 def call(town, path, body=None, **headers):
@@ -43,6 +43,23 @@ class Town(unittest.TestCase):
         self.assertFalse(town.directory.exists())
         self.assertTrue(all(map(cluster.is_free, range(town.port, town.port + 4))))
         self.assertIn("no sandbox is running in", run(TOWN, "next-day", env=town.environment).stderr)
+
+    def test_without_options_two_of_three_children_get_a_place_as_in_the_releases(self):
+        town = self.enterContext(Sandbox())
+        children = re.findall(r"application (\d+),", town.summary)
+
+        def claim_when_called(child):
+            cluster.wait_for(lambda: town.kezek("show", child)[0]["state"] == "called", what="the child's turn")
+            town.kezek("claim", child, 1)
+
+        town.command("next-day")
+        for child in children[:2]:
+            claim_when_called(child)
+        self.assertEqual(town.kezek("show", children[2])[0]["state"], "waiting")
+
+        output_of("sh", "-c", re.search(r"kezek .* vacancy .*", town.summary)[0], env=town.environment)
+        town.command("next-day")
+        claim_when_called(children[2])
 
     def test_the_leader_can_be_killed_and_the_sample_child_exchanges_its_place(self):
         town = self.enterContext(Sandbox("--failover", "--transfers"))
