@@ -142,6 +142,11 @@ enum kz_status kz_pair_open(const char *path, const struct kz_pair_kind *kind, E
                             "that file, or delete the link to get a new key",
                             path);
     }
-    status = create_file(path, kind, error);
-    return status == KZ_OK ? kz_pair_read(path, kind, out_pair, error) : status;
+    struct kz_error cause;
+    status = create_file(path, kind, &cause);
+    if (status == KZ_OK) return kz_pair_read(path, kind, out_pair, error);
+    return kz_error_set(error, status, "%s%s", cause.text,
+                        status == KZ_IO ? ". Correct the path of the key or, to get a new key, "
+                                          "make sure that its directory exists and is writable"
+                                        : "");
 }

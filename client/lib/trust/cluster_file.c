@@ -276,9 +276,11 @@ size_t kz_cluster_file_format(const struct kz_trusted_cluster *cluster,
 
 static enum kz_status fail_to_read(const char *path, int code, struct kz_error *error)
 {
+    const char *advice =
+        code == ENOENT ? ". Correct the path, or ask the cluster's operator for the file" : "";
     enum kz_status status =
         kz_error_set(error, code == ENOENT ? KZ_NOT_FOUND : KZ_IO,
-                     "cannot read the cluster file %s: %s", path, strerror(code));
+                     "cannot read the cluster file %s: %s%s", path, strerror(code), advice);
     errno = code;
     return status;
 }

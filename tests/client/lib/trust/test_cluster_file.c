@@ -118,7 +118,8 @@ static void a_file_that_is_not_there_is_named(void **state)
 
     assert_int_equal(kz_cluster_file_read("/nowhere/a.kezek", &cluster, &error), KZ_NOT_FOUND);
     assert_string_equal(error.text, "cannot read the cluster file /nowhere/a.kezek: "
-                                    "No such file or directory");
+                                    "No such file or directory. Correct the path, or ask the "
+                                    "cluster's operator for the file");
     assert_int_equal(kz_cluster_file_read("/", &cluster, &error), KZ_IO);
     assert_int_equal(kz_cluster_file_write("/nowhere/a.kezek", &cluster, &error), KZ_IO);
     assert_int_equal(kz_cluster_file_read("/dev/zero", &cluster, &error), KZ_MALFORMED);
