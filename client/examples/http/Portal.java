@@ -104,7 +104,10 @@ public class Portal {
 
     /** Java derives a public key only while it generates a pair, so the generator gets the stored key as its seed. */
     static KeyPair readKey(Path path) throws Exception {
-        byte[] der = Base64.getMimeDecoder().decode(Files.readString(path).replaceAll("-----.*-----", ""));
+        String text = Files.isReadable(path) ? Files.readString(path, StandardCharsets.ISO_8859_1) : "";
+        Matcher pem = Pattern.compile("BEGIN PRIVATE KEY-----\\s+(\\S{64})\\s+-----END").matcher(text);
+        if (!pem.find()) throw stop(path + " is not a readable private key. Set KEZEK_KEY to the key's file.");
+        byte[] der = Base64.getDecoder().decode(pem.group(1));
         KeyPairGenerator generator = KeyPairGenerator.getInstance("Ed25519");
         generator.initialize(255, new SecureRandom() {
             @Override
@@ -165,6 +168,9 @@ public class Portal {
                 delayS = response.getHeaderFieldInt("Retry-After", 1);
                 if (List.of(429, 502, 503, 504).contains(status) && delayS <= 60)
                     throw new IOException("status " + status);
+                if (!String.valueOf(response.getContentType()).contains("json"))
+                    throw stop("%s sent status %s without JSON. Set KEZEK_PORTAL to the gateway's URL."
+                        .formatted(PORTAL, status));
                 byte[] bytes = (status < 400 ? response.getInputStream() : response.getErrorStream()).readAllBytes();
                 Json json = Json.read(Json.TOKEN.matcher(new String(bytes, StandardCharsets.UTF_8)));
                 if (status < 400) return json;
@@ -198,7 +204,7 @@ public class Portal {
         try (var file = Files.newInputStream(path)) {
             family.load(file);
         }
-        if (!family.containsKey("request")) throw stop(path + ": this file was not written by `apply`");
+        if (!family.containsKey("request")) throw stop(path + ": this file was not written by `apply`; use a new file");
         return family;
     }
 
@@ -341,7 +347,9 @@ public class Portal {
                 case "report/2" -> report(Short.parseShort(words[1]), Integer.parseInt(words[2]));
                 default -> throw stop(USAGE);
             }
-        } catch (IOException | NumberFormatException error) {
+        } catch (NumberFormatException error) {
+            throw stop("An argument must be a whole number within its range. " + error.getMessage());
+        } catch (IOException error) {
             throw stop("Portal.java: " + error);
         }
     }

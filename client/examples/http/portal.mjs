@@ -17,6 +17,7 @@ const PORTAL = process.env.KEZEK_PORTAL ?? "http://127.0.0.1:8080";
 const DAMM = ["0317598642", "7092154863", "4206871359", "1750983426", "6123045978",
   "3674209581", "5869720134", "8945362017", "9438617205", "2581436790"];
 const VACANCY = 14, SIGNED = 2; // docs/reference/ledger-format.md
+const YEARS = [2000, 2199], PLACES = [-(2 ** 31), 2 ** 31 - 1];
 
 /**
  * @typedef {{request: string, code: string, secret_hash: string, told: string[], status: string,
@@ -30,9 +31,24 @@ function stop(text) {
   process.exit(1);
 }
 
+/** @type {(text: string, low?: number, high?: number) => number} */
+function number(text, low = 0, high = 2 ** 32 - 1) {
+  const value = /^-?\d+$/.test(text) ? Number(text) : NaN;
+  return value >= low && value <= high ? value : stop(`"${text}" must be a whole number from ${low} to ${high}.`);
+}
+
 // ---- Requests ----
 
-const KEY = process.env.KEZEK_KEY ? createPrivateKey(readFileSync(process.env.KEZEK_KEY)) : undefined;
+/** @type {(path: string) => import("node:crypto").KeyObject} */
+function readKey(path) {
+  try {
+    return createPrivateKey(readFileSync(path));
+  } catch {
+    return stop(`${path} is not a readable private key. Set KEZEK_KEY to the key's file.`);
+  }
+}
+
+const KEY = process.env.KEZEK_KEY ? readKey(process.env.KEZEK_KEY) : undefined;
 
 /**
  * Returns the token for one request, which is valid for 5 minutes. It covers the exact body of a POST.
@@ -70,9 +86,12 @@ async function call(endpoint, options) {
     let delayS = 1;
     try {
       const response = await send(endpoint, options, AbortSignal.timeout(30_000));
-      if (response.ok) return await response.json();
       delayS = Number(response.headers.get("Retry-After") ?? 1);
       if (![429, 502, 503, 504].includes(response.status) || delayS > 60) {
+        if (!response.headers.get("Content-Type")?.includes("json")) {
+          stop(`${PORTAL} sent status ${response.status} without JSON. Set KEZEK_PORTAL to the gateway's URL.`);
+        }
+        if (response.ok) return await response.json();
         const { title, type, detail = "" } = await response.json();
         stop(`${title} (${type}: ${detail})`);
       }
@@ -100,7 +119,15 @@ function save(path, family) {
 
 /** @type {(path: string) => Family | undefined} */
 function load(path) {
-  return existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : undefined;
+  if (!existsSync(path)) return undefined;
+  const text = readFileSync(path, "utf8");
+  try {
+    const family = JSON.parse(text);
+    if (family?.secret_hash) return family;
+  } catch {
+    // The file is not JSON.
+  }
+  return stop(`${path}: this file was not written by \`apply\`; use a new file`);
 }
 
 /** @type {(path: string) => Family} */
@@ -128,7 +155,8 @@ async function apply(path, territory, birthYear, iin) {
   const family = load(path) ?? newFamily();
   save(path, family); // A run after a crash then sends the same request.
   const { request, secret_hash } = family;
-  const body = { territory: Number(territory), birth_year: Number(birthYear), kind: "ordinary", iin, secret_hash };
+  const birth_year = number(birthYear, ...YEARS);
+  const body = { territory: number(territory), birth_year, kind: "ordinary", iin, secret_hash };
   family.application = (await call("applications", { body, request })).application;
   save(path, family);
   console.log(`Your application has the number ${family.application}. Please keep its code: ${family.code}`);
@@ -137,14 +165,15 @@ async function apply(path, territory, birthYear, iin) {
 /** @type {(path: string, ...kindergartens: string[]) => Promise<void>} */
 async function wish(path, ...kindergartens) {
   const { application, code } = loadApplicant(path);
-  await call(`applications/${application}/wish`, { body: { kindergartens: kindergartens.map(Number) }, code });
+  const body = { kindergartens: kindergartens.map(text => number(text)) };
+  await call(`applications/${application}/wish`, { body, code });
   console.log("Your list of kindergartens is saved.");
 }
 
 /** @type {(path: string, kindergarten: string) => Promise<void>} */
 async function claim(path, kindergarten) {
   const { application, code } = loadApplicant(path);
-  await call(`applications/${application}/claim`, { body: { kindergartens: [Number(kindergarten)] }, code });
+  await call(`applications/${application}/claim`, { body: { kindergartens: [number(kindergarten)] }, code });
   console.log("The place is reserved for your child.");
 }
 
@@ -241,8 +270,8 @@ async function report(birthYear, places) {
   record.set(request, 12);
   record.writeUInt32LE(actor.number, 28);
   record.writeUInt32LE(actor.kindergarten, 32);
-  record.writeUInt16LE(Number(birthYear), 36);
-  record.writeInt32LE(Number(places), 39); // Byte 38 is 0 for the ordinary queue.
+  record.writeUInt16LE(number(birthYear, ...YEARS), 36);
+  record.writeInt32LE(number(places, ...PLACES), 39); // Byte 38 is 0 for the ordinary queue.
   const text = Buffer.concat([Buffer.from("kezek command v1\n"), Buffer.from(staff.cluster, "hex"), record]);
   const body = {
     record: record.toString("base64"),

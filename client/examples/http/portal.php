@@ -17,6 +17,7 @@ END;
 const DAMM = ['0317598642', '7092154863', '4206871359', '1750983426', '6123045978',
     '3674209581', '5869720134', '8945362017', '9438617205', '2581436790'];
 const VACANCY = 14, SIGNED = 2; // docs/reference/ledger-format.md
+const YEARS = [2000, 2199], PLACES = [-2 ** 31, 2 ** 31 - 1];
 const SPKI = "\x30\x2a\x30\x05\x06\x03\x2b\x65\x70\x03\x21\x00"; // The prefix of an Ed25519 key in DER (RFC 8410).
 define('PORTAL', getenv('KEZEK_PORTAL') ?: 'http://127.0.0.1:8080');
 
@@ -26,14 +27,22 @@ function stop(string $text): never
     exit(1);
 }
 
+function number(string $text, int $low = 0, int $high = 2 ** 32 - 1): int
+{
+    $is_valid = preg_match('/^-?\d+$/', $text) && $text >= $low && $text <= $high;
+    return $is_valid ? (int) $text : stop("\"$text\" must be a whole number from $low to $high.");
+}
+
 // ---- Requests ----
 
 /** Returns the private key in KEZEK_KEY, and the 32 bytes of its public key. */
 function read_key(): array
 {
     $path = getenv('KEZEK_KEY') ?: stop('This command needs a key. Set KEZEK_KEY to its file.');
-    $text = @file_get_contents($path) ?: stop("$path: cannot read the key");
-    $pair = sodium_crypto_sign_seed_keypair(substr(base64_decode(preg_replace('/-----.*-----|\s/', '', $text)), -32));
+    if (!preg_match('/BEGIN PRIVATE KEY-----\s+(\S{64})\s+-----END/', (string) @file_get_contents($path), $pem)) {
+        stop("$path is not a readable private key. Set KEZEK_KEY to the key's file.");
+    }
+    $pair = sodium_crypto_sign_seed_keypair(substr(base64_decode($pem[1]), -32));
     return [sodium_crypto_sign_secretkey($pair), sodium_crypto_sign_publickey($pair)];
 }
 
@@ -78,8 +87,12 @@ function call(string $path, ?array $body = null, string $code = '', string $requ
         $content = $response ? json_decode(stream_get_contents($response), true) : null;
         $status = (int) explode(' ', $head)[1];
         $delay_s = preg_match('/^Retry-After: *(\d+)/im', $head, $found) ? (int) $found[1] : 1;
-        if ($content !== null && $status < 300) return $content;
-        if ($content !== null && (!in_array($status, [429, 502, 503, 504]) || $delay_s > 60)) {
+        $is_final = $response && (!in_array($status, [429, 502, 503, 504]) || $delay_s > 60);
+        if ($is_final && !preg_match('/^Content-Type:.*json/im', $head)) {
+            stop(PORTAL . " sent status $status without JSON. Set KEZEK_PORTAL to the gateway's URL.");
+        }
+        if ($is_final && $content !== null) {
+            if ($status < 300) return $content;
             stop("{$content['title']} ({$content['type']}: " . ($content['detail'] ?? '') . ')');
         }
         fwrite(STDERR, 'will retry ' . PORTAL . ': ' . strtok($head, "\n") . "\n");
@@ -102,7 +115,9 @@ function save(string $path, array $family): void
 function load(string $path): ?array
 {
     if (!file_exists($path)) return null;
-    return json_decode(file_get_contents($path), true) ?? stop("$path: this file was not written by `apply`");
+    $family = json_decode(file_get_contents($path), true);
+    if (!isset($family['secret_hash'])) stop("$path: this file was not written by `apply`; use a new file");
+    return $family;
 }
 
 function load_applicant(string $path): array
@@ -135,8 +150,8 @@ function apply(string $path, string $territory, string $birth_year, string $iin)
 {
     $family = load($path) ?? new_family();
     save($path, $family); // A run after a crash then sends the same request.
-    $child = ['territory' => (int) $territory, 'birth_year' => (int) $birth_year, 'kind' => 'ordinary', 'iin' => $iin,
-        'secret_hash' => $family['secret_hash']];
+    $child = ['territory' => number($territory), 'birth_year' => number($birth_year, ...YEARS), 'kind' => 'ordinary',
+        'iin' => $iin, 'secret_hash' => $family['secret_hash']];
     $family['application'] = call('applications', $child, request: $family['request'])['application'];
     save($path, $family);
     echo "Your application has the number {$family['application']}. Please keep its code: {$family['code']}\n";
@@ -145,14 +160,14 @@ function apply(string $path, string $territory, string $birth_year, string $iin)
 function wish(string $path, string ...$kindergartens): void
 {
     ['application' => $application, 'code' => $code] = load_applicant($path);
-    call("applications/$application/wish", ['kindergartens' => array_map(intval(...), $kindergartens)], $code);
+    call("applications/$application/wish", ['kindergartens' => array_map(number(...), $kindergartens)], $code);
     echo "Your list of kindergartens is saved.\n";
 }
 
 function claim(string $path, string $kindergarten): void
 {
     ['application' => $application, 'code' => $code] = load_applicant($path);
-    call("applications/$application/claim", ['kindergartens' => [(int) $kindergarten]], $code);
+    call("applications/$application/claim", ['kindergartens' => [number($kindergarten)]], $code);
     echo "The place is reserved for your child.\n";
 }
 
@@ -228,7 +243,7 @@ function report(string $birth_year, string $places): void
     $actor = reset($actors) ?: stop('KEZEK_KEY is not the key of a kindergarten.');
     $request = random_bytes(16);
     $record = pack('CCvPa16VVvCV', 2, VACANCY, SIGNED, $staff['clock'], $request, $actor['number'],
-        $actor['kindergarten'], (int) $birth_year, 0, (int) $places);
+        $actor['kindergarten'], number($birth_year, ...YEARS), 0, number($places, ...PLACES));
     $signature = sodium_crypto_sign_detached("kezek command v1\n" . hex2bin($staff['cluster']) . $record, $private);
     $body = array_map(base64_encode(...), ['record' => $record, 'key' => SPKI . $public, 'signature' => $signature]);
     $own = call('vacancies', $body, request: bin2hex($request), as_staff: true);

@@ -15,6 +15,7 @@ for `pseudonym`, or the kindergarten's key for `report`. Signing with a key need
 from __future__ import annotations
 
 import base64
+import contextlib
 import hashlib
 import http.client
 import inspect
@@ -37,6 +38,13 @@ KEY_FILE = os.environ.get("KEZEK_KEY", "")
 DAMM = ["0317598642", "7092154863", "4206871359", "1750983426", "6123045978",
         "3674209581", "5869720134", "8945362017", "9438617205", "2581436790"]
 VACANCY, SIGNED = 14, 2  # docs/reference/ledger-format.md
+YEARS, PLACES = (2000, 2199), (-2**31, 2**31 - 1)
+
+
+def number(text: str, low: int = 0, high: int = 2**32 - 1) -> int:
+    if not re.fullmatch(r"-?[0-9]+", text) or not low <= int(text) <= high:
+        sys.exit(f'"{text}" must be a whole number from {low} to {high}.')
+    return int(text)
 
 
 # ---- Requests ----
@@ -46,8 +54,11 @@ class Key:
 
     def __init__(self) -> None:
         from cryptography.hazmat.primitives import serialization
-        with open(KEY_FILE or sys.exit("This command needs a key. Set KEZEK_KEY to its file."), "rb") as file:
-            self.private: Any = serialization.load_pem_private_key(file.read(), None)
+        try:
+            with open(KEY_FILE or sys.exit("This command needs a key. Set KEZEK_KEY to its file."), "rb") as file:
+                self.private: Any = serialization.load_pem_private_key(file.read(), None)
+        except (OSError, ValueError):
+            sys.exit(f"{KEY_FILE} is not a readable private key. Set KEZEK_KEY to the key's file.")
         self.public: bytes = self.private.public_key().public_bytes(
             serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo)
 
@@ -81,17 +92,23 @@ def send(path: str, body: object = None, code: str = "", request: str = "", as_s
     return urllib.request.urlopen(urllib.request.Request(PORTAL + path, data, headers, method=method), timeout=30)
 
 
+def read_json(response: Any) -> Any:
+    if "json" not in response.headers.get_content_type():
+        sys.exit(f"{PORTAL} sent status {response.status} without JSON. Set KEZEK_PORTAL to the gateway's URL.")
+    return json.load(response)
+
+
 def call(path: str, body: object = None, code: str = "", request: str = "", as_staff: bool = False) -> Any:
     """Sends a request until its outcome is final. All attempts have one request id, so it is executed only once."""
     request = request or secrets.token_hex(16)
     while True:
         try:
             with send(path, body, code, request, as_staff) as response:
-                return json.load(response)
+                return read_json(response)
         except urllib.error.HTTPError as error:
             delay_s, reason = int(error.headers["Retry-After"] or 1), str(error)
             if error.code not in (429, 502, 503, 504) or delay_s > 60:
-                problem = json.load(error)
+                problem = read_json(error)
                 sys.exit(f"{problem['title']} ({problem['type']}: {problem.get('detail', '')})")
         except (urllib.error.URLError, http.client.HTTPException, ConnectionError, TimeoutError) as error:
             delay_s, reason = 1, str(error)
@@ -113,8 +130,11 @@ def save(path: str, family: dict[str, Any]) -> None:
 def load(path: str) -> dict[str, Any]:
     if not os.path.exists(path):
         return {}
-    with open(path) as file:
-        return dict(json.load(file))
+    with open(path) as file, contextlib.suppress(ValueError):
+        family = json.load(file)
+        if isinstance(family, dict) and "secret_hash" in family:
+            return family
+    sys.exit(f"{path}: this file was not written by `apply`; use a new file")
 
 
 def load_applicant(path: str) -> dict[str, Any]:
@@ -137,7 +157,7 @@ def apply(path: str, territory: str, birth_year: str, iin: str) -> None:
     """The gateway refuses an application for a closed territory or birth year."""
     family = load(path) or new_family()
     save(path, family)  # A run after a crash then sends the same request.
-    child = {"territory": int(territory), "birth_year": int(birth_year), "kind": "ordinary", "iin": iin,
+    child = {"territory": number(territory), "birth_year": number(birth_year, *YEARS), "kind": "ordinary", "iin": iin,
              "secret_hash": family["secret_hash"]}
     family["application"] = call("applications", child, request=family["request"])["application"]
     save(path, family)
@@ -146,13 +166,13 @@ def apply(path: str, territory: str, birth_year: str, iin: str) -> None:
 
 def wish(path: str, *kindergartens: str) -> None:
     family = load_applicant(path)
-    call(f"applications/{family['application']}/wish", {"kindergartens": list(map(int, kindergartens))}, family["code"])
+    call(f"applications/{family['application']}/wish", {"kindergartens": [*map(number, kindergartens)]}, family["code"])
     print("Your list of kindergartens is saved.")
 
 
 def claim(path: str, kindergarten: str) -> None:
     family = load_applicant(path)
-    call(f"applications/{family['application']}/claim", {"kindergartens": [int(kindergarten)]}, family["code"])
+    call(f"applications/{family['application']}/claim", {"kindergartens": [number(kindergarten)]}, family["code"])
     print("The place is reserved for your child.")
 
 
@@ -224,7 +244,7 @@ def report(birth_year: str, places: str) -> None:
     actor = actors[0] if actors else sys.exit("KEZEK_KEY is not the key of a kindergarten.")
     request = secrets.token_bytes(16)
     record = struct.pack("<BBHq16sIIHBi", 2, VACANCY, SIGNED, staff["clock"], request, actor["number"],
-                         actor["kindergarten"], int(birth_year), 0, int(places))
+                         actor["kindergarten"], number(birth_year, *YEARS), 0, number(places, *PLACES))
     signature = key.private.sign(b"kezek command v1\n" + bytes.fromhex(staff["cluster"]) + record)
     parts = {"record": record, "key": key.public, "signature": signature}
     body = {name: base64.b64encode(value).decode() for name, value in parts.items()}

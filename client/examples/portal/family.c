@@ -20,7 +20,7 @@ bool family_load(const char *path, struct portal_family *out_family)
         return false;
     }
     if (fread(out_family, sizeof *out_family, 1, file) != 1 || fgetc(file) != EOF)
-        fail(path, "this file was not written by `portal apply`");
+        fail(path, "this file was not written by `portal apply`; use a new file");
     (void)fclose(file);
     return true;
 }

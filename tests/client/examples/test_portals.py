@@ -7,6 +7,7 @@ family with a birth year of its own, so that their queues are independent.
 """
 import concurrent.futures
 import datetime
+import http.server
 import json
 import re
 import secrets
@@ -14,6 +15,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import threading
 import unittest
 
 from sandbox import BUILD, PATIENCE_S, ROOT, SKIPPED, Sandbox, cluster, output_of, run
@@ -56,8 +58,12 @@ class Family:
         return output_of(*PROGRAMS[self.name], action, self.file, *words, **self.options())
 
     def is_refused(self, pattern, action, *words):
-        done = run(*PROGRAMS[self.name], action, self.file, *words, **self.options())
-        self.test.assertEqual((done.returncode, done.stdout), (1, ""), self.name)
+        self.fails(pattern, action, self.file, *words)
+
+    def fails(self, pattern, *words, key=None, **variables):
+        """The portal must exit with a message of one line."""
+        done = run(*PROGRAMS[self.name], *words, env=self.options(key)["env"] | variables)
+        self.test.assertEqual((done.returncode, done.stdout, done.stderr.count("\n")), (1, "", 1), done)
         self.test.assertRegex(done.stderr, pattern, self.name)
 
     def apply(self):
@@ -122,6 +128,37 @@ class Portals(unittest.TestCase):
 
     def set_details(self, details):
         self.write("details", "set", 1, "-", input=json.dumps(details))
+
+    def test_wrong_input_is_explained_and_changes_nothing(self):
+        self.open()
+        family = self.families[0]
+        child = 1, family.year, family.child
+        other = self.town.directory / "other.json"
+        for text in '{\n  "name": "other"\n}\n', "notes\n", "5\n", "null\n":
+            with self.subTest(file=text):
+                other.write_text(text)
+                family.fails("other.json: this file was not written by", "apply", other, *child)
+                self.assertEqual(other.read_text(), text)
+        with self.subTest("the key of a sandbox that has stopped"):
+            family.fails(r"gone/company\.key.*(Set KEZEK_KEY|Correct the path)", "apply", family.file, *child,
+                         key="gone/company")
+        with self.subTest("a mistyped year"):
+            family.is_refused("2O22", "apply", 1, "2O22", family.child)
+        family.apply()
+        with self.subTest("a list with commas"):
+            family.is_refused("1,2", "wish", "1,2")
+        if not family.is_http:
+            return
+        for year, places in (family.year, "1O"), (2**16 + family.year, 1), (family.year, 2**32 + 1):
+            with self.subTest(year=year, places=places):
+                family.fails("must be a whole number", "report", year, places, key="kindergarten")
+        with self.subTest("a file that is not a key"):
+            family.fails("Set KEZEK_KEY", "follow", family.file, KEZEK_KEY=str(other))
+        with self.subTest("the URL of another site"):
+            site = self.enterContext(http.server.HTTPServer(("127.0.0.1", 0), http.server.BaseHTTPRequestHandler))
+            threading.Thread(target=site.serve_forever).start()
+            self.addCleanup(site.shutdown)
+            family.fails("Set KEZEK_PORTAL", "follow", family.file, KEZEK_PORTAL=f"http://127.0.0.1:{site.server_port}")
 
     def test_a_family_chooses_when_it_is_called(self):
         self.open("--failover")
