@@ -35,13 +35,14 @@ import java.util.regex.Pattern;
 public class Portal {
     static final String USAGE = """
         usage: java Portal.java apply FILE TERRITORY BIRTH_YEAR IIN   Apply. It is safe to repeat this.
-               java Portal.java wish FILE KINDERGARTEN...             Name up to five, best first.
+               java Portal.java wish FILE [KINDERGARTEN...]           Name up to five, best first.
                java Portal.java claim FILE KINDERGARTEN               Take a place when called.
                java Portal.java follow FILE                           Print the family's news.
                java Portal.java report BIRTH_YEAR PLACES              Report free places, as a kindergarten.
         FILE stores one family. KEZEK_PORTAL is the gateway's URL. KEZEK_KEY names the partner's key, which is
         optional, or the kindergarten's key for `report`.""";
-    static final String PORTAL = System.getenv().getOrDefault("KEZEK_PORTAL", "http://127.0.0.1:8080");
+    static final String PORTAL =
+        System.getenv().getOrDefault("KEZEK_PORTAL", "http://127.0.0.1:8080").replaceAll("/+$", "");
     static final String[] DAMM = {"0317598642", "7092154863", "4206871359", "1750983426", "6123045978",
         "3674209581", "5869720134", "8945362017", "9438617205", "2581436790"};
     static final byte VACANCY = 14, SIGNED = 2; // docs/reference/ledger-format.md
@@ -210,7 +211,7 @@ public class Portal {
 
     static Properties loadApplicant(Path path) throws IOException {
         if (Files.exists(path) && load(path).containsKey("application")) return load(path);
-        throw stop(path + ": this family has no application; run `apply` first");
+        throw stop(path + ": this family has no application; check the path, or run `apply`");
     }
 
     // ---- The family's actions ----
@@ -226,10 +227,22 @@ public class Portal {
         return family;
     }
 
+    /** A refusal uses up the request id, so the corrected application needs a new one. */
+    static boolean wasRefused(String request) throws Exception {
+        try (var stream = send("requests/" + request, null, null, null, false).getInputStream()) {
+            String text = new String(stream.readAllBytes(), StandardCharsets.UTF_8);
+            Json result = Json.read(Json.TOKEN.matcher(text)).get("result");
+            return result != Json.NULL && !result.text.equals("ok");
+        } catch (IOException unknown) {
+            return false; // It is always safe to keep the id.
+        }
+    }
+
     /** The gateway refuses an application for a closed territory or birth year. */
     static void apply(Path path, int territory, int birthYear, String iin) throws Exception {
         if (!iin.matches("[0-9]{12}")) throw stop("IIN must have 12 digits.");
         Properties family = Files.exists(path) ? load(path) : newFamily();
+        if (wasRefused(family.getProperty("request"))) family.put("request", HEX.formatHex(random()));
         save(path, family); // A run after a crash then sends the same request.
         String child = "{\"territory\":%s,\"birth_year\":%s,\"kind\":\"ordinary\",\"iin\":\"%s\",\"secret_hash\":\"%s\"}"
             .formatted(territory, birthYear, iin, family.get("secret_hash"));
@@ -241,7 +254,7 @@ public class Portal {
 
     static void wish(Path path, List<Integer> kindergartens) throws Exception {
         call(loadApplicant(path), "/wish", "{\"kindergartens\":" + kindergartens + "}");
-        System.out.println("Your list of kindergartens is saved.");
+        System.out.printf("Your list of kindergartens is %s.%n", kindergartens.isEmpty() ? "now empty" : "saved");
     }
 
     static void claim(Path path, int kindergarten) throws Exception {
@@ -336,6 +349,8 @@ public class Portal {
 
     public static void main(String[] words) throws Exception {
         String name = words.length > 1 ? words[0] : "", keyFile = System.getenv().getOrDefault("KEZEK_KEY", "");
+        if (!PORTAL.matches("https?://.*"))
+            throw stop("Set KEZEK_PORTAL to a URL that begins with http:// or https://, not \"" + PORTAL + "\".");
         try {
             if (!keyFile.isEmpty()) key = readKey(Path.of(keyFile));
             switch (name.equals("wish") ? name : name + "/" + (words.length - 1)) {

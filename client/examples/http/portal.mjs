@@ -7,13 +7,13 @@ import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, w
 import { setTimeout as sleep } from "node:timers/promises";
 
 const USAGE = `usage: portal.mjs apply FILE TERRITORY BIRTH_YEAR IIN   Apply. It is safe to repeat this.
-       portal.mjs wish FILE KINDERGARTEN...             Name up to five, best first.
+       portal.mjs wish FILE [KINDERGARTEN...]           Name up to five, best first.
        portal.mjs claim FILE KINDERGARTEN               Take a place when called.
        portal.mjs follow FILE                           Print the family's news.
        portal.mjs report BIRTH_YEAR PLACES              Report free places, as a kindergarten.
 FILE stores one family. KEZEK_PORTAL is the gateway's URL. KEZEK_KEY names the partner's key, which is optional, or the
 kindergarten's key for \`report\`.`;
-const PORTAL = process.env.KEZEK_PORTAL ?? "http://127.0.0.1:8080";
+const PORTAL = process.env.KEZEK_PORTAL?.replace(/\/+$/, "") ?? "http://127.0.0.1:8080";
 const DAMM = ["0317598642", "7092154863", "4206871359", "1750983426", "6123045978",
   "3674209581", "5869720134", "8945362017", "9438617205", "2581436790"];
 const VACANCY = 14, SIGNED = 2; // docs/reference/ledger-format.md
@@ -32,7 +32,7 @@ function stop(text) {
 }
 
 /** @type {(text: string, low?: number, high?: number) => number} */
-function number(text, low = 0, high = 2 ** 32 - 1) {
+function number(text, low = 1, high = 2 ** 32 - 1) {
   const value = /^-?\d+$/.test(text) ? Number(text) : NaN;
   return value >= low && value <= high ? value : stop(`"${text}" must be a whole number from ${low} to ${high}.`);
 }
@@ -133,7 +133,8 @@ function load(path) {
 /** @type {(path: string) => Family} */
 function loadApplicant(path) {
   const family = load(path);
-  return family?.application ? family : stop(`${path}: this family has no application; run \`apply\` first`);
+  if (!family?.application) stop(`${path}: this family has no application; check the path, or run \`apply\``);
+  return family;
 }
 
 // ---- The family's actions ----
@@ -148,11 +149,25 @@ function newFamily() {
 }
 
 /**
+ * A refusal uses up the request id, so the corrected application needs a new one.
+ * @type {(request: string) => Promise<boolean>}
+ */
+async function wasRefused(request) {
+  try {
+    const response = await send(`requests/${request}`, {}, AbortSignal.timeout(30_000));
+    return response.ok && (await response.json()).result !== "ok";
+  } catch {
+    return false; // It is always safe to keep the id.
+  }
+}
+
+/**
  * The gateway refuses an application for a closed territory or birth year.
  * @type {(path: string, territory: string, birthYear: string, iin: string) => Promise<void>}
  */
 async function apply(path, territory, birthYear, iin) {
   const family = load(path) ?? newFamily();
+  if (await wasRefused(family.request)) family.request = randomBytes(16).toString("hex");
   save(path, family); // A run after a crash then sends the same request.
   const { request, secret_hash } = family;
   const birth_year = number(birthYear, ...YEARS);
@@ -167,7 +182,7 @@ async function wish(path, ...kindergartens) {
   const { application, code } = loadApplicant(path);
   const body = { kindergartens: kindergartens.map(text => number(text)) };
   await call(`applications/${application}/wish`, { body, code });
-  console.log("Your list of kindergartens is saved.");
+  console.log(`Your list of kindergartens is ${kindergartens.length > 0 ? "saved" : "now empty"}.`);
 }
 
 /** @type {(path: string, kindergarten: string) => Promise<void>} */
@@ -286,4 +301,5 @@ async function report(birthYear, places) {
 const [name, ...words] = process.argv.slice(2);
 const command = [apply, wish, claim, follow, report].find(each => each.name === name);
 if (!command || words.length < command.length || (words.length > command.length && command !== wish)) stop(USAGE);
+if (!/^https?:\/\//.test(PORTAL)) stop(`Set KEZEK_PORTAL to a URL that begins with http:// or https://, not "${PORTAL}".`);
 await command(...words).catch(error => stop(`portal.mjs: ${error.message}`));

@@ -7,7 +7,7 @@ declare(strict_types=1);
 
 const USAGE = <<<'END'
 usage: portal.php apply FILE TERRITORY BIRTH_YEAR IIN   Apply. It is safe to repeat this.
-       portal.php wish FILE KINDERGARTEN...             Name up to five, best first.
+       portal.php wish FILE [KINDERGARTEN...]           Name up to five, best first.
        portal.php claim FILE KINDERGARTEN               Take a place when called.
        portal.php follow FILE                           Print the family's news.
        portal.php report BIRTH_YEAR PLACES              Report free places, as a kindergarten.
@@ -19,7 +19,7 @@ const DAMM = ['0317598642', '7092154863', '4206871359', '1750983426', '612304597
 const VACANCY = 14, SIGNED = 2; // docs/reference/ledger-format.md
 const YEARS = [2000, 2199], PLACES = [-2 ** 31, 2 ** 31 - 1];
 const SPKI = "\x30\x2a\x30\x05\x06\x03\x2b\x65\x70\x03\x21\x00"; // The prefix of an Ed25519 key in DER (RFC 8410).
-define('PORTAL', getenv('KEZEK_PORTAL') ?: 'http://127.0.0.1:8080');
+define('PORTAL', rtrim(getenv('KEZEK_PORTAL') ?: 'http://127.0.0.1:8080', '/'));
 
 function stop(string $text): never
 {
@@ -27,7 +27,7 @@ function stop(string $text): never
     exit(1);
 }
 
-function number(string $text, int $low = 0, int $high = 2 ** 32 - 1): int
+function number(string $text, int $low = 1, int $high = 2 ** 32 - 1): int
 {
     $is_valid = preg_match('/^-?\d+$/', $text) && $text >= $low && $text <= $high;
     return $is_valid ? (int) $text : stop("\"$text\" must be a whole number from $low to $high.");
@@ -123,7 +123,8 @@ function load(string $path): ?array
 function load_applicant(string $path): array
 {
     $family = load($path);
-    return isset($family['application']) ? $family : stop("$path: this family has no application; run `apply` first");
+    if (!isset($family['application'])) stop("$path: this family has no application; check the path, or run `apply`");
+    return $family;
 }
 
 // ---- The family's actions ----
@@ -145,10 +146,19 @@ function new_family(): array
         'secret_hash' => hash('sha256', $secret), 'told' => [], 'status' => ''];
 }
 
+/** A refusal uses up the request id, so the corrected application needs a new one. */
+function was_refused(string $request): bool
+{
+    $response = send("requests/$request");
+    $outcome = $response ? json_decode(stream_get_contents($response), true) : null;
+    return isset($outcome['result']) && $outcome['result'] !== 'ok'; // It is always safe to keep the id.
+}
+
 /** The gateway refuses an application for a closed territory or birth year. */
 function apply(string $path, string $territory, string $birth_year, string $iin): void
 {
     $family = load($path) ?? new_family();
+    if (was_refused($family['request'])) $family['request'] = bin2hex(random_bytes(16));
     save($path, $family); // A run after a crash then sends the same request.
     $child = ['territory' => number($territory), 'birth_year' => number($birth_year, ...YEARS), 'kind' => 'ordinary',
         'iin' => $iin, 'secret_hash' => $family['secret_hash']];
@@ -161,7 +171,7 @@ function wish(string $path, string ...$kindergartens): void
 {
     ['application' => $application, 'code' => $code] = load_applicant($path);
     call("applications/$application/wish", ['kindergartens' => array_map(number(...), $kindergartens)], $code);
-    echo "Your list of kindergartens is saved.\n";
+    echo 'Your list of kindergartens is ', $kindergartens ? 'saved' : 'now empty', ".\n";
 }
 
 function claim(string $path, string $kindergarten): void
@@ -253,4 +263,7 @@ function report(string $birth_year, string $places): void
 [$command, $words] = [$argv[1] ?? '', array_slice($argv, 2)];
 $count = ['apply' => 4, 'wish' => max(1, count($words)), 'claim' => 2, 'follow' => 1, 'report' => 2][$command] ?? -1;
 if (count($words) !== $count) stop(USAGE);
+if (!preg_match('~^https?://~', PORTAL)) {
+    stop('Set KEZEK_PORTAL to a URL that begins with http:// or https://, not "' . PORTAL . '".');
+}
 $command(...$words);

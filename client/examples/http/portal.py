@@ -3,7 +3,7 @@
 """A small portal that takes a family from its application to its place, through Kezek's HTTP API.
 
 usage: portal.py apply FILE TERRITORY BIRTH_YEAR IIN   Apply. It is safe to repeat this.
-       portal.py wish FILE KINDERGARTEN...             Name up to five, best first.
+       portal.py wish FILE [KINDERGARTEN...]           Name up to five, best first.
        portal.py claim FILE KINDERGARTEN               Take a place when called.
        portal.py follow FILE                           Print the family's news.
        portal.py report BIRTH_YEAR PLACES              Report free places, as a kindergarten.
@@ -33,7 +33,7 @@ import urllib.request
 from collections.abc import Callable, Iterator
 from typing import Any
 
-PORTAL = os.environ.get("KEZEK_PORTAL", "http://127.0.0.1:8080")
+PORTAL = os.environ.get("KEZEK_PORTAL", "http://127.0.0.1:8080").rstrip("/")
 KEY_FILE = os.environ.get("KEZEK_KEY", "")
 DAMM = ["0317598642", "7092154863", "4206871359", "1750983426", "6123045978",
         "3674209581", "5869720134", "8945362017", "9438617205", "2581436790"]
@@ -41,7 +41,7 @@ VACANCY, SIGNED = 14, 2  # docs/reference/ledger-format.md
 YEARS, PLACES = (2000, 2199), (-2**31, 2**31 - 1)
 
 
-def number(text: str, low: int = 0, high: int = 2**32 - 1) -> int:
+def number(text: str, low: int = 1, high: int = 2**32 - 1) -> int:
     if not re.fullmatch(r"-?[0-9]+", text) or not low <= int(text) <= high:
         sys.exit(f'"{text}" must be a whole number from {low} to {high}.')
     return int(text)
@@ -139,7 +139,9 @@ def load(path: str) -> dict[str, Any]:
 
 def load_applicant(path: str) -> dict[str, Any]:
     family = load(path)
-    return family if "application" in family else sys.exit(f"{path}: this family has no application; run `apply` first")
+    if "application" not in family:
+        sys.exit(f"{path}: this family has no application; check the path, or run `apply`")
+    return family
 
 
 # ---- The family's actions ----
@@ -153,9 +155,20 @@ def new_family() -> dict[str, Any]:
             "secret_hash": hashlib.sha256(secret).hexdigest(), "told": [], "status": ""}
 
 
+def was_refused(request: str) -> bool:
+    """A refusal uses up the request id, so the corrected application needs a new one."""
+    try:
+        with send(f"requests/{request}") as response:
+            return bool(read_json(response)["result"] != "ok")
+    except (OSError, http.client.HTTPException):
+        return False  # It is always safe to keep the id.
+
+
 def apply(path: str, territory: str, birth_year: str, iin: str) -> None:
     """The gateway refuses an application for a closed territory or birth year."""
     family = load(path) or new_family()
+    if was_refused(family["request"]):
+        family["request"] = secrets.token_hex(16)
     save(path, family)  # A run after a crash then sends the same request.
     child = {"territory": number(territory), "birth_year": number(birth_year, *YEARS), "kind": "ordinary", "iin": iin,
              "secret_hash": family["secret_hash"]}
@@ -167,7 +180,7 @@ def apply(path: str, territory: str, birth_year: str, iin: str) -> None:
 def wish(path: str, *kindergartens: str) -> None:
     family = load_applicant(path)
     call(f"applications/{family['application']}/wish", {"kindergartens": [*map(number, kindergartens)]}, family["code"])
-    print("Your list of kindergartens is saved.")
+    print(f"Your list of kindergartens is {'saved' if kindergartens else 'now empty'}.")
 
 
 def claim(path: str, kindergarten: str) -> None:
@@ -264,6 +277,8 @@ def main() -> None:
         inspect.signature(command).bind(*sys.argv[2:])
     except (LookupError, TypeError):
         sys.exit(__doc__)
+    if not re.match("https?://", PORTAL):
+        sys.exit(f'Set KEZEK_PORTAL to a URL that begins with http:// or https://, not "{PORTAL}".')
     try:
         command(*sys.argv[2:])
     except (OSError, ValueError) as error:

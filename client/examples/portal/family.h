@@ -10,6 +10,7 @@ struct portal_family {
     uint8_t request[16];        /* The request id of the application. */
     char code[KEZEK_CODE_SIZE]; /* The family code, which authorizes all later commands. */
     uint64_t application;       /* The application's number, or 0 until it is known. */
+    uint8_t child[16];          /* The pseudonym in that application. */
 
     /* What the family was told last. */
     char status[200];

@@ -181,6 +181,9 @@ void follow(struct kezek_connection *connection, const char *path, struct portal
         if (answer->code != KEZEK_OK) fail("follow", answer->text);
         const struct kezek_application child = *answer->application;
         uint64_t applied = answer->applied;
+        if (memcmp(child.child, family->child, sizeof child.child) != 0)
+            fail(path, "the application's number belongs to another child, so this is another "
+                       "cluster or a restored one; apply again with a new file");
 
         /* The answer and the entries must describe the same moment of the application. */
         bool is_watching = wait_for_entry(connection, &watch, applied);

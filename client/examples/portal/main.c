@@ -9,7 +9,7 @@
 
 static const char usage[] =
     "usage: portal apply FILE TERRITORY BIRTH_YEAR PSEUDONYM   Apply. It is safe to repeat this.\n"
-    "       portal wish FILE KINDERGARTEN...                   Name up to five, best first.\n"
+    "       portal wish FILE [KINDERGARTEN...]                 Name up to five, best first.\n"
     "       portal claim FILE KINDERGARTEN                     Take a place when called.\n"
     "       portal follow FILE                                 Print the family's news.\n"
     "FILE stores one family. PSEUDONYM comes from POST /api/v1/pseudonyms of the HTTP API.\n"
@@ -23,12 +23,14 @@ static void set_field(struct kezek_command *command, const char *name, const cha
         fail(command->type, error.text);
 }
 
-static bool is_in_ledger(struct kezek_connection *connection, const uint8_t request[16])
+/* Returns KEZEK_OK or KEZEK_REFUSED for an earlier request, or KEZEK_NOT_FOUND. */
+static enum kezek_code find_outcome(struct kezek_connection *connection, const uint8_t request[16])
 {
     struct kezek_question question = {.what = KEZEK_ASK_REQUEST};
 
     memcpy(question.request, request, sizeof question.request);
-    return ask(connection, question)->code == KEZEK_OK;
+    const struct kezek_answer *answer = ask(connection, question);
+    return answer->code == KEZEK_OK ? answer->outcome->code : answer->code;
 }
 
 static void apply(struct kezek_connection *connection, const char *path, char **arguments)
@@ -49,17 +51,22 @@ static void apply(struct kezek_connection *connection, const char *path, char **
         fail("application", error.text);
 
     /* An earlier run may have succeeded just before the territory closed. */
-    if (!is_in_ledger(connection, family.request)) {
+    enum kezek_code earlier = find_outcome(connection, family.request);
+    if (earlier != KEZEK_OK) {
         if (family.application != 0)
-            fail(path, "this cluster does not have the file's application; use a new file");
+            fail(path, "this file holds an earlier application; use a new file");
         check_admission(connection, command.territory, command.birth_year);
     }
+    /* A refusal uses up the request id, so the corrected application needs a new one. */
+    if (earlier == KEZEK_REFUSED && kezek_draw_request(family.request, &error) != KEZEK_OK)
+        fail("application", error.text);
 
     /* Save the request id and the code first, so that a run after a crash sends the same command.
      */
     family_save(path, &family);
     memcpy(command.request, family.request, sizeof command.request);
     family.application = submit(connection, &command);
+    memcpy(family.child, command.child, sizeof family.child);
     family_save(path, &family);
     printf("Your application has the number %" PRIu64 ". Please keep its code: %s\n",
            family.application, family.code);
@@ -70,7 +77,7 @@ static struct portal_family load_applicant(const char *path)
     struct portal_family family;
 
     if (!family_load(path, &family) || family.application == 0)
-        fail(path, "this family has no application; run `portal apply` first");
+        fail(path, "this family has no application; check the path, or run `portal apply`");
     return family;
 }
 
@@ -86,7 +93,7 @@ static void wish(struct kezek_connection *connection, const char *path, char **k
     for (size_t i = 0; i < 5 && kindergartens[i] != NULL; i++)
         set_field(&command, fields[i], kindergartens[i]);
     submit(connection, &command);
-    puts("Your list of kindergartens is saved.");
+    printf("Your list of kindergartens is %s.\n", command.first != 0 ? "saved" : "now empty");
 }
 
 static void claim(struct kezek_connection *connection, const char *path, const char *kindergarten)

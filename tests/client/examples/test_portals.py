@@ -144,11 +144,22 @@ class Portals(unittest.TestCase):
                          key="gone/company")
         with self.subTest("a mistyped year"):
             family.is_refused("2O22", "apply", 1, "2O22", family.child)
+        family.is_refused("future", "apply", 1, THIS_YEAR + 6, family.child)  # The ledger records this refusal.
+        self.write("vacancy", 1, family.year, "ordinary", 1)  # The gateway then knows the refusal too.
         family.apply()
+        with self.subTest("an empty list"):
+            self.assertEqual(family.act("wish"), "Your list of kindergartens is now empty.\n")
         with self.subTest("a list with commas"):
             family.is_refused("1,2", "wish", "1,2")
         if not family.is_http:
+            self.check_number_of_another_child(family)
             return
+        url = self.town.environment["KEZEK_PORTAL"]
+        with self.subTest("a URL without a scheme"):
+            family.fails("Set KEZEK_PORTAL", "wish", family.file, 1, KEZEK_PORTAL=url.removeprefix("http://"))
+        with self.subTest("a URL that ends with a slash"):
+            environment = self.town.environment | {"KEZEK_PORTAL": f"{url}/"}
+            self.assertIn("is saved", output_of(*PROGRAMS[family.name], "wish", family.file, 1, env=environment))
         for year, places in (family.year, "1O"), (2**16 + family.year, 1), (family.year, 2**32 + 1):
             with self.subTest(year=year, places=places):
                 family.fails("must be a whole number", "report", year, places, key="kindergarten")
@@ -159,6 +170,15 @@ class Portals(unittest.TestCase):
             threading.Thread(target=site.serve_forever).start()
             self.addCleanup(site.shutdown)
             family.fails("Set KEZEK_PORTAL", "follow", family.file, KEZEK_PORTAL=f"http://127.0.0.1:{site.server_port}")
+
+    def check_number_of_another_child(self, family):
+        """After a restore, the saved number may belong to another child, also if no entry was saved yet."""
+        other = re.search(r"application (\d+),", self.town.summary)[1]
+        self.write("withdraw", other)  # A portal that follows it then exits.
+        numbers = (int(number).to_bytes(8, sys.byteorder) for number in (family.number, other))
+        family.file.write_bytes(family.file.read_bytes().replace(*numbers))
+        for key in "company", "confined":
+            family.fails("belongs to another child", "follow", family.file, key=key)
 
     def test_a_family_chooses_when_it_is_called(self):
         self.open("--failover")
