@@ -61,9 +61,10 @@ class Family:
         self.fails(pattern, action, self.file, *words)
 
     def fails(self, pattern, *words, key=None, **variables):
-        """The portal must exit with a message of one line."""
+        """The portal must exit with a message of one line. On a busy machine, it may retry first."""
         done = run(*PROGRAMS[self.name], *words, env=self.options(key)["env"] | variables)
-        self.test.assertEqual((done.returncode, done.stdout, done.stderr.count("\n")), (1, "", 1), done)
+        lines = [line for line in done.stderr.splitlines() if "will retry" not in line]
+        self.test.assertEqual((done.returncode, done.stdout, len(lines)), (1, "", 1), done)
         self.test.assertRegex(done.stderr, pattern, self.name)
 
     def apply(self):
