@@ -18,7 +18,13 @@ export function readIin(text: string): string | undefined {
   return /^\d{12}$/.test(iin) && checkDigit(digits) === digits[11] ? iin : undefined;
 }
 
-/** The seventh digit tells the century: 1 to 4 are born before 2000. */
+/** Whether a valid number was obviously made up: the digits before the check digit are equal, or count up or down. Such a
+ * number is refused for a new application or identity, but one that is already stored can still be searched for. */
+export const isPlaceholder = (iin: string): boolean =>
+  [0, 1, 9].some((step) => [...iin.slice(0, 11)].every((digit, i) => Number(digit) === (Number(iin[0]) + i * step) % 10));
+
+/** Whether the seventh digit suggests a birth before 2000. Since 2013 the law does not promise that, so a caller asks for
+ * confirmation and never refuses the number. */
 export const isAdult = (iin: string): boolean => /^[1-4]$/.test(iin.charAt(6));
 
 /** What the first six digits usually are; since 2013 the law does not promise it. */
