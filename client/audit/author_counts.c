@@ -20,7 +20,7 @@ static const char *message_of(uint8_t role)
     case KZ_AUTHOR_CLOCK: return "author_clock";
     case KZ_AUTHOR_CLUSTER: return "author_cluster";
     case KZ_AUTHOR_IMPORT: return "author_import";
-    case KZ_AUTHOR_UNKNOWN: return "author_unknown";
+    case KZ_AUTHOR_UNREGISTERED: return "author_unknown";
     default: return NULL;
     }
 }

@@ -15,7 +15,7 @@ uint8_t kz_author_of(const struct kz_entry *entry, const struct kz_actor_fields 
     if (kz_type_is_clock(entry->type)) return KZ_AUTHOR_CLOCK;
     if (kz_type_is_cluster(entry->type)) return KZ_AUTHOR_CLUSTER;
     if (writer != NULL) return writer->role;
-    return has_actors ? KZ_AUTHOR_UNKNOWN : KZ_AUTHOR_IMPORT;
+    return has_actors ? KZ_AUTHOR_UNREGISTERED : KZ_AUTHOR_IMPORT;
 }
 
 bool kz_action_follows_new_code(const struct kz_action *action, const struct kz_action *earlier)

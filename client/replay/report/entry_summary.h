@@ -21,7 +21,7 @@ enum kz_author_kind {
     /* The initial import of data. Until the first `actor` entry registers a user, anybody may
      * write. */
     KZ_AUTHOR_IMPORT,
-    KZ_AUTHOR_UNKNOWN, /* An unregistered actor. The rules refuse such entries (R30). */
+    KZ_AUTHOR_UNREGISTERED, /* An unregistered actor. The rules refuse such entries (R30). */
 };
 
 /* Returns the author of ENTRY, as a value of enum kz_role or enum kz_author_kind. WRITER is the
