@@ -107,6 +107,8 @@ void kz_post_contact_erase(struct kz_call *call);
 void kz_post_contact_import(struct kz_call *call);
 void kz_post_look(struct kz_call *call);
 void kz_get_looks(struct kz_call *call);
+void kz_get_decisions(struct kz_call *call);
+void kz_post_decision(struct kz_call *call);
 
 /* Invitations of heads, for administrators (invitations.c) and heads (invitation_links.c). */
 void kz_get_invitations(struct kz_call *call);
