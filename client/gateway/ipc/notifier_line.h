@@ -11,6 +11,9 @@
 
 #include <jansson.h>
 
+/* How long the notifier keeps the reason for a decision, which the gateway tells its clients. */
+#define KZ_REASON_DAYS 400
+
 /* Returns the allocated line for ENVELOPE and the SIZE bytes of BODY, which must be a valid JSON
  * object. Returns NULL if ENVELOPE is NULL or lacks a member. */
 char *kz_notifier_line_encode(const json_t *envelope, const char *body, size_t size);

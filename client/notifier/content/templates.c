@@ -188,8 +188,10 @@ static void choose_texts(struct draft *draft, struct kz_details_directory *direc
                          const char *language)
 {
     const struct kz_situation *situation = draft->situation;
-    const struct kz_view view = {situation->machine, kz_machine_time(situation->machine), language,
-                                 directory};
+    const struct kz_view view = {.machine = situation->machine,
+                                 .now = kz_machine_time(situation->machine),
+                                 .language = language,
+                                 .directory = directory};
     struct kz_territory_fields town;
     struct kz_policy_fields policy;
 
