@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The state machine agrees with the example ledgers of version 5: test_examples.py KZ_REPLAY."""
+"""The state machine agrees with the example ledgers of versions 5 and 6: test_examples.py KZ_REPLAY."""
 
 from __future__ import annotations
 
@@ -9,13 +9,13 @@ import subprocess
 import sys
 import unittest
 
-EXAMPLES = pathlib.Path(__file__).resolve().parent / "examples" / "version-5"
+EXAMPLES = pathlib.Path(__file__).resolve().parent / "examples"
 
 
 class Examples(unittest.TestCase):
     def test_results_positions_and_attendance_are_as_given(self) -> None:
-        ledgers = sorted(EXAMPLES.glob("ledger-*.jsonl"))
-        self.assertEqual(len(ledgers), 5)
+        ledgers = sorted(EXAMPLES.glob("version-[56]/ledger-*.jsonl"))
+        self.assertEqual(len(ledgers), 8)
         for ledger in ledgers:
             with self.subTest(ledger=ledger.name):
                 self.compare(ledger)
@@ -24,12 +24,12 @@ class Examples(unittest.TestCase):
         """Replays the ledger, and compares its state at the one earlier index that has files and at the end."""
         text = ledger.read_text(encoding="utf-8")
         number = ledger.stem.removeprefix("ledger-")
-        (earlier,) = EXAMPLES.glob(f"positions-{number}-at-*.csv")
+        (earlier,) = ledger.parent.glob(f"positions-{number}-at-*.csv")
         index, last_index = earlier.stem.split("-")[-1], str(json.loads(text.splitlines()[-1])["index"])
         expected = ""
         for suffix in (f"{number}-at-{index}.csv", f"{number}.csv"):
             for table in ("positions", "attendance"):
-                expected += (EXAMPLES / f"{table}-{suffix}").read_text(encoding="utf-8")
+                expected += (ledger.parent / f"{table}-{suffix}").read_text(encoding="utf-8")
             expected += "\n"
 
         command = [sys.argv[1], "--compare", "--attendance", "--positions-at", index, "--positions-at", last_index]

@@ -535,7 +535,7 @@ class Examples(unittest.TestCase):
 
     def test_every_result_and_position_is_the_same(self) -> None:
         ledgers = sorted(EXAMPLES.rglob("ledger-*.jsonl"))
-        self.assertEqual(len(ledgers), 17)
+        self.assertEqual(len(ledgers), 20)
         for ledger in ledgers:
             name = ledger.stem.removeprefix("ledger-")
             wanted = {}
@@ -555,7 +555,7 @@ class Examples(unittest.TestCase):
     def assert_positions(self, model: Model, path: pathlib.Path) -> None:
         """The model's positions are those of the file, and so is its attendance from version 5 on."""
         self.assertEqual(model.positions(), path.read_text(encoding="utf-8").splitlines(), path.name)
-        if path.parent.name == "version-5":
+        if path.parent.name >= "version-5":
             path = path.with_name(path.name.replace("positions", "attendance"))
             self.assertEqual(model.attendance(), path.read_text(encoding="utf-8").splitlines(), path.name)
 

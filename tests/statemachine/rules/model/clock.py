@@ -8,9 +8,10 @@ from .entries import Entry
 from .family import refer
 from .localtime import Date, instant, last_day_of_pause, local_date, local_minute_of_day, parse_date
 from .order import next_to_call
+from .outage import protect_deadlines
 from .places import count_unused, end_over, give_back, wait_or_rest
 from .postponement import end_postponements
-from .state import Application, Bulletin, Grant, Queue, State, Territory
+from .state import Application, Bulletin, Grant, Lapse, Queue, State, Territory
 from .wishes import choice, first_callable, open_places, twins, who_choose
 
 
@@ -54,6 +55,7 @@ def morning(state: State, entry: Entry) -> str:
     date = parse_date(entry["date"])
     if not is_due(territory, entry["time"], date, territory.morning, territory.last_morning):
         return "not_due"
+    protect_deadlines(state, entry["territory"], entry["time"])
     territory.last_morning = date
     lapse_referrals(state, entry["territory"], date)
     end_pauses(state, entry["territory"], date)
@@ -73,6 +75,9 @@ def lapse_referrals(state: State, number: int, date: Date) -> None:
         if application.referral.last_day >= date:
             continue
         by_grant = application.referral.by_grant
+        if state.rules >= 6 and not application.renewed:
+            kindergarten = application.referral.place[0]
+            application.lapse = Lapse(kindergarten, date, application.queue(), application.category, by_grant)
         give_back(state, application)
         if by_grant:
             count_unused(application)

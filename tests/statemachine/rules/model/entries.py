@@ -14,12 +14,12 @@ FIELDS: dict[str, tuple[str, ...]] = {
     "territory": ("territory", "name", "utc_offset_minutes"),
     "policy": ("territory", "evening", "morning", "first_priority", "general", "access_days", "access_unit",
                "referral_days", "stop_list_days", "unused_limit", "register_closed", "by_wishes", "halted",
-               "transfers"),
+               "transfers", "protect_deadlines"),
     "calendar": ("date", "working"),
     "kindergarten": ("kindergarten", "territory", "name", "open"),
     "application": ("territory", "birth_year", "kind", "category", "evidence", "child", "secret_hash", "applied_at"),
-    "reclassify": ("application", "category", "evidence"),
-    "correct": ("application", "birth_year", "kind"),
+    "reclassify": ("application", "category", "evidence", "cancel"),
+    "correct": ("application", "birth_year", "kind", "cancel"),
     "withdraw": ("application",),
     "reinstate": ("application",),
     "claim": ("application", "kindergarten"),
@@ -46,8 +46,9 @@ FIELDS: dict[str, tuple[str, ...]] = {
     "identify": ("application", "child", "evidence"),
     "local_calendar": ("territory", "date", "working"),
     "details": ("territory", "kindergarten", "content"),
+    "renew": ("application", "evidence"),
 }
-"""The braces of docs/reference/rules.md. Only `applied_at`, `by_wishes`, `halted` and `transfers` may be missing."""
+"""The braces of docs/reference/rules.md. Only `applied_at`, `cancel` and the last four of `policy` may be missing."""
 
 WISHES = FIELDS["wish"][1:]
 MEMBERS = FIELDS["transfer"]
@@ -55,8 +56,11 @@ MEMBERS = FIELDS["transfer"]
 CLUSTER = ("membership", "barrier", "digest", "checkpoint", "version")
 CLOCK_DRIVEN = ("publish", "morning", "grant", "transfer")
 SINCE = {"secret": 2, "rest": 2, "wish": 4, "twin": 4, "extend": 4, "revoke": 4, "redate": 4,
-         "attend": 5, "leave": 5, "transfer": 5, "postpone": 5, "identify": 5, "local_calendar": 5, "details": 5}
+         "attend": 5, "leave": 5, "transfer": 5, "postpone": 5, "identify": 5, "local_calendar": 5, "details": 5,
+         "renew": 6}
 """The version of the rules that brought a type."""
+CATEGORIES = ("out_of_turn", "first_priority", "general")
+"""From the highest to the lowest."""
 NO_REQUEST = "0" * 32
 NO_EVIDENCE = "0" * 32
 
@@ -92,6 +96,7 @@ def request_of(entry: Entry) -> str | None:
 
 def content_of(entry: Entry) -> tuple[Any, ...]:
     """R29: what makes two entries the same: type and fields. A missing `applied_at` is None, a value of its own."""
+    entry = {"cancel": False} | entry
     return (entry["type"],) + tuple(entry.get(name) for name in FIELDS[entry["type"]])
 
 

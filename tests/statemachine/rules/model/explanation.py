@@ -38,6 +38,7 @@ OTHERS = {
     "morning": "unused",
     "attend": "attended",
     "postpone": "rested",
+    "renew": "renewed",
 }
 """What others call a stage. A stage is an entry's type, or a part of a morning."""
 
@@ -155,10 +156,19 @@ def cause_of_others(stage: str, entry: Entry, after: Moment, number: int) -> str
     return f"joined_{entry['category']}"
 
 
+def renewal_cause(application: Application) -> str:
+    """Returns the cause of the move by which a renewal left the application in its present state."""
+    if application.state == "referred":
+        return "own_renewed"
+    return "own_lapse_undone_owed" if application.owed else "own_lapse_undone"
+
+
 def moves_of(entry: Entry, stage: str, before: Moment, after: Moment, number: int) -> list[Move]:
     """What the stage did to the application, or to its position."""
     was, now = before.standing(number), after.standing(number)
     places = before.positions.get(number, 0), after.positions.get(number, 0)
+    if stage == "renew" and entry["application"] == number and entry["result"] == "ok":
+        return [Move(entry["index"], entry["time"], renewal_cause(after.applications[number]), *places, {"n": 0})]
     if now is None or (was == now and places[0] == places[1]):
         return []
     application = after.applications[number]
@@ -192,7 +202,7 @@ def transfer_cause(entry: Entry, was: Membership | None, now: Membership | None,
     if was is None:
         return "began"
     if now is not None:
-        return {"enrol": "confirmed", "extend": "extended"}.get(kind, "last_day_moved")
+        return {"enrol": "confirmed", "extend": "extended", "morning": "outage"}.get(kind, "last_day_moved")
     own_reasons = {
         "declined": kind == "decline" and entry["application"] == number,
         "lapsed": kind == "morning" and not was.confirmed,
@@ -223,6 +233,10 @@ def notes_of(entry: Entry, before: Moment, after: Moment, number: int) -> list[M
         cause = of_attendance
     elif kind == "postpone" and is_named and was.state == "resting":
         cause = "start_date_set"
+    elif entry.get("cancel") and is_named and was.state in ("called", "referred"):
+        cause = "call_cancelled" if was.state == "called" else "referral_cancelled"
+    elif kind == "morning" and now.referral and before.last_days[number] != after.last_days[number]:
+        cause = "outage"
     elif kind == "wish" and is_named:
         cause = "wished" if now.wishes else "wishes_removed"
     elif kind == "twin" and was.twin != now.twin:

@@ -7,18 +7,18 @@ import json
 import sys
 from collections.abc import Iterable
 
-from .entries import CLUSTER, FIELDS, SINCE, Entry
+from .entries import CATEGORIES, CLUSTER, FIELDS, SINCE, Entry
 
 NEWEST_RULES = max(SINCE.values())
 CLUSTER_FIELDS = {"version": ("rules",), "checkpoint": ("at", "queues", "positions")}
-POLICY_SWITCHES = ("by_wishes", "halted", "transfers")
-OPTIONAL = {"application": ("applied_at",), "policy": POLICY_SWITCHES}
-FLAGS = {"working", "open", "register_closed", *POLICY_SWITCHES}
+POLICY_SWITCHES = ("by_wishes", "halted", "transfers", "protect_deadlines")
+OPTIONAL = {"application": ("applied_at",), "policy": POLICY_SWITCHES, "correct": ("cancel",), "reclassify": ("cancel",)}
+FLAGS = {"working", "open", "register_closed", "cancel", *POLICY_SWITCHES}
 TEXTS = {"type", "request", "result", "name", "content", "evening", "morning", "date", "last_day", "until", "evidence",
          "child", "secret_hash", "key_hash", "positions"}
 WORDS = {
     "kind": ("ordinary", "correctional"),
-    "category": ("out_of_turn", "first_priority", "general"),
+    "category": CATEGORIES,
     "access_unit": ("working", "calendar"),
     "role": ("none", "administrator", "clerk", "kindergarten", "portal", "auditor", "operator"),
 }

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from . import transfers
 from .attendance import start_attending, stop_attending
-from .entries import Entry
+from .entries import CATEGORIES, Entry
 from .localtime import local_date, parse_date
 from .places import count_unused, give_back, wait_or_rest
 from .state import LIVE, Application, Place, Referral, State
@@ -42,29 +42,52 @@ def application(state: State, entry: Entry) -> str:
     return "ok"
 
 
+def is_lower(category: str, other: str) -> bool:
+    """Returns true if `category` is lower than `other`."""
+    return CATEGORIES.index(category) > CATEGORIES.index(other)
+
+
+def cancel(state: State, applicant: Application) -> None:
+    """Ends the call, referral or owed call that an application got by a wrong fact (R57)."""
+    if applicant.state == "referred":
+        give_back(state, applicant)
+    if applicant.state in ("called", "referred"):
+        applicant.state = "waiting"
+    applicant.grant = None
+    applicant.owed = False
+
+
 def reclassify(state: State, entry: Entry) -> str:
-    """R15."""
+    """R15, R57."""
     applicant = state.applications[entry["application"]]
-    if applicant.state not in ("waiting", "called", "resting", "paused"):
+    if entry.get("cancel") and not is_lower(entry["category"], applicant.category):
+        return "invalid"
+    if applicant.state not in (LIVE if entry.get("cancel") else ("waiting", "called", "resting", "paused")):
         return "wrong_state"
+    if entry.get("cancel"):
+        cancel(state, applicant)
     # AMBIGUOUS (R15): an owed applicant stays owed; the rule does not take it away, as R15a does.
     applicant.category = entry["category"]
     return "ok"
 
 
 def correct(state: State, entry: Entry) -> str:
-    """R15a."""
+    """R15a, R57."""
     applicant = state.applications[entry["application"]]
     if entry["birth_year"] != applicant.birth_year:
         if is_before_birth(state, applicant.territory, applicant.applied_at, entry["birth_year"]):
             return "invalid"
-    if applicant.state not in ("waiting", "resting", "paused"):
+    if entry.get("cancel") and (entry["birth_year"], entry["kind"]) == (applicant.birth_year, applicant.kind):
+        return "invalid"
+    if applicant.state not in (LIVE if entry.get("cancel") else ("waiting", "resting", "paused")):
         return "wrong_state"
     if state.has_other_live(applicant.territory, entry["kind"], applicant.child, applicant.number):
         return "duplicate"
     if entry["kind"] != applicant.kind:
         if state.has_other_place(applicant.territory, entry["kind"], applicant.child, applicant.number):
             return "duplicate"
+    if entry.get("cancel"):
+        cancel(state, applicant)
     # AMBIGUOUS (R15a): it is no longer owed, even when birth year and kind are what they were.
     applicant.birth_year = entry["birth_year"]
     applicant.kind = entry["kind"]

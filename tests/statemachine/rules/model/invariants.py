@@ -50,6 +50,9 @@ def assert_applications(model: Model) -> None:
         assert (application.referral is not None) == (application.state == "referred"), what
         assert (application.pause_last_day is not None) == (application.state == "paused"), what
         assert application.state == "waiting" or not application.owed, what
+        if application.lapse is not None:
+            assert application.state in ("waiting", "called", "resting", "paused"), what
+            assert not application.renewed and application.until is None, what
         if application.state in LIVE:
             children.append((application.territory, application.kind, application.child))
     assert len(children) == len(set(children)), f"index {model.index}"

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from . import attendance, clock, family, office, postponement, transfers, wishes
+from . import attendance, clock, family, office, postponement, renewal, transfers, wishes
 from .entries import CLUSTER, MEMBERS, SINCE, WISHES, Entry, content_of, is_out_of_range, request_of
 from .localtime import DAY_MS, parse_hour
 from .order import positions_by_walk
@@ -50,6 +50,7 @@ HANDLERS: dict[str, Callable[[State, Entry], str]] = {
     "identify": attendance.identify,
     "local_calendar": office.local_calendar,
     "details": office.details,
+    "renew": renewal.renew,
 }
 
 
@@ -93,6 +94,7 @@ class Model:
         if result == "ok":
             settle(self.state)
             postponement.forget_end_dates(self.state)
+            renewal.forget_lapse(self.state, entry)
         return result
 
     def repeat_of(self, entry: Entry) -> str | None:
@@ -143,6 +145,8 @@ def refusal(state: State, entry: Entry) -> str | None:
     if state.rules < 4 and entry["type"] == "policy" and (entry.get("by_wishes") or entry.get("halted")):
         return "invalid"
     if state.rules < 5 and entry["type"] == "policy" and entry.get("transfers"):
+        return "invalid"
+    if state.rules < 6 and (entry.get("protect_deadlines") or entry.get("cancel")):
         return "invalid"
     has_actors = len(state.actors) > 0
     if has_actors and not allowed_by_role(state, entry):

@@ -41,6 +41,7 @@ def policy(state: State, entry: Entry) -> str:
     known.by_wishes = entry.get("by_wishes", known.by_wishes)
     known.halted = entry.get("halted", known.halted)
     known.transfers = entry.get("transfers", known.transfers)
+    known.protect_deadlines = entry.get("protect_deadlines", known.protect_deadlines)
     if ratio_before != (known.first_priority, known.general):
         for queue in state.cycle:
             if queue[0] == entry["territory"]:

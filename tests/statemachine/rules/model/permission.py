@@ -7,7 +7,7 @@ from .entries import CLOCK_DRIVEN, Entry
 from .state import Actor, State
 
 CLERK_TYPES = ("application", "reclassify", "correct", "withdraw", "reinstate", "claim", "decline", "ready", "secret",
-               "rest", "wish", "twin", "extend", "revoke", "attend", "leave", "postpone")
+               "rest", "wish", "twin", "extend", "revoke", "attend", "leave", "postpone", "renew")
 KINDERGARTEN_TYPES = ("vacancy", "retract", "enrol", "leave", "details")
 PORTAL_TYPES = ("application", "withdraw", "claim", "decline", "ready", "rest", "wish", "postpone")
 TOWN_ROLES = ("clerk", "kindergarten", "none")

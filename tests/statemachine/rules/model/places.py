@@ -87,7 +87,7 @@ def give_back(state: State, application: Application) -> None:
 
 def count_unused(application: Application) -> None:
     """R27: a grant ended unused."""
-    application.unused_grants += 1
+    application.unused_grants = min(application.unused_grants + 1, 255)
 
 
 def wait_or_rest(state: State, application: Application) -> None:

@@ -14,7 +14,6 @@ from .places import free_places
 from .setting import OFFSETS, ROLES, Proposal, Setting, actor_fields, random_hex
 from .state import LIVE, Application, Place, Queue
 
-CATEGORIES = ("out_of_turn", "first_priority", "general")
 USUAL_HOURS = ("18:00", "07:00")
 HOURS = (USUAL_HOURS, USUAL_HOURS, ("17:30", "09:00"), ("23:59", "00:00"), ("12:01", "12:00"), ("19:00", "18:00"))
 RATIOS = ((1, 3), (1, 3), (1, 1), (1, 2), (2, 3), (3, 2), (2, 1), (3, 5), (1, 255), (255, 1))

@@ -35,8 +35,11 @@ class Territory:
     by_wishes: bool = False
     halted: bool = False
     transfers: bool = False
+    protect_deadlines: bool = False
     last_publish: Date | None = None
     last_morning: Date | None = None
+    last_morning_was_lost: bool = False
+    """Whether the latest morning counted its own date as lost (R55)."""
 
 
 @dataclass
@@ -96,6 +99,17 @@ class Referral:
 
 
 @dataclass
+class Lapse:
+    """What an application remembers of a referral that lapsed (R56)."""
+
+    kindergarten: int
+    date: Date
+    queue: Queue
+    category: str
+    by_grant: bool
+
+
+@dataclass
 class Transfer:
     """A single, a pair or a ring that has begun and not yet ended (R49). Its number is the index of its entry."""
 
@@ -138,6 +152,8 @@ class Application:
     transfer: Transfer | None = None
     until: Date | None = None
     """The end date of a rest (R51)."""
+    lapse: Lapse | None = None
+    renewed: bool = False
 
     def queue(self) -> Queue:
         """The queue that it stands in."""

@@ -52,7 +52,7 @@ AT_THE_EDGE: dict[str, tuple[Any, ...]] = {
     "date": ("2000-01-01", "2199-12-31"),
 }
 ABOUT_APPLICATIONS = tuple(
-    type_ for type_, fields in FIELDS.items() if fields[0] == "application" and type_ != "grant" and SINCE.get(type_) != 5
+    type_ for type_, fields in FIELDS.items() if fields[0] == "application" and type_ != "grant" and SINCE.get(type_, 1) < 5
 )
 
 
@@ -105,7 +105,7 @@ def about_any_application(proposer: Proposer, type_: str) -> Proposal | None:
         "twin": proposer.random.choice(numbers),
         "last_day": local_date(proposer.now() + DAY_MS * 9, 0).isoformat(),
     }
-    fields = {name: example[name] for name in FIELDS[type_][1:]}
+    fields = {name: example[name] for name in FIELDS[type_][1:] if name != "cancel"}
     return type_, {"application": proposer.random.choice(numbers)} | fields
 
 
