@@ -360,8 +360,8 @@ bool kz_record_is_signed(const uint8_t *record)
 
 uint32_t kz_record_rules(const struct kz_entry *entry)
 {
-    static const uint8_t rules[KZ_RECORD_VERSION + 1] = {[1] = 1, [2] = 1, [3] = 4, [4] = 5};
-    return rules[version_of(entry)];
+    uint8_t version = version_of(entry);
+    return version <= 2 ? 1 : kz_version_rules(version);
 }
 
 bool kz_has_request(const uint8_t request[static KZ_ID_SIZE])
@@ -378,10 +378,10 @@ bool kz_actor_lacks_key(const struct kz_actor_fields *actor)
 
 bool kz_type_is_clock(enum kz_entry_type type)
 {
-    return (type >= KZ_PUBLISH && type <= KZ_GRANT) || type == KZ_TRANSFER;
+    return kz_type_has(type, KZ_TYPE_CLOCK);
 }
 
 bool kz_type_is_cluster(enum kz_entry_type type)
 {
-    return (type >= KZ_MEMBERSHIP && type <= KZ_VERSION_ENTRY) || type == KZ_CHECKPOINT;
+    return kz_type_has(type, KZ_TYPE_CLUSTER);
 }

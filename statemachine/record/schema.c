@@ -22,6 +22,8 @@
 /* Describes a field that was added in record version VERSION. */
 #define SINCE(version, name, field_type, member, list) \
     FIELD_WITH(name, field_type, member, .names = (list), .optional = true, .since = (version))
+#define EVIDENCE(member, is_optional) \
+    FIELD_WITH("evidence", ID, member, .optional = (is_optional), .is_evidence = true)
 #define APPLICATION(member)  FIELD_WITH("application", U64, member, .is_application = true)
 #define NUMBER(name, member) RANGE(name, U32, member, 1, UINT32_MAX)
 #define NAME(member)         RANGE("name", TEXT, member, 1, KZ_NAME_SIZE_MAX)
@@ -77,7 +79,7 @@ static const struct kz_field application[] = {
     YEAR(application.birth_year),
     ENUM_FIELD("kind", application.kind, &kz_kind_names),
     ENUM_FIELD("category", application.category, &kz_category_names),
-    OPTIONAL("evidence", ID, application.evidence, 0, 0),
+    EVIDENCE(application.evidence, true),
     FIELD("child", ID, application.child),
     OPTIONAL("secret_hash", HASH, application.secret_hash, 0, 0),
     OPTIONAL("applied_at", TIME, application.applied_at, 0, INT64_MAX),
@@ -86,7 +88,7 @@ static const struct kz_field application[] = {
 static const struct kz_field reclassify[] = {
     APPLICATION(reclassify.application),
     ENUM_FIELD("category", reclassify.category, &kz_category_names),
-    OPTIONAL("evidence", ID, reclassify.evidence, 0, 0),
+    EVIDENCE(reclassify.evidence, true),
 };
 
 static const struct kz_field correct[] = {
@@ -138,7 +140,7 @@ static const struct kz_field wish[] = {
 static const struct kz_field twin[] = {
     APPLICATION(twin.application),
     FIELD("twin", U64, twin.twin),
-    OPTIONAL("evidence", ID, twin.evidence, 0, 0),
+    EVIDENCE(twin.evidence, true),
 };
 
 static const struct kz_field extend[] = {
@@ -149,13 +151,13 @@ static const struct kz_field extend[] = {
 static const struct kz_field redate[] = {
     APPLICATION(redate.application),
     RANGE("applied_at", TIME, redate.applied_at, 0, INT64_MAX),
-    FIELD("evidence", ID, redate.evidence),
+    EVIDENCE(redate.evidence, false),
 };
 
 static const struct kz_field attend[] = {
     APPLICATION(attend.application),
     NUMBER("kindergarten", attend.kindergarten),
-    FIELD("evidence", ID, attend.evidence),
+    EVIDENCE(attend.evidence, false),
 };
 
 static const struct kz_field transfer[] = {
@@ -172,7 +174,7 @@ static const struct kz_field postpone[] = {
 static const struct kz_field identify[] = {
     APPLICATION(identify.application),
     FIELD("child", ID, identify.child),
-    FIELD("evidence", ID, identify.evidence),
+    EVIDENCE(identify.evidence, false),
 };
 
 static const struct kz_field local_calendar[] = {
@@ -215,56 +217,59 @@ static const struct kz_field version[] = {
 };
 
 /* Describes an entry type. SINCE is the record version that introduced the type. FIELD_SIZE is the
- * total encoded size of its fixed-size fields. */
-#define SCHEMA(since, table, member, field_size)                                                 \
+ * total encoded size of its fixed-size fields, and MASK has its properties. */
+#define SCHEMA(since, table, member, field_size, mask)                                           \
     {                                                                                            \
         .fields = (table), .count = sizeof(table) / sizeof((table)[0]), .version = (since),      \
-        .record_size = KZ_RECORD_HEADER_SIZE + (field_size),                                     \
+        .properties = (mask), .record_size = KZ_RECORD_HEADER_SIZE + (field_size),               \
         .entry_size = offsetof(struct kz_entry, member) + sizeof(((struct kz_entry *)0)->member) \
     }
 
 static const struct kz_schema schemas[KZ_ENTRY_TYPE_END] = {
-    [KZ_TERRITORY] = SCHEMA(1, territory, territory, 8),
-    [KZ_POLICY] = SCHEMA(1, policy, policy, 38),
-    [KZ_CALENDAR] = SCHEMA(1, calendar, calendar, 5),
-    [KZ_KINDERGARTEN] = SCHEMA(1, kindergarten, kindergarten, 9),
-    [KZ_ACTOR] = SCHEMA(1, actor, actor_entry, 45),
-    [KZ_APPLICATION] =
-        SCHEMA(1, application, application, KZ_APPLICATION_SIZE - KZ_RECORD_HEADER_SIZE),
-    [KZ_RECLASSIFY] = SCHEMA(1, reclassify, reclassify, 25),
-    [KZ_CORRECT] = SCHEMA(1, correct, correct, 11),
-    [KZ_WITHDRAW] = SCHEMA(1, application_only, application_only, 8),
-    [KZ_REINSTATE] = SCHEMA(1, application_only, application_only, 8),
-    [KZ_CLAIM] = SCHEMA(1, claim, claim, 12),
-    [KZ_DECLINE] = SCHEMA(1, application_only, application_only, 8),
-    [KZ_READY] = SCHEMA(1, application_only, application_only, 8),
-    [KZ_VACANCY] = SCHEMA(1, places, places, 11),
-    [KZ_RETRACT] = SCHEMA(1, places, places, 11),
-    [KZ_ENROL] = SCHEMA(1, application_only, application_only, 8),
-    [KZ_PUBLISH] = SCHEMA(1, clock, clock, 8),
-    [KZ_MORNING] = SCHEMA(1, clock, clock, 8),
-    [KZ_GRANT] = SCHEMA(1, grant, grant, 16),
-    [KZ_MEMBERSHIP] = SCHEMA(1, membership, membership, 0),
+    [KZ_TERRITORY] = SCHEMA(1, territory, territory, 8, KZ_TYPE_PUBLIC),
+    [KZ_POLICY] = SCHEMA(1, policy, policy, 38, KZ_TYPE_PUBLIC),
+    [KZ_CALENDAR] = SCHEMA(1, calendar, calendar, 5, KZ_TYPE_PUBLIC | KZ_TYPE_NOTED),
+    [KZ_KINDERGARTEN] = SCHEMA(1, kindergarten, kindergarten, 9, KZ_TYPE_PUBLIC),
+    [KZ_ACTOR] = SCHEMA(1, actor, actor_entry, 45, KZ_TYPE_PUBLIC),
+    [KZ_APPLICATION] = SCHEMA(1, application, application,
+                              KZ_APPLICATION_SIZE - KZ_RECORD_HEADER_SIZE, KZ_TYPE_PUBLIC),
+    [KZ_RECLASSIFY] = SCHEMA(1, reclassify, reclassify, 25, KZ_TYPE_PUBLIC),
+    [KZ_CORRECT] = SCHEMA(1, correct, correct, 11, KZ_TYPE_PUBLIC),
+    [KZ_WITHDRAW] = SCHEMA(1, application_only, application_only, 8, KZ_TYPE_PUBLIC),
+    [KZ_REINSTATE] = SCHEMA(1, application_only, application_only, 8, KZ_TYPE_PUBLIC),
+    [KZ_CLAIM] = SCHEMA(1, claim, claim, 12, KZ_TYPE_PUBLIC),
+    [KZ_DECLINE] = SCHEMA(1, application_only, application_only, 8, KZ_TYPE_PUBLIC_IF_LIVE),
+    [KZ_READY] = SCHEMA(1, application_only, application_only, 8, KZ_TYPE_PUBLIC),
+    [KZ_VACANCY] = SCHEMA(1, places, places, 11, KZ_TYPE_PUBLIC),
+    [KZ_RETRACT] = SCHEMA(1, places, places, 11, KZ_TYPE_PUBLIC),
+    [KZ_ENROL] = SCHEMA(1, application_only, application_only, 8, KZ_TYPE_PUBLIC_IF_LIVE),
+    [KZ_PUBLISH] = SCHEMA(1, clock, clock, 8, KZ_TYPE_CLOCK | KZ_TYPE_PUBLIC),
+    [KZ_MORNING] = SCHEMA(1, clock, clock, 8, KZ_TYPE_CLOCK | KZ_TYPE_PUBLIC),
+    [KZ_GRANT] = SCHEMA(1, grant, grant, 16, KZ_TYPE_CLOCK | KZ_TYPE_PUBLIC),
+    [KZ_MEMBERSHIP] = SCHEMA(1, membership, membership, 0, KZ_TYPE_CLUSTER),
     [KZ_BARRIER] = {.version = 1,
+                    .properties = KZ_TYPE_CLUSTER,
                     .record_size = KZ_RECORD_HEADER_SIZE,
                     .entry_size = offsetof(struct kz_entry, territory)},
-    [KZ_DIGEST] = SCHEMA(1, digest, digest, 60),
-    [KZ_VERSION_ENTRY] = SCHEMA(1, version, version, 4),
-    [KZ_SECRET] = SCHEMA(2, secret, secret, 40),
-    [KZ_REST] = SCHEMA(2, application_only, application_only, 8),
-    [KZ_CHECKPOINT] = SCHEMA(2, checkpoint, checkpoint, 128),
-    [KZ_WISH] = SCHEMA(3, wish, wish, 28),
-    [KZ_TWIN] = SCHEMA(3, twin, twin, 32),
-    [KZ_EXTEND] = SCHEMA(3, extend, extend, 12),
-    [KZ_REVOKE] = SCHEMA(3, application_only, application_only, 8),
-    [KZ_REDATE] = SCHEMA(3, redate, redate, 32),
-    [KZ_ATTEND] = SCHEMA(4, attend, attend, 28),
-    [KZ_LEAVE] = SCHEMA(4, application_only, application_only, 8),
-    [KZ_TRANSFER] = SCHEMA(4, transfer, transfer, 24),
-    [KZ_POSTPONE] = SCHEMA(4, postpone, postpone, 12),
-    [KZ_IDENTIFY] = SCHEMA(4, identify, identify, 40),
-    [KZ_LOCAL_CALENDAR] = SCHEMA(4, local_calendar, local_calendar, 9),
-    [KZ_DETAILS] = SCHEMA(4, details, details, 8),
+    [KZ_DIGEST] = SCHEMA(1, digest, digest, 60, KZ_TYPE_CLUSTER),
+    [KZ_VERSION_ENTRY] = SCHEMA(1, version, version, 4, KZ_TYPE_CLUSTER),
+    [KZ_SECRET] = SCHEMA(2, secret, secret, 40, KZ_TYPE_PUBLIC | KZ_TYPE_NOTED),
+    [KZ_REST] = SCHEMA(2, application_only, application_only, 8, KZ_TYPE_PUBLIC),
+    [KZ_CHECKPOINT] = SCHEMA(2, checkpoint, checkpoint, 128, KZ_TYPE_CLUSTER),
+    [KZ_WISH] = SCHEMA(3, wish, wish, 28, KZ_TYPE_PUBLIC_IF_LIVE | KZ_TYPE_NOTED),
+    [KZ_TWIN] = SCHEMA(3, twin, twin, 32, KZ_TYPE_PUBLIC | KZ_TYPE_NOTED),
+    [KZ_EXTEND] = SCHEMA(3, extend, extend, 12, KZ_TYPE_PUBLIC_IF_LIVE | KZ_TYPE_NOTED),
+    [KZ_REVOKE] = SCHEMA(3, application_only, application_only, 8, KZ_TYPE_PUBLIC_IF_LIVE),
+    [KZ_REDATE] = SCHEMA(3, redate, redate, 32, KZ_TYPE_PUBLIC | KZ_TYPE_PROVED),
+    [KZ_ATTEND] = SCHEMA(4, attend, attend, 28, KZ_TYPE_PUBLIC | KZ_TYPE_PROVED),
+    [KZ_LEAVE] = SCHEMA(4, application_only, application_only, 8, 0),
+    [KZ_TRANSFER] = SCHEMA(4, transfer, transfer, 24, KZ_TYPE_CLOCK),
+    [KZ_POSTPONE] = SCHEMA(4, postpone, postpone, 12, KZ_TYPE_PUBLIC | KZ_TYPE_NOTED),
+    [KZ_IDENTIFY] =
+        SCHEMA(4, identify, identify, 40, KZ_TYPE_PUBLIC | KZ_TYPE_NOTED | KZ_TYPE_PROVED),
+    [KZ_LOCAL_CALENDAR] =
+        SCHEMA(4, local_calendar, local_calendar, 9, KZ_TYPE_PUBLIC | KZ_TYPE_NOTED),
+    [KZ_DETAILS] = SCHEMA(4, details, details, 8, KZ_TYPE_PUBLIC),
 };
 
 const struct kz_schema *kz_schema_of(enum kz_entry_type type)
@@ -280,6 +285,51 @@ uint64_t kz_record_application(const struct kz_entry *entry)
     const struct kz_schema *schema = &schemas[entry->type];
     if (schema->count == 0 || !schema->fields[0].is_application) return 0;
     return entry->application_only.application;
+}
+
+bool kz_type_has(enum kz_entry_type type, enum kz_type_property property)
+{
+    return type < KZ_ENTRY_TYPE_END && (schemas[type].properties & property) != 0;
+}
+
+uint32_t kz_version_rules(uint8_t format)
+{
+    static const uint8_t rules[KZ_RECORD_VERSION + 1] = {[1] = 1, [2] = 2, [3] = 4, [4] = 5};
+    KZ_ASSERT(format >= 1 && format <= KZ_RECORD_VERSION);
+    return rules[format];
+}
+
+uint32_t kz_entry_rules(const struct kz_entry *entry)
+{
+    const struct kz_schema *schema = &schemas[entry->type];
+
+    /* Added fields are listed last, in the order of their versions. */
+    for (unsigned i = schema->count; i > 0 && schema->fields[i - 1].since > 0; i--) {
+        const struct kz_field *field = &schema->fields[i - 1];
+        bool is_off = field->type == KZ_FIELD_TYPE_SETTING &&
+                      ((const uint8_t *)entry)[field->offset] == KZ_SETTING_OFF;
+        if (!is_off && kz_field_is_given(field, entry)) return kz_version_rules(field->since);
+    }
+    return kz_version_rules(schema->version);
+}
+
+const uint8_t *kz_entry_evidence(const struct kz_entry *entry)
+{
+    const struct kz_schema *schema = &schemas[entry->type];
+
+    for (unsigned i = 0; i < schema->count; i++) {
+        if (schema->fields[i].is_evidence) return (const uint8_t *)entry + schema->fields[i].offset;
+    }
+    return NULL;
+}
+
+bool kz_entry_lacks_evidence(const struct kz_entry *entry)
+{
+    static const uint8_t none[KZ_ID_SIZE];
+    const uint8_t *evidence =
+        kz_type_has(entry->type, KZ_TYPE_PROVED) ? kz_entry_evidence(entry) : NULL;
+
+    return evidence != NULL && memcmp(evidence, none, KZ_ID_SIZE) == 0;
 }
 
 uint16_t kz_field_size(const struct kz_field *field)

@@ -27,6 +27,22 @@ struct kz_field {
     /* True if the field is the ID of the application that the entry refers to. Such a field is
      * always the first field of its entry type. */
     bool is_application;
+    bool is_evidence; /* True if the field is the hash of a document that a clerk saw. */
+};
+
+/* The properties of entry types that programs other than the rules depend on. */
+enum kz_type_property {
+    KZ_TYPE_CLOCK = 1,   /* The leader appends the entry when it becomes due (R4). */
+    KZ_TYPE_CLUSTER = 2, /* The entry is about the cluster itself. */
+    /* The public event stream names the entry's application and queue. A type that has neither this
+     * property nor the next one is private. */
+    KZ_TYPE_PUBLIC = 4,
+    /* The same, unless the application is enrolled. Such entries begin, confirm, extend or end a
+     * transfer, so they would show who exchanges with whom. */
+    KZ_TYPE_PUBLIC_IF_LIVE = 8,
+    /* An application's history notes the entry even if its state stays the same. */
+    KZ_TYPE_NOTED = 16,
+    KZ_TYPE_PROVED = 32, /* The entry is `invalid` if its evidence is zero. */
 };
 
 struct kz_schema {
@@ -34,6 +50,7 @@ struct kz_schema {
     const struct kz_field *fields;
     uint8_t count;
     uint8_t version;      /* The record version that introduced the entry type. */
+    uint8_t properties;   /* A mask of enum kz_type_property. */
     uint16_t record_size; /* The encoded size of the header and the fixed-size fields. */
     uint16_t entry_size;  /* The number of leading bytes of struct kz_entry that the type uses. */
 };
@@ -50,6 +67,22 @@ bool kz_field_is_given(const struct kz_field *field, const struct kz_entry *entr
  * that the rules accept. An enum field must have a known value. */
 bool kz_field_in_range(const struct kz_field *field, const struct kz_entry *entry);
 bool kz_entry_in_range(const struct kz_entry *entry);
+
+/* Returns true if TYPE has PROPERTY. An unknown type has none. */
+bool kz_type_has(enum kz_entry_type type, enum kz_type_property property);
+
+/* Returns the version of the rules that introduced the commands of the record version VERSION. */
+uint32_t kz_version_rules(uint8_t version);
+
+/* Returns the first version of the rules that has ENTRY's type and each field that it sets to true.
+ * Under an earlier version, the entry is `invalid`. */
+uint32_t kz_entry_rules(const struct kz_entry *entry);
+
+/* Returns the KZ_ID_SIZE bytes of ENTRY's evidence, or NULL if its type has no such field. */
+const uint8_t *kz_entry_evidence(const struct kz_entry *entry);
+
+/* Returns true if ENTRY's type requires evidence, and its evidence is zero. */
+bool kz_entry_lacks_evidence(const struct kz_entry *entry);
 
 /* Returns the schema of TYPE, which must be a valid entry type. */
 const struct kz_schema *kz_schema_of(enum kz_entry_type type);

@@ -168,7 +168,6 @@ enum kz_result kz_validate_redate(const struct kz_machine *machine, struct kz_ru
     const struct kz_queue *queue = kz_queue_at(machine, application->queue);
 
     if (fields->applied_at > context->entry->time) return KZ_RESULT_INVALID;
-    if (!kz_has_evidence(fields->evidence)) return KZ_RESULT_INVALID;
     if (is_before_birth(machine, queue->territory, fields->applied_at, queue->id.birth_year))
         return KZ_RESULT_INVALID;
     return kz_is_in(application, CORRECTABLE_STATES) ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
@@ -219,7 +218,6 @@ enum kz_result kz_validate_identify(const struct kz_machine *machine,
     const struct kz_identify_fields *fields = &context->entry->identify;
     const struct kz_application *application = kz_application_at(machine, context->application);
 
-    if (!kz_has_evidence(fields->evidence)) return KZ_RESULT_INVALID;
     if (!kz_is_live_or_attends(application)) return KZ_RESULT_WRONG_STATE;
     if (memcmp(fields->child, application->child, KZ_ID_SIZE) == 0) return KZ_RESULT_OK;
 

@@ -46,7 +46,6 @@ enum kz_result kz_validate_attend(const struct kz_machine *machine, struct kz_ru
     const struct kz_kindergarten *kindergarten = kz_kindergarten_at(machine, context->kindergarten);
     const unsigned states = KZ_IN(KZ_WAITING) | KZ_IN(KZ_RESTING) | KZ_IN(KZ_ENROLLED);
 
-    if (!kz_has_evidence(context->entry->attend.evidence)) return KZ_RESULT_INVALID;
     if (!kz_is_in(application, states) || kz_attends(application)) return KZ_RESULT_WRONG_STATE;
     if (find_other_attending(machine, context->application) != KZ_NO_SLOT)
         return KZ_RESULT_DUPLICATE;

@@ -430,12 +430,6 @@ static inline bool kz_is_live_or_attends(const struct kz_application *applicatio
     return kz_is_in(application, KZ_IN_LIVE) || kz_attends(application);
 }
 
-/* Returns true if EVIDENCE is the hash of a document, which means that it is not all zeros. */
-static inline bool kz_has_evidence(const uint8_t evidence[static KZ_ID_SIZE])
-{
-    return kz_has_request(evidence);
-}
-
 /* These functions bracket a change to the fields by which an application is sorted or assigned to
  * sets. First, kz_application_unlink() removes the application from its sorted sets and returns a
  * pointer to it. The caller then changes the fields. Finally, kz_application_link() inserts the
@@ -579,9 +573,6 @@ struct kz_rule {
     uint8_t roles;
     /* True if only an administrator of all territories may write the entry. */
     bool needs_global_administrator;
-    /* The version of the rules that introduced the type. In earlier versions, the entry is
-     * `invalid`. */
-    uint8_t since;
 };
 
 /* Authorizes ENTRY, and stores the objects that it refers to in OUT_CONTEXT. Returns KZ_RESULT_OK,

@@ -59,39 +59,25 @@ static const struct kz_rule rules[KZ_ENTRY_TYPE_END] = {
                     EXECUTE(morning),
                     .territory_offset = AT(clock.territory)},
     [KZ_GRANT] = {RULE(grant), .states = KZ_IN_ANY},
-    [KZ_SECRET] = {RULE(secret), .states = KZ_IN_ANY, .roles = STAFF, .since = 2},
-    [KZ_REST] = {EXECUTE(rest), .states = KZ_IN(KZ_WAITING) | KZ_IN(KZ_CALLED), .roles = FAMILY,
-                 .since = 2},
-    [KZ_WISH] = {RULE(wish), .states = KZ_IN_ANY, .roles = FAMILY, .since = 4},
-    [KZ_TWIN] = {RULE(twin), .states = KZ_IN_ANY, .roles = STAFF, .since = 4},
-    [KZ_EXTEND] = {RULE(extend), .states = KZ_IN_ANY, .roles = STAFF, .since = 4},
-    [KZ_REVOKE] = {RULE(revoke), .states = KZ_IN_ANY, .roles = STAFF, .since = 4},
-    [KZ_REDATE] = {RULE(redate), .states = KZ_IN_ANY, .roles = ADMINISTRATOR, .since = 4},
+    [KZ_SECRET] = {RULE(secret), .states = KZ_IN_ANY, .roles = STAFF},
+    [KZ_REST] = {EXECUTE(rest), .states = KZ_IN(KZ_WAITING) | KZ_IN(KZ_CALLED), .roles = FAMILY},
+    [KZ_WISH] = {RULE(wish), .states = KZ_IN_ANY, .roles = FAMILY},
+    [KZ_TWIN] = {RULE(twin), .states = KZ_IN_ANY, .roles = STAFF},
+    [KZ_EXTEND] = {RULE(extend), .states = KZ_IN_ANY, .roles = STAFF},
+    [KZ_REVOKE] = {RULE(revoke), .states = KZ_IN_ANY, .roles = STAFF},
+    [KZ_REDATE] = {RULE(redate), .states = KZ_IN_ANY, .roles = ADMINISTRATOR},
     [KZ_ATTEND] = {RULE(attend), .kindergarten_offset = AT(attend.kindergarten),
-                   .states = KZ_IN_ANY, .roles = STAFF, .since = 5},
-    [KZ_LEAVE] = {RULE(leave), .states = KZ_IN_ANY, .roles = KINDERGARTEN | 1U << KZ_CLERK,
-                  .since = 5},
-    [KZ_TRANSFER] = {RULE(transfer), .states = KZ_IN_ANY, .since = 5},
-    [KZ_POSTPONE] = {RULE(postpone), .states = KZ_IN_ANY, .roles = FAMILY, .since = 5},
-    [KZ_IDENTIFY] = {RULE(identify), .states = KZ_IN_ANY, .roles = ADMINISTRATOR, .since = 5},
+                   .states = KZ_IN_ANY, .roles = STAFF},
+    [KZ_LEAVE] = {RULE(leave), .states = KZ_IN_ANY, .roles = KINDERGARTEN | 1U << KZ_CLERK},
+    [KZ_TRANSFER] = {RULE(transfer), .states = KZ_IN_ANY},
+    [KZ_POSTPONE] = {RULE(postpone), .states = KZ_IN_ANY, .roles = FAMILY},
+    [KZ_IDENTIFY] = {RULE(identify), .states = KZ_IN_ANY, .roles = ADMINISTRATOR},
     [KZ_LOCAL_CALENDAR] = {EXECUTE(local_calendar),
-                           .territory_offset = AT(local_calendar.territory), .roles = ADMINISTRATOR,
-                           .since = 5},
+                           .territory_offset = AT(local_calendar.territory),
+                           .roles = ADMINISTRATOR},
     [KZ_DETAILS] = {RULE(details), .territory_offset = AT(details.territory),
-                    .kindergarten_offset = AT(details.kindergarten), .roles = KINDERGARTEN,
-                    .since = 5},
+                    .kindergarten_offset = AT(details.kindergarten), .roles = KINDERGARTEN},
 };
-
-/* Returns true if ENTRY is a `policy` entry that enables a setting which the active rules do not
- * have yet. The settings `by_wishes` and `halted` require version 4, and `transfers` requires
- * version 5. Disabling them is allowed in any version. */
-static bool is_policy_too_new(const struct kz_machine *machine, const struct kz_entry *entry)
-{
-    if (machine->rules >= 5 || entry->type != KZ_POLICY) return false;
-    if (entry->policy.transfers == KZ_SETTING_ON) return true;
-    return machine->rules < 4 &&
-           (entry->policy.by_wishes == KZ_SETTING_ON || entry->policy.halted == KZ_SETTING_ON);
-}
 
 /* Authorizes and validates ENTRY without changing the state, and returns its result. If the result
  * is `ok`, OUT_CONTEXT holds the objects that ENTRY refers to. */
@@ -99,12 +85,12 @@ static enum kz_result validate(const struct kz_machine *machine, const struct kz
                                struct kz_rule_context *out_context)
 {
     const struct kz_rule *rule = &rules[entry->type];
-    if (machine->rules < rule->since || is_policy_too_new(machine, entry)) return KZ_RESULT_INVALID;
+    if (machine->rules < kz_entry_rules(entry)) return KZ_RESULT_INVALID;
     KZ_ASSERT(rule->execute != NULL);
 
     enum kz_result refusal = kz_entry_authorize(machine, rule, entry, out_context);
     if (refusal != KZ_RESULT_OK) return refusal;
-    if (!kz_entry_in_range(entry)) return KZ_RESULT_INVALID;
+    if (!kz_entry_in_range(entry) || kz_entry_lacks_evidence(entry)) return KZ_RESULT_INVALID;
     if (rule->states != 0 &&
         !kz_is_in(kz_application_at(machine, out_context->application), rule->states))
         return KZ_RESULT_WRONG_STATE;

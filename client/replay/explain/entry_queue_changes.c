@@ -4,6 +4,7 @@
 #include "client/replay/explain/entry_queue_changes.h"
 
 #include "statemachine/base/assert.h"
+#include "statemachine/record/schema.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -64,19 +65,10 @@ static bool add_to(struct kz_steps *steps, const struct kz_machine *machine,
     return add(steps, machine, step);
 }
 
-/* Returns true if every application that an entry of TYPE changes has a step, even if its state and
- * its attendance stay the same. */
-static bool has_notes(enum kz_entry_type type)
-{
-    return type == KZ_WISH || type == KZ_TWIN || type == KZ_SECRET || type == KZ_EXTEND ||
-           type == KZ_CALENDAR || type == KZ_LOCAL_CALENDAR || type == KZ_POSTPONE ||
-           type == KZ_IDENTIFY;
-}
-
 bool kz_step_is_note(const struct kz_step *step)
 {
     return step->state_before == step->state_after &&
-           (has_notes(step->type) || step->state_after == KZ_ENROLLED);
+           (kz_type_has(step->type, KZ_TYPE_NOTED) || step->state_after == KZ_ENROLLED);
 }
 
 enum kz_attendance_event kz_step_attendance_event(const struct kz_step *step)
@@ -171,7 +163,8 @@ static bool add_change(struct kz_steps *steps, const struct kz_machine *machine,
         bool is_same = step.state_before == step.state_after && step.set_before == step.set_after &&
                        before->category == after->category &&
                        kz_step_attendance_event(&step) == KZ_ATTENDANCE_UNCHANGED;
-        return (is_same && !has_notes(entry->type)) || add_to(steps, machine, after->queue, step);
+        return (is_same && !kz_type_has(entry->type, KZ_TYPE_NOTED)) ||
+               add_to(steps, machine, after->queue, step);
     }
     if (!is_new) {
         struct kz_step leaving = step;

@@ -3,40 +3,17 @@
 #include "client/gateway/api/handlers/public/entry_events.h"
 
 #include "client/gateway/views/view.h"
+#include "statemachine/record/schema.h"
 
 #include <inttypes.h>
 #include <stdio.h>
-
-/* Whether an entry's event names its application and queue. */
-enum entry_visibility {
-    PRIVATE,
-    PUBLIC,
-    /* An enrolled application can begin, confirm, extend or end a transfer with such a command.
-     * Close together, these entries would show who exchanges with whom. */
-    UNLESS_ENROLLED,
-};
-
-/* A type that is not listed, such as `transfer` and `leave`, is private. */
-static const enum entry_visibility visibilities[KZ_ENTRY_TYPE_END] = {
-    [KZ_TERRITORY] = PUBLIC,       [KZ_POLICY] = PUBLIC,          [KZ_CALENDAR] = PUBLIC,
-    [KZ_LOCAL_CALENDAR] = PUBLIC,  [KZ_KINDERGARTEN] = PUBLIC,    [KZ_DETAILS] = PUBLIC,
-    [KZ_ACTOR] = PUBLIC,           [KZ_APPLICATION] = PUBLIC,     [KZ_RECLASSIFY] = PUBLIC,
-    [KZ_CORRECT] = PUBLIC,         [KZ_WITHDRAW] = PUBLIC,        [KZ_REINSTATE] = PUBLIC,
-    [KZ_CLAIM] = PUBLIC,           [KZ_READY] = PUBLIC,           [KZ_REST] = PUBLIC,
-    [KZ_POSTPONE] = PUBLIC,        [KZ_SECRET] = PUBLIC,          [KZ_TWIN] = PUBLIC,
-    [KZ_REDATE] = PUBLIC,          [KZ_ATTEND] = PUBLIC,          [KZ_IDENTIFY] = PUBLIC,
-    [KZ_VACANCY] = PUBLIC,         [KZ_RETRACT] = PUBLIC,         [KZ_PUBLISH] = PUBLIC,
-    [KZ_MORNING] = PUBLIC,         [KZ_GRANT] = PUBLIC,           [KZ_WISH] = UNLESS_ENROLLED,
-    [KZ_ENROL] = UNLESS_ENROLLED,  [KZ_EXTEND] = UNLESS_ENROLLED, [KZ_DECLINE] = UNLESS_ENROLLED,
-    [KZ_REVOKE] = UNLESS_ENROLLED,
-};
 
 static bool is_public(const struct kz_mirror *mirror, const struct kz_entry_summary *summary)
 {
     const struct kz_view view = {.machine = kz_mirror_machine(mirror)};
 
-    if (visibilities[summary->type] != UNLESS_ENROLLED)
-        return visibilities[summary->type] == PUBLIC;
+    if (!kz_type_has(summary->type, KZ_TYPE_PUBLIC_IF_LIVE))
+        return kz_type_has(summary->type, KZ_TYPE_PUBLIC);
     if (summary->application == 0 || !kz_view_has_attendance(&view)) return true;
     /* A refused command has no step that says in which state the application was. */
     const struct kz_step *step =
