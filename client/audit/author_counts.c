@@ -29,15 +29,16 @@ static const char *message_of(uint8_t role)
  * is the actor ID in the entry, even if that actor was never registered. The exception is an entry
  * from before any actor was registered. Actor IDs had no meaning then, so such an entry is counted
  * under ID 0. */
-static struct kz_author author_of(const struct kz_replay_step *step, bool has_actors)
+static struct kz_author_count author_of(const struct kz_replay_step *step, bool has_actors)
 {
     uint8_t role = kz_author_of(step->entry, step->writer, has_actors);
-    return (struct kz_author){.actor = role == KZ_AUTHOR_IMPORT ? 0 : step->entry->actor,
-                              .role = role};
+    return (struct kz_author_count){.actor = role == KZ_AUTHOR_IMPORT ? 0 : step->entry->actor,
+                                    .role = role};
 }
 
 /* Returns the counts of AUTHOR, which it adds if necessary, or NULL if memory runs out. */
-static struct kz_author *find_or_add(struct kz_authors *authors, struct kz_author author)
+static struct kz_author_count *find_or_add(struct kz_authors *authors,
+                                           struct kz_author_count author)
 {
     /* A count map has no key 0, so actor 0 shares a chain. */
     uint32_t *newest =
@@ -45,7 +46,7 @@ static struct kz_author *find_or_add(struct kz_authors *authors, struct kz_autho
     if (newest == NULL) return NULL;
 
     for (uint32_t ordinal = *newest; ordinal != 0;) {
-        struct kz_author *known = &authors->list.items[ordinal - 1];
+        struct kz_author_count *known = &authors->list.items[ordinal - 1];
         if (known->actor == author.actor && known->role == author.role) return known;
         ordinal = known->older;
     }
@@ -58,7 +59,7 @@ static struct kz_author *find_or_add(struct kz_authors *authors, struct kz_autho
 enum kz_status kz_authors_count(struct kz_authors *authors, const struct kz_replay_step *step,
                                 struct kz_error *error)
 {
-    struct kz_author *author = find_or_add(authors, author_of(step, authors->has_actors));
+    struct kz_author_count *author = find_or_add(authors, author_of(step, authors->has_actors));
     if (author == NULL)
         return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the list of actors");
 
@@ -72,7 +73,7 @@ enum kz_status kz_authors_count(struct kz_authors *authors, const struct kz_repl
     return KZ_OK;
 }
 
-static void print_row(const struct kz_statement_style *style, const struct kz_author *row,
+static void print_row(const struct kz_statement_style *style, const struct kz_author_count *row,
                       bool by_actor)
 {
     char name[NAME_SIZE];
@@ -107,8 +108,8 @@ static void print_columns(const struct kz_statement_style *style)
 
 static int by_role_and_actor(const void *left, const void *right)
 {
-    const struct kz_author *a = left;
-    const struct kz_author *b = right;
+    const struct kz_author_count *a = left;
+    const struct kz_author_count *b = right;
     if (a->role != b->role) return kz_array_order(a->role, b->role);
     return kz_array_order(a->actor, b->actor);
 }
@@ -116,14 +117,14 @@ static int by_role_and_actor(const void *left, const void *right)
 void kz_authors_print(const struct kz_authors *authors, bool by_actor,
                       const struct kz_statement_style *style)
 {
-    KZ_ARRAY(struct kz_author) sorted = {0};
+    KZ_ARRAY(struct kz_author_count) sorted = {0};
     for (uint32_t i = 0; i < authors->list.count; i++)
         KZ_ARRAY_PUSH(sorted, authors->list.items[i]);
     KZ_ARRAY_SORT(sorted, by_role_and_actor);
 
     print_columns(style);
     for (size_t i = 0; i < sorted.count;) {
-        struct kz_author row = sorted.items[i++];
+        struct kz_author_count row = sorted.items[i++];
         while (!by_actor && i < sorted.count && sorted.items[i].role == row.role) {
             row.entries += sorted.items[i].entries;
             row.refused += sorted.items[i].refused;

@@ -12,7 +12,7 @@
 
 /* The entry counts for one actor (a registered user or program) in one role. An actor whose role
  * changed has one of these structs for each role. */
-struct kz_author {
+struct kz_author_count {
     uint32_t actor;
     uint8_t role;   /* A value of enum kz_role or enum kz_author_kind. */
     uint32_t older; /* The ordinal of the next item of the chain, or 0. */
@@ -23,8 +23,8 @@ struct kz_author {
 
 /* The counts for all authors. A zeroed struct is empty and ready for use. */
 struct kz_authors {
-    KZ_ARRAY(struct kz_author) list; /* In order of first appearance. */
-    struct kz_count_map chains;      /* From an actor to the ordinal of its newest item, from 1. */
+    KZ_ARRAY(struct kz_author_count) list; /* In order of first appearance. */
+    struct kz_count_map chains; /* From an actor to the ordinal of its newest item, from 1. */
     /* True once the ledger has registered its first actor, with an accepted `actor` entry. */
     bool has_actors;
     bool has_fingerprint; /* True once the ledger records the pseudonym keys' fingerprint. */

@@ -279,6 +279,39 @@ static bool explain_closed_register(struct kezek_connection *connection,
     return true;
 }
 
+/* Explains how an application that is called or referred can be corrected (R57). */
+static bool explain_correction(const struct kezek_command *command,
+                               const struct kezek_application *child,
+                               char out[static REFUSAL_TEXT_SIZE])
+{
+    bool is_referred = strcmp(child->state, "referred") == 0;
+    bool is_correct = strcmp(command->type, "correct") == 0;
+
+    if (!is_correct && strcmp(command->type, "reclassify") != 0) return false;
+    if (!is_referred && strcmp(child->state, "called") != 0) return false;
+    (void)snprintf(
+        out, REFUSAL_TEXT_SIZE,
+        "application %llu is %s; to %s, add --cancel, which ends the %s and keeps the wishes",
+        (unsigned long long)child->number, child->state,
+        is_correct ? "change its queue" : "lower its category", is_referred ? "referral" : "call");
+    return true;
+}
+
+/* Names `kezek renew` if COMMAND needs a referral that may have lapsed (R56). */
+static bool explain_late_act(const struct kezek_command *command,
+                             const struct kezek_application *child,
+                             char out[static REFUSAL_TEXT_SIZE])
+{
+    if (strcmp(command->type, "enrol") != 0 && strcmp(command->type, "extend") != 0) return false;
+    if (child->referral != 0 || strcmp(child->state, "enrolled") == 0 ||
+        strcmp(child->state, "withdrawn") == 0)
+        return false;
+    (void)snprintf(out, REFUSAL_TEXT_SIZE,
+                   "application %llu is %s; if its referral has lapsed, see: kezek help renew",
+                   (unsigned long long)child->number, child->state);
+    return true;
+}
+
 /* Explains why COMMAND was refused as `wrong_state`, usually by naming the application's current
  * state. */
 static void write_state(const struct kezek_command *command, const struct kezek_application *child,
@@ -288,13 +321,7 @@ static void write_state(const struct kezek_command *command, const struct kezek_
     char last_day[KZ_DATE_TEXT_SIZE];
 
     bool is_referred = strcmp(child->state, "referred") == 0;
-    if (is_referred && strcmp(command->type, "reclassify") == 0) {
-        (void)snprintf(out, REFUSAL_TEXT_SIZE,
-                       "application %llu is referred; first return the place "
-                       "(kezek decline %llu), then change the category",
-                       number, number);
-        return;
-    }
+    if (explain_correction(command, child, out) || explain_late_act(command, child, out)) return;
     if (strcmp(child->state, "enrolled") == 0 && kz_attendance_explain_state(command, child, out))
         return;
     if (strcmp(command->type, "extend") != 0 || !(is_referred || child->destination != 0)) {
@@ -330,6 +357,7 @@ bool kz_cli_explain_refusal(struct kezek_connection *connection,
     if (strcmp(result, "unknown_kindergarten") == 0 || strcmp(result, "wrong_territory") == 0)
         return explain_unknown_wish(connection, command, out);
     if (!has_no_place && strcmp(result, "wrong_state") != 0) return false;
+    if (strcmp(command->type, "renew") == 0) return false; /* The state does not show a lapse. */
     const struct kezek_answer *answer =
         ask(connection, KEZEK_ASK_APPLICATION, command->application);
     if (answer->code != KEZEK_OK) return false;

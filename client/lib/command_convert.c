@@ -44,7 +44,8 @@ static const struct struct_member {
     MEMBER(first),          MEMBER(second),         MEMBER(third),
     MEMBER(fourth),         MEMBER(fifth),          MEMBER(last_day),
     MEMBER(transfers),      MEMBER(until),          MEMBER(partner),
-    MEMBER(second_partner), MEMBER(content),
+    MEMBER(second_partner), MEMBER(content),        MEMBER(protect_deadlines),
+    MEMBER(cancel),
 };
 
 #define MEMBER_COUNT (sizeof members / sizeof members[0])

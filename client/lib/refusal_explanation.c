@@ -26,10 +26,7 @@ static const char *explain_invalid(const char *type)
         {"twin",
          "twins must be two different children with the same territory, birth year and kind"},
         {"extend", "the last day can be at most 30 days from today"},
-        {"redate", "the date must be in the past but not before the child's birth year, and the "
-                   "evidence must not be all zeros"},
-        {"attend", "the evidence must not be all zeros"},
-        {"identify", "the evidence must not be all zeros"},
+        {"redate", "the date must be in the past but not before the child's birth year"},
         {"postpone", "the end date must be after today, and at most 1,100 days from today"},
     };
     for (unsigned i = 0; i < sizeof texts / sizeof texts[0]; i++) {
@@ -54,6 +51,10 @@ static const char *explain_result(uint8_t result, const char *type)
 {
     if (result == KZ_RESULT_INVALID) return explain_invalid(type);
     if (result == KZ_RESULT_DUPLICATE) return explain_duplicate(type);
+    if (result == KZ_RESULT_WRONG_STATE && strcmp(type, "renew") == 0)
+        return "the application has no lapse that can be undone; that is possible only once, "
+               "within 14 days, and not after a new referral, a requested rest or the "
+               "application's end";
     if (result == KZ_RESULT_NO_PLACE && strcmp(type, "claim") == 0)
         return "the kindergarten has no open place for this child, and a published place is "
                "reserved "
@@ -77,6 +78,20 @@ static bool explain_range(const struct kz_entry *entry, struct kezek_outcome *ou
     return false;
 }
 
+/* Returns why ENTRY is `invalid` if its own fields show that, and otherwise NULL. */
+static const char *explain_fields(const struct kz_entry *entry)
+{
+    if (kz_entry_lacks_evidence(entry)) return "the evidence must not be all zeros";
+    if (entry->type == KZ_APPLICATION && !entry->application.has_applied_at)
+        return "the child's birth year is in the future";
+    if (!kz_entry_cancels(entry)) return NULL;
+    if (entry->type == KZ_RECLASSIFY)
+        return "cancel is allowed only with a lower category, so that proving a privilege never "
+               "costs a place";
+    return "with cancel, the birth year or the kind must change, and the birth year must not be "
+           "later than the application date";
+}
+
 void kz_refusal_explain(uint8_t result, const uint8_t *record, size_t size,
                         struct kezek_outcome *outcome)
 {
@@ -85,9 +100,7 @@ void kz_refusal_explain(uint8_t result, const uint8_t *record, size_t size,
     const char *type = is_known ? kz_enum_name(&kz_entry_type_names, entry.type) : "";
 
     if (is_known && result == KZ_RESULT_INVALID && explain_range(&entry, outcome)) return;
-    bool is_unborn = is_known && result == KZ_RESULT_INVALID && entry.type == KZ_APPLICATION &&
-                     !entry.application.has_applied_at;
+    const char *text = is_known && result == KZ_RESULT_INVALID ? explain_fields(&entry) : NULL;
     (void)snprintf(outcome->text, sizeof outcome->text, "%s",
-                   is_unborn ? "the child's birth year is in the future"
-                             : explain_result(result, type));
+                   text != NULL ? text : explain_result(result, type));
 }

@@ -41,6 +41,7 @@ static const char *const entry_types[KZ_ENTRY_TYPE_END] = {
     [KZ_IDENTIFY] = "identify",
     [KZ_LOCAL_CALENDAR] = "local_calendar",
     [KZ_DETAILS] = "details",
+    [KZ_RENEW] = "renew",
 };
 
 static const char *const results[KZ_RESULT_END] = {
@@ -91,6 +92,20 @@ static const char *const roles[KZ_ROLE_END] = {
     [KZ_OPERATOR] = "operator",
 };
 
+static const char *const authors[KZ_AUTHOR_END] = {
+    [KZ_AUTHOR_FAMILY] = "family",
+    [KZ_AUTHOR_DEPARTMENT] = "department",
+    [KZ_AUTHOR_KINDERGARTEN] = "kindergarten",
+    [KZ_AUTHOR_RULES] = "rules",
+};
+
+static const char *const renewals[KZ_RENEWAL_END] = {
+    [KZ_RENEWAL_REFERRED] = "referred",
+    [KZ_RENEWAL_CALLED] = "called",
+    [KZ_RENEWAL_OWED] = "owed",
+    [KZ_RENEWAL_WAITING] = "waiting",
+};
+
 static const char *const member_roles[KZ_MEMBER_ROLE_END] = {
     [KZ_STANDBY] = "standby",
     [KZ_VOTER] = "voter",
@@ -105,6 +120,8 @@ const struct kz_enum_names kz_application_state_names = {application_states,
                                                          KZ_APPLICATION_STATE_END};
 const struct kz_enum_names kz_access_unit_names = {access_units, KZ_ACCESS_UNIT_END};
 const struct kz_enum_names kz_role_names = {roles, KZ_ROLE_END};
+const struct kz_enum_names kz_author_names = {authors, KZ_AUTHOR_END};
+const struct kz_enum_names kz_renewal_names = {renewals, KZ_RENEWAL_END};
 const struct kz_enum_names kz_member_role_names = {member_roles, KZ_MEMBER_ROLE_END};
 
 bool kz_enum_name_exists(const struct kz_enum_names *names, unsigned number)

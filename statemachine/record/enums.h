@@ -48,6 +48,7 @@ enum kz_entry_type {
     KZ_IDENTIFY = 36,
     KZ_LOCAL_CALENDAR = 37,
     KZ_DETAILS = 38,
+    KZ_RENEW = 39,
     KZ_ENTRY_TYPE_END,
 };
 
@@ -102,6 +103,25 @@ enum kz_role {
     KZ_ROLE_END,
 };
 
+/* Who wrote an entry, as a family would say it. The author of an imported entry is unknown. */
+enum kz_author {
+    KZ_AUTHOR_UNKNOWN = 0,
+    KZ_AUTHOR_FAMILY = 1,
+    KZ_AUTHOR_DEPARTMENT = 2,
+    KZ_AUTHOR_KINDERGARTEN = 3,
+    KZ_AUTHOR_RULES = 4,
+    KZ_AUTHOR_END,
+};
+
+/* What an application is after its lapse has been undone (R56). */
+enum kz_renewal {
+    KZ_RENEWAL_REFERRED = 0,
+    KZ_RENEWAL_CALLED = 1,
+    KZ_RENEWAL_OWED = 2,
+    KZ_RENEWAL_WAITING = 3,
+    KZ_RENEWAL_END,
+};
+
 /* The role of a member in the Raft cluster. */
 enum kz_member_role { KZ_STANDBY = 0, KZ_VOTER = 1, KZ_SPARE = 2, KZ_MEMBER_ROLE_END };
 
@@ -119,6 +139,8 @@ extern const struct kz_enum_names kz_category_names;
 extern const struct kz_enum_names kz_application_state_names;
 extern const struct kz_enum_names kz_access_unit_names;
 extern const struct kz_enum_names kz_role_names;
+extern const struct kz_enum_names kz_author_names; /* KZ_AUTHOR_UNKNOWN has no name. */
+extern const struct kz_enum_names kz_renewal_names;
 extern const struct kz_enum_names kz_member_role_names;
 
 /* Returns true if NUMBER is a value of the enumeration. */

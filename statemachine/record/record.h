@@ -24,10 +24,8 @@
  *    booleans are 0 or 1, enum values are known, and nothing follows the last field.
  * 2. A record has the lowest version that can represent its entry. Version 2 is used for signed
  *    entries, for the entry types `secret`, `rest` and `checkpoint`, and for a `membership` entry
- *    with a cluster id or a member's key. Version 3 is used for the entry types `wish`, `twin`,
- *    `extend`, `revoke` and `redate`, and for a `policy` entry that sets the field `by_wishes` or
- *    `halted`. Version 4 is used for the entry types from `attend` to `details`, and for a `policy`
- *    entry that sets the field `transfers`.
+ *    with a cluster id or a member's key. For all later types and fields, the schema has the
+ *    version.
  * 3. The decoder checks only that a record is well formed. The rules check the ranges of values,
  *    and refuse an entry as `invalid`. Counts, minutes and days are therefore i32, which is wide
  *    enough for any import. Every well-formed record can be represented in JSON
@@ -45,7 +43,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define KZ_RECORD_VERSION     4 /* The highest record version that this build supports. */
+#define KZ_RECORD_VERSION     5 /* The highest record version that this build supports. */
 #define KZ_RECORD_HEADER_SIZE 32
 #define KZ_APPLICATION_SIZE   112
 #define KZ_ID_SIZE            16 /* A request id, a child's pseudonym or a 128-bit hash. */
@@ -110,10 +108,11 @@ struct kz_policy_fields {
     int32_t stop_list_days;
     int32_t unused_limit;
     bool register_closed;
-    /* This setting and the next two are each an enum kz_setting: on, off or omitted. */
+    /* This setting and the next three are each an enum kz_setting: on, off or omitted. */
     uint8_t by_wishes;
     uint8_t halted;
     uint8_t transfers;
+    uint8_t protect_deadlines;
 };
 
 struct kz_calendar_fields {
@@ -152,12 +151,14 @@ struct kz_reclassify_fields {
     uint64_t application;
     uint8_t category;
     uint8_t evidence[KZ_ID_SIZE];
+    bool cancel; /* True if a call or a referral ends first (R57). */
 };
 
 struct kz_correct_fields {
     uint64_t application;
     uint16_t birth_year;
     uint8_t kind;
+    bool cancel; /* True if a call or a referral ends first (R57). */
 };
 
 /* The fields of `withdraw`, `reinstate`, `decline`, `ready`, `enrol`, `rest`, `revoke` and
@@ -258,6 +259,11 @@ struct kz_details_fields {
     struct kz_text content;
 };
 
+struct kz_renew_fields {
+    uint64_t application;
+    uint8_t evidence[KZ_ID_SIZE];
+};
+
 struct kz_membership_fields {
     uint8_t cluster[KZ_ID_SIZE]; /* The cluster id, or all zeros if it is not known. */
     uint8_t count;
@@ -347,6 +353,7 @@ struct kz_entry {
         struct kz_identify_fields identify;
         struct kz_local_calendar_fields local_calendar;
         struct kz_details_fields details;
+        struct kz_renew_fields renew;
     };
 };
 
@@ -396,8 +403,8 @@ void kz_record_set_actor(uint8_t *record, uint32_t actor);
 bool kz_record_is_signed(const uint8_t *record);
 
 /* Returns the lowest version of the queue rules that a node must support in order to decode ENTRY.
- * The rules and the record format have separate version numbers. Record format 4 requires version
- * 5 of the rules, format 3 requires version 4, and the older formats require version 1. */
+ * The rules and the record format have separate version numbers. Every node decodes the formats 1
+ * and 2, so they require version 1. */
 uint32_t kz_record_rules(const struct kz_entry *entry);
 
 /* Returns true if REQUEST holds a request id, which means that it is not all zeros. */

@@ -52,6 +52,7 @@ static const struct kz_field policy[] = {
     SINCE(3, "by_wishes", SETTING, policy.by_wishes, NULL),
     SINCE(3, "halted", SETTING, policy.halted, NULL),
     SINCE(4, "transfers", SETTING, policy.transfers, NULL),
+    SINCE(5, "protect_deadlines", SETTING, policy.protect_deadlines, NULL),
 };
 
 static const struct kz_field calendar[] = {
@@ -89,12 +90,14 @@ static const struct kz_field reclassify[] = {
     APPLICATION(reclassify.application),
     ENUM_FIELD("category", reclassify.category, &kz_category_names),
     EVIDENCE(reclassify.evidence, true),
+    SINCE(5, "cancel", BOOL, reclassify.cancel, NULL),
 };
 
 static const struct kz_field correct[] = {
     APPLICATION(correct.application),
     YEAR(correct.birth_year),
     ENUM_FIELD("kind", correct.kind, &kz_kind_names),
+    SINCE(5, "cancel", BOOL, correct.cancel, NULL),
 };
 
 static const struct kz_field application_only[] = {
@@ -189,6 +192,11 @@ static const struct kz_field details[] = {
     RANGE("content", LONG_TEXT, details.content, 0, KZ_DETAILS_SIZE_MAX),
 };
 
+static const struct kz_field renew[] = {
+    APPLICATION(renew.application),
+    EVIDENCE(renew.evidence, false),
+};
+
 static const struct kz_field membership[] = {
     SINCE(2, "cluster", ID, membership.cluster, NULL),
     FIELD("members", MEMBERS, membership),
@@ -244,7 +252,7 @@ static const struct kz_schema schemas[KZ_ENTRY_TYPE_END] = {
     [KZ_RETRACT] = SCHEMA(1, places, places, 11, KZ_TYPE_PUBLIC),
     [KZ_ENROL] = SCHEMA(1, application_only, application_only, 8, KZ_TYPE_PUBLIC_IF_LIVE),
     [KZ_PUBLISH] = SCHEMA(1, clock, clock, 8, KZ_TYPE_CLOCK | KZ_TYPE_PUBLIC),
-    [KZ_MORNING] = SCHEMA(1, clock, clock, 8, KZ_TYPE_CLOCK | KZ_TYPE_PUBLIC),
+    [KZ_MORNING] = SCHEMA(1, clock, clock, 8, KZ_TYPE_CLOCK | KZ_TYPE_PUBLIC | KZ_TYPE_NOTED),
     [KZ_GRANT] = SCHEMA(1, grant, grant, 16, KZ_TYPE_CLOCK | KZ_TYPE_PUBLIC),
     [KZ_MEMBERSHIP] = SCHEMA(1, membership, membership, 0, KZ_TYPE_CLUSTER),
     [KZ_BARRIER] = {.version = 1,
@@ -270,6 +278,7 @@ static const struct kz_schema schemas[KZ_ENTRY_TYPE_END] = {
     [KZ_LOCAL_CALENDAR] =
         SCHEMA(4, local_calendar, local_calendar, 9, KZ_TYPE_PUBLIC | KZ_TYPE_NOTED),
     [KZ_DETAILS] = SCHEMA(4, details, details, 8, KZ_TYPE_PUBLIC),
+    [KZ_RENEW] = SCHEMA(5, renew, renew, 24, KZ_TYPE_PUBLIC | KZ_TYPE_PROVED),
 };
 
 const struct kz_schema *kz_schema_of(enum kz_entry_type type)
@@ -294,7 +303,8 @@ bool kz_type_has(enum kz_entry_type type, enum kz_type_property property)
 
 uint32_t kz_version_rules(uint8_t format)
 {
-    static const uint8_t rules[KZ_RECORD_VERSION + 1] = {[1] = 1, [2] = 2, [3] = 4, [4] = 5};
+    static const uint8_t rules[KZ_RECORD_VERSION + 1] = {
+        [1] = 1, [2] = 2, [3] = 4, [4] = 5, [5] = 6};
     KZ_ASSERT(format >= 1 && format <= KZ_RECORD_VERSION);
     return rules[format];
 }
@@ -330,6 +340,12 @@ bool kz_entry_lacks_evidence(const struct kz_entry *entry)
         kz_type_has(entry->type, KZ_TYPE_PROVED) ? kz_entry_evidence(entry) : NULL;
 
     return evidence != NULL && memcmp(evidence, none, KZ_ID_SIZE) == 0;
+}
+
+bool kz_entry_cancels(const struct kz_entry *entry)
+{
+    return (entry->type == KZ_CORRECT && entry->correct.cancel) ||
+           (entry->type == KZ_RECLASSIFY && entry->reclassify.cancel);
 }
 
 uint16_t kz_field_size(const struct kz_field *field)

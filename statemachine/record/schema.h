@@ -71,8 +71,8 @@ bool kz_entry_in_range(const struct kz_entry *entry);
 /* Returns true if TYPE has PROPERTY. An unknown type has none. */
 bool kz_type_has(enum kz_entry_type type, enum kz_type_property property);
 
-/* Returns the version of the rules that introduced the commands of the record version VERSION. */
-uint32_t kz_version_rules(uint8_t version);
+/* Returns the version of the rules that introduced the commands of the record version FORMAT. */
+uint32_t kz_version_rules(uint8_t format);
 
 /* Returns the first version of the rules that has ENTRY's type and each field that it sets to true.
  * Under an earlier version, the entry is `invalid`. */
@@ -83,6 +83,9 @@ const uint8_t *kz_entry_evidence(const struct kz_entry *entry);
 
 /* Returns true if ENTRY's type requires evidence, and its evidence is zero. */
 bool kz_entry_lacks_evidence(const struct kz_entry *entry);
+
+/* Returns true if ENTRY is a correction that sets `cancel` (R57). */
+bool kz_entry_cancels(const struct kz_entry *entry);
 
 /* Returns the schema of TYPE, which must be a valid entry type. */
 const struct kz_schema *kz_schema_of(enum kz_entry_type type);

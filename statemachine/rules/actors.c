@@ -93,3 +93,18 @@ bool kz_machine_actor(const struct kz_machine *machine, uint32_t number,
     uint32_t slot = kz_actor_find(machine, number);
     return slot != KZ_NO_SLOT && kz_machine_actor_at(machine, slot + 1, out_actor);
 }
+
+enum kz_author kz_machine_author(const struct kz_machine *machine, const struct kz_entry *entry)
+{
+    static const enum kz_author authors[KZ_ROLE_END] = {
+        [KZ_ADMINISTRATOR] = KZ_AUTHOR_DEPARTMENT,
+        [KZ_CLERK] = KZ_AUTHOR_DEPARTMENT,
+        [KZ_ROLE_KINDERGARTEN] = KZ_AUTHOR_KINDERGARTEN,
+        [KZ_PORTAL] = KZ_AUTHOR_FAMILY, /* The leader demands the family's code from a portal. */
+    };
+    if (kz_type_is_clock(entry->type)) return KZ_AUTHOR_RULES;
+
+    uint32_t slot = kz_actor_find(machine, entry->actor);
+    return slot == KZ_NO_SLOT ? KZ_AUTHOR_UNKNOWN
+                              : authors[kz_actor_at(machine, slot)->fields.role];
+}

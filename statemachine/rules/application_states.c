@@ -24,12 +24,11 @@ static const uint8_t entered_from[KZ_APPLICATION_STATE_END] = {
     [KZ_WAITING] = KZ_IN_ANY & ~KZ_IN(KZ_WAITING),
     [KZ_CALLED] = KZ_IN(KZ_WAITING),
     [KZ_RESTING] = KZ_IN_LIVE & ~KZ_IN(KZ_RESTING),
-    [KZ_REFERRED] = KZ_IN(KZ_WAITING) | KZ_IN(KZ_CALLED) | KZ_IN(KZ_RESTING),
+    [KZ_REFERRED] = KZ_IN_LIVE & ~KZ_IN(KZ_REFERRED),
     [KZ_PAUSED] = KZ_IN(KZ_REFERRED),
     [KZ_ENROLLED] = KZ_IN(KZ_REFERRED) | KZ_IN(KZ_WAITING) | KZ_IN(KZ_RESTING),
     [KZ_WITHDRAWN] = KZ_IN_LIVE,
 };
-#define OWED_FROM (KZ_IN(KZ_WAITING) | KZ_IN(KZ_CALLED) | KZ_IN(KZ_REFERRED))
 
 static void update_attendance_sets(struct kz_machine *machine, uint32_t slot, bool insert)
 {
@@ -90,18 +89,33 @@ void kz_application_link(struct kz_machine *machine, uint32_t slot)
     update_sets(machine, slot, true);
 }
 
+void kz_application_forget_lapse(struct kz_machine *machine, uint32_t slot)
+{
+    struct kz_application *application = kz_application_at(machine, slot);
+    uint32_t lapse = kz_lapse_find(machine, slot);
+    if (lapse == KZ_NO_SLOT || kz_lapse_at(machine, lapse)->is_undone) return;
+
+    kz_digest_touch(machine, KZ_OBJECT_APPLICATION, slot, &application->marks);
+    kz_index_remove(&machine->lapse_index, kz_lookup_hash(machine, slot), lapse);
+    kz_table_remove(&machine->lapses, lapse);
+    application->flags &= (uint8_t)~KZ_FLAG_HAS_LAPSE;
+}
+
 void kz_application_move(struct kz_machine *machine, uint32_t slot, struct kz_transition to)
 {
     struct kz_application *application = kz_application_unlink(machine, slot);
     KZ_CHECK_RULE(
-        kz_is_in(application, to.flags == KZ_FLAG_OWED ? OWED_FROM : entered_from[to.state]));
+        kz_is_in(application, to.flags == KZ_FLAG_OWED ? KZ_IN_LIVE : entered_from[to.state]));
     KZ_ASSERT(!kz_attends(application));
 
     application->state = to.state;
-    application->flags = (application->flags & KZ_FLAG_HAS_PREFERENCES) | to.flags;
+    application->flags =
+        (application->flags & (KZ_FLAG_HAS_PREFERENCES | KZ_FLAG_HAS_LAPSE)) | to.flags;
     application->held = to.held;
     application->since = to.since;
     application->last_day = to.last_day;
+    if (kz_is_in(application, KZ_IN(KZ_REFERRED) | KZ_IN_ENDED))
+        kz_application_forget_lapse(machine, slot);
     kz_application_link(machine, slot);
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The entries that create, change or withdraw an application (R14 to R16a, R18a, R18b, R38, R51,
- * R52). The entries that reserve a place are in claims_and_referrals.c. */
+ * R52, R57). The entries that reserve a place are in claims_and_referrals.c. */
 #include "statemachine/rules/internal.h"
 
 #include <string.h>
@@ -65,9 +65,34 @@ void kz_execute_application(struct kz_machine *machine, const struct kz_rule_con
     kz_application_link(machine, slot);
 }
 
+/* Ends the grant, the referral or the owed call that an application got on wrong facts (R57). */
+static void cancel_offer(struct kz_machine *machine, uint32_t slot)
+{
+    const struct kz_application *application = kz_application_at(machine, slot);
+
+    if (application->state == KZ_REFERRED) kz_place_give_back(machine, application->held);
+    if (kz_is_in(application, KZ_IN(KZ_CALLED) | KZ_IN(KZ_REFERRED)))
+        kz_application_enter(machine, slot, KZ_WAITING);
+    kz_application_unlink(machine, slot)->flags &= (uint8_t)~KZ_FLAG_OWED;
+    kz_application_link(machine, slot);
+}
+
 /* A `reclassify` entry changes an application's category and keeps its date (R15). */
+enum kz_result kz_validate_reclassify(const struct kz_machine *machine,
+                                      struct kz_rule_context *context)
+{
+    const struct kz_reclassify_fields *fields = &context->entry->reclassify;
+    const struct kz_application *application = kz_application_at(machine, context->application);
+    unsigned states = fields->cancel ? KZ_IN_LIVE : KZ_IN_LIVE & ~KZ_IN(KZ_REFERRED);
+
+    /* A lower category has a higher number. */
+    if (fields->cancel && fields->category <= application->category) return KZ_RESULT_INVALID;
+    return kz_is_in(application, states) ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
+}
+
 void kz_execute_reclassify(struct kz_machine *machine, const struct kz_rule_context *context)
 {
+    if (context->entry->reclassify.cancel) cancel_offer(machine, context->application);
     kz_application_unlink(machine, context->application)->category =
         context->entry->reclassify.category;
     kz_application_link(machine, context->application);
@@ -85,7 +110,11 @@ enum kz_result kz_validate_correct(const struct kz_machine *machine,
     if (fields->birth_year != queue->id.birth_year &&
         is_before_birth(machine, territory, application->applied_at, fields->birth_year))
         return KZ_RESULT_INVALID;
-    if (!kz_is_in(application, CORRECTABLE_STATES)) return KZ_RESULT_WRONG_STATE;
+    if (fields->cancel && fields->birth_year == queue->id.birth_year &&
+        fields->kind == queue->id.kind)
+        return KZ_RESULT_INVALID;
+    if (!kz_is_in(application, fields->cancel ? KZ_IN_LIVE : CORRECTABLE_STATES))
+        return KZ_RESULT_WRONG_STATE;
     if (fields->kind == queue->id.kind) return KZ_RESULT_OK;
 
     struct kz_child_key key = {application->child, territory, fields->kind, context->application};
@@ -96,6 +125,7 @@ enum kz_result kz_validate_correct(const struct kz_machine *machine,
 void kz_execute_correct(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     const struct kz_correct_fields *fields = &context->entry->correct;
+    if (fields->cancel) cancel_offer(machine, context->application);
     struct kz_application *application = kz_application_unlink(machine, context->application);
     uint32_t territory = kz_queue_at(machine, application->queue)->territory;
 
@@ -184,7 +214,9 @@ void kz_execute_redate(struct kz_machine *machine, const struct kz_rule_context 
  * `ready` (R18b). */
 void kz_execute_rest(struct kz_machine *machine, const struct kz_rule_context *context)
 {
-    kz_application_enter(machine, context->application, KZ_RESTING);
+    if (kz_application_at(machine, context->application)->state != KZ_RESTING)
+        kz_application_enter(machine, context->application, KZ_RESTING);
+    kz_application_forget_lapse(machine, context->application);
 }
 
 /* A `postpone` entry starts a rest that ends by itself, or sets the end date of a rest (R51). */
@@ -204,8 +236,7 @@ enum kz_result kz_validate_postpone(const struct kz_machine *machine,
 
 void kz_execute_postpone(struct kz_machine *machine, const struct kz_rule_context *context)
 {
-    if (kz_application_at(machine, context->application)->state != KZ_RESTING)
-        kz_execute_rest(machine, context);
+    kz_execute_rest(machine, context);
     kz_application_unlink(machine, context->application)->last_day = context->entry->postpone.until;
     kz_application_link(machine, context->application);
 }

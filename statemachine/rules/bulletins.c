@@ -130,18 +130,6 @@ void kz_bulletin_reduce_calls(struct kz_machine *machine, uint32_t slot)
         kz_application_owe(machine, last_slot(machine, &bulletin->grants));
 }
 
-void kz_bulletin_move_last_days(struct kz_machine *machine, const struct kz_territory *territory,
-                                int32_t date)
-{
-    for (uint32_t rank = 0; rank < territory->bulletins.count; rank++) {
-        uint32_t slot = kz_slot_at(machine, &territory->bulletins, rank);
-        struct kz_bulletin *bulletin = kz_bulletin_at(machine, slot);
-        if (bulletin->stage != KZ_PRIORITY || bulletin->last_day < date) continue;
-        touch(machine, slot);
-        bulletin->last_day = kz_calendar_working_day(machine, territory, bulletin->last_day + 1, 1);
-    }
-}
-
 /* Lets anybody claim the remaining free places of the share at SLOT, and removes the share from its
  * kindergarten's set of shares. A share is one kindergarten's part of a published batch of
  * places. */

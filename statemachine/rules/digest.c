@@ -7,7 +7,8 @@
  * kz_object) and the following little-endian fields, with sizes in bytes:
  *
  *   territory     number 4, offset 4, policy (evening 4, morning 4, first_priority 4, general 4,
- *                 access_days 4, access_unit 1 (plus 2 if by_wishes, 4 if halted, 8 if transfers),
+ *                 access_days 4, access_unit 1 (plus 2 if by_wishes, 4 if halted, 8 if transfers,
+ *                 16 if protect_deadlines, 32 if the last morning counted its date as lost),
  *                 referral_days 4, stop_list_days 4, unused_limit 4, register_closed 1),
  *                 date of the last publish 4 and of the last morning 4 (−2^31 if none), name
  *   kindergarten  number 4, territory 4, open 1, name; then, for each given field that a later
@@ -15,11 +16,14 @@
  *   actor         number 4, role 1, territory 4, kindergarten 4, key_hash 32
  *   application   number 4, territory 4, birth_year 2, kind 1, category 1, child 16,
  *                 applied_at 8, state 1, flags 1 (1 if owed, 2 if referred by grant, 4 if
- *                 extended, 16 if attending, 32 if in a transfer, 64 if confirmed), unused 1,
+ *                 extended, 16 if attending, 32 if in a transfer, 64 if confirmed, 128 if it
+ *                 remembers a lapse or one was undone), unused 1,
  *                 index of the grant, the claim or a mover's wish 4, bulletin or kindergarten 4,
  *                 last day or end date 4, secret 16 (not in version 1 of the rules); then, if it
- *                 is in a transfer, its index 4, destination 4, extended 1; then, if it has a twin
- *                 or wishes, twin 4 and each wish 4
+ *                 is in a transfer, its index 4, destination 4, extended 1; then, with flag 128,
+ *                 undone 1 and, unless it is, kindergarten 4, territory 4, birth_year 2, kind 1,
+ *                 date 4, category 1, by grant 1; then, if it has a twin or wishes,
+ *                 twin 4 and each wish 4
  *   queue         territory 4, birth_year 2, kind 1, cycle 4; omitted if the cycle is 0
  *   place         kindergarten 4, birth_year 2, kind 1, reported 8, open 8; omitted if both
  *                 counts are 0
@@ -93,7 +97,9 @@ static bool write_territory(struct kz_writer *writer, const struct kz_machine *m
     kz_write_u8(writer,
                 (uint8_t)(policy->access_unit | (policy->by_wishes == KZ_SETTING_ON ? 2 : 0) |
                           (policy->halted == KZ_SETTING_ON ? 4 : 0) |
-                          (policy->transfers == KZ_SETTING_ON ? 8 : 0)));
+                          (policy->transfers == KZ_SETTING_ON ? 8 : 0) |
+                          (policy->protect_deadlines == KZ_SETTING_ON ? 16 : 0) |
+                          (territory->is_morning_lost ? 32 : 0)));
     write_i32(writer, policy->referral_days);
     write_i32(writer, policy->stop_list_days);
     write_i32(writer, policy->unused_limit);
@@ -185,6 +191,20 @@ static void write_transfer(struct kz_writer *writer, const struct kz_machine *ma
     kz_write_u8(writer, transfer->is_extended);
 }
 
+static void write_lapse(struct kz_writer *writer, const struct kz_machine *machine,
+                        uint32_t application)
+{
+    const struct kz_lapse *lapse = kz_lapse_at(machine, kz_lapse_find(machine, application));
+    kz_write_u8(writer, lapse->is_undone);
+    if (lapse->is_undone) return;
+
+    kz_write_u32(writer, kz_place_kindergarten(machine, lapse->place)->number);
+    write_queue_id(writer, kz_queue_at(machine, kz_place_at(machine, lapse->place)->queue)->id);
+    write_i32(writer, lapse->date);
+    kz_write_u8(writer, lapse->category);
+    kz_write_u8(writer, lapse->by_grant);
+}
+
 static bool write_application(struct kz_writer *writer, const struct kz_machine *machine,
                               uint32_t slot)
 {
@@ -210,6 +230,7 @@ static bool write_application(struct kz_writer *writer, const struct kz_machine 
     kz_put_u32(fields + 47, (uint32_t)last_day);
     if (machine->rules > 1) kz_write_bytes(writer, application->secret, sizeof application->secret);
     if (is_member) write_transfer(writer, machine, slot);
+    if ((application->flags & KZ_FLAG_HAS_LAPSE) != 0) write_lapse(writer, machine, slot);
     write_preferences(writer, machine, slot);
     return true;
 }

@@ -4,7 +4,7 @@
  *
  * The sections are ordered by layer, lowest first, and a file calls only into earlier sections.
  * Records are identified by their slots, which are their indexes in their tables. Unless stated
- * otherwise, a slot argument must refer to an existing record. R1 to R54 are the rules in
+ * otherwise, a slot argument must refer to an existing record. R1 to R57 are the rules in
  * docs/reference/rules.md.
  */
 #ifndef KZ_RULES_INTERNAL_H
@@ -65,6 +65,7 @@ uint32_t kz_actor_find(const struct kz_machine *machine, uint32_t number);
 uint32_t kz_queue_find(const struct kz_machine *machine, struct kz_queue_id id);
 uint32_t kz_place_find(const struct kz_machine *machine, uint32_t kindergarten, uint32_t queue);
 uint32_t kz_preferences_find(const struct kz_machine *machine, uint32_t application);
+uint32_t kz_lapse_find(const struct kz_machine *machine, uint32_t application);
 
 /* Returns the application's preferred kindergartens and its link to a sibling, or a zeroed struct
  * if it has neither. */
@@ -461,6 +462,9 @@ void kz_application_enter(struct kz_machine *machine, uint32_t slot, uint8_t sta
 void kz_application_owe(struct kz_machine *machine, uint32_t slot);
 void kz_application_end(struct kz_machine *machine, uint32_t slot, uint8_t state);
 
+/* Makes the application forget its lapse, if it remembers one (R56). */
+void kz_application_forget_lapse(struct kz_machine *machine, uint32_t slot);
+
 /* Ends the rest of a `resting` application, and resets its count of unused offers (R18a). */
 void kz_application_ready(struct kz_machine *machine, uint32_t slot);
 
@@ -515,12 +519,6 @@ void kz_bulletin_take(struct kz_machine *machine, uint32_t share, uint64_t count
 
 void kz_bulletin_set_calls_due(struct kz_machine *machine, uint32_t slot, uint32_t calls_due);
 
-/* Extends the deadlines of TERRITORY's bulletins (published batches of places), because DATE is no
- * longer a working day (R26). Each deadline on or after DATE is postponed by one working day. Only
- * bulletins in the stage KZ_PRIORITY have a deadline. */
-void kz_bulletin_move_last_days(struct kz_machine *machine, const struct kz_territory *territory,
-                                int32_t date);
-
 /* Ensures that a bulletin (published batch of places) has no more offers than free places. Call it
  * after a kindergarten has taken back places (R20). Offers that are planned but not yet made are
  * cancelled first. If that is not enough, offers that were already made are withdrawn, newest
@@ -549,6 +547,22 @@ void kz_bulletin_free_ended(struct kz_machine *machine);
  * of that bulletin. For a place that anybody may claim, SHARE is KZ_NO_SLOT. */
 void kz_claim_take(struct kz_machine *machine, const struct kz_rule_context *context,
                    uint32_t place, uint32_t share);
+
+/* ---- lapses.c: referrals that lapse, and their renewal (R23 a, R56) ---- */
+
+/* Ends the referral of the application at SLOT, in the `morning` of DATE. */
+void kz_lapse_referral(struct kz_machine *machine, uint32_t slot, int32_t date);
+
+/* ---- last_days.c: making up for days off and outages (R26, R55) ---- */
+
+/* Moves TERRITORY's last days, because the working day DATE becomes a day off there. */
+void kz_last_days_skip_day_off(struct kz_machine *machine, const struct kz_territory *territory,
+                               int32_t date);
+
+/* Moves TERRITORY's last days past the dates that were lost before a `morning` at TIME, which is
+ * not recorded yet. Returns true if the date of that morning is one of them. */
+bool kz_last_days_skip_outage(struct kz_machine *machine, const struct kz_territory *territory,
+                              int64_t time);
 
 /* ---- entry_authorization.c: authorization (R30), and the lookup of an entry's objects ---- */
 
@@ -640,6 +654,7 @@ KZ_RULE_OF(postpone)
 KZ_RULE_OF(identify)
 KZ_RULE_OF(local_calendar)
 KZ_RULE_OF(details)
+KZ_RULE_OF(renew)
 #undef KZ_RULE_OF
 
 #endif

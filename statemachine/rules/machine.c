@@ -38,8 +38,7 @@ static const struct kz_rule rules[KZ_ENTRY_TYPE_END] = {
                   .needs_global_administrator = true},
     [KZ_APPLICATION] = {RULE(application), .territory_offset = AT(application.territory),
                         .roles = FAMILY},
-    [KZ_RECLASSIFY] = {EXECUTE(reclassify), .states = KZ_IN_LIVE & ~KZ_IN(KZ_REFERRED),
-                       .roles = STAFF},
+    [KZ_RECLASSIFY] = {RULE(reclassify), .states = KZ_IN_ANY, .roles = STAFF},
     [KZ_CORRECT] = {RULE(correct), .states = KZ_IN_ANY, .roles = STAFF},
     [KZ_WITHDRAW] = {EXECUTE(withdraw), .states = KZ_IN_LIVE, .roles = FAMILY},
     [KZ_REINSTATE] = {RULE(reinstate), .states = KZ_IN_ENDED, .roles = STAFF},
@@ -77,6 +76,7 @@ static const struct kz_rule rules[KZ_ENTRY_TYPE_END] = {
                            .roles = ADMINISTRATOR},
     [KZ_DETAILS] = {RULE(details), .territory_offset = AT(details.territory),
                     .kindergarten_offset = AT(details.kindergarten), .roles = KINDERGARTEN},
+    [KZ_RENEW] = {RULE(renew), .states = KZ_IN_ANY, .roles = STAFF},
 };
 
 /* Authorizes and validates ENTRY without changing the state, and returns its result. If the result

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The deterministic state machine, which applies ledger entries according to the rules R1 to R54 in
+/* The deterministic state machine, which applies ledger entries according to the rules R1 to R57 in
  * docs/reference/rules.md, and returns a result for each. It uses no clock, randomness, floating
  * point or I/O, and does not depend on memory addresses. Two state machines that have applied the
  * same entries therefore have the same state.
@@ -63,9 +63,11 @@ void kz_machine_prefetch(const struct kz_machine *machine, const struct kz_entry
 uint64_t kz_machine_applied(const struct kz_machine *machine);
 int64_t kz_machine_time(const struct kz_machine *machine);
 
-/* The versions of the rules that introduced `wish` entries, and attendance with transfers. */
+/* The versions of the rules that introduced `wish` entries, attendance with transfers, and R55 to
+ * R57. */
 #define KZ_RULES_WITH_WISHES     4
 #define KZ_RULES_WITH_ATTENDANCE 5
+#define KZ_RULES_WITH_RENEWAL    6
 
 /* Returns the version of the rules that applies to the next entry. It is 1 until a `version` entry
  * raises it. */
@@ -113,6 +115,10 @@ bool kz_machine_role_may_write(enum kz_role role, enum kz_entry_type type);
  * whether the register is closed and where a child has its place, so an entry that was accepted
  * stays covered until an `actor` entry changes that. */
 bool kz_machine_actor_covers(const struct kz_machine *machine, const struct kz_entry *entry);
+
+/* Returns who wrote ENTRY, according to the present role of its actor. Roles change, so ENTRY must
+ * be the last applied entry or the next one. */
+enum kz_author kz_machine_author(const struct kz_machine *machine, const struct kz_entry *entry);
 
 /* Returns the number of the territory that ENTRY concerns, whether or not the rules accept it. It
  * is 0 if ENTRY concerns no single territory, or names an object that does not exist. Only a
@@ -171,6 +177,22 @@ int64_t kz_machine_next_due_in(const struct kz_machine *machine, uint32_t territ
  * false if there is no such application. Takes O(log n) time. */
 bool kz_machine_application(const struct kz_machine *machine, uint64_t number,
                             struct kz_application_view *out_view);
+
+/* A lapse that an application remembers (R56). */
+struct kz_lapse_view {
+    uint32_t kindergarten;
+    int32_t date;     /* The date of the `morning` on which the referral lapsed. */
+    int32_t last_day; /* The last date on which the lapse can be undone. It may have passed. */
+    bool by_grant;
+    enum kz_renewal outcome; /* What an accepted `renew` would do now. */
+};
+
+/* Looks up the lapse of the application NUMBER. Returns false if it remembers none. */
+bool kz_machine_lapse(const struct kz_machine *machine, uint64_t number,
+                      struct kz_lapse_view *out_view);
+
+/* Returns true if a lapse of the application NUMBER was undone, so that no other one can be. */
+bool kz_machine_was_renewed(const struct kz_machine *machine, uint64_t number);
 
 /* Returns the territory of an application, or 0 if there is no such application. Takes O(1)
  * time. */

@@ -13,7 +13,7 @@
 
 #define TAG_REGISTERS 0x3152474dU /* "MGR1" */
 #define FIRST_RULES   1
-#define LAYOUT        17 /* The version of the record layout in state.h. */
+#define LAYOUT        18 /* The version of the record layout in state.h. */
 
 #define REGISTERS      offsetof(struct kz_machine, layout)
 #define REGISTERS_SIZE (sizeof(struct kz_machine) - REGISTERS)
@@ -41,6 +41,7 @@ static const struct {
     TABLE(shares, share, MANY_SHIFT),
     TABLE(applications, application, MOST_SHIFT),
     TABLE(preferences, preferences, MANY_SHIFT),
+    TABLE(lapses, lapse, MANY_SHIFT),
     TABLE(edges, edge, MANY_SHIFT),
     TABLE(transfers, transfer, MANY_SHIFT),
     TABLE(details, details, FEW_SHIFT),
@@ -53,6 +54,7 @@ static const size_t indexes[] = {
     offsetof(struct kz_machine, actor_index),       offsetof(struct kz_machine, queue_index),
     offsetof(struct kz_machine, place_index),       offsetof(struct kz_machine, child_index),
     offsetof(struct kz_machine, preferences_index), offsetof(struct kz_machine, request_index),
+    offsetof(struct kz_machine, lapse_index),
 };
 
 #define COUNT(array) (sizeof(array) / sizeof(array)[0])

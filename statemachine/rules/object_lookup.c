@@ -13,6 +13,7 @@ _Static_assert(offsetof(struct kz_territory, number) == 0 &&
                    offsetof(struct kz_kindergarten, number) == 0 &&
                    offsetof(struct kz_actor, fields.number) == 0 &&
                    offsetof(struct kz_preferences, application) == 0 &&
+                   offsetof(struct kz_lapse, application) == 0 &&
                    offsetof(struct kz_queue, id) == 0 &&
                    offsetof(struct kz_place, kindergarten) == 0 &&
                    offsetof(struct kz_place, queue) == 4,
@@ -66,6 +67,13 @@ const struct kz_preferences *kz_preferences_of(const struct kz_machine *machine,
     static const struct kz_preferences empty;
     uint32_t slot = kz_preferences_find(machine, application);
     return slot == KZ_NO_SLOT ? &empty : kz_preferences_at(machine, slot);
+}
+
+uint32_t kz_lapse_find(const struct kz_machine *machine, uint32_t application)
+{
+    if ((kz_application_at(machine, application)->flags & KZ_FLAG_HAS_LAPSE) == 0)
+        return KZ_NO_SLOT;
+    return find(machine, &machine->lapses, &machine->lapse_index, &application, sizeof application);
 }
 
 uint32_t kz_queue_find(const struct kz_machine *machine, struct kz_queue_id id)

@@ -491,7 +491,8 @@ void kz_machine_metrics(const struct kz_machine *machine, struct kz_machine_metr
         .application_bytes =
             kz_table_bytes(&machine->applications) + kz_index_bytes(&machine->child_index) +
             kz_table_bytes(&machine->numbers) + kz_table_bytes(&machine->preferences) +
-            kz_index_bytes(&machine->preferences_index) + kz_ranked_pool_bytes(machine->ranks),
+            kz_index_bytes(&machine->preferences_index) + kz_table_bytes(&machine->lapses) +
+            kz_index_bytes(&machine->lapse_index) + kz_ranked_pool_bytes(machine->ranks),
         .request_bytes =
             kz_table_bytes(&machine->requests) + kz_index_bytes(&machine->request_index),
     };

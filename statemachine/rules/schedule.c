@@ -48,26 +48,6 @@ void kz_execute_publish(struct kz_machine *machine, const struct kz_rule_context
 
 /* ---- The morning ---- */
 
-static void lapse(struct kz_machine *machine, const struct kz_territory *territory, uint32_t slot,
-                  int32_t date)
-{
-    const struct kz_application *application = kz_application_at(machine, slot);
-    int32_t stop_list_days = territory->policy.stop_list_days;
-    struct kz_transition pause = {KZ_PAUSED, .last_day = date + stop_list_days};
-    bool by_grant = (application->flags & KZ_FLAG_BY_GRANT) != 0;
-
-    kz_place_give_back(machine, application->held);
-    if (by_grant) kz_application_count_unused(machine, slot);
-    if (stop_list_days > 0)
-        kz_application_move(machine, slot, pause);
-    else if (territory->policy.by_wishes == KZ_SETTING_ON)
-        kz_application_enter(machine, slot, KZ_RESTING);
-    else if (by_grant)
-        kz_application_wait_or_rest(machine, slot);
-    else
-        kz_application_enter(machine, slot, KZ_WAITING);
-}
-
 /* Returns the slot of the first record in SET, which is sorted by date, if its date is before DATE.
  * Otherwise returns KZ_NO_SLOT. */
 static uint32_t first_before(const struct kz_machine *machine, const struct kz_ranked *set,
@@ -85,7 +65,7 @@ static void lapse_offers(struct kz_machine *machine, const struct kz_territory *
 {
     uint32_t slot;
     while ((slot = first_before(machine, &territory->referrals, date)) != KZ_NO_SLOT)
-        lapse(machine, territory, slot, date);
+        kz_lapse_referral(machine, slot, date);
     while ((slot = first_before(machine, &territory->transfers, date)) != KZ_NO_SLOT)
         kz_transfer_cancel(machine, kz_transfer_at(machine, slot)->members[0], KZ_CANCEL_LAPSED);
 }
@@ -157,6 +137,7 @@ void kz_execute_morning(struct kz_machine *machine, const struct kz_rule_context
     const struct kz_policy_fields *policy = &territory->policy;
 
     kz_digest_touch(machine, KZ_OBJECT_TERRITORY, context->territory, &territory->marks);
+    territory->is_morning_lost = kz_last_days_skip_outage(machine, territory, context->entry->time);
     territory->last_morning = date;
     lapse_offers(machine, territory, date);
     end_pauses_and_rests(machine, territory, date);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The data structures of the state machine. This header is private to statemachine/rules and its
- * tests. docs/reference/rules.md defines the terms and the rules R1 to R54.
+ * tests. docs/reference/rules.md defines the terms and the rules R1 to R57.
  *
  * The state consists of flat records, which are stored in tables and identified by their slots
  * (indexes in the table). Sorted sets keep the records in order:
@@ -38,6 +38,7 @@
  * 5. An application has a struct kz_preferences if and only if KZ_FLAG_HAS_PREFERENCES is set.
  * 6. Only an `enrolled` application attends a kindergarten, and only one that attends can be in a
  *    transfer. For each territory and kind, at most one application of a child attends.
+ * 7. An application has a struct kz_lapse if and only if KZ_FLAG_HAS_LAPSE is set.
  */
 #ifndef KZ_RULES_STATE_H
 #define KZ_RULES_STATE_H
@@ -74,6 +75,7 @@ struct kz_territory {
      * none. */
     int32_t last_publish;
     int32_t last_morning;
+    bool is_morning_lost; /* True if the last `morning` counted its own date as lost (R55). */
     struct kz_policy_fields policy;
     struct kz_ranked places;
     struct kz_ranked bulletins;
@@ -230,6 +232,7 @@ struct kz_share {
 #define KZ_FLAG_ATTENDS         16 /* The child attends a kindergarten (R42). */
 #define KZ_FLAG_IN_TRANSFER     32
 #define KZ_FLAG_CONFIRMED       64 /* The transfer's destination has accepted the documents (R50). */
+#define KZ_FLAG_HAS_LAPSE       128 /* It remembers a lapse, or one was undone (R56). */
 
 struct KZ_DENSE kz_application {
     uint8_t child[KZ_ID_SIZE];
@@ -275,6 +278,17 @@ struct kz_preferences {
     /* The wanted kindergartens, most preferred first. Each element is the slot of the struct
      * kz_place that counts this kindergarten's free places for the application's queue. */
     uint32_t places[KZ_WISHES_MAX];
+};
+
+/* The lapsed referral that an application remembers (R56). Once the lapse has been undone, the
+ * record stays for ever, and has only APPLICATION and IS_UNDONE. */
+struct kz_lapse {
+    uint32_t application; /* The slot of the application. */
+    uint32_t place; /* The slot of the place record, which has the kindergarten and the queue. */
+    int32_t date;
+    uint8_t category;
+    bool by_grant;
+    bool is_undone;
 };
 
 /* The size in bytes of a fingerprint, which is a hash of an entry's type and fields. It is stored
@@ -363,6 +377,7 @@ struct kz_machine {
     struct kz_table shares;
     struct kz_table applications;
     struct kz_table preferences;
+    struct kz_table lapses;
     struct kz_table edges;
     struct kz_table transfers;
     struct kz_table details;
@@ -377,6 +392,7 @@ struct kz_machine {
     struct kz_index place_index;       /* Keyed by the slots of the kindergarten and the queue. */
     struct kz_index child_index;       /* The live and the attending applications, by pseudonym. */
     struct kz_index preferences_index; /* Keyed by the application's slot. */
+    struct kz_index lapse_index;       /* Keyed by the application's slot. */
     struct kz_index request_index;
 
     struct kz_ranked_pool *ranks; /* The pool of B+ tree nodes that all ranked sets share. */
@@ -443,6 +459,7 @@ KZ_AT(bulletin, bulletins)
 KZ_AT(share, shares)
 KZ_AT(application, applications)
 KZ_AT(preferences, preferences)
+KZ_AT(lapse, lapses)
 KZ_AT(edge, edges)
 KZ_AT(transfer, transfers)
 KZ_AT(details, details)

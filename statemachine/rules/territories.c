@@ -18,6 +18,7 @@ static const struct kz_policy_fields default_policy = {
     .by_wishes = KZ_SETTING_OFF,
     .halted = KZ_SETTING_OFF,
     .transfers = KZ_SETTING_OFF,
+    .protect_deadlines = KZ_SETTING_OFF,
 };
 
 /* A `territory` entry creates a territory, or changes its name and UTC offset (R10). */
@@ -73,6 +74,8 @@ static struct kz_policy_fields merge_policy(const struct kz_policy_fields *curre
     if (policy.by_wishes == KZ_SETTING_OMITTED) policy.by_wishes = current->by_wishes;
     if (policy.halted == KZ_SETTING_OMITTED) policy.halted = current->halted;
     if (policy.transfers == KZ_SETTING_OMITTED) policy.transfers = current->transfers;
+    if (policy.protect_deadlines == KZ_SETTING_OMITTED)
+        policy.protect_deadlines = current->protect_deadlines;
     return policy;
 }
 
@@ -99,41 +102,6 @@ void kz_execute_policy(struct kz_machine *machine, const struct kz_rule_context 
     update_queues(machine, territory);
 }
 
-static void set_referral_last_day(struct kz_machine *machine, uint32_t slot, int32_t last_day)
-{
-    kz_application_unlink(machine, slot)->last_day = last_day;
-    kz_application_link(machine, slot);
-}
-
-/* Moves each last day in SET that is on or after DATE to the next working day, by calling
- * SET_LAST_DAY. The set is sorted by last day, so a moved record goes towards its end. The loop
- * runs backwards, so that it does not visit that record twice. */
-static void move_last_days(struct kz_machine *machine, const struct kz_territory *territory,
-                           const struct kz_ranked *set, int32_t date,
-                           void (*set_last_day)(struct kz_machine *, uint32_t, int32_t))
-{
-    uint32_t first = kz_ranked_rank(machine->ranks, set, (struct kz_rank_key){date, 0, 0});
-    for (uint32_t rank = set->count; rank > first; rank--) {
-        struct kz_rank_key key = kz_ranked_at(machine->ranks, set, rank - 1);
-        int32_t next = kz_calendar_working_day(machine, territory, (int32_t)key.applied_at + 1, 1);
-        set_last_day(machine, key.slot, next);
-    }
-}
-
-/* Postpones the territory's deadlines, because DATE has become a day off there (R26). This affects
- * referrals, transfers and bulletins, unless that day is already over. */
-static void make_up_for_day_off(struct kz_machine *machine, const struct kz_territory *territory,
-                                int32_t date)
-{
-    if (machine->rules < 4 || kz_local_date(machine->time, territory->utc_offset_minutes) > date)
-        return;
-
-    move_last_days(machine, territory, &territory->referrals, date, set_referral_last_day);
-    move_last_days(machine, territory, &territory->transfers, date, kz_transfer_set_last_day);
-    if (territory->policy.access_unit == KZ_WORKING)
-        kz_bulletin_move_last_days(machine, territory, date);
-}
-
 /* A `calendar` entry declares for all territories whether a date is a working day (R12). Moving a
  * last day reads only the days after DATE, so the shared calendar can be changed last. */
 void kz_execute_calendar(struct kz_machine *machine, const struct kz_rule_context *context)
@@ -143,7 +111,7 @@ void kz_execute_calendar(struct kz_machine *machine, const struct kz_rule_contex
     for (uint32_t slot = 0; slot < machine->territories.used; slot++) {
         struct kz_territory *territory = kz_territory_at(machine, slot);
         if (!fields->working && kz_calendar_is_working(machine, territory, fields->date))
-            make_up_for_day_off(machine, territory, fields->date);
+            kz_last_days_skip_day_off(machine, territory, fields->date);
         kz_calendar_set_local_day(machine, territory, fields->date, KZ_DAY_BY_WEEKDAY);
     }
     kz_digest_subtract(machine, kz_digest_of_day(machine, fields->date));
@@ -158,7 +126,7 @@ void kz_execute_local_calendar(struct kz_machine *machine, const struct kz_rule_
     struct kz_territory *territory = kz_territory_at(machine, context->territory);
 
     if (!fields->working && kz_calendar_is_working(machine, territory, fields->date))
-        make_up_for_day_off(machine, territory, fields->date);
+        kz_last_days_skip_day_off(machine, territory, fields->date);
     kz_calendar_set_local_day(machine, territory, fields->date,
                               fields->working ? KZ_DAY_WORKING : KZ_DAY_OFF);
 }

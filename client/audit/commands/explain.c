@@ -132,7 +132,7 @@ static void print_json(const struct kz_step *step, const struct kz_move *move, c
     (void)printf("{\"index\":%" PRIu32 ",\"time\":%" PRId64 ",\"cause\":\"%s\",\"before\":%" PRIu32
                  ",\"after\":%" PRIu32 ",\"text\":",
                  step->index, step->time,
-                 kz_cause_name(has_all_causes ? move->cause : kz_cause_released(move->cause)),
+                 kz_cause_name(has_all_causes ? move->cause : kz_cause_in_version(move->cause, 1)),
                  move->before, move->after);
     kz_json_print_text(text, strlen(text), stdout);
     if (has_all_causes) (void)printf(",\"territory\":%" PRIu32, step->territory);

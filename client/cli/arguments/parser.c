@@ -57,6 +57,11 @@ static bool is_known(const char *name, size_t size)
     return false;
 }
 
+static bool is_boolean(const char *text)
+{
+    return strcmp(text, "true") == 0 || strcmp(text, "false") == 0;
+}
+
 /* Parses the option at ARGUMENTS[*I], and advances *I to the option's value if that is a separate
  * argument. */
 static bool read_option(struct cli *cli, int count, char **arguments, int *i)
@@ -74,6 +79,9 @@ static bool read_option(struct cli *cli, int count, char **arguments, int *i)
         (void)kz_cli_fail(EXIT_USAGE, "--%.*s takes no value", (int)size, name);
         return false;
     }
+    /* --cancel reads like a flag, but accepts a value like every other boolean field. */
+    if (strcmp(argument, "--cancel") == 0 && (*i + 1 == count || !is_boolean(arguments[*i + 1])))
+        return add_parameter(cli, name, size, "true");
     if (value == NULL && *i + 1 == count) {
         (void)kz_cli_fail(EXIT_USAGE,
                           option != NULL || is_known(name, size) ? "%s requires a value"

@@ -162,6 +162,7 @@ static const struct kz_item_field territory_fields[] = {
     POLICY(SETTING, by_wishes, 2),
     POLICY(SETTING, halted, 2),
     POLICY(SETTING, transfers, 2),
+    POLICY(SETTING, protect_deadlines, 2),
 };
 
 #define KINDERGARTEN(field_type, member, ...) \

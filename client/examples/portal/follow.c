@@ -34,18 +34,22 @@ static void tell(const char *sentence)
 
 /* ---- Entries ---- */
 
-static void tell_event(struct portal_family *family, const char *type)
+static void tell_event(struct portal_family *family, const struct kezek_command *entry)
 {
+    const char *type = entry->type;
+
     if (is(type, "grant")) {
         if (family->has_offer) tell("The earlier offer has ended without being used.");
         tell("Your child's turn came.");
     }
     if (is(type, "decline")) tell("The offered place was declined.");
     if (is(type, "revoke")) tell("We are sorry: the offered place was withdrawn.");
+    if (is(type, "renew")) tell("The missed deadline no longer counts against your child.");
+    if (entry->cancel) tell("The application was corrected, and any earlier offer has ended.");
 
     if (is(type, "grant") || is(type, "claim") || is(type, "transfer")) family->has_offer = true;
     if (is(type, "decline") || is(type, "revoke") || is(type, "rest") || is(type, "postpone") ||
-        is(type, "reinstate"))
+        is(type, "reinstate") || is(type, "renew") || entry->cancel)
         family->has_offer = false;
 }
 
@@ -71,7 +75,7 @@ static void on_entries(void *data, const struct kezek_entry *entries, uint32_t c
         if (entry.application != number && entry.partner != number &&
             entry.second_partner != number)
             continue;
-        tell_event(family, entry.type);
+        tell_event(family, &entry);
         watch->own_index = entries[i].index;
     }
     const struct kezek_entry *last = &entries[count - 1];

@@ -201,7 +201,8 @@ KEZEK_API void kezek_disconnect(struct kezek_connection *connection);
  *   - `applied_at`, `evidence` and `secret_hash` of an application;
  *   - `territory` and `kindergarten` of an actor, and `key_hash` if its role is "none";
  *   - the wishes `first` to `fifth`;
- *   - `by_wishes`, `halted` and `transfers` of a policy;
+ *   - `by_wishes`, `halted`, `transfers` and `protect_deadlines` of a policy;
+ *   - `cancel` of a correction;
  *   - `kindergarten` of details.
  */
 struct kezek_command {
@@ -288,6 +289,16 @@ struct kezek_command {
      * points `content` into the entry's record, where no NUL follows it. */
     const char *content;
     size_t content_size;
+
+    /* The following struct members were added in version 1.3 of the library. A command that uses
+     * one of them requires version 6 of the rules. */
+    /* A setting of a "policy" command. If it is true, an outage uses up no deadline (R55). If the
+     * command omits it, it keeps its current value. */
+    bool protect_deadlines;
+    /* If true, a "correct" or "reclassify" command first cancels the application's call or referral
+     * (R57). */
+    bool cancel;
+    uint8_t reserved_2[6];
 };
 
 /* Sets the field NAME of COMMAND from the string VALUE. The `type` of COMMAND must already be set.
@@ -573,7 +584,9 @@ struct kezek_territory {
     /* True if children that attend a kindergarten may ask for another one (R47). It was added in
      * version 1.2 of the library. */
     bool transfers;
-    uint64_t reserved[4];
+    /* True if an outage uses up no deadline (R55). It was added in version 1.3 of the library. */
+    bool protect_deadlines;
+    uint64_t reserved[3];
 };
 
 /* A kindergarten (R13). */

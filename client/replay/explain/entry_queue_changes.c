@@ -113,7 +113,7 @@ static enum kz_attendance_event attendance_event_of(const struct kz_entry *entry
     if (after->destination == 0) return cancellation_of(entry, change);
     if (!before->confirmed && after->confirmed) return KZ_TRANSFER_CONFIRMED;
     if (entry->type == KZ_EXTEND) return KZ_TRANSFER_EXTENDED;
-    if (entry->type == KZ_CALENDAR || entry->type == KZ_LOCAL_CALENDAR)
+    if (entry->type == KZ_CALENDAR || entry->type == KZ_LOCAL_CALENDAR || entry->type == KZ_MORNING)
         return KZ_TRANSFER_LAST_DAY_MOVED;
     return KZ_ATTENDANCE_UNCHANGED;
 }
@@ -125,7 +125,12 @@ static uint32_t detail_of(const struct kz_machine *machine, const struct kz_entr
     struct kz_application_view application;
     bool is_referral = change->after.state == KZ_REFERRED && change->before.state != KZ_REFERRED;
     uint32_t wish_count = 0;
+    struct kz_actor_fields actor;
+    struct kz_text details;
 
+    if (type == KZ_WITHDRAW && kz_machine_actor(machine, entry->actor, &actor) &&
+        actor.role == KZ_ADMINISTRATOR)
+        return (uint32_t)kz_machine_details(machine, change->after.queue.territory, 0, &details);
     if (!is_referral && type != KZ_TWIN && type != KZ_WISH)
         return attendance_event_of(entry, change);
     bool exists = kz_machine_application(machine, change->application, &application);
@@ -147,6 +152,7 @@ static bool add_change(struct kz_steps *steps, const struct kz_machine *machine,
     const struct kz_machine_standing *after = &change->after;
     struct kz_step step = {
         .type = (uint8_t)entry->type,
+        .author = kz_machine_author(machine, entry),
         .application = (uint32_t)change->application,
         .applied_at = change->applied_at,
         .state_before = before->state,
@@ -160,8 +166,9 @@ static bool add_change(struct kz_steps *steps, const struct kz_machine *machine,
     bool is_new = before->queue.territory == 0;
     bool is_redated = !is_new && change->applied_at_before != change->applied_at;
     if (is_same_queue(before->queue, after->queue) && !is_redated) {
-        bool is_same = step.state_before == step.state_after && step.set_before == step.set_after &&
-                       before->category == after->category &&
+        /* A renewal always changes something, even if it is only the remembered lapse. */
+        bool is_same = entry->type != KZ_RENEW && step.state_before == step.state_after &&
+                       step.set_before == step.set_after && before->category == after->category &&
                        kz_step_attendance_event(&step) == KZ_ATTENDANCE_UNCHANGED;
         return (is_same && !kz_type_has(entry->type, KZ_TYPE_NOTED)) ||
                add_to(steps, machine, after->queue, step);

@@ -40,7 +40,7 @@ enum kz_attendance_event {
     KZ_TRANSFER_BEGAN,
     KZ_TRANSFER_CONFIRMED, /* This member was confirmed, and others are not yet. */
     KZ_TRANSFER_EXTENDED,
-    KZ_TRANSFER_LAST_DAY_MOVED, /* A working day became free. */
+    KZ_TRANSFER_LAST_DAY_MOVED, /* A working day became free, or an outage ended. */
     KZ_TRANSFER_COMPLETED,
     /* The remaining events cancel the transfer (R50). */
     KZ_TRANSFER_DECLINED, /* This member declined. */
@@ -72,17 +72,19 @@ struct kz_step {
      * and KZ_NOT_WAITING if it has no position. */
     uint8_t set_before;
     uint8_t set_after;
+    uint8_t author : 4; /* The enum kz_author of the entry. */
     /* The remaining fields hold values as of the end of the step. `category` and `unused` (the
      * number of unused offers) describe the application. The next three describe how the queue's
      * categories take turns, as in struct kz_calling. */
-    uint8_t category;
+    uint8_t category : 4;
     uint8_t unused;
     uint16_t cycle;
     uint8_t first_priority;
     uint8_t general;
     int16_t utc_offset_minutes;
     /* For a step that begins a referral, the kindergarten. For a `twin` entry, the twin that it
-     * names. For a `wish` entry, the number of wishes. For any other step of an application that
+     * names. For a `wish` entry, the number of wishes. For an administrator's `withdraw`, the index
+     * of the territory's `details` that were in force. For any other step of an application that
      * stays enrolled, an enum kz_attendance_event. Otherwise 0. */
     uint32_t detail;
 };

@@ -41,7 +41,7 @@ static bool was_ahead(const struct backward_scan *scan, const struct kz_step *gr
 /* If STEP is a grant that led to a referral, returns the kindergarten, and otherwise 0. */
 static uint32_t take_step(struct backward_scan *scan, const struct kz_step *step)
 {
-    if (step->state_before == KZ_CALLED && step->state_after == KZ_REFERRED)
+    if (step->state_before == KZ_CALLED && step->type == KZ_CLAIM)
         kz_application_map_set(&scan->claims, step->application, step->detail);
     if (step->type != KZ_GRANT || step->state_after == KZ_WAITING) return 0;
     if (step->state_after == KZ_REFERRED) return step->detail;

@@ -30,8 +30,9 @@ struct kz_explainer {
      * position is saved at the removal, so that both steps can be reported as one position
      * change. */
     uint32_t position_before;
-    uint32_t twin;     /* The application that the explained one names as its twin, or 0. */
-    bool is_confirmed; /* True if the application was confirmed in its latest transfer. */
+    uint8_t state_before; /* The application's state before its own removal. */
+    uint32_t twin;        /* The application that the explained one names as its twin, or 0. */
+    bool is_confirmed;    /* True if the application was confirmed in its latest transfer. */
     /* The position changes that the current entry has caused so far. */
     struct kz_move moves[KZ_MOVES_MAX];
     uint32_t move_count;
@@ -97,6 +98,12 @@ static struct causes causes_in_grant(const struct kz_step *step)
     }
 }
 
+static enum kz_cause cause_of_renewal(const struct kz_step *step)
+{
+    if (step->state_after == KZ_REFERRED) return KZ_CAUSE_OWN_RENEWED;
+    return step->set_after == KZ_OWED ? KZ_CAUSE_OWN_LAPSE_UNDONE_OWED : KZ_CAUSE_OWN_LAPSE_UNDONE;
+}
+
 /* STEP adds a new application to the queue. Returns the reason why the new application is ahead of
  * the one being explained. If both wait in the same category, the new one has an earlier
  * application date. If not, it is ahead because of its category. */
@@ -130,6 +137,7 @@ static struct causes causes_of(const struct kz_explainer *explainer, const struc
     };
     if (step->type == KZ_MORNING) return causes_in_morning(step);
     if (step->type == KZ_GRANT) return causes_in_grant(step);
+    if (step->type == KZ_RENEW) return (struct causes){KZ_CAUSE_RENEWED, cause_of_renewal(step)};
     if (step->type == KZ_APPLICATION)
         return (struct causes){cause_of_joining(explainer, step), KZ_CAUSE_OWN_JOINED};
     return by_type[step->type];
@@ -192,6 +200,7 @@ static void add_consequence(struct kz_explainer *explainer, const struct kz_step
 {
     if (step->state_before != KZ_CALLED && step->state_before != KZ_REFERRED) return;
     if (step->type == KZ_REST || step->type == KZ_POSTPONE) return;
+    move.author = KZ_AUTHOR_RULES;
     if (step->state_after == KZ_PAUSED) move.cause = KZ_CAUSE_OWN_PAUSED;
     if (step->state_after == KZ_RESTING) move.cause = KZ_CAUSE_OWN_RESTING;
     if (step->state_after == KZ_PAUSED || step->state_after == KZ_RESTING)
@@ -207,9 +216,24 @@ void kz_explainer_enter(struct kz_explainer *explainer, const struct kz_step *en
     explainer->set = KZ_NOT_WAITING;
 }
 
+/* If STEP is a correction that ended the application's call or referral, adds a note (R57). */
+static void add_cancellation(struct kz_explainer *explainer, const struct kz_step *step)
+{
+    if (step->type != KZ_CORRECT && step->type != KZ_RECLASSIFY) return;
+    uint8_t before =
+        step->state_before == KZ_NOT_HERE ? explainer->state_before : step->state_before;
+    if (before == step->state_after) return;
+
+    enum kz_cause cause =
+        before == KZ_CALLED ? KZ_CAUSE_OWN_CALL_CANCELLED : KZ_CAUSE_OWN_REFERRAL_CANCELLED;
+    add(explainer, cause, (struct kz_move){.cause = cause, .author = step->author});
+}
+
 static void add_own_step(struct kz_explainer *explainer, const struct kz_step *step,
                          struct kz_move move)
 {
+    add_cancellation(explainer, step);
+    move.author = step->author;
     explainer->set = step->set_after;
     if (step->state_before == KZ_NOT_HERE) move.before = explainer->position_before;
     explainer->position_before = 0;
@@ -238,11 +262,14 @@ static enum kz_cause cause_of_note(const struct kz_step *step)
     };
     enum kz_attendance_event event = kz_step_attendance_event(step);
 
+    if (event == KZ_TRANSFER_LAST_DAY_MOVED && step->type == KZ_MORNING)
+        return KZ_CAUSE_OWN_TRANSFER_OUTAGE;
     if (event != KZ_ATTENDANCE_UNCHANGED) return by_event[event];
     switch (step->type) {
     case KZ_EXTEND: return KZ_CAUSE_OWN_EXTENDED;
     case KZ_CALENDAR:
     case KZ_LOCAL_CALENDAR: return KZ_CAUSE_OWN_LAST_DAY_MOVED;
+    case KZ_MORNING: return KZ_CAUSE_OWN_OUTAGE;
     case KZ_POSTPONE: return KZ_CAUSE_OWN_START_DATE_SET;
     case KZ_IDENTIFY: return KZ_CAUSE_OWN_IDENTIFIED;
     case KZ_TWIN: return step->detail != 0 ? KZ_CAUSE_OWN_JOINED_TWIN : KZ_CAUSE_OWN_PARTED_TWIN;
@@ -261,13 +288,17 @@ static void add_note(struct kz_explainer *explainer, const struct kz_step *step)
         explainer->twin = step->detail;
     }
     enum kz_cause cause = cause_of_note(step);
-    struct kz_move move = {
-        .cause = KZ_CAUSE_OWN_TRANSFER_CONFIRMED, .before = position, .after = position};
+    struct kz_move move = {.cause = KZ_CAUSE_OWN_TRANSFER_CONFIRMED,
+                           .author = step->author,
+                           .before = position,
+                           .after = position};
     /* The entry that confirms the last member also completes the transfer, in the same step. */
     if (cause == KZ_CAUSE_OWN_TRANSFER_COMPLETED && !explainer->is_confirmed)
         add(explainer, move.cause, move);
     if (cause == KZ_CAUSE_OWN_TRANSFER_BEGAN) explainer->is_confirmed = false;
     if (cause == KZ_CAUSE_OWN_TRANSFER_CONFIRMED) explainer->is_confirmed = true;
+    /* The author of this entry acted for another member, about whom the family learns nothing. */
+    if (cause == KZ_CAUSE_OWN_TRANSFER_CANCELLED) move.author = KZ_AUTHOR_UNKNOWN;
     move.cause = cause;
     add(explainer, cause, move);
 }
@@ -291,6 +322,7 @@ bool kz_explainer_take(struct kz_explainer *explainer, const struct kz_step *ste
     }
     if (leaves && (is_own || step->type == KZ_REDATE)) {
         explainer->position_before = position_of(explainer);
+        if (is_own) explainer->state_before = step->state_before;
         if (!is_own) count_step(explainer, step);
         return is_own;
     }

@@ -42,6 +42,7 @@ enum kz_cause {
     KZ_CAUSE_REDATED,
     KZ_CAUSE_ATTENDED,
     KZ_CAUSE_REST_OVER,
+    KZ_CAUSE_RENEWED,
     KZ_CAUSE_RATIO,
     KZ_CAUSE_OWN_JOINED,
     KZ_CAUSE_OWN_CALLED,
@@ -68,9 +69,13 @@ enum kz_cause {
     KZ_CAUSE_OWN_ATTENDED,
     KZ_CAUSE_OWN_POSTPONED,
     KZ_CAUSE_OWN_REST_OVER,
+    KZ_CAUSE_OWN_RENEWED,
+    KZ_CAUSE_OWN_LAPSE_UNDONE,
+    KZ_CAUSE_OWN_LAPSE_UNDONE_OWED,
     /* The remaining causes change neither a state nor a position (kz_cause_is_note()). */
     KZ_CAUSE_OWN_EXTENDED,
     KZ_CAUSE_OWN_LAST_DAY_MOVED,
+    KZ_CAUSE_OWN_OUTAGE,
     KZ_CAUSE_OWN_JOINED_TWIN,
     KZ_CAUSE_OWN_PARTED_TWIN,
     KZ_CAUSE_OWN_WISHED,
@@ -80,12 +85,15 @@ enum kz_cause {
     KZ_CAUSE_OWN_IDENTIFIED,
     KZ_CAUSE_OWN_PLACE_RECORDED,
     KZ_CAUSE_OWN_LEFT,
+    KZ_CAUSE_OWN_CALL_CANCELLED,
+    KZ_CAUSE_OWN_REFERRAL_CANCELLED,
     /* The entries of the remaining causes can name other applications (kz_cause_is_shared()). */
     KZ_CAUSE_OWN_ENROLLED_ELSEWHERE,
     KZ_CAUSE_OWN_TRANSFER_BEGAN,
     KZ_CAUSE_OWN_TRANSFER_CONFIRMED,
     KZ_CAUSE_OWN_TRANSFER_EXTENDED,
     KZ_CAUSE_OWN_TRANSFER_LAST_DAY_MOVED,
+    KZ_CAUSE_OWN_TRANSFER_OUTAGE,
     KZ_CAUSE_OWN_TRANSFER_COMPLETED,
     KZ_CAUSE_OWN_TRANSFER_DECLINED,
     KZ_CAUSE_OWN_TRANSFER_LAPSED,
@@ -106,13 +114,21 @@ bool kz_cause_is_note(enum kz_cause cause);
  * an entry would lead to them. */
 bool kz_cause_is_shared(enum kz_cause cause);
 
-/* Returns the cause that released versions gave for a move with CAUSE, which is not a note. */
-enum kz_cause kz_cause_released(enum kz_cause cause);
+/* Returns the number of the rule that CAUSE follows from, such as "R25". */
+const char *kz_cause_rule(enum kz_cause cause);
+
+#define KZ_CAUSES_VERSION 3 /* The newest version of the list of causes. */
+
+/* Returns CAUSE for a program that knows only VERSION of the list of causes: the cause itself, its
+ * replacement, or KZ_CAUSE_END if the move must be omitted. */
+enum kz_cause kz_cause_in_version(enum kz_cause cause, unsigned version);
 
 /* A move, which is one line of an explanation: the change of an application's position that one
  * cause produced in one ledger entry. */
 struct kz_move {
     enum kz_cause cause;
+    /* Who changed the application. It is unknown if the cause is another application. */
+    enum kz_author author;
     /* The positions before and after the move. 0 means that the application is not waiting. */
     uint32_t before;
     uint32_t after;

@@ -34,6 +34,7 @@ static void print_type(FILE *page, enum kz_entry_type type)
     unsigned offset = KZ_RECORD_HEADER_SIZE;
 
     (void)fprintf(page, "\n%u `%s`", type, kz_enum_name(&kz_entry_type_names, type));
+    if (schema->version > 1) (void)fprintf(page, ", since version %u", schema->version);
     if (schema->count == 0) {
         (void)fputs(": no fields\n", page);
         return;

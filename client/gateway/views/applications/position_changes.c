@@ -3,90 +3,9 @@
 #include "client/gateway/views/applications/position_changes.h"
 
 #include "client/gateway/views/view.h"
-#include "statemachine/base/assert.h"
 
 #include <inttypes.h>
 #include <stdio.h>
-
-/* Returns the number of the rule in docs/reference/rules.md that CAUSE follows from. */
-static const char *rule_of(enum kz_cause cause)
-{
-    static const char *const rules[KZ_CAUSE_END] = {
-        [KZ_CAUSE_CALLED] = "R25",
-        [KZ_CAUSE_TOOK_OPEN] = "R17",
-        [KZ_CAUSE_WITHDREW] = "R16",
-        [KZ_CAUSE_RESTED] = "R18b",
-        [KZ_CAUSE_JOINED_OUT_OF_TURN] = "R14",
-        [KZ_CAUSE_JOINED_FIRST_PRIORITY] = "R14",
-        [KZ_CAUSE_JOINED_GENERAL] = "R14",
-        [KZ_CAUSE_JOINED_EARLIER] = "R14",
-        [KZ_CAUSE_RECLASSIFIED] = "R15",
-        [KZ_CAUSE_CORRECTED] = "R15a",
-        [KZ_CAUSE_REINSTATED] = "R16a",
-        [KZ_CAUSE_DECLINED] = "R18",
-        [KZ_CAUSE_UNUSED] = "R27",
-        [KZ_CAUSE_LAPSED] = "R23",
-        [KZ_CAUSE_PAUSE_OVER] = "R23",
-        [KZ_CAUSE_READY] = "R18a",
-        [KZ_CAUSE_OWED] = "R20",
-        [KZ_CAUSE_PLACED] = "R25",
-        [KZ_CAUSE_TWIN] = "R35",
-        [KZ_CAUSE_REVOKED] = "R37",
-        [KZ_CAUSE_REDATED] = "R38",
-        [KZ_CAUSE_ATTENDED] = "R43",
-        [KZ_CAUSE_REST_OVER] = "R51",
-        [KZ_CAUSE_RATIO] = "R11",
-        [KZ_CAUSE_OWN_JOINED] = "R14",
-        [KZ_CAUSE_OWN_CALLED] = "R25",
-        [KZ_CAUSE_OWN_CLAIMED] = "R17",
-        [KZ_CAUSE_OWN_ENROLLED] = "R21",
-        [KZ_CAUSE_OWN_DECLINED] = "R18",
-        [KZ_CAUSE_OWN_UNUSED] = "R27",
-        [KZ_CAUSE_OWN_LAPSED] = "R23",
-        [KZ_CAUSE_OWN_PAUSED] = "R23",
-        [KZ_CAUSE_OWN_PAUSE_OVER] = "R23",
-        [KZ_CAUSE_OWN_RESTING] = "R27",
-        [KZ_CAUSE_OWN_READY] = "R18a",
-        [KZ_CAUSE_OWN_OWED] = "R20",
-        [KZ_CAUSE_OWN_RECLASSIFIED] = "R15",
-        [KZ_CAUSE_OWN_CORRECTED] = "R15a",
-        [KZ_CAUSE_OWN_WITHDREW] = "R16",
-        [KZ_CAUSE_OWN_REINSTATED] = "R16a",
-        [KZ_CAUSE_OWN_PLACED] = "R25",
-        [KZ_CAUSE_OWN_TWIN] = "R35",
-        [KZ_CAUSE_OWN_REVOKED] = "R37",
-        [KZ_CAUSE_OWN_REDATED] = "R38",
-        [KZ_CAUSE_OWN_RESTED] = "R18b",
-        [KZ_CAUSE_OWN_ON_HOLD] = "R27",
-        [KZ_CAUSE_OWN_ATTENDED] = "R43",
-        [KZ_CAUSE_OWN_POSTPONED] = "R51",
-        [KZ_CAUSE_OWN_REST_OVER] = "R51",
-        [KZ_CAUSE_OWN_EXTENDED] = "R36",
-        [KZ_CAUSE_OWN_LAST_DAY_MOVED] = "R26",
-        [KZ_CAUSE_OWN_JOINED_TWIN] = "R35",
-        [KZ_CAUSE_OWN_PARTED_TWIN] = "R35",
-        [KZ_CAUSE_OWN_WISHED] = "R31",
-        [KZ_CAUSE_OWN_WISHES_REMOVED] = "R31",
-        [KZ_CAUSE_OWN_NEW_CODE] = "R15b",
-        [KZ_CAUSE_OWN_START_DATE_SET] = "R51",
-        [KZ_CAUSE_OWN_IDENTIFIED] = "R52",
-        [KZ_CAUSE_OWN_PLACE_RECORDED] = "R43",
-        [KZ_CAUSE_OWN_LEFT] = "R44",
-        [KZ_CAUSE_OWN_ENROLLED_ELSEWHERE] = "R42",
-        [KZ_CAUSE_OWN_TRANSFER_BEGAN] = "R49",
-        [KZ_CAUSE_OWN_TRANSFER_CONFIRMED] = "R50",
-        [KZ_CAUSE_OWN_TRANSFER_EXTENDED] = "R50",
-        [KZ_CAUSE_OWN_TRANSFER_LAST_DAY_MOVED] = "R49",
-        [KZ_CAUSE_OWN_TRANSFER_COMPLETED] = "R50",
-        [KZ_CAUSE_OWN_TRANSFER_DECLINED] = "R50",
-        [KZ_CAUSE_OWN_TRANSFER_LAPSED] = "R50",
-        [KZ_CAUSE_OWN_TRANSFER_REVOKED] = "R50",
-        [KZ_CAUSE_OWN_TRANSFER_CLOSED] = "R50",
-        [KZ_CAUSE_OWN_TRANSFER_CANCELLED] = "R50",
-    };
-    KZ_ASSERT(rules[cause] != NULL);
-    return rules[cause];
-}
 
 /* Adds the details of the position change MOVE to OBJECT. The portal inserts them into the sentence
  * that explains the change to the family. For example, if the ratio between the categories changed,
@@ -122,8 +41,14 @@ static json_t *move_of(const struct kz_day_cause *cause)
                   "after", (int)cause->after, "first_index", (json_int_t)cause->first_index,
                   "last_index", (json_int_t)cause->last_index, "time",
                   kz_instant_write(cause->time, cause->utc_offset_minutes, time), "rule",
-                  rule_of(move->cause), "between", (int)cause->exceeds_count);
+                  kz_cause_rule(move->cause), "between", (int)cause->exceeds_count);
     add_values(move, object);
+    if (move->cause > KZ_CAUSE_RATIO) {
+        (void)json_object_set_new(object, "author",
+                                  move->author == KZ_AUTHOR_UNKNOWN
+                                      ? json_null()
+                                      : json_string(kz_enum_name(&kz_author_names, move->author)));
+    }
     if (kz_cause_is_shared(move->cause)) {
         (void)json_object_set_new(object, "first_index", json_null());
         (void)json_object_set_new(object, "last_index", json_null());
@@ -151,11 +76,11 @@ void kz_position_changes_take(struct kz_daily_summary *changes, struct kz_change
     /* A corrected identity could hand an old date to another child, so everybody sees it (R52). */
     bool may_see_note = reader.sees_private || move->cause == KZ_CAUSE_OWN_IDENTIFIED;
 
-    if (kz_cause_is_note(move->cause) && !(reader.knows_all_causes && may_see_note)) return;
+    shown.cause = kz_cause_in_version(move->cause, reader.causes);
+    if (shown.cause == KZ_CAUSE_END || (kz_cause_is_note(move->cause) && !may_see_note)) return;
     if (move->cause > KZ_CAUSE_RATIO && !reader.sees_private) shown.count = 0;
-    if (!reader.knows_all_causes) shown.cause = kz_cause_released(move->cause);
-    if (reader.knows_all_causes && !reader.sees_private && move->cause == KZ_CAUSE_OWN_RESTING)
-        shown.cause = KZ_CAUSE_OWN_ON_HOLD;
+    if (!reader.sees_private && move->cause == KZ_CAUSE_OWN_RESTING)
+        shown.cause = kz_cause_in_version(KZ_CAUSE_OWN_ON_HOLD, reader.causes);
     kz_daily_summary_take(changes, step, &shown);
 }
 

@@ -12,9 +12,9 @@ struct kz_changes_reader {
     /* True for the family and the clerks of the territory. Only they see the number of unused
      * turns, and the changes of details such as the wishes and the transfers. */
     bool sees_private;
-    /* True if the client asked for all causes. Portals of earlier releases, which phones may have
-     * cached, fail on a cause that they do not know (kz_cause_released()). */
-    bool knows_all_causes;
+    /* The version of the list of causes, from 1. Portals of earlier releases, which phones may have
+     * cached, fail on a cause that they do not know (kz_cause_in_version()). */
+    unsigned causes;
 };
 
 /* Adds to CHANGES what READER may see of MOVE, which the entry of STEP caused. */

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Types and fields that families and staff write: made by makeFields.mjs from docs/reference/ledger-format.md.
 // A form is the name of one, or the spellings of a word in the order of their numbers.
+// `since` is the record version of the type, and `added` has those of its later fields.
 export const types = {
-  policy: { number: 2, fields: {
+  policy: { number: 2, since: 1, added: {by_wishes: 3, halted: 3, transfers: 4, protect_deadlines: 5}, fields: {
     territory: "u32",
     evening: "hour",
     morning: "hour",
@@ -17,25 +18,26 @@ export const types = {
     by_wishes: "setting",
     halted: "setting",
     transfers: "setting",
+    protect_deadlines: "setting",
   } },
-  calendar: { number: 3, fields: {
+  calendar: { number: 3, since: 1, added: {}, fields: {
     date: "date",
     working: "bool",
   } },
-  kindergarten: { number: 4, fields: {
+  kindergarten: { number: 4, since: 1, added: {}, fields: {
     kindergarten: "u32",
     territory: "u32",
     open: "bool",
     name: "text",
   } },
-  actor: { number: 5, fields: {
+  actor: { number: 5, since: 1, added: {}, fields: {
     number: "u32",
     role: ["none", "administrator", "clerk", "kindergarten", "portal", "auditor", "operator"],
     territory: "u32",
     kindergarten: "u32",
     key_hash: "hash",
   } },
-  application: { number: 6, fields: {
+  application: { number: 6, since: 1, added: {}, fields: {
     territory: "u32",
     birth_year: "u16",
     kind: ["ordinary", "correctional"],
@@ -45,55 +47,57 @@ export const types = {
     secret_hash: "hash",
     applied_at: "time",
   } },
-  reclassify: { number: 7, fields: {
+  reclassify: { number: 7, since: 1, added: {cancel: 5}, fields: {
     application: "u64",
     category: ["out_of_turn", "first_priority", "general"],
     evidence: "id",
+    cancel: "bool",
   } },
-  correct: { number: 8, fields: {
+  correct: { number: 8, since: 1, added: {cancel: 5}, fields: {
     application: "u64",
     birth_year: "u16",
     kind: ["ordinary", "correctional"],
+    cancel: "bool",
   } },
-  withdraw: { number: 9, fields: {
+  withdraw: { number: 9, since: 1, added: {}, fields: {
     application: "u64",
   } },
-  reinstate: { number: 10, fields: {
+  reinstate: { number: 10, since: 1, added: {}, fields: {
     application: "u64",
   } },
-  claim: { number: 11, fields: {
+  claim: { number: 11, since: 1, added: {}, fields: {
     application: "u64",
     kindergarten: "u32",
   } },
-  decline: { number: 12, fields: {
+  decline: { number: 12, since: 1, added: {}, fields: {
     application: "u64",
   } },
-  ready: { number: 13, fields: {
+  ready: { number: 13, since: 1, added: {}, fields: {
     application: "u64",
   } },
-  vacancy: { number: 14, fields: {
-    kindergarten: "u32",
-    birth_year: "u16",
-    kind: ["ordinary", "correctional"],
-    places: "i32",
-  } },
-  retract: { number: 15, fields: {
+  vacancy: { number: 14, since: 1, added: {}, fields: {
     kindergarten: "u32",
     birth_year: "u16",
     kind: ["ordinary", "correctional"],
     places: "i32",
   } },
-  enrol: { number: 16, fields: {
+  retract: { number: 15, since: 1, added: {}, fields: {
+    kindergarten: "u32",
+    birth_year: "u16",
+    kind: ["ordinary", "correctional"],
+    places: "i32",
+  } },
+  enrol: { number: 16, since: 1, added: {}, fields: {
     application: "u64",
   } },
-  secret: { number: 24, fields: {
+  secret: { number: 24, since: 2, added: {}, fields: {
     application: "u64",
     secret_hash: "hash",
   } },
-  rest: { number: 25, fields: {
+  rest: { number: 25, since: 2, added: {}, fields: {
     application: "u64",
   } },
-  wish: { number: 27, fields: {
+  wish: { number: 27, since: 3, added: {}, fields: {
     application: "u64",
     first: "u32",
     second: "u32",
@@ -101,48 +105,52 @@ export const types = {
     fourth: "u32",
     fifth: "u32",
   } },
-  twin: { number: 28, fields: {
+  twin: { number: 28, since: 3, added: {}, fields: {
     application: "u64",
     twin: "u64",
     evidence: "id",
   } },
-  extend: { number: 29, fields: {
+  extend: { number: 29, since: 3, added: {}, fields: {
     application: "u64",
     last_day: "date",
   } },
-  revoke: { number: 30, fields: {
+  revoke: { number: 30, since: 3, added: {}, fields: {
     application: "u64",
   } },
-  redate: { number: 31, fields: {
+  redate: { number: 31, since: 3, added: {}, fields: {
     application: "u64",
     applied_at: "time",
     evidence: "id",
   } },
-  attend: { number: 32, fields: {
+  attend: { number: 32, since: 4, added: {}, fields: {
     application: "u64",
     kindergarten: "u32",
     evidence: "id",
   } },
-  leave: { number: 33, fields: {
+  leave: { number: 33, since: 4, added: {}, fields: {
     application: "u64",
   } },
-  postpone: { number: 35, fields: {
+  postpone: { number: 35, since: 4, added: {}, fields: {
     application: "u64",
     until: "date",
   } },
-  identify: { number: 36, fields: {
+  identify: { number: 36, since: 4, added: {}, fields: {
     application: "u64",
     child: "id",
     evidence: "id",
   } },
-  local_calendar: { number: 37, fields: {
+  local_calendar: { number: 37, since: 4, added: {}, fields: {
     territory: "u32",
     date: "date",
     working: "bool",
   } },
-  details: { number: 38, fields: {
+  details: { number: 38, since: 4, added: {}, fields: {
     territory: "u32",
     kindergarten: "u32",
     content: "long text",
+  } },
+  renew: { number: 39, since: 5, added: {}, fields: {
+    application: "u64",
+    evidence: "id",
   } },
 } as const;

@@ -13,7 +13,7 @@ type Value<Form> = Form extends readonly string[]
       : number;
 /** An application says by a flag whether it has a date of its own; a `redate` always has one. What a policy leaves out
  * stays as it is set. */
-type Optional<Type> = Type extends "application" ? "applied_at" : Type extends "policy" ? "by_wishes" | "halted" | "transfers" : never;
+type Optional<Type extends keyof typeof types> = Type extends "application" ? "applied_at" : keyof (typeof types)[Type]["added"];
 
 type Fields<Type extends keyof typeof types> = {
   -readonly [Field in keyof (typeof types)[Type]["fields"]]: Value<(typeof types)[Type]["fields"][Field]>;
@@ -35,18 +35,16 @@ export interface Author {
 const HAS_APPLIED_AT = 1;
 const IS_SIGNED = 2;
 const DAY_MS = 86_400_000;
-/** The record version that added a type. Signed records of the other types have version 2. */
-const TYPE_SINCE: Partial<Record<Command["type"], number>> = {
-  ...{ wish: 3, twin: 3, extend: 3, revoke: 3, redate: 3 },
-  ...{ attend: 4, leave: 4, postpone: 4, identify: 4, local_calendar: 4, details: 4 },
-};
-/** The record version that added a setting to `policy`. */
-const SETTING_SINCE: Record<string, number> = { by_wishes: 3, halted: 3, transfers: 4 };
+const SIGNED_SINCE = 2;
 
 /** Returns the lowest version that can represent COMMAND, so that older nodes accept whatever they know. */
 function versionOf(command: Command): number {
-  const given = Object.entries(command).filter(([, value]) => value !== undefined);
-  return Math.max(TYPE_SINCE[command.type] ?? 2, ...given.map(([name]) => SETTING_SINCE[name] ?? 2));
+  const { since, added, fields } = types[command.type];
+  const forms: Record<string, unknown> = fields;
+  const values: Record<string, unknown> = command;
+  // A setting that is false is given. Any other added field is omitted while it is zero.
+  const given = Object.entries<number>(added).filter(([name]) => (forms[name] === "setting" ? values[name] !== undefined : values[name]));
+  return Math.max(SIGNED_SINCE, since, ...given.map(([, version]) => version));
 }
 
 /** 0: stays as it is set. */
@@ -102,6 +100,7 @@ function encodeField(form: string | readonly string[], value: string | number | 
 export function encode(command: Command, author: Author): Bytes {
   const { number, fields } = types[command.type];
   const values = command as unknown as Record<string, string | number | boolean | undefined>;
+  const added: Record<string, number> = types[command.type].added;
   const version = versionOf(command);
   const isDated = command.type === "application" && command.applied_at !== undefined;
   const flags = IS_SIGNED | (isDated ? HAS_APPLIED_AT : 0);
@@ -115,7 +114,8 @@ export function encode(command: Command, author: Author): Bytes {
   return join(
     header,
     ...Object.entries(fields).map(([name, form]) => {
-      if (form === "setting") return Uint8Array.of(...(version >= SETTING_SINCE[name] ? [SETTINGS.indexOf(values[name])] : []));
+      if (version < added[name]) return new Uint8Array();
+      if (form === "setting") return Uint8Array.of(SETTINGS.indexOf(values[name]));
       const value = name === "applied_at" && command.type === "application" ? (values[name] ?? 0) : values[name];
       if (value === undefined) throw new RangeError(`${name} is missing`);
       return encodeField(form, value);
