@@ -85,14 +85,21 @@ static void describe_move(const struct kz_catalogue *catalogue, const struct kz_
     kz_catalogue_format(catalogue, "note", "between", NULL, 0, out + size, TEXT_SIZE - size);
 }
 
-/* Writes a suffix such as " [clerk 12]". It is empty for the clock and for an import. */
-static void describe_author(const struct kz_catalogue *catalogue,
+/* Writes a suffix such as " [clerk 12]". It is empty for an import, and for what the clock did
+ * to other applications. */
+static void describe_author(const struct kz_catalogue *catalogue, const struct kz_move *move,
                             const struct kz_authorship *authorship, char out[static TEXT_SIZE])
 {
     char author[TEXT_SIZE];
     char issuer[TEXT_SIZE];
     char index[NUMBER_SIZE];
     out[0] = 0;
+    if (move->author == KZ_AUTHOR_RULES) {
+        out[0] = ' ';
+        kz_catalogue_format(catalogue, "explained", "author_rules", NULL, 0, out + 1,
+                            TEXT_SIZE - 1);
+        return;
+    }
     if (authorship->entry.author >= KZ_ROLE_END) return;
     kz_action_text_author(catalogue, &authorship->entry, author, sizeof author);
     kz_action_text_author(catalogue, &authorship->new_code, issuer, sizeof issuer);
@@ -136,6 +143,8 @@ static void print_json(const struct kz_step *step, const struct kz_move *move, c
                  move->before, move->after);
     kz_json_print_text(text, strlen(text), stdout);
     if (has_all_causes) (void)printf(",\"territory\":%" PRIu32, step->territory);
+    if (has_all_causes && move->author != KZ_AUTHOR_UNKNOWN)
+        (void)printf(",\"acted\":\"%s\"", kz_enum_name(&kz_author_names, move->author));
     if (authorship->entry.author < KZ_ROLE_END) print_author_json(authorship);
     (void)puts("}");
 }
@@ -176,7 +185,7 @@ static void print_move(struct explanation *explanation, const struct kz_step *st
         return;
     }
     if (explanation->lines++ == 0) print_explained(explanation->catalogue, "entries");
-    describe_author(explanation->catalogue, authorship, author);
+    describe_author(explanation->catalogue, move, authorship, author);
     print_row(step, move, text, author);
 }
 
@@ -233,7 +242,7 @@ static void add_to_day(struct explanation *explanation, const struct kz_step *st
         line--;
     char author[TEXT_SIZE];
     struct kz_phrase *authors = &explanation->day_authors[line];
-    describe_author(explanation->catalogue, authorship, author);
+    describe_author(explanation->catalogue, move, authorship, author);
     if (author[0] != 0 && (authors->size == 0 || strstr(authors->text, author) == NULL))
         kz_phrase_add(authors, author);
 }

@@ -4,6 +4,7 @@
 #include "client/replay/favour/attribution.h"
 
 #include "client/replay/favour/deadlines.h"
+#include "statemachine/record/schema.h"
 
 /* ---- Before an entry ---- */
 
@@ -33,14 +34,11 @@ static bool is_exempt(struct kz_change_log *log, const struct kz_machine *machin
     return entry->type == KZ_ATTEND ? !territory->has_ended_import : !territory->has_applications;
 }
 
-/* The rules themselves demand a document for `redate`, `attend` and `identify`. */
 static bool lacks_document(const struct kz_entry *entry)
 {
     static const uint8_t none[KZ_ID_SIZE];
-    const uint8_t *evidence = NULL;
-    if (entry->type == KZ_APPLICATION) evidence = entry->application.evidence;
-    if (entry->type == KZ_RECLASSIFY) evidence = entry->reclassify.evidence;
-    if (entry->type == KZ_TWIN) evidence = entry->twin.evidence;
+    const uint8_t *evidence = kz_entry_evidence(entry);
+
     return evidence != NULL && memcmp(evidence, none, sizeof none) == 0;
 }
 
@@ -208,6 +206,36 @@ static void record_morning(struct kz_change_log *log, struct kz_fact_subject *su
     kz_change_log_set(log, subject, KZ_FACT_STANDING, after, origin);
 }
 
+static bool holds_turn(const struct kz_machine_standing *standing)
+{
+    return standing->state == KZ_CALLED || standing->state == KZ_REFERRED;
+}
+
+/* Follows a correction that ended a call or a referral, until the application again has the facts
+ * with which it held that. The lowest category counts, so raising it first does not help. */
+static void record_correction(const struct recording *recording, struct kz_fact_subject *subject,
+                              const struct kz_machine_change *change)
+{
+    struct kz_act *act = recording->origin.act;
+    uint32_t queue = kz_facts_queue(change->before.queue);
+
+    if (!holds_turn(&change->before))
+        subject->held_category = KZ_OUT_OF_TURN;
+    else if (change->before.category > subject->held_category)
+        subject->held_category = change->before.category;
+    if (act != NULL && holds_turn(&change->before) && kz_entry_cancels(recording->entry)) {
+        if (subject->correction != NULL) subject->correction->is_standing_correction = false;
+        act->has_cancelled = act->is_standing_correction = true;
+        subject->correction = act;
+        subject->corrected_queue = queue == subject->facts.queue ? 0 : queue;
+        subject->corrected_category = subject->held_category;
+    }
+    if (subject->correction == NULL) return;
+    if (subject->corrected_queue != 0 ? subject->facts.queue == subject->corrected_queue
+                                      : subject->facts.category <= subject->corrected_category)
+        subject->correction->is_standing_correction = false;
+}
+
 static void record_application(const struct recording *recording,
                                const struct kz_machine_change *change)
 {
@@ -236,7 +264,11 @@ static void record_application(const struct recording *recording,
         kz_change_log_set(log, subject, KZ_FACT_STANDING, &after, origin);
     }
     set_all(recording, subject, &after);
-    if (!has_new_state) return;
+    record_correction(recording, subject, change);
+    if (!has_new_state) {
+        kz_deadlines_follow_extension(subject, recording->machine, type);
+        return;
+    }
     subject->shortening = shortening;
     subject->extension = NULL;
 }

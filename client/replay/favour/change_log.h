@@ -28,6 +28,8 @@ struct kz_act {
     bool lacks_document;
     bool is_backdated; /* True for an `application` with `applied_at`. */
     bool is_reversed_by_author;
+    bool has_cancelled;          /* True for a correction that ended a call or a referral (R57). */
+    bool is_standing_correction; /* True while its application has not regained the old facts. */
 };
 
 struct kz_fact_change {
@@ -63,7 +65,12 @@ struct kz_fact_subject {
     struct kz_act *shortening; /* The entry that shortened its present call or referral. */
     struct kz_act *extension;  /* The `extend` of its present referral. */
     int32_t unextended_last_day;
-    uint32_t successor; /* The member that took its place in its last exchange. */
+    int32_t extended_last_day;
+    struct kz_act *correction;  /* The last entry with `has_cancelled`. */
+    uint32_t corrected_queue;   /* The queue that it left by that entry. */
+    uint8_t corrected_category; /* Its `held_category` at that entry. */
+    uint8_t held_category;      /* Its lowest category during its present call or referral. */
+    uint32_t successor;         /* The member that took its place in its last exchange. */
     uint32_t exchanged_place;
     int64_t exchanged_at;
 };

@@ -66,3 +66,20 @@ struct kz_act *kz_deadlines_penalty(struct kz_change_log *log,
     }
     return NULL;
 }
+
+void kz_deadlines_follow_extension(struct kz_fact_subject *subject,
+                                   const struct kz_machine *machine, enum kz_entry_type type)
+{
+    struct kz_application_view view;
+    uint32_t territory = subject->territory->number;
+    uint32_t lost_days = 0;
+
+    if (subject->extension == NULL || !kz_machine_application(machine, subject->number, &view))
+        return;
+    for (int32_t date = view.last_day; type == KZ_MORNING && date > subject->extended_last_day;
+         date--)
+        lost_days += kz_machine_is_working_day(machine, territory, date);
+    while (lost_days > 0 && subject->unextended_last_day < view.last_day)
+        lost_days -= kz_machine_is_working_day(machine, territory, ++subject->unextended_last_day);
+    subject->extended_last_day = view.last_day;
+}

@@ -15,4 +15,9 @@ struct kz_act *kz_deadlines_shortening(struct kz_change_log *log, const struct k
 struct kz_act *kz_deadlines_penalty(struct kz_change_log *log,
                                     const struct kz_machine_change *change);
 
+/* Takes an entry of TYPE that changed SUBJECT but not its state. If an outage moved its extended
+ * last day (R55), the last day that the extension replaced moves by as many working days. */
+void kz_deadlines_follow_extension(struct kz_fact_subject *subject,
+                                   const struct kz_machine *machine, enum kz_entry_type type);
+
 #endif

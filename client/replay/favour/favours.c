@@ -59,7 +59,7 @@ bool kz_favours_take(struct kz_favours *favours, const struct kz_machine *machin
     kz_attribution_record(&favours->log, machine, entry, favours->act);
     if (entry->type != KZ_APPLICATION) {
         kz_offers_take(&favours->offers, machine);
-        kz_outcomes_take(&favours->outcomes, machine, favours->compared_at);
+        kz_outcomes_take(&favours->outcomes, machine, entry->type, favours->compared_at);
         kz_removals_take(&favours->removals, machine, entry, favours->act);
     }
     return favours->act != NULL;

@@ -71,13 +71,29 @@ static bool is_listed_gain(const struct kz_effect *effect, uint64_t from)
            effect->child.index >= from;
 }
 
+/* Returns true if DIFFERENCE only shows that other children took the turn that one correction
+ * ended, and that correction was never taken back. */
+static bool is_plain_correction(const struct kz_difference *difference)
+{
+    const struct kz_act *act = difference->acts.items[0];
+
+    for (uint32_t i = 1; i < difference->acts.count; i++)
+        if (difference->acts.items[i] != act) return false;
+    for (uint32_t i = 0; i < difference->effects.count; i++) {
+        const struct kz_effect *effect = difference->effects.items[i];
+        if (effect->stage < KZ_LOSS_OPEN && effect->child.application == act->application)
+            return false;
+    }
+    return act->is_standing_correction;
+}
+
 static bool is_selected(const struct kz_difference *difference,
                         const struct kz_favour_options *options)
 {
     if (options->territory != 0 && options->territory != difference->queue.territory) return false;
     for (uint32_t i = 0; i < difference->effects.count; i++)
         if (is_listed_gain(difference->effects.items[i], options->from))
-            return difference->acts.count > 0;
+            return difference->acts.count > 0 && !is_plain_correction(difference);
     return false;
 }
 

@@ -220,6 +220,11 @@ static void examine_outside_order(struct examination *examination, const struct 
         log->now - subject->exchanged_at <= log->period_ms)
         compare_with_next(examination, act, subject->successor, subject->exchanged_place,
                           KZ_GAIN_FINAL);
+    struct kz_lapse_view lapse;
+    if (entry->type == KZ_RENEW && act != NULL &&
+        kz_machine_lapse(examination->machine, subject->number, &lapse) &&
+        lapse.outcome == KZ_RENEWAL_REFERRED)
+        compare_with_next(examination, act, subject->number, lapse.kindergarten, KZ_GAIN_HELD);
     if (entry->type == KZ_ENROL && kz_change_log_is_recent(log, subject->extension) &&
         kz_facts_date(examination->machine, child->queue.territory, log->now) >
             subject->unextended_last_day &&
@@ -232,7 +237,7 @@ uint32_t kz_offers_examine(struct kz_offers *offers, const struct kz_machine *ma
                            const struct kz_entry *entry, const struct kz_act *act)
 {
     enum kz_entry_type type = entry->type;
-    if (type == KZ_ATTEND || type == KZ_IDENTIFY || type == KZ_LEAVE || type == KZ_ENROL)
+    if ((act != NULL && type != KZ_APPLICATION && act->application != 0) || type == KZ_ENROL)
         examine_outside_order(&(struct examination){offers, machine, .entry = entry}, act);
     if (type != KZ_GRANT && type != KZ_CLAIM && type != KZ_TRANSFER) return 0;
 

@@ -75,7 +75,7 @@ static bool gets_offer(const struct kz_machine_change *change)
 }
 
 static void follow_gain(struct kz_effect *effect, const struct kz_machine *machine,
-                        const struct kz_machine_change *change)
+                        enum kz_entry_type type, const struct kz_machine_change *change)
 {
     struct kz_application_view view;
     if (holds_offer(&change->after)) {
@@ -88,6 +88,7 @@ static void follow_gain(struct kz_effect *effect, const struct kz_machine *machi
                        ? change->after.attends == change->before.destination
                        : change->after.state == KZ_ENROLLED;
     effect->stage = is_used ? KZ_GAIN_FINAL : KZ_GAIN_GIVEN_UP;
+    if (type == KZ_MORNING && change->before.state == KZ_REFERRED) effect->stage = KZ_GAIN_LAPSED;
     effect->difference->standing_gains -= !is_used;
 }
 
@@ -108,7 +109,7 @@ static void follow_loss(struct kz_effect *effect, int64_t now,
 }
 
 void kz_outcomes_take(struct kz_outcomes *outcomes, const struct kz_machine *machine,
-                      uint32_t compared_at)
+                      enum kz_entry_type type, uint32_t compared_at)
 {
     struct kz_machine_change change;
     int64_t now = kz_machine_time(machine);
@@ -124,9 +125,14 @@ void kz_outcomes_take(struct kz_outcomes *outcomes, const struct kz_machine *mac
                 effect->child.time = now;
                 effect->difference->standing_gains++;
             }
+            if (effect->stage == KZ_GAIN_LAPSED && change.after.state == KZ_REFERRED) {
+                bool is_new_place = type == KZ_GRANT || type == KZ_CLAIM;
+                effect->stage = is_new_place ? KZ_GAIN_GIVEN_UP : KZ_GAIN_HELD;
+                effect->difference->standing_gains += !is_new_place;
+            }
             if (effect->stage == KZ_GAIN_HELD ||
                 (effect->stage == KZ_GAIN_RECORDED && change.after.state != KZ_ENROLLED))
-                follow_gain(effect, machine, &change);
+                follow_gain(effect, machine, type, &change);
             if (effect->stage == KZ_LOSS_OPEN) follow_loss(effect, now, &change);
         }
     }

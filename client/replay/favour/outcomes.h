@@ -11,6 +11,7 @@ enum kz_effect_stage {
     KZ_GAIN_HELD,
     KZ_GAIN_RECORDED, /* By `attend`, which `reinstate` takes back. */
     KZ_GAIN_FINAL,
+    KZ_GAIN_LAPSED, /* It is held again if the lapse is undone with a referral (R56). */
     KZ_GAIN_GIVEN_UP,
     KZ_LOSS_OPEN,
     KZ_LOSS_FINAL,
@@ -58,9 +59,9 @@ struct kz_effect *kz_outcomes_add_effect(struct kz_outcomes *outcomes,
                                          enum kz_effect_stage stage, uint32_t application,
                                          uint32_t kindergarten);
 
-/* Follows the children that MACHINE's last entry changed. If that entry gives a place, COMPARED_AT
- * is the index of the comparison that it belongs to. */
+/* Follows the children that MACHINE's last entry, of this TYPE, changed. If that entry gives a
+ * place, COMPARED_AT is the index of the comparison that it belongs to. */
 void kz_outcomes_take(struct kz_outcomes *outcomes, const struct kz_machine *machine,
-                      uint32_t compared_at);
+                      enum kz_entry_type type, uint32_t compared_at);
 
 #endif

@@ -153,6 +153,8 @@ static bool has_sign(const struct kz_ranking *ranking, const struct impact *impa
     int64_t reversal_ms = act->is_reversed_by_author ? ranking->log->period_ms : REVERSAL_MS;
     switch (sign) {
     case KZ_SIGN_UNDONE:
+        /* Restoring the facts does not restore the referral, so it can come at any time. */
+        if (act->has_cancelled) return act->reversed_at != 0 && !act->is_standing_correction;
         return act->reversed_at >= difference->time &&
                act->reversed_at - difference->time <= reversal_ms;
     case KZ_SIGN_SEVERAL: return is_one_of_several(impact, act);

@@ -49,6 +49,23 @@ static void remove_lapsed(struct kz_removals *removals, const struct kz_machine 
     }
 }
 
+/* If APPLICATION was referred by undoing a lapse (R56), the turn that had lapsed continues. A
+ * claim without a call is the only other referral that follows no turn, and it has no grant. */
+static void resume(struct kz_removals *removals, const struct kz_machine *machine,
+                   uint32_t application)
+{
+    struct kz_application_view view;
+
+    if (!kz_machine_application(machine, application, &view) || !view.by_grant) return;
+    uint32_t ordinal = kz_application_map_get(&removals->newest, view.kindergarten);
+    while (ordinal != 0 && turn_at(removals, ordinal)->application != application)
+        ordinal = turn_at(removals, ordinal)->older;
+    if (ordinal == 0 || !turn_at(removals, ordinal)->has_lapsed) return;
+    turn_at(removals, ordinal)->has_lapsed = false;
+    turn_at(removals, ordinal)->lost_at = 0;
+    kz_application_map_set(&removals->held, application, ordinal);
+}
+
 static void follow(struct kz_removals *removals, const struct kz_machine *machine,
                    const struct kz_entry *entry, const struct kz_act *act,
                    const struct kz_machine_change *change)
@@ -56,6 +73,7 @@ static void follow(struct kz_removals *removals, const struct kz_machine *machin
     struct kz_application_view view = {0};
     uint32_t application = (uint32_t)change->application;
     uint32_t ordinal = kz_application_map_get(&removals->held, application);
+    if (ordinal == 0 && change->after.state == KZ_REFERRED) resume(removals, machine, application);
     if (ordinal == 0 || change->after.state == KZ_CALLED) return;
 
     struct kz_given_turn *turn = turn_at(removals, ordinal);

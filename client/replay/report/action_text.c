@@ -128,6 +128,8 @@ static const char *name_of(const struct kz_action *action)
     if (action->was_in_transfer && action->type == KZ_EXTEND) return "transfer_extend";
     /* A `morning` names an application only in a finding about that application's transfer. */
     if (action->type == KZ_MORNING && action->application != 0) return "transfer_lapse";
+    /* A `calendar` names a territory only in a finding about that territory's outage. */
+    if (action->type == KZ_CALENDAR && action->territory != 0) return "common_day_off";
     if (action->type == KZ_LOCAL_CALENDAR)
         return action->day.working ? "local_working_day" : "local_day_off";
     return kz_enum_name(&kz_entry_type_names, action->type);
@@ -139,7 +141,8 @@ static void translate_name(const struct kz_catalogue *catalogue, const struct kz
 {
     char date[KZ_DATE_TEXT_SIZE] = "";
     const struct kz_placeholder filling = {"date", date};
-    if (action->type == KZ_LOCAL_CALENDAR) kz_date_format(action->day.date, date);
+    if (action->type == KZ_LOCAL_CALENDAR || action->type == KZ_CALENDAR)
+        kz_date_format(action->day.date, date);
     kz_catalogue_format(catalogue, "entry", name_of(action), &filling, 1, out, PHRASE_SIZE);
 }
 
@@ -262,6 +265,14 @@ static void add_settings(struct kz_phrase *line, const struct kz_policy_values p
     }
 }
 
+/* Returns the key of the message that says what undoing a lapse gave to the family (R56). */
+static const char *renewal_of(const struct kz_action *action)
+{
+    if (action->states[1] == KZ_REFERRED) return "referred_in_line";
+    if (action->states[1] == KZ_CALLED) return "called_in_line";
+    return action->is_owed ? "owed_in_line" : "waiting_in_line";
+}
+
 /* Appends the values that the accepted ACTION replaced, and their replacements. */
 static void add_change(struct kz_phrase *line, const struct kz_action *action)
 {
@@ -285,6 +296,7 @@ static void add_change(struct kz_phrase *line, const struct kz_action *action)
         add_pair(line, "open", KZ_VALUE_FLAG, change->kindergarten.is_open[0],
                  change->kindergarten.is_open[1]);
         break;
+    case KZ_RENEW: add_message(line, renewal_of(action)); break;
     case KZ_TWIN:
         if (action->twin == 0) add_message(line, "unlinked_in_line");
         break;
@@ -346,6 +358,9 @@ static void add_action(struct kz_phrase *line, const struct kz_action *action)
     add_categories(line, action);
     add_dates(line, action);
     if (action->result == KZ_RESULT_OK) add_change(line, action);
+    if (action->has_cancelled)
+        add_message(line, action->states[0] == KZ_CALLED ? "call_cancelled_in_line"
+                                                         : "referral_cancelled_in_line");
     add_evidence(line, action);
     add_same_child(line, action);
     if (action->result != KZ_RESULT_OK)

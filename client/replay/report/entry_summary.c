@@ -4,6 +4,7 @@
 #include "client/replay/report/entry_summary.h"
 
 #include "statemachine/record/key_fingerprint.h"
+#include "statemachine/record/schema.h"
 
 #include <string.h>
 
@@ -27,19 +28,14 @@ bool kz_action_follows_new_code(const struct kz_action *action, const struct kz_
 
 /* ---- Data from the entry ---- */
 
-static uint8_t evidence_status(const uint8_t evidence[static KZ_ID_SIZE])
+/* The category general is no privilege, so it needs no supporting document. */
+static uint8_t evidence_status(const struct kz_entry *entry, uint8_t new_category)
 {
     static const uint8_t none[KZ_ID_SIZE];
-    return memcmp(evidence, none, KZ_ID_SIZE) == 0 ? KZ_EVIDENCE_MISSING : KZ_EVIDENCE_SHOWN;
-}
+    const uint8_t *evidence = kz_entry_evidence(entry);
 
-/* Records the requested CATEGORY. Every category except general is a privilege, for which this also
- * records whether the clerk saw a supporting document. */
-static void read_category(struct kz_action *action, uint8_t category,
-                          const uint8_t evidence[static KZ_ID_SIZE])
-{
-    action->new_category = category;
-    if (category != KZ_GENERAL) action->evidence = evidence_status(evidence);
+    if (evidence == NULL || new_category == KZ_GENERAL) return KZ_EVIDENCE_NOT_NEEDED;
+    return memcmp(evidence, none, KZ_ID_SIZE) == 0 ? KZ_EVIDENCE_MISSING : KZ_EVIDENCE_SHOWN;
 }
 
 static void read_fields(struct kz_action *action, const struct kz_entry *entry)
@@ -60,11 +56,9 @@ static void read_fields(struct kz_action *action, const struct kz_entry *entry)
         action->birth_year = entry->application.birth_year;
         action->kind = entry->application.kind;
         action->applied_at = entry->application.applied_at;
-        read_category(action, entry->application.category, entry->application.evidence);
+        action->new_category = entry->application.category;
         break;
-    case KZ_RECLASSIFY:
-        read_category(action, entry->reclassify.category, entry->reclassify.evidence);
-        break;
+    case KZ_RECLASSIFY: action->new_category = entry->reclassify.category; break;
     case KZ_CLAIM: action->kindergarten = entry->claim.kindergarten; break;
     case KZ_VACANCY:
     case KZ_RETRACT:
@@ -75,22 +69,13 @@ static void read_fields(struct kz_action *action, const struct kz_entry *entry)
         break;
     case KZ_PUBLISH:
     case KZ_MORNING: action->territory = entry->clock.territory; break;
-    case KZ_TWIN:
-        action->twin = entry->twin.twin;
-        action->evidence = evidence_status(entry->twin.evidence);
-        break;
+    case KZ_TWIN: action->twin = entry->twin.twin; break;
     case KZ_EXTEND: action->last_day = entry->extend.last_day; break;
-    case KZ_REDATE:
-        action->applied_at = entry->redate.applied_at;
-        action->evidence = evidence_status(entry->redate.evidence);
-        break;
-    case KZ_ATTEND:
-        action->kindergarten = entry->attend.kindergarten;
-        action->evidence = evidence_status(entry->attend.evidence);
-        break;
+    case KZ_REDATE: action->applied_at = entry->redate.applied_at; break;
+    case KZ_ATTEND: action->kindergarten = entry->attend.kindergarten; break;
     case KZ_TRANSFER: action->transfer = entry->transfer; break;
     case KZ_POSTPONE: action->until = entry->postpone.until; break;
-    case KZ_IDENTIFY: action->evidence = evidence_status(entry->identify.evidence); break;
+    case KZ_CALENDAR: action->day = entry->calendar; break;
     case KZ_LOCAL_CALENDAR:
         action->territory = entry->local_calendar.territory;
         action->day.date = entry->local_calendar.date;
@@ -137,6 +122,9 @@ static bool add_application(struct kz_actions *actions, const struct kz_machine 
     action->birth_year = view.queue.birth_year;
     action->kind = view.queue.kind;
     if (action->type == KZ_RECLASSIFY) action->old_category = before.category;
+    action->states[0] = before.state;
+    action->states[1] = view.state;
+    action->is_owed = view.owed;
     action->was_in_transfer = before.destination != 0;
     if (action->type == KZ_LEAVE) action->kindergarten = before.attends;
     if (action->kindergarten == 0) action->kindergarten = before.destination;
@@ -190,8 +178,8 @@ static const char *result_key_of(const struct kz_machine *machine, const struct 
     if (action->result == KZ_RESULT_INVALID &&
         kz_machine_rules(machine) >= KZ_RULES_WITH_ATTENDANCE) {
         if (type == KZ_POSTPONE && action->application != 0) return "invalid_until";
-        if ((type == KZ_ATTEND || type == KZ_IDENTIFY) && action->evidence == KZ_EVIDENCE_MISSING)
-            return "invalid_evidence";
+        /* A refused `redate` keeps the wording of released versions. */
+        if (type != KZ_REDATE && kz_entry_lacks_evidence(entry)) return "invalid_evidence";
     }
     if (action->result == KZ_RESULT_NOT_NEXT && type == KZ_TRANSFER) return "not_next_transfer";
     return kz_enum_name(&kz_result_names, action->result);
@@ -217,7 +205,9 @@ bool kz_actions_read(struct kz_actions *actions, const struct kz_machine *machin
     if (action.is_fingerprint) action.result = KZ_RESULT_OK;
     actions->has_actors = kz_machine_has_actors(machine);
     read_fields(&action, entry);
+    action.evidence = evidence_status(entry, action.new_category);
     if (!add_application(actions, machine, &action)) return false;
+    action.has_cancelled = kz_entry_cancels(entry) && action.states[0] != action.states[1];
     if (result == KZ_RESULT_OK &&
         !kz_replaced_values_take(&actions->replaced, machine, entry, &action.change))
         return false;

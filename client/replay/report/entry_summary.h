@@ -56,6 +56,10 @@ struct kz_action {
      * because the entry takes effect although the rules refuse it. */
     bool is_fingerprint;
     bool was_in_transfer; /* True if the application was in a transfer before the entry. */
+    /* The states of the application before and after the entry, and whether it is then owed. */
+    uint8_t states[2];
+    bool is_owed;
+    bool has_cancelled; /* True for a correction that ended a call or a referral (R57). */
     /* The queue of the entry's places, or that of its application after the entry. */
     uint8_t kind;
     uint16_t birth_year;
@@ -71,7 +75,7 @@ struct kz_action {
     int32_t last_day;
     int32_t until;                      /* In a `postpone` entry, the end date of the rest. */
     struct kz_transfer_fields transfer; /* In a `transfer` entry, its members. */
-    struct kz_calendar_fields day;      /* In a `local_calendar` entry, its date and value. */
+    struct kz_calendar_fields day;      /* In an entry of a calendar, its date and value. */
     union kz_value_change change;       /* It is set only if the entry was accepted. */
     /* In a finding about two applications of one child, the other application and its territory,
      * and whether the finding no longer applies. kz_actions_read() does not set these. */

@@ -33,6 +33,10 @@ const char *kz_finding_name(enum kz_finding_kind kind)
         [KZ_FINDING_TWINS] = "twins",
         [KZ_FINDING_REVOKED] = "revoked",
         [KZ_FINDING_EXTENDED] = "extended",
+        [KZ_FINDING_RENEWED] = "renewed",
+        [KZ_FINDING_CANCELLED] = "cancelled",
+        [KZ_FINDING_PROTECTION_OFF] = "protection_off",
+        [KZ_FINDING_OUTAGE_DAY_OFF] = "outage_day_off",
         [KZ_FINDING_TAKEN_BACK] = "taken_back",
         [KZ_FINDING_DECLINED] = "declined",
         [KZ_FINDING_ATTEND] = "attend",
@@ -157,9 +161,51 @@ static void check_idleness(struct kz_finding_check *check)
                                now);
 }
 
+static void check_protection(struct kz_finding_check *check)
+{
+    const struct kz_policy_values *pair = check->action->change.policy;
+
+    if (pair[0].values[KZ_POLICY_VALUE_PROTECT_DEADLINES] == KZ_SETTING_ON &&
+        pair[1].values[KZ_POLICY_VALUE_PROTECT_DEADLINES] == KZ_SETTING_OFF)
+        kz_check_mark(check, KZ_FINDING_PROTECTION_OFF);
+}
+
+/* Records a finding in each territory whose next `morning` would have made up for the date that
+ * the entry declares a day off (R55). */
+static void check_day_off(struct kz_finding_check *check)
+{
+    struct kz_territory_fields territory;
+    struct kz_policy_fields policy;
+    struct kz_action action = *check->action;
+    int32_t date = action.day.date;
+    int32_t minutes = 0;
+
+    if (action.day.working) return;
+    for (uint32_t i = 1; kz_machine_territory_at(check->machine, i, &territory, &policy); i++) {
+        uint32_t id = territory.territory;
+        if ((check->action->territory != 0 && check->action->territory != id) ||
+            policy.protect_deadlines != KZ_SETTING_ON ||
+            date >= kz_date_at(action.time, territory.utc_offset_minutes, &minutes))
+            continue;
+        int32_t morning = (int32_t)kz_check_read(check, &check->findings->mornings, id);
+        int32_t evening = (int32_t)kz_check_read(check, &check->findings->evenings, id);
+        if (morning == 0 || date < morning || (date == morning && evening >= morning)) continue;
+        action.territory = id;
+        action.utc_offset_minutes = territory.utc_offset_minutes;
+        kz_check_mark_as(check, KZ_FINDING_OUTAGE_DAY_OFF, &action);
+    }
+}
+
+static void remember_date(struct kz_finding_check *check, struct kz_count_map *dates)
+{
+    (void)kz_check_replace(check, dates, check->action->territory,
+                           (uint32_t)check->entry->clock.date);
+}
+
 static void check_accepted(struct kz_finding_check *check)
 {
     kz_attendance_findings_check(check);
+    if (check->action->has_cancelled) kz_check_mark(check, KZ_FINDING_CANCELLED);
     switch (check->action->type) {
     case KZ_TERRITORY: check_utc_offset(check); break;
     case KZ_APPLICATION: check_application(check); break;
@@ -172,6 +218,12 @@ static void check_accepted(struct kz_finding_check *check)
     case KZ_EXTEND: kz_check_mark(check, KZ_FINDING_EXTENDED); break;
     case KZ_REVOKE: kz_check_mark(check, KZ_FINDING_REVOKED); break;
     case KZ_REDATE: kz_check_mark(check, KZ_FINDING_REDATED); break;
+    case KZ_RENEW: kz_check_mark(check, KZ_FINDING_RENEWED); break;
+    case KZ_POLICY: check_protection(check); break;
+    case KZ_CALENDAR:
+    case KZ_LOCAL_CALENDAR: check_day_off(check); break;
+    case KZ_MORNING: remember_date(check, &check->findings->mornings); break;
+    case KZ_PUBLISH: remember_date(check, &check->findings->evenings); break;
     default: break;
     }
 }
@@ -241,5 +293,7 @@ void kz_findings_finish(struct kz_findings *findings)
     kz_count_map_finish(&findings->exchanged);
     kz_count_map_finish(&findings->last_active);
     kz_count_map_finish(&findings->woken);
+    kz_count_map_finish(&findings->mornings);
+    kz_count_map_finish(&findings->evenings);
     kz_child_index_finish(&findings->children);
 }

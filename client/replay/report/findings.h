@@ -28,6 +28,11 @@ enum kz_finding_kind {
     KZ_FINDING_TWINS,
     KZ_FINDING_REVOKED,
     KZ_FINDING_EXTENDED,
+    KZ_FINDING_RENEWED,
+    KZ_FINDING_CANCELLED,      /* A correction ended a call or a referral (R57). */
+    KZ_FINDING_PROTECTION_OFF, /* `protect_deadlines` was switched off (R55). */
+    /* A past date of an outage was declared a day off, before a `morning` could count it. */
+    KZ_FINDING_OUTAGE_DAY_OFF,
     /* Free places that a kindergarten withdrew within 24 hours of reporting them. */
     KZ_FINDING_TAKEN_BACK,
     /* A family declined a place that it had been assigned, for the third time or more. */
@@ -93,6 +98,9 @@ struct kz_findings {
     struct kz_count_map last_active;
     /* Maps an actor to the time, in minutes, at which it last wrote after being idle. */
     struct kz_count_map woken;
+    /* These map a territory to the dates of its latest `morning` and `publish`. */
+    struct kz_count_map mornings;
+    struct kz_count_map evenings;
     struct kz_child_index children;
     uint32_t kindergarten_count;
 };

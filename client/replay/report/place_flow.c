@@ -93,16 +93,14 @@ static bool count_report(struct kz_place_flow *places, const struct kz_places_fi
     return true;
 }
 
-/* Counts a place as reserved if APPLICATION has just received one. This happens when the family
- * claims a place, when a `grant` entry assigns a place from the family's list of preferred
- * kindergartens, and when a single begins (R49). */
+/* Counts the place that APPLICATION has just received, by a referral or by a single (R49). */
 static bool reserve(struct kz_place_flow *places, const struct kz_machine *machine,
                     uint64_t application)
 {
     struct kz_application_view view;
     if (!kz_machine_application(machine, application, &view)) return true;
     bool is_single = view.destination != 0;
-    if (!is_single && view.state != KZ_REFERRED) return true;
+    KZ_ASSERT(is_single || view.state == KZ_REFERRED);
     const uint32_t *ordinal =
         kz_count_map_at(&places->kindergarten_of, is_single ? view.destination : view.kindergarten);
     uint32_t *reserved = kz_count_map_at(&places->reserved, (uint32_t)application);
@@ -168,13 +166,16 @@ static bool release(struct kz_place_flow *places, const struct kz_machine_change
     return true;
 }
 
-/* Releases the places of all referrals and transfers that the last entry has ended. */
-static bool release_all(struct kz_place_flow *places, const struct kz_machine *machine,
-                        enum kz_entry_type type)
+/* Counts the referrals that the last entry began, and the referrals and transfers that it ended. */
+static bool count_changes(struct kz_place_flow *places, const struct kz_machine *machine,
+                          enum kz_entry_type type)
 {
     uint32_t cursor = 0;
     struct kz_machine_change change;
     while (kz_machine_next_change(machine, &cursor, &change)) {
+        if (change.before.state != KZ_REFERRED && change.after.state == KZ_REFERRED &&
+            !reserve(places, machine, change.application))
+            return false;
         bool ends_referral = change.before.queue.territory != 0 &&
                              change.before.state == KZ_REFERRED &&
                              change.after.state != KZ_REFERRED;
@@ -192,15 +193,13 @@ bool kz_place_flow_add_entry(struct kz_place_flow *places, const struct kz_machi
     case KZ_TERRITORY: return kz_place_flow_territory(places, entry->territory.territory) != NULL;
     case KZ_KINDERGARTEN:
         return count_kindergarten(places, &entry->kindergarten) &&
-               release_all(places, machine, entry->type);
+               count_changes(places, machine, entry->type);
     case KZ_VACANCY: return count_report(places, &entry->places, false);
     case KZ_RETRACT: return count_report(places, &entry->places, true);
-    case KZ_CLAIM:
-    case KZ_GRANT: return reserve(places, machine, kz_record_application(entry));
     case KZ_TRANSFER:
         return kz_transfer_shape_of(&entry->transfer) != KZ_SHAPE_SINGLE ||
                reserve(places, machine, entry->transfer.application);
-    default: return release_all(places, machine, entry->type);
+    default: return count_changes(places, machine, entry->type);
     }
 }
 

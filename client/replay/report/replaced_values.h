@@ -11,8 +11,9 @@
 
 #define KZ_POLICY_VALUE_COUNT 14
 /* The index of the value `first_priority`. The next one is `general`. */
-#define KZ_POLICY_VALUE_RATIO     2
-#define KZ_POLICY_VALUE_BY_WISHES 10
+#define KZ_POLICY_VALUE_RATIO             2
+#define KZ_POLICY_VALUE_BY_WISHES         10
+#define KZ_POLICY_VALUE_PROTECT_DEADLINES 13
 
 /* The settings of a territory, in the order of a `policy` entry's fields after `territory`. */
 struct kz_policy_values {

@@ -47,13 +47,12 @@ static uint32_t months_between(int32_t from, int32_t to)
 /* ---- Applications ---- */
 
 /* Counts the outcome of a call, which is an offer of a place to a family. The call counts as used
- * if the family got a place. It counts as unused if it expired, which happens in the daily
+ * if the family took a place. It counts as unused if it expired, which happens in the daily
  * `morning` entry (rule R23, stage c). Other outcomes, such as a withdrawal, are not counted. */
-static void end_call(struct kz_period *period, const struct kz_machine_change *change,
-                     enum kz_entry_type type, int32_t date)
+static void end_call(struct kz_period *period, enum kz_entry_type type, int32_t date)
 {
     struct kz_month *month = &period->months[month_of(date)];
-    if (change->after.state == KZ_REFERRED) month->used++;
+    if (type == KZ_CLAIM || type == KZ_GRANT) month->used++;
     if (type == KZ_MORNING) month->unused++;
 }
 
@@ -75,7 +74,7 @@ static void count_change(struct kz_statistics *statistics, const struct kz_machi
      * at once, in one of the family's preferred kindergartens. That counts as an offer that was
      * used. */
     bool is_placed = entry->type == KZ_GRANT && after->state == KZ_REFERRED;
-    if (before->state == KZ_CALLED || is_placed) end_call(period, change, entry->type, date);
+    if (before->state == KZ_CALLED || is_placed) end_call(period, entry->type, date);
     /* An `attend` entry also enrols a child, but with a place that the queue did not give. */
     if (after->state == KZ_ENROLLED && entry->type == KZ_ENROL) {
         uint32_t months = months_between(kz_date_at(change->applied_at, offset, &minutes), date);

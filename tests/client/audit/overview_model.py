@@ -16,6 +16,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "statemachine/
 
 from model.history import History  # noqa: E402
 from model.localtime import DAY_MS, local_date  # noqa: E402
+from model.renewal_history import RenewalHistory  # noqa: E402
 from model.state import LIVE, Application  # noqa: E402
 from model.transfer_history import TransferHistory  # noqa: E402
 
@@ -26,7 +27,7 @@ Queue = tuple[int, str]
 CATEGORIES = ["out_of_turn", "first_priority", "general"]
 WAIT_MONTHS = [0, 3, 6, 12, 24, 36]
 ENDINGS = {"enrol": "enrolled", "decline": "declined", "morning": "lapsed", "revoke": "revoked",
-           "withdraw": "withdrawn"}
+           "withdraw": "withdrawn", "correct": "revoked", "reclassify": "revoked"}
 MOVES = {"reinstate": "reinstated", "attend": "placed_outside", "withdraw": "withdrawn", "enrol": "enrolled"}
 DISTRICTS = [{"kk": "Есіл", "ru": "Есиль"}, "=Алматы", None]
 
@@ -47,8 +48,8 @@ def month_of(date: datetime.date) -> int:
 class Ledger:
     """A random history of about two years. It records what happened by comparing the states around each entry."""
 
-    def __init__(self, seed: int, count: int, has_attendance: bool) -> None:
-        history = (TransferHistory if has_attendance else History)(seed, False)
+    def __init__(self, seed: int, count: int, has_attendance: bool, has_renewals: bool = False) -> None:
+        history = (RenewalHistory if has_renewals else TransferHistory if has_attendance else History)(seed, False)
         self.model = history.model
         self.state = history.model.state
         self.entries: list[Json] = []

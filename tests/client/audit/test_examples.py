@@ -31,7 +31,7 @@ class Examples(audit.Case):
                 found = self.expect(0, command, "--data", data, *arguments).out
                 self.assertEqual(found.encode(), expected.read_bytes(), expected.name)
                 compared += 1
-        self.assertEqual(compared, 44)
+        self.assertEqual(compared, 56)
 
     def test_an_export_imported_exports_the_same_bytes(self):
         for number, data in self.each():
@@ -49,6 +49,19 @@ class Examples(audit.Case):
             given = next(EXAMPLES.rglob(f"ledger-{number}.jsonl")).read_text().splitlines()
             for line, exported in zip(map(json.loads, given), map(json.loads, self.export(data).splitlines()), strict=True):
                 self.assertEqual({key: exported.get(key, 0) for key in line}, line)
+
+    def test_every_view_accepts_the_examples_of_version_6(self) -> None:
+        for ledger in sorted(EXAMPLES.glob("version-6/ledger-*.jsonl")):
+            data = self.place / ledger.stem
+            self.expect(0, "import", "--from", ledger, "--data", data)
+            for words in ["journal"], ["table"], ["overview", "--area", "country"]:
+                self.expect(0, *words, "--data", data)
+            self.expect(0, "report", "--data", data, "--out", data.with_suffix(".html"), "--lang", "en")
+            self.assertIn("Not one place has disappeared from the ledger", data.with_suffix(".html").read_text())
+            found = json.loads(self.expect(0, "findings", "--data", data, "-o", "json").out)["entries"]
+            self.assertEqual([one["index"] for one in found if one["kind"] == "renewed"],
+                             [one["index"] for one in map(json.loads, ledger.read_text().splitlines())
+                              if (one["type"], one.get("result")) == ("renew", "ok")])
 
     def test_verification_succeeds(self):
         for _, data in self.each():

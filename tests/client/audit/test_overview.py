@@ -28,7 +28,7 @@ class Overview(audit.Case):
         file = self.place / "contacts.json"
         file.write_text(json.dumps({"kindergartens": contacts}))
         for seed in range(1, SEEDS + 1):
-            ledger = overview_model.Ledger(seed, ENTRIES, has_attendance=seed % 2 == 0)
+            ledger = overview_model.Ledger(seed, ENTRIES, has_attendance=seed % 2 == 0, has_renewals=seed % 4 == 2)
             self.data = self.place / str(seed)
             self.import_text(0, audit.lines_of(*ledger.entries))
             for territory in ledger.state.territories:

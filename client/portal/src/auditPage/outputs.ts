@@ -105,4 +105,5 @@ export interface Move {
   after: number;
   text: string;
   author?: Author;
+  acted?: "family" | "department" | "kindergarten" | "rules";
 }

@@ -58,6 +58,8 @@ static enum kz_referral_event referral_event_of(const struct kz_step *step)
     case KZ_ENROL: return KZ_REFERRAL_ENROLLED;
     case KZ_DECLINE: return KZ_REFERRAL_DECLINED;
     case KZ_MORNING: return KZ_REFERRAL_LAPSED;
+    case KZ_CORRECT:
+    case KZ_RECLASSIFY:
     case KZ_REVOKE: return KZ_REFERRAL_REVOKED;
     default: KZ_ASSERT(step->type == KZ_WITHDRAW); return KZ_REFERRAL_WITHDRAWN;
     }

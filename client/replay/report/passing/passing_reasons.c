@@ -156,7 +156,7 @@ static void explain_owed(struct inquiry *inquiry)
     const struct kz_pair_event *owed = last_change(inquiry, inquiry->winner, OWED);
     KZ_ASSERT(owed != NULL);
     if (owed->action.type != KZ_GRANT) {
-        add_if_caused(inquiry, "owed", owed);
+        add_if_caused(inquiry, owed->action.type == KZ_RENEW ? "owed_renewed" : "owed", owed);
         return;
     }
     /* The called child names the winner, or names a third child that does (R35). */
@@ -206,6 +206,10 @@ static void explain_presence(struct inquiry *inquiry)
     add_if_caused(inquiry, "corrected", last_change(inquiry, inquiry->winner, QUEUE));
     add_if_caused(inquiry, "reinstated", last_entry(inquiry, inquiry->count, KZ_REINSTATE, number));
     add_if_caused(inquiry, "identified", last_entry(inquiry, inquiry->count, KZ_IDENTIFY, number));
+
+    const struct kz_pair_event *renewal = last_entry(inquiry, inquiry->count, KZ_RENEW, number);
+    if (renewal != last_change(inquiry, inquiry->winner, OWED))
+        add_if_caused(inquiry, "renewed", renewal);
 }
 
 struct kz_passing_reasons kz_passing_reasons_of_order(const struct kz_pair_history *history,
@@ -280,7 +284,7 @@ struct kz_passing_reasons kz_passing_reasons_of_lead(const struct kz_pair_histor
                               .kindergarten = served->kindergarten};
     KZ_ASSERT(event->lead != KZ_LEAD_UNCHANGED);
     if (event->lead == KZ_LEAD_KEPT || event->lead == KZ_LEAD_SWAPPED ||
-        event->action.type == KZ_ATTEND)
+        (event->action.type != KZ_GRANT && event->action.type != KZ_CLAIM))
         return inquiry.reasons;
     if (!kz_pair_history_is_one_queue(&inquiry.views[0], &inquiry.views[1])) {
         add_reason(&inquiry, "other_queue");

@@ -37,6 +37,7 @@ foreach(name verdicts signatures)
     kz_agreement(${name}_in_firefox firefox release tests/client/audit/test_${name}.py ${audit})
 endforeach()
 kz_agreement(honest_year chromium release tests/client/audit/test_honest_year.py ${audit} $<TARGET_FILE:kz_leader>)
+kz_agreement(examples chromium release tests/client/audit/test_examples.py ${audit})
 kz_agreement(restores chromium release tests/client/audit/test_restores.py)
 kz_agreement(rewritten_ledger chromium release tests/cluster/witnesses.py RewrittenLedger)
 kz_agreement(demonstration chromium release ops/demo/demonstrate.py --once

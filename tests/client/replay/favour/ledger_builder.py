@@ -29,7 +29,7 @@ class Ledger:
         self.entries = []
         self.time = instant(FIRST_DAY, parse_hour("10:00"), OFFSET_MINUTES)
         self.write(0, "membership")
-        self.write(0, "version", rules=5)
+        self.write(0, "version", rules=6)
         for territory in territories:
             self.write(0, "territory", territory=territory, utc_offset_minutes=OFFSET_MINUTES)
             self.policy(0, territory, **({"by_wishes": True} | policy))
@@ -100,6 +100,10 @@ class Ledger:
         time = instant(local_date(self.time, OFFSET_MINUTES), parse_hour(hour), OFFSET_MINUTES)
         self.time = time if time > self.time else time + DAY_MS
         self.run_clock()
+
+    def stop_for(self, days: int) -> None:
+        """Lets time pass without any entry, as in an outage."""
+        self.time += days * DAY_MS
 
     def pass_nights(self, count=1):
         for _ in range(count):

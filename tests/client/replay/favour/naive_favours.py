@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """A naive model of the comparisons and findings in docs/internals/favours.md. It does not rank the findings."""
 
+import copy
+import datetime
 from dataclasses import dataclass, field
 
 from model.entries import FIELDS, MEMBERS
@@ -12,6 +14,9 @@ from model.wishes import choice, open_places
 from naive_changes import Act, Changes
 from naive_distribution import CALL, Offer, World
 from naive_removals import Removals
+
+CATEGORIES = ("out_of_turn", "first_priority", "general")
+DAY = datetime.timedelta(days=1)
 
 
 @dataclass
@@ -65,6 +70,7 @@ class Audit:
         self.comparisons = []
         self.rounds = {}  # by queue: the grants that are still expected, and their comparisons
         self.held = {}  # by application, the gains that it has not yet taken up
+        self.lapsed = {}  # by application, the gains that ended when its last referral lapsed
         self.recorded = {}  # by application, the gain of its `attend`
         self.history = []  # (entry, the facts after it)
         self.extensions = {}  # by referral: the act, and the last day that it replaced
@@ -86,7 +92,15 @@ class Audit:
             for offer in self.offers_of(entry, application):
                 self.give(entry, offer)
             self.check_outside_order(entry, act, application)
+        last_days = {a.number: a.referral.last_day for a in self.state.applications.values() if a.referral}
         self.model.apply(entry)
+        if entry["type"] == "morning":
+            for number, last_day in last_days.items():
+                self.follow_deadline(self.state.applications[number], last_day)
+        if application and application.referral:
+            gains = self.lapsed.pop(application.number, [])
+            if entry["type"] == "renew":
+                self.held.setdefault(application.number, []).extend(gains)
         territories = self.changes.after(entry, act)
         self.removals.after(entry, act)
         if act:
@@ -94,6 +108,16 @@ class Audit:
         self.history.append((entry, self.changes.facts))
         for number, gains in list(self.held.items()):
             self.follow(self.state.applications[number], gains)
+
+    def follow_deadline(self, a, last_day):
+        """Takes a referral that had this last day before a `morning`."""
+        if not a.referral:
+            self.lapsed[a.number] = list(self.held.get(a.number, []))
+        elif a.referral.number in self.extensions:
+            act, replaced = self.extensions[a.referral.number]
+            dates = [replaced + (n + 1) * DAY for n in range((a.referral.last_day - replaced).days)]
+            working = list(filter(self.state.calendar_of(a.territory).is_working_day, dates))
+            self.extensions[a.referral.number] = act, [replaced, *working][sum(date > last_day for date in working)]
 
     def follow(self, a, gains):
         for gain in gains:
@@ -186,6 +210,11 @@ class Audit:
             case "identify" if entry["child"] != a.child and (a.grant or a.referral):
                 gain = self.gain_outside_order(entry, act, a, a.referral.place[0] if a.referral else CALL)
                 self.held.setdefault(a.number, []).append(gain)
+            case "renew":
+                trial = copy.deepcopy(self.model)
+                trial.apply(entry)
+                if referral := trial.state.applications[a.number].referral:
+                    self.held.setdefault(a.number, []).append(self.gain_outside_order(entry, act, a, referral.place[0]))
             case "reinstate" if a.number in self.recorded:
                 self.recorded[a.number].stands = False
             case "extend" if a.referral:
@@ -218,6 +247,7 @@ class Audit:
         for entry, facts in (one for one in self.history if one[0]["index"] >= index):
             a = facts[number]
             gives_place = entry["type"] in ("grant", "claim", "transfer")
+            gives_place |= entry["type"] == "renew" and a["state"][0] == "referred"
             is_over = not wants or (gives_place and number in map(entry.get, MEMBERS))
             is_placed = is_over or a["state"][0] in ("called", "referred") or (a["attends"] and wants == "place")
             now = "placed" if is_placed else "waiting" if a["live"] or a["attends"] else "left"
@@ -228,10 +258,33 @@ class Audit:
         end = self.entries[-1]["time"] if outcome == "waiting" else since
         return (end - self.entries[index - 1]["time"] + DAY_MS // 2) // DAY_MS, outcome
 
+    def is_plain_correction(self, comparison):
+        act, *others = comparison.acts
+        correction = self.entries[act.index - 1]
+        number = correction.get("application")
+        if others or not correction.get("cancel") or number in comparison.gains:
+            return False
+        held, cancelled, later = [], {}, []
+        for entry, facts in (one for one in self.history if number in one[1]):
+            a = facts[number]
+            if held and entry.get("cancel") and entry["application"] == number:
+                cancelled = {entry["index"]: held}
+            held = [*held, a] if a["state"][0] in ("called", "referred") else []
+            later += [a] if entry["index"] >= act.index else []
+        if act.index not in cancelled:
+            return False
+        if correction["type"] == "correct":
+            return all(a["queue"] != cancelled[act.index][-1]["queue"] for a in later)
+        return all(CATEGORIES.index(a["category"]) > CATEGORIES.index(b["category"])
+                   for a in later for b in cancelled[act.index])
+
     def findings(self):
         """Returns (territory, author, entries, gained, passed) for each finding, with everything sorted."""
         groups = []
         for new in filter(Comparison.stands, self.comparisons):
+            if self.is_plain_correction(new):
+                new.cases = {"plain correction"}
+                continue
             linked = [g for g in groups if any(c.territory == new.territory and c.acts & new.acts for c in g)]
             groups = [g for g in groups if g not in linked] + [[c for g in linked for c in g] + [new]]
         return sorted(self.finding(group) for group in groups)

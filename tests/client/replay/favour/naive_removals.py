@@ -27,6 +27,13 @@ class Removals:
         if entry["type"] == "grant":
             number = entry["application"]
             self.held.append(Turn(entry["index"], entry["time"], number, self.applications[number].queue()))
+        if entry["type"] == "renew":
+            a = self.applications[entry["application"]]
+            if a.referral and a.referral.by_grant and all(t.number != a.number for t in self.held):
+                turn = [t for t in self.referrals if t.number == a.number][-1]
+                if turn.has_lapsed:
+                    turn.lost_at, turn.has_lapsed = 0, False
+                    self.held.append(turn)
         for turn in list(self.held):
             a = self.applications[turn.number]
             if a.referral and not turn.kindergarten:

@@ -138,3 +138,25 @@ class RandomLedger(Ledger):
             case "claim" | "attend":
                 return {"kindergarten": choice(kindergartens)}
         return {}
+
+
+class LedgerWithMistakes(RandomLedger):
+    """A ledger that also has outages, undone lapses, and corrections that cancel calls and referrals."""
+
+    def settings(self, count: int) -> dict[str, object]:
+        return {**super().settings(count), "protect_deadlines": self.random.random() < 0.7}
+
+    def pass_nights(self, count: int = 1) -> None:
+        self.stop_for(self.random.choice((0, 0, 0, 1, 3)))
+        super().pass_nights(count)
+
+    def act(self) -> None:
+        type_ = self.random.choice(("renew", "renew", "renew", "correct", "reclassify", *[None] * 9))
+        numbers = [a.number for a in self.state.applications.values()
+                   if (a.lapse if type_ == "renew" else a.grant or a.referral or a.owed)]
+        if type_ is None or not numbers:
+            super().act()
+            return
+        actor = self.random.choice(STAFF) if self.state.actors else 0
+        fields = {} if type_ == "renew" else self.fields(type_, actor, 1) | {"cancel": True}
+        self.attempt(actor, type_, self.random.choice(numbers), **fields)

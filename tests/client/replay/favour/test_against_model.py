@@ -13,7 +13,7 @@ import audit
 from ledger_builder import Case
 from model.histories import generate
 from naive_favours import Audit
-from random_ledger import RandomLedger
+from random_ledger import LedgerWithMistakes, RandomLedger
 
 SEEDS = range(int(os.environ.get("KZ_SEEDS", 20 if "KZ_SHORT" in os.environ else 200)))
 REGRESSION_SEEDS = [590]  # A comparison and a removal find the same gain.
@@ -56,10 +56,19 @@ class RandomLedgers(Case):
                 cases |= self.compare(ledger.entries, ledger.days)
         self.assertEqual(CASES - cases, set(), "the ledgers no longer contain these cases")
 
+    def test_ledgers_with_outages_and_mistakes_have_the_favours_of_the_model(self) -> None:
+        cases = set()
+        for seed in SEEDS[::4]:
+            with self.subTest(seed=seed):
+                ledger = LedgerWithMistakes(seed, ENTRIES)
+                cases |= self.compare(ledger.entries, ledger.days)
+        self.assertLessEqual({"renew", "state by correct", "plain correction"}, cases)
+
     def test_histories_with_older_rules_and_wrong_entries_have_the_favours_of_the_model(self):
         for seed in SEEDS[4::9]:
             with self.subTest(seed=seed):
-                self.compare(list(generate(seed, 500, actors=True, transfers=seed % 2 == 0)), 30)
+                entries = generate(seed, 500, actors=True, transfers=seed % 2 == 0, renewals=seed % 4 > 1)
+                self.compare(list(entries), 30)
 
 
 if __name__ == "__main__":

@@ -72,13 +72,14 @@ function History({ application }: { application: number }) {
   );
 }
 
-function MoveLine({ move: { index, time, territory, before, after, text, author } }: { move: Move }) {
+function MoveLine({ move: { index, time, territory, before, after, text, author, acted } }: { move: Move }) {
   const { review } = useLedger();
   return (
     <li>
       <p class="quiet">{`${formatTime(localTime(review, territory, time))}, ${entryName(index)}`}</p>
       <p>{escapeControls(text)}</p>
       {before !== after && <small class="line">{`${words.table.position}: ${before || "—"} → ${after || "—"}`}</small>}
+      {acted === "rules" && <small class="line">{words.audit_history.by_rules}</small>}
       {author && (
         <small class="line">
           {words.finding_column.author}: <b>{authorName(author)}</b>{" "}
