@@ -15,6 +15,9 @@
 #define TEXT_CHARACTERS_MAX 300
 #define GROUPS_MAX          40
 #define CAPACITY_MAX        999
+#define GROUNDS_MAX         30
+#define GROUND_ID_SIZE_MAX  24
+#define DAYS_MAX            365
 
 static const char *const languages[] = {"kk", "ru", "en"};
 
@@ -30,6 +33,11 @@ enum type {
     GROUPS,
     CLOSURE,
     KINDERGARTEN,
+    GROUNDS,
+    GROUND_ID,
+    PRIVILEGE,
+    OBJECTIONS,
+    DAYS,
 };
 
 static const char *const requirements[] = {
@@ -47,6 +55,12 @@ static const char *const requirements[] = {
     [GROUPS] = "must be an array of at most 40 objects, each with a name",
     [CLOSURE] = "must be an object that is empty, or whose merged_into is a territory number",
     [KINDERGARTEN] = "must be a kindergarten number",
+    [GROUNDS] =
+        "must be an array of at most 30 objects, each with a category, and with an id or a name",
+    [GROUND_ID] = "must have 1 to 24 characters, each of which is a to z or _",
+    [PRIVILEGE] = "must be out_of_turn or first_priority",
+    [OBJECTIONS] = "must be an object, which may have the keys where and days",
+    [DAYS] = "must be a number between 1 and 365",
 };
 
 struct details_key {
@@ -56,12 +70,20 @@ struct details_key {
 };
 
 static const struct details_key territory_keys[] = {
-    {"name", TEXT, true},        {"department", TEXT, true},
-    {"phone", TEXT, true},       {"address", TEXT, true},
-    {"hours", TEXT, true},       {"url", URL, true},
-    {"legal_name", TEXT, false}, {"district", TEXT, false},
-    {"region", TEXT, false},     {"birth_years", BIRTH_YEARS, false},
-    {"closed", CLOSURE, false},  {NULL, TEXT, false},
+    {"name", TEXT, true},
+    {"department", TEXT, true},
+    {"phone", TEXT, true},
+    {"address", TEXT, true},
+    {"hours", TEXT, true},
+    {"url", URL, true},
+    {"legal_name", TEXT, false},
+    {"district", TEXT, false},
+    {"region", TEXT, false},
+    {"birth_years", BIRTH_YEARS, false},
+    {"closed", CLOSURE, false},
+    {"grounds", GROUNDS, false},
+    {"objections", OBJECTIONS, false},
+    {NULL, TEXT, false},
 };
 
 static const struct details_key kindergarten_keys[] = {
@@ -73,6 +95,25 @@ static const struct details_key kindergarten_keys[] = {
 static const struct details_key group_keys[] = {
     {"name", TEXT, false},         {"birth_year", BIRTH_YEAR, false}, {"kind", KIND, false},
     {"language", LANGUAGE, false}, {"capacity", CAPACITY, false},     {NULL, TEXT, false},
+};
+
+static const struct details_key ground_keys[] = {
+    {"id", GROUND_ID, false}, {"category", PRIVILEGE, false},
+    {"name", TEXT, false},    {"document", TEXT, false},
+    {NULL, TEXT, false},
+};
+
+static const struct details_key objection_keys[] = {
+    {"where", TEXT, false},
+    {"days", DAYS, false},
+    {NULL, TEXT, false},
+};
+
+/* The keys of each type that is an object, or an array of objects, with a table of its own. */
+static const struct details_key *const inner_keys[COUNT(requirements)] = {
+    [GROUPS] = group_keys,
+    [GROUNDS] = ground_keys,
+    [OBJECTIONS] = objection_keys,
 };
 
 enum kz_details_subject kz_details_subject_of(uint32_t kindergarten)
@@ -235,6 +276,35 @@ static bool are_named_groups(const json_t *list)
     return json_is_array(list) && json_array_size(list) <= GROUPS_MAX;
 }
 
+static bool are_grounds(const json_t *list)
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *ground = json_array_get(list, i);
+        if (json_object_get(ground, "category") == NULL) return false;
+        if (json_object_get(ground, "id") == NULL && json_object_get(ground, "name") == NULL)
+            return false;
+    }
+    return json_is_array(list) && json_array_size(list) <= GROUNDS_MAX;
+}
+
+static bool is_ground_id(const json_t *value)
+{
+    size_t size = json_string_length(value);
+
+    return size >= 1 && size <= GROUND_ID_SIZE_MAX &&
+           strspn(json_string_value(value), "abcdefghijklmnopqrstuvwxyz_") == size;
+}
+
+static bool is_privilege(const json_t *value)
+{
+    uint8_t category = 0;
+
+    return json_is_string(value) &&
+           kz_enum_name_find(&kz_category_names, json_string_value(value),
+                             json_string_length(value), &category) &&
+           category != KZ_GENERAL;
+}
+
 static bool has_type(const json_t *value, enum type type)
 {
     uint8_t kind;
@@ -253,20 +323,25 @@ static bool has_type(const json_t *value, enum type type)
     case GROUPS: return are_named_groups(value);
     case CLOSURE: return is_closure(value);
     case KINDERGARTEN: return is_between(value, 1, UINT32_MAX);
+    case GROUNDS: return are_grounds(value);
+    case GROUND_ID: return is_ground_id(value);
+    case PRIVILEGE: return is_privilege(value);
+    case OBJECTIONS: return json_is_object(value);
+    case DAYS: return is_between(value, 1, DAYS_MAX);
     }
     return false;
 }
 
-static bool check_groups(const json_t *groups, char out_problem[static KZ_DETAILS_PROBLEM_SIZE])
+/* Checks the known KEYS of an inner OBJECT, whose name in messages is PATH. */
+static bool check_object(const json_t *object, const struct details_key *keys, const char *path,
+                         char out_problem[static KZ_DETAILS_PROBLEM_SIZE])
 {
-    for (size_t i = 0; i < json_array_size(groups); i++) {
-        for (const struct details_key *key = group_keys; key->name != NULL; key++) {
-            const json_t *value = json_object_get(json_array_get(groups, i), key->name);
-            if (value == NULL || has_type(value, key->type)) continue;
-            (void)snprintf(out_problem, KZ_DETAILS_PROBLEM_SIZE, "groups[%zu].%s: %s", i, key->name,
-                           requirements[key->type]);
-            return false;
-        }
+    for (const struct details_key *key = keys; key->name != NULL; key++) {
+        const json_t *value = json_object_get(object, key->name);
+        if (value == NULL || has_type(value, key->type)) continue;
+        (void)snprintf(out_problem, KZ_DETAILS_PROBLEM_SIZE, "%s.%s: %s", path, key->name,
+                       requirements[key->type]);
+        return false;
     }
     return true;
 }
@@ -274,10 +349,21 @@ static bool check_groups(const json_t *groups, char out_problem[static KZ_DETAIL
 static bool check_value(const json_t *value, const struct details_key *key,
                         char out_problem[static KZ_DETAILS_PROBLEM_SIZE])
 {
-    if (has_type(value, key->type)) return key->type != GROUPS || check_groups(value, out_problem);
-    (void)snprintf(out_problem, KZ_DETAILS_PROBLEM_SIZE, "%s: %s", key->name,
-                   requirements[key->type]);
-    return false;
+    const struct details_key *keys = inner_keys[key->type];
+    char path[48];
+
+    if (!has_type(value, key->type)) {
+        (void)snprintf(out_problem, KZ_DETAILS_PROBLEM_SIZE, "%s: %s", key->name,
+                       requirements[key->type]);
+        return false;
+    }
+    if (keys == NULL) return true;
+    if (json_is_object(value)) return check_object(value, keys, key->name, out_problem);
+    for (size_t i = 0; i < json_array_size(value); i++) {
+        (void)snprintf(path, sizeof path, "%s[%zu]", key->name, i);
+        if (!check_object(json_array_get(value, i), keys, path, out_problem)) return false;
+    }
+    return true;
 }
 
 bool kz_details_check(const json_t *content, enum kz_details_subject subject,
@@ -296,7 +382,7 @@ bool kz_details_check(const json_t *content, enum kz_details_subject subject,
 /* Returns a new reference to what is served of VALUE, which has the valid TYPE. */
 static json_t *localize_value(json_t *value, enum type type, const char *language)
 {
-    KZ_ASSERT(type != GROUPS);
+    KZ_ASSERT(inner_keys[type] == NULL);
     if (type == BIRTH_YEARS)
         return json_pack("{sO sO}", "from", json_object_get(value, "from"), "to",
                          json_object_get(value, "to"));
@@ -310,19 +396,29 @@ static json_t *localize_value(json_t *value, enum type type, const char *languag
     return json_incref(text);
 }
 
-static json_t *localize_groups(const json_t *groups, const char *language)
+static json_t *localize_object(const json_t *object, const struct details_key *keys,
+                               const char *language)
 {
-    json_t *list = json_array();
+    json_t *localized = json_object();
 
-    for (size_t i = 0; i < json_array_size(groups); i++) {
-        json_t *group = json_object();
-        for (const struct details_key *key = group_keys; key->name != NULL; key++) {
-            json_t *value = json_object_get(json_array_get(groups, i), key->name);
-            if (value == NULL) continue;
-            (void)json_object_set_new(group, key->name, localize_value(value, key->type, language));
-        }
-        (void)json_array_append_new(list, group);
+    for (const struct details_key *key = keys; key->name != NULL; key++) {
+        json_t *value = json_object_get(object, key->name);
+        if (value == NULL) continue;
+        (void)json_object_set_new(localized, key->name, localize_value(value, key->type, language));
     }
+    return localized;
+}
+
+static json_t *localize_member(json_t *value, enum type type, const char *language)
+{
+    const struct details_key *keys = inner_keys[type];
+
+    if (keys == NULL) return localize_value(value, type, language);
+    if (json_is_object(value)) return localize_object(value, keys, language);
+    json_t *list = json_array();
+    for (size_t i = 0; i < json_array_size(value); i++)
+        (void)json_array_append_new(list,
+                                    localize_object(json_array_get(value, i), keys, language));
     return list;
 }
 
@@ -338,8 +434,7 @@ json_t *kz_details_localize(const json_t *content, enum kz_details_subject subje
         if (is_from_file && key->is_original) {
             served = json_incref(json_is_object(value) ? json_object_get(value, language) : value);
         } else if (value != NULL && check_value(value, key, problem)) {
-            served = key->type == GROUPS ? localize_groups(value, language)
-                                         : localize_value(value, key->type, language);
+            served = localize_member(value, key->type, language);
         }
         if (served != NULL) (void)json_object_set_new(localized, key->name, served);
     }

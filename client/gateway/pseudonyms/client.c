@@ -16,6 +16,7 @@
 struct kz_pseudonyms {
     struct kz_ipc_client *client;
     bool is_allowed;
+    bool lacks_documents;
     struct kz_fingerprint allowed;
     kz_pseudonym_status_callback on_status; /* It is NULL unless a status request is pending. */
     void *status_data;
@@ -103,6 +104,17 @@ uint32_t kz_pseudonyms_supply(const struct kz_pseudonyms *pseudonyms)
     return pseudonyms->supply;
 }
 
+static void on_documents(void *data, const char *line)
+{
+    struct kz_pseudonyms *pseudonyms = data;
+    pseudonyms->lacks_documents = line != NULL && strcmp(line, "yes") != 0;
+}
+
+bool kz_pseudonyms_lacks_documents(const struct kz_pseudonyms *pseudonyms)
+{
+    return pseudonyms->lacks_documents;
+}
+
 void kz_pseudonyms_check(struct kz_pseudonyms *pseudonyms, bool may_generate,
                          kz_pseudonym_status_callback callback, void *data)
 {
@@ -111,11 +123,14 @@ void kz_pseudonyms_check(struct kz_pseudonyms *pseudonyms, bool may_generate,
     pseudonyms->status_data = data;
     pseudonyms->requested_count = 0;
     kz_ipc_client_send(pseudonyms->client, "supply", on_supply, pseudonyms);
+    kz_ipc_client_send(pseudonyms->client, "documents", on_documents, pseudonyms);
     kz_ipc_client_send(pseudonyms->client, may_generate ? "generate" : "status", on_status,
                        pseudonyms);
 }
 
 /* ---- Pseudonyms ---- */
+
+static const uint8_t no_pseudonym[KZ_PSEUDONYM_SIZE];
 
 void kz_pseudonyms_allow(struct kz_pseudonyms *pseudonyms, const struct kz_fingerprint *fingerprint)
 {
@@ -133,29 +148,47 @@ static void on_response(void *data, const char *line)
     request.callback(request.data, is_pseudonym ? KZ_PSEUDONYM_OK : KZ_PSEUDONYM_BUSY, child);
 }
 
-void kz_pseudonyms_request(struct kz_pseudonyms *pseudonyms, const char *iin,
-                           kz_pseudonym_callback callback, void *data)
+/* IDENTITY is a valid identity number or the canonical form of a document. */
+static void send_request(struct kz_pseudonyms *pseudonyms, const char *identity, unsigned year,
+                         kz_pseudonym_callback callback, void *data)
 {
-    static const uint8_t no_pseudonym[KZ_PSEUDONYM_SIZE];
     char line[KZ_PSEUDONYM_REQUEST_SIZE + 1];
-    bool is_valid = kz_iin_is_valid(iin);
 
-    if (is_valid && !pseudonyms->is_allowed) {
+    if (!pseudonyms->is_allowed || !kz_fingerprint_has_year(&pseudonyms->allowed, year)) {
         callback(data, KZ_PSEUDONYM_BUSY, no_pseudonym);
         return;
     }
-    if (!is_valid || !kz_fingerprint_has_year(&pseudonyms->allowed, kz_iin_year(iin))) {
-        callback(data, KZ_PSEUDONYM_NONE, no_pseudonym);
-        return;
-    }
-    memcpy(line, iin, KZ_IIN_DIGITS);
-    line[KZ_IIN_DIGITS] = ' ';
-    kz_hex_write(pseudonyms->allowed.years[kz_iin_year(iin)], KZ_FINGERPRINT_YEAR_SIZE,
-                 line + KZ_IIN_DIGITS + 1);
+    kz_hex_write(pseudonyms->allowed.years[year], KZ_FINGERPRINT_YEAR_SIZE,
+                 stpcpy(stpcpy(line, identity), " "));
     struct pseudonym_request *request = kz_allocator_system.allocate(NULL, sizeof *request);
     *request = (struct pseudonym_request){callback, data};
     pseudonyms->requested_count++;
     if (pseudonyms->supply > 0) pseudonyms->supply--;
     kz_ipc_client_send(pseudonyms->client, line, on_response, request);
     explicit_bzero(line, sizeof line);
+}
+
+void kz_pseudonyms_request(struct kz_pseudonyms *pseudonyms, const char *iin,
+                           kz_pseudonym_callback callback, void *data)
+{
+    if (!kz_iin_is_valid(iin) ||
+        (pseudonyms->is_allowed &&
+         !kz_fingerprint_has_year(&pseudonyms->allowed, kz_iin_year(iin)))) {
+        callback(data, KZ_PSEUDONYM_NONE, no_pseudonym);
+    } else {
+        send_request(pseudonyms, iin, kz_iin_year(iin), callback, data);
+    }
+}
+
+void kz_pseudonyms_request_document(struct kz_pseudonyms *pseudonyms, const char *document,
+                                    kz_pseudonym_callback callback, void *data)
+{
+    char folded[KZ_DOCUMENT_SIZE];
+
+    if (kz_document_fold(document, folded)) {
+        send_request(pseudonyms, folded, KZ_DOCUMENT_KEY_YEAR, callback, data);
+    } else {
+        callback(data, KZ_PSEUDONYM_NONE, no_pseudonym);
+    }
+    explicit_bzero(folded, sizeof folded);
 }

@@ -19,7 +19,7 @@
 
 enum kz_pseudonym_result {
     KZ_PSEUDONYM_OK,
-    /* The identity number is invalid, or the key for its birth year was retired. */
+    /* The identity number or the document is invalid, or the key for that number was retired. */
     KZ_PSEUDONYM_NONE,
     /* The rate limit was exceeded, the server is unavailable, or its keys are not allowed. */
     KZ_PSEUDONYM_BUSY,
@@ -64,6 +64,14 @@ void kz_pseudonyms_allow(struct kz_pseudonyms *pseudonyms,
  * immediately or later. The client keeps no copy of IIN after that. */
 void kz_pseudonyms_request(struct kz_pseudonyms *pseudonyms, const char *iin,
                            kz_pseudonym_callback callback, void *data);
+
+/* Does the same for the country and number of another DOCUMENT, in any spelling. */
+void kz_pseudonyms_request_document(struct kz_pseudonyms *pseudonyms, const char *document,
+                                    kz_pseudonym_callback callback, void *data);
+
+/* Returns true if the last check found a server that is too old to convert documents. Request none
+ * then, because that server would disconnect and so fail all other pending requests. */
+bool kz_pseudonyms_lacks_documents(const struct kz_pseudonyms *pseudonyms);
 
 /* Returns how many pseudonyms the server's rate limit still allows, as of the last check and less
  * the requests since. An older server does not report this, and is assumed to have its whole burst.

@@ -24,6 +24,15 @@ bool kz_iin_is_valid(const char *text)
     return check == text[KZ_IIN_DIGITS - 1] - '0';
 }
 
+bool kz_iin_is_placeholder(const char *text)
+{
+    if (!kz_iin_is_valid(text)) return false;
+    int step = (text[1] - text[0] + 10) % 10;
+    for (int i = 2; i < KZ_IIN_DIGITS - 1; i++)
+        if ((text[i] - text[i - 1] + 10) % 10 != step) return false;
+    return step == 0 || step == 1 || step == 9;
+}
+
 unsigned kz_iin_year(const char *text)
 {
     return (unsigned)((text[0] - '0') * 10 + text[1] - '0');

@@ -12,6 +12,10 @@
  * errors, but not all. */
 bool kz_iin_is_valid(const char *text);
 
+/* Returns true if TEXT is valid but was evidently typed to fill a field: its first 11 digits are
+ * equal, or count up or down. */
+bool kz_iin_is_placeholder(const char *text);
+
 /* Returns the last two digits of the year of birth in the valid identity number TEXT. */
 unsigned kz_iin_year(const char *text);
 

@@ -105,24 +105,38 @@ static bool has_key(const struct server *server, unsigned year, const char *cond
            memcmp(wanted, server->keys.fingerprint.years[year], sizeof wanted) == 0;
 }
 
-static void write_pseudonym(struct server *server, const char *line, char out[KZ_IPC_RESPONSE_SIZE])
+/* Returns false unless the first SIZE bytes of LINE are an identity number or a document. */
+static bool select_key(const char *line, size_t size, unsigned *out_year)
 {
     char iin[KZ_IIN_DIGITS + 1] = {0};
+
+    if (strncmp(line, KZ_DOCUMENT_PREFIX, strlen(KZ_DOCUMENT_PREFIX)) == 0) {
+        *out_year = KZ_DOCUMENT_KEY_YEAR;
+        return true;
+    }
+    if (size == KZ_IIN_DIGITS) memcpy(iin, line, size);
+    bool is_valid = kz_iin_is_valid(iin);
+    if (is_valid) *out_year = kz_iin_year(iin);
+    explicit_bzero(iin, sizeof iin);
+    return is_valid;
+}
+
+static void write_pseudonym(struct server *server, const char *line, char out[KZ_IPC_RESPONSE_SIZE])
+{
+    size_t size = strcspn(line, " ");
+    unsigned year = 0;
     uint8_t mac[KZ_MAC_SIZE];
 
-    memcpy(iin, line, strnlen(line, KZ_IIN_DIGITS));
     /* Without keys, the response must not make an older gateway call the number invalid. */
     bool has_keys = server->keys_error.status == KZ_OK;
-    if (!kz_iin_is_valid(iin) ||
-        (has_keys && !has_key(server, kz_iin_year(iin), line + KZ_IIN_DIGITS))) {
+    if (!select_key(line, size, &year) || (has_keys && !has_key(server, year, line + size))) {
         (void)snprintf(out, KZ_IPC_RESPONSE_SIZE, "none");
     } else if (!has_keys || !take_token(server) ||
-               !kz_mac(server->keys.keys[kz_iin_year(iin)], iin, KZ_IIN_DIGITS, mac)) {
+               !kz_mac(server->keys.keys[year], line, size, mac)) {
         (void)snprintf(out, KZ_IPC_RESPONSE_SIZE, "busy");
     } else {
         kz_hex_write(mac, PSEUDONYM_SIZE, out);
     }
-    explicit_bzero(iin, sizeof iin);
 }
 
 static void handle_request(void *context, const char *line, char out[KZ_IPC_RESPONSE_SIZE])
@@ -133,6 +147,8 @@ static void handle_request(void *context, const char *line, char out[KZ_IPC_RESP
     refill(server);
     if (strcmp(line, "supply") == 0) {
         (void)snprintf(out, KZ_IPC_RESPONSE_SIZE, "supply %u", (unsigned)server->tokens);
+    } else if (strcmp(line, "documents") == 0) {
+        (void)snprintf(out, KZ_IPC_RESPONSE_SIZE, "yes");
     } else if (may_generate || strcmp(line, "status") == 0) {
         load_keys(server, may_generate);
         write_status(server, out);

@@ -13,9 +13,11 @@
  *                     exceeded or no keys are loaded. The response is "none" if the number is
  *                     invalid, or if its year has no key with this fingerprint of 8 hex digits.
  *   IIN               The same for any key. Only older gateways send this request.
+ *   documents         "yes". The canonical form of a document (document.h) may then replace IIN.
  *
  * An older server responds "none" to a word that it does not know. One that does not know "status"
- * disconnects after a request with a fingerprint.
+ * disconnects after a request with a fingerprint, and one that does not know "documents" after a
+ * request with a document.
  *
  * An attacker who controls a gateway has the ledger, and could identify the child of every
  * application by trying all identity numbers. A birth year has about 7 million possible numbers.
@@ -26,11 +28,12 @@
 #ifndef KZ_PSEUDONYMS_SERVER_H
 #define KZ_PSEUDONYMS_SERVER_H
 
+#include "client/gateway/pseudonyms/document.h"
 #include "client/gateway/pseudonyms/iin.h"
 #include "statemachine/record/key_fingerprint.h"
 
 #define KZ_PSEUDONYM_SERVER_BURST 100000
-#define KZ_PSEUDONYM_REQUEST_SIZE (KZ_IIN_DIGITS + 1 + 2 * KZ_FINGERPRINT_YEAR_SIZE)
+#define KZ_PSEUDONYM_REQUEST_SIZE (KZ_DOCUMENT_SIZE + (size_t)2 * KZ_FINGERPRINT_YEAR_SIZE)
 
 /* Runs the server until it receives SIGTERM or SIGINT, even if the key file at KEYS_PATH is
  * unusable. Requests are never logged or stored. Returns the exit code of the process. */

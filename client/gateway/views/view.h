@@ -128,6 +128,10 @@ bool kz_view_has_wishes(const struct kz_view *view);
  * and start dates. */
 bool kz_view_has_attendance(const struct kz_view *view);
 
+/* Returns true if application NUMBER has a lapse that can be undone today (R56). */
+bool kz_view_find_lapse(const struct kz_view *view, uint64_t number,
+                        struct kz_lapse_view *out_lapse);
+
 /* The buffer size for an application's JSON text, including the NUL. */
 #define KZ_APPLICATION_TEXT_SIZE 2048
 

@@ -172,7 +172,8 @@ void kz_family_model_begin(struct kz_family_model *families, const struct kz_tim
         const struct kz_timeline_event *event = &timelines->events[i];
         struct kz_family_action act = {event->time, event->index, event->application,
                                        event->kindergarten, KZ_FAMILY_LOOKS_FOR_PLACE};
-        if (event->state == KZ_REFERRED) push(families, act);
+        /* A renewal is the act of a clerk, whose entry the rerun copies. */
+        if (event->state == KZ_REFERRED && event->type != KZ_RENEW) push(families, act);
         if (i > 0 && event[-1].application == event->application) continue;
         if (!kz_machine_application(machine, event->application, &view)) continue;
         kz_family_model_join(families, event->application, kz_machine_time(machine));

@@ -20,6 +20,7 @@ from office import refusal
 FILE = {"territories": {"1": {"phone": "from the file", "hours": {"kk": "дс–жм"}}},
         "kindergartens": {"1": {"address": "File Street", "note": 1}, "3": {"phone": "3"}}}
 GROUP = {"name": {"ru": "Солнышко"}, "birth_year": 2022, "kind": "ordinary", "language": "ru", "capacity": 25}
+GROUND = {"id": "teacher", "category": "first_priority"}
 # Each content is invalid for the kindergarten (or 0, the territory) because of the key that comes last.
 INVALID: list[tuple[int, object, str]] = [
     (0, {"url": "javascript:alert(1)"}, "url"), (0, {"url": {"en": "https:///x"}}, "url"),
@@ -32,6 +33,11 @@ INVALID: list[tuple[int, object, str]] = [
     (2, {"district": {"kk": "a", "ru": "\u202eb"}}, "district"),
     (2, {"languages": ["kk", "kk"]}, "languages"), (2, {"groups": [{}]}, "groups"),
     (2, {"groups": [GROUP, GROUP | {"capacity": 0}]}, "groups[1].capacity"),
+    (0, {"objections": []}, "objections"), (0, {"objections": {"days": 366}}, "objections.days"),
+    (0, {"objections": {"where": "<b>"}}, "objections.where"), (0, {"grounds": [GROUND] * 31}, "grounds"),
+    (0, {"grounds": [{"id": "teacher"}]}, "grounds"), (0, {"grounds": [{"category": "out_of_turn"}]}, "grounds"),
+    (0, {"grounds": [GROUND | {"id": "Teacher"}]}, "grounds[0].id"),
+    (0, {"grounds": [GROUND, GROUND | {"category": "general"}]}, "grounds[1].category"),
 ]
 UNREADABLE = ["{", "[]", '{"phone":"1","phone":"2"}', '{"a":' + "[" * 1400 + "]" * 1400 + "}"]
 
@@ -95,6 +101,14 @@ class Details(unittest.TestCase):
         self.assertEqual(self.served(1), {"phone": "2"})
         self.write(1, "")
         self.assertEqual((self.served(1), self.served(0)), ({"address": "File Street"}, {"phone": "from the file"}))
+
+    def test_grounds_and_objections_are_served_in_one_language(self) -> None:
+        def content(text: object) -> dict[str, object]:
+            return {"objections": {"where": text, "days": 30},
+                    "grounds": [GROUND, {"category": "out_of_turn", "name": text, "document": text}]}
+
+        self.write(0, content({"kk": "Мәтін", "en": "Text"}))
+        self.assertEqual((self.served(0), self.served(0, "ru")), (content("Text"), content("Мәтін")))
 
     def test_a_head_reads_and_writes_only_its_own_details(self) -> None:
         for kindergarten, path in (0, "/api/v1/territories/1/details"), (2, "/api/v1/kindergartens/2/details"):

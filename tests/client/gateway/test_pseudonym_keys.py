@@ -234,6 +234,7 @@ class RecordedKeys(Case):
         self.town.set_clock("2030-01-01T00:30:00+05:00")
         self.town.wait_for(lambda: self.town.state() == b"ready\n")
         self.assertEqual(self.apply(1)[1]["type"], "invalid")  # The child was born in 2022.
+        self.assertEqual(self.apply(1)[1]["reason"], "retired_number")
         self.town.stop("gateway")
         self.write_keys(random_keys())
         self.town.start_gateway(says=b"is different")  # The fingerprint outlives the request ids.

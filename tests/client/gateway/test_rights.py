@@ -20,7 +20,7 @@ CALLERS = ["family", "clerk", "partner", "unregistered", "anonymous"] if "KZ_SHO
 # How each kind of private data appears in a response. setUpClass() adds `device`, which is the key of `head`.
 PRIVATE = {
     "family": r'"family":\{',
-    "wishes": r'"wishes":\[',
+    "wishes": r'"wishes":\[|"renewed":',
     "history": r'"own_wished"',
     "entry": r'"entry":"',
     "deadline": r"UID:(papers|transfer)",

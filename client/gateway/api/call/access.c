@@ -128,8 +128,11 @@ static struct kz_problem refuse_role(unsigned callers, uint32_t territory,
 
 /* Decides on a head's command for a child that its kindergarten does not have, or no longer has.
  * The rules' own refusal would reveal whether the child attends elsewhere or is in a transfer. */
-static struct kz_problem check_other_head(const struct kz_call *call, uint8_t state)
+static struct kz_problem check_other_head(const struct kz_call *call, uint32_t kindergarten,
+                                          uint8_t state)
 {
+    const struct kz_view view = kz_call_view(call);
+    struct kz_lapse_view lapse;
     bool is_enrol = call->command->entry.type == KZ_ENROL;
 
     /* Before version 5 of the rules, the ledger does not know which children a kindergarten has. */
@@ -137,6 +140,9 @@ static struct kz_problem check_other_head(const struct kz_call *call, uint8_t st
         kz_machine_rules(kz_mirror_machine(call->gateway->mirror)))
         return (struct kz_problem){.code = "older_rules"};
     if (kz_call_is_retry(call)) return granted;
+    if (is_enrol && kz_view_find_lapse(&view, call->numbers[0], &lapse) &&
+        lapse.kindergarten == kindergarten)
+        return (struct kz_problem){.code = "wrong_state", .reason = "lapsed"};
     if (state == (is_enrol ? KZ_REFERRED : KZ_ENROLLED))
         return (struct kz_problem){.code = "not_allowed",
                                    .detail = "the child has no place at this kindergarten"};
@@ -165,7 +171,7 @@ static struct kz_problem check_roles(const struct kz_call *call,
         if (route->scope == KZ_SCOPE_ANYWHERE || covers(&actor, &target)) return granted;
         if (call->command != NULL && route->scope == KZ_SCOPE_APPLICATION &&
             actor.role == KZ_ROLE_KINDERGARTEN)
-            return check_other_head(call, target.state);
+            return check_other_head(call, actor.kindergarten, target.state);
     }
     return refuse_role(route->callers, target.territory, out_detail);
 }

@@ -171,7 +171,9 @@ static bool reserve_change(struct kz_call *call)
 
 static bool reserve_pseudonyms(struct kz_call *call)
 {
-    size_t count = json_array_size(json_object_get(call->body, "iin"));
+    const json_t *numbers = json_object_get(call->body, "iin");
+    size_t count =
+        json_array_size(numbers != NULL ? numbers : json_object_get(call->body, "document"));
 
     if (count > KZ_PSEUDONYMS_PER_REQUEST_MAX) count = 0; /* The handler refuses the request. */
     return kz_budget_reserve(call, KZ_LIMIT_PSEUDONYMS, kz_budget_sender(call), (uint16_t)count);

@@ -77,6 +77,7 @@ void kz_post_wish(struct kz_call *call);
 
 /* The clerks' work list (work_list.c). */
 void kz_get_work_list(struct kz_call *call);
+void kz_get_lapses(struct kz_call *call);
 void kz_get_irregular(struct kz_call *call);
 
 /* Public details and the calendar (details_and_calendar.c). */

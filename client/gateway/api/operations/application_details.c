@@ -135,7 +135,7 @@ uint32_t kz_application_first_position(const struct kz_call *call, uint64_t numb
 }
 
 json_t *kz_application_changes(const struct kz_call *call, uint64_t number, int32_t days,
-                               bool with_all_causes)
+                               unsigned causes)
 {
     const struct kz_view view = kz_call_view(call);
     struct kz_application_view application;
@@ -146,7 +146,7 @@ json_t *kz_application_changes(const struct kz_call *call, uint64_t number, int3
     if (!kz_local_read(&view, application.queue.territory, &local)) return NULL;
     int32_t from = days == 0 ? 0 : local.date - days + 1;
     const struct kz_changes_reader reader = {.sees_private = is_family_or_clerk(call, &application),
-                                             .causes = with_all_causes ? 2 : 1};
+                                             .causes = causes};
     struct kz_daily_summary changes = summarize(call->gateway, number, reader);
     json_t *list = kz_position_changes_days(&changes, from, &has_more);
     kz_daily_summary_finish(&changes);

@@ -5,6 +5,7 @@
 #define KZ_API_APPLICATION_DETAILS_H
 
 #include "client/gateway/api/call/reply.h"
+#include "client/replay/explain/position_change_causes.h"
 
 /* Writes the application with the ID NUMBER to OUT as NUL-terminated JSON, in the schema
  * Application of openapi.json. If WITH_FAMILY is true, the JSON includes the private details in its
@@ -18,10 +19,10 @@ size_t kz_application_write(const struct kz_call *call, uint64_t number, bool wi
 json_t *kz_application_read(const struct kz_call *call, uint64_t number, bool with_family);
 
 /* Returns the position changes of application NUMBER in the last DAYS days, or all of them if DAYS
- * is 0, in the schema Changes of openapi.json. WITH_ALL_CAUSES corresponds to the query parameter
- * `causes=2`. Returns NULL if the application does not exist. */
+ * is 0, in the schema Changes of openapi.json. CAUSES is the value of the query parameter
+ * `causes`. Returns NULL if the application does not exist. */
 json_t *kz_application_changes(const struct kz_call *call, uint64_t number, int32_t days,
-                               bool with_all_causes);
+                               unsigned causes);
 
 /* Returns the position that application NUMBER had when it joined its queue. */
 uint32_t kz_application_first_position(const struct kz_call *call, uint64_t number);

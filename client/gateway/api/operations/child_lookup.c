@@ -4,6 +4,7 @@
 
 #include "client/gateway/api/call/budget.h"
 #include "client/gateway/pseudonyms/client.h"
+#include "client/gateway/pseudonyms/iin.h"
 
 #include <string.h>
 
@@ -11,6 +12,26 @@
  * first, because one of them could otherwise cause the rationing of all families. */
 #define SCARCE_SUPPLY              20000
 #define SCARCE_SUPPLY_FOR_PARTNERS 30000
+
+const json_t *kz_child_lookup_document(const struct kz_call *call)
+{
+    if (json_object_get(call->body, "iin") != NULL) return NULL;
+    return json_object_get(call->body, "document");
+}
+
+/* A document has no check digit and no register, so only staff, who have seen it, may name one. */
+static bool check_document_access(struct kz_call *call, bool is_staff)
+{
+    if (!is_staff || call->principal.is_family) {
+        kz_reply_error(call, "invalid", "iin: is required, because only staff may send a document");
+        return false;
+    }
+    if (!kz_pseudonyms_lacks_documents(call->gateway->pseudonyms)) return true;
+    kz_reply_error(call, "busy",
+                   "document: the pseudonym server is older than this gateway; the operator must "
+                   "run: systemctl restart kezek-pseudonyms");
+    return false;
+}
 
 bool kz_child_lookup_reserve(struct kz_call *call, uint16_t count)
 {
@@ -23,6 +44,8 @@ bool kz_child_lookup_reserve(struct kz_call *call, uint16_t count)
         kz_reply_error(call, "busy", "this gateway has no pseudonym server");
         return false;
     }
+    if (kz_child_lookup_document(call) != NULL && !check_document_access(call, is_staff))
+        return false;
     if (!kz_budget_is_reserved(call, KZ_LIMIT_PSEUDONYMS) &&
         !kz_budget_reserve(call, KZ_LIMIT_LOOKUPS, sender, count))
         return false;
@@ -45,13 +68,41 @@ void kz_child_lookup_spend(struct kz_call *call)
     kz_budget_spend(call, KZ_LIMIT_MISSES);
 }
 
+void kz_child_lookup_refuse_placeholder(struct kz_call *call)
+{
+    static const struct kz_problem problem = {
+        .code = "invalid",
+        .reason = "placeholder",
+        .detail = "iin: is a placeholder; a clerk can enter the child by another document",
+    };
+    kz_reply_problem(call, &problem);
+}
+
+static void refuse_identity(struct kz_call *call)
+{
+    const char *iin = json_string_value(json_object_get(call->body, "iin"));
+    struct kz_problem problem = {.code = "invalid",
+                                 .detail = "iin: is not a valid identity number"};
+
+    if (iin == NULL) {
+        problem.reason = "bad_document";
+        problem.detail = "document: must be a string with the country and the number, of 5 to 60 "
+                         "Latin or Cyrillic letters and digits, including a digit other than 0";
+    } else if (kz_iin_is_valid(iin)) {
+        problem.reason = "retired_number";
+        problem.detail = "iin: the pseudonym key for its first two digits was retired; a clerk can "
+                         "enter the child by another document";
+    }
+    kz_reply_problem(call, &problem);
+}
+
 static void on_pseudonym(void *data, enum kz_pseudonym_result result,
                          const uint8_t child[static KZ_PSEUDONYM_SIZE])
 {
     struct kz_call *call = data;
 
     if (result == KZ_PSEUDONYM_NONE) {
-        kz_reply_error(call, "invalid", "iin: is not a valid identity number");
+        refuse_identity(call);
     } else if (result == KZ_PSEUDONYM_BUSY) {
         kz_reply_error(call, "busy", "the pseudonym server is busy or unavailable");
     } else {
@@ -64,9 +115,16 @@ static void on_pseudonym(void *data, enum kz_pseudonym_result result,
 void kz_child_lookup(struct kz_call *call, void (*done)(struct kz_call *call))
 {
     const char *iin = json_string_value(json_object_get(call->body, "iin"));
+    const json_t *document = kz_child_lookup_document(call);
 
     call->on_child = done;
-    if (iin == NULL) {
+    if (json_is_string(document)) {
+        if (kz_child_lookup_reserve(call, 1))
+            kz_pseudonyms_request_document(call->gateway->pseudonyms, json_string_value(document),
+                                           on_pseudonym, call);
+    } else if (document != NULL) {
+        refuse_identity(call);
+    } else if (iin == NULL) {
         kz_reply_error(call, "invalid", "iin: must be a string of 12 digits");
     } else if (kz_child_lookup_reserve(call, 1)) {
         kz_pseudonyms_request(call->gateway->pseudonyms, iin, on_pseudonym, call);

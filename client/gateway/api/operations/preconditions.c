@@ -38,6 +38,7 @@ static bool is_as_seen(const struct kz_call *call)
         {"state", true},       {"category", true},  {"birth_year", true}, {"kind", true},
         {"applied_at", false}, {"referral", false}, {"extended", false},  {"twins", false},
         {"wishes", false},     {"attends", false},  {"transfer", false},  {"until", false},
+        {"last_day", false},   {"lapse", false},
     };
     const json_t *seen = json_object_get(call->body, "seen");
     uint64_t number = call->numbers[0];

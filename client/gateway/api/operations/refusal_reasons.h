@@ -4,12 +4,12 @@
 #ifndef KZ_API_REFUSAL_REASONS_H
 #define KZ_API_REFUSAL_REASONS_H
 
-#include "statemachine/rules/machine.h"
+#include "client/gateway/views/view.h"
 
 /* Returns the reason why the rules gave COMMAND the result RESULT, as a key of the catalogue's
  * group `refusal`. Returns NULL if the result's own message is sufficient, or if the state of
- * MACHINE does not explain it. */
-const char *kz_refusal_reason(const struct kz_machine *machine, const struct kz_entry *command,
+ * VIEW does not explain it. */
+const char *kz_refusal_reason(const struct kz_view *view, const struct kz_entry *command,
                               const char *result);
 
 #endif

@@ -43,7 +43,8 @@ static const char *find_reason(const struct kz_call *call, const struct kezek_ou
     if (call->route->scope == KZ_SCOPE_APPLICATION &&
         !kz_auth_may_see_private(call, call->numbers[0]))
         return NULL;
-    return kz_refusal_reason(kz_mirror_machine(call->gateway->mirror), &command, outcome->result);
+    const struct kz_view view = kz_call_view(call);
+    return kz_refusal_reason(&view, &command, outcome->result);
 }
 
 void kz_write_reply_outcome(struct kz_call *call, const struct kezek_outcome *outcome)

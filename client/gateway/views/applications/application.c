@@ -256,6 +256,32 @@ static char *put_transfer(char *out, const struct kz_machine *machine,
     return end_object(out, brace);
 }
 
+bool kz_view_find_lapse(const struct kz_view *view, uint64_t number,
+                        struct kz_lapse_view *out_lapse)
+{
+    struct kz_application_view application;
+    struct kz_local local;
+
+    return kz_machine_lapse(view->machine, number, out_lapse) &&
+           kz_machine_application(view->machine, number, &application) &&
+           kz_local_read(view, application.queue.territory, &local) &&
+           local.date <= out_lapse->last_day;
+}
+
+static char *put_lapse(char *out, const struct kz_view *view, uint64_t number)
+{
+    struct kz_lapse_view lapse;
+    char *brace;
+
+    if (!kz_view_find_lapse(view, number, &lapse)) return put_null(out, "lapse");
+    out = begin_object(out, "lapse", &brace);
+    out = put_number(out, "kindergarten", lapse.kindergarten);
+    out = put_date(out, "date", lapse.date);
+    out = put_date(out, "last_day", lapse.last_day);
+    out = put_string(out, "outcome", kz_enum_name(&kz_renewal_names, lapse.outcome));
+    return end_object(out, brace);
+}
+
 static char *put_family(char *out, const struct kz_view *view,
                         const struct kz_application_view *application,
                         const struct kz_view_history *history, enum kz_audience audience)
@@ -285,6 +311,10 @@ static char *put_family(char *out, const struct kz_view *view,
                                         : put_number(out, "attends", application->attends);
         out = put_transfer(out, view->machine, application, audience);
         out = put_date(out, "until", application->until);
+    }
+    if (audience >= KZ_ITS_FAMILY && kz_machine_rules(view->machine) >= KZ_RULES_WITH_RENEWAL) {
+        out = put_lapse(out, view, application->number);
+        out = put_bool(out, "renewed", kz_machine_was_renewed(view->machine, application->number));
     }
     return end_object(out, brace);
 }

@@ -53,6 +53,7 @@ static struct history read_history(const struct kz_local *local, int64_t now, ui
         const struct kz_step *step = kz_queue_history_at(steps, i);
         if (step->state_before != KZ_CALLED && step->type != KZ_GRANT) continue;
         if (step->state_after != KZ_REFERRED) continue;
+        if (step->type == KZ_RENEW) continue; /* It returns a place that was given earlier. */
         if (step->category != category) continue;
         int month = month_at(step->time, offset);
         if (month >= history.first && month < history.now)

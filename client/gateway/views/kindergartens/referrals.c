@@ -85,6 +85,8 @@ static const char *how_of(const struct kz_step *end)
     case KZ_DECLINE: return "declined";
     case KZ_REVOKE: return "revoked";
     case KZ_WITHDRAW: return "withdrawn";
+    case KZ_CORRECT:
+    case KZ_RECLASSIFY: return "cancelled";
     default: return NULL;
     }
 }

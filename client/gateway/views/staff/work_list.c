@@ -137,3 +137,27 @@ json_t *kz_view_work_list(const struct kz_view *view, uint32_t territory,
     (void)json_object_set_new(list, "live", years);
     return list;
 }
+
+/* ---- Lapses that can be undone ---- */
+
+static json_t *describe_lapse(void *context, const struct kz_application_view *application)
+{
+    struct kz_lapse_view lapse;
+
+    if (!kz_view_find_lapse(context, application->number, &lapse)) return NULL;
+    return json_pack("{sI si ss s{sI so so ss}}", "application", (json_int_t)application->number,
+                     "birth_year", (int)application->queue.birth_year, "state",
+                     kz_enum_name(&kz_application_state_names, application->state), "lapse",
+                     "kindergarten", (json_int_t)lapse.kindergarten, "date",
+                     kz_json_date(lapse.date), "last_day", kz_json_date(lapse.last_day), "outcome",
+                     kz_enum_name(&kz_renewal_names, lapse.outcome));
+}
+
+json_t *kz_view_lapses(const struct kz_view *view, uint32_t territory,
+                       const struct kz_page_request *bounds)
+{
+    struct kz_view context = *view;
+    const struct kz_work_page page = {territory, *bounds, describe_lapse, &context};
+
+    return kz_work_page_read(view->machine, &page);
+}

@@ -25,4 +25,8 @@ json_t *kz_work_row(const struct kz_application_view *application, const char *r
 json_t *kz_view_work_list(const struct kz_view *view, uint32_t territory,
                           const struct kz_page_request *bounds);
 
+/* Returns one page of the schema `Lapses`. TERRITORY must exist. */
+json_t *kz_view_lapses(const struct kz_view *view, uint32_t territory,
+                       const struct kz_page_request *bounds);
+
 #endif

@@ -12,7 +12,7 @@ static json_t *settings(const struct kz_policy_fields *policy)
 
     kz_hour_format(policy->evening, evening);
     kz_hour_format(policy->morning, morning);
-    return json_pack("{ss ss si si si ss si si si sb sb sb sb}", "evening", evening, "morning",
+    return json_pack("{ss ss si si si ss si si si sb sb sb sb sb}", "evening", evening, "morning",
                      morning, "first_priority", policy->first_priority, "general", policy->general,
                      "access_days", policy->access_days, "access_unit",
                      kz_enum_name(&kz_access_unit_names, policy->access_unit), "referral_days",
@@ -20,7 +20,8 @@ static json_t *settings(const struct kz_policy_fields *policy)
                      "unused_limit", policy->unused_limit, "register_closed",
                      (int)policy->register_closed, "by_wishes", policy->by_wishes == KZ_SETTING_ON,
                      "halted", policy->halted == KZ_SETTING_ON, "transfers",
-                     policy->transfers == KZ_SETTING_ON);
+                     policy->transfers == KZ_SETTING_ON, "protect_deadlines",
+                     policy->protect_deadlines == KZ_SETTING_ON);
 }
 
 json_t *kz_view_territory(const struct kz_view *view, uint32_t territory)

@@ -17,7 +17,7 @@ QUERIES = {
     "territories/{t}/applications": "?born_from={year}&born_to={year}",
     "bulletins": "?territory={t}",
     "events": "?application={n}",
-    "applications/{n}/changes": "?from=all&causes=2",
+    "applications/{n}/changes": "?from=all&causes=3",
     "applications/{n}/addresses/unsubscribe": f"?token={SECRET}",
 }
 
@@ -37,6 +37,7 @@ COMMANDS = {
     "secret": {"secret_hash": 2 * SECRET},
     "twin": {"twin": 0, "evidence": EVIDENCE},
     "extend": {"last_day": day("2026-12-18")},
+    "renew": {"evidence": EVIDENCE},
     "attend": {"kindergarten": 1, "evidence": EVIDENCE},
     "redate": {"applied_at": day("2026-11-01") * 86_400_000, "evidence": EVIDENCE},
     "identify": {"evidence": EVIDENCE},
@@ -98,6 +99,8 @@ def body_of(scene, row, application):
             return {"token": SECRET}
         case "addresses/renew":
             return {"token": SECRET, "address": "https://localhost/push", "keys": {"p256dh": "", "auth": ""}}
+        case "decisions":
+            return {"request": secrets.token_hex(16), "reason": "A reason"}
         case "addresses/contact":
             return CONTACT
         case "territories/{t}/contacts":

@@ -73,7 +73,7 @@ class History(stories.Smooth):
 
     def __init__(self, count):
         super().__init__()
-        self.write("version", rules=5)
+        self.write("version", rules=6)
         self.write("territory", territory=2, name="Ақсу", utc_offset_minutes=300)
         for territory, kindergarten in (1, 3), (2, 4):
             self.write("kindergarten", kindergarten=kindergarten, territory=territory, name="№3", open=True)

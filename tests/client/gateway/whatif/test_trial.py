@@ -17,6 +17,7 @@ TESTS = pathlib.Path(__file__).resolve().parents[3]
 sys.path[:0] = [str(TESTS / "client/audit"), str(TESTS / "statemachine/rules")]
 
 import audit  # noqa: E402
+from model import stories  # noqa: E402
 from model.histories import generate  # noqa: E402
 from model.localtime import local_date  # noqa: E402
 from model.model import Model  # noqa: E402
@@ -73,8 +74,8 @@ class Count:
             while len(dates) < places.get(place, 0):
                 dates.append(today)
             while len(dates) > places.get(place, 0):
-                since = dates.pop(0 if entry["type"] in ("claim", "grant", "transfer") else -1)
-                if entry["type"] in ("claim", "grant", "transfer"):
+                since = dates.pop(0 if entry["type"] in ("claim", "grant", "transfer", "renew") else -1)
+                if entry["type"] in ("claim", "grant", "transfer", "renew"):
                     self.days.append((today - since).days)
         self.today = today
 
@@ -183,10 +184,32 @@ class Trials(audit.Case):
         expected = {"by_turn": 0, "by_speed": 0, "returned": 0, "half_days": 20, "most_days": 30, "left": 3}
         self.assertEqual((tried["was"], tried["with"]), (expected, expected))
 
+    def test_a_renewal_is_repeated_and_not_replaced_by_a_claim(self):
+        history = stories.Told()
+        history.write("version", rules=6)
+        history.morning("2026-11-16")
+        number = history.apply_for()
+        history.vacancy(2)
+        bulletin = history.evening("2026-11-16")
+        for day in range(31):
+            date = str(datetime.date(2026, 11, 17) + datetime.timedelta(day))
+            history.morning(date)
+            history.at(date, "12:00")
+            if day == 0:
+                history.grant(bulletin, number)
+                history.claim("ok", number)
+            if day == 8:
+                history.expect("ok", "renew", application=number, evidence="01" * 16)
+                history.expect("ok", "enrol", application=number)
+            history.evening(date)
+        self.import_text(0, audit.lines_of(*history.entries), self.data)
+        tried = self.tried(1, protect_deadlines=True)
+        self.assertEqual((tried["with"], tried["was"]["by_turn"]), (tried["was"], 2))
+
     def test_any_history_can_be_tried(self):
         for seed, transfers in itertools.product(seeds(5), (False, True)):
             with self.subTest(seed=seed, transfers=transfers):
-                entries = list(generate(seed, 2000, actors=seed % 2 == 1, transfers=transfers))
+                entries = list(generate(seed, 2000, actors=seed % 2 == 1, transfers=transfers, renewals=transfers))
                 mornings = (entry["territory"] for entry in entries if entry["type"] == "morning" and entry["result"] == "ok")
                 town = collections.Counter(mornings).most_common(1)[0][0]
                 self.data = self.place / f"history-{seed}-{transfers}"

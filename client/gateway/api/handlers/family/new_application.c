@@ -336,6 +336,9 @@ void kz_post_application(struct kz_call *call)
     const char *failure = read_form(call, &command);
     if (failure != NULL) {
         kz_reply_error(call, "invalid", failure);
+    } else if (kz_iin_is_placeholder(json_string_value(json_object_get(call->body, "iin"))) &&
+               !kz_call_is_in_ledger(call)) {
+        kz_child_lookup_refuse_placeholder(call);
     } else if (!refuse_if_territory_is_closed(call, command.territory) &&
                !refuse_if_year_is_closed(call, &command)) {
         kz_child_lookup(call, check_and_submit);

@@ -139,14 +139,15 @@ static void write_department(const struct kz_view *view, uint32_t territory,
 }
 
 /* Returns the territory that the page at PATH is about, or 0. The first number in the path is an
- * application on the pages `receipt` and `check`, and a territory on the others. */
+ * application on the pages `receipt`, `check` and `decision`, and a territory on the others. */
 static uint32_t territory_of_page(const struct kz_view *view, const char *path)
 {
     struct kz_application_view application;
     const char *digit = strpbrk(path, "123456789");
     uint64_t number = digit == NULL ? 0 : strtoull(digit, NULL, 10);
 
-    if (strstr(path, "/receipt/") == NULL && strstr(path, "/check/") == NULL)
+    if (strstr(path, "/receipt/") == NULL && strstr(path, "/check/") == NULL &&
+        strstr(path, "/decision/") == NULL)
         return number > UINT32_MAX ? 0 : (uint32_t)number;
     return kz_machine_application(view->machine, number, &application) ? application.queue.territory
                                                                        : 0;
@@ -229,8 +230,8 @@ static void serve_position_page(struct kz_call *call, const struct kz_file *file
         (void)snprintf(number_text, sizeof number_text, "%" PRIu64, number);
         kz_application_describe(call, application, position, next);
         write_position_span(position, large);
-        (void)json_object_set_new(data, "changes",
-                                  kz_application_changes(call, number, DATA_DAYS, true));
+        (void)json_object_set_new(
+            data, "changes", kz_application_changes(call, number, DATA_DAYS, KZ_CAUSES_VERSION));
         (void)json_object_set_new(data, "territory", kz_view_territory(&view, territory));
     }
     write_department(&view, territory, department);

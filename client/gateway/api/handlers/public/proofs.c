@@ -3,10 +3,12 @@
 #include "client/gateway/api/call/authentication.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/state/entry_times.h"
+#include "client/gateway/api/state/recent_entries.h"
 #include "client/gateway/witness/submitter.h"
 #include "log/tlog_tiles.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/record/schema.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -182,6 +184,43 @@ static void refuse_proof(struct kz_call *call, const struct kz_application_view 
                                           .territory = view->queue.territory});
 }
 
+/* Returns true if ENTRY is an accepted command for APPLICATION. The leader's entries are
+ * excluded, because a `transfer` names other families. */
+static bool is_own_command(const struct kz_entry_summary *entry, uint64_t application)
+{
+    return entry->application == application && entry->result == KZ_RESULT_OK &&
+           !kz_type_is_clock(entry->type);
+}
+
+/* Responds with the proof of the entry INDEX, if it is a command for the application VIEW. */
+static void reply_command_proof(struct kz_call *call, const struct kz_application_view *view,
+                                uint64_t index)
+{
+    const struct kz_gateway *gateway = call->gateway;
+    struct kz_entry_summary entry = {.application = 0};
+    char text[KZ_PROOF_TEXT_SIZE];
+    uint64_t position = 0;
+    uint64_t at = 0;
+
+    if (!call->principal.is_family && !kz_auth_has_role(call, KZ_CLERK, view->queue.territory, 0)) {
+        kz_reply_error(call, call->principal.has_key ? "not_allowed" : "unauthorized",
+                       "entry: needs the family code, or the role clerk in this territory");
+    } else if (index <= kz_mirror_applied(gateway->mirror) &&
+               kz_recent_read(gateway->recent, gateway->mirror, index, &entry, 1) == 0) {
+        kz_reply_error(call, "busy", "cannot read the gateway's mirror of the ledger");
+    } else if (!is_own_command(&entry, view->number)) {
+        kz_reply_error(call, "not_found", "entry: is not an accepted command for this application");
+    } else if (prove_entry(gateway, index, text) != KZ_OK || !read_proof(text, &position, &at)) {
+        kz_reply_error(call, "busy", "the nodes have not signed this entry yet; retry later");
+    } else {
+        append_link(gateway, text);
+        kz_reply(call, 200,
+                 json_pack("{sI si sI so ss}", "application", (json_int_t)view->number, "position",
+                           0, "at", (json_int_t)at, "time",
+                           instant_of(call, at, view->queue.territory), "proof", text));
+    }
+}
+
 void kz_get_proof(struct kz_call *call)
 {
     struct kz_gateway *gateway = call->gateway;
@@ -191,9 +230,18 @@ void kz_get_proof(struct kz_call *call)
     char text[KZ_PROOF_TEXT_SIZE];
     uint64_t position = 0;
     uint64_t at = 0;
+    int64_t entry = 0;
 
+    if (!kz_http_query_number(call->request->query, "entry", 1, INT64_MAX, &entry)) {
+        kz_reply_error(call, "invalid", "entry: must be the index of a ledger entry");
+        return;
+    }
     if (!kz_machine_application(machine, number, &view)) {
         kz_reply_error(call, "unknown_application", NULL);
+        return;
+    }
+    if (entry != 0) {
+        reply_command_proof(call, &view, (uint64_t)entry);
         return;
     }
     if (kz_mirror_checkpoint(gateway->mirror)->entry == 0) {

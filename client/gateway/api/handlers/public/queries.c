@@ -12,6 +12,7 @@
 #include "client/gateway/api/state/cluster_identity.h"
 #include "client/gateway/api/state/recent_entries.h"
 #include "client/gateway/base/cluster_clock.h"
+#include "client/gateway/ipc/notifier_line.h"
 #include "client/gateway/openapi.h"
 #include "client/gateway/views/applications/calendar_reminder.h"
 #include "client/gateway/views/applications/forecast.h"
@@ -60,10 +61,11 @@ void kz_get_config(struct kz_call *call)
         return;
     }
     kz_reply(call, 200,
-             json_pack("{ss ss sb sb sf so sI}", "version", kz_version(), "cluster",
+             json_pack("{ss ss sb sb so sf so sI}", "version", kz_version(), "cluster",
                        kz_hex_write(cluster, sizeof cluster, text), "demo", (int)gateway->is_demo,
-                       "notifications", gateway->notifier != NULL, "clock_rate",
-                       kz_cluster_clock_rate(gateway->clock), "population_check",
+                       "notifications", gateway->notifier != NULL, "reason_days",
+                       gateway->notifier != NULL ? json_integer(KZ_REASON_DAYS) : json_null(),
+                       "clock_rate", kz_cluster_clock_rate(gateway->clock), "population_check",
                        describe_population_check(gateway->population), "rules",
                        (json_int_t)kz_machine_rules(kz_mirror_machine(gateway->mirror))));
 }
@@ -253,8 +255,8 @@ void kz_get_changes(struct kz_call *call)
             "the only supported query parameters are `from`, `causes`, `limit` and `cursor`");
         return;
     }
-    if (strcmp(causes, "1") != 0 && strcmp(causes, "2") != 0) {
-        kz_reply_error(call, "invalid", "causes: must be 1 or 2");
+    if (causes[0] < '1' || causes[0] > '0' + KZ_CAUSES_VERSION || causes[1] != '\0') {
+        kz_reply_error(call, "invalid", "causes: must be 1, 2 or 3");
         return;
     }
     if (strcmp(from, "all") == 0) {
@@ -266,7 +268,8 @@ void kz_get_changes(struct kz_call *call)
         }
         days = date > local.date ? 1 : local.date - date + 1;
     }
-    json_t *changes = kz_application_changes(call, call->numbers[0], days, causes[0] == '2');
+    json_t *changes =
+        kz_application_changes(call, call->numbers[0], days, (unsigned)(causes[0] - '0'));
     kz_reply(call, 200, kz_page_cut(&page, changes, "days"));
 }
 

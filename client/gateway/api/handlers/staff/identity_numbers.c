@@ -8,6 +8,7 @@
 #include "client/gateway/api/operations/application_details.h"
 #include "client/gateway/api/operations/child_lookup.h"
 #include "client/gateway/api/operations/submit.h"
+#include "client/gateway/pseudonyms/iin.h"
 #include "statemachine/base/hex.h"
 
 #include <string.h>
@@ -30,7 +31,14 @@ static void on_searched(struct kz_call *call)
     char hex[2 * KZ_ID_SIZE + 1];
     uint64_t number = 0;
     bool is_found = false;
+    const char *iin = json_string_value(json_object_get(call->body, "iin"));
 
+    /* Without the pseudonym, a clerk cannot sign an application for a placeholder. */
+    if (iin != NULL && kz_iin_is_placeholder(iin) &&
+        kz_machine_next_application_of(machine, call->child, 0) == 0) {
+        kz_child_lookup_refuse_placeholder(call);
+        return;
+    }
     json_t *list = json_array();
     while ((number = kz_machine_next_application_of(machine, call->child, number)) != 0) {
         if (!kz_machine_application(machine, number, &view)) continue;

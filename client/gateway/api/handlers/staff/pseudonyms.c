@@ -5,6 +5,7 @@
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/operations/child_lookup.h"
 #include "client/gateway/pseudonyms/client.h"
+#include "client/gateway/pseudonyms/iin.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/hex.h"
 
@@ -21,6 +22,7 @@ struct batch {
     struct item {
         struct batch *batch;
         bool has_pseudonym;
+        bool is_placeholder;
         uint8_t child[KZ_PSEUDONYM_SIZE];
     } items[KZ_PSEUDONYMS_PER_REQUEST_MAX];
 };
@@ -58,6 +60,10 @@ static void on_pseudonym(void *data, enum kz_pseudonym_result answer,
     memcpy(item->child, child, sizeof item->child);
     if (answer == KZ_PSEUDONYM_BUSY) batch->is_busy = true;
     if (item->has_pseudonym) kz_child_lookup_spend(batch->call);
+    /* An application that was entered with a placeholder must still be found. */
+    if (item->is_placeholder && kz_machine_next_application_of(
+                                    kz_mirror_machine(batch->call->gateway->mirror), child, 0) == 0)
+        item->has_pseudonym = false;
     if (--batch->waiting == 0) reply(batch);
 }
 
@@ -70,10 +76,16 @@ static void request_pseudonyms(struct kz_call *call, const json_t *numbers)
     batch->count = batch->waiting = count;
     /* The last call of on_pseudonym() frees the batch, so do not use it after this loop. */
     for (size_t i = 0; i < count; i++) {
-        batch->items[i].batch = batch;
-        kz_pseudonyms_request(call->gateway->pseudonyms,
-                              json_string_value(json_array_get(numbers, i)), on_pseudonym,
-                              &batch->items[i]);
+        const char *text = json_string_value(json_array_get(numbers, i));
+        struct item *item = &batch->items[i];
+
+        item->batch = batch;
+        if (kz_child_lookup_document(call) != NULL) {
+            kz_pseudonyms_request_document(call->gateway->pseudonyms, text, on_pseudonym, item);
+        } else {
+            item->is_placeholder = kz_iin_is_placeholder(text);
+            kz_pseudonyms_request(call->gateway->pseudonyms, text, on_pseudonym, item);
+        }
     }
 }
 
@@ -88,10 +100,14 @@ static bool is_string_list(const json_t *numbers)
 
 void kz_post_pseudonyms(struct kz_call *call)
 {
-    const json_t *numbers = json_object_get(call->body, "iin");
+    const json_t *documents = kz_child_lookup_document(call);
+    const json_t *numbers = documents != NULL ? documents : json_object_get(call->body, "iin");
 
     if (!is_string_list(numbers)) {
-        kz_reply_error(call, "invalid", "iin: must be an array of 1 to 100 strings of 12 digits");
+        kz_reply_error(call, "invalid",
+                       documents != NULL
+                           ? "document: must be an array of 1 to 100 strings"
+                           : "iin: must be an array of 1 to 100 strings of 12 digits");
     } else if (kz_child_lookup_reserve(call, (uint16_t)json_array_size(numbers))) {
         request_pseudonyms(call, numbers);
     }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The handlers of GET /api/v1/territories/T/work and /work/irregular. */
+/* The handlers of GET /api/v1/territories/T/work, /work/lapses and /work/irregular. */
 #include "client/gateway/views/staff/work_list.h"
 
 #include "client/gateway/api/call/paging.h"
@@ -16,6 +16,15 @@ void kz_get_work_list(struct kz_call *call)
 
     if (kz_paging_read(call, paging, &page))
         kz_reply(call, 200, kz_view_work_list(&view, (uint32_t)call->numbers[0], &page));
+}
+
+void kz_get_lapses(struct kz_call *call)
+{
+    const struct kz_view view = kz_call_view(call);
+    struct kz_page_request page;
+
+    if (kz_paging_read(call, paging, &page))
+        kz_reply(call, 200, kz_view_lapses(&view, (uint32_t)call->numbers[0], &page));
 }
 
 static void reply_irregular(struct kz_call *call)
