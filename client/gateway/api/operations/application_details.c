@@ -63,7 +63,7 @@ static struct kz_past_position find_past_position(struct kz_gateway *gateway,
     if (!kz_past_positions_find(gateway->past_positions, gateway->mirror, application, today,
                                 &past)) {
         struct kz_daily_summary changes =
-            summarize(gateway, application->number, (struct kz_changes_reader){0});
+            summarize(gateway, application->number, (struct kz_changes_reader){.causes = 1});
         past.position = kz_position_changes_at(&changes, today - KZ_PAST_DAYS, &past.date);
         kz_daily_summary_finish(&changes);
     }
@@ -126,7 +126,7 @@ json_t *kz_application_read(const struct kz_call *call, uint64_t number, bool wi
 uint32_t kz_application_first_position(const struct kz_call *call, uint64_t number)
 {
     struct kz_daily_summary changes =
-        summarize(call->gateway, number, (struct kz_changes_reader){0});
+        summarize(call->gateway, number, (struct kz_changes_reader){.causes = 1});
     int32_t date = 0;
 
     uint32_t position = kz_position_changes_at(&changes, date, &date);
