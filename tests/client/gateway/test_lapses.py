@@ -116,12 +116,10 @@ class Mistakes(Case):
             self.assertEqual(self.write("renew", number, None, more)[0], status)
         self.assertTrue(self.read(number)["owed"])
 
-    def test_the_list_of_lapses_comes_in_pages(self) -> None:
-        first = self.clerk.read(f"{LAPSES}?limit=1")[1]
-        rest = self.clerk.read(f"{LAPSES}?cursor={first['next']}")[1]
-        self.assertEqual(first["applications"],
-                         [{"application": self.lapsed[0], "birth_year": 2016, "state": "paused", "lapse": LAPSE}])
-        self.assertEqual([row["application"] for row in rest["applications"]], self.lapsed[1:])
+    def test_the_list_has_the_lapses_that_were_not_undone(self) -> None:
+        rows = self.clerk.read(LAPSES)[1]["applications"]
+        self.assertEqual(rows[0], {"application": self.lapsed[0], "birth_year": 2016, "state": "paused", "lapse": LAPSE})
+        self.assertEqual([row["application"] for row in rows], self.lapsed)
 
     def test_a_correction_ends_a_referral_only_with_cancel(self) -> None:
         for action, reason in ("correct", "cancel_same_queue"), ("reclassify", "cancel_not_lower"):
@@ -152,10 +150,10 @@ class Mistakes(Case):
         call = next(move["first_index"] for day in self.read(removed, "/changes")["days"] for move in day["moves"]
                     if move["cause"] == "own_called")
         self.assertEqual([prove(entry)[0] for entry in (foreign["index"], call, 2**40, 0, "x")], [404] * 3 + [400] * 2)
-        file = self.town.directory / "proof"
+        file, nodes = self.town.directory / "proof", self.town.directory / "town.kezek"
+        nodes.write_text(self.town.kezek("cluster", "describe"))
         file.write_text(self.town.wait_for(lambda: prove(index)[1].get("proof")))
-        checked = subprocess.run([portal.AUDIT, "check-proof", file], capture_output=True, text=True)
-        self.assertIn("withdraw", checked.stdout, checked.stderr)
+        self.assertIn(b"withdraw", subprocess.check_output([portal.AUDIT, "check", file, "--cluster-file", nodes]))
 
 
 class Outage(Case):
@@ -174,6 +172,25 @@ class Outage(Case):
         reminder = self.town.ask("GET", f"/api/v1/applications/{number}/reminder.ics", None,
                                  {"Authorization": f"Receipt {self.code.digits}"})[2]
         self.assertIn(b"DTSTART:20261209", reminder)
+
+
+class Forecast(unittest.TestCase):
+    def test_a_renewed_place_is_counted_once(self) -> None:
+        history = stories.Told()
+        history.write("version", rules=6)
+        number, waiting = history.apply_for(), history.apply_for()
+        for evening, morning in ("2026-12-01", "2026-12-02"), ("2026-12-09", "2026-12-10"):
+            history.vacancy(1)
+            bulletin = history.evening(evening)
+            history.morning(morning)
+            history.grant(bulletin, number)
+            if morning == "2026-12-02":
+                history.claim("ok", number)
+        history.expect("ok", "renew", application=number, evidence=EVIDENCE)
+        history.expect("ok", "enrol", application=number)
+        with portal.Town("2027-01-05T10:00:00+05:00", entries=history.entries) as town:
+            forecast: typing.Any = town.get(f"/api/v1/applications/{waiting}/forecast")[1]
+        self.assertEqual(forecast["history"], [{"month": "2026-12", "places": 1}])
 
 
 if __name__ == "__main__":

@@ -23,6 +23,7 @@ LISTS = {
     "applications/{n}/changes": ("days", "from=all"),
     "territories/{t}/work": ("applications", ""),
     "territories/{t}/work/irregular": ("applications", ""),
+    "territories/{t}/work/lapses": ("applications", ""),
     "territories/{t}/contacts/unreached": ("applications", ""),
     "territories/{t}/applications": ("applications", ""),
     "territories/{t}/known": ("applications", ""),
@@ -63,6 +64,9 @@ class Paging(TownCase):
             self.refer(family)
             self.post(family, "/contact", CONTACT)
             self.assertEqual(self.look(cls.clerk, family)[0], 200)
+        town.write("policy", "set", 1, "--referral-days", 1)
+        for _ in range(3):
+            self.refer(self.join())
         waiting = [self.join(birth_year=2021).number for _ in range(5)]
         for number in waiting:
             town.write("wish", number, 5)
