@@ -26,7 +26,7 @@ try {
   await page.keyboard.press("Enter");
   await page.locator("#kind").waitFor();
   await page.locator(".filled").click();
-  await page.locator(".sending button").waitFor();
+  await page.check("#consent");
   console.log((await form.serverAddr()).ipAddress);
   await text(process.stdin);
   await page.locator(".sending button").click();

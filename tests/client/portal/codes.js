@@ -46,7 +46,7 @@ async function fillIn(page, iin) {
   await page.click("form .filled");
   await page.locator("#kind").waitFor();
   await page.click("form .filled");
-  await page.locator(".answers").waitFor();
+  await page.check("#consent");
 }
 
 /** Each child that was entered is on the phone, with the code whose hash was sent. */

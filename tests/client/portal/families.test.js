@@ -19,6 +19,7 @@ test("a child that is in the queue already is told on top, with the way to help"
     await page.click("form .filled");
     await page.locator("#kind").waitFor();
     await page.click("form .filled");
+    await page.check("#consent");
     await page.click(".sending button");
     await page.locator(".summary:focus").getByText(problem.title).waitFor();
     assert.equal(await page.getAttribute(".summary a", "href"), "/kk/help");
@@ -41,6 +42,7 @@ test("the back button leads through the questions, and a number is forgotten onc
     await page.goForward();
     await page.goForward();
     await page.reload();
+    await page.check("#consent");
     await page.click(".sending button");
     await page.waitForURL("**/receipt/*");
     assert.doesNotMatch(await page.evaluate(remembered), /229999500015/);
@@ -108,7 +110,7 @@ test("a year of birth that no kindergarten takes is asked about", async () => {
   });
 });
 
-test("a parent's own number is refused, and a year that is not the number's is asked about", async () => {
+test("a parent's own number and a year that is not the number's are asked about", async () => {
   await visit("/kk/apply", town(), async (page) => {
     await page.fill("#iin", "859999400018");
     await page.locator(".error").getByText("Баланікін жазыңыз").waitFor();
@@ -153,6 +155,7 @@ test("a change of language keeps the question, and the back button leads through
     await page.click("form .filled");
     await page.locator("#kind").waitFor();
     await page.click("form .filled");
+    await page.check("#consent");
     await page.click(".sending button");
     await page.waitForURL("**/ru/receipt/*");
     await page.getByRole("link", { name: "ҚАЗ" }).click();

@@ -219,6 +219,7 @@ async function applyAgain(page) {
   await page.keyboard.press("Enter");
   await page.locator("#kind").waitFor();
   await page.locator(".filled").click();
+  await page.check("#consent");
   await page.locator(".sending button").click();
 }
 

@@ -23,6 +23,7 @@ const PATHS = [
   "/check",
   "/offline",
   "/staff",
+  "/privacy/1",
 ];
 const SMALL = { remembers: FAMILY, width: 320 };
 const BYTES_MAX = 60 * 1024;

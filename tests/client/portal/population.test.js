@@ -27,6 +27,7 @@ async function send(page) {
   await next(page);
   await page.locator("#kind").waitFor();
   await next(page);
+  await page.check("#consent");
   await page.locator(".sending .filled").click();
 }
 

@@ -28,6 +28,7 @@ const territory = {
     register_closed: false,
     by_wishes: false,
     halted: false,
+    protect_deadlines: false,
   },
   contacts: {
     department: "Көктал білім бөлімі",

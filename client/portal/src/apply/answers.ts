@@ -2,7 +2,7 @@
 import { apply } from "words/families";
 
 import type { Kind } from "../data/answers";
-import { birthOf, isAdult, readIin } from "../data/iin";
+import { birthOf, isAdult, isPlaceholder, readIin } from "../data/iin";
 
 /** What the family answers, a question a screen. */
 export interface Answers {
@@ -10,12 +10,16 @@ export interface Answers {
   /** The territory's name as it was chosen, for the summary when there is no network. */
   place?: string;
   iin: string;
+  /** The number that the family has confirmed as the child's, although it looks like an adult's. */
+  confirmedIin?: string;
   year?: number;
   /** The year that the family has confirmed, though the number has another one. */
   sure?: number;
   kind: Kind;
   /** The parent's identity number. It is undefined unless the gateway asks for it. */
   parent?: string;
+  /** The territory whose department the family has given its consent. */
+  consent?: number;
 }
 
 export type Question = "town" | "iin" | "kind";
@@ -39,7 +43,8 @@ export function findErrors(question: Question, answers: Answers): Wrong[] {
   const digits = digitsOf(answers.iin);
   if (digits.length !== 12) return [{ id: "iin", text: apply.iin_count }];
   if (!readIin(digits)) return [{ id: "iin", text: apply.iin_wrong }];
-  if (isAdult(digits)) return [{ id: "iin", text: apply.iin_adult }];
+  if (isPlaceholder(digits)) return [{ id: "iin", text: apply.iin_placeholder }];
+  if (isAdult(digits) && answers.confirmedIin !== digits) return [{ id: "iin", text: apply.iin_adult }];
   if (!answers.year) return [{ id: "year", text: apply.year_missing }];
   if (isOddYear(answers) && answers.sure !== answers.year) return [{ id: "sure", text: apply.year_odd }];
   if (answers.parent === undefined) return [];

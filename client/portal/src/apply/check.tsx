@@ -8,8 +8,11 @@ import type { Contacts } from "../data/answers";
 import type { Problem } from "../data/ask";
 import { children } from "../data/children";
 import { Button } from "../parts/button";
+import { Checkbox } from "../parts/checkbox";
 import { CodeDigits } from "../parts/code";
+import { Errors, useErrors } from "../parts/errors";
 import { Department } from "../parts/frame";
+import { Grounds } from "../parts/grounds";
 import { t } from "../words/say";
 import type { Answers } from "./answers";
 
@@ -89,16 +92,37 @@ function ToTransfer({ why, answers: { territory, year, kind } }: { why: string; 
   );
 }
 
-/** What stands below the answers: the right to go first, and the one button. */
-export function Send({ onSend }: { onSend: () => void }) {
+interface SendProps {
+  answers: Answers;
+  contacts?: Contacts;
+  /** Each call also restarts the time after which the form is emptied. */
+  onAnswer: (answer: Partial<Answers>) => void;
+  onSend: () => void;
+}
+
+/** The end of the form: the grounds of privilege, the consent, and the button. */
+export function Send({ answers: { territory, consent }, contacts, onAnswer, onSend }: SendProps) {
+  const hasConsent = consent === territory;
+  const { errors, errorOf, isRight } = useErrors(hasConsent ? [] : [{ id: "consent", text: apply.consent_missing }]);
   return (
     <>
       <section>
         <h2>{apply.first}</h2>
         <p>{apply.first_how}</p>
+        <details class="disclosure">
+          <summary>{apply.first_who}</summary>
+          <Grounds contacts={contacts} />
+        </details>
       </section>
       <section class="sending">
-        <Button filled onClick={onSend}>
+        <Errors errors={errors} />
+        <Checkbox id="consent" label={apply.consent} isChecked={hasConsent} onChange={(isGiven) => onAnswer({ consent: isGiven ? territory : undefined })} error={errorOf("consent")} />
+        <p>
+          <a href={`/${language}/privacy/${territory}`} target="_blank" rel="noopener" onClick={() => onAnswer({})}>
+            {apply.privacy}
+          </a>
+        </p>
+        <Button filled onClick={() => isRight() && onSend()}>
           {button.send}
         </Button>
         <p class="quiet">{apply.private}</p>

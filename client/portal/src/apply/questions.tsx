@@ -3,9 +3,10 @@ import { kind } from "words";
 import { apply } from "words/families";
 
 import type { Territory } from "../data/answers";
-import { birthOf, isAdult, readIin } from "../data/iin";
+import { birthOf, isAdult, isPlaceholder, readIin } from "../data/iin";
 import { fullName, type Towns } from "../data/territories";
 import { yearsOffered } from "../data/years";
+import { Checkbox } from "../parts/checkbox";
 import { Choice } from "../parts/choice";
 import { Field } from "../parts/field";
 import { TownChooser } from "../parts/towns";
@@ -41,12 +42,14 @@ export function Town({ answers, errors, onAnswer, towns }: QuestionProps & { tow
 /** The number fills in the birth year, which can be changed. */
 export function Iin({ answers, errors, onAnswer, town }: QuestionProps & { town?: Territory }) {
   const digits = digitsOf(answers.iin);
-  const isWhole = readIin(digits) !== undefined;
-  const adult = isWhole && isAdult(digits) ? apply.iin_adult : undefined;
+  const isWhole = readIin(digits) !== undefined && !isPlaceholder(digits);
+  const looksAdult = isWhole && isAdult(digits);
+  const adult = looksAdult && answers.confirmedIin !== digits ? apply.iin_adult : undefined;
   const birth = birthOf(digits);
   const named = town?.contacts.birth_years;
   const years = yearsOffered(town?.now ?? new Date().toISOString(), named);
   const offered = (year?: number) => years.find((it) => it === year);
+  const isLastCentury = looksAdult && birth.year > new Date(town?.now ?? Date.now()).getFullYear();
   const change = (iin: string) => onAnswer({ iin, year: readIin(iin) ? offered(birthOf(digitsOf(iin)).year) : undefined });
   return (
     <>
@@ -59,9 +62,16 @@ export function Iin({ answers, errors, onAnswer, town }: QuestionProps & { town?
         onInput={change}
         digits
       />
+      {!isWhole && (
+        <details class="disclosure" open={isPlaceholder(digits) && digits.length === 12}>
+          <summary>{apply.no_iin}</summary>
+          <p>{apply.no_iin_how}</p>
+        </details>
+      )}
+      {looksAdult && <Checkbox id="child" label={apply.iin_child} isChecked={!adult} onChange={(isSure) => onAnswer({ confirmedIin: isSure ? digits : undefined })} />}
       {isWhole && !adult && (
         <div class="born">
-          {birth.date && <p role="status">{t(apply.born, { date: fullDate(birth.date) })}</p>}
+          {birth.date && !isLastCentury && <p role="status">{t(apply.born, { date: fullDate(birth.date) })}</p>}
           {named && !offered(birth.year) && (
             <p class="bold" role="status">
               {t(apply.year_not_taken, { years: [...new Set([named.from, years[years.length - 1] ?? named.to])].join("–") })}
@@ -78,7 +88,7 @@ export function Iin({ answers, errors, onAnswer, town }: QuestionProps & { town?
           {isOddYear(answers) && (
             <Choice
               id="sure"
-              label={t(apply.year_differs, { year: String(birth.year) })}
+              label={t(apply.year_differs, { year: String(birth.year - (isLastCentury ? 100 : 0)) })}
               value={answers.sure}
               options={[{ value: answers.year!, label: t(apply.year_sure, { year: String(answers.year) }) }]}
               onChange={(sure) => onAnswer({ sure })}

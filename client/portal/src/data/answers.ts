@@ -22,6 +22,9 @@ export type Application = Schemas["Application"];
 /** A child's own part in a transfer. */
 export type Transfer = Schemas["Transfer"];
 
+/** The reason that staff stored for a decision. */
+export type Reason = Schemas["Decision"];
+
 export type Move = Schemas["Move"];
 export type Day = Schemas["Day"];
 export type Changes = Schemas["Changes"];

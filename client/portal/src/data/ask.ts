@@ -39,7 +39,7 @@ export class Problem extends Error {
 let newest = 0;
 
 /** The paths that the notifier serves. If its machine is lost, a proxy answers them, with any body and in any language. */
-const NOTIFIER_PATH = /\d\/(addresses|contacts|looks)/;
+const NOTIFIER_PATH = /\d\/(addresses|contacts|decisions|looks)/;
 
 /** Throws: a Problem. */
 export async function ask<T>(path: string, question: Question = {}): Promise<T> {

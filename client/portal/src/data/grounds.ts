@@ -23,7 +23,7 @@ export const BUILT_IN_GROUNDS: Required<Ground>[] = IDS.map((id) => ({
 
 /** Returns a territory's grounds in the page's language. The department's own texts replace the built-in ones. A ground
  * that has only an unknown id is omitted. */
-export function groundsOf(contacts?: Contacts & { grounds?: (Partial<Ground> & Pick<Ground, "category">)[] }): Ground[] {
+export function groundsOf(contacts?: Contacts): Ground[] {
   return (contacts?.grounds ?? BUILT_IN_GROUNDS).flatMap((own) => {
     const { name, ...rest } = { ...BUILT_IN_GROUNDS.find(({ id }) => id === own.id), ...own };
     return name ? { name, ...rest } : [];

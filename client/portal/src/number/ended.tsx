@@ -3,12 +3,13 @@
 import { language } from "calendar";
 import type { VNode } from "preact";
 import { ending as titles, position } from "words";
-import { ended as words } from "words/families";
+import { authors, ended as words } from "words/families";
 
 import type { Application, Territory } from "../data/answers";
 import { allChildren, type Child, childOf, keepChild } from "../data/children";
 import { keep } from "../data/store";
 import { useTerritory } from "../data/territories";
+import { FinalDecision } from "../decisions/notices";
 import { Button } from "../parts/button";
 import { Frame } from "../parts/frame";
 import { fullDate } from "../words/dates";
@@ -32,6 +33,7 @@ function carryOver({ application, code, name }: Child, number: number): void {
 export function Ended({ application, town, child }: EndedProps): VNode {
   const { reason, territory, application: successor } = application.ending!;
   const newTown = useTerritory(territory ?? undefined).value;
+  const schoolAge = <p>{t(words.school_age, { year: String(application.birth_year) })}</p>;
   return (
     <Frame
       territory={newTown ?? town}
@@ -40,11 +42,12 @@ export function Ended({ application, town, child }: EndedProps): VNode {
           <div>
             {town && <QueueLine application={application} town={town.name} />}
             <h1 class="word">{titles[reason]}</h1>
+            {application.ended_by && <p>{authors[application.ended_by]}</p>}
             <p class="quiet">{t(position.applied, { date: fullDate(application.applied_at) })}</p>
           </div>
           <section class="card next">
             {newTown && <h2>{newTown.name}</h2>}
-            {reason === "school_age" && <p>{t(words.school_age, { year: String(application.birth_year) })}</p>}
+            {reason === "school_age" && (child ? <FinalDecision {...{ application, child }} territory={town} children={schoolAge} /> : schoolAge)}
             {reason === "moved" && !successor && <p>{words.merged}</p>}
             {successor && (
               <>

@@ -1,20 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 import causes from "causes";
 import { category, note, position } from "words";
+import { authors, standing } from "words/families";
 
 import type { Day, Move } from "../data/answers";
+import { decidedBy } from "../decisions/entryTypes";
 import { Icon } from "../parts/icons";
 import { dayMonth, dayWeekday, hour } from "../words/dates";
 import { count, t } from "../words/say";
 
+interface MovesProps {
+  days: Day[];
+  most: number;
+  now: string;
+  /** Returns the address of the decision in the entry INDEX. It is omitted for a reader who may not open decisions. */
+  decisionAt?: (index: number) => string;
+}
+
 /** Each cause of each day in words, the newest first; a line opens to its entry in the ledger. */
-export function Moves({ days, most, now }: { days: Day[]; most: number; now: string }) {
+export function Moves({ days, most, now, decisionAt }: MovesProps) {
   const lines = linesOf(days).slice(0, most);
   return (
     <ul class="rows moves">
       {lines.map((line, i) => (
         <li key={`${line.date}${line.move.cause}${line.move.first_index ?? lines.length - i}`}>
-          <Line {...line} now={now} />
+          <Line {...line} now={now} decisionAt={decisionAt} />
         </li>
       ))}
     </ul>
@@ -25,11 +35,11 @@ export const linesOf = (days: Day[]) =>
   days.flatMap(({ date, moves }) => [...moves].reverse().map((move) => ({ date, move })));
 
 /** The causes by which a family lost a turn or a place. They matter even if the number is the same as before. */
-export const isSetback = ({ cause }: Move) => /^own_(transfer_)?(unused|lapsed|revoked|owed|declined|closed|cancelled)$/.test(cause);
+export const isSetback = ({ cause }: Move) => /^own_(transfer_|call_|referral_)?(unused|lapsed|revoked|owed|declined|closed|cancelled)$/.test(cause);
 
 /** Why the number changed last, in one sentence. IS_OWN restricts it to setbacks, for a child without a number. */
 export function LastMove({ days, now, isOwn }: { days: Day[]; now: string; isOwn?: boolean }) {
-  const last = linesOf(days).find(({ move }) => (!isOwn && move.by !== 0) || isSetback(move));
+  const last = linesOf(days).find(({ move }) => (!isOwn && move.by !== 0) || isSetback(move) || move.cause.startsWith("own_lapse_undone"));
   if (!last) return null;
   return (
     <p class="reason">
@@ -42,7 +52,7 @@ export function LastMove({ days, now, isOwn }: { days: Day[]; now: string; isOwn
   );
 }
 
-function Line({ date, move, now }: { date: string; move: Move; now: string }) {
+function Line({ date, move, now, decisionAt }: { date: string; move: Move } & Pick<MovesProps, "now" | "decisionAt">) {
   const entries = move.first_index === move.last_index ? `${move.first_index}` : `${move.first_index}–${move.last_index}`;
   return (
     <details>
@@ -50,6 +60,7 @@ function Line({ date, move, now }: { date: string; move: Move; now: string }) {
         <Amount move={move} />
         <span>
           {causeOf(move)}
+          {move.author && <small>{authors[move.author]}</small>}
           {move.between && <small>{note.between}</small>}
           <span class="quiet day">
             {dayWeekday(date, now)} <Icon name="open" size={16} />
@@ -59,7 +70,8 @@ function Line({ date, move, now }: { date: string; move: Move; now: string }) {
       <p class="quiet">
         {move.time === null
           ? t(position.entry_unnamed, { rule: move.rule })
-          : t(position.entries, { index: entries, rule: move.rule, hour: hour(move.time) })}
+          : t(position.entries, { index: entries, rule: move.rule, hour: hour(move.time) })}{" "}
+        {decisionAt && move.first_index && decidedBy(move) && <a href={decisionAt(move.first_index)}>{standing.decision}</a>}
       </p>
     </details>
   );
@@ -70,7 +82,7 @@ function Amount({ move }: { move: Move }) {
   if (move.by === 0) {
     return (
       <span class="amount">
-        <Icon name={isSetback(move) ? "info" : "check"} />
+        <Icon name={isSetback(move) || decidedBy(move) ? "info" : "check"} />
       </span>
     );
   }
@@ -85,7 +97,7 @@ function Amount({ move }: { move: Move }) {
   );
 }
 
-function causeOf(move: Move): string {
+export function causeOf(move: Move): string {
   return t(causes[move.cause], {
     n: move.count,
     ratio: move.ratio ?? "",

@@ -8,6 +8,7 @@ import { form, next } from "words/families";
 import type { Application, Changes, Territory } from "../data/answers";
 import type { Child } from "../data/children";
 import { useSending } from "../data/sending";
+import { isStaff } from "../decisions/entryTypes";
 import { Button } from "../parts/button";
 import { dayWeekday } from "../words/dates";
 import { t } from "../words/say";
@@ -35,14 +36,20 @@ export function NextStep({ application, territory, child, isWrongCode, family, c
   const sending = useSending(`next.${number}`, again, again);
   const claim = useSending(`claim.${number}`, again, again);
   const until = application.family?.until;
-  const forms = useForms(state === "enrolled" || (!!child && (state === "referred" || state === "resting")) || family.reach === "none" || family.reach === "unreached");
+  const isRemoved = state === "withdrawn" && isStaff(application.ended_by);
+  const forms = useForms(state === "enrolled" || (!!child && (state === "referred" || state === "resting" || isRemoved)) || family.reach === "none" || family.reach === "unreached");
   const pause = state === "paused" && lastDay && <p>{t(sentences.paused, { date: dayWeekday(lastDay) })}</p>;
 
   if (state === "enrolled") return forms ? <forms.TransferStep {...{ application, territory, child, family, changes, sending, again }} /> : null;
   if (state === "withdrawn") {
     return (
       <Card>
-        <p>{sentences.withdrawn}</p>
+        {isRemoved && child && forms ? <forms.FinalDecision {...{ application, territory, child }} /> : <p>{sentences.withdrawn}</p>}
+        {isRemoved && !child && (
+          <p>
+            <a href={`/${language}/receipt/${number}`}>{next.code_decision}</a>
+          </p>
+        )}
       </Card>
     );
   }

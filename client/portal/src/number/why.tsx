@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { language } from "calendar";
 import { button, position } from "words";
 import { standing } from "words/families";
 
@@ -9,7 +10,8 @@ import { t } from "../words/say";
 import { linesOf, Moves } from "./moves";
 import { Stairs } from "./stairs";
 
-const DAYS = 90;
+/** The length of a history, unless the request names its start. */
+export const HISTORY_DAYS = 90;
 
 interface WhyProps {
   application: Application;
@@ -25,6 +27,7 @@ export function Why({ application, changes, most, onMore }: WhyProps) {
   const { state, ahead } = application;
   const privileged = ahead ? ahead.out_of_turn + ahead.first_priority : 0;
   const isAll = linesOf(days).length <= most;
+  const decisionAt = application.family && ((index: number) => `/${language}/decision/${application.application}/${index}`);
   return (
     <section id="why">
       <h2>{state === "waiting" ? position.why : standing.history}</h2>
@@ -38,12 +41,12 @@ export function Why({ application, changes, most, onMore }: WhyProps) {
           <p class="quiet">{position.higher}</p>
           <Stairs
             days={days}
-            from={changes.from ?? addDays(application.as_of, -DAYS)}
+            from={changes.from ?? addDays(application.as_of, -HISTORY_DAYS)}
             today={application.as_of.slice(0, 10)}
           />
         </>
       )}
-      <Moves days={days} most={most} now={application.as_of} />
+      <Moves days={days} most={most} now={application.as_of} decisionAt={decisionAt} />
       {(!isAll || changes.more) && <Button onClick={() => onMore(isAll)}>{button.more}</Button>}
     </section>
   );

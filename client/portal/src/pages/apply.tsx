@@ -158,7 +158,7 @@ function Apply() {
         </>
       }
     >
-      {!question && <Send onSend={send} />}
+      {!question && <Send answers={answers} contacts={town?.contacts} onAnswer={(answer) => setAnswers({ ...answers, ...answer })} onSend={send} />}
     </Frame>
   );
 }

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 import { language } from "calendar";
-import { help, how, privileges, receipt, town_search } from "words/families";
+import { apply, help, how, objecting, privileges, receipt, town_search } from "words/families";
 
 import { useRules } from "../data/config";
 import { Button } from "../parts/button";
 import { Frame } from "../parts/frame";
+import { Grounds } from "../parts/grounds";
 import { useTownQuestion } from "../parts/homeTown";
-import { address } from "../words/say";
+import { WhereToObject } from "../parts/objections";
+import { address, t } from "../words/say";
 
 export const title = help.title;
 
-const PRIVILEGES = ["service", "large", "disability", "orphan", "needs"] as const;
-
 export function Page() {
   const { town, question } = useTownQuestion(town_search.for_help);
-  const { department, phone, address: place, hours, url } = town?.contacts ?? {};
+  const { department, phone, address: place, hours, url, objections } = town?.contacts ?? {};
   const code = <a href={`/${language}/receipt`}>{receipt.enter}</a>;
   const rules = useRules();
   const points = [
@@ -22,8 +22,10 @@ export function Page() {
     [help.code, help.code_how],
     [help.stranger, help.stranger_how],
     [help.iin, rules >= 5 ? help.iin_correct : help.iin_how],
+    [apply.no_iin, apply.no_iin_how],
     [help.twins, help.twins_how],
     [help.offline, help.offline_how],
+    ...(town?.settings.protect_deadlines ? [[how.outage, how.outage_how]] : []),
     [help.town, help.town_how],
     [help.money, help.money_how],
   ];
@@ -70,6 +72,17 @@ export function Page() {
           </li>
         ))}
       </ul>
+      <section id="objections" class="prose">
+        <h2>{objecting.title}</h2>
+        <p>
+          {objecting.how} {objections?.days && t(objecting.days, { n: objections.days })}
+        </p>
+        <p>{objecting.automated}</p>
+        <WhereToObject contacts={town?.contacts} />
+        <p>
+          <a href={`/${language}/privacy`}>{help.privacy}</a>
+        </p>
+      </section>
       <section id="transfers">
         <h2>{help.transfers}</h2>
         <p>{help.free}</p>
@@ -85,14 +98,7 @@ export function Page() {
       <section id="privileges">
         <h2>{how.documents}</h2>
         <p>{privileges.how}</p>
-        <ul class="rows open points">
-          {PRIVILEGES.map((name) => (
-            <li key={name}>
-              <h3>{privileges[name]}</h3>
-              <p>{privileges[`${name}_how`]}</p>
-            </li>
-          ))}
-        </ul>
+        <Grounds contacts={town?.contacts} />
       </section>
     </Frame>
   );

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The queue on one page, with the figures of this phone's town. */
 import { language } from "calendar";
-import { how, town_search } from "words/families";
+import { apply, how, objecting, privileges, town_search } from "words/families";
 
+import { type Ground, groundsOf } from "../data/grounds";
 import { Frame } from "../parts/frame";
 import { useTownQuestion } from "../parts/homeTown";
 import { t } from "../words/say";
@@ -23,6 +24,7 @@ const USUAL = {
   by_wishes: false,
   halted: false,
   transfers: false,
+  protect_deadlines: false,
 };
 
 export function Page() {
@@ -34,29 +36,36 @@ export function Page() {
   const byTurn = [
     [t(how.evening, { hour: evening }), how.evening_how],
     [t(how.morning, { hour: morning }), how.morning_how, days],
+    [how.one_list, how.one_list_how],
     [how.rest, how.rest_how],
   ];
   const byWishes = [
     [how.wishes, how.wishes_how],
     [t(how.evening, { hour: evening }), how.given_evening_how],
     [t(how.given, { hour: morning }), how.given_how],
-    [how.silent, how.silent_how, days],
+    [how.silent, how.silent_how, days, how.one_list_how],
     [how.unwanted, how.unwanted_how],
   ];
+  const whoIs = (wanted: Ground["category"]) => {
+    const names = groundsOf(town?.contacts).flatMap(({ category, name }) => (category === wanted ? name.replace(/\.?$/, ".") : []));
+    return names.length > 0 ? [how[wanted], how.grounds, ...names] : [how[wanted], privileges.ask];
+  };
   const points = [
     ...(settings.halted ? [[how.halted, how.halted_how]] : []),
     [how.home, how.home_how],
+    [apply.no_iin, apply.no_iin_how],
     [how.town, how.town_how],
     [how.kinds, how.kinds_how],
     [how.daily, how.daily_how],
     ...(isByWishes ? byWishes : byTurn),
     [how.order, t(how.order_how, { a, b })],
-    [how.out_of_turn, how.out_of_turn_how],
-    [how.first_priority, how.first_priority_how],
+    whoIs("out_of_turn"),
+    whoIs("first_priority"),
     [how.back, how.back_how],
     [how.kept, how.kept_how, unused_limit > 0 ? t(how.ready, { n: unused_limit }) : ""],
     [how.papers, t(how.papers_how, { n: settings.referral_days })],
     [how.lapsed, how.lapsed_how, stop_list_days > 0 ? t(how.stop, { n: stop_list_days }) : "", isByWishes ? how.lapsed_ready : ""],
+    ...(settings.protect_deadlines ? [[how.outage, how.outage_how]] : []),
     ...(settings.transfers ? [[how.transfer, how.transfer_how]] : []),
   ];
   return (
@@ -77,7 +86,7 @@ export function Page() {
         </>
       }
     >
-      <ul class="rows open points">
+      <ul class="rows open points verbatim">
         {points.map(([heading, ...lines]) => (
           <li key={heading}>
             <h2>{heading}</h2>
@@ -92,6 +101,9 @@ export function Page() {
       )}
       <p>
         <a href={`/${language}/help#privileges`}>{how.documents}</a>
+      </p>
+      <p>
+        <a href={`/${language}/help#objections`}>{objecting.title}</a>
       </p>
     </Frame>
   );

@@ -3,22 +3,23 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { button, listed, position, turn } from "words";
-import { standing } from "words/families";
+import { authors, standing } from "words/families";
 
 import type { Application, Changes, Forecast, Territory } from "../data/answers";
 import { type Problem, useAsk } from "../data/ask";
 import { type Child, childOf, keepChild, takeCode } from "../data/children";
 import { useLive } from "../data/live";
 import { chooseTown, useTerritory } from "../data/territories";
+import { decidedBy } from "../decisions/entryTypes";
 import { Acts } from "../number/acts";
 import { useFamily, useForms } from "../number/family";
-import { LastMove } from "../number/moves";
+import { LastMove, linesOf } from "../number/moves";
 import { NextStep } from "../number/next";
 import { NumberCard, QueueLine, standingOf } from "../number/number";
 import { Confirmed, Telling } from "../number/telling";
 import { TurnHead } from "../number/turn";
 import { Wait } from "../number/wait";
-import { Why } from "../number/why";
+import { HISTORY_DAYS, Why } from "../number/why";
 import { Failed, NotLoaded } from "../parts/failed";
 import { Find } from "../parts/find";
 import { Frame } from "../parts/frame";
@@ -97,7 +98,7 @@ function useApplication({ number, first }: Opened, onMoved: () => void) {
     application ? `application=${number}` : null,
     "position",
     (told) => {
-      if (!application || (told.state === application.state && told.position === application.position)) return;
+      if (!application || (told.state === application.state && told.position === application.position && told.category === application.category)) return;
       if (child) asked.again(); // A family sees more.
       else asked.take(told);
       onMoved();
@@ -118,11 +119,14 @@ function Position() {
   const { number, first } = opened;
   const [from, setFrom] = useState("");
   const [most, setMost] = useState(LINES);
-  const changes = useAsk<Changes>(number > 0 ? `applications/${number}/changes?causes=2${from}` : null, { code: childOf(number)?.code }, first?.changes);
+  const changes = useAsk<Changes>(number > 0 ? `applications/${number}/changes?causes=3${from}` : null, { code: childOf(number)?.code }, first?.changes);
   const { child, application, problem, again } = useApplication(opened, changes.again);
   const loaded = useTerritory(first?.territory ? undefined : application?.territory).value;
   const town = first?.territory ?? loaded;
   const forms = useForms(!!application?.ending);
+  // A decision is announced until the last day to object, even if that is beyond the usual history.
+  const needsAll = !!child && (town?.contacts.objections?.days ?? 0) >= HISTORY_DAYS;
+  useEffect(() => void (needsAll && setFrom("&from=all")), [needsAll]);
 
   if (!application) {
     if (problem?.status === 404 || !(number > 0)) return <Unknown number={number} />;
@@ -175,7 +179,10 @@ function Known({ application, town, child, isWrongCode, problem, changes, most, 
   const isAttending = !!child && !!application.family?.attends;
   /** The notifier keeps addresses only while a family waits for something. */
   const hasTelling = !hasEnded || (isAttending && application.family!.wishes!.length > 0);
-  const forms = useForms(family.hasList || (!!child && (state === "enrolled" || state === "referred")));
+  /** Each new decision makes the page read the reasons again. */
+  const decisionCount = hasEnded && !isAttending ? 0 : linesOf(changes?.days ?? []).filter(({ move }) => decidedBy(move)).length;
+  const hasNotice = decisionCount > 0 || !!application.family?.lapse;
+  const forms = useForms(family.hasList || (!!child && (state === "enrolled" || state === "referred" || hasNotice)));
   useEffect(() => {
     if (location.hash === "#wishes") document.getElementById("wishes")?.scrollIntoView();
   }, [forms]);
@@ -205,6 +212,8 @@ function Known({ application, town, child, isWrongCode, problem, changes, most, 
         </section>
       )}
       {forms === null && !(hasTelling && family.hasNotifications) && <NotLoaded />}
+      {forms && child && <forms.LapseNotice application={application} territory={town} />}
+      {forms && child && changes && decisionCount > 0 && <forms.RecentDecisions key={decisionCount} territory={town} {...{ application, child, changes }} />}
       {forms && family.hasList && <forms.Wishes {...family} {...{ application, byWishes }} />}
       {forms && isAttending && <forms.TransferList {...{ application, town, family }} />}
       {child && hasTelling && family.hasNotifications && (
@@ -243,6 +252,7 @@ function Head({ application, territory, changes, children }: HeadProps) {
       {state === "waiting" && <NumberCard application={application} changes={changes} />}
       {state === "called" && <TurnHead application={application} territory={territory} />}
       {state !== "waiting" && state !== "called" && (children || <h1 class="word">{standingOf(application)}</h1>)}
+      {state === "withdrawn" && application.ended_by && <p>{authors[application.ended_by]}</p>}
       {state === "resting" && changes && <LastMove days={changes.days.slice(0, 1)} now={application.as_of} isOwn />}
     </div>
   );

@@ -20,10 +20,16 @@ const GRANT = 19;
 const GRANT_SIZE = 48;
 const APPLICATION = 32;
 
+const applicationIn = (record: Bytes) => Number(new DataView(record.buffer, record.byteOffset).getBigUint64(APPLICATION, true));
+
 function calledIn(record: Bytes): number | undefined {
   if (record[1] !== GRANT || record.length !== GRANT_SIZE) return undefined;
-  return Number(new DataView(record.buffer, record.byteOffset).getBigUint64(APPLICATION, true));
+  return applicationIn(record);
 }
+
+/** Whether the proven record is a command of TYPE for APPLICATION. Such a command's fields begin like those of a `grant`. */
+export const isCommandFor = ({ record }: EntryProof, type: number, application: number): boolean =>
+  record[1] === type && record.length >= APPLICATION + 8 && applicationIn(record) === application;
 
 const FIRST_LINE = "c2sp.org/tlog-proof@v1";
 

@@ -11,6 +11,7 @@ import type { Application, Changes, Territory, Transfer } from "../data/answers"
 import type { Child } from "../data/children";
 import { useRules } from "../data/config";
 import type { Sending } from "../data/sending";
+import { FinalDecision } from "../decisions/notices";
 import { Outcome } from "../number/acts";
 import type { Family } from "../number/family";
 import { findTask } from "../number/progress";
@@ -71,7 +72,9 @@ export function TransferStep({ application, territory, child, family, changes, s
   return (
     <section class="card next">
       {attends === null ? (
-        <NoPlace territory={territory} news={news} />
+        <FinalDecision {...{ application, territory, child }}>
+          <NoPlace territory={territory} news={news} />
+        </FinalDecision>
       ) : transfer ? (
         <Move key={transfer.destination} {...{ application, transfer, child, family, sending }} />
       ) : (

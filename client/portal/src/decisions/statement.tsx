@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The parts of a decision that the application's page and the printed page share. */
+import type { VNode } from "preact";
+import { button, network } from "words";
+import { authors, decided } from "words/families";
+
+import type { Contacts } from "../data/answers";
+import { causeOf } from "../number/moves";
+import { WhereToObject } from "../parts/objections";
+import { fullDate } from "../words/dates";
+import { t } from "../words/say";
+import { type Decision, lastDayToObject } from "./decisions";
+import type { Reasons } from "./reasons";
+
+/** What was decided, by whom, when and why. */
+export function Statement({ decision, reasons }: { decision: Decision; reasons: Reasons }): VNode {
+  const { date, move, effects, reason } = decision;
+  return (
+    <>
+      <h2>{effects.map(causeOf).join(". ")}</h2>
+      <p>
+        {authors[move.author!]} · <span class="whole">{fullDate(date)}</span>
+      </p>
+      <h3>{decided.reason}</h3>
+      {reason ? <p class="verbatim">{reason.reason}</p> : <MissingReason {...reasons} />}
+    </>
+  );
+}
+
+function MissingReason({ all, problem, again }: Reasons): VNode {
+  if (!problem) return <p>{all ? decided.no_reason : network.loading}</p>;
+  return (
+    <p role="status">
+      {decided.reason_failed}{" "}
+      <button type="button" class="plain screen" onClick={again}>
+        {button.again}
+      </button>
+    </p>
+  );
+}
+
+/** Where and by when to object to a decision of DATE. */
+export function Objection({ date, now, contacts }: { date: string; now: string; contacts?: Contacts }): VNode {
+  const lastDay = lastDayToObject(date, contacts);
+  return (
+    <>
+      <h3>{decided.object}</h3>
+      <p>{lastDay ? t(lastDay < now.slice(0, 10) ? decided.object_past : decided.object_by, { date: fullDate(lastDay) }) : decided.object_soon}</p>
+      <WhereToObject contacts={contacts} />
+    </>
+  );
+}
