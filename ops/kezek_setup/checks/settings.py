@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Checks what the operator has to keep in order: keys, witnesses, holidays and the confinement of reads."""
+"""Checks what the operator has to keep in order: keys, witnesses, holidays, deadlines and confined reads."""
 import datetime
 from collections.abc import Iterator
 
@@ -8,6 +8,8 @@ from kezek_setup.checks.finding import (CHORE_GRACE_S, ELSEWHERE, UNREACHABLE, F
                                         service_failed, unknown, verdict)
 from kezek_setup.checks.survey import Machine
 from kezek_setup.parts import cluster, confinement, history, holidays, log_identity, node, portal, recovery, witnesses
+
+TERRITORIES_SHOWN = 5
 
 
 def problems_of_administrators(machine: Machine) -> Iterator[Problem]:
@@ -85,6 +87,22 @@ def check_holidays(machine: Machine) -> Finding:
              "Also enter Constitution Day, Kurban Ait, and the days off that the government moves."], CHORE_GRACE_S)])
     return Finding("ok", f"the fixed public holidays of the next {holidays.HORIZON_DAYS} days are entered; "
                          "Constitution Day, Kurban Ait and moved days off are not checked")
+
+
+def check_deadlines(machine: Machine) -> Finding:
+    """The setting is each department's decision, so its absence is never a problem."""
+    if not machine.has_quorum:
+        return UNREACHABLE
+    territories = machine.cluster.rows("territory", "list")
+    exposed = [row["territory"] for row in territories if not row["protect_deadlines"]]
+    if not exposed:
+        return Finding("ok", "every territory extends families' deadlines after an outage of the cluster")
+    advice = [machine.on_first(f"{cluster.typed_command()} policy set {number} --protect-deadlines true")
+              for number in exposed[:TERRITORIES_SHOWN]]
+    if len(exposed) > TERRITORIES_SHOWN:
+        advice.append("`kezek territory list -o json` shows the others.")
+    return Finding("-", f"families can lose places in an outage in {len(exposed)} of {len(territories)} territories",
+                   ["Recommended, once all nodes are upgraded and the department agrees:", *advice])
 
 
 def check_reads(machine: Machine) -> Finding:

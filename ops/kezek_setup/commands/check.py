@@ -18,7 +18,7 @@ from kezek_setup.checks.finding import Finding, Problem
 from kezek_setup.checks.machines import check_machines, check_portals, check_upkeep
 from kezek_setup.checks.nodes import check_clocks, check_quorum
 from kezek_setup.checks.services import check_disks, check_services
-from kezek_setup.checks.settings import check_holidays, check_keys, check_reads, check_witnesses
+from kezek_setup.checks.settings import check_deadlines, check_holidays, check_keys, check_reads, check_witnesses
 from kezek_setup.checks.survey import Machine
 from kezek_setup.parts import cluster, portal
 
@@ -34,7 +34,8 @@ CHECKS: dict[str, Callable[[Machine], Finding]] = {
     "machines": check_machines, "services": check_services, "quorum": check_quorum, "portals": check_portals,
     "clocks": check_clocks, "disks": check_disks, "certificate": check_certificate, "keys": check_keys,
     "mail": check_mail, "channels": check_channels, "backup": check_backup, "witnesses": check_witnesses,
-    "holidays": check_holidays, "reads": check_reads, "alerts": check_alerts, "upkeep": check_upkeep,
+    "holidays": check_holidays, "deadlines": check_deadlines, "reads": check_reads, "alerts": check_alerts,
+    "upkeep": check_upkeep,
 }
 
 

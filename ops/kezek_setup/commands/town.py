@@ -67,6 +67,13 @@ def name_territory(administrator: cluster.Cluster, answers: questions.Answers, a
                           f"--utc-offset-minutes={wanted['utc_offset_minutes']}")
 
 
+def protect_deadlines(state: State, administrator: cluster.Cluster) -> None:
+    """Sets R55 for a new town, also after an interruption. A town that has got its recovery file keeps its choice."""
+    territory = administrator.rows("territory", "list")[0]
+    if not state.recovery and not territory["protect_deadlines"]:
+        administrator.run("policy", "set", str(territory["territory"]), "--protect-deadlines=true")
+
+
 def publish(state: State, fallback: web.Site | None = None) -> None:
     """Serves the portal over HTTPS. FALLBACK is served until certbot has a certificate."""
     answers, domain = state.answers, state.answers["domain"]
@@ -145,6 +152,7 @@ def run(arguments: argparse.Namespace) -> int:
         cluster.offer_key_to_root()
         with cluster.connect(cluster.Key.read(paths.MACHINE_KEY)) as administrator:
             name_territory(administrator, answers, arguments)
+            protect_deadlines(state, administrator)
             recovery.ensure(state, administrator, answers["domain"])
             say("Starting the gateway and the notifier")
             portal.grant_rights(administrator)

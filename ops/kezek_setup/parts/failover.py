@@ -15,7 +15,7 @@ from kezek_setup.parts import portal
 RELAY = "127.0.0.1:7006"
 RELAYED_NAME = "relay.invalid"
 SYSTEM_AUTHORITIES = "/etc/ssl/certs/ca-certificates.crt"
-NOTIFIER_PATHS = "^/api/v1/(applications/[0-9]+/addresses|territories/[0-9]+/contacts|actors/[0-9]+/looks)"
+NOTIFIER_PATHS = "^/api/v1/(applications/[0-9]+/(addresses|decisions)|territories/[0-9]+/contacts|actors/[0-9]+/looks)"
 INVITATION_PATHS = "^/api/v1/(territories/[0-9]+/invitations|invitations/)"
 SLOW_PATHS = "^/api/v1/(.*/)?(trial|overview)$"
 NOTIFIER_TIMEOUT_S = 5

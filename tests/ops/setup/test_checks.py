@@ -20,7 +20,7 @@ from kezek_setup.base import network, paths, system
 from kezek_setup.base.state import Guest, State
 from kezek_setup.checks import certificate, incidents, machines, peers, survey
 from kezek_setup.checks.peers import Peer
-from kezek_setup.commands import check
+from kezek_setup.commands import check, town
 from kezek_setup.parts import alerts, cluster, history, holidays, mail, roster, statements, web
 from kezek_setup.transfer import mailbox
 
@@ -99,6 +99,23 @@ class Town(sandbox.Sandbox):
         self.patch(history, "scan", mock.Mock())
         self.patch(holidays, "missing", lambda *_: [])
         self.turns("holidays", holidays, {"missing": lambda *_: ["2027-01-01"]}, "calendar set 2027-01-01")
+
+    def test_protected_deadlines_are_recommended_without_an_alert(self):
+        self.rows["territory"] = [{"territory": n, "protect_deadlines": True} for n in range(1, 100)]
+        self.turns("deadlines", self.machine, {"has_quorum": False}, "cannot be checked", "-")
+        self.turns("deadlines", self.rows["territory"][6], {"protect_deadlines": False},
+                   "policy set 7 --protect-deadlines true", "-")
+        for row in self.rows["territory"]:
+            row["protect_deadlines"] = False
+        found = self.found("deadlines")
+        self.assertEqual((found.problems, len(found.advice)), ([], 7))
+
+    def test_the_setup_protects_the_deadlines_of_a_new_town_only(self):
+        for recovery, is_set in ({"recipient": "age1"}, False), ({}, True), ({}, False):
+            self.machine.cluster.run.assert_not_called()
+            self.rows["territory"] = [{"territory": 1, "protect_deadlines": is_set}]
+            town.protect_deadlines(State(recovery=recovery), self.machine.cluster)
+        self.machine.cluster.run.assert_called_once_with("policy", "set", "1", "--protect-deadlines=true")
 
     def test_machines_and_portals(self):
         _, third, backup = self.machine.others

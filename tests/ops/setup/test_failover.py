@@ -19,6 +19,7 @@ import cluster  # noqa: E402
 FIRST, SECOND, VISITOR = "127.0.0.2", "127.0.0.3", "127.0.0.9"
 FAMILY_PATHS = ("/kk/", "/api/v1/applications", "/api/v1/applications/7/claim", "/api/v1/events")
 FIRST_MACHINE_PATHS = [f"/api/v1/{path}" for path in (
+    "applications/7/decisions",
     "applications/7/addresses/offered", "territories/1/contacts", "actors/7/looks", "territories/1/invitations",
     "territories/1/invitations/reserve", "invitations/use")]
 
