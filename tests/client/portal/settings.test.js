@@ -184,6 +184,45 @@ test("transfers are accessible and fit (matrix)", () => {
   return work(BLANK, answers, (page) => inspectScreens(page, answers, screens));
 });
 
+/** Like makeVersion5(), at version 6. */
+function makeVersion6(settings) {
+  const { sent, answers } = makeVersion5({ protect_deadlines: false, ...settings });
+  return { sent, answers: { ...answers, config: { ...answers.config, rules: 6 } } };
+}
+
+test("deadlines are protected with a territory's first settings, and otherwise only on request", async () => {
+  const cases = [
+    ["a new territory", makeVersion6({ register_closed: false }), undefined, true],
+    ["one that declines", makeVersion6({ register_closed: false }), "false", false],
+    ["an existing one", makeVersion6({ referral_days: 7 }), undefined, false],
+    ["one that follows the advice", makeVersion6({ referral_days: 7 }), "true", true],
+    ["version 5", makeVersion5({ register_closed: false, protect_deadlines: false }), undefined, false],
+  ];
+  for (const [name, { sent, answers }, choice, isSet] of cases) {
+    await open(async (page) => {
+      await change(page, "Таңдау мерзімі");
+      await page.fill("#access_days", "5");
+      if (choice) {
+        await change(page, "кеңес береміз");
+        await page.check(`#protect_deadlines [value=${choice}]`);
+      }
+      await write(page);
+      await page.getByText("Жазылды.").waitFor();
+      assert.equal(await page.getByText("кеңес береміз").count(), Number(!isSet && answers.config.rules === 6), name);
+    }, answers);
+    assert.deepEqual([sent[0][0] === 5, sent[0].at(-1) === 2], [isSet, isSet], name);
+  }
+});
+
+test("the protection of deadlines is accessible and fits (matrix)", () => {
+  const switchOn = async (page) => {
+    await page.locator(".entry .plain").first().click();
+    await page.check("#protect_deadlines [value=true]");
+  };
+  const answers = office([actor("administrator")]);
+  return work(BLANK, answers, (page) => inspectScreens(page, answers, [["settings-protection", "/staff/settings", () => makeVersion6().answers, switchOn, ".notice"]]));
+});
+
 test("older nodes, a closed register and a new town are told as what they are", async () => {
   const answers = {
     config: { ...town().config, rules: 3 },

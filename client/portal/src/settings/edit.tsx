@@ -26,6 +26,7 @@ const LABELS: Partial<Record<Name, string>> = {
 const CHOICES: Partial<Record<Name, [value: string, label: string][]>> = {
   by_wishes: [["false", setting.by_hand], ["true", setting.by_wishes]],
   transfers: [["false", setting.transfers_off], ["true", setting.transfers_on]],
+  protect_deadlines: [["false", setting.protection_off], ["true", setting.protection_on]],
   access_unit: [["working", setting.only_working], ["calendar", setting.all_days]],
   halted: [["false", setting.daily], ["true", setting.halted]],
   register_closed: [["false", setting.open], ["true", setting.closed]],

@@ -19,6 +19,7 @@ const usual: Settings = {
   by_wishes: false,
   halted: false,
   transfers: false,
+  protect_deadlines: false,
 };
 
 test("every setting is shown, and each once", () => {

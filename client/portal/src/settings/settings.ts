@@ -4,6 +4,7 @@ import { setting, settings as words } from "words/settings";
 
 import type { Settings } from "../data/answers";
 import { t } from "../words/say";
+import { PROTECTION_RULES } from "./protection";
 
 export type Name = keyof Settings;
 
@@ -15,6 +16,10 @@ export interface Setting {
   means: (settings: Settings) => string;
   /** What else an administrator should know before changing it. */
   follows?: (settings: Settings) => string[];
+  /** The version of the rules before which it is not shown. */
+  since?: number;
+  /** A replay of the territory's history cannot show its effect. */
+  isUnsimulated?: true;
 }
 
 const daysOf = ({ access_unit, access_days: n }: Settings) => t(access_unit === "working" ? setting.working : setting.calendar, { n });
@@ -25,7 +30,18 @@ function pauseOf({ stop_list_days: days, by_wishes }: Settings): string {
   return by_wishes ? `${setting.stop_how} ${setting.then_ready}` : setting.stop_how;
 }
 
+export const PROTECTION: Setting = {
+  names: ["protect_deadlines"],
+  title: setting.protection,
+  value: ({ protect_deadlines }) => (protect_deadlines ? setting.protection_on : setting.protection_off),
+  means: ({ protect_deadlines }) => (protect_deadlines ? setting.protection_on_how : setting.protection_off_how),
+  follows: ({ protect_deadlines }) => (protect_deadlines ? [setting.protection_limits] : []),
+  since: PROTECTION_RULES,
+  isUnsimulated: true,
+};
+
 export const SETTINGS: Setting[] = [
+  PROTECTION,
   {
     names: ["by_wishes"],
     title: setting.way,
@@ -39,6 +55,8 @@ export const SETTINGS: Setting[] = [
     means: ({ transfers }) => (transfers ? setting.transfers_on_how : setting.transfers_off_how),
     follows: ({ transfers }) =>
       transfers ? [setting.transfers_safe, setting.transfers_one_place, setting.transfers_by_wishes] : [setting.transfers_go_on, setting.transfers_apply_again],
+    since: 5,
+    isUnsimulated: true,
   },
   { names: ["access_days", "access_unit"], title: setting.access, value: daysOf, means: () => setting.access_how },
   {

@@ -8,7 +8,8 @@ import type { Settings, Territory } from "../../data/answers";
 import { useRules } from "../../data/config";
 import { Button } from "../../parts/button";
 import { Edit } from "../../settings/edit";
-import { changesOf, fromTo, type Name, read, SETTINGS, type Setting, type Typed, wrongIn } from "../../settings/settings";
+import { getsProtection } from "../../settings/protection";
+import { changesOf, fromTo, type Name, PROTECTION, read, SETTINGS, type Setting, type Typed, wrongIn } from "../../settings/settings";
 import { Trial } from "../../settings/trial";
 import { WithoutWishes } from "../../settings/withoutWishes";
 import type { Actor } from "../../staff/answers";
@@ -51,19 +52,20 @@ interface RulesProps {
 
 function Rules({ session, actor, town, rules, onWritten, onChanged }: RulesProps) {
   const { territory, settings: now } = town;
-  const [typed, setTyped] = useState<Typed>({});
+  const [chosen, setChosen] = useState<Typed>({});
   const [last, setLast] = useState<Setting>();
   const [before, setBefore] = useState<Settings>();
   const [isWritten, setWritten] = useState(false);
   const shown = useRef(now);
   const writing = useWriting(session, actor);
+  const isFirstChange = getsProtection(now, rules) && changesOf(now, read(now, chosen)).length > 0;
+  const typed = isFirstChange ? { protect_deadlines: "true", ...chosen } : chosen;
   const wanted = read(now, typed);
   const wrong = wrongIn(wanted);
   const changes = Object.keys(wrong).length === 0 ? changesOf(now, wanted) : [];
   const place = last && changes.includes(last) ? last : changes[0];
-  const offered = SETTINGS.filter(({ names }) => rules >= 5 || !names.includes("transfers"));
-  /** The simulation replays the queue, and nobody knows which families would have asked for a transfer. */
-  const changesQueue = changes.some(({ names }) => !names.includes("transfers"));
+  const offered = SETTINGS.filter(({ since = 0 }) => rules >= since);
+  const changesQueue = changes.some(({ isUnsimulated }) => !isUnsimulated);
 
   useEffect(() => {
     if (changesOf(shown.current, now).length > 0) setBefore(shown.current);
@@ -76,14 +78,14 @@ function Rules({ session, actor, town, rules, onWritten, onChanged }: RulesProps
     if (!(await writing.send("policies", policy, { seen: now }))) return onChanged();
     shown.current = wanted;
     setBefore(undefined);
-    setTyped({});
+    setChosen({});
     setWritten(true);
     onWritten(wanted);
   }
   /** Takes what was typed for ONE; nothing: it stays as it is. */
   function type(one: Setting, more: Typed) {
-    const others = Object.entries(typed).filter(([name]) => !one.names.includes(name as Name) || name in more);
-    setTyped({ ...Object.fromEntries(others), ...more });
+    const others = Object.entries(chosen).filter(([name]) => !one.names.includes(name as Name) || name in more);
+    setChosen({ ...Object.fromEntries(others), ...more });
     setLast(one);
     setWritten(false);
     writing.forget();
@@ -109,6 +111,7 @@ function Rules({ session, actor, town, rules, onWritten, onChanged }: RulesProps
                 <div class="notice">
                   <h2>{words.changes}</h2>
                   <Changes old={now} now={wanted} />
+                  {isFirstChange && !chosen.protect_deadlines && <p class="note">{words.protection_added}</p>}
                   {wanted.by_wishes && !now.by_wishes && <WithoutWishes session={session} territory={territory} />}
                   {changesQueue && <p class="quiet">{words.kept}</p>}
                   {changesQueue && <Trial key={JSON.stringify(wanted)} session={session} territory={territory} now={now} wanted={wanted} />}
@@ -176,6 +179,7 @@ function Row({ of, rules, now, typed, wrong, onType }: RowProps) {
           {of.title}
           <p class="bold">{of.value(now)}</p>
           <p class="quiet">{of.means(now)}</p>
+          {of === PROTECTION && !now.protect_deadlines && <p class="bold note">{words.recommended}</p>}
         </div>
         {!isFinal && (
           <button class="plain" type="button" onClick={toggle} aria-expanded={isOpen} aria-label={`${act}: ${of.title}`}>

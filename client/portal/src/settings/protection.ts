@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Decides when the portal adds `protect_deadlines` (R55) to a change of the settings. */
+import type { Settings } from "../data/answers";
+
+export const PROTECTION_RULES = 6;
+
+/** The settings of a territory without any policy (R11). */
+const DEFAULTS: Required<Settings> = {
+  evening: "18:00",
+  morning: "07:00",
+  first_priority: 1,
+  general: 3,
+  access_days: 3,
+  access_unit: "working",
+  referral_days: 5,
+  stop_list_days: 0,
+  unused_limit: 3,
+  register_closed: false,
+  by_wishes: false,
+  halted: false,
+  transfers: false,
+  protect_deadlines: false,
+};
+
+/** A territory gets the protection with its first settings. Any other territory decides for itself. */
+export const getsProtection = (now: Settings, rules: number): boolean =>
+  rules >= PROTECTION_RULES && Object.entries(DEFAULTS).every(([name, value]) => now[name as keyof Settings] === value);
