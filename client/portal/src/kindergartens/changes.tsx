@@ -2,9 +2,11 @@
 /** Shows how the facts of a kindergarten or a department differ between two versions. */
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
+import { category as categories } from "words";
 import { kindergartens as words } from "words/kindergartens";
 
-import { differingKeys } from "./content";
+import { BUILT_IN_GROUNDS } from "../data/grounds";
+import { differingKeys, objectionsOf, PRIVILEGES, storedGroundsOf, versionsOf } from "./content";
 import { labelOf } from "./fields";
 import { factText } from "./groups";
 import type { Content } from "./stored";
@@ -14,12 +16,24 @@ interface Versions {
   after: Content;
 }
 
+const joined = (...texts: unknown[]): string => texts.flatMap(versionsOf).join(" / ");
+
+function groundText({ id, name, document, category }: Content): string {
+  const privilege = PRIVILEGES.find((one) => one === category);
+  return joined(name ?? BUILT_IN_GROUNDS.find((one) => one.id === id)?.name ?? id, document, privilege && categories[privilege]);
+}
+
+function textOf(content: Content, key: string): string {
+  if (key === "grounds") return storedGroundsOf(content).map(groundText).join("; ");
+  return key === "objections" ? joined(objectionsOf(content).where, objectionsOf(content).days) : factText(content, key);
+}
+
 export const Changes = ({ before, after }: Versions): JSX.Element => (
   <>
     {differingKeys(before, after).map((key) => (
       <p key={key} class="small">
         <span class="quiet">{labelOf(key)}: </span>
-        {factText(before, key) || words.empty} → <b>{factText(after, key) || words.empty}</b>
+        {textOf(before, key) || words.empty} → <b>{textOf(after, key) || words.empty}</b>
       </p>
     ))}
   </>

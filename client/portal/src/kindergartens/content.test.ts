@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { KINDERGARTEN_TEXTS, kindergartenFaults, rebase, territoryFaults, tidy } from "./content";
+import { KINDERGARTEN_TEXTS, kindergartenFaults, rebase, territoryFaults, tidy, tidyTerritory } from "./content";
 import { excessOf, keyOf, shortNameOf } from "./names";
 
 test("tidying keeps unknown keys and other languages, and drops only what is empty", () => {
@@ -16,6 +16,15 @@ test("what the gateway would refuse is found with its field", () => {
   assert.deepEqual(kindergartenFaults({ address: "ә".repeat(300), later: "x".repeat(2500) }), [["", "size"]]);
   assert.deepEqual(territoryFaults({ url: "www.bilim.kz", birth_years: { from: 2025, to: 2021 } }).map(String), ["url,url", "birth_years,years"]);
   assert.deepEqual(territoryFaults({ url: "https://bilim.kz", birth_years: { from: 2021, to: 2021 } }), []);
+});
+
+test("a territory's grounds and objections are tidied and validated", () => {
+  const category = "first_priority";
+  assert.deepEqual(tidyTerritory({ objections: { where: " " }, grounds: [{ id: "teacher", category, name: "", later: 1 }] }), { grounds: [{ id: "teacher", category, later: 1 }] });
+  const grounds = [{ category }, { id: "A", category }, { name: "A", category: "general" }, { name: "A", category, document: "<b>" }];
+  assert.deepEqual(territoryFaults({ objections: { days: 366 }, grounds }).map(String), ["objections_days,days", "grounds.0,ground", "grounds.1,ground", "grounds.2,ground", "grounds.3,signs"]);
+  assert.deepEqual(territoryFaults({ grounds: Array(31).fill({ name: "A", category }) }), [["grounds", "many_grounds"]]);
+  assert.deepEqual(rebase({}, { objections: { days: 3 } }, { objections: { where: "A" } }), { objections: { where: "A", days: 3 } });
 });
 
 test("an edit is laid over a concurrent one, field by field and language by language", () => {

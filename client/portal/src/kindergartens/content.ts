@@ -12,11 +12,14 @@ export const KINDERGARTEN_TEXTS = ["legal_name", "address", "phone", "district"]
 export const TERRITORY_TEXTS = ["department", "phone", "address", "hours", "url", "district", "region"] as const;
 export type TextKey = (typeof KINDERGARTEN_TEXTS)[number] | (typeof TERRITORY_TEXTS)[number];
 
-const CONTENT_SIZE_MAX = 3072;
+export const PRIVILEGES = ["out_of_turn", "first_priority"] as const;
+
+export const CONTENT_SIZE_MAX = 3072;
 export const GROUP_COUNT_MAX = 40;
+export const GROUND_COUNT_MAX = 30;
 const TEXT_LENGTH_MAX = 300;
 
-export type Fault = "long" | "signs" | "url" | "languages" | "group_name" | "group" | "many_groups" | "years" | "size";
+export type Fault = "long" | "signs" | "url" | "languages" | "group_name" | "group" | "many_groups" | "ground" | "many_grounds" | "days" | "years" | "size";
 
 export const isObject = (value: unknown): value is Content => typeof value === "object" && value !== null && !Array.isArray(value);
 export const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
@@ -32,6 +35,9 @@ export const versionsOf = (text: unknown): string[] => (isObject(text) ? LANGUAG
 export const shown = (text: unknown): string => (isObject(text) && stringOf(text[language])) || (versionsOf(text)[0] ?? "");
 
 export const groupsOf = ({ groups }: Content): Content[] => (Array.isArray(groups) ? groups.filter(isObject) : []);
+export const storedGroundsOf = ({ grounds }: Content): Content[] => (Array.isArray(grounds) ? grounds.filter(isObject) : []);
+export const objectionsOf = ({ objections }: Content): Content => (isObject(objections) ? objections : {});
+export const sizeOf = (content: Content): number => fromText(JSON.stringify(content)).length;
 export const languagesOf = ({ languages }: Content): Language[] => LANGUAGES.filter((one) => Array.isArray(languages) && languages.includes(one));
 
 /** Returns the language that TEXT appears to be in. Kazakh without any of its own letters counts as Russian. */
@@ -56,6 +62,13 @@ export function tidy(content: Content, texts: readonly TextKey[]): Content {
   return JSON.parse(JSON.stringify(tidied)) as Content;
 }
 
+/** Like tidy(), for the details of a territory. */
+export function tidyTerritory(content: Content): Content {
+  const objections = { ...objectionsOf(content), where: tidyText(objectionsOf(content).where) };
+  const grounds = storedGroundsOf(content).map((ground) => ({ ...ground, name: tidyText(ground.name), document: tidyText(ground.document) }));
+  return tidy({ ...content, objections: isSame(objections, {}) ? undefined : objections, grounds: Array.isArray(content.grounds) ? grounds : content.grounds }, TERRITORY_TEXTS);
+}
+
 /** Returns the fault of a tidied text. */
 export function textFault(text: unknown): Fault | undefined {
   const versions = versionsOf(text);
@@ -73,11 +86,16 @@ export function groupFault({ name, birth_year = 2000, kind = "ordinary", languag
   return textFault(name) ?? (isValid ? undefined : "group");
 }
 
-/** The faults of a content, each with its key. A group has the key "groups.N", and the whole content the key "". */
+function groundFault({ id, category, name, document }: Content): Fault | undefined {
+  const isNamed = id === undefined ? name !== undefined : typeof id === "string" && /^[a-z_]{1,24}$/.test(id);
+  return isNamed && PRIVILEGES.some((one) => one === category) ? (textFault(name) ?? textFault(document)) : "ground";
+}
+
+/** The faults of a content, each with its key. A list's item has a key such as "groups.0", and the whole content the key "". */
 export type Faults = [string, Fault][];
 
 function faultsOf(content: Content, texts: readonly TextKey[], others: [string, Fault | false | undefined][]): Faults {
-  const all = [...texts.map((key) => [key, textFault(content[key])]), ...others, ["", fromText(JSON.stringify(content)).length > CONTENT_SIZE_MAX && "size"]];
+  const all = [...texts.map((key) => [key, textFault(content[key])]), ...others, ["", sizeOf(content) > CONTENT_SIZE_MAX && "size"]];
   return all.filter(([, fault]) => fault) as Faults;
 }
 
@@ -93,11 +111,16 @@ export function kindergartenFaults(content: Content): Faults {
 
 /** Returns the reasons for which the gateway would refuse the tidied CONTENT of a territory. */
 export function territoryFaults(content: Content): Faults {
-  const years = content.birth_years;
+  const { birth_years: years, grounds = [] } = content;
+  const { where, days = 1 } = objectionsOf(content);
   const areYears = years === undefined || (isObject(years) && isYear(years.from) && isYear(years.to) && Number(years.from) <= Number(years.to));
   return faultsOf(content, TERRITORY_TEXTS, [
     ["url", !versionsOf(content.url).every((one) => /^https?:\/\/[^/?#\s"\\][^\s"\\]*$/.test(one)) && "url"],
     ["birth_years", !areYears && "years"],
+    ["objections_where", textFault(where)],
+    ["objections_days", !isBetween(days, 1, 365) && "days"],
+    ["grounds", !(Array.isArray(grounds) && grounds.length <= GROUND_COUNT_MAX) && "many_grounds"],
+    ...storedGroundsOf(content).map((ground, i): [string, Fault | undefined] => [`grounds.${i}`, groundFault(ground)]),
   ]);
 }
 
@@ -108,7 +131,7 @@ export const differingKeys = (a: Content, b: Content): string[] => Object.keys({
 export function rebase(base: Content, draft: Content, current: Content): Content {
   const merged = { ...current };
   for (const key of differingKeys(base, draft)) {
-    const [before, mine, theirs] = [base[key], draft[key], current[key]];
+    const [before = {}, mine, theirs] = [base[key], draft[key], current[key]];
     merged[key] = isObject(before) && isObject(mine) && isObject(theirs) ? rebase(before, mine, theirs) : mine;
   }
   return merged;

@@ -11,10 +11,12 @@ import { Errors, useErrors } from "../parts/errors";
 import { Failed } from "../parts/failed";
 import { Field } from "../parts/field";
 import { Refused } from "../staff/refused";
+import { t } from "../words/say";
 import { Conflict } from "./changes";
-import { isObject, isSame, rebase, stringOf, TERRITORY_TEXTS, territoryFaults, tidy } from "./content";
+import { CONTENT_SIZE_MAX, isObject, isSame, objectionsOf, rebase, sizeOf, stringOf, TERRITORY_TEXTS, territoryFaults, tidyTerritory } from "./content";
 import type { Author } from "./create";
-import { errorsOf, numberOf, TextField } from "./fields";
+import { type ContentProps, errorsOf, numberOf, TextField } from "./fields";
+import { GroundFields } from "./grounds";
 import { Heading } from "./heading";
 import { saveDetails, useSaving } from "./saving";
 import type { Content, StoredDetails, StoredKindergartens } from "./stored";
@@ -40,14 +42,34 @@ export function Department(props: DepartmentProps): JSX.Element {
   );
 }
 
+function ObjectionFields({ content, errorOf, onChange }: ContentProps): JSX.Element {
+  const objections = objectionsOf(content);
+  const change = (part: Content): void => onChange({ objections: { ...objections, ...part } });
+  return (
+    <div class="field">
+      <h3>{fact.objections}</h3>
+      <p class="quiet">{words.objections_hint}</p>
+      <TextField id="objections_where" label={fact.objections_where} error={errorOf("objections_where")} value={objections.where} isTranslatable onChange={(where) => change({ where })} />
+      <Field id="objections_days" label={fact.objections_days} digits error={errorOf("objections_days")} value={stringOf(objections.days)} onInput={(text) => change({ days: numberOf(text) })} />
+    </div>
+  );
+}
+
+/** Says how much more fits into the entry, in Cyrillic letters of two bytes each. */
+function Room({ content }: { content: Content }): JSX.Element {
+  const letters = Math.floor((CONTENT_SIZE_MAX - sizeOf(content)) / 2);
+  return <p class={letters < 0 ? "error note" : "quiet note"}>{t(letters < 0 ? words.room_exceeded : words.room_left, { n: Math.abs(letters) })}</p>;
+}
+
 function Form({ author, stored, onDone }: DepartmentProps & { stored: StoredDetails }): JSX.Element {
   const [base, setBase] = useState(stored);
   const [draft, setDraft] = useState(stored.content);
   const [outdated, setOutdated] = useState<{ before: Content; after: Content }>();
   const saving = useSaving();
-  const content = tidy(draft, TERRITORY_TEXTS);
+  const content = tidyTerritory(draft);
   const { errors, errorOf, isRight } = useErrors(errorsOf(territoryFaults(content)));
   const years = isObject(draft.birth_years) ? draft.birth_years : {};
+  const fields = { content: draft, errorOf, onChange: (part: Content) => setDraft({ ...draft, ...part }) };
 
   function changeYears(part: Content): void {
     const next = { ...years, ...part };
@@ -92,6 +114,9 @@ function Form({ author, stored, onDone }: DepartmentProps & { stored: StoredDeta
         <Field id="birth_years" label={words.year_from} digits error={errorOf("birth_years")} value={stringOf(years.from)} onInput={(text) => changeYears({ from: numberOf(text) })} />
         <Field id="birth_years-to" label={words.year_to} digits value={stringOf(years.to)} onInput={(text) => changeYears({ to: numberOf(text) })} />
       </div>
+      <ObjectionFields {...fields} />
+      <GroundFields {...fields} />
+      <Room content={content} />
       <p class="quiet note" id="save" tabIndex={-1}>
         {words.public}
       </p>

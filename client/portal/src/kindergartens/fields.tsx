@@ -11,8 +11,10 @@ import { begin, t } from "../words/say";
 import { type Faults, GROUP_COUNT_MAX, groupsOf, isObject, languageOf, LANGUAGES, languagesOf, stringOf } from "./content";
 import type { Content } from "./stored";
 
-export const labelOf = (key: string): string =>
-  key.startsWith("groups.") ? t(words.group, { n: Number(key.split(".")[1]) + 1 }) : ((fact as Record<string, string>)[key] ?? key);
+export function labelOf(key: string): string {
+  const [, list, index] = /^(groups|grounds)\.(\d+)$/.exec(key) ?? [];
+  return list ? t(list === "groups" ? words.group : words.ground, { n: Number(index) + 1 }) : ((fact as Record<string, string>)[key] ?? key);
+}
 
 /** Returns the errors of a form, whose fields have the keys as their ids. */
 export const errorsOf = (faults: Faults): { id: string; text: string }[] =>
@@ -67,7 +69,7 @@ export function TextField({ id, label, value, isTranslatable, onChange, ...notes
   );
 }
 
-interface ContentProps {
+export interface ContentProps {
   content: Content;
   errorOf: (id: string) => string | undefined;
   onChange: (part: Content) => void;
